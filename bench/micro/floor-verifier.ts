@@ -1,7 +1,7 @@
 import { verify } from "node:crypto";
 import { isMainThread, parentPort } from "node:worker_threads";
 import { must } from "@touchmark/core";
-import { parsePublicKey } from "./node-p256.ts";
+import { publicKeyText } from "./node-p256.ts";
 
 /** What two threads verify between them by node:crypto alone; this file is the second one's program, too. */
 export interface FloorWork {
@@ -20,7 +20,7 @@ export const [TAKEN, GOOD, READY, BOARD] = [0, 1, 2, 3];
 /** Each takes the next that is left. */
 export function verifyShare({ items, board }: FloorWork): void {
   for (let item = items[Atomics.add(board, TAKEN, 1)]; item; item = items[Atomics.add(board, TAKEN, 1)]) {
-    if (verify("sha256", item.message, parsePublicKey(item.publicKey), item.signature))
+    if (verify("sha256", item.message, publicKeyText(item.publicKey), item.signature))
       Atomics.add(board, GOOD, 1);
     Atomics.notify(board, GOOD);
   }

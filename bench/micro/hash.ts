@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { hashInto } from "@chainsafe/hashtree";
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { DIGEST_BYTES, type Hasher, portableHasher } from "@touchmark/core";
@@ -21,7 +22,9 @@ function nativeFloor(messages: readonly Uint8Array[]): Work {
   // Outside of V8's own heap, where native code reads without asking.
   const buffers = messages.map((message) => Buffer.from(message));
   return (turn) => {
-    rawSodium.crypto_hash_sha256(digest, atTurn(buffers, turn));
+    const buffer = atTurn(buffers, turn);
+    if (buffer.length > DIGEST_BYTES) return hash("sha256", buffer, "binary");
+    rawSodium.crypto_hash_sha256(digest, buffer);
     return digest;
   };
 }
@@ -65,7 +68,7 @@ const CONTESTANTS: readonly Contestant[] = [
   {
     name: "native",
     hasher: nativeHasher,
-    floorIs: "sodium-native into one buffer",
+    floorIs: "sodium-native into one buffer; beyond 32 bytes node:crypto",
     floor: nativeFloor,
     levelFloorIs: "hashtree into one buffer",
     levelFloor: nativeLevelFloor,

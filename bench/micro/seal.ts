@@ -4,7 +4,7 @@ import { SECRET_KEY_BYTES } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { countedDigest, hear } from "@touchmark/state";
 import { atTurn, type Bench, duel } from "../figure.ts";
-import { parsePublicKey, parseSecretKey } from "./node-p256.ts";
+import { parseSecretKey, publicKeyText } from "./node-p256.ts";
 
 const chain = {
   chainId: "bench-0011223344556677",
@@ -39,7 +39,7 @@ export const sealBenches: readonly Bench[] = [
         },
         floor(turn) {
           const { chip, message, answer } = atTurn(answers, turn);
-          return verify("sha256", message, parsePublicKey(chip.key), answer.signature);
+          return verify("sha256", message, publicKeyText(chip.key), answer.signature);
         },
       };
     },

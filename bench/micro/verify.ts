@@ -1,4 +1,4 @@
-import { verify } from "node:crypto";
+import { createPublicKey, verify } from "node:crypto";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { p256 } from "@noble/curves/nist.js";
 import {
@@ -21,7 +21,7 @@ import {
   type Target,
 } from "../figure.ts";
 import type { Work } from "../harness.ts";
-import { parsePublicKey } from "./node-p256.ts";
+import { publicKeyText } from "./node-p256.ts";
 import { rawSodium } from "./raw-sodium.ts";
 import { drawSignedItems } from "./signed.ts";
 
@@ -63,7 +63,9 @@ const sodiumFloor: Floor = (items) => {
 /** With the parsed key at hand: what no wrapper that is given bytes can reach. */
 const nodeFloor: Floor = (items) => {
   const keys = new Map(items.map(({ publicKey }) => [bytesToHex(publicKey), publicKey]));
-  const parsedKeys = new Map([...keys].map(([name, publicKey]) => [name, parsePublicKey(publicKey)]));
+  const parsedKeys = new Map(
+    [...keys].map(([name, publicKey]) => [name, createPublicKey(publicKeyText(publicKey))]),
+  );
   const parsed = items.map((item) => ({
     ...toBuffers(inDer(item)),
     key: must(parsedKeys.get(bytesToHex(item.publicKey)), "a parsed key"),
@@ -78,7 +80,7 @@ const nodeParsingFloor: Floor = (items) => {
   const buffers = items.map((item) => toBuffers(inDer(item)));
   return (turn) => {
     const { publicKey, message, signature } = atTurn(buffers, turn);
-    return verify("sha256", message, parsePublicKey(publicKey), signature);
+    return verify("sha256", message, publicKeyText(publicKey), signature);
   };
 };
 

@@ -1,13 +1,13 @@
 import { hash } from "node:crypto";
-import { DIGEST_BYTES, type Digest, type Hasher, must, toDigest } from "@touchmark/core";
+import { DIGEST_BYTES, type Hasher, must, toDigest } from "@touchmark/core";
 import { sha256Pairs } from "./pairs.ts";
 import { sodium } from "./sodium.ts";
 
 /**
- * libsodium is quicker to call, and OpenSSL is quicker for each byte, having the processor's own
- * instructions: they meet between 200 and 300 bytes.
+ * libsodium is quicker to call, and OpenSSL is quicker for each byte, having the processor's own instructions: from the
+ * second block of SHA-256 on it is ahead.
  */
-const SODIUM_BYTES_MAX = 224;
+const SODIUM_BYTES_MAX = 55;
 
 /**
  * V8 keeps arrays of up to 64 bytes in its own heap, and moves one out (200 ns) when native code first
@@ -26,18 +26,23 @@ function nativeAddress(bytes: Uint8Array): Uint8Array {
   return must(INPUT_OF_LENGTH[bytes.length], "a view of this length");
 }
 
-/** A plain array of its own: a Buffer's `slice` shares memory, and its pool is larger than a digest. */
-function digestFrom(bytes: Uint8Array): Digest {
-  const digest = new Uint8Array(DIGEST_BYTES);
-  digest.set(bytes);
-  return toDigest(digest);
+/** As text, a character for each byte: a Buffer would be memory outside the heap, which costs more than the digest. */
+function opensslInto(digest: Uint8Array, bytes: Uint8Array): void {
+  const text = hash("sha256", bytes, "binary");
+  for (let i = 0; i < DIGEST_BYTES; i++) digest[i] = text.charCodeAt(i);
+}
+
+function sodiumInto(digest: Uint8Array, bytes: Uint8Array): void {
+  sodium.crypto_hash_sha256(OUTPUT, bytes);
+  digest.set(OUTPUT);
 }
 
 export const nativeHasher: Hasher = {
   sha256(bytes) {
-    if (bytes.length > SODIUM_BYTES_MAX) return digestFrom(hash("sha256", bytes, "buffer"));
-    sodium.crypto_hash_sha256(OUTPUT, nativeAddress(bytes));
-    return digestFrom(OUTPUT);
+    const digest = new Uint8Array(DIGEST_BYTES);
+    if (bytes.length > SODIUM_BYTES_MAX) opensslInto(digest, nativeAddress(bytes));
+    else sodiumInto(digest, nativeAddress(bytes));
+    return toDigest(digest);
   },
   sha256Pairs,
 };

@@ -1,57 +1,46 @@
 import { createPublicKey, type KeyObject } from "node:crypto";
-import { concatBytes, hexToBytes, must, type SignatureAlgorithm } from "@touchmark/core";
+import type { SignatureAlgorithm } from "@touchmark/core";
 
 /**
- * node:crypto verifies with key objects, and making one costs a third of a verification (P-256 has to
- * take a square root). A few are kept; the oldest leaves first, so a stream of unknown keys costs time
- * and no memory.
+ * To parse a key costs node:crypto most of a verification (P-256 has to take a square root), so the last few are
+ * remembered; the oldest leaves first. But a chip is seldom heard twice in a row, and key objects that live for a while
+ * scatter OpenSSL's memory, which slows every verification (ADR 21). So only a key that comes again becomes an object.
  */
 export const PARSED_KEYS_MAX = 1_024;
 
-/** The SubjectPublicKeyInfo in front of a key's bytes, from RFC 8410 and RFC 5480. */
-const INFO_PREFIX: Readonly<Record<SignatureAlgorithm, Uint8Array>> = {
-  ed25519: must(hexToBytes("302a300506032b6570032100"), "a prefix in hex"),
-  p256: must(hexToBytes("3039301306072a8648ce3d020106082a8648ce3d030107032200"), "a prefix in hex"),
+/** The SubjectPublicKeyInfo of RFC 8410 and RFC 5480, with room for a key's bytes at its end. */
+const INFO: Readonly<Record<SignatureAlgorithm, Buffer>> = {
+  ed25519: Buffer.from(`302a300506032b6570032100${"00".repeat(32)}`, "hex"),
+  p256: Buffer.from(`3039301306072a8648ce3d020106082a8648ce3d030107032200${"00".repeat(33)}`, "hex"),
 };
 
-/** As text: whether an object is a key, node:crypto finds out by errors thrown within, which takes as long as parsing. */
-function parseKey(algorithm: SignatureAlgorithm, publicKey: Uint8Array): KeyObject | undefined {
-  const info = Buffer.from(concatBytes(INFO_PREFIX[algorithm], publicKey)).toString("base64");
-  try {
-    return createPublicKey(`-----BEGIN PUBLIC KEY-----\n${info}\n-----END PUBLIC KEY-----`);
-  } catch {
-    // OpenSSL throws where the bytes are no point of the curve.
-    return undefined;
-  }
-}
-
 export class ParsedKeys {
-  readonly #algorithm: SignatureAlgorithm;
-  readonly #keys = new Map<string, KeyObject>();
+  readonly #info: Buffer;
+  /** Nothing for a key that came once. */
+  readonly #keys = new Map<string, KeyObject | undefined>();
 
   constructor(algorithm: SignatureAlgorithm) {
-    this.#algorithm = algorithm;
+    this.#info = INFO[algorithm];
   }
 
   get size(): number {
     return this.#keys.size;
   }
 
-  get(publicKey: Uint8Array): KeyObject | undefined {
-    const { buffer, byteOffset, byteLength } = publicKey;
-    const name = Buffer.from(buffer, byteOffset, byteLength).toString("latin1");
+  /** An admissible key (W-21, W-23) as node:crypto takes it. Whoever parses one that is no point of the curve throws. */
+  get(publicKey: Uint8Array): KeyObject | string {
+    this.#info.set(publicKey, this.#info.length - publicKey.length);
+    const name = this.#info.toString("base64");
     const known = this.#keys.get(name);
     if (known !== undefined) return known;
-    const parsed = parseKey(this.#algorithm, publicKey);
-    if (parsed !== undefined) this.#keep(name, parsed);
-    return parsed;
-  }
-
-  #keep(name: string, key: KeyObject): void {
-    if (this.#keys.size >= PARSED_KEYS_MAX) {
-      const oldest = this.#keys.keys().next();
-      if (oldest.done !== true) this.#keys.delete(oldest.value);
+    // Of all forms node:crypto reads this one quickest.
+    const text = `-----BEGIN PUBLIC KEY-----\n${name}\n-----END PUBLIC KEY-----`;
+    const parsed = this.#keys.has(name) ? createPublicKey(text) : undefined;
+    this.#keys.set(name, parsed);
+    if (this.#keys.size > PARSED_KEYS_MAX) {
+      const [oldest = name] = this.#keys.keys();
+      this.#keys.delete(oldest);
     }
-    this.#keys.set(name, key);
+    return parsed ?? text;
   }
 }

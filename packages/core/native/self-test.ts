@@ -108,7 +108,7 @@ function assertVerifier({ verifier }: CryptoUnderTest): void {
 }
 
 /** On both sides of every length at which the native hasher changes its way. */
-const HASH_LENGTHS = [0, 1, 32, 63, 64, 65, 200, 224, 225, 300, 4_096] as const;
+const HASH_LENGTHS = [0, 1, 32, 55, 56, 63, 64, 65, 200, 4_096] as const;
 const LEVEL_PAIRS = [0, 1, 2, 3, 8, 17, 64] as const;
 const ABC_DIGEST = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 

@@ -14,19 +14,24 @@ import { sodium } from "./sodium.ts";
 const sodiumEd25519: SignatureEquation = (publicKey, message, signature) =>
   sodium.crypto_sign_verify_detached(signature, message, publicKey) === true;
 
-const ed25519Keys = new ParsedKeys("ed25519");
-const p256Keys = new ParsedKeys("p256");
+function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
+  return (publicKey, message, signature) => {
+    try {
+      // A Buffer lies outside the heap already, where native code reads it: an array of ours would have to move.
+      return verify(digest, Buffer.from(message), keys.get(publicKey), Buffer.from(signature));
+    } catch {
+      // OpenSSL throws where the key is no point of the curve.
+      return false;
+    }
+  };
+}
 
-const nodeEd25519: SignatureEquation = (publicKey, message, signature) => {
-  const key = ed25519Keys.get(publicKey);
-  return key !== undefined && verify(null, message, key, signature);
-};
+const nodeEd25519 = openssl(null, new ParsedKeys("ed25519"));
+const nodeP256Der = openssl("sha256", new ParsedKeys("p256"));
 
 /** In DER, as OpenSSL has it: to be handed 64 plain bytes costs node:crypto nearly as much as the verification. */
-const nodeP256: SignatureEquation = (publicKey, message, signature) => {
-  const key = p256Keys.get(publicKey);
-  return key !== undefined && verify("sha256", message, key, p256SignatureToDer(signature));
-};
+const nodeP256: SignatureEquation = (publicKey, message, signature) =>
+  nodeP256Der(publicKey, message, p256SignatureToDer(signature));
 
 /** The fast path of nodes: libsodium for Ed25519, OpenSSL for P-256. */
 export const nativeVerifier = createVerifier({ ed25519: sodiumEd25519, p256: nodeP256 });

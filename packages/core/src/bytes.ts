@@ -11,7 +11,7 @@ const HEX_PAIRS: readonly string[] = Array.from(
 );
 
 /** Up to here a loop copies faster than the engine's own call. */
-export const LOOP_BYTES_MAX = 128;
+const LOOP_BYTES_MAX = 128;
 
 /** The byte at an index that the caller has checked; 0 stands for none, so it never decides anything. */
 export function byteAt(bytes: Uint8Array, index: number): number {
@@ -39,7 +39,7 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8A
     copy.set(bytes.subarray(start, end));
     return copy;
   }
-  for (let i = start; i < end; i++) copy[i - start] = byteAt(bytes, i);
+  for (let i = start; i < end; i++) copy[i - start] = bytes[i] ?? 0;
   return copy;
 }
 

@@ -126,18 +126,27 @@ describe("the native verifiers", () => {
 });
 
 describe("parsed keys", () => {
-  test("W-29 no more keys are kept than the limit, the oldest leaves first, and bad ones are not kept", () => {
+  test("W-29 a key is kept once it comes again, no more than the limit are, and the oldest leaves first", () => {
     const keys = new ParsedKeys("ed25519");
     const key = (index: number) =>
       Uint8Array.from({ length: 32 }, (_, at) => (at === 0 ? index & 0xff : at === 1 ? index >> 8 : 9));
+    expect(keys.get(key(0))).toBeTypeOf("string");
     const first = keys.get(key(0));
-    expect(first).toBeDefined();
+    expect(first).toBeTypeOf("object");
     for (let i = 1; i < PARSED_KEYS_MAX; i++) keys.get(key(i));
     expect(keys.get(key(0))).toBe(first);
     expect(keys.size).toBe(PARSED_KEYS_MAX);
     keys.get(key(PARSED_KEYS_MAX));
     expect(keys.size).toBe(PARSED_KEYS_MAX);
-    expect(keys.get(key(0))).not.toBe(first);
-    expect(new ParsedKeys("p256").get(new Uint8Array(33))).toBeUndefined();
+    expect(keys.get(key(0))).toBeTypeOf("string");
+  });
+
+  test("W-29 a verdict is the same however often a key has come, also of one that is no point", () => {
+    const { publicKey, sign } = nativeSigner(secretKeyFromSeed("p256", new Uint8Array(32).fill(77)));
+    const message = Uint8Array.of(1, 2, 3);
+    const good = { algorithm: "p256", publicKey, message, signature: sign(message) } as const;
+    const noPoint = { ...good, publicKey: Uint8Array.of(2, ...new Uint8Array(31), 1) };
+    const verdicts = nativeVerifier.verifyBatch([good, noPoint, good, noPoint, good, noPoint]);
+    expect([...verdicts]).toEqual([1, 0, 1, 0, 1, 0]);
   });
 });

@@ -15,6 +15,7 @@ import {
   assert,
   type Digest,
   type Epoch,
+  equalBytes,
   type Height,
   isRejection,
   must,
@@ -182,6 +183,7 @@ export class Engine {
     this.receipts = [];
     this.budget = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.readsLeft = TIMER_READS_MAX;
+    this.overlay.age();
     turnEpoch(this.overlay, epoch);
     this.runner.beginBlock(height, epoch);
     let clock = Nanos.of(0n);
@@ -222,10 +224,7 @@ export class Engine {
     if (!(content instanceof Uint8Array)) return content;
     const transaction = decodeTransaction(this.envelope, this.options.chain.hasher, content);
     assert(!isRejection(transaction), "content of an ordered transaction decodes");
-    assert(
-      transaction.txid.every((byte, i) => byte === txid[i]),
-      "content is that of the txid",
-    );
+    assert(equalBytes(transaction.txid, txid), "content is that of the txid");
     return transaction;
   }
 
@@ -293,5 +292,5 @@ export class Engine {
 }
 
 function isSameKey(a: Uint8Array, b: Uint8Array | undefined): boolean {
-  return b !== undefined && a.length === b.length && a.every((byte, i) => byte === b[i]);
+  return b !== undefined && equalBytes(a, b);
 }

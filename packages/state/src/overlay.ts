@@ -22,6 +22,9 @@ interface Undo {
   readonly wasChanged: boolean;
 }
 
+/** Stands for a leaf that was let go: the store has it. */
+const LET_GO = Symbol("let go");
+
 /** The leaves of one keyspace. */
 class Table {
   readonly space: Pick<Keyspace<unknown, unknown>, "value">;
@@ -33,6 +36,8 @@ class Table {
   revision = 0;
   /** The place of each leaf that was written since the last block, and whether the store has it. */
   readonly changed = new Map<number, boolean>();
+  /** The places of leaves that this block has read from the store, and none of late before it. */
+  newcomers: number[] = [];
 
   constructor(space: Pick<Keyspace<unknown, unknown>, "value">) {
     this.space = space;
@@ -47,6 +52,8 @@ export class Overlay implements StateView {
   private readonly tables: (Table | undefined)[] = [];
   private readonly journal: Undo[] = [];
   private readonly asked: KeyBytes;
+  /** Whether more leaves have been asked for than have room. */
+  private isCrowded = false;
 
   constructor(reader: Reader, cachedMax: number = CACHED_LEAVES_DEFAULT, secret: HashSecret = NO_SECRET) {
     this.reader = reader;
@@ -104,9 +111,27 @@ export class Overlay implements StateView {
   takeChanges(): readonly Write[] {
     assert(this.journal.length === 0, "a block ends between transactions");
     // By the keyspace's number, with which every key begins.
-    const writes = this.tables.flatMap((table) => (table === undefined ? [] : writesOf(table)));
-    this.age();
-    return writes;
+    return this.tables.flatMap((table) => (table === undefined ? [] : writesOf(table)));
+  }
+
+  /**
+   * Between blocks, once the store has all writes: what wasn't asked for since the last turn goes, where there is too
+   * much. From then on a leaf stays decoded only if a second block asks for it: most of a large ledger is wanted once in
+   * a long while, and an object that lives for a little is the dearest garbage (ADR 25).
+   */
+  age(): void {
+    const young = this.tables.reduce((sum, table) => sum + (table?.leaves.size ?? 0), 0);
+    const isFull = young > this.cachedMax / 2;
+    this.isCrowded ||= isFull;
+    for (const table of this.tables) {
+      if (table === undefined) continue;
+      assert(table.changed.size === 0, "nothing goes that the store doesn't have");
+      for (const place of table.newcomers) table.leaves.values[place] = LET_GO;
+      table.newcomers = [];
+      if (isFull) table.leaves.turn();
+      table.lastKey = undefined;
+      table.lastPlace = -1;
+    }
   }
 
   private set<K>(keyspace: Keyspace<K, unknown>, key: K, value: unknown): void {
@@ -135,7 +160,11 @@ export class Overlay implements StateView {
     const { asked } = this;
     asked.set(keyspace.number, keyspace.key, key);
     let place = table.leaves.find(asked);
-    if (place < 0) place = table.leaves.add(asked, this.load(keyspace));
+    if (place < 0) {
+      const value = this.load(keyspace);
+      place = table.leaves.add(asked, value);
+      if (this.isCrowded && value !== undefined) table.newcomers.push(place);
+    } else if (table.leaves.values[place] === LET_GO) table.leaves.values[place] = this.load(keyspace);
     table.lastKey = key;
     table.lastPlace = place;
     return place;
@@ -144,18 +173,6 @@ export class Overlay implements StateView {
   private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): unknown {
     const bytes = this.reader.get(this.asked.copy());
     return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
-  }
-
-  /** Between blocks: what wasn't asked for since the last turn goes, once there is too much. */
-  private age(): void {
-    const young = this.tables.reduce((sum, table) => sum + (table?.leaves.size ?? 0), 0);
-    if (young <= this.cachedMax / 2) return;
-    for (const table of this.tables) {
-      if (table === undefined) continue;
-      table.leaves.turn();
-      table.lastKey = undefined;
-      table.lastPlace = -1;
-    }
   }
 }
 

@@ -8,9 +8,9 @@ import {
   digestSchema,
   domainDigest,
   Epoch,
-  encode,
   integer,
   tuple,
+  withEncoded,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import type { Chain } from "./machine.ts";
@@ -46,6 +46,7 @@ export function threadAfter(
   { head, seq }: Thread,
   { cause, event }: { readonly cause: Digest; readonly event: Digest },
 ): Thread {
-  const fields = encode(link, { head, seq, cause, event });
-  return { head: domainDigest(hasher, { type: "thread", chainId, epoch: NO_EPOCH }, fields), seq: seq + 1 };
+  const digestOf = (fields: Uint8Array) =>
+    domainDigest(hasher, { type: "thread", chainId, epoch: NO_EPOCH }, fields);
+  return { head: withEncoded(link, { head, seq, cause, event }, digestOf), seq: seq + 1 };
 }

@@ -1,6 +1,6 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type Keyspace, keyspace } from "../src/keyspace.ts";
 import { Overlay } from "../src/overlay.ts";
 import { MemoryStore, type Write } from "../src/reader.ts";
@@ -51,6 +51,7 @@ function run(steps: readonly Step[], cachedMax: number): readonly string[] {
     overlay.commit();
     const writes = overlay.takeChanges();
     store.write(writes);
+    overlay.age();
     blocks.push(textOf(writes));
   };
   for (const it of steps) {
@@ -84,7 +85,7 @@ function run(steps: readonly Step[], cachedMax: number): readonly string[] {
 
 test("L-5, L-12 reads agree with a plain map through writes, reverts and blocks, and writes don't depend on the cache", () => {
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+    fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
       const writes = run(steps, 1_000_000);
       expect(run(steps, 0)).toEqual(writes);
       expect(run(steps, 4)).toEqual(writes);
@@ -142,4 +143,23 @@ test("T-4 a block's writes ascend by key bytes, however keys begin and wherever 
       expect(written).toHaveLength(new Set(keys.map(bytesToHex)).size + SPACES.length);
     }),
   );
+});
+
+test("L-12 where not all leaves have room, one stays decoded once a second block has asked for it", () => {
+  const store = new MemoryStore();
+  const space = spaceOf(0);
+  const filling = new Overlay(store);
+  for (let key = 0; key < 20; key++) filling.put(space, key, { n: key });
+  filling.commit();
+  store.write(filling.takeChanges());
+  const overlay = new Overlay(store, 10);
+  const reads = vi.spyOn(store, "get");
+  const readsOfBlock = (keys: readonly number[]): number => {
+    reads.mockClear();
+    overlay.age();
+    for (const key of keys) expect(overlay.get(space, key)).toEqual({ n: key });
+    return reads.mock.calls.length;
+  };
+  expect([[0], [0], [1, 2, 3, 4, 5]].map(readsOfBlock)).toEqual([1, 0, 5]);
+  expect([[9, 0, 9], [9], [9]].map(readsOfBlock)).toEqual([1, 1, 0]);
 });

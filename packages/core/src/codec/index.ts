@@ -66,6 +66,14 @@ export function encodeTo<T>(writer: Writer, schema: Schema<T>, value: T): void {
   }
 }
 
+/** The same, lent for the time of one call: memory of their own would cost more than most uses of them. */
+export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint8Array) => R): R {
+  return withWriter((writer) => {
+    encodeTo(writer, schema, value);
+    return use(writer.bytes.subarray(0, writer.offset));
+  });
+}
+
 function encodeWith(write: (writer: Writer) => void): Uint8Array {
   return withWriter((writer) => {
     try {

@@ -1,4 +1,4 @@
-import { byteAt, copyBytes, LOOP_BYTES_MAX, utf8Length, writeUtf8 } from "../bytes.ts";
+import { utf8Length, writeUtf8 } from "../bytes.ts";
 import { fail } from "./failure.ts";
 import * as mark from "./mark.ts";
 
@@ -6,6 +6,8 @@ const INITIAL_BYTES = 1024;
 /** The largest buffer that a writer keeps between two values. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 const U32 = 0x1_0000_0000;
+/** Takes a u64 apart: each step of arithmetic would make another bigint. */
+const HALVES = new DataView(new ArrayBuffer(8));
 
 /** Writes canonical MessagePack: each value has one form, the shortest. Fails on a value that has none. */
 export class Writer {
@@ -17,7 +19,7 @@ export class Writer {
 
   /** The bytes written so far, copied; the writer can be used again. */
   finish(): Uint8Array {
-    const written = copyBytes(this.bytes, 0, this.offset);
+    const written = this.bytes.slice(0, this.offset);
     this.reset();
     return written;
   }
@@ -30,7 +32,10 @@ export class Writer {
   }
 
   private room(count: number): void {
-    if (this.offset + count <= this.bytes.length) return;
+    if (this.offset + count > this.bytes.length) this.grow(count);
+  }
+
+  private grow(count: number): void {
     const grown = new Uint8Array(Math.max(this.bytes.length * 2, this.offset + count));
     grown.set(this.bytes);
     this.bytes = grown;
@@ -93,8 +98,10 @@ export class Writer {
 
   u64(value: bigint): void {
     if (value < 0n || value > 0xffff_ffff_ffff_ffffn) fail("CODEC_RANGE");
-    if (value < 0x1_0000_0000n) this.natural(Number(value));
-    else this.high64(mark.U64, Number(value >> 32n), Number(value & 0xffff_ffffn));
+    HALVES.setBigUint64(0, value);
+    const high = HALVES.getUint32(0);
+    if (high === 0) this.natural(HALVES.getUint32(4));
+    else this.high64(mark.U64, high, HALVES.getUint32(4));
   }
 
   listLength(length: number): void {
@@ -108,7 +115,7 @@ export class Writer {
     const length = end - start;
     this.room(length);
     const { bytes, offset } = this;
-    for (let i = 0; i < length; i++) bytes[offset + i] = byteAt(from, start + i);
+    for (let i = 0; i < length; i++) bytes[offset + i] = from[start + i] ?? 0;
     this.offset = offset + length;
   }
 
@@ -118,10 +125,8 @@ export class Writer {
     else if (length < 0x1_0000) this.u16(mark.BIN16, length);
     else this.u32(mark.BIN32, length);
     this.room(length);
-    const { bytes, offset } = this;
-    if (length > LOOP_BYTES_MAX) bytes.set(value, offset);
-    else for (let i = 0; i < length; i++) bytes[offset + i] = byteAt(value, i);
-    this.offset = offset + length;
+    this.bytes.set(value, this.offset);
+    this.offset += length;
   }
 
   text(value: string, least: number, most: number): void {

@@ -54,7 +54,7 @@ export class LeafCache {
       this.pieceEnd = 0;
     }
     const copy = this.piece.subarray(this.pieceEnd, this.pieceEnd + length);
-    for (let i = 0; i < length; i++) copy[i] = byteAt(this.ring, at + i);
+    copy.set(this.ring.subarray(at, at + length));
     this.pieceEnd += length;
     return copy;
   }

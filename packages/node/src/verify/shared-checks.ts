@@ -6,10 +6,10 @@ import type { MessagePort } from "node:worker_threads";
 import {
   binary,
   bytesToKey,
-  concatBytes,
   DIGEST_BYTES,
   decode,
   encode,
+  equalBytes,
   isRejection,
   list,
   must,
@@ -49,7 +49,7 @@ const [UNKNOWN, GOOD, BAD] = [0, 1, 2];
 
 /** Items with a verdict for each, as soon as somebody has one. */
 class SharedChecks {
-  private readonly items: readonly SignedItem[];
+  readonly items: readonly SignedItem[];
   private readonly board: Int32Array;
 
   constructor(items: readonly SignedItem[], board: Int32Array) {
@@ -88,12 +88,18 @@ export function helpWith(port: MessagePort): void {
 
 interface Piece {
   readonly checks: SharedChecks;
+  /** By message. Of several answers to one, the last has the place. */
   readonly places: ReadonlyMap<string, number>;
 }
 
-/** All that a verdict follows from. */
-function nameOf({ algorithm, publicKey, message, signature }: SignedItem): string {
-  return `${algorithm} ${publicKey.length} ${message.length} ${bytesToKey(concatBytes(publicKey, message, signature))}`;
+/** In all that a verdict follows from. */
+function isSame(a: SignedItem, b: SignedItem): boolean {
+  return (
+    a.algorithm === b.algorithm &&
+    equalBytes(a.publicKey, b.publicKey) &&
+    equalBytes(a.message, b.message) &&
+    equalBytes(a.signature, b.signature)
+  );
 }
 
 /**
@@ -117,15 +123,15 @@ export class SharedVerifier implements SignatureVerifier {
     );
     const shared: SharedItems = { items: encode(itemsSchema, items), board };
     for (const port of this.helpers) port.postMessage(shared);
-    const places = new Map(items.map((item, at) => [nameOf(item), at]));
+    const places = new Map(items.map((item, at) => [bytesToKey(item.message), at]));
     this.pieces = [...this.pieces.slice(-1), { checks: new SharedChecks(items, board), places }];
   }
 
   verify(item: SignedItem): boolean {
-    const name = this.pieces.length === 0 ? "" : nameOf(item);
+    const name = this.pieces.length === 0 ? "" : bytesToKey(item.message);
     for (const { checks, places } of this.pieces) {
       const at = places.get(name);
-      if (at === undefined) continue;
+      if (at === undefined || !isSame(item, must(checks.items[at], "what has a place"))) continue;
       while (checks.verdict(at) === UNKNOWN && this.pieces.some((it) => it.checks.checkNext()));
       const verdict = checks.verdict(at);
       if (verdict !== UNKNOWN) return verdict === GOOD;

@@ -14,7 +14,6 @@ import {
   digestSchema,
   domainDigest,
   Epoch,
-  encode,
   equalBytes,
   Height,
   type Id,
@@ -23,6 +22,7 @@ import {
   tuple,
   type ValueOf,
   variant,
+  withEncoded,
 } from "@touchmark/core";
 import { blocks } from "../../blocks.ts";
 import type { RefusalCode } from "../../codes.ts";
@@ -68,33 +68,40 @@ export function challengeOf(
   question: ValueOf<typeof asked>,
 ): Digest {
   const domain = { type: "seal-proof", chainId, epoch: Epoch.of(0) };
-  return domainDigest(hasher, domain, encode(asked, question));
+  return withEncoded(asked, question, (fields) => domainDigest(hasher, domain, fields));
 }
 
 /** The challenge of a question that is fresh still; else CHALLENGE_EXPIRED. */
-export function freshChallenge(ctx: Context, question: Question, by: Id<"acct">): Digest {
-  const block = ctx.get(blocks, question.height);
+export function freshChallenge(
+  ctx: Context,
+  { seal, height, salt, purpose }: Question,
+  by: Id<"acct">,
+): Digest {
+  const block = ctx.get(blocks, height);
   const isFresh = block !== undefined && subtractNanos(ctx.now, block.time) <= ctx.parameter("proofAge");
   if (!isFresh) return refuse("CHALLENGE_EXPIRED");
-  return challengeOf(ctx.chain, { ...question, block: block.hash, by });
+  return challengeOf(ctx.chain, { seal, height, salt, purpose, block: block.hash, by });
 }
 
 export const PROOF_CODES: readonly RefusalCode[] = ["CHALLENGE_EXPIRED", "COUNTER_STALE", "NOT_RECEIVED"];
 export const PROOF_EVENTS = [proven, activated, tampered, doubted, ...PROGRESS_EVENTS] as const;
 
 /** A seal on a unit, whose chip may be asked: it isn't in doubt, broken, suspended or gone. */
-export function needLiveSeal(ctx: Context, id: Id<"seal">): Seal & { readonly unit: Id<"unit"> } {
+type LiveSeal = Seal & { readonly unit: Id<"unit"> };
+
+function isLive(seal: Seal): seal is LiveSeal {
+  return seal.unit !== undefined && (seal.status === "BOUND" || seal.status === "ACTIVE");
+}
+
+export function needLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
   const seal = ctx.need(seals, id);
-  const { status, unit } = seal;
-  if (unit === undefined || (status !== "BOUND" && status !== "ACTIVE"))
-    return refuse("WRONG_STATUS", { status });
-  return { ...seal, unit };
+  return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
 }
 
 /** Every signature begins with a number drawn for it alone, which it shares with its twin (W-24) and no other. */
 function needUnused({ signature: last }: Seal, signature: Uint8Array): void {
   const half = SIGNATURE_BYTES / 2;
-  if (last === undefined || !equalBytes(last.subarray(0, half), signature.subarray(0, half))) return;
+  if (last === undefined || !equalBytes(last.slice(0, half), signature.slice(0, half))) return;
   refuse(equalBytes(last, signature) ? "ANSWER_USED" : "ANSWER_ALTERED");
 }
 
@@ -121,14 +128,21 @@ export function takeProof(ctx: Context, question: Question, by: Id<"acct">, hear
   const { unit } = seal;
   const counter = reading?.counter ?? seal.counter;
   const answeredTo = height > seal.answeredTo ? height : seal.answeredTo;
-  const shown = { counter, answeredTo, shownAt: ctx.height, signature, lastProof: { at: ctx.now, by } };
+  const shown = {
+    ...seal,
+    counter,
+    answeredTo,
+    shownAt: ctx.height,
+    signature,
+    lastProof: { at: ctx.now, by },
+  };
   if (reading?.tampered === true) {
-    ctx.put(seals, id, { ...seal, ...shown, status: "TAMPERED" });
+    ctx.put(seals, id, { ...shown, status: "TAMPERED" });
     extendThread(ctx, tampered, { seal: id, unit, by });
     sealDoubted(ctx, ctx.need(units, unit).order, unit, "TAMPERED");
     return;
   }
-  ctx.put(seals, id, { ...seal, ...shown });
+  ctx.put(seals, id, shown);
   follow(ctx, question, by);
 }
 

@@ -2,7 +2,7 @@
  * The only way in which a unit's leaf changes, and in which its events are told. So its thread (U-1) has every event with
  * a field `unit` that names it, of whatever machine, in the order of the receipts.
  */
-import { encode, type Fields, type Id, type TupleOf } from "@touchmark/core";
+import { type Fields, type Id, type TupleOf, withEncoded } from "@touchmark/core";
 import type { Context, EventDefinition } from "../../machine.ts";
 import { eventDigest, threadAfter } from "../../thread.ts";
 import { tie, untie } from "../identity/guards.ts";
@@ -15,10 +15,12 @@ export function extendThread<const F extends Fields>(
   fields: TupleOf<F> & { readonly unit: Id<"unit"> },
 ): void {
   ctx.emit(event, fields);
-  const bytes = encode(event.schema, { kind: event.name, ...fields });
+  const digest = withEncoded(event.schema, { kind: event.name, ...fields }, (it) =>
+    eventDigest(ctx.chain, it),
+  );
   const unit = ctx.need(units, fields.unit);
-  const entry = { cause: ctx.cause, event: eventDigest(ctx.chain, bytes) };
-  ctx.put(units, fields.unit, { ...unit, ...threadAfter(ctx.chain, unit, entry) });
+  const { head, seq } = threadAfter(ctx.chain, unit, { cause: ctx.cause, event: digest });
+  ctx.put(units, fields.unit, { ...unit, head, seq });
 }
 
 /** What a caller may change: the thread grows by `extendThread` alone. */
