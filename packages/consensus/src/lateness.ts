@@ -6,6 +6,8 @@ const LATE_MAX = 250n * MILLISECOND;
 const USUAL = 10n * MILLISECOND;
 /** An interval grows by so many times itself at the most. */
 const LONGER = 3n;
+/** What a leader is told, and its answer, are each written and read once on their way. */
+const WAITS = 4n;
 
 /** The worst delay of this second and of the one before. */
 class Worst {
@@ -55,7 +57,11 @@ export class Lateness {
     this.under = undefined;
   }
 
-  /** What others are forgiven. */
+  /** What a leader is forgiven. */
+  grace(now: Nanos): bigint {
+    return WAITS * this.at(now);
+  }
+
   at(now: Nanos): Nanos {
     const waited = this.under === undefined ? 0n : now - this.under.since;
     const worst = [this.wakes.at(now), this.returns.at(now), waited].reduce((a, b) => (a > b ? a : b));

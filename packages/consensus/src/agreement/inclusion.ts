@@ -7,8 +7,6 @@ import type { OrderPoint } from "../order/order-point.ts";
 import type { Shared } from "../replica-state.ts";
 import type { OpenCut } from "./open-chain.ts";
 
-/** So often something waits for a busy machine between an offer and the proposal that answers it. */
-const WAITS = 4n;
 /** Below every number of a batch. */
 const NOTHING = -1;
 
@@ -60,10 +58,10 @@ export class Inclusion {
     this.delay = shared.state.params.inclusionDelay;
   }
 
-  /** Λ as others are judged by it: an offer and a proposal are each written and read once on their way. */
+  /** P-9: Λ as others are judged by it. */
   get inclusionDelay(): Nanos {
     const { lateness, now } = this.shared.state;
-    return Nanos.of(this.delay + WAITS * lateness.at(now));
+    return Nanos.of(this.delay + lateness.grace(now));
   }
 
   enterView(): void {

@@ -76,8 +76,10 @@ export class Pacemaker {
     if (this.deadline !== undefined) this.deadline = this.after();
   }
 
+  /** P-9: on busy machines a height takes longer, whoever leads. */
   private after(): Nanos {
-    return Nanos.of(this.shared.state.now + this.timeout);
+    const { lateness, now } = this.shared.state;
+    return Nanos.of(now + this.timeout + lateness.grace(now));
   }
 
   viewLeft(): void {

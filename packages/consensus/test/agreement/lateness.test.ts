@@ -53,6 +53,19 @@ describe("a busy machine", () => {
     expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(2_000);
   });
 
+  test("P-9, P-5 keeps its leader where a height takes longer than the timeout, and still leaves a dead one", () => {
+    const cluster = new SmallCluster(4, { delay: 5n * MS, waits: 400n * MS });
+    submitMany(cluster, 200, T0 + 1_000n * MS, 50n * MS);
+    cluster.run(T0 + 6_000n * MS);
+    const node = cluster.at(1);
+    expect(factsOf(node, "viewChange")).toEqual([]);
+    cluster.crash(cluster.at(0));
+    cluster.run(T0 + 10_000n * MS);
+    expect(factsOf(node, "viewChange")).toHaveLength(1);
+    cluster.run(T0 + 20_000n * MS);
+    expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(200);
+  });
+
   test("P-9 counts for 250 ms at the most, since one that was asleep isn't busy", () => {
     expect(lateBy(600_000).at(at(600_000))).toBe(250n * MS);
     // Of thirty-one validators a leader's interval is 62 ms.
