@@ -1,5 +1,6 @@
 export const PACKAGE = "@touchmark/node";
 export * as apiSchemas from "./api/schemas.ts";
+export { blockWrites } from "./chain/block-records.ts";
 export * from "./chain/chain-reader.ts";
 export { type ExecutorOptions, ExecutorThread } from "./chain/executor-thread.ts";
 export type { BlockRecord, LaneStamp, OutcomeRecord } from "./chain/tables.ts";

@@ -13,33 +13,25 @@ interface Pending {
   readonly timer: NodeJS.Timeout;
 }
 
-interface Submission {
-  readonly transactions: readonly Uint8Array[];
-  readonly resolve: (answers: readonly SubmitAnswer[]) => void;
-  readonly reject: (error: unknown) => void;
-}
-
 export interface MessageLinkOptions {
   readonly post: (message: FromApi, moved: ArrayBuffer[]) => void;
   readonly timeoutMs: number;
 }
 
-/** The loop, as the API's thread sees it. What is submitted within one turn goes over in one message. */
+/** The loop, as the API's thread sees it. */
 export class MessageLink implements NodeLink {
   private readonly options: MessageLinkOptions;
   private readonly pending = new Map<number, Pending>();
-  private submissions: Submission[] = [];
   private lastId = 0;
 
   constructor(options: MessageLinkOptions) {
     this.options = options;
   }
 
+  /** N-68: each request by itself, so that no client's answer waits for what another has at the door. */
   submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitAnswer[]> {
-    return new Promise((resolve, reject) => {
-      if (this.submissions.length === 0) setImmediate(() => void this.sendSubmissions());
-      this.submissions.push({ transactions, resolve, reject });
-    });
+    const packed = packList(transactions);
+    return this.call("submit", packed, [packed.buffer]);
   }
 
   held(txid: Txid): Promise<Uint8Array | undefined> {
@@ -83,22 +75,6 @@ export class MessageLink implements NodeLink {
     this.pending.delete(id);
     clearTimeout(pending?.timer);
     return pending;
-  }
-
-  private async sendSubmissions(): Promise<void> {
-    const { submissions } = this;
-    this.submissions = [];
-    try {
-      const packed = packList(submissions.flatMap((it) => it.transactions));
-      const answers = await this.call("submit", packed, [packed.buffer]);
-      let from = 0;
-      for (const { transactions, resolve } of submissions) {
-        resolve(answers.slice(from, from + transactions.length));
-        from += transactions.length;
-      }
-    } catch (error) {
-      for (const { reject } of submissions) reject(error);
-    }
   }
 
   private call<Kind extends CallKind>(

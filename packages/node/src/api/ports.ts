@@ -31,6 +31,7 @@ export interface ChainReads {
     after: Pick<PlacedEvent, "height" | "index"> | undefined,
     limit: number,
   ): Promise<readonly PlacedEvent[]>;
+  receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined;
   transaction(txid: Txid): Promise<FoundTransaction | undefined>;
   /** When each lane saw it, ascending: also of one that is in no block. */
   stamps(txid: Txid): Promise<readonly LaneStamp[]>;

@@ -1,6 +1,8 @@
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
 import { bytesToKey, Height, type Nanos, type Txid } from "@touchmark/core";
-import type { Receipt } from "@touchmark/state";
+import type { Receipt, Transaction } from "@touchmark/state";
+import type { BlockRecord } from "../chain/tables.ts";
+import { FinalTxids } from "./final-txids.ts";
 import type { ChainReads } from "./ports.ts";
 
 /** What somebody who waits for a transaction hears: it is final, it can't come any more, or time is up. */
@@ -19,6 +21,8 @@ interface Waiter {
 const READ_ALL_SHARE = 8;
 /** Certificates that may not be on the disk yet. */
 const CERTIFICATES_KEPT = 64;
+/** Where more heights than this become final at once, their blocks are read only while somebody waits. */
+const UNAWAITED_BLOCKS_MAX = 64;
 
 /** O-2 */
 const VALIDITY_MAX = defaultParams(1).ttl;
@@ -29,6 +33,7 @@ export class Progress {
   private readonly waiters = new Map<string, Set<Waiter>>();
   private readonly certificates = new Map<number, FinalityCertificate>();
   private readonly listeners = new Set<() => void>();
+  private readonly txids = new FinalTxids(VALIDITY_MAX);
   private height: Height;
   private known: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
   /** No waiter is expired by an earlier horizon. */
@@ -69,6 +74,11 @@ export class Progress {
     return since === undefined || since <= validUntil - VALIDITY_MAX;
   }
 
+  /** N-131: false where no final block can have it; else the chain has to be asked. */
+  mayBeFinal(transaction: Pick<Transaction, "txid" | "validUntil">): boolean {
+    return !this.txids.lacks(transaction, this.height);
+  }
+
   certificate(height: Height): Promise<FinalityCertificate | undefined> {
     const own = this.certificates.get(height);
     return own === undefined ? this.chain.finality(height) : Promise.resolve(own);
@@ -101,17 +111,22 @@ export class Progress {
     this.certificates.delete(height - CERTIFICATES_KEPT);
     const before = this.height;
     this.height = height;
-    for (let at = before + 1; at <= height && this.waiting > 0; at++) this.endFinal(Height.of(at));
+    const areFew = height - before <= UNAWAITED_BLOCKS_MAX;
+    for (let at = before + 1; at <= height && (areFew || this.waiting > 0); at++) {
+      const block = this.chain.block(Height.of(at));
+      if (block === undefined) continue;
+      this.txids.add(block);
+      if (this.waiting > 0) this.endFinal(block);
+    }
     this.endExpired();
     for (const listener of this.listeners) listener();
   }
 
   /** Ends when the transaction is final, when its time is over, or after so many milliseconds. */
-  wait(txid: Txid, validUntil: Nanos, ms: number): { readonly ended: Promise<WaitEnd>; cancel(): void } {
+  wait(txid: Txid, validUntil: Nanos, ms: number): Promise<WaitEnd> {
     const key = bytesToKey(txid);
     const waiters = this.waiters.get(key) ?? new Set();
     this.waiters.set(key, waiters);
-    let cancel = (): void => undefined;
     const ended = new Promise<WaitEnd>((resolve) => {
       const timer = setTimeout(() => waiter.end({ kind: "late" }), ms);
       const waiter: Waiter = {
@@ -126,15 +141,13 @@ export class Progress {
       };
       waiters.add(waiter);
       this.waiting++;
-      cancel = () => waiter.end({ kind: "late" });
     });
     if (this.firstExpiry === undefined || validUntil < this.firstExpiry) this.firstExpiry = validUntil;
-    return { ended, cancel };
+    return ended;
   }
 
-  private endFinal(height: Height): void {
+  private endFinal({ height, transactions }: BlockRecord): void {
     const { chain, waiters } = this;
-    const transactions = chain.block(height)?.transactions ?? [];
     const wanted = transactions.map(({ txid }) => bytesToKey(txid)).filter((key) => waiters.has(key));
     if (wanted.length * READ_ALL_SHARE < transactions.length) {
       for (const key of wanted) this.endOne(key, { kind: "final", height, receipt: undefined });

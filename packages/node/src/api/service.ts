@@ -28,6 +28,14 @@ export interface ServiceParts {
 
 type Patience = "received" | "final";
 
+/** What a client has submitted. */
+interface Brought {
+  readonly bytes: Uint8Array;
+  readonly txid: Txid;
+  /** None where the bytes are no transaction. */
+  readonly validUntil: Nanos | undefined;
+}
+
 /** Expired ones that nobody holds any more. */
 const EXPIRED_KEPT = 65_536;
 
@@ -61,58 +69,60 @@ export class Service {
     if (progress.halted !== undefined) throw new Problem("NODE_HALTED", progress.halted);
     if (progress.waiting + transactions.length > limits.waiting) throw busy();
     const lookedAt = progress.finalHeight;
-    const known = await Promise.all(transactions.map((it) => this.finalOf(this.txidOf(it))));
-    const fresh = transactions.filter((_, at) => known[at] === undefined);
-    const answers = fresh.length === 0 ? [] : await this.link.submit(fresh);
-    const told = await Promise.all(
-      fresh.map((bytes, at) => this.tell(bytes, answers[at], { patience, lookedAt })),
-    );
+    const all = transactions.map((bytes) => this.broughtOf(bytes));
+    const known = all.map((it) => this.finalOf(it));
+    const fresh = all.filter((_, at) => known[at] === undefined);
+    const answers = fresh.length === 0 ? [] : await this.link.submit(fresh.map((it) => it.bytes));
+    const told = await Promise.all(fresh.map((it, at) => this.tell(it, answers[at], { patience, lookedAt })));
     let next = 0;
-    return known.map((it) => it ?? told[next++] ?? { ...NOTHING, status: "busy" });
+    return known.map((it) => it ?? told[next++] ?? BUSY);
+  }
+
+  private broughtOf(bytes: Uint8Array): Brought {
+    const transaction = this.decode(bytes);
+    const txid = transaction?.txid ?? toTxid(this.hasher.sha256(bytes));
+    return { bytes, txid, validUntil: transaction?.validUntil };
   }
 
   private tell(
-    bytes: Uint8Array,
+    { txid, validUntil }: Brought,
     answer: SubmitAnswer | undefined,
     { patience, lookedAt }: { readonly patience: Patience; readonly lookedAt: Height },
   ): SubmittedOne | Promise<SubmittedOne> {
-    if (answer === undefined || answer.status === "busy") return { ...NOTHING, status: "busy" };
-    const txid = this.txidOf(bytes);
+    if (answer === undefined || answer.status === "busy") return BUSY;
     if (answer.status === "refused") {
       // Its signature is good, so nobody else's word ends it; and its time is over for everybody.
-      const validUntil = answer.code === "OUTSIDE_WINDOW" ? this.decode(bytes)?.validUntil : undefined;
-      if (validUntil !== undefined && this.progress.isPast(validUntil)) {
-        if (this.progress.coversValidity(validUntil)) return this.expiredOf(txid);
+      if (answer.code === "OUTSIDE_WINDOW" && validUntil !== undefined && this.progress.isPast(validUntil)) {
+        if (this.progress.coversValidity(validUntil))
+          return this.finalOf({ txid, validUntil }) ?? this.expiredOf(txid);
         return { ...NOTHING, txid, status: "refused", failure: failureOf("OUTCOME_GONE") };
       }
       return { ...NOTHING, txid, status: "refused", failure: failureOf(answer.code) };
     }
-    if (patience === "received") return { ...NOTHING, txid, status: "received" };
-    const validUntil = this.decode(bytes)?.validUntil;
-    return validUntil === undefined
+    return patience === "received" || validUntil === undefined
       ? { ...NOTHING, txid, status: "received" }
       : this.await(txid, validUntil, lookedAt);
   }
 
   private async await(txid: Txid, validUntil: Nanos, lookedAt: Height): Promise<SubmittedOne> {
     const { progress, limits } = this;
-    const waiting = progress.wait(txid, validUntil, limits.waitMs);
     // What became final before anybody waited for it is in its block by now.
-    const before = progress.finalHeight === lookedAt ? undefined : await this.finalOf(txid);
-    if (before !== undefined) waiting.cancel();
-    const end = await waiting.ended;
+    const before = progress.finalHeight === lookedAt ? undefined : this.finalOf({ txid, validUntil });
     if (before !== undefined) return before;
+    const end = await progress.wait(txid, validUntil, limits.waitMs);
     if (end.kind === "final" && end.receipt !== undefined) return submittedOf(txid, end.height, end.receipt);
-    const final = await this.finalOf(txid);
+    const final = this.finalOf({ txid, validUntil });
     if (final !== undefined) return final;
     return end.kind === "expired" ? this.expiredOf(txid) : { ...NOTHING, txid, status: "received" };
   }
 
-  /** What became of a transaction whose block is final. */
-  async finalOf(txid: Txid): Promise<Submitted | undefined> {
-    const found = await this.chain.transaction(txid);
-    if (found === undefined || found.height > this.progress.finalHeight) return undefined;
-    return submittedOf(txid, found.height, found.receipt);
+  /** What became of a transaction whose block is final. What doesn't decode was never executed here. */
+  private finalOf({ txid, validUntil }: Pick<Brought, "txid" | "validUntil">): Submitted | undefined {
+    if (validUntil === undefined || !this.progress.mayBeFinal({ txid, validUntil })) return undefined;
+    const found = this.chain.receipt(txid);
+    return found !== undefined && this.isFinal(found)
+      ? submittedOf(txid, found.height, found.receipt)
+      : undefined;
   }
 
   /** O-2: it can't be executed any more, whoever has it still. */
@@ -127,16 +137,13 @@ export class Service {
     return this.expired.has(bytesToKey(txid));
   }
 
-  isFinal({ height }: FoundTransaction): boolean {
+  isFinal({ height }: Pick<FoundTransaction, "height">): boolean {
     return height <= this.progress.finalHeight;
-  }
-
-  private txidOf(bytes: Uint8Array): Txid {
-    return toTxid(this.hasher.sha256(bytes));
   }
 }
 
 const NOTHING = { txid: undefined, height: undefined, failure: undefined } as const;
+const BUSY: SubmittedOne = { ...NOTHING, status: "busy" };
 
 function submittedOf(txid: Txid, height: Height, receipt: Receipt): Submitted {
   const code = receipt.refusal?.code;

@@ -1,6 +1,7 @@
 import type { LaneBatch } from "@touchmark/consensus";
 import { bytesToKey, type Height, must, type Txid, toId } from "@touchmark/core";
-import { type Receipt, receiptSchema, registry, type Write } from "@touchmark/state";
+import { type AppliedBlock, type Receipt, receiptSchema, registry, type Write } from "@touchmark/state";
+import { linksOf } from "./links.ts";
 import {
   type BlockRecord,
   decodeRecord,
@@ -8,6 +9,7 @@ import {
   keyIn,
   type LaneStamp,
   pieceKeys,
+  pieceWrites,
   type RecordSource,
   recordIn,
   tables,
@@ -18,10 +20,24 @@ import {
 
 export const receiptRecord = { name: "receipt", value: receiptSchema(registry) };
 
-export function placeWrites(
-  { height, transactions }: BlockRecord,
-  receipts: readonly Receipt[],
+/** An executed block, with all that leads to what it has. */
+export function blockWrites(
+  block: BlockRecord,
+  contents: readonly Uint8Array[],
+  { receipts, encodedReceipts }: AppliedBlock,
 ): readonly Write[] {
+  const { height } = block;
+  return [
+    writeIn(tables.blocks, height, block),
+    ...pieceWrites(tables.contents, height, contents),
+    ...pieceWrites(tables.receipts, height, encodedReceipts),
+    ...placeWrites(block, receipts),
+    ...threadWrites(height, receipts),
+    ...linksOf(receipts.flatMap((it) => it.events)).map((it) => writeIn(tables.links, it, it.thing)),
+  ];
+}
+
+function placeWrites({ height, transactions }: BlockRecord, receipts: readonly Receipt[]): readonly Write[] {
   let index = 0;
   return receipts.flatMap((receipt, at) => {
     if (receipt.kind !== "transaction") return [];
@@ -31,7 +47,7 @@ export function placeWrites(
 }
 
 /** U-1: whatever has a field `unit` happened to that unit. */
-export function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Write[] {
+function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Write[] {
   let index = 0;
   return receipts.flatMap(({ events }, receipt) =>
     events.flatMap(({ unit }, at) => {

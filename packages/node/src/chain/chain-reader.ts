@@ -220,6 +220,14 @@ export class ChainReader {
     return found && { height, index, time, ...found, stamps: await this.stamps(txid) };
   }
 
+  /** What a transaction came to, and no more: its stamps take many times as long. */
+  receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined {
+    const place = recordIn(this.source, tables.places, txid);
+    if (place === undefined) return undefined;
+    const bytes = unlessGone(() => itemIn(this.source, tables.receipts, place.height, place.receipt));
+    return bytes && { height: place.height, receipt: this.receiptOf(bytes) };
+  }
+
   /** The bytes of a transaction that is in a block. */
   content(txid: Txid): Uint8Array | undefined {
     const place = recordIn(this.source, tables.places, txid);

@@ -10,19 +10,10 @@ import { type AppliedBlock, chainSpace, ONLY_KEY, StateStore, viewOf, type Write
 import { NodeError } from "../errors.ts";
 import { LevelStore } from "../storage/level-store.ts";
 import { openState } from "../storage/open-state.ts";
-import { placeWrites, removalOf, stampWrites, threadWrites } from "./block-records.ts";
+import { blockWrites, removalOf, stampWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { beginEarlier, dropEnded, earlierWrites, endEarlier } from "./earlier-leaves.ts";
-import { linksOf } from "./links.ts";
-import {
-  type BlockRecord,
-  firstIn,
-  type OutcomeRecord,
-  pieceWrites,
-  recordIn,
-  tables,
-  writeIn,
-} from "./tables.ts";
+import { type BlockRecord, firstIn, type OutcomeRecord, recordIn, tables, writeIn } from "./tables.ts";
 
 export interface ChainStoreOptions {
   readonly path: string;
@@ -115,15 +106,8 @@ export class ChainStore implements ArchiveShelf {
       ...this.pending,
       ...(this.keepsHistory ? earlierWrites(this.store, height, applied.writes) : this.endOfHistory),
       ...this.setChange(outcome),
-      writeIn(tables.blocks, height, block),
       writeIn(tables.outcomes, height, outcome),
-      ...pieceWrites(tables.contents, height, contents),
-      ...pieceWrites(tables.receipts, height, applied.encodedReceipts),
-      ...placeWrites(block, applied.receipts),
-      ...threadWrites(height, applied.receipts),
-      ...linksOf(applied.receipts.flatMap((it) => it.events)).map((it) =>
-        writeIn(tables.links, it, it.thing),
-      ),
+      ...blockWrites(block, contents, applied),
     ]);
     this.pending = [];
     this.endOfHistory = [];

@@ -135,9 +135,9 @@ class Service {
       case "prove": {
         const { head, leaf, proof } = executor.prove(request.key);
         const bytes = encode(stateProof, proof);
-        reply({ kind: "proven", height: head.height, stateRoot: head.root, value: leaf, proof: bytes }, [
-          bytes,
-        ]);
+        // A leaf shares its memory with others, all of which would be sent along.
+        const value = leaf && new Uint8Array(leaf);
+        reply({ kind: "proven", height: head.height, stateRoot: head.root, value, proof: bytes }, [bytes]);
         break;
       }
       case "serve": {

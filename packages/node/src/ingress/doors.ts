@@ -9,7 +9,7 @@ export interface Outside {
 
 /** Whoever waits outside for so long may come again; a node that hands on for others doesn't wait much longer (N-67). */
 const OUTSIDE_MAX = 1_500n * MILLISECOND;
-/** Behind its own that has waited for so long nothing else of a sender begins to: it hears at once that it may come again. */
+/** Behind what has waited for so long nothing else begins to: its sender hears at once that it may come again. */
 const SHUT_AFTER = OUTSIDE_MAX / 2n;
 const DOOR_BYTES_MAX = 1_024 * 1_024;
 /** And as much again for small ones of senders that have hardly any there. */
@@ -41,7 +41,9 @@ class Door {
   put(txid: string, outside: Outside): boolean {
     const { line, bytes } = outside.item;
     const own = this.lines.get(line) ?? new Set();
-    const [first = ""] = own;
+    // A new line stands behind those that have had no turn yet.
+    const [ahead = line] = own.size === 0 ? this.fresh : [];
+    const [first = ""] = this.lines.get(ahead) ?? [];
     const since = this.waiting.get(first)?.since ?? outside.since;
     if (outside.since - since > SHUT_AFTER) return false;
     const isLittle = own.size < FEW && bytes.length <= SMALL_BYTES;

@@ -21,6 +21,7 @@ function readsOf(chain: ChainReads): ChainReads {
     receipts: (height) => chain.receipts(height),
     events: (height, from) => chain.events(height, from),
     thread: (unit, after, limit) => chain.thread(unit, after, limit),
+    receipt: (txid) => chain.receipt(txid),
     transaction: (txid) => chain.transaction(txid),
     stamps: (txid) => chain.stamps(txid),
     finality: (height) => chain.finality(height),

@@ -1,4 +1,4 @@
-import { bytesToKey, Nanos, toTxid } from "@touchmark/core";
+import { bytesToKey, MILLISECOND, Nanos, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import { Doors, STRANGERS } from "../../src/ingress/doors.ts";
@@ -11,19 +11,24 @@ interface Brought {
   readonly number?: number;
   readonly size?: number;
   readonly isKnown?: boolean;
+  readonly afterMs?: bigint;
 }
 
 /** Brings a transaction that names this sender; false where there is no room. */
 function bring(
   doors: Doors,
   sender: number,
-  { number = 0, size = SMALL, isKnown = true }: Brought = {},
+  { number = 0, size = SMALL, isKnown = true, afterMs = 0n }: Brought = {},
 ): boolean {
   const bytes = new Uint8Array(size).fill(sender).fill(number, 0, 1);
   const txid = toTxid(nativeHasher.sha256(bytes));
   const line = isKnown ? `${sender}` : STRANGERS;
   const item = incomingOf({ bytes, txid, origin: "client", line, from: undefined });
-  return doors.put("clients", bytesToKey(txid), { item, isKnown, since: SINCE });
+  return doors.put("clients", bytesToKey(txid), {
+    item,
+    isKnown,
+    since: Nanos.of(SINCE + afterMs * MILLISECOND),
+  });
 }
 
 /** Who is let in, one after the other. */
@@ -72,4 +77,13 @@ test("N-68 what others forge in a sender's name costs it no turn", () => {
   letIn(doors, 200);
   doors.giveBack("clients", "33");
   expect(letIn(doors, 2)).toContain(33);
+});
+
+test("N-68 a new sender hears at once that the node is busy where others have waited long for a first turn", () => {
+  const doors = new Doors();
+  for (const number of [0, 1]) bring(doors, 1, { number });
+  expect(bring(doors, 2, { afterMs: 751n })).toBe(false);
+  // Who has had a turn, and waits with more, keeps nobody out.
+  letIn(doors, 1);
+  expect(bring(doors, 2, { afterMs: 751n })).toBe(true);
 });
