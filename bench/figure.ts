@@ -16,8 +16,10 @@ export interface FigureKind {
   readonly unit: Unit;
   /** What the floor does: the least that the work could cost, measured in the same run. */
   readonly floorIs: string;
-  /** The floor is another figure of ours, or a count: what changes is told by the value, and not by the ratio. */
+  /** The floor is another figure of ours, or a count: what changes is told by the value, unless a ratio is asked for. */
   readonly isOurs?: boolean;
+  /** A share of what was counted: of several runs it is their mean, since a median would hide what one of them found. */
+  readonly isCounted?: boolean;
   readonly target?: Target;
 }
 

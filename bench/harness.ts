@@ -124,3 +124,8 @@ export function median(figures: readonly number[]): number {
   const upper = must(sorted[sorted.length >> 1], "the upper middle");
   return sorted.length % 2 === 1 ? upper : (upper + must(sorted[(sorted.length >> 1) - 1], "the lower")) / 2;
 }
+
+/** Where what is rare counts too. */
+export function mean(values: readonly number[]): number {
+  return values.reduce((sum, it) => sum + it, 0) / values.length;
+}

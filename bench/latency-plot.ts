@@ -1,8 +1,9 @@
 import type { Figure } from "./figure.ts";
+import { SHARES } from "./net/saturation.ts";
 
 /** What a client waits at which part of the most that a network does: milliseconds upwards, by powers of ten. */
 const [WIDTH, HEIGHT, LEFT, RIGHT, BOTTOM] = [900, 260, 60, 230, 30] as const;
-const PERCENTS = [25, 50, 75] as const;
+const PERCENTS = SHARES.map((share) => 100 * share);
 const COLOURS = ["#1565c0", "#ef6c00", "#2e7d32", "#8e24aa"] as const;
 
 interface Point {

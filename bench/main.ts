@@ -3,7 +3,7 @@ import { assertNativeCrypto } from "@touchmark/core/native";
 import { comparison } from "./compare.ts";
 import type { Bench, Figure, Measured } from "./figure.ts";
 import { drawFlame } from "./flame.ts";
-import { median } from "./harness.ts";
+import { mean, median } from "./harness.ts";
 import { htmlReport } from "./html-report.ts";
 import { thisMachine } from "./machine.ts";
 import { HELP, type Options, parseOptions } from "./options.ts";
@@ -32,12 +32,13 @@ async function runBench(bench: Bench, options: Options): Promise<readonly Figure
   }
   return bench.kinds.map((kind, at) => {
     const all = runs.map((run) => must(run[at], kind.bench));
+    const middle = kind.isCounted === true ? mean : median;
     return {
       ...kind,
-      value: median(all.map((it) => it.value)),
-      floor: median(all.map((it) => it.floor)),
+      value: middle(all.map((it) => it.value)),
+      floor: middle(all.map((it) => it.floor)),
       // Each run beside its own floor: between two runs the machine may have become another one.
-      ratio: median(all.map((it) => it.value / it.floor)),
+      ratio: middle(all.map((it) => it.value / it.floor)),
     };
   });
 }

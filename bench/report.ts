@@ -56,7 +56,7 @@ export function jsonReport(facts: RunFacts, writeLine: WriteLine): Report {
         cpu: facts.cpu,
         seed: facts.seed,
         settings: settingsOf(facts, figure),
-        ...(figure.isOurs === true && { compare: "value" }),
+        ...(figure.isOurs === true && figure.target?.of !== "ratio" && { compare: "value" }),
       };
       writeLine(JSON.stringify(line));
     },

@@ -22,12 +22,11 @@ import {
   type Prng,
   SECOND,
   Seq,
-  type Signer,
   toId,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { LevelStore, type TransactionVerdict, VerifierPool } from "@touchmark/node";
+import { blockWrites, LevelStore, type TransactionVerdict, VerifierPool } from "@touchmark/node";
 import {
   Engine,
   envelopeSchema,
@@ -38,8 +37,8 @@ import {
   type Write,
 } from "@touchmark/state";
 import { accountLeaves, CHAIN_ID, chainLeaves, drawAccounts } from "../micro/ledger.ts";
-import { drawSigner } from "../micro/signed.ts";
 import { makeFolder, removeFolder } from "../temporary.ts";
+import { Senders } from "./senders.ts";
 
 /** What a block goes through, in this order. */
 export const STAGES = ["verify", "order", "execute", "tree", "durable"] as const;
@@ -91,7 +90,7 @@ interface Parts {
   readonly state: StateStore;
   /** One behind the other. */
   readonly ids: Uint8Array;
-  readonly senders: readonly Signer[];
+  readonly senders: Senders;
   /** From one who sends to the next. */
   readonly stride: number;
 }
@@ -103,11 +102,11 @@ function write(state: StateStore, leaves: readonly Write[]): void {
 }
 
 /** A state with these accounts. Those who send are spread among them evenly. */
-async function fill(prng: Prng, store: LevelStore, { accounts }: ChainSizes, senders: readonly Signer[]) {
+async function fill(prng: Prng, store: LevelStore, { accounts }: ChainSizes, senders: Senders) {
   const state = StateStore.begin(chain, store, []);
   const ids = new Uint8Array(ID_BYTES * accounts);
   const stride = Math.floor(accounts / senders.length);
-  const signerOf = (account: number) => (account % stride === 0 ? senders[account / stride] : undefined);
+  const signerOf = (account: number) => (account % stride === 0 ? senders.at(account / stride) : undefined);
   for (let from = 0; from < accounts; from += ACCOUNTS_AT_ONCE) {
     const drawn = drawAccounts(prng, Math.min(ACCOUNTS_AT_ONCE, accounts - from));
     const some = drawn.map((it, i) => ({ ...it, key: signerOf(from + i)?.publicKey ?? it.key }));
@@ -120,7 +119,7 @@ async function fill(prng: Prng, store: LevelStore, { accounts }: ChainSizes, sen
   return { state, ids, stride };
 }
 
-/** A ledger on disk, with all of a node between a client's bytes and a durable block but the network. */
+/** A ledger on disk, from a client's bytes to a block as a node stores it: no network, no log, no archive of lanes. */
 export class BenchChain {
   /** Since it was last set to zero. */
   readonly ms = new Map<Stage, number>();
@@ -158,7 +157,7 @@ export class BenchChain {
   }
 
   static async begin(prng: Prng, sizes: ChainSizes, threads: number): Promise<BenchChain> {
-    const senders = Array.from({ length: sizes.senders }, () => drawSigner(prng, "ed25519"));
+    const senders = new Senders(prng, sizes.senders);
     const folder = makeFolder();
     const store = await LevelStore.open({ path: join(folder, "chain"), keepsLeaves: true });
     const onFailure = (error: unknown) => assert(false, `${error}`);
@@ -217,7 +216,7 @@ export class BenchChain {
         const to = toId("acct", copyBytes(ids, start, start + ID_BYTES));
         return { kind: "pay.transfer", to, currency: "EUR", amount: Amount.of(1) } as const;
       });
-      const signer = must(senders[turn], "a sender");
+      const signer = must(senders.at(turn), "a sender");
       const content = { chainId: CHAIN_ID, for: undefined, at, validUntil, ops: payments };
       return signTransaction(envelope, nativeHasher, signer, content);
     });
@@ -253,10 +252,16 @@ export class BenchChain {
       applied.receipts.every((it) => it.refusal === undefined),
       "every payment succeeds",
     );
-    const records = [...contents, ...applied.encodedReceipts].map((value, i) => {
-      return { key: Uint8Array.of(0x80, 0x02, height >> 8, height, i >> 16, i >> 8, i), value };
+    const record = { ...block, digest: ZERO_DIGEST, parentBlockHash: ZERO_DIGEST, horizon, transactions };
+    const records = this.timed("durable", () => {
+      const beside = blockWrites(
+        record,
+        inOrder.map((it) => it.content),
+        applied,
+      );
+      this.parts.state.write(applied, beside);
+      return beside;
     });
-    this.timed("durable", () => this.parts.state.write(applied, records));
     return [...applied.writes, ...records];
   }
 

@@ -8,7 +8,7 @@ import { type Handled, ReplicaCluster } from "../replica-cluster.ts";
  * others are ordered. What counts is work, and not waiting.
  */
 export interface Costs {
-  /** Of one signature, in nanoseconds. Whoever signs a message pays as much as who checks it. */
+  /** Of one signature, in nanoseconds: paid for each message that a replica is given, and for each transaction. */
   readonly signature: number;
   /** Of executing and storing one transaction. */
   readonly execution: number;

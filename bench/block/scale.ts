@@ -3,14 +3,14 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { must, type Prng } from "@touchmark/core";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
-import { median } from "../harness.ts";
+import { mean } from "../harness.ts";
 import { signatureNanos } from "../verifying.ts";
 import { BenchChain } from "./bench-chain.ts";
 import { busyNanos } from "./busy-validators.ts";
 import type { KeysAnswer, KeysPlan } from "./keys-process.ts";
 import { nextBlock } from "./next-block.ts";
 
-/** What a transaction costs as things grow: the state, the set of validators, and the chain. */
+/** What a transaction costs as things grow: the state, the set of validators, and the chain. Means, since pauses grow too. */
 const KEYS = [10_000, 100_000, 1_000_000, 10_000_000] as const;
 /** Design 5 asks for no more: what lies beyond is shown, and not judged. */
 const JUDGED_KEYS_MAX = 1_000_000;
@@ -39,6 +39,7 @@ function besideSmallest(values: readonly number[]): readonly Measured[] {
 /** A ledger of so many keys in a process of its own: no other's memory or caches are in its way. */
 class Ledger {
   readonly nanos: number[] = [];
+  readonly wholeNanos: number[] = [];
   megabytes = 0;
   private readonly child;
   /** What it answers then: nothing. */
@@ -58,8 +59,9 @@ class Ledger {
   async turn(): Promise<void> {
     const answer = this.answered();
     this.child.send("next");
-    const { nanos, megabytes } = await answer;
+    const { nanos, wholeNanos, megabytes } = await answer;
     this.nanos.push(nanos);
+    this.wholeNanos.push(wholeNanos);
     this.megabytes = megabytes;
   }
 
@@ -85,7 +87,8 @@ async function measureKeys({ prng, plan, isTiny }: Context): Promise<readonly Me
   }
   const least = must(ledgers[0], "the smallest").megabytes;
   return [
-    ...besideSmallest(ledgers.map((it) => median(it.nanos))),
+    ...besideSmallest(ledgers.map((it) => mean(it.nanos))),
+    ...besideSmallest(ledgers.map((it) => mean(it.wholeNanos))),
     ...ledgers.slice(1).map((it) => ({ value: it.megabytes, floor: least })),
   ];
 }
@@ -117,7 +120,7 @@ async function smallChain(prng: Prng, transactions: number): Promise<BenchChain>
 async function measureHeights({ prng, plan, isTiny }: Context): Promise<Measured> {
   const many = isTiny ? BLOCK_TINY : BLOCK;
   const chain = await smallChain(prng, many);
-  const measure = () => median(Array.from({ length: 4 * plan.runs }, () => nextBlock(chain, prng, many)));
+  const measure = () => mean(Array.from({ length: 4 * plan.runs }, () => nextBlock(chain, prng, many)));
   // The first blocks warm it up.
   measure();
   const floor = measure();
@@ -137,10 +140,13 @@ function kindOf(bench: string, floorIs: string): FigureKind {
 export const scaleBenches: readonly Bench[] = [
   {
     kinds: [
-      ...KEYS.map((keys, at) => ({
-        ...kindOf(`keys-${keys}`, at === 0 ? BY_ITSELF : `with ${KEYS[0]} keys`),
-        ...(at > 0 && keys <= JUDGED_KEYS_MAX && { target: FLAT }),
-      })),
+      // What the state can have a part in; and all that a transaction costs, with its signature.
+      ...["", ".whole"].flatMap((part) =>
+        KEYS.map((keys, at) => ({
+          ...kindOf(`keys-${keys}${part}`, at === 0 ? BY_ITSELF : `with ${KEYS[0]} keys`),
+          ...(at > 0 && keys <= JUDGED_KEYS_MAX && { target: FLAT }),
+        })),
+      ),
       ...KEYS.slice(1).map((keys) => ({
         bench: `scale.keys-${keys}.memory`,
         unit: "MB" as const,

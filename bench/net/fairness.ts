@@ -74,8 +74,9 @@ async function measureReal({ inputs, isTiny, runsOfOnce }: Context): Promise<rea
     // A machine that has become slower meanwhile isn't flooded: the pairs would wait for that alone.
     const steady = new Steady(load, most / 2, STEADY_EVERY_MS, most / 2);
     const loaded = await measureGap(load, HALF_LOAD_GAP_MS, pairs);
+    const sent = steady.sentRate;
     await steady.stop();
-    return [...unloaded, loaded];
+    return [...unloaded, loaded, { value: sent, floor: most }];
   } finally {
     await load.stop();
   }
@@ -103,8 +104,9 @@ function turnedKind(name: string, isJudged: boolean): FigureKind {
   const kind = {
     bench: `fairness.${name}`,
     unit: "%" as const,
-    floorIs: "one pair of all that were sent",
+    floorIs: "one pair of a run",
     isOurs: true,
+    isCounted: true,
   };
   return isJudged ? { ...kind, target: NEARLY_NONE } : kind;
 }
@@ -116,9 +118,16 @@ export const fairnessBenches: readonly Bench[] = [
       ...GAPS_MS.map((gap) => turnedKind(`apart-${gap}ms`, gap >= 5)),
       turnedKind(`apart-${HALF_LOAD_GAP_MS}ms-half-load`, true),
       {
+        bench: "fairness.half-load.sent",
+        unit: "tx/s",
+        floorIs: "the most that it did before",
+        isOurs: true,
+      },
+      {
         bench: "fairness.hostile-leader",
         unit: "%",
         floorIs: "what it gets where leaders order",
+        isCounted: true,
         target: { of: "value", most: 0 },
       },
     ],

@@ -25,10 +25,10 @@ const SHAPES: readonly Shape[] = [
   { name: "large-op", ops: 1, make: (load) => (number) => load.place(number) },
 ];
 /** Of the most that the network does. */
-const SHARES = [0.25, 0.5, 0.75] as const;
+export const SHARES = [0.25, 0.5, 0.75, 0.9, 1] as const;
 const BEYOND = 3;
-/** For so many times as long: what waits at a node's door is refused after some seconds only (N-68). */
-const LONGER = 3;
+/** For so many times as long: what waits at a node's door is refused after seconds (N-68), and blocks come in lumps. */
+const LONGER = 6;
 /** What is judged is looked at for so many times as long: one in a hundred is to be more than the latest of all. */
 const JUDGED_LONGER = 10;
 const OFFER_MS_TINY = 200;
@@ -70,7 +70,7 @@ async function measureShape(
   }
   const beyond = await offer(load, {
     rate: BEYOND * most,
-    ms: LONGER * ms,
+    ms: (isTiny ? 1 : LONGER) * ms,
     make,
     isPatient: false,
   });

@@ -20,6 +20,10 @@ export const FIGURE_NAMES = [
   "scale.keys-100000",
   "scale.keys-1000000",
   "scale.keys-10000000",
+  "scale.keys-10000.whole",
+  "scale.keys-100000.whole",
+  "scale.keys-1000000.whole",
+  "scale.keys-10000000.whole",
   "scale.keys-100000.memory",
   "scale.keys-1000000.memory",
   "scale.keys-10000000.memory",
@@ -44,7 +48,7 @@ export const FIGURE_NAMES = [
   "net.idle.cpu",
   ...["one-op", "8-ops", "64-ops", "large-op"].flatMap((shape) => [
     `net.${shape}.most`,
-    ...[25, 50, 75].flatMap((share) => {
+    ...[25, 50, 75, 90, 100].flatMap((share) => {
       const parts = ["p50", "p99", ...(shape === "one-op" && share === 50 ? ["loop-delay-p99"] : [])];
       return parts.map((part) => `net.${shape}.at-${share}-percent.${part}`);
     }),
@@ -62,6 +66,7 @@ export const FIGURE_NAMES = [
   "fairness.apart-5ms",
   "fairness.apart-25ms",
   "fairness.apart-25ms-half-load",
+  "fairness.half-load.sent",
   "fairness.hostile-leader",
   "soak.finality.p50",
   "soak.finality.p99",

@@ -11,6 +11,12 @@ test("bench runs whole blocks and four real processes, and prints and draws ever
   const figures = await runBench(...SUITES, "--tiny", "--html", page);
   expect(figures.map((it) => it.bench)).toEqual(FIGURE_NAMES);
   for (const { bench, value } of figures) expect(value, bench).toBeGreaterThanOrEqual(0);
+  // Of a tiny run a count or a tick of the kernel may be none; these never are.
+  const worked = figures.filter(({ bench }) =>
+    /^(envelope|scale)\.|-core$|\.most$|\.p50$|validators$/.test(bench),
+  );
+  expect(worked.length).toBeGreaterThan(40);
+  for (const { bench, value, floor } of worked) expect(Math.min(value, floor), bench).toBeGreaterThan(0);
   const drawn = readFileSync(page, "utf8");
   for (const name of FIGURE_NAMES) expect(drawn).toContain(`>${name}<`);
   expect(drawn).toMatch(/<polyline.*one-op p50 of \d+ tx\/s/s);

@@ -178,7 +178,7 @@ describe("the bench runs, whatever its timings", () => {
     const line = { unit: "ns", floor: 1, compare: "value" };
     const lines = (keys: number, share: number) => [
       // All became cheaper by as much: the ratio to the smallest has risen, and nothing is worse.
-      JSON.stringify({ ...line, bench: "scale.keys", value: keys, ratio: 100 / keys }),
+      JSON.stringify({ ...line, bench: "scale.validators", value: keys, ratio: 100 / keys }),
       JSON.stringify({ ...line, bench: "fairness.apart", unit: "%", value: share, ratio: share }),
     ];
     const folder = folderOf({
@@ -187,7 +187,7 @@ describe("the bench runs, whatever its timings", () => {
     });
     const { code, out } = bench("compare", join(folder, "before.json"), join(folder, "after.json"));
     expect(code).toBe(0);
-    expect(out).toMatch(/scale\.keys +100\.00 +40\.00 +-60 % {2}better by its value in ns/);
+    expect(out).toMatch(/scale\.validators +100\.00 +40\.00 +-60 % {2}better by its value in ns/);
     expect(out).toMatch(/fairness\.apart .* 0 % {2}by its value in %$/m);
   });
 
