@@ -19,9 +19,11 @@ function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
     try {
       // A Buffer lies outside the heap already, where native code reads it: an array of ours would have to move.
       return verify(digest, Buffer.from(message), keys.get(publicKey), Buffer.from(signature));
-    } catch {
-      // OpenSSL throws where the key is no point of the curve.
-      return false;
+    } catch (error) {
+      // OpenSSL throws where the key is no point of the curve. What else goes wrong is this machine's, and no verdict.
+      if (error instanceof Error && "code" in error && String(error.code).startsWith("ERR_OSSL_"))
+        return false;
+      throw error;
     }
   };
 }

@@ -27,6 +27,8 @@ class Door {
   /** Lines that have had no turn yet, and those that have; the one whose turn is next stands first. */
   private readonly fresh = new Set<string>();
   private readonly served = new Set<string>();
+  /** The fresh ones, but for those that were given a turn back: what a forger brings must shut nobody out. */
+  private readonly untried = new Set<string>();
   /** How many of the last turns were for lines that had had none. */
   private freshInARow = 0;
   private bytes = 0;
@@ -42,7 +44,7 @@ class Door {
     const { line, bytes } = outside.item;
     const own = this.lines.get(line) ?? new Set();
     // A new line stands behind those that have had no turn yet.
-    const [ahead = line] = own.size === 0 ? this.fresh : [];
+    const [ahead = line] = own.size === 0 ? this.untried : [];
     const [first = ""] = this.lines.get(ahead) ?? [];
     const since = this.waiting.get(first)?.since ?? outside.since;
     if (outside.since - since > SHUT_AFTER) return false;
@@ -50,7 +52,7 @@ class Door {
     if (this.bytes + bytes.length > (isLittle ? 2 * DOOR_BYTES_MAX : DOOR_BYTES_MAX)) return false;
     this.bytes += bytes.length;
     this.waiting.set(txid, outside);
-    if (own.size === 0) this.fresh.add(line);
+    if (own.size === 0) for (const lines of [this.fresh, this.untried]) lines.add(line);
     this.lines.set(line, own.add(txid));
     return true;
   }
@@ -62,7 +64,7 @@ class Door {
     const own = must(this.lines.get(line), "the line of whoever waits");
     own.delete(key);
     if (own.size > 0) return;
-    for (const lines of [this.lines, this.fresh, this.served]) lines.delete(line);
+    for (const lines of [this.lines, this.fresh, this.served, this.untried]) lines.delete(line);
   }
 
   /**
@@ -73,7 +75,7 @@ class Door {
     const isFresh = this.freshInARow * this.served.size < this.fresh.size;
     this.freshInARow = isFresh ? this.freshInARow + 1 : 0;
     const [line = STRANGERS] = isFresh ? this.fresh : this.served;
-    for (const lines of [this.fresh, this.served]) lines.delete(line);
+    for (const lines of [this.fresh, this.served, this.untried]) lines.delete(line);
     this.served.add(line);
     const [txid = ""] = this.lines.get(line) ?? [];
     return must(this.waiting.get(txid), "somebody whose turn it is");

@@ -83,7 +83,8 @@ test("N-68 a new sender hears at once that the node is busy where others have wa
   const doors = new Doors();
   for (const number of [0, 1]) bring(doors, 1, { number });
   expect(bring(doors, 2, { afterMs: 751n })).toBe(false);
-  // Who has had a turn, and waits with more, keeps nobody out.
+  // Who has had a turn, and waits with more, keeps nobody out; nor do forgeries in its name.
   letIn(doors, 1);
+  doors.giveBack("clients", "1");
   expect(bring(doors, 2, { afterMs: 751n })).toBe(true);
 });
