@@ -156,6 +156,20 @@ test("N-126 N-123 whatever is listed can be shown, proven by the genesis; and a 
   expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(8);
 });
 
+test("RP-1 the maker of the story is known for one order and one inspector, and for nothing as a buyer", async () => {
+  const { out } = await inProcess("participant", "reputation", "mia", "--json");
+  const none = { completed: 0, late: 0, disputed: 0, ruledAgainst: 0, passed: 0, failed: 0 };
+  expect(
+    out
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line)),
+  ).toEqual([
+    { side: "maker", ...none, completed: 1, passed: 1 },
+    { side: "buyer", ...none },
+  ]);
+});
+
 test("N-126 a unit that is built into another stands in its thread, with a story of its own", async () => {
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--json");
   const [part, whole] = listed.out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it).id]));

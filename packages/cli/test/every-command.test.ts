@@ -114,7 +114,13 @@ function whole(sample: string): string {
 /** Everything else that asks a node. */
 const ASKING = [
   ...["status", "block", "block 1", "validators", "peers", "clocks", "events", "proof get EUR"],
-  ...["pay balance mine", "participant show mine", "currency show EUR", `tx get ${"ab".repeat(32)}`],
+  ...[
+    "pay balance mine",
+    "participant show mine",
+    "participant reputation mine",
+    "currency show EUR",
+    `tx get ${"ab".repeat(32)}`,
+  ],
   ...Object.keys(LISTINGS).map((noun) => `${noun} list`),
 ];
 

@@ -29,6 +29,7 @@ import {
   OPS_MAX,
   participants,
   registry,
+  reputations,
   stateProof,
   validators,
 } from "@touchmark/state";
@@ -166,6 +167,13 @@ export const balancesAnswer = tuple({
   next: optional(text(1, CURSOR_MAX)),
 });
 export type BalancesAnswer = ValueOf<typeof balancesAnswer>;
+
+export const reputationAnswer = tuple({
+  id: participants.key,
+  maker: reputations.value,
+  buyer: reputations.value,
+});
+export type ReputationAnswer = ValueOf<typeof reputationAnswer>;
 
 export const validatorsAnswer = tuple({
   epoch: Epoch.schema,

@@ -187,6 +187,17 @@ export class Api {
     return answer;
   }
 
+  /** RP-1 */
+  async reputation(
+    id: Id<"acct">,
+    { signal, ...query }: CallOptions & AsOfOptions = {},
+  ): Promise<answers.ReputationAnswer> {
+    const path = `/v1/participants/${idToText("acct", id)}/reputation`;
+    const answer = await this.json(answers.reputationAnswer, { path, query, signal });
+    if (!equalBytes(answer.id, id)) throw this.malformed("another participant");
+    return answer;
+  }
+
   async balances(
     account: Id<"acct">,
     { signal, ...query }: PageOptions & AsOfOptions = {},

@@ -50,6 +50,8 @@ export * from "./machines/materials/records.ts";
 export { offers, orders } from "./machines/orders/records.ts";
 export { moneyViolations } from "./machines/payments/invariants.ts";
 export * from "./machines/payments/records.ts";
+export { NO_REPUTATION } from "./machines/reputation/counters.ts";
+export { reputations, type Side } from "./machines/reputation/records.ts";
 export { rfqViolations } from "./machines/rfqs/invariants.ts";
 export { bids, rfqs } from "./machines/rfqs/records.ts";
 export { commitmentOf } from "./machines/rfqs/sealed.ts";

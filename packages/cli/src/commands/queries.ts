@@ -165,6 +165,19 @@ export function addAccountCommands(nouns: ReadonlyMap<string, Command>, sessionO
     });
   if (balanceCommand !== undefined) withExample(balanceCommand, "pay balance", "pay balance acct1…");
 
+  const reputation = nouns
+    .get("participant")
+    ?.command("reputation <account>")
+    .description("what a participant is known for: each number counts legal persons")
+    .option(...AS_OF)
+    .action(async (text: string, { height }: AsOf, command: Command) => {
+      const session = sessionOf(command);
+      const known = await session.api.reputation(await accountOf(session, text), asOf(height));
+      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...known[side] }));
+      session.out.list(["side", ...Object.keys(known.maker)], rows, "nothing");
+    });
+  if (reputation !== undefined) withExample(reputation, "participant reputation acct1…");
+
   const show = nouns
     .get("participant")
     ?.command("show <account>")

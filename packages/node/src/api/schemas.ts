@@ -30,6 +30,7 @@ import {
   participants,
   proposals,
   registry,
+  reputations,
   stateProof,
   validators,
 } from "@touchmark/state";
@@ -164,6 +165,11 @@ export function recordOf<K, V>({ key, value }: Keyspace<K, V>) {
 }
 
 export const participantAnswer = recordOf(participants);
+export const reputationAnswer = tuple({
+  id: participants.key,
+  maker: reputations.value,
+  buyer: reputations.value,
+});
 export const participantList = pageOf(participantAnswer);
 export const proposalAnswer = recordOf(proposals);
 export const proposalList = pageOf(proposalAnswer);

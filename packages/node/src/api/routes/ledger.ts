@@ -1,5 +1,14 @@
 import { concatBytes, encode, hexToBytes, type Id, idFromText, idSchema, isRejection } from "@touchmark/core";
-import { balances, currencies, keys, participants, proposals } from "@touchmark/state";
+import {
+  balances,
+  currencies,
+  keys,
+  NO_REPUTATION,
+  participants,
+  proposals,
+  reputations,
+  type Side,
+} from "@touchmark/state";
 import { leafPage, type PageAsk } from "../leaf-pages.ts";
 import { idParameter, neededText, textParameter } from "../parameters.ts";
 import type { ChainReads } from "../ports.ts";
@@ -14,6 +23,7 @@ import {
   participantList,
   proposalAnswer,
   proposalList,
+  reputationAnswer,
 } from "../schemas.ts";
 import type { Service } from "../service.ts";
 import { limit } from "./blocks.ts";
@@ -81,6 +91,22 @@ export const LEDGER_ROUTES: readonly Route[] = [
       const record = await recordAt(service.chain, participants, id, query);
       if (record === undefined) throw new Problem("RECORD_UNKNOWN", path.id);
       return answer(participantAnswer, { id, record });
+    },
+  }),
+  route({
+    method: "GET",
+    path: "/v1/participants/{id}/reputation",
+    about:
+      "What a participant is known for, as a maker and as a buyer. Each number counts legal persons, none twice.",
+    parameters: { id: idParameter("acct") },
+    query: asOf,
+    answers: { 200: json("its reputation", reputationAnswer) },
+    problems: ["RECORD_UNKNOWN", ...AS_OF_PROBLEMS],
+    async handle({ chain }, { path: { id }, query }) {
+      if ((await recordAt(chain, participants, id, query)) === undefined) throw new Problem("RECORD_UNKNOWN");
+      const of = async (side: Side) =>
+        (await recordAt(chain, reputations, { who: id, side }, query)) ?? NO_REPUTATION;
+      return answer(reputationAnswer, { id, maker: await of("maker"), buyer: await of("buyer") });
     },
   }),
   route({

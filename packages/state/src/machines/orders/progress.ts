@@ -154,18 +154,18 @@ export function sealProven(ctx: Context, id: MaybeOrder): void {
   arriveWhole(ctx, running);
 }
 
-/** A seal is in doubt, or was broken before the buyer had its unit: somebody must look. */
+/** somebody must look. But who has a chip in hand may open or copy it: from then on only a report with its bond counts. */
 export function sealDoubted(
   ctx: Context,
   id: MaybeOrder,
   unit: Id<"unit">,
-  status: "SUSPECT" | "TAMPERED",
+  why: "REPORTED" | "CLONED" | "TAMPERED",
 ): void {
   const running = runningOrder(ctx, id);
   if (running === undefined) return;
   const order = ctx.need(orders, running);
   if (order.status !== "SHIPPED" && order.status !== "DELIVERED") return;
   needOrder(ctx, running, order.status);
-  if (status === "TAMPERED" && includesId(order.received, unit)) return;
+  if (why !== "REPORTED" && includesId(order.received, unit)) return;
   openDispute(ctx, running, { by: undefined, digest: undefined });
 }

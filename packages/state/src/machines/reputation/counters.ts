@@ -13,7 +13,7 @@ import { isIndependent } from "../identity/guards.ts";
 import { participants } from "../identity/records.ts";
 import { type Fact, type Pair, type Reputation, reputationPairs, reputations, type Side } from "./records.ts";
 
-const NOBODY_YET: Reputation = {
+export const NO_REPUTATION: Reputation = {
   completed: 0,
   late: 0,
   disputed: 0,
@@ -32,7 +32,7 @@ const NOTHING_YET: Pair = {
 };
 
 export function reputationOf(state: StateView, who: Id<"acct">, side: Side): Reputation {
-  return state.get(reputations, { who, side }) ?? NOBODY_YET;
+  return state.get(reputations, { who, side }) ?? NO_REPUTATION;
 }
 
 export interface EndedOrder {

@@ -153,7 +153,7 @@ export function doubt(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: bo
   if (unit === undefined) return refuse("WRONG_STATUS");
   ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "SUSPECT" });
   extendThread(ctx, doubted, { seal: id, unit, by, isCloned });
-  sealDoubted(ctx, ctx.need(units, unit).order, unit, "SUSPECT");
+  sealDoubted(ctx, ctx.need(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
 }
 
 /** What the proof was for. */

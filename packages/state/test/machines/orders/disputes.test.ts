@@ -150,7 +150,7 @@ describe("where nobody judges", () => {
 });
 
 describe("seals in doubt", () => {
-  function doubted(status: "SUSPECT" | "TAMPERED", taken: number): string {
+  function doubted(status: "REPORTED" | "TAMPERED", taken: number): string {
     const trade = new Trade();
     const order = trade.shipped();
     trade.take(order, taken);
@@ -161,8 +161,8 @@ describe("seals in doubt", () => {
   }
 
   test("A-7 somebody must look, unless the buyer broke the seal of what it has", () => {
-    expect(doubted("SUSPECT", 0)).toBe("DISPUTED");
-    expect(doubted("SUSPECT", 1)).toBe("DISPUTED");
+    expect(doubted("REPORTED", 0)).toBe("DISPUTED");
+    expect(doubted("REPORTED", 1)).toBe("DISPUTED");
     expect(doubted("TAMPERED", 0)).toBe("DISPUTED");
     expect(doubted("TAMPERED", 1)).toBe("SHIPPED");
   });
@@ -171,7 +171,7 @@ describe("seals in doubt", () => {
     const trade = new Trade();
     const order = trade.ready();
     const unit = must(trade.order(order).units[0], "a unit");
-    const doubt = { kind: "workshop.doubt", order, unit, status: "SUSPECT" } as const;
+    const doubt = { kind: "workshop.doubt", order, unit, status: "REPORTED" } as const;
     trade.must("Sue", doubt);
     expect(trade.order(order).status).toBe("READY");
     trade.must("Mia", { kind: "order.ship", order });

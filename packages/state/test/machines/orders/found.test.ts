@@ -70,7 +70,7 @@ describe("what a model found", () => {
     const order = trade.shipped();
     trade.must("Mia", { kind: "order.propose", order, proposal: SETTLE });
     const unit = must(trade.order(order).units[0], "a unit");
-    trade.must("Sue", { kind: "workshop.doubt", order, unit, status: "SUSPECT" });
+    trade.must("Sue", { kind: "workshop.doubt", order, unit, status: "REPORTED" });
     expect(trade.code("Cy", { kind: "order.approve", order, proposal: SETTLE })).toBe("TERMS_CHANGED");
   });
 

@@ -215,7 +215,7 @@ const doubt = operation({
   ...common,
   name: "workshop.doubt",
   number: 60_109,
-  fields: { order: orderId, unit: unitId, status: choice(["SUSPECT", "TAMPERED"]) },
+  fields: { order: orderId, unit: unitId, status: choice(["REPORTED", "CLONED", "TAMPERED"]) },
   run: (ctx, { order, unit, status }) => progress.sealDoubted(ctx, order, unit, status),
 });
 

@@ -1,4 +1,4 @@
-import { DAY, Height, MINUTE, must, SECOND } from "@touchmark/core";
+import { DAY, Height, MINUTE, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { eventsOf } from "../../support/ledger.ts";
 import { type Profile, TestChip } from "./chips.ts";
@@ -189,6 +189,26 @@ describe("what the proof is for", () => {
     expect(bench.order(order).status).toBe("DELIVERED");
     bench.ledger.wait(2n * DAY + SECOND);
     expect(bench.order(order).status).toBe("SETTLED");
+    bench.expectSound();
+  });
+
+  test.each([
+    ["before the buyer has the unit holds the money", false, "DISPUTED"],
+    ["in the buyer's hands gives no dispute, which the buyer may still open", true, "DELIVERED"],
+  ])("SE-4, A-7 a clone %s, and takes the unit from nobody", (_, isTaken, status) => {
+    const bench = new Workbench();
+    const { order, unit, chip, seal } = bench.sentOrder();
+    if (isTaken) bench.must("Cy", { kind: "workshop.take", order, unit });
+    const { owner, custodian } = bench.unit(unit);
+    bench.ledger.wait(SECOND);
+    chip.counter = 0;
+    expect(bench.prove(chip, seal)).toBe("ok");
+    expect(bench.seal(seal).status).toBe("SUSPECT");
+    expect(bench.order(order).status).toBe(status);
+    expect(bench.held("Cy")).toEqual([5_599]);
+    expect(bench.unit(unit)).toMatchObject({ owner, custodian });
+    const dispute = { kind: "order.dispute", order, digest: ZERO_DIGEST } as const;
+    expect(bench.code("Cy", dispute)).toBe(isTaken ? "ok" : "WRONG_STATUS");
     bench.expectSound();
   });
 
