@@ -53,7 +53,8 @@ async function measureShape(
   { inputs, isTiny }: Context,
 ): Promise<readonly Measured[]> {
   const make = shape.make(load);
-  const count = Math.ceil((2 * inputs) / Math.sqrt(shape.ops));
+  // Enough to fill the network: with too few under way its most seems less than it is.
+  const count = Math.ceil((2 * inputs) / Math.cbrt(shape.ops));
   await load.sustain(Math.ceil(count / 2), make);
   const most = await load.most(count, make);
   const ms = isTiny ? OFFER_MS_TINY : inputs;
