@@ -214,10 +214,13 @@ export class Load {
   /** The most that the network does, however many are on their way for it: of so many sent for each try. */
   async most(count: number, make?: Make): Promise<number> {
     const rates: number[] = [];
-    // No more are under way than leave each sender its rounds.
-    const depths = DEPTHS.filter((it, i) => i === 0 || it <= count / ROUNDS);
-    for (const depth of depths) rates.push(await this.sustain(count, make, depth));
+    for (const depth of this.depthsFor(count)) rates.push(await this.sustain(count, make, depth));
     return Math.max(...rates);
+  }
+
+  /** How many may be on their way while so many are sent: no more than leave each sender its rounds. */
+  depthsFor(count: number): readonly number[] {
+    return DEPTHS.filter((it, i) => i === 0 || it <= count / ROUNDS);
   }
 
   /** Until all of them are final. */

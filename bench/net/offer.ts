@@ -8,7 +8,7 @@ const MS_PER_SECOND = 1_000;
 const WAIT = { wait: "final" } as const;
 
 export interface Offered {
-  /** Transactions a second that became final while the second half was sent: at first nothing waits anywhere. */
+  /** Transactions a second that became final after the first quarter was sent: at first nothing waits anywhere. */
   readonly rate: number;
   /** Milliseconds from the time at which a batch was due until its last transaction was final. */
   readonly latencies: readonly number[];
@@ -88,9 +88,9 @@ export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): P
   }
   const sentRate = (total * MS_PER_SECOND) / Math.max(ms, performance.now() - startedAt);
   await Promise.all(sent);
-  const [from, to] = [startedAt + ms / 2, startedAt + ms];
+  const [from, to] = [startedAt + ms / 4, startedAt + ms];
   const within = finals.filter(({ at }) => from < at && at <= to);
   const final = within.reduce((sum, { count }) => sum + count, 0);
   const refused = 1 - finals.reduce((sum, { count }) => sum + count, 0) / total;
-  return { rate: (final * MS_PER_SECOND) / (ms / 2), latencies, refusals, sent: sentRate, refused };
+  return { rate: (final * MS_PER_SECOND) / (to - from), latencies, refusals, sent: sentRate, refused };
 }

@@ -1,8 +1,9 @@
 import type { Context, FigureKind, Measured } from "../figure.ts";
+import { mean } from "../harness.ts";
 import { type Measuring, VERIFIED_BY_TWO } from "./floors.ts";
 import { type Load, type Make, NODES } from "./load.ts";
 import { quantile, readNodes } from "./node-figures.ts";
-import { offer } from "./offer.ts";
+import { type Offer, type Offered, offer } from "./offer.ts";
 
 /**
  * What a client waits at which load, until the network is full and beyond: four validators as processes, and clients that
@@ -28,14 +29,16 @@ const SHAPES: readonly Shape[] = [
 export const SHARES = [0.25, 0.5, 0.75, 0.9, 1] as const;
 const BEYOND = 3;
 /** For so many times as long: what waits at a node's door is refused after seconds (N-68), and blocks come in lumps. */
-const LONGER = 6;
+const LONGER = 3;
+/** So often too much is offered, in turns with the most: a shared machine changes its speed by a third within a minute. */
+const TURNS = 4;
 /** What is judged is looked at for so many times as long: one in a hundred is to be more than the latest of all. */
 const JUDGED_LONGER = 10;
 const OFFER_MS_TINY = 200;
 /** However much is asked of it, a node has answered by then: it refuses what waited for a second and a half (N-68). */
 const ANSWERED_WITHIN_MS = 5_000;
 
-const THE_MOST = "the most that it did, before and after";
+const THE_MOST = "the most that it did, in turns with this";
 
 /** Design 5: what a client may wait, and how late a loop may be, at half of the most. */
 function isJudged(share: number, { name }: Shape): boolean {
@@ -69,23 +72,41 @@ async function measureShape(
     const nodes = await readNodes(load.network, NODES);
     waits.push({ value: Math.max(...nodes.map((it) => it.delayMs)), floor: await floors.delay() });
   }
-  const beyond = await offer(load, {
-    rate: BEYOND * most,
-    ms: (isTiny ? 1 : LONGER) * ms,
+  const beyond = await overload(load, {
     make,
-    isPatient: false,
+    count,
+    ms: (isTiny ? 1 : LONGER) * ms,
+    turns: isTiny ? 1 : TURNS,
   });
-  process.stderr.write(`${shape.name}: ${(100 * beyond.refused).toFixed(0)} % were refused\n`);
-  // The machine may have become another one since: what it does beyond its most stands between the two.
-  const usual = (most + (await load.most(count, make))) / 2;
-  const late = quantile([...beyond.latencies, ...beyond.refusals], 0.99);
+  const meanOf = (part: "refused" | "sent" | "rate") => mean(beyond.offers.map((it) => it[part]));
+  process.stderr.write(`${shape.name}: ${(100 * meanOf("refused")).toFixed(0)} % were refused\n`);
+  const answers = beyond.offers.flatMap((it) => [...it.latencies, ...it.refusals]);
   return [
     { value: most, floor: await floors.verified() },
     ...waits,
-    { value: beyond.sent, floor: usual },
-    { value: beyond.rate, floor: usual },
-    { value: late, floor: least },
+    { value: meanOf("sent"), floor: beyond.most },
+    { value: meanOf("rate"), floor: beyond.most },
+    { value: quantile(answers, 0.99), floor: least },
   ];
+}
+
+interface Overload extends Pick<Offer, "make" | "ms"> {
+  /** Of transactions with which the most is looked for. */
+  readonly count: number;
+  readonly turns: number;
+}
+
+/** Each offer stands between two tries for the most, at whichever depth does more over all of them. */
+async function overload(load: Load, { make, count, ms, turns }: Overload) {
+  const tries = new Map<number, number[]>(load.depthsFor(count).map((depth) => [depth, []]));
+  const mostSoFar = async (): Promise<number> => {
+    for (const [depth, rates] of tries) rates.push(await load.sustain(count, make, depth));
+    return Math.max(...Array.from(tries.values(), mean));
+  };
+  const offers: Offered[] = [];
+  for (let turn = 0; turn < turns; turn++)
+    offers.push(await offer(load, { rate: BEYOND * (await mostSoFar()), ms, make, isPatient: false }));
+  return { offers, most: await mostSoFar() };
 }
 
 function kindsOf(shape: Shape): readonly FigureKind[] {
