@@ -80,13 +80,15 @@ async function measureShape(
   });
   const meanOf = (part: "refused" | "sent" | "rate") => mean(beyond.offers.map((it) => it[part]));
   process.stderr.write(`${shape.name}: ${(100 * meanOf("refused")).toFixed(0)} % were refused\n`);
-  const answers = beyond.offers.flatMap((it) => [...it.latencies, ...it.refusals]);
+  // Each by themselves: quick refusals must not hide what those wait who were let in.
+  const answers = [beyond.offers.flatMap((it) => it.latencies), beyond.offers.flatMap((it) => it.refusals)];
+  const late = Math.max(...answers.filter((it) => it.length > 0).map((it) => quantile(it, 0.99)));
   return [
     { value: most, floor: await floors.verified() },
     ...waits,
     { value: meanOf("sent"), floor: beyond.most },
     { value: meanOf("rate"), floor: beyond.most },
-    { value: quantile(answers, 0.99), floor: least },
+    { value: late, floor: least },
   ];
 }
 
@@ -142,6 +144,7 @@ function kindsOf(shape: Shape): readonly FigureKind[] {
       unit: "tx/s",
       floorIs: THE_MOST,
       isOurs: true,
+      target: { of: "ratio", least: 2.7 },
     },
     {
       bench: `${name}.offered-${BEYOND}-times`,

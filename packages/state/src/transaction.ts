@@ -9,6 +9,7 @@ import {
   concatBytes,
   copyBytes,
   decode,
+  decodeFirst,
   domainDigest,
   Epoch,
   encode,
@@ -67,13 +68,17 @@ export interface TransactionFacts {
 
 export type TransactionCode = CodecCode | "TRANSACTION_TOO_LONG";
 
+const BEFORE_OPS = {
+  chainId: text(1, CHAIN_ID_BYTES_MAX),
+  sender: binary(KEY_BYTES),
+  for: optional(idSchema("acct")),
+  at: Nanos.schema,
+  validUntil: Nanos.schema,
+};
+
 export function envelopeSchema(registry: Pick<Registry, "operationSchema">): Schema<Envelope> {
   return tuple({
-    chainId: text(1, CHAIN_ID_BYTES_MAX),
-    sender: binary(KEY_BYTES),
-    for: optional(idSchema("acct")),
-    at: Nanos.schema,
-    validUntil: Nanos.schema,
+    ...BEFORE_OPS,
     ops: list(registry.operationSchema, 1, OPS_MAX),
     signature: binary(SIGNATURE_BYTES),
   });
@@ -107,6 +112,22 @@ export function senderOf(head: Uint8Array, bytes: Uint8Array): Uint8Array | unde
   const end = head.length + KEY_BYTES;
   if (bytes.length < end || !head.every((byte, at) => byte === bytes[at])) return undefined;
   return copyBytes(bytes, head.length, end);
+}
+
+/** Reads up to the last field before the operations, and gives that one. */
+const upToValidity: Pick<Schema<Nanos>, "read"> = {
+  read(reader) {
+    const { validUntil, ...others } = BEFORE_OPS;
+    reader.listLength();
+    for (const field of Object.values(others)) field.read(reader);
+    return validUntil.read(reader);
+  },
+};
+
+/** Until when these bytes claim to be valid. It costs the same however many operations follow, and says nothing of them. */
+export function validUntilOf(bytes: Uint8Array): Nanos | undefined {
+  const validUntil = decodeFirst(upToValidity, bytes);
+  return isRejection(validUntil) ? undefined : validUntil;
 }
 
 export function toFacts({ txid, sender, validUntil, bytes }: Transaction): TransactionFacts {

@@ -23,6 +23,7 @@ import {
   TRANSACTION_BYTES_MAX,
   type TransactionCode,
   toFacts,
+  validUntilOf,
 } from "../src/transaction.ts";
 import { keyOf, signerOf } from "./support/parties.ts";
 
@@ -157,4 +158,15 @@ test("L-2 bytes that decode are the only bytes of what they decode to", () => {
     }),
     { numRuns: 2_000, seed: 1 },
   );
+});
+
+test("N-68 the validity is read from the beginning alone, and is the one that the whole has", () => {
+  const validUntil = Nanos.of(AT + 7n);
+  for (const actsFor of [undefined, toId("acct", new Uint8Array(20))]) {
+    const fields = { chainId: "story", for: actsFor, at: AT, validUntil, ops: [transferOf(5)] };
+    const bytes = signTransaction(schema, hasher, signerOf("Ada"), fields);
+    const read = Array.from(bytes, (_, length) => validUntilOf(bytes.subarray(0, length + 1)));
+    expect([...new Set(read)]).toEqual([undefined, validUntil]);
+    expect(read.indexOf(validUntil)).toBeLessThan(bytes.length - SIGNATURE_BYTES);
+  }
 });

@@ -113,6 +113,16 @@ export function decode<T>(schema: Schema<T>, bytes: Uint8Array): Result<T, Codec
   return decodeCounting(schema, bytes).value;
 }
 
+/** The value with which these bytes begin. What follows it isn't looked at: it may be anything. */
+export function decodeFirst<T>(schema: Pick<Schema<T>, "read">, bytes: Uint8Array): Result<T, CodecCode> {
+  const reader = new Reader(bytes);
+  try {
+    return schema.read(reader);
+  } catch (thrown) {
+    return failureToRejection(thrown, reader.offset);
+  }
+}
+
 /** As `decode`, and how many steps it took (W-6). */
 export function decodeCounting<T>(
   schema: Schema<T>,

@@ -7,7 +7,7 @@ import {
   type Txid,
   toTxid,
 } from "@touchmark/core";
-import { decodeTransaction, type Receipt, type Transaction } from "@touchmark/state";
+import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
 import type { FoundTransaction } from "../chain/chain-reader.ts";
 import type { SubmitAnswer } from "../ingress/ports.ts";
 import type { EventFeed } from "./event-feed.ts";
@@ -32,7 +32,7 @@ type Patience = "received" | "final";
 interface Brought {
   readonly bytes: Uint8Array;
   readonly txid: Txid;
-  /** None where the bytes are no transaction. */
+  /** None where the bytes don't even begin as a transaction does. */
   readonly validUntil: Nanos | undefined;
 }
 
@@ -78,10 +78,9 @@ export class Service {
     return known.map((it) => it ?? told[next++] ?? BUSY);
   }
 
+  /** N-68: under too much load most of it is refused, so its operations aren't read here. */
   private broughtOf(bytes: Uint8Array): Brought {
-    const transaction = this.decode(bytes);
-    const txid = transaction?.txid ?? toTxid(this.hasher.sha256(bytes));
-    return { bytes, txid, validUntil: transaction?.validUntil };
+    return { bytes, txid: toTxid(this.hasher.sha256(bytes)), validUntil: validUntilOf(bytes) };
   }
 
   private tell(

@@ -1,6 +1,8 @@
 import type { Params } from "@touchmark/consensus";
 
 const [LEAST, MOST] = [64, 8_192];
+/** A thread that has a core for itself checks more than these within a quarter of the hold. */
+const AT_EASE = 256;
 
 /**
  * S-1: how many contents are read and checked at a time. What isn't checked within the hold counts as never held, and
@@ -14,6 +16,11 @@ export class CheckingPace {
 
   constructor({ verifyHold }: Pick<Params, "verifyHold">) {
     this.hold = verifyHold;
+  }
+
+  /** Whether the machine is full, or hasn't shown yet that it isn't: some two hundred quick verdicts end that. */
+  get isStrained(): boolean {
+    return this.most < AT_EASE;
   }
 
   mayRead(checking: number): boolean {

@@ -23,7 +23,11 @@ export class ClientPace {
   private readonly executions: { readonly at: Nanos; readonly count: number }[] = [];
   private executedOfLate = 0;
 
-  mayRead(now: Nanos): boolean {
+  /**
+   * Much on its way bridges a distance. On a machine that is full it only makes lumps, behind which leaders look late, so
+   * there it is half as much (ADR 29).
+   */
+  mayRead(now: Nanos, isStrained = false): boolean {
     const { underWay, executions } = this;
     for (const [key, since] of underWay) {
       if (now - since <= GIVEN_UP_AFTER) break;
@@ -36,7 +40,7 @@ export class ClientPace {
     }
     let inAll = underWay.size;
     for (const count of this.inBlocks.values()) inAll += count;
-    return inAll < MORE + this.executedOfLate / LOOK_BACK;
+    return inAll < MORE + this.executedOfLate / LOOK_BACK / (isStrained ? 2 : 1);
   }
 
   read(key: string, now: Nanos): void {

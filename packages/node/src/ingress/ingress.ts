@@ -278,7 +278,8 @@ export class Ingress {
     const { clock } = this.parts;
     const now = clock.now();
     const read: number[] = [];
-    for (const unread of this.room.take(now, () => this.pace.mayRead(this.checking.size))) {
+    const mayRead = () => this.pace.mayRead(this.checking.size);
+    for (const unread of this.room.take(now, mayRead, this.pace.isStrained)) {
       this.lastRef += 1;
       read.push(this.lastRef);
       this.checking.set(this.lastRef, { unread, at: now, isOverdue: false });

@@ -104,9 +104,10 @@ export class WaitingRoom {
   }
 
   /** N-68: lets clients' transactions in as far as those before them have got on. */
-  private letIn(now: Nanos): void {
+  private letIn(now: Nanos, isStrained: boolean): void {
     // Who is let in has room behind the door, too.
-    const isOpen = () => this.clients.mayRead(now) && DOORS.every((name) => this.reader.mayRead(name));
+    const isOpen = () =>
+      this.clients.mayRead(now, isStrained) && DOORS.every((name) => this.reader.mayRead(name));
     for (const { item, isKnown, isLetIn } of this.outside.leave(now, isOpen)) {
       const name = item.from === undefined ? CLIENTS : HANDED_ON;
       // S-2: the others are read slowly, and must not fill the room of those whom the state knows.
@@ -142,9 +143,9 @@ export class WaitingRoom {
   }
 
   /** All that is read now. */
-  *take(now: Nanos, mayRead: () => boolean): Iterable<Unread<Incoming>> {
+  *take(now: Nanos, mayRead: () => boolean, isStrained: boolean): Iterable<Unread<Incoming>> {
     this.takeBacklogs();
-    this.letIn(now);
+    this.letIn(now, isStrained);
     while (mayRead()) {
       const unread = this.reader.take(now);
       if (unread === undefined) return;

@@ -120,7 +120,8 @@ export class LeafCache {
   }
 
   private placeOf(slot: number): number {
-    return (this.starts[slot] ?? 0) % this.ring.length;
+    // The lowest bits are right beyond 2³² too, and a remainder of such numbers is a call of the C library.
+    return (this.starts[slot] ?? 0) & (this.ring.length - 1);
   }
 
   private valueLength(slot: number): number {

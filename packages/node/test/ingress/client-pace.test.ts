@@ -1,5 +1,6 @@
 import { Height, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { CheckingPace } from "../../src/ingress/checking-pace.ts";
 import { ClientPace } from "../../src/ingress/client-pace.ts";
 
 /** Validators that execute so many a second, in a block each so many milliseconds, and each after so many at the least. */
@@ -91,4 +92,21 @@ test("N-68 what is turned away, or in no block for long, keeps nobody out, and w
   expect(fill(20n * SECOND)).toEqual([]);
   pace.executed(Height.of(7), Nanos.of(20n * SECOND));
   expect(fill(20n * SECOND).length).toBeGreaterThan(first.length);
+});
+
+test("N-68 a machine that is full lets half as many in, and all of them as soon as its checks are quick again", () => {
+  const [pace, checks] = [new ClientPace(), new CheckingPace({ verifyHold: Nanos.of(100n * MILLISECOND) })];
+  const now = Nanos.of(SECOND);
+  const roomAfter = (checkMs: bigint): number => {
+    for (let i = 0; i < 200; i++) checks.checked(checkMs * MILLISECOND);
+    let room = 0;
+    while (pace.mayRead(now, checks.isStrained)) pace.read(`${room++}`, now);
+    for (let i = 0; i < room; i++) pace.ended(`${i}`);
+    return room;
+  };
+  const executed = Array.from({ length: 400 }, (_, i) => `executed ${i}`);
+  for (const key of executed) pace.read(key, now);
+  pace.ordered(Height.of(1), executed);
+  pace.executed(Height.of(1), now);
+  expect([5n, 60n, 60n, 5n].map(roomAfter)).toEqual([64 + 200, 64 + 100, 64 + 100, 64 + 200]);
 });
