@@ -23,7 +23,7 @@ async function measureLoaded(
   { inputs, isTiny }: Context,
 ): Promise<readonly Measured[]> {
   await load.sustain(inputs);
-  const most = await load.most(2 * inputs);
+  const { rate: most } = await load.most(2 * inputs);
   const verified = await floors.verified();
   await Promise.all([readNodes(load.network, 1), floors.delay()]);
   const make = (number: number) => load.transfer(number);

@@ -64,7 +64,7 @@ async function measureAt(
   await load.sustain(Math.ceil(count / 2));
   return [
     { value: quantile(ours, 0.5), floor: quantile(least, 0.5) + MESSAGES * delayMs },
-    { value: await load.most(count), floor: await floors.verified() },
+    { value: (await load.most(count)).rate, floor: await floors.verified() },
   ];
 }
 

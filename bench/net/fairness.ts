@@ -70,7 +70,7 @@ async function measureReal({ inputs, isTiny, runsOfOnce }: Context): Promise<rea
   try {
     const unloaded: Measured[] = [];
     for (const gap of GAPS_MS) unloaded.push(await measureGap(load, gap, pairs));
-    const most = await load.most(FLOOD * inputs);
+    const { rate: most } = await load.most(FLOOD * inputs);
     // A machine that has become slower meanwhile isn't flooded: the pairs would wait for that alone.
     const steady = new Steady(load, most / 2, STEADY_EVERY_MS, most / 2);
     const loaded = await measureGap(load, HALF_LOAD_GAP_MS, pairs);

@@ -211,16 +211,15 @@ export class Load {
     return (Math.min(count, size * (to - from)) * 1_000) / ms;
   }
 
-  /** The most that the network does, however many are on their way for it: of so many sent for each try. */
-  async most(count: number, make?: Make): Promise<number> {
-    const rates: number[] = [];
-    for (const depth of this.depthsFor(count)) rates.push(await this.sustain(count, make, depth));
-    return Math.max(...rates);
-  }
-
-  /** How many may be on their way while so many are sent: no more than leave each sender its rounds. */
-  depthsFor(count: number): readonly number[] {
-    return DEPTHS.filter((it, i) => i === 0 || it <= count / ROUNDS);
+  /** The most that the network does, and how many are on their way for it: of so many sent for each try. */
+  async most(count: number, make?: Make): Promise<{ readonly rate: number; readonly depth: number }> {
+    let best = { rate: 0, depth: 0 };
+    // No more than leave each sender its rounds.
+    for (const depth of DEPTHS.filter((it, i) => i === 0 || it <= count / ROUNDS)) {
+      const rate = await this.sustain(count, make, depth);
+      if (rate > best.rate) best = { rate, depth };
+    }
+    return best;
   }
 
   /** Until all of them are final. */

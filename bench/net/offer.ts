@@ -32,6 +32,9 @@ export interface Offer {
 function countOfFinal({ transactions }: BatchAnswer = { transactions: [] }): number {
   const code = transactions.find((it) => it.failure !== undefined)?.failure?.code;
   if (code !== undefined) throw new Error(`a transaction failed: ${code}`);
+  // What was taken and isn't final after half a minute must not pass for a refusal.
+  const other = transactions.find((it) => it.status !== "ok" && it.status !== "busy");
+  if (other !== undefined) throw new Error(`a transaction is neither final nor refused: ${other.status}`);
   return transactions.filter((it) => it.status === "ok").length;
 }
 
@@ -65,7 +68,7 @@ export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): P
   /** By itself, as most clients send: a batch has its refusals within one good answer. */
   const sendAlone = async (transfer: SignedTransaction, turn: number, dueAt: number): Promise<void> => {
     const answer = await load.apiOf(turn).submit(transfer, WAIT).catch(refusal);
-    note(answer?.status === "ok" ? 1 : 0, dueAt);
+    note(countOfFinal(answer && { transactions: [answer] }), dueAt);
   };
   const note = (count: number, dueAt: number): void => {
     const at = performance.now();

@@ -28,17 +28,18 @@ const SHAPES: readonly Shape[] = [
 /** Of the most that the network does. */
 export const SHARES = [0.25, 0.5, 0.75, 0.9, 1] as const;
 const BEYOND = 3;
-/** For so many times as long: what waits at a node's door is refused after seconds (N-68), and blocks come in lumps. */
-const LONGER = 3;
+/** For so many times as long: a few seconds leave the database's compaction for later, and say more than lasts. */
+const LONGER = 5;
 /** So often too much is offered, in turns with the most: a shared machine changes its speed by a third within a minute. */
-const TURNS = 4;
+const TURNS = 3;
 /** What is judged is looked at for so many times as long: one in a hundred is to be more than the latest of all. */
 const JUDGED_LONGER = 10;
 const OFFER_MS_TINY = 200;
+const MS_PER_SECOND = 1_000;
 /** However much is asked of it, a node has answered by then: it refuses what waited for a second and a half (N-68). */
 const ANSWERED_WITHIN_MS = 5_000;
 
-const THE_MOST = "the most that it did, in turns with this";
+const THE_MOST = "the most that it kept up for as long, in turns with this";
 
 /** Design 5: what a client may wait, and how late a loop may be, at half of the most. */
 function isJudged(share: number, { name }: Shape): boolean {
@@ -59,7 +60,7 @@ async function measureShape(
   // Enough to fill the network: with too few under way its most seems less than it is.
   const count = Math.ceil((2 * inputs) / Math.cbrt(shape.ops));
   await load.sustain(Math.ceil(count / 2), make);
-  const most = await load.most(count, make);
+  const { rate: most } = await load.most(count, make);
   const ms = isTiny ? OFFER_MS_TINY : inputs;
   const least = await floors.usualFinality();
   const waits: Measured[] = [];
@@ -74,12 +75,18 @@ async function measureShape(
   }
   const beyond = await overload(load, {
     make,
-    count,
+    count: isTiny ? count : Math.ceil((most * LONGER * ms) / MS_PER_SECOND),
     ms: (isTiny ? 1 : LONGER) * ms,
     turns: isTiny ? 1 : TURNS,
   });
   const meanOf = (part: "refused" | "sent" | "rate") => mean(beyond.offers.map((it) => it[part]));
-  process.stderr.write(`${shape.name}: ${(100 * meanOf("refused")).toFixed(0)} % were refused\n`);
+  const [kept, given] = [beyond.rates, beyond.offers.map((it) => it.rate)].map((it) =>
+    it.map(Math.round).join(", "),
+  );
+  const refused = Math.round(100 * meanOf("refused"));
+  process.stderr.write(
+    `${shape.name}: at most ${kept} tx/s; given too much ${given}, ${refused} % refused\n`,
+  );
   // Each by themselves: quick refusals must not hide what those wait who were let in.
   const answers = [beyond.offers.flatMap((it) => it.latencies), beyond.offers.flatMap((it) => it.refusals)];
   const late = Math.max(...answers.filter((it) => it.length > 0).map((it) => quantile(it, 0.99)));
@@ -93,22 +100,23 @@ async function measureShape(
 }
 
 interface Overload extends Pick<Offer, "make" | "ms"> {
-  /** Of transactions with which the most is looked for. */
+  /** Of transactions in a try for the most, which is to take as long as an offer. */
   readonly count: number;
   readonly turns: number;
 }
 
-/** Each offer stands between two tries for the most, at whichever depth does more over all of them. */
+/** Each offer stands between two tries for the most, at the depth that did more in the first. */
 async function overload(load: Load, { make, count, ms, turns }: Overload) {
-  const tries = new Map<number, number[]>(load.depthsFor(count).map((depth) => [depth, []]));
-  const mostSoFar = async (): Promise<number> => {
-    for (const [depth, rates] of tries) rates.push(await load.sustain(count, make, depth));
-    return Math.max(...Array.from(tries.values(), mean));
-  };
+  const { rate, depth } = await load.most(count, make);
+  const rates = [rate];
+  // All transactions by all the time, as the offers are counted: the tries have as many each, and slow ones take longer.
+  const most = (): number => 1 / mean(rates.map((it) => 1 / it));
   const offers: Offered[] = [];
-  for (let turn = 0; turn < turns; turn++)
-    offers.push(await offer(load, { rate: BEYOND * (await mostSoFar()), ms, make, isPatient: false }));
-  return { offers, most: await mostSoFar() };
+  for (let turn = 0; turn < turns; turn++) {
+    offers.push(await offer(load, { rate: BEYOND * most(), ms, make, isPatient: false }));
+    rates.push(await load.sustain(count, make, depth));
+  }
+  return { offers, rates, most: most() };
 }
 
 function kindsOf(shape: Shape): readonly FigureKind[] {

@@ -114,13 +114,15 @@ export function senderOf(head: Uint8Array, bytes: Uint8Array): Uint8Array | unde
   return copyBytes(bytes, head.length, end);
 }
 
+const { validUntil: VALIDITY, ...BEFORE_VALIDITY } = BEFORE_OPS;
+const SKIPPED = Object.values(BEFORE_VALIDITY);
+
 /** Reads up to the last field before the operations, and gives that one. */
 const upToValidity: Pick<Schema<Nanos>, "read"> = {
   read(reader) {
-    const { validUntil, ...others } = BEFORE_OPS;
     reader.listLength();
-    for (const field of Object.values(others)) field.read(reader);
-    return validUntil.read(reader);
+    for (const field of SKIPPED) field.read(reader);
+    return VALIDITY.read(reader);
   },
 };
 
