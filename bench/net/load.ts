@@ -31,8 +31,8 @@ const BATCH_LEAST = 16;
 const UNDER_WAY = 1_000;
 /** With so many the most is looked for. */
 const DEPTHS = [UNDER_WAY / 4, UNDER_WAY] as const;
-/** Who is told that a node is busy comes back after so long. */
-const BUSY_MS = 50;
+/** Who is told that a node is busy comes back after so long: before its door is empty, and not so often that the most suffers. */
+const BUSY_MS = 200;
 const HOUR = 3_600n;
 /** Longer than a bench takes. */
 const HOLD_HOURS = 24n;

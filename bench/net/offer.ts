@@ -65,7 +65,7 @@ export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): P
       : countOfFinal(await load.apiOf(turn).batch(batch, WAIT).catch(refusal));
     note(count, dueAt);
   };
-  /** By itself, as most clients send: a batch has its refusals within one good answer. */
+  /** By itself, as most clients send: a batch may have its refusals within one good answer. */
   const sendAlone = async (transfer: SignedTransaction, turn: number, dueAt: number): Promise<void> => {
     const answer = await load.apiOf(turn).submit(transfer, WAIT).catch(refusal);
     note(countOfFinal(answer && { transactions: [answer] }), dueAt);

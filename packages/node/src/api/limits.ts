@@ -15,6 +15,8 @@ export interface ApiLimits {
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
+  /** N-68: behind a batch that has waited at the door for so long, no other of its address is taken. */
+  readonly batchShutMs: number;
   /** Of all bodies that are read or wait. */
   readonly bodyBytes: number;
   /** Transactions whose submitters wait. */
@@ -37,6 +39,7 @@ export const API_LIMITS: ApiLimits = {
   linkMs: 5_000,
   batchTransactions: 1_000,
   batchBytes: 2 * MIB,
+  batchShutMs: 750,
   bodyBytes: 32 * MIB,
   waiting: 50_000,
   readers: 256,

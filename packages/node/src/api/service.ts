@@ -16,6 +16,7 @@ import type { ChainReads, NodeLink } from "./ports.ts";
 import { busy, PROBLEMS, Problem } from "./problems.ts";
 import type { Progress } from "./progress.ts";
 import { envelope, type Submitted, type SubmittedOne } from "./schemas.ts";
+import { WaitingBatches } from "./waiting-batches.ts";
 
 export interface ServiceParts {
   readonly chain: ChainReads;
@@ -47,6 +48,7 @@ export class Service {
   readonly feed: EventFeed;
   readonly limits: ApiLimits;
   private readonly hasher: Hasher;
+  private readonly batches: WaitingBatches;
   private readonly expired = new Set<string>();
 
   constructor({ chain, link, progress, feed, hasher, limits }: ServiceParts) {
@@ -56,6 +58,7 @@ export class Service {
     this.feed = feed;
     this.hasher = hasher;
     this.limits = limits;
+    this.batches = new WaitingBatches(limits.batchShutMs, () => performance.now());
   }
 
   decode(bytes: Uint8Array): Transaction | undefined {
@@ -64,15 +67,23 @@ export class Service {
   }
 
   /** N-71: each has a definite answer, and the same bytes again have the same one. */
-  async submit(transactions: readonly Uint8Array[], patience: Patience): Promise<readonly SubmittedOne[]> {
-    const { progress, limits } = this;
+  async submit(
+    transactions: readonly Uint8Array[],
+    patience: Patience,
+    address: string,
+  ): Promise<readonly SubmittedOne[]> {
+    const { progress, limits, batches } = this;
     if (progress.halted !== undefined) throw new Problem("NODE_HALTED", progress.halted);
     if (progress.waiting + transactions.length > limits.waiting) throw busy();
+    // N-68: one by itself has its sender's turn at the door, whoever shares its address.
+    const isBatch = transactions.length > 1;
+    if (isBatch) batches.admit(address);
     const lookedAt = progress.finalHeight;
     const all = transactions.map((bytes) => this.broughtOf(bytes));
     const known = all.map((it) => this.finalOf(it));
     const fresh = all.filter((_, at) => known[at] === undefined);
-    const answers = fresh.length === 0 ? [] : await this.link.submit(fresh.map((it) => it.bytes));
+    const answered = fresh.length === 0 ? Promise.resolve([]) : this.link.submit(fresh.map((it) => it.bytes));
+    const answers = await (isBatch ? batches.until(address, answered) : answered);
     const told = await Promise.all(fresh.map((it, at) => this.tell(it, answers[at], { patience, lookedAt })));
     let next = 0;
     return known.map((it) => it ?? told[next++] ?? BUSY);

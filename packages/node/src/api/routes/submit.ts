@@ -66,8 +66,8 @@ export const SUBMIT_ROUTES: readonly Route[] = [
       202: json("received: durable here, and on its way", submitted),
     },
     problems: ["NODE_BUSY", "NODE_HALTED", "NODE_SILENT"],
-    async handle(service, { query, body }) {
-      const [one] = await service.submit([body], query.wait);
+    async handle(service, { query, body, client }) {
+      const [one] = await service.submit([body], query.wait, client.address);
       if (one === undefined || one.status === "busy" || one.txid === undefined) throw busy();
       if (one.status === "refused") throw new Refused(one.failure?.code ?? "");
       const { txid, status, height, failure } = one;
@@ -95,8 +95,8 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     },
     answers: { 200: json("of each transaction what is known", submittedBatch) },
     problems: ["BATCH_SIZE", "NODE_BUSY", "NODE_HALTED", "NODE_SILENT"],
-    async handle(service, { query, body }) {
-      return answer(submittedBatch, { transactions: await service.submit(body, query.wait) });
+    async handle(service, { query, body, client }) {
+      return answer(submittedBatch, { transactions: await service.submit(body, query.wait, client.address) });
     },
   }),
 ];
