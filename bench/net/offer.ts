@@ -18,6 +18,8 @@ export interface Offered {
   readonly sent: number;
   /** The share of them that never became final. */
   readonly refused: number;
+  /** And the share whose whole request was answered with 503 and Retry-After. */
+  readonly shut: number;
 }
 
 export interface Offer {
@@ -58,16 +60,21 @@ export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): P
   });
   const [latencies, refusals]: [number[], number[]] = [[], []];
   const finals: { readonly at: number; readonly count: number }[] = [];
+  let shut = 0;
+  const refusalOf = (count: number) => (error: unknown) => {
+    shut += count;
+    return refusal(error);
+  };
   const send = async (batch: readonly SignedTransaction[], turn: number, dueAt: number): Promise<void> => {
     if (isPatient) await load.endAll(batch, turn);
     const count = isPatient
       ? batch.length
-      : countOfFinal(await load.apiOf(turn).batch(batch, WAIT).catch(refusal));
+      : countOfFinal(await load.apiOf(turn).batch(batch, WAIT).catch(refusalOf(batch.length)));
     note(count, dueAt);
   };
   /** By itself, as most clients send: a batch may have its refusals within one good answer. */
   const sendAlone = async (transfer: SignedTransaction, turn: number, dueAt: number): Promise<void> => {
-    const answer = await load.apiOf(turn).submit(transfer, WAIT).catch(refusal);
+    const answer = await load.apiOf(turn).submit(transfer, WAIT).catch(refusalOf(1));
     note(countOfFinal(answer && { transactions: [answer] }), dueAt);
   };
   const note = (count: number, dueAt: number): void => {
@@ -95,5 +102,12 @@ export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): P
   const within = finals.filter(({ at }) => from < at && at <= to);
   const final = within.reduce((sum, { count }) => sum + count, 0);
   const refused = 1 - finals.reduce((sum, { count }) => sum + count, 0) / total;
-  return { rate: (final * MS_PER_SECOND) / (to - from), latencies, refusals, sent: sentRate, refused };
+  return {
+    rate: (final * MS_PER_SECOND) / (to - from),
+    latencies,
+    refusals,
+    sent: sentRate,
+    refused,
+    shut: shut / total,
+  };
 }

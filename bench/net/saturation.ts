@@ -1,5 +1,6 @@
 import type { Context, FigureKind, Measured } from "../figure.ts";
 import { mean } from "../harness.ts";
+import { until } from "../until.ts";
 import { type Measuring, VERIFIED_BY_TWO } from "./floors.ts";
 import { type Load, type Make, NODES } from "./load.ts";
 import { quantile, readNodes } from "./node-figures.ts";
@@ -79,13 +80,13 @@ async function measureShape(
     ms: (isTiny ? 1 : LONGER) * ms,
     turns: isTiny ? 1 : TURNS,
   });
-  const meanOf = (part: "refused" | "sent" | "rate") => mean(beyond.offers.map((it) => it[part]));
+  const meanOf = (part: "refused" | "shut" | "sent" | "rate") => mean(beyond.offers.map((it) => it[part]));
   const [kept, given] = [beyond.rates, beyond.offers.map((it) => it.rate)].map((it) =>
     it.map(Math.round).join(", "),
   );
-  const refused = Math.round(100 * meanOf("refused"));
+  const [refused, shut] = [meanOf("refused"), meanOf("shut")].map((it) => Math.round(100 * it));
   process.stderr.write(
-    `${shape.name}: at most ${kept} tx/s; given too much ${given}, ${refused} % refused\n`,
+    `${shape.name}: at most ${kept} tx/s; given too much ${given}, ${refused} % refused, ${shut} % by 503\n`,
   );
   // Each by themselves: quick refusals must not hide what those wait who were let in.
   const answers = [beyond.offers.flatMap((it) => it.latencies), beyond.offers.flatMap((it) => it.refusals)];
@@ -114,6 +115,8 @@ async function overload(load: Load, { make, count, ms, turns }: Overload) {
   const offers: Offered[] = [];
   for (let turn = 0; turn < turns; turn++) {
     offers.push(await offer(load, { rate: BEYOND * most(), ms, make, isPatient: false }));
+    // What an offer has left for the databases to do must not make the most seem less.
+    await until(performance.now() + ms / LONGER);
     rates.push(await load.sustain(count, make, depth));
   }
   return { offers, rates, most: most() };

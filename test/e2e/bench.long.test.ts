@@ -13,7 +13,7 @@ test("at full size every small piece stands beside its floor, too", { timeout: H
 test.each(SUITES)(
   "at full size every figure of %s is the median of three runs, and stands beside its floor",
   {
-    timeout: 2 * HOUR_MS,
+    timeout: 3 * HOUR_MS,
   },
   async (suite) => {
     const figures = await runBench(suite, "--runs", "3");

@@ -15,7 +15,7 @@ export interface ApiLimits {
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
-  /** N-68: behind a batch that has waited at the door for so long, no other of its address is taken. */
+  /** N-68: of an address that brings too much, no batch is taken behind one that has waited for so long. */
   readonly batchShutMs: number;
   /** Of all bodies that are read or wait. */
   readonly bodyBytes: number;

@@ -72,21 +72,23 @@ export class Service {
     patience: Patience,
     address: string,
   ): Promise<readonly SubmittedOne[]> {
-    const { progress, limits, batches } = this;
+    const { progress, limits } = this;
     if (progress.halted !== undefined) throw new Problem("NODE_HALTED", progress.halted);
     if (progress.waiting + transactions.length > limits.waiting) throw busy();
-    // N-68: one by itself has its sender's turn at the door, whoever shares its address.
-    const isBatch = transactions.length > 1;
-    if (isBatch) batches.admit(address);
     const lookedAt = progress.finalHeight;
     const all = transactions.map((bytes) => this.broughtOf(bytes));
     const known = all.map((it) => this.finalOf(it));
     const fresh = all.filter((_, at) => known[at] === undefined);
-    const answered = fresh.length === 0 ? Promise.resolve([]) : this.link.submit(fresh.map((it) => it.bytes));
-    const answers = await (isBatch ? batches.until(address, answered) : answered);
+    const answers = fresh.length === 0 ? [] : await this.handOn(fresh, address);
     const told = await Promise.all(fresh.map((it, at) => this.tell(it, answers[at], { patience, lookedAt })));
     let next = 0;
     return known.map((it) => it ?? told[next++] ?? BUSY);
+  }
+
+  /** N-68: one by itself has its sender's turn at the door, whoever shares its address. */
+  private handOn(fresh: readonly Brought[], address: string): Promise<readonly SubmitAnswer[]> {
+    const ask = () => this.link.submit(fresh.map((it) => it.bytes));
+    return fresh.length === 1 ? ask() : this.batches.submit(address, ask);
   }
 
   /** N-68: under too much load most of it is refused, so its operations aren't read here. */

@@ -1,54 +1,61 @@
 import { packList } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { WaitingBatches } from "../../src/api/waiting-batches.ts";
-import { payment, post, startNode } from "./node.ts";
+import type { SubmitAnswer } from "../../src/ingress/ports.ts";
+import { payment, post, startNode, txidOf } from "./node.ts";
 
 const BATCH = "/v1/transactions/batch";
-const BUSY = expect.objectContaining({ code: "NODE_BUSY" });
+const BUSY: SubmitAnswer = { status: "busy" };
+const RECEIVED: SubmitAnswer = { status: "received", txid: txidOf(new Uint8Array()) };
 
-test("N-68 an address is shut while its oldest batch has waited for long, however that one ends, and no other is", async () => {
-  let now = 0;
-  const batches = new WaitingBatches(750, () => now);
-  const [first, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  const answered = batches.until("a", first.promise);
-  now = 749;
-  expect(() => batches.admit("a")).not.toThrow();
-  const failed = batches.until("a", second.promise);
-  now = 750;
-  expect(() => batches.admit("a")).toThrow(BUSY);
-  expect(() => batches.admit("b")).not.toThrow();
-  first.resolve();
-  await answered;
-  expect(() => batches.admit("a")).not.toThrow();
-  now = 1_499;
-  expect(() => batches.admit("a")).toThrow(BUSY);
-  second.reject(new Error("silent"));
-  await expect(failed).rejects.toThrow("silent");
-  expect(() => batches.admit("a")).not.toThrow();
+/** A batch of "a" has waited since 0. */
+function oneWaiting() {
+  const clock = { now: 0 };
+  const batches = new WaitingBatches(750, () => clock.now);
+  const first = Promise.withResolvers<readonly SubmitAnswer[]>();
+  const ended = batches.submit("a", () => first.promise);
+  const send = (address: string, ...answers: SubmitAnswer[]) =>
+    batches.submit(address, () => Promise.resolve(answers));
+  return { clock, first, ended, send };
+}
+
+test("N-68 an address that brings too much is shut while a batch of it waits for long, and no other is", async () => {
+  const { clock, first, ended, send } = oneWaiting();
+  await send("a", BUSY, BUSY, RECEIVED);
+  clock.now = 749;
+  expect(await send("a", RECEIVED)).toEqual([RECEIVED]);
+  clock.now = 750;
+  await expect(send("a", RECEIVED)).rejects.toMatchObject({ code: "NODE_BUSY" });
+  expect(await send("b", RECEIVED)).toEqual([RECEIVED]);
+  first.reject(new Error("silent"));
+  await expect(ended).rejects.toThrow("silent");
+  expect(await send("a", RECEIVED)).toEqual([RECEIVED]);
 });
 
-test("N-68 behind a batch at the door the next one hears 503 and costs the loop nothing; a single transaction gets through", async () => {
+test("N-68 a stranger in a batch, who waits or is turned away, doesn't shut its address", async () => {
+  const { clock, send } = oneWaiting();
+  clock.now = 4_000;
+  await send("a", BUSY, RECEIVED);
+  expect(await send("a", RECEIVED)).toEqual([RECEIVED]);
+});
+
+test("N-68 a shut address hears 503 and costs the loop nothing; what is single or final has its answer", async () => {
   const { loop, url } = await startNode({ limits: { batchShutMs: 0 } });
+  const final = [payment(loop, 4), payment(loop, 5)];
+  await loop.seal(final);
   const two = () => packList([payment(loop, 1), payment(loop, 2)]);
   loop.silent = true;
   // It ends with the node.
   post(url, BATCH, two()).catch(() => undefined);
   await expect.poll(() => loop.submissions).toBe(2);
   loop.silent = false;
+  loop.answer = () => BUSY;
+  expect(await post(url, BATCH, two())).toMatchObject({ status: 200, body: { transactions: [BUSY, BUSY] } });
+  loop.answer = undefined;
   const refused = await post(url, BATCH, two());
   expect(refused).toMatchObject({ status: 503, body: { code: "NODE_BUSY" } });
   expect(refused.headers.get("retry-after")).toBe("1");
-  expect(loop.submissions).toBe(2);
+  expect(loop.submissions).toBe(4);
   expect(await post(url, "/v1/transactions", payment(loop, 3))).toMatchObject({ status: 202 });
-});
-
-test("N-68 a batch that was received and waits to be final shuts nobody out", async () => {
-  const { loop, url } = await startNode({ limits: { batchShutMs: 0 } });
-  const waiting = post(url, `${BATCH}?wait=final`, packList([payment(loop, 1), payment(loop, 2)]));
-  await expect.poll(() => loop.submissions).toBe(2);
-  expect(await post(url, BATCH, packList([payment(loop, 3), payment(loop, 4)]))).toMatchObject({
-    status: 200,
-  });
-  await loop.seal();
-  expect(await waiting).toMatchObject({ status: 200 });
+  expect(await post(url, BATCH, packList(final))).toMatchObject({ status: 200 });
 });
