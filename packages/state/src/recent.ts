@@ -124,9 +124,14 @@ export class RecentBlocks {
     return height !== undefined && height >= this.leastHeight;
   }
 
-  /** L-9: what this one has spent within the period that ends now. */
-  spent(charged: Charged, now: Nanos): number {
-    return this.usage.of(charged, now).sum;
+  /** L-9: the period ends now, and never earlier again. So only a transaction whose turn it is says that (L-24). */
+  advance(now: Nanos): void {
+    this.usage.advance(now);
+  }
+
+  /** L-9: what this one has spent within the period. */
+  spent(charged: Charged): number {
+    return this.usage.spendingOf(charged).sum;
   }
 
   add(height: Height, entry: RecentEntry): void {
@@ -222,7 +227,7 @@ class Usage {
     this.entries.push({ spending, cost, time });
   }
 
-  of(charged: Charged, now: Nanos): Spending {
+  advance(now: Nanos): void {
     const from = subtractNanos(now, QUOTA_PERIOD);
     this.slide(from);
     // Whoever isn't asked for between two turns has spent nothing within the period.
@@ -231,11 +236,10 @@ class Usage {
       this.turnedAt = now;
       this.last = undefined;
     }
-    return this.spendingOf(charged);
   }
 
   /** A transaction is charged right after its quota was asked for. */
-  private spendingOf(charged: Charged): Spending {
+  spendingOf(charged: Charged): Spending {
     if (this.last !== undefined && this.last.charged === charged) return this.last.spending;
     this.asked.set(NO_NUMBER, payerSchema, charged);
     let place = this.spendings.find(this.asked);

@@ -109,6 +109,7 @@ export class Runner {
     // L-3: another chain's transaction was never meant for this one: it costs its sender nothing here.
     if (transaction.chainId !== context.chain.chainId)
       return failed(transaction, time, new Refusal("WRONG_CHAIN", {}));
+    recent.advance(time);
     const charged = payerOf(overlay, sender);
     const actor = this.admit(transaction, time, charged);
     const isBarred = actor instanceof Refusal;
@@ -133,7 +134,7 @@ export class Runner {
     const { ops, sender, txid, chainId } = transaction;
     const isHeard = ops.some((op) => registry.operation(op.kind).hearsChip === true);
     if (!isHeard || chainId !== context.chain.chainId) return NOTHING;
-    // Who is let in by no quota has nothing checked either.
+    // Who is let in by no quota, as that stands before its turn, has nothing checked either.
     const actor = this.admit(transaction, time, payerOf(overlay, sender));
     if (actor instanceof Refusal) return NOTHING;
     this.rehearsal.context.begin(txid, time, actor);
@@ -156,7 +157,7 @@ export class Runner {
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
     const most = context.parameter(charged === undefined ? "strangerOps" : "quotaOps");
-    const used = recent.spent(charged, now);
+    const used = recent.spent(charged);
     return used + this.leastCostOf(ops) > most ? new Refusal("QUOTA", { used, most }) : actor;
   }
 
