@@ -2,6 +2,7 @@ import { must, Nanos, portableVerifier, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { TestChip } from "../machines/seals/chips.ts";
 import { Workbench } from "../machines/seals/workbench.ts";
+import { codeOf, Ledger } from "../support/ledger.ts";
 
 test("L-24 by which signature a chip's answer will be judged is known before its transaction runs", () => {
   const bench = new Workbench();
@@ -41,3 +42,24 @@ test("L-24 L-12 the state is the same whether anybody looks ahead or not", () =>
   });
   expect(roots[0]).toEqual(roots[1]);
 });
+
+test.each([true, false])(
+  "L-24 L-9 a later proof in a block frees nobody's quota early (looking ahead: %s)",
+  (looksAhead) => {
+    const bench = new Workbench();
+    const { chip, seal } = bench.sealedOrder();
+    const proof = bench.proveOf(chip, seal);
+    // A quota of 100, and a ledger without that seal: a proof costs ten, also where it fails.
+    const ledger = new Ledger({
+      looksAhead,
+      genesis: { parameters: [{ number: 4, value: { kind: "number", value: 100 } }] },
+    });
+    ledger.sendAny({ by: "Cy", ops: Array.from({ length: 10 }, () => proof) });
+    const after = (seconds: bigint) => ({
+      by: "Cy",
+      ops: [proof],
+      time: Nanos.of(ledger.now + seconds * SECOND),
+    });
+    expect(ledger.block([after(19n), after(21n)]).receipts.map(codeOf)).toEqual(["QUOTA", "NOT_FOUND"]);
+  },
+);
