@@ -1,7 +1,7 @@
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 
 const LONG = "**/*.long.test.ts";
-const SIM = ["test/sim/**/*.test.ts", "packages/*/test/sim/**/*.test.ts"];
+const SIM = ["test/sim/**/*.test.ts", "packages/simulator/test/**/*.test.ts"];
 
 function project(
   name: string,

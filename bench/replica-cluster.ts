@@ -9,9 +9,9 @@ import {
   type ReplicaConfig,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import { executedOf } from "@touchmark/consensus/sim";
 import { assert, compareBytes, Height, must, Nanos, type Prng, toDigest, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { executedOf } from "@touchmark/simulator";
 
 /**
  * Replicas without signatures, network or disk. Time goes in steps of a millisecond, which is also what a message takes.

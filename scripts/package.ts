@@ -16,7 +16,7 @@ const ROOT = join(import.meta.dirname, "..");
 const OUT = join(ROOT, "out/packages");
 const SCOPE = "@touchmark/";
 /** In the order in which they import one another. */
-const PACKAGES = ["core", "consensus", "state", "client", "node", "cli"] as const;
+const PACKAGES = ["core", "consensus", "simulator", "state", "client", "node", "cli"] as const;
 type Package = (typeof PACKAGES)[number];
 
 /** The programs of a package, by name. */

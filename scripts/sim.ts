@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { addCounts, NO_COUNTS, type RunListener, runSeed, Timeline, Tracer } from "@touchmark/consensus/sim";
+import { addCounts, NO_COUNTS, type RunListener, runSeed, Timeline, Tracer } from "@touchmark/simulator";
 import { exploreCases } from "./sim/explore.ts";
 import { fairness } from "./sim/fairness.ts";
 import { HELP, type Options, parseOptions } from "./sim/options.ts";

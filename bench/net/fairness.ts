@@ -1,6 +1,6 @@
 import type { Api, SignedTransaction } from "@touchmark/client";
-import { measureFairness } from "@touchmark/consensus/sim";
 import { must } from "@touchmark/core";
+import { measureFairness } from "@touchmark/simulator";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { until } from "../until.ts";
 import { Load, NODES } from "./load.ts";

@@ -1,4 +1,4 @@
-import { CASES, type Exploration, explore, FLAWS } from "@touchmark/consensus/sim";
+import { CASES, type Exploration, explore, FLAWS } from "@touchmark/simulator";
 
 const HELP = `Usage: pnpm sim explore [case ...] [--broken NAME]
 

@@ -1,11 +1,11 @@
 import { parseArgs } from "node:util";
+import { nearest } from "@touchmark/core";
 import {
   FAIRNESS_PROTOCOLS,
   type FairnessOptions,
   type FairnessRow,
   measureFairness,
-} from "@touchmark/consensus/sim";
-import { nearest } from "@touchmark/core";
+} from "@touchmark/simulator";
 
 const SIZES: readonly number[] = [4, 7, 10, 16];
 const PAIRS_PER_RUN = 40;

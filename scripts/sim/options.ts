@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { ADVERSARIES, DEFAULT_PROTOCOL, FLAWS, PROTOCOLS } from "@touchmark/consensus/sim";
 import { nearest } from "@touchmark/core";
+import { ADVERSARIES, DEFAULT_PROTOCOL, FLAWS, PROTOCOLS } from "@touchmark/simulator";
 
 export const HELP = `Usage: pnpm sim [flags]
        pnpm sim fairness [flags]

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
-import type { RunResult } from "@touchmark/consensus/sim";
+import type { RunResult } from "@touchmark/simulator";
 import type { RunSpec } from "./options.ts";
 
 /** So many seeds go to a worker at once: enough that the messages cost nothing, few enough to end together. */

@@ -1,4 +1,4 @@
-import { ADVERSARIES, type RunCounts, type RunResult, type RunViolation } from "@touchmark/consensus/sim";
+import { ADVERSARIES, type RunCounts, type RunResult, type RunViolation } from "@touchmark/simulator";
 
 /** All the runs of one call. */
 export interface Summary {

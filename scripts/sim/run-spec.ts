@@ -1,4 +1,4 @@
-import { FLAWS, PROTOCOLS, type RunListener, type RunOptions } from "@touchmark/consensus/sim";
+import { FLAWS, PROTOCOLS, type RunListener, type RunOptions } from "@touchmark/simulator";
 import type { RunSpec } from "./options.ts";
 
 /** Names become what they name: functions can't be sent to a worker. */

@@ -8,10 +8,10 @@ import {
   ScenarioError,
   Timeline,
   Tracer,
-} from "@touchmark/consensus/sim";
+} from "@touchmark/simulator";
 import type { Options } from "./options.ts";
 
-const FOLDER = join(import.meta.dirname, "../../packages/consensus/test/sim/scenarios");
+const FOLDER = join(import.meta.dirname, "../../packages/simulator/test/scenarios");
 const EXIT_OK = 0;
 const EXIT_VIOLATION = 1;
 const EXIT_USAGE = 2;

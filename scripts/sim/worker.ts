@@ -1,5 +1,5 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { type RunResult, runSeed } from "@touchmark/consensus/sim";
+import { type RunResult, runSeed } from "@touchmark/simulator";
 import type { RunSpec } from "./options.ts";
 import { toRunOptions } from "./run-spec.ts";
 

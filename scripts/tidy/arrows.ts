@@ -7,6 +7,7 @@ const ALL_ENTRIES = [
   "core",
   "core/native",
   "consensus",
+  "simulator",
   "state",
   "client",
   "client/native",
@@ -23,6 +24,7 @@ export const ARROWS: ReadonlyMap<string, readonly string[]> = new Map<string, re
   ["core", []],
   ["core/native", ["core"]],
   ["consensus", ["core"]],
+  ["simulator", ["core", "consensus"]],
   ["state", ["core"]],
   ["client", ["core", "consensus", "state"]],
   ["client/native", ["core", "core/native", "client"]],
@@ -32,11 +34,11 @@ export const ARROWS: ReadonlyMap<string, readonly string[]> = new Map<string, re
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
   // The simulator is pure: what prints, and spreads seeds over cores, is scripts/sim.ts.
-  ["scripts", ["core", "consensus"]],
+  ["scripts", ["core", "consensus", "simulator"]],
 ]);
 
 /** Their code runs in browsers and in the simulator, so it can't lean on Node. */
-export const PURE: ReadonlySet<string> = new Set(["core", "consensus", "state"]);
+export const PURE: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "state"]);
 /** Libraries with a native part: they stand behind `core/native`. */
 const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 
@@ -168,7 +170,7 @@ function judgePackage(tree: Tree, from: Place, specifier: string): string | unde
 
   const target = entry === "./native" ? `${name}/native` : name;
   const may = ARROWS.get(from.name) ?? [];
-  const mayTest = from.isTest && (target === "core/native" || target === from.name);
+  const mayTest = from.isTest && (target === "core/native" || target === "simulator" || target === from.name);
   if (may.includes(target) || mayTest) return undefined;
   const allowed = may.length === 0 ? "no other package" : may.join(", ");
   return `${from.name} must not import ${target}: it may import ${allowed}`;

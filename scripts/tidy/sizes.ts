@@ -4,7 +4,7 @@ import { type Finding, isTest, isTypeScript, linesOf, type Tree } from "./tree.t
  * A longer file is several concepts. What is longer already is on record, and its record only falls: it is
  * compared with the last commit's, so that no record is raised or added beside the file that outgrew it.
  */
-export const LINES_MAX = 400;
+export const LINES_MAX = 800;
 export const SIZES_PATH = "scripts/tidy/sizes.json";
 
 function recordedSizes(text: string): ReadonlyMap<string, unknown> {

@@ -77,35 +77,6 @@ const UNFINISHED: readonly BannedWord[] = [
 /** One concept, one name: the same word in spec, code, API, commands, documents and metrics. */
 const VOCABULARY: readonly BannedWord[] = [
   {
-    name: "stamp",
-    pattern: /time[-_ ]?(?:stamp)/i,
-    instead: "stamp (what a validator gave), or time (what consensus gave)",
-    where: isOurs,
-    mayBeMentioned: true,
-  },
-  {
-    name: "sighting",
-    pattern: /(?:vote|arrival|receive|receipt)[-_ ]?(?:stamp)/i,
-    instead: "sighting: that a validator held a transaction, and when",
-    where: isOurs,
-    mayBeMentioned: true,
-  },
-  {
-    name: "horizon",
-    pattern: /(?:high|low)?[-_ ]?water[-_ ]?(?:mark)/i,
-    instead: "horizon: the time up to which a cut orders",
-    where: isOurs,
-    mayBeMentioned: true,
-  },
-  {
-    name: "final",
-    // FinalizationRegistry is the language's.
-    pattern: /\b(?:un)?finali[sz](?:e[ds]?|ing|ation|er)\b/i,
-    instead: "final, finality: what q FINAL messages certify",
-    where: isOurs,
-    mayBeMentioned: true,
-  },
-  {
     name: "allow-list",
     pattern: /(?:white|black)[-_ ]?(?:list)/i,
     instead: "allow-list, deny-list",

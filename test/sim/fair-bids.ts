@@ -1,5 +1,5 @@
-import { type OrderedPair, orderHostilePairs, RUN_EPOCH } from "@touchmark/consensus/sim";
 import { equalBytes, Height, HOUR, must, Nanos } from "@touchmark/core";
+import { type OrderedPair, orderHostilePairs, RUN_EPOCH } from "@touchmark/simulator";
 import { registry } from "@touchmark/state";
 import { expect } from "vitest";
 import { idIn } from "../../packages/state/test/machines/certification/certified.ts";

@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
+import { executedOf } from "@touchmark/simulator";
 import * as consensus from "../../src/index.ts";
-import { executedOf } from "../../src/sim/index.ts";
 import { EventQueue } from "./event-queue.ts";
 import { CHAIN, createNode, type SmallNode } from "./small-node.ts";
 

@@ -1,7 +1,7 @@
 import type * as core from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { Shelf } from "@touchmark/simulator";
 import * as consensus from "../../src/index.ts";
-import { Shelf } from "../../src/sim/shelf.ts";
 
 export const CHAIN: consensus.Chain = { chainId: "small-cluster", hasher: nativeHasher };
 

@@ -1,4 +1,5 @@
 import * as core from "@touchmark/core";
+import { executedOf } from "@touchmark/simulator";
 import { describe, expect, test } from "vitest";
 import { Complaints } from "../../src/agreement/complaints.ts";
 import { Instances } from "../../src/agreement/instance.ts";
@@ -9,7 +10,6 @@ import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import type { MessageOf } from "../../src/messages.ts";
 import { defaultParams } from "../../src/params.ts";
 import { ReplicaState, type Shared } from "../../src/replica-state.ts";
-import { executedOf } from "../../src/sim/index.ts";
 import type { TransactionRecord } from "../../src/transactions.ts";
 import { at, CHAIN, keyOf, signerOf, T0, txidOf } from "../lanes/lane-world.ts";
 import { FakeChain } from "./fakes.ts";

@@ -10,8 +10,7 @@ import {
   toDigest,
   toTxid,
 } from "@touchmark/core";
-import type { ValidatorKey } from "../../src/committee.ts";
-import { isValidatorKey } from "../../src/committee.ts";
+import { isValidatorKey, type ValidatorKey } from "../../src/committee.ts";
 import type { LaneAdvance, OrderPoint, SightedBatch } from "../../src/order/order-book.ts";
 import type { TransactionRecord, TransactionTable } from "../../src/transactions.ts";
 

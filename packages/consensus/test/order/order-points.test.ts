@@ -1,6 +1,6 @@
 import { bytesToHex, isRejection, must, Prng } from "@touchmark/core";
+import { JOINER_RESIGHTS } from "@touchmark/simulator";
 import { expect, test } from "vitest";
-import { JOINER_RESIGHTS } from "../../src/order/broken-rules.ts";
 import type { OrderPoint } from "../../src/order/order-book.ts";
 import { plain } from "./book-world.ts";
 import { everyone, HandChain, type HandCut } from "./hand-chain.ts";

@@ -1,6 +1,6 @@
 import { bytesToHex, concatBytes, isRejection, Prng } from "@touchmark/core";
+import { LITERAL_TTL, PRESENT_MEDIAN, TIME_BEFORE_TIMER } from "@touchmark/simulator";
 import { expect, test } from "vitest";
-import { LITERAL_TTL, PRESENT_MEDIAN, TIME_BEFORE_TIMER } from "../../src/order/broken-rules.ts";
 import { hasher, named, txidOf } from "./book-world.ts";
 import { everyone, HandChain, type Said } from "./hand-chain.ts";
 

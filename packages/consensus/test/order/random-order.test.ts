@@ -1,12 +1,12 @@
 import { Prng } from "@touchmark/core";
-import { expect, test } from "vitest";
 import {
   FORGETS_AT_VALID_UNTIL,
   JOINER_RESIGHTS,
   LITERAL_TTL,
   PRESENT_MEDIAN,
   TIME_BEFORE_TIMER,
-} from "../../src/order/broken-rules.ts";
+} from "@touchmark/simulator";
+import { expect, test } from "vitest";
 import { FAIR_ORDER, type OrderRules } from "../../src/order/rules.ts";
 import { Difference, drawShape, RandomWorld, type WorldShape } from "./random-world.ts";
 

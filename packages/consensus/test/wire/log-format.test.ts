@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import * as core from "@touchmark/core";
+import { Cluster, quietPlan } from "@touchmark/simulator";
 import { describe, expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
 import { Replica } from "../../src/replica.ts";
-import { Cluster } from "../../src/sim/cluster.ts";
-import { quietPlan } from "../../src/sim/quiet-plan.ts";
 import { at, batch, CHAIN, cutAt, digestOf, EPOCH, SAMPLES } from "./signed-world.ts";
 
 const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as {

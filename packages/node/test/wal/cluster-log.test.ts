@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { type DurableRecord, Replica } from "@touchmark/consensus";
-import { Cluster, quietPlan } from "@touchmark/consensus/sim";
 import { must, Prng } from "@touchmark/core";
+import { Cluster, quietPlan } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import { Wal } from "../../src/wal/wal.ts";
 import { crashedCopy, temporaryFolder } from "./folders.ts";
