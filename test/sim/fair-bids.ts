@@ -2,8 +2,8 @@ import { equalBytes, Height, HOUR, must, Nanos } from "@touchmark/core";
 import { type OrderedPair, orderHostilePairs, RUN_EPOCH } from "@touchmark/simulator";
 import { registry } from "@touchmark/state";
 import { expect } from "vitest";
-import { idIn } from "../../packages/state/test/machines/certification/certified.ts";
-import { Market } from "../../packages/state/test/machines/rfqs/market.ts";
+import { idIn } from "../../packages/state/test/modules/certification/certified.ts";
+import { Market } from "../../packages/state/test/modules/rfqs/market.ts";
 import { codeOf } from "../../packages/state/test/support/ledger.ts";
 import { digestOf } from "../../packages/state/test/support/parties.ts";
 

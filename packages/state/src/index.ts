@@ -1,9 +1,8 @@
 export const PACKAGE = "@touchmark/state";
-export * from "./admission.ts";
-export { blocks } from "./blocks.ts";
-export * from "./choice.ts";
-export * from "./codes.ts";
-export { type Commitment, TreeCommitment } from "./commitment.ts";
+export * from "./engine/admission.ts";
+export { blocks } from "./engine/blocks.ts";
+export * from "./engine/choice.ts";
+export * from "./engine/codes.ts";
 export {
   type AppliedBlock,
   BLOCK_TIMERS_MAX,
@@ -11,64 +10,65 @@ export {
   Engine,
   type EngineOptions,
   type SenderAdmission,
-} from "./engine.ts";
-export * from "./genesis.ts";
+} from "./engine/engine.ts";
+export * from "./engine/genesis.ts";
+export * from "./engine/module.ts";
+export * from "./engine/parameters.ts";
 export {
-  KEYSPACE_NUMBERS,
-  type Keyspace,
-  type KeyspaceName,
-  keyspace,
-  numberOfKey,
-  type StateView,
-  storeKey,
-} from "./keyspace.ts";
-export * from "./machine.ts";
-export { MACHINES, type Op, registry } from "./machines/all.ts";
-export { certificationViolations } from "./machines/certification/invariants.ts";
-export * from "./machines/certification/records.ts";
-export { type CertificateReading, readCertificate } from "./machines/certification/standing.ts";
-export { claimDigest } from "./machines/designs/claims.ts";
-export { designViolations } from "./machines/designs/invariants.ts";
-export * from "./machines/designs/records.ts";
-export { fabricationViolations } from "./machines/fabrication/invariants.ts";
-export { type Job, jobs } from "./machines/fabrication/records.ts";
-export { governanceViolations } from "./machines/governance/invariants.ts";
-export * from "./machines/governance/records.ts";
-export * from "./machines/governance/statements.ts";
-export { majorityOf, quorumOf } from "./machines/governance/thresholds.ts";
-export { consentDigest } from "./machines/identity/affiliation.ts";
-export { identityViolations } from "./machines/identity/invariants.ts";
-export { possessionDigest } from "./machines/identity/key-registry.ts";
-export { newParticipant } from "./machines/identity/new-participant.ts";
-export { servesOfColdKey } from "./machines/identity/own-keys.ts";
-export * from "./machines/identity/records.ts";
-export { servesOfFirstKey } from "./machines/identity/registration.ts";
-export * from "./machines/kits/records.ts";
-export * from "./machines/licences/records.ts";
-export { materialViolations } from "./machines/materials/invariants.ts";
-export * from "./machines/materials/records.ts";
-export { offers, orders } from "./machines/orders/records.ts";
-export { moneyViolations } from "./machines/payments/invariants.ts";
-export * from "./machines/payments/records.ts";
-export { NO_REPUTATION } from "./machines/reputation/counters.ts";
-export { reputations, type Side } from "./machines/reputation/records.ts";
-export { rfqViolations } from "./machines/rfqs/invariants.ts";
-export { bids, rfqs } from "./machines/rfqs/records.ts";
-export { commitmentOf } from "./machines/rfqs/sealed.ts";
-export { bindingDigest } from "./machines/seals/binding.ts";
-export { type Answer, answerSchema, countedDigest, hear, type Reading } from "./machines/seals/chip.ts";
-export { sealViolations } from "./machines/seals/invariants.ts";
-export { challengeOf, type Purpose } from "./machines/seals/proofs.ts";
-export { servesOfChip } from "./machines/seals/provision.ts";
-export { type Chip, seals } from "./machines/seals/records.ts";
-export { unitViolations } from "./machines/units/invariants.ts";
-export { type Unit, units } from "./machines/units/records.ts";
-export { type Holders, holdersOf } from "./machines/units/unit.ts";
+  encodeReceipts,
+  type Receipt,
+  type RefusalRecord,
+  receiptSchema,
+  receiptsRoot,
+} from "./engine/receipt.ts";
+export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
+export { type Share, split } from "./engine/split.ts";
+export * from "./engine/thread.ts";
+export * from "./engine/transaction.ts";
+export { validatorSet, validators } from "./engine/validators.ts";
+export { ONLY_KEY, PROGRAM_VERSION, unknownVersion, versionAt, versions } from "./engine/versions.ts";
 export * from "./merkle/index.ts";
-export * from "./parameters.ts";
-export * from "./reader.ts";
-export { encodeReceipts, type Receipt, type RefusalRecord, receiptSchema, receiptsRoot } from "./receipt.ts";
-export { createRegistry, type Named, type Registry } from "./registry.ts";
+export { MACHINES, type Op, registry } from "./modules/all.ts";
+export { certificationViolations } from "./modules/certification/invariants.ts";
+export * from "./modules/certification/records.ts";
+export { type CertificateReading, readCertificate } from "./modules/certification/standing.ts";
+export { claimDigest } from "./modules/designs/claims.ts";
+export { designViolations } from "./modules/designs/invariants.ts";
+export * from "./modules/designs/records.ts";
+export { fabricationViolations } from "./modules/fabrication/invariants.ts";
+export { type Job, jobs } from "./modules/fabrication/records.ts";
+export { governanceViolations } from "./modules/governance/invariants.ts";
+export * from "./modules/governance/records.ts";
+export * from "./modules/governance/statements.ts";
+export { majorityOf, quorumOf } from "./modules/governance/thresholds.ts";
+export { consentDigest } from "./modules/identity/affiliation.ts";
+export { identityViolations } from "./modules/identity/invariants.ts";
+export { possessionDigest } from "./modules/identity/key-registry.ts";
+export { newParticipant } from "./modules/identity/new-participant.ts";
+export { servesOfColdKey } from "./modules/identity/own-keys.ts";
+export * from "./modules/identity/records.ts";
+export { servesOfFirstKey } from "./modules/identity/registration.ts";
+export * from "./modules/kits/records.ts";
+export * from "./modules/licences/records.ts";
+export { materialViolations } from "./modules/materials/invariants.ts";
+export * from "./modules/materials/records.ts";
+export { offers, orders } from "./modules/orders/records.ts";
+export { moneyViolations } from "./modules/payments/invariants.ts";
+export * from "./modules/payments/records.ts";
+export { NO_REPUTATION } from "./modules/reputation/counters.ts";
+export { reputations, type Side } from "./modules/reputation/records.ts";
+export { rfqViolations } from "./modules/rfqs/invariants.ts";
+export { bids, rfqs } from "./modules/rfqs/records.ts";
+export { commitmentOf } from "./modules/rfqs/sealed.ts";
+export { bindingDigest } from "./modules/seals/binding.ts";
+export { type Answer, answerSchema, countedDigest, hear, type Reading } from "./modules/seals/chip.ts";
+export { sealViolations } from "./modules/seals/invariants.ts";
+export { challengeOf, type Purpose } from "./modules/seals/proofs.ts";
+export { servesOfChip } from "./modules/seals/provision.ts";
+export { type Chip, seals } from "./modules/seals/records.ts";
+export { unitViolations } from "./modules/units/invariants.ts";
+export { type Unit, units } from "./modules/units/records.ts";
+export { type Holders, holdersOf } from "./modules/units/unit.ts";
 export { copySnapshot, Snapshot, type SnapshotCode } from "./snapshot/export.ts";
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export {
@@ -78,9 +78,15 @@ export {
   type SnapshotChunk,
   snapshotChunk,
 } from "./snapshot/wire.ts";
-export { type Share, split } from "./split.ts";
-export { headOf, type StateCode, type StateHead, StateStore, writesBetween } from "./state-store.ts";
-export * from "./thread.ts";
-export * from "./transaction.ts";
-export { validatorSet, validators } from "./validators.ts";
-export { ONLY_KEY, PROGRAM_VERSION, unknownVersion, versionAt, versions } from "./versions.ts";
+export { type Commitment, TreeCommitment } from "./store/commitment.ts";
+export {
+  KEYSPACE_NUMBERS,
+  type Keyspace,
+  type KeyspaceName,
+  keyspace,
+  numberOfKey,
+  type StateView,
+  storeKey,
+} from "./store/keyspace.ts";
+export * from "./store/reader.ts";
+export { headOf, type StateCode, type StateHead, StateStore, writesBetween } from "./store/state-store.ts";

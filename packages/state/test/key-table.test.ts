@@ -1,8 +1,8 @@
 import { bytesToHex, integer, Writer } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { KeyCache } from "../src/key-cache.ts";
-import { type HashSecret, KeyBytes, KeyTable } from "../src/key-table.ts";
+import { KeyCache } from "../src/store/key-cache.ts";
+import { type HashSecret, KeyBytes, KeyTable } from "../src/store/key-table.ts";
 
 const key = integer(0, 1_000_000);
 /** Two numbers of keyspaces, of which the keys differ in their first bytes only. */

@@ -1,6 +1,6 @@
 import { Height, idSchema, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { KEYSPACE_NUMBERS, keyOf, keyspace, RETIRED_NUMBERS, storeKey } from "../src/keyspace.ts";
+import { KEYSPACE_NUMBERS, keyOf, keyspace, RETIRED_NUMBERS, storeKey } from "../src/store/keyspace.ts";
 
 /**
  * Every number that was ever given, by hand: a change of one is seen here, and one that goes must appear among the

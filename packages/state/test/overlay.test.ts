@@ -1,9 +1,9 @@
 import { binary, bytesToHex, compareBytes, integer, tuple } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { type Keyspace, keyspace } from "../src/keyspace.ts";
-import { Overlay } from "../src/overlay.ts";
-import { MemoryStore, type Write } from "../src/reader.ts";
+import { type Keyspace, keyspace } from "../src/store/keyspace.ts";
+import { Overlay } from "../src/store/overlay.ts";
+import { MemoryStore, type Write } from "../src/store/reader.ts";
 
 const value = tuple({ n: integer(0, 1_000) });
 const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [

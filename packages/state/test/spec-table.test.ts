@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { registry } from "../src/machines/all.ts";
+import { registry } from "../src/modules/all.ts";
 import { sectionIn, sectionsOf, withSection } from "./support/spec-table.ts";
 
 const SPEC = join(import.meta.dirname, "../../../docs/spec/state.md");

@@ -11,7 +11,6 @@ import {
 } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { registry } from "../src/machines/all.ts";
 import {
   decodeTransaction,
   envelopeSchema,
@@ -24,7 +23,8 @@ import {
   type TransactionCode,
   toFacts,
   validUntilOf,
-} from "../src/transaction.ts";
+} from "../src/engine/transaction.ts";
+import { registry } from "../src/modules/all.ts";
 import { keyOf, signerOf } from "./support/parties.ts";
 
 const schema = envelopeSchema(registry);

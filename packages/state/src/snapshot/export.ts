@@ -21,13 +21,19 @@ import {
   reject,
   tuple,
 } from "@touchmark/core";
-import { decodeStored } from "../keyspace.ts";
-import type { Chain } from "../machine.ts";
+import type { Chain } from "../engine/module.ts";
+import { recent, recentListDigest } from "../engine/recent.ts";
 import { chunkProof } from "../merkle/chunk.ts";
 import { keyHashOf, toKeyHash, valueHashOf } from "../merkle/digest.ts";
-import { type FixedReader, readAll, type SnapshotStore, type StoredEntry, type Write } from "../reader.ts";
-import { recent, recentListDigest } from "../recent.ts";
-import { headOf, leavesOf, listKey, type StateHead, stateHead } from "../state-store.ts";
+import { decodeStored } from "../store/keyspace.ts";
+import {
+  type FixedReader,
+  readAll,
+  type SnapshotStore,
+  type StoredEntry,
+  type Write,
+} from "../store/reader.ts";
+import { headOf, leavesOf, listKey, type StateHead, stateHead } from "../store/state-store.ts";
 import { type ChunkLimits, Outline } from "./outline.ts";
 import { SNAPSHOT_LIMITS, snapshotChunk, snapshotLeaf } from "./wire.ts";
 

@@ -22,12 +22,12 @@ import {
   type Result,
   reject,
 } from "@touchmark/core";
-import { KEYSPACE_NUMBERS } from "../keyspace.ts";
-import type { Chain } from "../machine.ts";
+import type { Chain } from "../engine/module.ts";
+import { recent, recentList, recentListDigest } from "../engine/recent.ts";
 import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
 import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
-import { readAll, type Store, type Write } from "../reader.ts";
-import { recent, recentList, recentListDigest } from "../recent.ts";
+import { KEYSPACE_NUMBERS } from "../store/keyspace.ts";
+import { readAll, type Store, type Write } from "../store/reader.ts";
 import {
   headWrite,
   IMPORT_KEY,
@@ -36,7 +36,7 @@ import {
   isEmpty,
   listKey,
   type StateHead,
-} from "../state-store.ts";
+} from "../store/state-store.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./wire.ts";
 
 export type ImportCode =

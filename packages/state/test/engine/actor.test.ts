@@ -1,7 +1,7 @@
 import { addNanos, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isDelegable, MACHINE_KEY_OPERATIONS } from "../../src/actor.ts";
-import { MACHINES } from "../../src/machines/all.ts";
+import { isDelegable, MACHINE_KEY_OPERATIONS } from "../../src/engine/actor.ts";
+import { MACHINES } from "../../src/modules/all.ts";
 import {
   delegations,
   keys,
@@ -10,7 +10,7 @@ import {
   participants,
   type Scope,
   sessions,
-} from "../../src/machines/identity/records.ts";
+} from "../../src/modules/identity/records.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, free, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";

@@ -12,7 +12,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { blocks, RING_BLOCKS } from "../../src/blocks.ts";
+import { blocks, RING_BLOCKS } from "../../src/engine/blocks.ts";
 import {
   isParameterValue,
   PARAMETER_NAMES,
@@ -20,10 +20,10 @@ import {
   parameterOf,
   parameters,
   STAMP_TTL,
-} from "../../src/parameters.ts";
-import { readAll } from "../../src/reader.ts";
-import { receiptsRoot } from "../../src/receipt.ts";
-import { ONLY_KEY, versions, withdrawn } from "../../src/versions.ts";
+} from "../../src/engine/parameters.ts";
+import { receiptsRoot } from "../../src/engine/receipt.ts";
+import { ONLY_KEY, versions, withdrawn } from "../../src/engine/versions.ts";
+import { readAll } from "../../src/store/reader.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";

@@ -1,7 +1,7 @@
 import { addNanos, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PARAMETERS, STAMP_TTL } from "../../src/parameters.ts";
-import { recent } from "../../src/recent.ts";
+import { PARAMETERS, STAMP_TTL } from "../../src/engine/parameters.ts";
+import { recent } from "../../src/engine/recent.ts";
 import { codeOf, Ledger, type Sent } from "../support/ledger.ts";
 import { rings, toyRegistry } from "../support/toy.ts";
 

@@ -1,7 +1,7 @@
 import { must, Nanos, portableVerifier, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { TestChip } from "../machines/seals/chips.ts";
-import { Workbench } from "../machines/seals/workbench.ts";
+import { TestChip } from "../modules/seals/chips.ts";
+import { Workbench } from "../modules/seals/workbench.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 
 test("L-24 by which signature a chip's answer will be judged is known before its transaction runs", () => {

@@ -9,9 +9,9 @@ import {
   portableVerifier,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { type GenesisBody, genesisSchema, initialStateOf } from "../../src/genesis.ts";
-import { participants } from "../../src/machines/identity/records.ts";
-import { MemoryStore, readAll } from "../../src/reader.ts";
+import { type GenesisBody, genesisSchema, initialStateOf } from "../../src/engine/genesis.ts";
+import { participants } from "../../src/modules/identity/records.ts";
+import { MemoryStore, readAll } from "../../src/store/reader.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 

@@ -1,9 +1,7 @@
 import { addNanos, bytesToHex, Epoch, Height, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { Overlay } from "../../src/overlay.ts";
-import { STAMP_TTL } from "../../src/parameters.ts";
-import { MemoryStore } from "../../src/reader.ts";
-import { Refusal } from "../../src/refusal.ts";
+import { STAMP_TTL } from "../../src/engine/parameters.ts";
+import { Refusal } from "../../src/engine/refusal.ts";
 import {
   admitValidator,
   changesMax,
@@ -18,8 +16,10 @@ import {
   validatorSet,
   validators,
   wantedValidators,
-} from "../../src/validators.ts";
-import { ONLY_KEY } from "../../src/versions.ts";
+} from "../../src/engine/validators.ts";
+import { ONLY_KEY } from "../../src/engine/versions.ts";
+import { Overlay } from "../../src/store/overlay.ts";
+import { MemoryStore } from "../../src/store/reader.ts";
 import { Ledger } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 

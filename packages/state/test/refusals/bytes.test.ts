@@ -12,15 +12,20 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { type GenesisBody, type GenesisCode, genesisSchema, initialStateOf } from "../../src/genesis.ts";
-import { registry } from "../../src/machines/all.ts";
+import {
+  type GenesisBody,
+  type GenesisCode,
+  genesisSchema,
+  initialStateOf,
+} from "../../src/engine/genesis.ts";
 import {
   decodeTransaction,
   envelopeSchema,
   signTransaction,
   TRANSACTION_BYTES_MAX,
   type TransactionCode,
-} from "../../src/transaction.ts";
+} from "../../src/engine/transaction.ts";
+import { registry } from "../../src/modules/all.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 

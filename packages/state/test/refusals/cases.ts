@@ -1,8 +1,8 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import type { RefusalCode } from "../../src/codes.ts";
-import { type Participant, participants } from "../../src/machines/identity/records.ts";
-import { parameters } from "../../src/parameters.ts";
-import { done, later, proofOf } from "../machines/identity/world.ts";
+import type { RefusalCode } from "../../src/engine/codes.ts";
+import { parameters } from "../../src/engine/parameters.ts";
+import { type Participant, participants } from "../../src/modules/identity/records.ts";
+import { done, later, proofOf } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 import type { Coverage } from "../support/transition-table.ts";

@@ -1,5 +1,5 @@
 import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
-import { Certified, quantity, REASON, YEAR } from "../machines/certification/certified.ts";
+import { Certified, quantity, REASON, YEAR } from "../modules/certification/certified.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { type Case, casesOf, dropRoles, fill, unite, unverify } from "./cases.ts";

@@ -1,7 +1,7 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
-import { currencies } from "../../src/machines/payments/records.ts";
-import { PressStudio } from "../machines/designs/press-studio.ts";
-import { type Draft, SALT } from "../machines/designs/studio.ts";
+import { currencies } from "../../src/modules/payments/records.ts";
+import { PressStudio } from "../modules/designs/press-studio.ts";
+import { type Draft, SALT } from "../modules/designs/studio.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";

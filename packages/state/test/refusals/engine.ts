@@ -1,11 +1,11 @@
 import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
-import { isDelegable } from "../../src/actor.ts";
-import { type Machine, type Operation, VIA_DEFAULT, type Via } from "../../src/machine.ts";
-import { MACHINES, registry } from "../../src/machines/all.ts";
-import { parameters } from "../../src/parameters.ts";
-import { createRegistry, type Named } from "../../src/registry.ts";
-import { ONLY_KEY, withdrawn } from "../../src/versions.ts";
-import { done, later, machineRegistration, sessionGrant } from "../machines/identity/world.ts";
+import { isDelegable } from "../../src/engine/actor.ts";
+import { type Machine, type Operation, VIA_DEFAULT, type Via } from "../../src/engine/module.ts";
+import { parameters } from "../../src/engine/parameters.ts";
+import { createRegistry, type Named } from "../../src/engine/registry.ts";
+import { ONLY_KEY, withdrawn } from "../../src/engine/versions.ts";
+import { MACHINES, registry } from "../../src/modules/all.ts";
+import { done, later, machineRegistration, sessionGrant } from "../modules/identity/world.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";
 import { type Coverage, ENVELOPE } from "../support/transition-table.ts";
 import { SAMPLES } from "../wire/samples/all.ts";

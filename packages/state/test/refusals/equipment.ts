@@ -1,6 +1,6 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { machines } from "../../src/machines/identity/records.ts";
-import { Certified, YEAR } from "../machines/certification/certified.ts";
+import { machines } from "../../src/modules/identity/records.ts";
+import { Certified, YEAR } from "../modules/certification/certified.ts";
 import {
   code,
   done,
@@ -10,7 +10,7 @@ import {
   proofOf,
   registration,
   sessionGrant,
-} from "../machines/identity/world.ts";
+} from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { type Case, casesOf, change, close, fill, keyRefusals, unite, unverify } from "./cases.ts";

@@ -1,9 +1,9 @@
 import { Amount, DAY, type Id, must, Nanos, toId } from "@touchmark/core";
-import { kitSettings, kits } from "../../src/machines/kits/records.ts";
-import { currencies } from "../../src/machines/payments/records.ts";
-import type { Named } from "../../src/registry.ts";
-import { quantity } from "../machines/certification/certified.ts";
-import { Factory, NO_JOB, NO_UNIT, SETTINGS } from "../machines/fabrication/factory.ts";
+import type { Named } from "../../src/engine/registry.ts";
+import { kitSettings, kits } from "../../src/modules/kits/records.ts";
+import { currencies } from "../../src/modules/payments/records.ts";
+import { quantity } from "../modules/certification/certified.ts";
+import { Factory, NO_JOB, NO_UNIT, SETTINGS } from "../modules/fabrication/factory.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { type Case, casesOf, dropRoles, fill, session, unite, unverify } from "./cases.ts";

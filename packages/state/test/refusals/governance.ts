@@ -1,10 +1,10 @@
 import { DAY, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
-import type { RefusalCode } from "../../src/codes.ts";
-import type { Action } from "../../src/machines/governance/actions.ts";
-import { ARBITERS_MAX, arbiterRoster } from "../../src/machines/governance/records.ts";
-import type { SignedBatch } from "../../src/machines/governance/statements.ts";
-import { balances, currencies } from "../../src/machines/payments/records.ts";
-import { ONLY_KEY } from "../../src/versions.ts";
+import type { RefusalCode } from "../../src/engine/codes.ts";
+import { ONLY_KEY } from "../../src/engine/versions.ts";
+import type { Action } from "../../src/modules/governance/actions.ts";
+import { ARBITERS_MAX, arbiterRoster } from "../../src/modules/governance/records.ts";
+import type { SignedBatch } from "../../src/modules/governance/statements.ts";
+import { balances, currencies } from "../../src/modules/payments/records.ts";
 import {
   addition,
   enact,
@@ -18,8 +18,8 @@ import {
   validatedBy,
   validatorKey,
   vote,
-} from "../machines/governance/support.ts";
-import { code, later, registration } from "../machines/identity/world.ts";
+} from "../modules/governance/support.ts";
+import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

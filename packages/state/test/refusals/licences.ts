@@ -1,7 +1,7 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { licences } from "../../src/machines/licences/records.ts";
-import { idIn } from "../machines/certification/certified.ts";
-import { PressStudio } from "../machines/designs/press-studio.ts";
+import { licences } from "../../src/modules/licences/records.ts";
+import { idIn } from "../modules/certification/certified.ts";
+import { PressStudio } from "../modules/designs/press-studio.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,4 +1,4 @@
-import { MACHINES } from "../../src/machines/all.ts";
+import { MACHINES } from "../../src/modules/all.ts";
 import { type Coverage, coverageTable, gapsOf } from "../support/transition-table.ts";
 import { CASES } from "./all.ts";
 

@@ -1,8 +1,8 @@
 import { DAY, HOUR, type Id, must, SECOND, toId } from "@touchmark/core";
-import { balances, currencies } from "../../src/machines/payments/records.ts";
-import { Certified, plantRole, quantity, REASON } from "../machines/certification/certified.ts";
-import { mergeOf, splitOf } from "../machines/materials/shapes.ts";
-import { workshopRegistry } from "../machines/materials/workshop.ts";
+import { balances, currencies } from "../../src/modules/payments/records.ts";
+import { Certified, plantRole, quantity, REASON } from "../modules/certification/certified.ts";
+import { mergeOf, splitOf } from "../modules/materials/shapes.ts";
+import { workshopRegistry } from "../modules/materials/workshop.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";

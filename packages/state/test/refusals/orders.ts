@@ -1,9 +1,9 @@
 import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
-import type { Op } from "../../src/machines/all.ts";
-import type { Ruling } from "../../src/machines/orders/records.ts";
-import { currencies } from "../../src/machines/payments/records.ts";
-import { type ParameterName, parameterOf, parameters } from "../../src/parameters.ts";
-import { Trade } from "../machines/orders/trade.ts";
+import { type ParameterName, parameterOf, parameters } from "../../src/engine/parameters.ts";
+import type { Op } from "../../src/modules/all.ts";
+import type { Ruling } from "../../src/modules/orders/records.ts";
+import { currencies } from "../../src/modules/payments/records.ts";
+import { Trade } from "../modules/orders/trade.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,5 +1,5 @@
 import { DAY, Nanos, SECOND, toId } from "@touchmark/core";
-import { consentDigest } from "../../src/machines/identity/affiliation.ts";
+import { consentDigest } from "../../src/modules/identity/affiliation.ts";
 import {
   code,
   coldKey,
@@ -9,7 +9,7 @@ import {
   participantOf,
   registration,
   rotation,
-} from "../machines/identity/world.ts";
+} from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 import {

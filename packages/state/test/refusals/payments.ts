@@ -1,6 +1,6 @@
 import { type Amount, addNanos, DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
-import { balances, currencies, holds } from "../../src/machines/payments/records.ts";
-import { made } from "../machines/identity/world.ts";
+import { balances, currencies, holds } from "../../src/modules/payments/records.ts";
+import { made } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";

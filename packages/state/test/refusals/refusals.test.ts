@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MACHINES, registry } from "../../src/machines/all.ts";
+import { MACHINES, registry } from "../../src/modules/all.ts";
 import {
   addCoverage,
   type Coverage,

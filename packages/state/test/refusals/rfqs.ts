@@ -1,9 +1,9 @@
 import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
-import type { Op } from "../../src/machines/all.ts";
-import { BIDS_MAX, rfqs } from "../../src/machines/rfqs/records.ts";
-import { readAll } from "../../src/reader.ts";
-import { plantSameLegalPerson } from "../machines/certification/certified.ts";
-import { Market, type Offered } from "../machines/rfqs/market.ts";
+import type { Op } from "../../src/modules/all.ts";
+import { BIDS_MAX, rfqs } from "../../src/modules/rfqs/records.ts";
+import { readAll } from "../../src/store/reader.ts";
+import { plantSameLegalPerson } from "../modules/certification/certified.ts";
+import { Market, type Offered } from "../modules/rfqs/market.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { type Case, casesOf, dropRoles, fill, unverify } from "./cases.ts";

@@ -1,9 +1,9 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import type { Op } from "../../src/machines/all.ts";
-import { sealSlots } from "../../src/machines/seals/records.ts";
-import { plantRole, plantSameLegalPerson } from "../machines/certification/certified.ts";
-import { TestChip } from "../machines/seals/chips.ts";
-import { accuseOf, clearOf, reportOf, twinOf, Workbench } from "../machines/seals/workbench.ts";
+import type { Op } from "../../src/modules/all.ts";
+import { sealSlots } from "../../src/modules/seals/records.ts";
+import { plantRole, plantSameLegalPerson } from "../modules/certification/certified.ts";
+import { TestChip } from "../modules/seals/chips.ts";
+import { accuseOf, clearOf, reportOf, twinOf, Workbench } from "../modules/seals/workbench.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import { type Case, casesOf, dropRoles, fill, unverify } from "./cases.ts";

@@ -1,9 +1,9 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
-import { balances, currencies } from "../../src/machines/payments/records.ts";
-import { units } from "../../src/machines/units/records.ts";
-import type { Named } from "../../src/registry.ts";
-import { plantRole } from "../machines/certification/certified.ts";
-import { Factory, NO_UNIT } from "../machines/fabrication/factory.ts";
+import type { Named } from "../../src/engine/registry.ts";
+import { balances, currencies } from "../../src/modules/payments/records.ts";
+import { units } from "../../src/modules/units/records.ts";
+import { plantRole } from "../modules/certification/certified.ts";
+import { Factory, NO_UNIT } from "../modules/fabrication/factory.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,11 +1,11 @@
 /** What chips say in a story, by their names: a row can't write a signature down. */
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
-import { blocks } from "../../src/blocks.ts";
-import { possessionDigest } from "../../src/machines/identity/key-registry.ts";
-import { bindingDigest } from "../../src/machines/seals/binding.ts";
-import { challengeOf, type Purpose } from "../../src/machines/seals/proofs.ts";
-import { servesOfChip } from "../../src/machines/seals/provision.ts";
-import { TestChip } from "../machines/seals/chips.ts";
+import { blocks } from "../../src/engine/blocks.ts";
+import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { bindingDigest } from "../../src/modules/seals/binding.ts";
+import { challengeOf, type Purpose } from "../../src/modules/seals/proofs.ts";
+import { servesOfChip } from "../../src/modules/seals/provision.ts";
+import { TestChip } from "../modules/seals/chips.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 

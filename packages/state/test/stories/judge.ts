@@ -1,5 +1,5 @@
 /** Whether a block came to what its rows say: transactions and timers in this order, and nothing else. */
-import type { Receipt } from "../../src/receipt.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
 import { eventsOf } from "../support/ledger.ts";
 import type { Names } from "./names.ts";
 import type { Act, Claim } from "./parse.ts";

@@ -17,12 +17,12 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { claimDigest } from "../../src/machines/designs/claims.ts";
-import { consentDigest } from "../../src/machines/identity/affiliation.ts";
-import { possessionDigest } from "../../src/machines/identity/key-registry.ts";
-import { commitmentOf } from "../../src/machines/rfqs/sealed.ts";
-import { isParameterName, parameterOf } from "../../src/parameters.ts";
-import { doubleVote, signedBatch } from "../machines/governance/support.ts";
+import { isParameterName, parameterOf } from "../../src/engine/parameters.ts";
+import { claimDigest } from "../../src/modules/designs/claims.ts";
+import { consentDigest } from "../../src/modules/identity/affiliation.ts";
+import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { commitmentOf } from "../../src/modules/rfqs/sealed.ts";
+import { doubleVote, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { Chips } from "./chips.ts";

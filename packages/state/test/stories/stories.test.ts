@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { registry } from "../../src/machines/all.ts";
+import { registry } from "../../src/modules/all.ts";
 import { load, STORIES, textOf } from "./files.ts";
 import { type Act, type Outcome, parseStory, type Scene, type Story } from "./parse.ts";
 import { runStory } from "./run.ts";

@@ -1,6 +1,11 @@
 import { encode, Nanos, portableHasher } from "@touchmark/core";
-import { type Genesis, type GenesisBody, genesisEntryDigest, genesisSchema } from "../../src/genesis.ts";
-import type { Role } from "../../src/machines/identity/records.ts";
+import {
+  type Genesis,
+  type GenesisBody,
+  genesisEntryDigest,
+  genesisSchema,
+} from "../../src/engine/genesis.ts";
+import type { Role } from "../../src/modules/identity/records.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 const GENESIS_TIME = Nanos.of(1_790_000_000_000_000_000n);

@@ -16,16 +16,16 @@ import {
   type SignedItem,
   toTxid,
 } from "@touchmark/core";
-import { type AppliedBlock, Engine } from "../../src/engine.ts";
-import { type GenesisBody, initialStateOf } from "../../src/genesis.ts";
-import { type Keyspace, storeKey } from "../../src/keyspace.ts";
-import type { Chain } from "../../src/machine.ts";
-import { registry as ledgerRegistry, type Op } from "../../src/machines/all.ts";
-import { keys } from "../../src/machines/identity/records.ts";
-import { MemoryStore, viewOf, type Write } from "../../src/reader.ts";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Named, Registry } from "../../src/registry.ts";
-import type { Transaction } from "../../src/transaction.ts";
+import { type AppliedBlock, Engine } from "../../src/engine/engine.ts";
+import { type GenesisBody, initialStateOf } from "../../src/engine/genesis.ts";
+import type { Chain } from "../../src/engine/module.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Named, Registry } from "../../src/engine/registry.ts";
+import type { Transaction } from "../../src/engine/transaction.ts";
+import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
+import { keys } from "../../src/modules/identity/records.ts";
+import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
+import { MemoryStore, viewOf, type Write } from "../../src/store/reader.ts";
 import { genesisBytesOf } from "./genesis.ts";
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";

@@ -9,7 +9,7 @@ import {
   toDigest,
   u32ToBytes,
 } from "@touchmark/core";
-import type { Write } from "../../src/reader.ts";
+import type { Write } from "../../src/store/reader.ts";
 
 const MODULUS = 1n << 256n;
 

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { type Digest, encode, type Id, toDigest } from "@touchmark/core";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Named, Registry } from "../../src/registry.ts";
-import type { Thread } from "../../src/thread.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Named, Registry } from "../../src/engine/registry.ts";
+import type { Thread } from "../../src/engine/thread.ts";
 
 /** An event, and the transaction or timer that brought it. */
 export interface Entry {

@@ -1,8 +1,8 @@
 import { integer, Nanos } from "@touchmark/core";
-import { keyspace } from "../../src/keyspace.ts";
-import { operation, timer } from "../../src/machine.ts";
-import { refuse } from "../../src/refusal.ts";
-import { createRegistry } from "../../src/registry.ts";
+import { operation, timer } from "../../src/engine/module.ts";
+import { refuse } from "../../src/engine/refusal.ts";
+import { createRegistry } from "../../src/engine/registry.ts";
+import { keyspace } from "../../src/store/keyspace.ts";
 
 /** A machine that does nothing but set timers, so that tests can say what runs when. */
 const small = integer(0, 100);

@@ -1,8 +1,8 @@
 import { must } from "@touchmark/core";
-import { REFUSAL_CODES } from "../../src/codes.ts";
-import type { Machine } from "../../src/machine.ts";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Named } from "../../src/registry.ts";
+import { REFUSAL_CODES } from "../../src/engine/codes.ts";
+import type { Machine } from "../../src/engine/module.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Named } from "../../src/engine/registry.ts";
 
 /** What became of one transition: how often it was taken, and how often refused with which code. */
 interface Tried {

@@ -1,9 +1,9 @@
 import { Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { BLOCK_TIMERS_MAX } from "../../src/engine.ts";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Named } from "../../src/registry.ts";
+import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Named } from "../../src/engine/registry.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { CURIOUS, rings, toyRegistry } from "../support/toy.ts";
 import { SlowTimers, type ToyOp, type ToyTransaction } from "./slow-timers.ts";

@@ -1,19 +1,19 @@
 import { bytesToHex, must } from "@touchmark/core";
-import { chainSpace } from "../../src/genesis.ts";
-import { accreditations, programmes, standards } from "../../src/machines/certification/records.ts";
-import { claims, contests, designs, designVersions } from "../../src/machines/designs/records.ts";
-import { jobs } from "../../src/machines/fabrication/records.ts";
-import { arbiterRoster, deposits, proposals } from "../../src/machines/governance/records.ts";
-import { machines, participants, sessions } from "../../src/machines/identity/records.ts";
-import { kits } from "../../src/machines/kits/records.ts";
-import { licences } from "../../src/machines/licences/records.ts";
-import { lots } from "../../src/machines/materials/records.ts";
-import { type Order, offers, orders } from "../../src/machines/orders/records.ts";
-import { currencies, holds } from "../../src/machines/payments/records.ts";
-import { bids, rfqs } from "../../src/machines/rfqs/records.ts";
-import { attestations, sealCases } from "../../src/machines/seals/records.ts";
-import { units } from "../../src/machines/units/records.ts";
-import { ONLY_KEY } from "../../src/versions.ts";
+import { chainSpace } from "../../src/engine/genesis.ts";
+import { ONLY_KEY } from "../../src/engine/versions.ts";
+import { accreditations, programmes, standards } from "../../src/modules/certification/records.ts";
+import { claims, contests, designs, designVersions } from "../../src/modules/designs/records.ts";
+import { jobs } from "../../src/modules/fabrication/records.ts";
+import { arbiterRoster, deposits, proposals } from "../../src/modules/governance/records.ts";
+import { machines, participants, sessions } from "../../src/modules/identity/records.ts";
+import { kits } from "../../src/modules/kits/records.ts";
+import { licences } from "../../src/modules/licences/records.ts";
+import { lots } from "../../src/modules/materials/records.ts";
+import { type Order, offers, orders } from "../../src/modules/orders/records.ts";
+import { currencies, holds } from "../../src/modules/payments/records.ts";
+import { bids, rfqs } from "../../src/modules/rfqs/records.ts";
+import { attestations, sealCases } from "../../src/modules/seals/records.ts";
+import { units } from "../../src/modules/units/records.ts";
 import type { WalkStore } from "./store.ts";
 
 class Tally {

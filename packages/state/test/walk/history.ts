@@ -1,6 +1,6 @@
 import { bytesToHex, type Nanos } from "@touchmark/core";
-import type { BlockInput } from "../../src/engine.ts";
-import type { Chain } from "../../src/machine.ts";
+import type { BlockInput } from "../../src/engine/engine.ts";
+import type { Chain } from "../../src/engine/module.ts";
 import { initialOf, PORTS } from "./ledger.ts";
 import { record, SELF_REGISTRATION, SMALL_QUOTAS } from "./walk.ts";
 

@@ -8,34 +8,34 @@ import {
   type Nanos,
   validate,
 } from "@touchmark/core";
-import { isDelegable } from "../../src/actor.ts";
-import type { Keyspace } from "../../src/keyspace.ts";
+import { isDelegable } from "../../src/engine/actor.ts";
+import type { Named, Registry } from "../../src/engine/registry.ts";
 import {
   accreditations,
   audits,
   certificates,
   programmes,
   standards,
-} from "../../src/machines/certification/records.ts";
-import { designs, designVersions } from "../../src/machines/designs/records.ts";
-import { jobs } from "../../src/machines/fabrication/records.ts";
-import { proposals } from "../../src/machines/governance/records.ts";
+} from "../../src/modules/certification/records.ts";
+import { designs, designVersions } from "../../src/modules/designs/records.ts";
+import { jobs } from "../../src/modules/fabrication/records.ts";
+import { proposals } from "../../src/modules/governance/records.ts";
 import {
   credentials,
   delegations,
   machines,
   participants,
   sessions,
-} from "../../src/machines/identity/records.ts";
-import { kits } from "../../src/machines/kits/records.ts";
-import { licences } from "../../src/machines/licences/records.ts";
-import { lots } from "../../src/machines/materials/records.ts";
-import { offers, orders } from "../../src/machines/orders/records.ts";
-import { holds } from "../../src/machines/payments/records.ts";
-import { bids, rfqs } from "../../src/machines/rfqs/records.ts";
-import { seals } from "../../src/machines/seals/records.ts";
-import { units } from "../../src/machines/units/records.ts";
-import type { Named, Registry } from "../../src/registry.ts";
+} from "../../src/modules/identity/records.ts";
+import { kits } from "../../src/modules/kits/records.ts";
+import { licences } from "../../src/modules/licences/records.ts";
+import { lots } from "../../src/modules/materials/records.ts";
+import { offers, orders } from "../../src/modules/orders/records.ts";
+import { holds } from "../../src/modules/payments/records.ts";
+import { bids, rfqs } from "../../src/modules/rfqs/records.ts";
+import { seals } from "../../src/modules/seals/records.ts";
+import { units } from "../../src/modules/units/records.ts";
+import type { Keyspace } from "../../src/store/keyspace.ts";
 import { signerOf } from "./keys.ts";
 import { isSame, type World } from "./world.ts";
 

@@ -1,12 +1,12 @@
 import { type Digest, type Epoch, Height, isRejection, type Nanos, type Txid } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { TreeCommitment } from "../../src/commitment.ts";
-import type { AppliedBlock, BlockInput, Engine, EngineOptions } from "../../src/engine.ts";
-import { type GenesisBody, type InitialState, initialStateOf } from "../../src/genesis.ts";
-import type { Chain } from "../../src/machine.ts";
+import type { AppliedBlock, BlockInput, Engine, EngineOptions } from "../../src/engine/engine.ts";
+import { type GenesisBody, type InitialState, initialStateOf } from "../../src/engine/genesis.ts";
+import type { Chain } from "../../src/engine/module.ts";
+import type { Registry } from "../../src/engine/registry.ts";
+import { envelopeSchema } from "../../src/engine/transaction.ts";
 import { ChangeList, keyHashOf, type StateRoot, StateTree, valueHashOf } from "../../src/merkle/index.ts";
-import type { Registry } from "../../src/registry.ts";
-import { envelopeSchema } from "../../src/transaction.ts";
+import { TreeCommitment } from "../../src/store/commitment.ts";
 import { genesisBytesOf } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 import type { Change } from "./lifecycles.ts";

@@ -1,24 +1,24 @@
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { decodeStored, type Keyspace, numberOfKey } from "../../src/keyspace.ts";
+import { validators } from "../../src/engine/validators.ts";
 import {
   accreditations,
   certificates,
   programmes,
   standards,
-} from "../../src/machines/certification/records.ts";
-import { designs, designVersions } from "../../src/machines/designs/records.ts";
-import { jobs } from "../../src/machines/fabrication/records.ts";
-import { proposals } from "../../src/machines/governance/records.ts";
-import { credentials, keys, machines, participants, sessions } from "../../src/machines/identity/records.ts";
-import { kits } from "../../src/machines/kits/records.ts";
-import { licences } from "../../src/machines/licences/records.ts";
-import { lots } from "../../src/machines/materials/records.ts";
-import { offers, orders } from "../../src/machines/orders/records.ts";
-import { bids, rfqs } from "../../src/machines/rfqs/records.ts";
-import { seals } from "../../src/machines/seals/records.ts";
-import { units } from "../../src/machines/units/records.ts";
-import type { Write } from "../../src/reader.ts";
-import { validators } from "../../src/validators.ts";
+} from "../../src/modules/certification/records.ts";
+import { designs, designVersions } from "../../src/modules/designs/records.ts";
+import { jobs } from "../../src/modules/fabrication/records.ts";
+import { proposals } from "../../src/modules/governance/records.ts";
+import { credentials, keys, machines, participants, sessions } from "../../src/modules/identity/records.ts";
+import { kits } from "../../src/modules/kits/records.ts";
+import { licences } from "../../src/modules/licences/records.ts";
+import { lots } from "../../src/modules/materials/records.ts";
+import { offers, orders } from "../../src/modules/orders/records.ts";
+import { bids, rfqs } from "../../src/modules/rfqs/records.ts";
+import { seals } from "../../src/modules/seals/records.ts";
+import { units } from "../../src/modules/units/records.ts";
+import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";
+import type { Write } from "../../src/store/reader.ts";
 
 /** A leaf's value before and after a block, as bytes; none where it wasn't or isn't there. */
 export interface Change {

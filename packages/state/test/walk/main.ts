@@ -1,4 +1,4 @@
-import { MACHINES } from "../../src/machines/all.ts";
+import { MACHINES } from "../../src/modules/all.ts";
 import { coverageTable } from "../support/transition-table.ts";
 import { HELP, type Options, parseOptions } from "./options.ts";
 import { walkOnAllCores } from "./pool.ts";

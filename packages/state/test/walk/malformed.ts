@@ -8,7 +8,7 @@ import {
   type Prng,
   type Schema,
 } from "@touchmark/core";
-import { decodeTransaction, type Envelope } from "../../src/transaction.ts";
+import { decodeTransaction, type Envelope } from "../../src/engine/transaction.ts";
 
 /** Bytes that nobody's encoder makes, and whether they could by chance be somebody's transaction all the same. */
 interface Mangled {

@@ -1,4 +1,4 @@
-import { MACHINES } from "../../src/machines/all.ts";
+import { MACHINES } from "../../src/modules/all.ts";
 import { addCoverage, type Coverage, ENVELOPE, timesOf } from "../support/transition-table.ts";
 import { MALFORMED, type WalkResult } from "./walk.ts";
 

@@ -6,8 +6,8 @@ import {
   numberOfKey,
   type StateView,
   storeKey,
-} from "../../src/keyspace.ts";
-import type { Store, StoredEntry, Write } from "../../src/reader.ts";
+} from "../../src/store/keyspace.ts";
+import type { Store, StoredEntry, Write } from "../../src/store/reader.ts";
 
 interface Leaf extends StoredEntry {
   /** Key and value, once somebody has asked. */

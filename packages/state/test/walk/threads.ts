@@ -1,9 +1,9 @@
 import { bytesToHex } from "@touchmark/core";
-import { jobs } from "../../src/machines/fabrication/records.ts";
-import { units } from "../../src/machines/units/records.ts";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Registry } from "../../src/registry.ts";
-import type { Thread } from "../../src/thread.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Registry } from "../../src/engine/registry.ts";
+import type { Thread } from "../../src/engine/thread.ts";
+import { jobs } from "../../src/modules/fabrication/records.ts";
+import { units } from "../../src/modules/units/records.ts";
 import { type Entry, NOTHING_YET, threadWith } from "../support/threads.ts";
 import type { WalkStore } from "./store.ts";
 

@@ -1,7 +1,7 @@
 import { bytesToHex, must } from "@touchmark/core";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Named } from "../../src/registry.ts";
-import { validators } from "../../src/validators.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Named } from "../../src/engine/registry.ts";
+import { validators } from "../../src/engine/validators.ts";
 import type { WalkStore } from "./store.ts";
 
 /** G-5: kinds that need a quorum of the set; the others need more than half. */

@@ -20,14 +20,14 @@ import {
   Prng,
   SECOND,
 } from "@touchmark/core";
-import { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput } from "../../src/engine.ts";
-import type { GenesisBody } from "../../src/genesis.ts";
-import { proposals } from "../../src/machines/governance/records.ts";
-import type { Role } from "../../src/machines/identity/records.ts";
-import type { Receipt } from "../../src/receipt.ts";
-import type { Named, Registry } from "../../src/registry.ts";
-import { decodeTransaction, type Envelope, type Transaction } from "../../src/transaction.ts";
-import { setOf } from "../../src/validators.ts";
+import { type AppliedBlock, BLOCK_TIMERS_MAX, type BlockInput } from "../../src/engine/engine.ts";
+import type { GenesisBody } from "../../src/engine/genesis.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import type { Named, Registry } from "../../src/engine/registry.ts";
+import { decodeTransaction, type Envelope, type Transaction } from "../../src/engine/transaction.ts";
+import { setOf } from "../../src/engine/validators.ts";
+import { proposals } from "../../src/modules/governance/records.ts";
+import type { Role } from "../../src/modules/identity/records.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { type Coverage, noteBlock, noteRefused, noteTaken } from "../support/transition-table.ts";
 import { drawTransaction, PRELUDE, repeated } from "./draw.ts";

@@ -17,14 +17,19 @@ import {
   toDigest,
   toId,
 } from "@touchmark/core";
-import type { Keyspace } from "../../src/keyspace.ts";
-import type { Chain } from "../../src/machine.ts";
-import type { Op } from "../../src/machines/all.ts";
-import { hasRole } from "../../src/machines/identity/guards.ts";
-import { possessionDigest } from "../../src/machines/identity/key-registry.ts";
-import { type Participant, participants, type Role } from "../../src/machines/identity/records.ts";
-import { currencies } from "../../src/machines/payments/records.ts";
-import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../../src/parameters.ts";
+import type { Chain } from "../../src/engine/module.ts";
+import {
+  type ParameterName,
+  type ParameterValue,
+  parameterOf,
+  parameters,
+} from "../../src/engine/parameters.ts";
+import type { Op } from "../../src/modules/all.ts";
+import { hasRole } from "../../src/modules/identity/guards.ts";
+import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { type Participant, participants, type Role } from "../../src/modules/identity/records.ts";
+import { currencies } from "../../src/modules/payments/records.ts";
+import type { Keyspace } from "../../src/store/keyspace.ts";
 import { signerOf } from "./keys.ts";
 import type { WalkStore } from "./store.ts";
 

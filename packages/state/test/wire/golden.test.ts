@@ -10,13 +10,13 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { REFUSAL_CODES } from "../../src/codes.ts";
-import { chainIdOf, genesisDigest } from "../../src/genesis.ts";
-import { registry } from "../../src/machines/all.ts";
-import { type Receipt, receiptSchema, receiptsRoot } from "../../src/receipt.ts";
-import { recentList } from "../../src/recent.ts";
-import type { Named } from "../../src/registry.ts";
-import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/transaction.ts";
+import { REFUSAL_CODES } from "../../src/engine/codes.ts";
+import { chainIdOf, genesisDigest } from "../../src/engine/genesis.ts";
+import { type Receipt, receiptSchema, receiptsRoot } from "../../src/engine/receipt.ts";
+import { recentList } from "../../src/engine/recent.ts";
+import type { Named } from "../../src/engine/registry.ts";
+import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/engine/transaction.ts";
+import { registry } from "../../src/modules/all.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 import { SAMPLES } from "./samples/all.ts";

@@ -1,7 +1,7 @@
 import { assert, Nanos } from "@touchmark/core";
-import { Engine, type EngineOptions } from "../../../src/engine.ts";
-import { Overlay } from "../../../src/overlay.ts";
-import { RecentBlocks } from "../../../src/recent.ts";
+import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
+import { RecentBlocks } from "../../../src/engine/recent.ts";
+import { Overlay } from "../../../src/store/overlay.ts";
 
 // Members that are nobody's business but the engine's: they are looked up by name, and none is there by chance.
 

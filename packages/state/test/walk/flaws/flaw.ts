@@ -1,6 +1,6 @@
-import { Engine, type EngineOptions } from "../../../src/engine.ts";
-import { registry as ledgerRegistry } from "../../../src/machines/all.ts";
-import type { Registry } from "../../../src/registry.ts";
+import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
+import type { Registry } from "../../../src/engine/registry.ts";
+import { registry as ledgerRegistry } from "../../../src/modules/all.ts";
 
 /** What a walk runs on: the ledger's own machines and engine, or one with a guard left out. */
 export interface Flaw {

@@ -1,5 +1,5 @@
 /** D-4, D-6 to D-8 once more: who earns by a design, and where the money of a contest is. */
-import type { Op } from "../../../src/machines/all.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import type { Book, Deed, Work } from "./book.ts";
 import {
   addFree,

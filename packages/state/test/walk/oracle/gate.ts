@@ -1,4 +1,4 @@
-import type { Transaction } from "../../../src/transaction.ts";
+import type { Transaction } from "../../../src/engine/transaction.ts";
 import { show } from "./names.ts";
 
 const SECOND = 1_000_000_000n;

@@ -1,4 +1,4 @@
-import type { Op } from "../../../src/machines/all.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import { type Book, type Deed, type Goods, MOST } from "./book.ts";
 import { addFree, type Effect, needFree, needOpener, needRoom, type OpOf, spend } from "./money.ts";
 import { show } from "./names.ts";

@@ -1,10 +1,10 @@
 import { Amount, must, Nanos, Quantity } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lots } from "../../../src/machines/materials/records.ts";
-import { holds } from "../../../src/machines/payments/records.ts";
-import { readAll } from "../../../src/reader.ts";
-import type { Named } from "../../../src/registry.ts";
+import type { Named } from "../../../src/engine/registry.ts";
+import { lots } from "../../../src/modules/materials/records.ts";
+import { holds } from "../../../src/modules/payments/records.ts";
+import { readAll } from "../../../src/store/reader.ts";
 import type { Sent } from "../../support/ledger.ts";
 import { begin, PEOPLE, registration, WatchedLedger } from "./watched-ledger.ts";
 

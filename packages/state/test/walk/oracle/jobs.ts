@@ -2,7 +2,7 @@
  * J-1, J-4, J-6 once more: what jobs have of lots, what they make of it, and what that pays to whom. Which machine, kit and
  * licence a job may have is looked at by invariants.
  */
-import type { Op } from "../../../src/machines/all.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import type { Book, Deal, Deed, Goods, Task } from "./book.ts";
 import {
   addFree,

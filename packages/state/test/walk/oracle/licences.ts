@@ -3,8 +3,9 @@
  * other beyond; what test jobs make is counted apart, and set aside when they begin. What jobs and orders have reserved is
  * looked at by invariants.
  */
-import { jobs } from "../../../src/machines/fabrication/records.ts";
-import type { Named } from "../../../src/registry.ts";
+
+import type { Named } from "../../../src/engine/registry.ts";
+import { jobs } from "../../../src/modules/fabrication/records.ts";
 import type { Grant } from "./book.ts";
 import { show } from "./names.ts";
 import { type Followed, found } from "./stakes.ts";

@@ -1,4 +1,4 @@
-import type { Op } from "../../../src/machines/all.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import { type Book, type Coin, type Deed, type HeldMoney, MOST } from "./book.ts";
 import { show } from "./names.ts";
 

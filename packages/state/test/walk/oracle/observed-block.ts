@@ -1,7 +1,7 @@
 import type { Nanos } from "@touchmark/core";
-import type { Keyspace } from "../../../src/keyspace.ts";
-import type { Receipt } from "../../../src/receipt.ts";
-import type { Transaction } from "../../../src/transaction.ts";
+import type { Receipt } from "../../../src/engine/receipt.ts";
+import type { Transaction } from "../../../src/engine/transaction.ts";
+import type { Keyspace } from "../../../src/store/keyspace.ts";
 
 /** A block as everybody sees it: what was ordered, and what came of it. */
 export interface ObservedBlock {

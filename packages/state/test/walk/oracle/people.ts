@@ -1,4 +1,4 @@
-import type { Named } from "../../../src/registry.ts";
+import type { Named } from "../../../src/engine/registry.ts";
 import { show } from "./names.ts";
 
 interface Person {

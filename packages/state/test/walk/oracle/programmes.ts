@@ -1,4 +1,4 @@
-import type { Op } from "../../../src/machines/all.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import type { Deed, Scheme } from "./book.ts";
 import type { Bodies } from "./goods.ts";
 import { type Effect, needOpener, type OpOf } from "./money.ts";

@@ -2,8 +2,9 @@
  * R-1, R-3 … R-5 once more: what requests for quotes and their bids hold, who wins, and who gets what of the others'
  * deposits. How far a request is on its way is believed, as it is told.
  */
-import { type Bid, bids, type Rfq, rfqs } from "../../../src/machines/rfqs/records.ts";
-import type { Named } from "../../../src/registry.ts";
+
+import type { Named } from "../../../src/engine/registry.ts";
+import { type Bid, bids, type Rfq, rfqs } from "../../../src/modules/rfqs/records.ts";
 import type { Offered } from "./book.ts";
 import { show } from "./names.ts";
 import { type Followed, found, leftIn, passOn, payOut, release, type Stake, stake } from "./stakes.ts";

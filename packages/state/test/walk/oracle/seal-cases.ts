@@ -1,6 +1,7 @@
 /** SE-6 once more: what it costs to doubt a seal, and that all of it goes to one. */
-import { sealCases } from "../../../src/machines/seals/records.ts";
-import type { Named } from "../../../src/registry.ts";
+
+import type { Named } from "../../../src/engine/registry.ts";
+import { sealCases } from "../../../src/modules/seals/records.ts";
 import { show } from "./names.ts";
 import { type Followed, found, leftIn, payOut, release, type Stake, stake } from "./stakes.ts";
 

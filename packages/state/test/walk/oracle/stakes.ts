@@ -2,8 +2,9 @@
  * Money that is held for a thing whose way is followed by what is told of it: of an order, a request, a bid, a seal in
  * doubt. Where its hold is what the state says; how much is in it, and who gets that, is computed.
  */
-import type { Op } from "../../../src/machines/all.ts";
-import type { Named } from "../../../src/registry.ts";
+
+import type { Named } from "../../../src/engine/registry.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import type { Deed } from "./book.ts";
 import { addFree, addHeld, draw, giveBack, spend } from "./money.ts";
 import { show } from "./names.ts";

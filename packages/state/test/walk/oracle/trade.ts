@@ -2,9 +2,10 @@
  * A-3, A-8, A-9 once more: what orders hold, and who gets it. How far an order is on its way is believed, as it is told;
  * what that means for everybody's money is computed here, from its terms.
  */
-import type { Op } from "../../../src/machines/all.ts";
-import { type Order, offers, orders, type Ruling } from "../../../src/machines/orders/records.ts";
-import type { Named } from "../../../src/registry.ts";
+
+import type { Named } from "../../../src/engine/registry.ts";
+import type { Op } from "../../../src/modules/all.ts";
+import { type Order, offers, orders, type Ruling } from "../../../src/modules/orders/records.ts";
 import type { Deal } from "./book.ts";
 import { endTask, payFee, payRoyalties } from "./jobs.ts";
 import { show } from "./names.ts";

@@ -1,8 +1,8 @@
 import { Amount, addNanos, DAY, must, Nanos, Quantity } from "@touchmark/core";
 import { expect } from "vitest";
-import { readAll } from "../../../src/reader.ts";
-import type { Named } from "../../../src/registry.ts";
-import type { Transaction } from "../../../src/transaction.ts";
+import type { Named } from "../../../src/engine/registry.ts";
+import type { Transaction } from "../../../src/engine/transaction.ts";
+import { readAll } from "../../../src/store/reader.ts";
 import { codeOf, Ledger, type LedgerOptions, type Sent } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import type { Leaves, ObservedBlock } from "./observed-block.ts";

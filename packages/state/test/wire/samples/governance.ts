@@ -1,5 +1,5 @@
 import { Epoch, Height, Seq, toTxid, View } from "@touchmark/core";
-import type { Named } from "../../../src/registry.ts";
+import type { Named } from "../../../src/engine/registry.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
 const proposal = sampleId("prop", 5);

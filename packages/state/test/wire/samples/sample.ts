@@ -1,5 +1,5 @@
 import { Amount, type IdKind, Nanos, toDigest, toId } from "@touchmark/core";
-import type { Named } from "../../../src/registry.ts";
+import type { Named } from "../../../src/engine/registry.ts";
 
 /** One value of each operation, timer and event of a machine, whose bytes golden.json pins. */
 export interface Samples {

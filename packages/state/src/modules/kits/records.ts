@@ -1,0 +1,36 @@
+/** Kits: how a version is made on a model of machine, tested by whoever published it, who earns a fee a unit. */
+import { Amount, digestSchema, idSchema, integer, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
+import { choice } from "../../engine/choice.ts";
+import { keyspace } from "../../store/keyspace.ts";
+import { versionId } from "../designs/records.ts";
+import { acct } from "../identity/records.ts";
+import { currencyCode } from "../payments/currency-code.ts";
+
+export const kitId = idSchema("kit");
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+const kit = tuple({
+  author: acct,
+  version: versionId,
+  machineModel: text(1, 64),
+  settingsDigest: digestSchema,
+  reportDigest: digestSchema,
+  testJob: idSchema("job"),
+  currency: currencyCode,
+  fee: Amount.schema,
+  feeSeq: count,
+  /** An order that is older than the kit owes it nothing. */
+  publishedAt: Nanos.schema,
+  /** Units that paid the fee. */
+  used: count,
+  status: choice(["LIVE", "RETIRED"]),
+});
+export type Kit = ValueOf<typeof kit>;
+export const kits = keyspace("kits", kitId, kit);
+
+/** Settings of a version name one kit. */
+export const kitSettings = keyspace(
+  "kitSettings",
+  tuple({ version: versionId, settingsDigest: digestSchema }),
+  kitId,
+);

@@ -1,0 +1,99 @@
+/** Events of units. Whatever has a field `unit` is told by `extendThread`, and stands in the thread of that unit (U-1). */
+import { digestSchema, idSchema, integer, Nanos, optional, text } from "@touchmark/core";
+import { choice } from "../../engine/choice.ts";
+import { event } from "../../engine/module.ts";
+import { versionId } from "../designs/records.ts";
+import { acct } from "../identity/records.ts";
+import { priceSchema } from "../materials/records.ts";
+import { retired as sealRetired } from "../seals/events.ts";
+import { offeredRight, serialText, slotName, unitId } from "./records.ts";
+
+export const made = event("unit.made", 800, {
+  unit: unitId,
+  job: idSchema("job"),
+  order: optional(idSchema("ordr")),
+  version: versionId,
+  maker: acct,
+  serial: serialText,
+});
+export const offered = event("unit.offered", 801, {
+  unit: unitId,
+  what: offeredRight,
+  by: acct,
+  to: acct,
+  price: priceSchema,
+  until: Nanos.schema,
+});
+export const accepted = event("unit.accepted", 802, {
+  unit: unitId,
+  what: offeredRight,
+  from: acct,
+  to: acct,
+  price: priceSchema,
+});
+/** By whoever offered or was offered it. */
+export const rescinded = event("unit.rescinded", 803, { unit: unitId, by: acct });
+export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId });
+/** Its royalties are paid: it is LIVE, and this one's. */
+export const paid = event("unit.paid", 805, { unit: unitId, owner: acct });
+/** One for the part, and one `unit.fitted` for what it is in. */
+export const installed = event("unit.installed", 806, { unit: unitId, into: unitId, slot: slotName });
+export const fitted = event("unit.fitted", 807, { unit: unitId, part: unitId, slot: slotName });
+/** One for the part, and one `unit.stripped` for what it was in. */
+export const removed = event("unit.removed", 808, {
+  unit: unitId,
+  from: unitId,
+  slot: slotName,
+  owner: acct,
+  custodian: acct,
+});
+export const stripped = event("unit.stripped", 809, { unit: unitId, part: unitId, slot: slotName });
+const DISPOSALS = ["destroyed", "recycled", "core"] as const;
+export type Disposal = (typeof DISPOSALS)[number];
+export const disposal = choice(DISPOSALS);
+/** Nobody's word where an order or a job ended it. */
+export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
+export const retired = event("unit.retired", 811, { unit: unitId, how: disposal });
+export const reworked = event("unit.reworked", 812, { unit: unitId, by: acct, digest: digestSchema });
+/** Agreed to by one of the two; with the other's word the unit is a CONCESSION. */
+export const conceded = event("unit.conceded", 813, {
+  unit: unitId,
+  by: acct,
+  as: choice(["designer", "buyer", "both"]),
+  digest: digestSchema,
+});
+export const flagged = event("unit.flagged", 814, { unit: unitId, flag: choice(["none", "stolen", "lost"]) });
+export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct });
+export const released = event("unit.released", 816, { unit: unitId, by: acct });
+export const conditionReported = event("unit.conditionReported", 817, {
+  unit: unitId,
+  machine: idSchema("mach"),
+  measured: text(1, 32),
+  in: text(0, 16),
+  min: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  max: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  from: Nanos.schema,
+  to: Nanos.schema,
+  digest: digestSchema,
+});
+export const fingerprinted = event("unit.fingerprinted", 818, {
+  unit: unitId,
+  by: acct,
+  fingerprint: digestSchema,
+});
+export const noted = event("unit.noted", 819, {
+  unit: unitId,
+  by: acct,
+  digest: digestSchema,
+  corrects: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+});
+export const certified = event("unit.certified", 820, {
+  unit: unitId,
+  certificate: idSchema("cert"),
+  verdict: choice(["PASS", "FAIL"]),
+});
+
+/** What the functions of ownership.ts tell: `offerCustody`, `payUnits`, `voidUnit`. */
+export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
+export const PAY_UNITS_EVENTS = [paid] as const;
+export const VOID_UNIT_EVENTS = [scrapped, removed, stripped, sealRetired] as const;

@@ -1,0 +1,120 @@
+import { addNanos, DAY, type Digest, type Id, Nanos, toId } from "@touchmark/core";
+import type { Named } from "../../../src/engine/registry.ts";
+import { type Job, jobs } from "../../../src/modules/fabrication/records.ts";
+import { machines } from "../../../src/modules/identity/records.ts";
+import { type Order, orders } from "../../../src/modules/orders/records.ts";
+import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
+import { amount } from "../../support/money.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
+import { idIn } from "../certification/certified.ts";
+import { pressRegistry } from "./press.ts";
+import { Studio } from "./studio.ts";
+
+/** A studio in which things are made and paid for, as far as designs, kits and licences see it. */
+export class PressStudio extends Studio {
+  private things = 0;
+
+  constructor(options: LedgerOptions = {}) {
+    super({ registry: pressRegistry, ...options });
+  }
+
+  press(by: string, op: Named): string {
+    return codeOf(this.ledger.sendAny({ by, ops: [op] }));
+  }
+
+  /** A test job that is over, and whose one unit passed. */
+  testJob(by: string, version: Id<"vers">, settingsDigest: Digest, changes: Partial<Job> = {}): Id<"job"> {
+    this.things++;
+    const { ledger } = this;
+    const maker = ledger.id(by);
+    const machine = toId("mach", new Uint8Array(20).fill(this.things));
+    const none = { site: "", region: "", tags: [], parent: undefined, calibratedUntil: undefined };
+    const model = { kind: "fabricator", model: "P400", serial: `${this.things}`, openJobs: 0 } as const;
+    const key = keyOf(`machine ${this.things}`);
+    ledger.plant(machines, machine, {
+      ...none,
+      ...model,
+      owner: maker,
+      key,
+      offer: undefined,
+      status: "ACTIVE",
+    });
+    const job = toId("job", new Uint8Array(20).fill(this.things));
+    const { priceSeq, currency, table } = this.version(version);
+    const nothing = {
+      order: undefined,
+      kit: undefined,
+      licence: undefined,
+      royaltyHold: undefined,
+      lots: [],
+    };
+    ledger.plant(jobs, job, {
+      ...{ maker, type: "test", version, machine, priceSeq, currency, table, settingsDigest, ...nothing },
+      ...{
+        fee: amount(0),
+        qty: 1,
+        made: 1,
+        scrapped: 0,
+        head: digestOf("head"),
+        steps: 1,
+        seq: 1,
+        tested: [],
+        stepsDone: [],
+      },
+      ...{ passed: 1, failed: 0, dueBy: addNanos(ledger.now, Nanos.of(DAY)), status: "COMPLETED" },
+      ...changes,
+    });
+    return job;
+  }
+
+  kit(by: string, version: Id<"vers">, settingsDigest: Digest, fee = 80): Id<"kit"> {
+    const job = this.testJob(by, version, settingsDigest);
+    const ops = [{ kind: "kit.publish", job, reportDigest: digestOf("report"), fee: amount(fee) }];
+    return idIn(this.ledger.sendAny({ by, ops }), "kit.published", "kit", "kit");
+  }
+
+  /** An order that `by` has accepted. */
+  order(by: string, version: Id<"vers">, changes: Partial<Order> = {}): Id<"ordr"> {
+    this.things++;
+    const { ledger } = this;
+    const id = toId("ordr", new Uint8Array(20).fill(this.things));
+    const [buyer, arbiter] = [ledger.id("Cy"), ledger.id("Arb")];
+    const { priceSeq, currency, table } = this.version(version);
+    const zero = amount(0);
+    const day = Nanos.of(DAY);
+    const soon = addNanos(ledger.now, day);
+    const money = {
+      inspectionFee: zero,
+      fee: zero,
+      unitPrice: zero,
+      bond: zero,
+      arbiterFee: zero,
+      lines: [],
+    };
+    const late = { lateMax: day, lateBpsPerDay: 0, lateCapBps: 0, window: day, fundBps: 0 };
+    const release = { releaseSeal: false, releaseInspection: false, releaseCertificates: false };
+    const papers = {
+      lotStandards: [],
+      unitStandards: [],
+      configDigest: undefined,
+      termsDigest: digestOf("terms"),
+    };
+    const parties = { buyer, maker: ledger.id(by), arbiter, backupArbiter: arbiter, inspector: undefined };
+    const kit = { kit: undefined, feeSeq: undefined, carrier: undefined, activation: "buyer" } as const;
+    const where = { jurisdiction: "", market: "", acceptBy: soon, dueAt: soon };
+    const work = { version, priceSeq, currency, table, qty: 2 };
+    const terms = { ...work, ...money, ...late, ...release, ...papers, ...parties, ...kit, ...where };
+    const nothing = { escrow: undefined, reserve: undefined, bond: undefined, licence: undefined };
+    const never = {
+      tendered: [],
+      shippedAt: undefined,
+      deliveredAt: undefined,
+      settleBy: undefined,
+    };
+    const quiet = { dispute: undefined, ruling: undefined, proposal: undefined, isInspectionPaid: false };
+    const made = { quota: 0, jobs: [], units: [], received: [] };
+    const begun = { placedAt: ledger.now, until: undefined, ...made, status: "ACCEPTED" } as const;
+    ledger.plant(orders, id, { terms, ...nothing, ...never, ...quiet, ...begun, ...changes });
+    return id;
+  }
+}

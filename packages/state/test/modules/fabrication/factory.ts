@@ -1,0 +1,368 @@
+import { Amount, DAY, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import { expect } from "vitest";
+import type { Machine } from "../../../src/engine/module.ts";
+import type { Receipt } from "../../../src/engine/receipt.ts";
+import { createRegistry, type Named } from "../../../src/engine/registry.ts";
+import { MACHINES } from "../../../src/modules/all.ts";
+import { designs, designVersions, type Version } from "../../../src/modules/designs/records.ts";
+import { fabricationViolations } from "../../../src/modules/fabrication/invariants.ts";
+import { fabrication } from "../../../src/modules/fabrication/module.ts";
+import { type Job, jobs } from "../../../src/modules/fabrication/records.ts";
+import { type Licence, licences } from "../../../src/modules/licences/records.ts";
+import { materialViolations } from "../../../src/modules/materials/invariants.ts";
+import { ordering } from "../../../src/modules/orders/module.ts";
+import { type Order, orders, type Terms } from "../../../src/modules/orders/records.ts";
+import { unitViolations } from "../../../src/modules/units/invariants.ts";
+import { tracing } from "../../../src/modules/units/module.ts";
+import { type Unit, units } from "../../../src/modules/units/records.ts";
+import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
+import { expectMoneyConserved } from "../../support/money.ts";
+import { digestOf } from "../../support/parties.ts";
+import { Certified, idIn, quantity } from "../certification/certified.ts";
+import { machineRegistration } from "../identity/world.ts";
+
+function idOf<Kind extends Parameters<typeof toId>[0]>(kind: Kind, name: string): Id<Kind> {
+  return toId(kind, digestOf(`${kind} ${name}`).subarray(0, 20));
+}
+
+const CONTENT = digestOf("content");
+export const SETTINGS = digestOf("settings");
+export const NO_JOB = idOf("job", "none");
+export const NO_UNIT = idOf("unit", "none");
+
+const making: readonly Machine[] = [ordering, fabrication, tracing];
+/** The machines of making, as far as they aren't the ledger's yet. */
+const registry = createRegistry([
+  ...MACHINES,
+  ...making.filter((it) => !MACHINES.some(({ name }) => name === it.name)),
+]);
+
+interface Opening {
+  readonly by?: string;
+  readonly qty?: number;
+  readonly lot?: Id<"lot">;
+  readonly reserve?: number;
+  readonly dueBy?: Nanos;
+  readonly machine?: Id<"mach">;
+}
+
+/** A design of Ada's, material and machines: Mia's `printer`, Ivo's `gauge` and her own `calliper`, calibrated. */
+export class Factory extends Certified {
+  readonly version = idOf("vers", "bracket");
+  readonly printer: Id<"mach">;
+  readonly gauge: Id<"mach">;
+  readonly calliper: Id<"mach">;
+  private serials = 0;
+
+  constructor(options: LedgerOptions = {}) {
+    super({ registry, ...options });
+    this.plantVersion({});
+    this.printer = this.machine("Mia", "printer", "fabricator");
+    this.gauge = this.calibrated("Ivo", "gauge");
+    this.calliper = this.calibrated("Mia", "calliper");
+  }
+
+  plantVersion(changes: Partial<Version>): void {
+    const design = idOf("dsgn", "bracket");
+    const ada = this.ledger.id("Ada");
+    const price = Amount.of(100);
+    this.ledger.plant(designVersions, this.version, {
+      design,
+      seq: 1,
+      previous: undefined,
+      contentDigest: CONTENT,
+      claimedAt: this.ledger.now,
+      mediaType: "model/3mf",
+      representations: [],
+      metaDigest: digestOf("meta"),
+      processDigest: undefined,
+      requiredSteps: ["print"],
+      policy: "open",
+      termsCode: "std",
+      termsDigest: digestOf("terms"),
+      authors: [{ payee: ada, bps: 10_000 }],
+      parents: [],
+      remix: "none",
+      remixBps: 0,
+      remixFloor: Amount.of(0),
+      minIn: Amount.of(0),
+      currency: "EUR",
+      price,
+      priceSeq: 1,
+      table: [{ version: this.version, amount: price }],
+      depth: 0,
+      materials: [{ class: "PA12", unit: "mg", min: quantity(4), max: quantity(6) }],
+      characteristics: [{ code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" }],
+      dismissals: 0,
+      wrongful: false,
+      status: "LIVE",
+      ...changes,
+    });
+    this.ledger.plant(designs, design, {
+      owner: ada,
+      head: this.version,
+      seq: 1,
+      current: 1,
+      offer: undefined,
+    });
+  }
+
+  machine(owner: string, key: string, type: "fabricator" | "instrument" | "reader"): Id<"mach"> {
+    const registration = { ...machineRegistration(this.ledger, owner, key), type } as const;
+    return idIn(this.ledger.send(owner, registration), "machine.registered", "mach", "machine");
+  }
+
+  calibrated(owner: string, key: string): Id<"mach"> {
+    const machine = this.machine(owner, key, "instrument");
+    const { standard } = this;
+    const report = { standard, until: this.after(300n * DAY), digest: digestOf("calibration") };
+    this.done(owner === "Ivo" ? "Aud" : "Ivo", { kind: "machine.calibrate", machine, ...report });
+    return machine;
+  }
+
+  /** PA12 that Sue registers and gives away. */
+  give(to: string, count: number, changes: { class?: string } = {}): Id<"lot"> {
+    const lot = this.register(count, changes);
+    const terms = { to: this.ledger.id(to), price: undefined, until: this.after(DAY) };
+    this.done("Sue", { kind: "lot.offer", lot, ...terms });
+    this.done(to, { kind: "lot.accept", lot, quantity: quantity(count), price: undefined });
+    return lot;
+  }
+
+  send(by: string, ...ops: readonly Named[]): Receipt {
+    return this.ledger.sendAny({ by, ops });
+  }
+
+  /** The code of what anybody sends, of any machine. */
+  say(by: string, ...ops: readonly Named[]): string {
+    return codeOf(this.send(by, ...ops));
+  }
+
+  done(by: string, ...ops: readonly Named[]): Receipt {
+    const receipt = this.send(by, ...ops);
+    if (receipt.refusal === undefined) return receipt;
+    const { code, opIndex } = receipt.refusal;
+    throw new Error(`${by} may not: ${code} in ${ops[opIndex ?? 0]?.kind}`);
+  }
+
+  openingOf(purpose: Named, opening: Opening = {}): Named {
+    const { by = "Mia", qty = 2, reserve = qty * 6, dueBy = this.after(30n * DAY) } = opening;
+    const { machine = this.printer } = opening;
+    const lot = opening.lot ?? this.give(by, 1_000);
+    const lots = [{ lot, quantity: quantity(reserve) }];
+    return { kind: "job.open", purpose, machine, lots, qty, settingsDigest: SETTINGS, dueBy };
+  }
+
+  stock(licence?: Id<"licn">): Named {
+    return { kind: "stock", version: this.version, kit: undefined, licence };
+  }
+
+  test(licence?: Id<"licn">): Named {
+    return { kind: "test", version: this.version, licence };
+  }
+
+  open(purpose: Named = this.stock(), opening: Opening = {}): Id<"job"> {
+    const receipt = this.done(opening.by ?? "Mia", this.openingOf(purpose, opening));
+    return idIn(receipt, "job.opened", "job", "job");
+  }
+
+  startOf(job: Id<"job">, content = CONTENT): Named {
+    return { kind: "job.start", job, content };
+  }
+
+  stepOf(job: Id<"job">, step = "print"): Named {
+    const at = this.ledger.now;
+    const digests = { paramsDigest: digestOf("params"), telemetryRoot: digestOf("telemetry") };
+    return { kind: "job.step", job, step, ...digests, from: at, to: at };
+  }
+
+  /** A job that its machine works on, with all steps done. */
+  running(purpose: Named = this.stock(), opening: Opening = {}): Id<"job"> {
+    const job = this.open(purpose, opening);
+    this.done("printer", this.startOf(job), this.stepOf(job));
+    return job;
+  }
+
+  job(id: Id<"job">): Job {
+    return must(this.view.get(jobs, id), "a job");
+  }
+
+  unit(id: Id<"unit">): Unit {
+    return must(this.view.get(units, id), "a unit");
+  }
+
+  serial(): string {
+    this.serials++;
+    return `S-${this.serials}`;
+  }
+
+  /** So many units, each of 5 mg out of the job's first lot. */
+  produceOf(job: Id<"job">, count: number, scrap = 0, serials: readonly string[] = []): Named {
+    const lot = must(this.job(job).lots[0], "a lot").lot;
+    const made = Array.from({ length: count }, (_, i) => {
+      return { serial: serials[i] ?? this.serial(), fingerprints: [], bestBefore: undefined };
+    });
+    const consumed = [{ lot, quantity: quantity((count + scrap) * 5) }];
+    return { kind: "job.produce", job, units: made, scrap, consumed };
+  }
+
+  produce(job: Id<"job">, count: number): readonly Id<"unit">[] {
+    return unitsIn(this.done("printer", this.produceOf(job, count)));
+  }
+
+  /** LIVE units of Mia's stock. */
+  made(count = 1): readonly Id<"unit">[] {
+    const job = this.running(this.stock(), { qty: count });
+    const made = this.produce(job, count);
+    this.done("Mia", { kind: "job.close", job });
+    return made;
+  }
+
+  one(): Id<"unit"> {
+    return must(this.made()[0], "a unit");
+  }
+
+  inspectOf(unit: Id<"unit">, value = 100, instrument = this.calliper): Named {
+    const values = [{ code: "D1", value }];
+    return { kind: "job.inspect", unit, instrument, values, digest: digestOf("sheet"), standard: undefined };
+  }
+
+  offerOf(unit: Id<"unit">, changes: Partial<Named> = {}): Named {
+    const terms = { what: "both", to: this.ledger.id("Cy"), price: undefined, until: this.after(DAY) };
+    return { kind: "unit.offer", unit, ...terms, ...changes };
+  }
+
+  acceptOf(unit: Id<"unit">, changes: Partial<Named> = {}): Named {
+    return { kind: "unit.accept", unit, what: "both", price: undefined, ...changes };
+  }
+
+  sell(unit: Id<"unit">, from: string, to: string): void {
+    this.done(from, this.offerOf(unit, { to: this.ledger.id(to) }));
+    this.done(to, this.acceptOf(unit));
+  }
+
+  /** A licence of Mia's for the version. */
+  plantLicence(changes: Partial<Licence> = {}): Id<"licn"> {
+    const licence = idOf("licn", this.serial());
+    const ids = { grantor: this.ledger.id("Ada"), grantee: this.ledger.id("Mia") };
+    this.ledger.plant(licences, licence, {
+      subject: { kind: "version", id: this.version },
+      version: this.version,
+      ...ids,
+      taken: false,
+      machine: undefined,
+      order: undefined,
+      quota: 5,
+      used: 0,
+      reserved: 0,
+      scrapLeft: 1,
+      testLeft: 2,
+      wrappedKey: undefined,
+      until: this.after(100n * DAY),
+      status: "ACTIVE",
+      ...changes,
+    });
+    return licence;
+  }
+
+  /** An order of Cy's that Mia has accepted, over two units, inspected by Ivo. */
+  plantOrder(changes: Partial<Order> = {}, terms: Partial<Terms> = {}): Id<"ordr"> {
+    const order = idOf("ordr", this.serial());
+    this.ledger.plant(orders, order, {
+      terms: { ...this.terms(), ...terms },
+      escrow: undefined,
+      reserve: undefined,
+      bond: undefined,
+      licence: undefined,
+      quota: 0,
+      placedAt: this.ledger.now,
+      jobs: [],
+      units: [],
+      received: [],
+      isInspectionPaid: false,
+      shippedAt: undefined,
+      tendered: [],
+      deliveredAt: undefined,
+      dispute: undefined,
+      ruling: undefined,
+      proposal: undefined,
+      until: undefined,
+      status: "ACCEPTED",
+      ...changes,
+    });
+    return order;
+  }
+
+  private terms(): Terms {
+    const { ledger, version } = this;
+    const zero = Amount.of(0);
+    return {
+      version,
+      currency: "EUR",
+      qty: 2,
+      inspectionFee: zero,
+      inspector: ledger.id("Ivo"),
+      lines: [],
+      carrier: undefined,
+      lateMax: Nanos.of(10n * DAY),
+      lateBpsPerDay: 0,
+      lateCapBps: 0,
+      window: Nanos.of(48n * HOUR),
+      releaseSeal: false,
+      releaseInspection: true,
+      releaseCertificates: false,
+      lotStandards: [],
+      unitStandards: [],
+      activation: "buyer",
+      bond: zero,
+      arbiter: ledger.id("Arb"),
+      backupArbiter: ledger.id("Backup"),
+      arbiterFee: zero,
+      configDigest: undefined,
+      termsDigest: digestOf("terms"),
+      jurisdiction: "",
+      market: "EU",
+      buyer: ledger.id("Cy"),
+      maker: ledger.id("Mia"),
+      priceSeq: 1,
+      table: [{ version, amount: Amount.of(100) }],
+      kit: undefined,
+      feeSeq: undefined,
+      fee: zero,
+      unitPrice: Amount.of(500),
+      acceptBy: this.after(DAY),
+      dueAt: this.after(20n * DAY),
+      fundBps: 0,
+    };
+  }
+
+  order(id: Id<"ordr">): Order {
+    return must(this.view.get(orders, id), "an order");
+  }
+
+  changeOrder(id: Id<"ordr">, changes: Partial<Order>): void {
+    this.ledger.plant(orders, id, { ...this.order(id), ...changes });
+  }
+
+  /** L-22, B-1, J-1, U-3; and no timer was ever refused (L-10). */
+  override expectSound(): void {
+    const { store, blocks } = this.ledger;
+    expect(materialViolations(store)).toEqual([]);
+    expect(fabricationViolations(store)).toEqual([]);
+    expect(unitViolations(store)).toEqual([]);
+    expectMoneyConserved(this.ledger);
+    const timers = blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "timer");
+    expect(timers.filter((it) => it.refusal !== undefined)).toEqual([]);
+  }
+
+  /** Two units that Mia made for an order. */
+  ordered(order = this.plantOrder()): readonly Id<"unit">[] {
+    return this.produce(this.running({ kind: "order", order }), 2);
+  }
+}
+
+function unitsIn({ events }: Receipt): readonly Id<"unit">[] {
+  return events
+    .filter((it) => it.kind === "unit.made")
+    .flatMap(({ unit }) => (unit instanceof Uint8Array ? [toId("unit", unit)] : []));
+}

@@ -1,0 +1,95 @@
+import { encode, type Id, must, toId } from "@touchmark/core";
+import { expect, test } from "vitest";
+import type { Context } from "../../../src/engine/module.ts";
+import { EMPTY_THREAD, eventDigest, threadAfter } from "../../../src/engine/thread.ts";
+import { noted, offerLapsed } from "../../../src/modules/units/events.ts";
+import { type Unit, units } from "../../../src/modules/units/records.ts";
+import { addUnit, changeUnit, extendThread } from "../../../src/modules/units/thread.ts";
+import { Ledger } from "../../support/ledger.ts";
+import { digestOf } from "../../support/parties.ts";
+import { probe, probeRegistry } from "../../support/probe.ts";
+import { eventsOfUnit, headOf } from "../../support/threads.ts";
+
+const id = toId("unit", digestOf("a unit").subarray(0, 20));
+
+function unitOf(holder: Id<"acct">): Unit {
+  return {
+    job: toId("job", digestOf("a job").subarray(0, 20)),
+    order: undefined,
+    version: toId("vers", digestOf("a version").subarray(0, 20)),
+    kit: undefined,
+    maker: holder,
+    serial: "A-1",
+    fingerprints: [],
+    owner: holder,
+    custodian: holder,
+    royalty: "PAID",
+    quality: "NONE",
+    concession: undefined,
+    parent: undefined,
+    slot: undefined,
+    children: [],
+    height: 0,
+    market: "",
+    bestBefore: undefined,
+    flag: "none",
+    lien: undefined,
+    offer: undefined,
+    ...EMPTY_THREAD,
+    status: "LIVE",
+  };
+}
+
+function note(ctx: Context, text: string): void {
+  extendThread(ctx, noted, { unit: id, by: ctx.acting, digest: digestOf(text), corrects: undefined });
+}
+
+function notedUnit() {
+  const ledger = new Ledger({ registry: probeRegistry([], [noted, offerLapsed]) });
+  expect(probe(ledger, "Mia", (ctx) => addUnit(ctx, id, unitOf(ctx.acting)))).toBe("ok");
+  const notes = (ctx: Context) => {
+    note(ctx, "one");
+    changeUnit(ctx, id, { flag: "lost" });
+    note(ctx, "two");
+  };
+  expect(probe(ledger, "Mia", notes)).toBe("ok");
+  expect(probe(ledger, "Cy", (ctx) => extendThread(ctx, offerLapsed, { unit: id }))).toBe("ok");
+  const unit = must(ledger.view.get(units, id), "the unit");
+  return {
+    ledger,
+    unit,
+    entries: eventsOfUnit(
+      ledger.blocks.flatMap((it) => it.receipts),
+      id,
+    ),
+  };
+}
+
+test("U-1 whoever has a unit's leaf and the list of its events finds its head again", () => {
+  const { ledger, unit, entries } = notedUnit();
+  expect(entries.map((it) => it.event.kind)).toEqual(["unit.noted", "unit.noted", "unit.offerLapsed"]);
+  expect(unit).toMatchObject({ seq: 3, flag: "lost" });
+  expect(headOf(ledger.registry, ledger.chain.chainId, entries)).toEqual(unit.head);
+});
+
+test("U-1 an event that is left out, changed, moved or of another transaction gives another head", () => {
+  const { ledger, unit, entries } = notedUnit();
+  const head = (changed: typeof entries) => headOf(ledger.registry, ledger.chain.chainId, changed);
+  const [first, second, third] = entries;
+  if (first === undefined || second === undefined || third === undefined) throw new Error("three events");
+  expect(head([first, second])).not.toEqual(unit.head);
+  expect(head([second, first, third])).not.toEqual(unit.head);
+  expect(head([first, { ...second, cause: third.cause }, third])).not.toEqual(unit.head);
+  const forged = { ...first, event: { ...first.event, digest: digestOf("another note") } };
+  expect(head([forged, second, third])).not.toEqual(unit.head);
+});
+
+test("U-1 an event may be shown by its digest only, and the others still hold", () => {
+  const { ledger, unit, entries } = notedUnit();
+  const { chain, registry } = ledger;
+  const digests = entries.map(({ cause, event }) => {
+    return { cause, event: eventDigest(chain, encode(registry.eventSchema, event)) };
+  });
+  const thread = digests.reduce((before, entry) => threadAfter(chain, before, entry), EMPTY_THREAD);
+  expect(thread).toEqual({ head: unit.head, seq: unit.seq });
+});

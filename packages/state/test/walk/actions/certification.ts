@@ -1,0 +1,310 @@
+import { DAY, type Id, Nanos, Quantity } from "@touchmark/core";
+import type { certification } from "../../../src/modules/certification/module.ts";
+import {
+  type Accreditation,
+  accreditations,
+  audits,
+  certificates,
+  OFFICES,
+  type Office,
+  type Programme,
+  programmes,
+  type Standard,
+  standards,
+} from "../../../src/modules/certification/records.ts";
+import { hasRole } from "../../../src/modules/identity/guards.ts";
+import { machines } from "../../../src/modules/identity/records.ts";
+import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { CLASSES, lotWith, UNIT } from "./materials.ts";
+
+type ProgrammeEntry = Entry<Id<"prog">, Programme>;
+
+function standardWith(world: World, ...statuses: readonly Standard["status"][]) {
+  return world.mostly(standards, (it) => statuses.includes(it.status));
+}
+
+/** Whoever may act in this office under the standard now, if there is anybody. */
+export function holderOf(
+  world: World,
+  standard: Id<"stnd">,
+  ...offices: readonly Office[]
+): Id<"acct"> | undefined {
+  const holds = (it: Accreditation) =>
+    isSame(it.standard, standard) &&
+    offices.includes(it.office) &&
+    it.status === "ACTIVE" &&
+    world.now <= it.until;
+  return world.some(accreditations, holds)?.[1].who;
+}
+
+function bodyOf(world: World, standard: Id<"stnd">): Id<"acct"> {
+  return world.find(standards, standard)?.body ?? world.anybody();
+}
+
+function publication(world: World): Deed {
+  const code = `ISO ${9_000 + world.prng.below(12)}`;
+  const auditMaxAge = Nanos.of(BigInt(world.prng.between(1, 200)) * DAY);
+  return world.by(world.withRole("standards"), {
+    kind: "standard.publish",
+    code,
+    version: world.prng.between(1, 20),
+    digest: world.digest(),
+    auditMaxAge,
+  });
+}
+
+function isFit(world: World, who: Id<"acct">, office: Office): boolean {
+  return office === "lab" || hasRole(world.participant(who), office, world.now);
+}
+
+function accreditation(world: World): Deed | undefined {
+  const found = standardWith(world, "CURRENT", "SUPERSEDED");
+  if (found === undefined) return undefined;
+  const [standard, { body }] = found;
+  const offices = OFFICES.filter((it) => holderOf(world, standard, it) === undefined);
+  const office = world.pick(offices.length > 0 && world.chance(0.7) ? offices : OFFICES);
+  const likely = office === "lab" ? world.anybody() : world.withRole(office);
+  const who = isFit(world, likely, office) || world.chance(0.2) ? likely : world.anybody();
+  const until = world.chance(0.7)
+    ? world.after(BigInt(world.prng.between(100, 1_000)) * DAY)
+    : world.deadline(world.parameter("accreditationMax"));
+  return world.by(body, { kind: "accreditation.grant", standard, who, office, until });
+}
+
+function ofAccreditation(
+  world: World,
+  holds: (it: Accreditation) => boolean,
+  op: (id: Id<"accr">) => Deed["op"],
+): Deed | undefined {
+  const found = world.mostly(accreditations, holds);
+  return found && world.by(bodyOf(world, found[1].standard), op(found[0]));
+}
+
+function application(world: World): Deed | undefined {
+  const isReady = ({ status }: Standard, id: Id<"stnd">) =>
+    status === "CURRENT" && holderOf(world, id, "auditor") !== undefined;
+  const found = world.mostly(standards, isReady);
+  if (found === undefined) return undefined;
+  const longest = world.parameter("programmeMax");
+  const from = world.chance(0.7) ? world.now : world.deadline(longest);
+  const to = world.chance(0.9)
+    ? Nanos.of(from + BigInt(world.prng.between(1, 400)) * DAY)
+    : world.deadline(longest);
+  return world.by(world.withRole("supplier"), {
+    kind: "programme.apply",
+    standard: found[0],
+    class: world.pick(CLASSES),
+    unit: UNIT,
+    capacity: world.quantityNear(world.pick([500, 2_000, 100_000])),
+    from,
+    to,
+  });
+}
+
+/** Programmes that may still be decided on. */
+function isUndecided(world: World, { status, lapsesAt, to }: Programme): boolean {
+  return status === "APPLIED" && world.now <= lapsesAt && world.now < to;
+}
+
+function audited(world: World): Deed | undefined {
+  const isLive = (it: Programme) =>
+    it.status === "ACTIVE" || it.status === "SUSPENDED" || isUndecided(world, it);
+  const isReady = (it: Programme) => isLive(it) && holderOf(world, it.standard, "auditor") !== undefined;
+  const found = world.mostly(programmes, isReady);
+  if (found === undefined) return undefined;
+  const auditor = holderOf(world, found[1].standard, "auditor") ?? world.withRole("auditor");
+  const verdict = world.chance(0.75) ? "PASS" : "FAIL";
+  return world.by(auditor, { kind: "audit.record", programme: found[0], verdict, digest: world.digest() });
+}
+
+/** The newest audit of it, mostly one that passed; now and then another one's. */
+function auditFor(world: World, id: Id<"prog">): Id<"audt"> | undefined {
+  const all = world.all(audits);
+  const own = all.filter(([, it]) => isSame(it.programme, id)).sort(([, a], [, b]) => (a.at < b.at ? 1 : -1));
+  const passed = own.filter(([, it]) => it.verdict === "PASS");
+  if (all.length > 0 && world.chance(0.08)) return world.pick(all)[0];
+  const failed = own.filter(([, it]) => it.verdict === "FAIL");
+  return (world.chance(0.75) || failed.length === 0 ? passed : failed)[0]?.[0];
+}
+
+function certified(world: World): Deed | undefined {
+  const isReady = (it: Programme, id: Id<"prog">) =>
+    isUndecided(world, it) &&
+    auditFor(world, id) !== undefined &&
+    world.find(standards, it.standard)?.status === "CURRENT" &&
+    holderOf(world, it.standard, "certifier") !== undefined;
+  const found = world.mostly(programmes, isReady);
+  const audit = found && auditFor(world, found[0]);
+  if (found === undefined || audit === undefined) return undefined;
+  const certifier = holderOf(world, found[1].standard, "certifier") ?? world.withRole("certifier");
+  return world.by(certifier, { kind: "programme.certify", programme: found[0], audit });
+}
+
+/** Its certifier, or the standard's body. */
+function overseer(world: World, [, { certifier, standard }]: ProgrammeEntry): Id<"acct"> {
+  const body = bodyOf(world, standard);
+  return certifier !== undefined && world.chance(0.7) ? certifier : body;
+}
+
+function amendment(world: World): Deed | undefined {
+  const found = world.mostly(programmes, (it) => it.status === "ACTIVE" || it.status === "SUSPENDED");
+  if (found === undefined) return undefined;
+  const [programme, { capacity, used }] = found;
+  const audit = auditFor(world, programme);
+  const isMore = audit !== undefined && world.chance(0.6);
+  const next = isMore ? capacity + world.prng.between(1, 1_000) : world.near(world.pick([used, capacity]));
+  return world.by(overseer(world, found), {
+    kind: "programme.amend",
+    programme,
+    capacity: Quantity.of(Math.min(next, Quantity.most)),
+    audit: isMore || world.chance(0.3) ? audit : undefined,
+  });
+}
+
+function ofProgramme(
+  world: World,
+  status: Programme["status"],
+  op: (id: Id<"prog">) => Deed["op"],
+): Deed | undefined {
+  const found = world.mostly(programmes, (it) => it.status === status);
+  if (found === undefined) return undefined;
+  const { suspendedBy } = found[1];
+  const by =
+    status === "SUSPENDED" && suspendedBy !== undefined && world.chance(0.8)
+      ? suspendedBy
+      : overseer(world, found);
+  return world.by(by, op(found[0]));
+}
+
+function certificate(world: World): Deed | undefined {
+  const isReady = ({ status }: Standard, id: Id<"stnd">) =>
+    status !== "WITHDRAWN" && holderOf(world, id, "lab", "certifier") !== undefined;
+  const found = world.mostly(standards, isReady);
+  if (found === undefined) return undefined;
+  const lot = lotWith(world, world.pick(["OPEN", "OPEN", "OFFERED"]));
+  const machine = world.mostly(machines, (it) => it.status === "ACTIVE");
+  const subjects = [
+    ...(lot === undefined ? [] : [{ kind: "lot", id: lot[0] } as const]),
+    ...(machine === undefined || world.chance(0.6) ? [] : [{ kind: "machine", id: machine[0] } as const]),
+    ...(world.chance(0.05) ? [{ kind: "unit", id: world.noId("unit") } as const] : []),
+  ];
+  if (subjects.length === 0) return undefined;
+  const issuer = holderOf(world, found[0], "lab", "certifier") ?? world.anybody();
+  const value = { code: "melt", value: world.prng.between(-500, 500), unit: "C" };
+  return world.by(issuer, {
+    kind: "certificate.issue",
+    subject: world.pick(subjects),
+    standard: found[0],
+    verdict: world.chance(0.8) ? "PASS" : "FAIL",
+    values: world.pick([[], [value], [value], [value, value]]),
+    digest: world.digest(),
+    until: world.chance(0.5) ? world.deadline(200n * DAY) : undefined,
+  });
+}
+
+/** Standards, accreditations, programmes, audits, certificates. */
+export const certificationDeeds: Deeds<keyof (typeof certification)["operations"]> = {
+  "standard.publish": [0.5, publication],
+  "standard.supersede": [
+    0.5,
+    (world) => {
+      const found = standardWith(world, "CURRENT");
+      if (found === undefined) return undefined;
+      const [standard, { body, version }] = found;
+      const auditMaxAge = Nanos.of(BigInt(world.prng.between(0, 300)) * DAY);
+      const next = Math.min(version + world.pick([1, 1, 5, 0]), Number.MAX_SAFE_INTEGER);
+      return world.by(body, {
+        kind: "standard.supersede",
+        standard,
+        version: next,
+        digest: world.digest(),
+        auditMaxAge,
+      });
+    },
+  ],
+  "standard.withdraw": [
+    0.2,
+    (world) => {
+      const found = standardWith(world, "CURRENT", "SUPERSEDED", "SUPERSEDED");
+      return found && world.by(found[1].body, { kind: "standard.withdraw", standard: found[0] });
+    },
+  ],
+  "accreditation.grant": [4, accreditation],
+  "accreditation.suspend": [
+    1,
+    (world) =>
+      ofAccreditation(
+        world,
+        (it) => it.status === "ACTIVE",
+        (id) => ({
+          kind: "accreditation.suspend",
+          accreditation: id,
+          reason: world.digest(),
+        }),
+      ),
+  ],
+  "accreditation.reinstate": [
+    2,
+    (world) =>
+      ofAccreditation(
+        world,
+        (it) => it.suspendedAt !== undefined && it.status !== "REVOKED",
+        (id) => ({
+          kind: "accreditation.reinstate",
+          accreditation: id,
+        }),
+      ),
+  ],
+  "accreditation.revoke": [
+    0.7,
+    (world) =>
+      ofAccreditation(
+        world,
+        (it) => it.status !== "REVOKED",
+        (id) => ({
+          kind: "accreditation.revoke",
+          accreditation: id,
+          reason: world.digest(),
+        }),
+      ),
+  ],
+  "programme.apply": [3, application],
+  "audit.record": [4, audited],
+  "programme.certify": [5, certified],
+  "programme.amend": [2, amendment],
+  "programme.suspend": [
+    1,
+    (world) => {
+      const status = world.chance(0.8) ? "ACTIVE" : "SUSPENDED";
+      return ofProgramme(world, status, (programme) => ({
+        kind: "programme.suspend",
+        programme,
+        reason: world.digest(),
+      }));
+    },
+  ],
+  "programme.reinstate": [
+    2,
+    (world) => ofProgramme(world, "SUSPENDED", (programme) => ({ kind: "programme.reinstate", programme })),
+  ],
+  "programme.revoke": [
+    0.5,
+    (world) =>
+      ofProgramme(world, "ACTIVE", (programme) => ({
+        kind: "programme.revoke",
+        programme,
+        reason: world.digest(),
+      })),
+  ],
+  "certificate.issue": [4, certificate],
+  "certificate.revoke": [
+    1,
+    (world) => {
+      const found = world.mostly(certificates, (it) => it.revokedBy === undefined);
+      if (found === undefined) return undefined;
+      const [id, { issuer, standard }] = found;
+      const by = world.chance(0.7) ? issuer : bodyOf(world, standard);
+      return world.by(by, { kind: "certificate.revoke", certificate: id, reason: world.digest() });
+    },
+  ],
+};

@@ -1,0 +1,252 @@
+import { bytesToHex, type Digest, type Id, Quantity } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
+import { claimDigest } from "../../../src/modules/designs/claims.ts";
+import { leastBond } from "../../../src/modules/designs/contests.ts";
+import type { designing } from "../../../src/modules/designs/module.ts";
+import {
+  CLAIM_AGE,
+  claims,
+  contests,
+  type Design,
+  designs,
+  designVersions,
+  type Version,
+} from "../../../src/modules/designs/records.ts";
+import { balances } from "../../../src/modules/payments/records.ts";
+import { type Deed, type Deeds, isSame, type World } from "../world.ts";
+import { CLASSES, UNIT } from "./materials.ts";
+
+interface Content {
+  readonly contentDigest: Digest;
+  readonly salt: Digest;
+}
+
+/** What stands behind the claims of a walk: only whoever made them knows it. */
+const contents = new WeakMap<World, Map<string, Content>>();
+
+function contentsOf(world: World): Map<string, Content> {
+  const known = contents.get(world) ?? new Map<string, Content>();
+  contents.set(world, known);
+  return known;
+}
+
+function claim(world: World): Deed {
+  const designer = world.withRole("designer");
+  const known = [...contentsOf(world).values()];
+  // Now and then what somebody else has claimed or registered.
+  const isCopied = known.length > 0 && world.chance(0.1);
+  const contentDigest = isCopied ? world.pick(known).contentDigest : world.digest();
+  const content = { contentDigest, salt: world.digest() };
+  const digest = claimDigest(world.chain, designer, content);
+  contentsOf(world).set(bytesToHex(digest), content);
+  return world.by(designer, { kind: "design.claim", claim: digest });
+}
+
+/** A claim that is old enough, mostly, and what it is of. */
+function claimed(
+  world: World,
+  by?: Id<"acct">,
+): { readonly by: Id<"acct">; readonly content: Content } | undefined {
+  const isRipe = ({ at }: { readonly at: bigint }) => world.now > at + CLAIM_AGE;
+  const found = world.mostly(claims, (it, key) => isRipe(it) && (by === undefined || isSame(key.by, by)));
+  const content = found && contentsOf(world).get(bytesToHex(found[0].claim));
+  return found && content && { by: found[0].by, content };
+}
+
+type Registration = Omit<Extract<Op, { kind: "design.register" }>, "kind">;
+
+function authorsOf(world: World, by: Id<"acct">): Registration["authors"] {
+  const other = world.otherThan(by);
+  const bps = world.pick([5_000, 3_333, 1]);
+  const shared = [
+    { payee: by, bps },
+    { payee: other, bps: 10_000 - bps },
+  ];
+  return world.chance(0.5) ? [{ payee: by, bps: 10_000 }] : shared;
+}
+
+/** Up to three that may mostly be derived from, with about what they ask for. */
+function parentsOf(world: World): Registration["parents"] {
+  const drawn = Array.from({ length: world.pick([0, 0, 1, 2, 3]) }, () =>
+    world.mostly(designVersions, (it) => it.status === "LIVE" && it.remix !== "none"),
+  );
+  const parents = new Map(
+    drawn.flatMap((it) => (it === undefined ? [] : [[bytesToHex(it[0]), it] as const])),
+  );
+  return [...parents.values()].map(([version, { remixBps }]) => ({
+    version,
+    bps: world.chance(0.9) ? remixBps + world.prng.below(500) : Math.max(0, remixBps - 1),
+  }));
+}
+
+const SIZE = { code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" };
+
+function materialOf(world: World): Registration["materials"][number] {
+  const min = world.prng.between(1, 5);
+  return { class: world.pick(CLASSES), unit: UNIT, min: Quantity.of(min), max: Quantity.of(min + 2) };
+}
+
+function versionOf(world: World, by: Id<"acct">, content: Content): Registration {
+  const parents = parentsOf(world);
+  const [first] = parents;
+  const parent = first && world.find(designVersions, first.version);
+  return {
+    ...content,
+    mediaType: "model/3mf",
+    metaDigest: world.digest(),
+    processDigest: undefined,
+    requiredSteps: world.pick([[], ["anneal"]]),
+    policy: world.pick(["open", "licensed", "licensed", "private"]),
+    termsCode: "TM-1",
+    termsDigest: world.digest(),
+    authors: authorsOf(world, by),
+    parents,
+    remix: world.pick(["open", "open", "approval", "none"]),
+    remixBps: world.pick([0, 1, 1_000, 2_500]),
+    remixFloor: world.amountTo(world.pick([1, 5])),
+    currency: parent?.currency ?? world.currency(),
+    price: world.amountTo(world.pick([10, 500, 500, 99_991])),
+    materials: world.chance(0.5) ? [] : [materialOf(world)],
+    characteristics: world.chance(0.4) ? [] : [SIZE],
+  };
+}
+
+function register(world: World): Deed | undefined {
+  const found = claimed(world);
+  return (
+    found && world.by(found.by, { kind: "design.register", ...versionOf(world, found.by, found.content) })
+  );
+}
+
+function revise(world: World): Deed | undefined {
+  const found = claimed(world);
+  if (found === undefined) return undefined;
+  const design = world.mostly(designs, (it) => isSame(it.owner, found.by) && it.offer === undefined);
+  const said = versionOf(world, found.by, found.content);
+  return design && world.by(found.by, { kind: "design.revise", design: design[0], ...said });
+}
+
+/** Something that an owner does with a version. */
+function byOwner(
+  world: World,
+  holds: (it: Version) => boolean,
+  op: (id: Id<"vers">, it: Version) => Op,
+): Deed | undefined {
+  const found = world.mostly(designVersions, (it) => it.status === "LIVE" && holds(it));
+  const design = found && world.find(designs, found[1].design);
+  return found && design && world.by(design.owner, op(...found));
+}
+
+function represent(world: World): Deed | undefined {
+  const found = world.mostly(designVersions, (it) => it.status === "LIVE");
+  const owner = found && world.find(designs, found[1].design)?.owner;
+  const other = owner && claimed(world, owner);
+  if (found === undefined || other === undefined) return undefined;
+  const { contentDigest: digest, salt } = other.content;
+  return world.by(other.by, { kind: "design.represent", version: found[0], digest, salt });
+}
+
+function offeredDesign(world: World): readonly [Id<"dsgn">, Design] | undefined {
+  return world.mostly(designs, (it) => it.offer !== undefined);
+}
+
+function accept(world: World): Deed | undefined {
+  const found = offeredDesign(world);
+  if (found === undefined) return undefined;
+  const [design, { head, current, offer }] = found;
+  const to = offer === undefined || world.chance(0.1) ? world.anybody() : offer.to;
+  return world.by(to, { kind: "design.accept", design, head, current, price: offer?.price });
+}
+
+function contest(world: World): Deed | undefined {
+  const found = world.mostly(designVersions, (it) => it.status !== "CONTESTED");
+  if (found === undefined) return undefined;
+  const [version, record] = found;
+  const least = leastBond(world.parameter("contestBond"), record);
+  const rich = world.mostly(balances, (it, key) => it.free >= least && key.currency === record.currency);
+  const contester = rich?.[0].account ?? world.anybody();
+  const bond = world.amountNear(least);
+  return world.by(contester, { kind: "design.contest", version, bond, reason: world.digest() });
+}
+
+type DesignOperation = keyof (typeof designing)["operations"];
+
+export const designDeeds: Deeds<DesignOperation> = {
+  "design.claim": [4, claim],
+  "design.register": [5, register],
+  "design.revise": [1.5, revise],
+  "design.reprice": [
+    1,
+    (world) =>
+      byOwner(
+        world,
+        () => true,
+        (version, { minIn }) => {
+          const price = world.chance(0.5) ? world.amountNear(minIn) : world.amountTo(500);
+          return { kind: "design.reprice", version, price };
+        },
+      ),
+  ],
+  "design.represent": [1, represent],
+  "design.approveRemix": [
+    1,
+    (world) =>
+      byOwner(
+        world,
+        (it) => it.remix === "approval",
+        (version) => ({ kind: "design.approveRemix", version, designer: world.withRole("designer") }),
+      ),
+  ],
+  "design.assign": [
+    1,
+    (world) => {
+      const found = world.some(designVersions, () => true);
+      if (found === undefined) return undefined;
+      const from = world.pick(found[1].authors).payee;
+      return world.by(from, { kind: "design.assign", version: found[0], to: world.otherThan(from) });
+    },
+  ],
+  "design.offer": [
+    1.5,
+    (world) => {
+      const found = world.mostly(designs, (it) => it.offer === undefined);
+      if (found === undefined) return undefined;
+      const [design, { owner }] = found;
+      const price = world.chance(0.5)
+        ? undefined
+        : { currency: world.currency(), amount: world.amountTo(20) };
+      const until = world.deadline(world.parameter("deadlineMax"));
+      return world.by(owner, { kind: "design.offer", design, to: world.otherThan(owner), price, until });
+    },
+  ],
+  "design.accept": [1.5, accept],
+  "design.rescind": [
+    0.5,
+    (world) => {
+      const found = offeredDesign(world);
+      if (found === undefined) return undefined;
+      const [design, { owner, offer }] = found;
+      return world.by(world.pick([owner, offer?.to ?? owner]), { kind: "design.rescind", design });
+    },
+  ],
+  "design.retire": [
+    0.5,
+    (world) =>
+      byOwner(
+        world,
+        () => true,
+        (version) => ({ kind: "design.retire", version }),
+      ),
+  ],
+  "design.contest": [1.5, contest],
+  "design.resolve": [
+    1.5,
+    (world) => {
+      const found = world.mostly(contests, () => true);
+      if (found === undefined) return undefined;
+      const [version, { arbiter }] = found;
+      const upheld = world.chance(0.5);
+      return world.by(arbiter, { kind: "design.resolve", version, upheld, reason: world.digest() });
+    },
+  ],
+};

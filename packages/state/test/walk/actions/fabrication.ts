@@ -1,0 +1,302 @@
+import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
+import { standards } from "../../../src/modules/certification/records.ts";
+import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/modules/designs/records.ts";
+import type { fabrication } from "../../../src/modules/fabrication/module.ts";
+import { type Job, jobs } from "../../../src/modules/fabrication/records.ts";
+import { type Equipment, machines } from "../../../src/modules/identity/records.ts";
+import { kits } from "../../../src/modules/kits/records.ts";
+import { type Licence, licences } from "../../../src/modules/licences/records.ts";
+import { type Lot, lots } from "../../../src/modules/materials/records.ts";
+import { type Order, orders } from "../../../src/modules/orders/records.ts";
+import { type Unit, units } from "../../../src/modules/units/records.ts";
+import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { holderOf } from "./certification.ts";
+
+type JobOpen = Extract<Deed["op"], { kind: "job.open" }>;
+type Purpose = JobOpen["purpose"];
+
+const SETTINGS: readonly Digest[] = [1, 2, 3].map((it) => toDigest(new Uint8Array(32).fill(it)));
+
+export function ownMachine(
+  world: World,
+  owner: Id<"acct">,
+  kind: Equipment["kind"],
+): Entry<Id<"mach">, Equipment> | undefined {
+  const isFit = (it: Equipment) => it.kind === kind && it.status === "ACTIVE" && isSame(it.owner, owner);
+  return world.some(machines, isFit);
+}
+
+/** Registers a machine for whoever lacks one. */
+export function equip(world: World, owner: Id<"acct">, type: Equipment["kind"]): Deed {
+  return world.by(owner, {
+    kind: "machine.register",
+    type,
+    model: "P400",
+    serial: `${world.prng.below(1_000_000)}`,
+    site: "",
+    region: "",
+    tags: [],
+    ...world.newKeyFor("machine", owner),
+    parent: undefined,
+  });
+}
+
+function stockLots(
+  world: World,
+  owner: Id<"acct">,
+  { materials }: Version,
+): readonly Entry<Id<"lot">, Lot>[] {
+  const isOfIt = (lot: Lot) => materials.some((it) => it.class === lot.class && it.unit === lot.unit);
+  const isFree = (it: Lot) => it.status === "OPEN" && it.left > it.reserved && isSame(it.owner, owner);
+  return world.all(lots).filter(([, it]) => isFree(it) && isOfIt(it));
+}
+
+/** A gift of what the maker lacks. */
+function supply(world: World, to: Id<"acct">, { materials }: Version): Deed | undefined {
+  const wanted = new Set(materials.map((it) => it.class));
+  const isSpare = (it: Lot) => it.status === "OPEN" && it.reserved === 0 && !isSame(it.owner, to);
+  const found = world.some(lots, (it) => isSpare(it) && wanted.has(it.class));
+  if (found === undefined) return undefined;
+  const until = world.after(5n * DAY);
+  return world.by(found[1].owner, { kind: "lot.offer", lot: found[0], to, price: undefined, until });
+}
+
+function reservations(
+  world: World,
+  owner: Id<"acct">,
+  version: Version,
+  qty: number,
+): JobOpen["lots"] | undefined {
+  const stock = world.prng.shuffle([...stockLots(world, owner, version)]);
+  const drawn = version.materials.map(({ class: name, max }) => {
+    const found = stock.find(([, it]) => it.class === name);
+    if (found === undefined) return undefined;
+    const [lot, { left, reserved }] = found;
+    const wanted = Math.min(left - reserved, max * qty);
+    return { lot, quantity: Quantity.of(world.chance(0.95) ? wanted : world.near(left)) };
+  });
+  const found = drawn.filter((it) => it !== undefined);
+  return found.length < drawn.length && world.chance(0.9) ? undefined : found;
+}
+
+function licenceOf(world: World, maker: Id<"acct">, id: Id<"vers">, { policy }: Version, test: boolean) {
+  if (policy === "open" && world.chance(0.95)) return undefined;
+  const found = world.some(licences, (it) => {
+    const left = test ? it.testLeft : it.quota - it.used - it.reserved;
+    return it.status === "ACTIVE" && left > 0 && isSame(it.grantee, maker) && isSame(it.version, id);
+  });
+  return found?.[0];
+}
+
+interface Plan {
+  readonly maker: Id<"acct">;
+  readonly purpose: Purpose;
+  readonly version: Version;
+  readonly qty: number;
+  readonly settings: Digest;
+}
+
+function isHungry(world: World, it: Order): boolean {
+  return (it.status === "ACCEPTED" || it.status === "MAKING") && missingOf(world, it) > 0;
+}
+
+function missingOf(world: World, order: Order): number {
+  const need = <V>(value: V | undefined) => must(value, "a job of an order");
+  const open = order.jobs.map((id) => need(world.find(jobs, id)));
+  return order.terms.qty - order.units.length - open.reduce((sum, it) => sum + it.qty - it.made, 0);
+}
+
+function orderPlan(world: World): Plan | undefined {
+  const found = world.mostly(orders, (it) => isHungry(world, it));
+  if (found === undefined) return undefined;
+  const [order, { terms }] = found;
+  const version = must(world.find(designVersions, terms.version), "an order's version");
+  const missing = missingOf(world, found[1]);
+  const qty = Math.min(Math.max(world.chance(0.7) ? missing : world.near(missing), 1), 256);
+  const kit = terms.kit && world.find(kits, terms.kit);
+  const settings = kit?.settingsDigest ?? world.pick(SETTINGS);
+  return { maker: terms.maker, purpose: { kind: "order", order }, version, qty, settings };
+}
+
+/** A maker with a version that it may make: by a licence that is there, or because anybody may. */
+function workFor(world: World): readonly [maker: Id<"acct">, version: Id<"vers">] | undefined {
+  const isUsable = (it: Licence) => it.status === "ACTIVE" && it.quota + it.testLeft > it.used + it.reserved;
+  const licensed = world.chance(0.5) ? world.some(licences, isUsable)?.[1] : undefined;
+  if (licensed !== undefined) return [licensed.grantee, licensed.version];
+  const found = world.mostly(designVersions, (it) => it.status === "LIVE" && it.policy === "open");
+  return found && [world.withRole("maker"), found[0]];
+}
+
+function ownPlan(world: World): Plan | undefined {
+  const test = world.chance(0.4);
+  const found = workFor(world);
+  if (found === undefined) return undefined;
+  const [maker, id] = found;
+  const version = versionOf(world, id);
+  const settings = world.pick(SETTINGS);
+  const licence = licenceOf(world, maker, id, version, test);
+  const kit = world.some(
+    kits,
+    (it) => it.status === "LIVE" && isSame(it.version, id) && isSame(it.settingsDigest, settings),
+  )?.[0];
+  const purpose: Purpose = test
+    ? { kind: "test", version: id, licence }
+    : { kind: "stock", version: id, kit: world.chance(0.9) ? kit : undefined, licence };
+  return { maker, purpose, version, qty: world.prng.between(1, 3), settings };
+}
+
+function opening(world: World): Deed | undefined {
+  const plan = (world.chance(0.5) ? orderPlan(world) : undefined) ?? ownPlan(world);
+  if (plan === undefined) return undefined;
+  const { maker, purpose, version, qty, settings: settingsDigest } = plan;
+  const machine = ownMachine(world, maker, "fabricator");
+  if (machine === undefined) return equip(world, maker, "fabricator");
+  const taken = reservations(world, maker, version, qty);
+  if (taken === undefined) return supply(world, maker, version);
+  const op = {
+    kind: "job.open",
+    purpose,
+    machine: machine[0],
+    lots: taken,
+    qty: Math.min(Math.max(1, qty), 256),
+  } as const;
+  // Mostly long enough that something comes of it.
+  const dueBy = world.chance(0.8) ? world.after(60n * DAY) : world.deadline(60n * DAY);
+  return world.by(maker, { ...op, settingsDigest, dueBy });
+}
+
+function jobWith(world: World, holds: (it: Job) => boolean): Entry<Id<"job">, Job> | undefined {
+  return world.mostly(jobs, (it) => world.now <= it.dueBy && holds(it));
+}
+
+function versionOf(world: World, id: Id<"vers">): Version {
+  return must(world.find(designVersions, id), "a version");
+}
+
+/** By the key of the job's machine. */
+function byMachine(
+  world: World,
+  found: Entry<Id<"job">, Job> | undefined,
+  op: (id: Id<"job">, it: Job) => Deed["op"],
+): Deed | undefined {
+  const machine = found && world.find(machines, found[1].machine);
+  return found && machine && { sender: machine.key, op: op(...found) };
+}
+
+function isReady(world: World, { status, made, qty, version, stepsDone }: Job): boolean {
+  const { requiredSteps } = versionOf(world, version);
+  return status === "RUNNING" && made < qty && requiredSteps.every((it) => stepsDone.includes(it));
+}
+
+/** Of each class, somewhere between what so many pieces take at least and at most. */
+function consumption(world: World, job: Job, pieces: number): JobOpen["lots"] {
+  const { materials } = versionOf(world, job.version);
+  return materials.flatMap(({ class: name, min, max }) => {
+    const from = job.lots.find(({ lot }) => world.find(lots, lot)?.class === name);
+    if (from === undefined) return [];
+    const wanted = world.prng.between(min, max) * pieces;
+    const quantity = Quantity.of(
+      world.chance(0.9) ? Math.min(wanted, from.reserved) : world.near(min * pieces),
+    );
+    return [{ lot: from.lot, quantity }];
+  });
+}
+
+function production(world: World): Deed | undefined {
+  const found = jobWith(world, (it) => isReady(world, it));
+  if (found === undefined) return undefined;
+  const [id, job] = found;
+  const scrap = world.chance(0.2) ? 1 : 0;
+  const count = world.chance(0.9)
+    ? world.prng.between(1 - scrap, Math.max(1, job.qty - job.made))
+    : job.qty + 1;
+  const made = Array.from({ length: count }, () => ({
+    // Few enough that one comes twice now and then.
+    serial: `${world.prng.below(world.chance(0.05) ? 9 : 1_000_000_000)}`,
+    fingerprints: [],
+    bestBefore: undefined,
+  }));
+  const consumed = consumption(world, job, count + scrap);
+  const op = { kind: "job.produce", job: id, units: made, scrap, consumed } as const;
+  return world.chance(0.5) ? byMachine(world, found, () => op) : world.by(job.maker, op);
+}
+
+function inspectorOf(world: World, { order, maker }: Unit): Id<"acct"> {
+  const named = order && world.find(orders, order)?.terms.inspector;
+  return named ?? maker;
+}
+
+function calibrate(world: World, machine: Id<"mach">): Deed | undefined {
+  const found = world.some(standards, (_, id) => holderOf(world, id, "auditor") !== undefined);
+  const auditor = found && holderOf(world, found[0], "auditor");
+  if (found === undefined || auditor === undefined) return undefined;
+  const until = world.after(300n * DAY);
+  const op = { kind: "machine.calibrate", machine, standard: found[0], until } as const;
+  return world.by(auditor, { ...op, digest: world.digest() });
+}
+
+function inspection(world: World): Deed | undefined {
+  const isHere = (it: Unit) => it.status === "MADE" || it.status === "LIVE";
+  const isNew = (it: Unit) => it.quality === "NONE" && isHere(it) && isSame(it.owner, it.maker);
+  const found = world.mostly(units, isNew);
+  if (found === undefined) return undefined;
+  const [unit, record] = found;
+  const inspector = inspectorOf(world, record);
+  const instrument = ownMachine(world, inspector, "instrument");
+  if (instrument === undefined) return equip(world, inspector, "instrument");
+  const { calibratedUntil } = instrument[1];
+  if (calibratedUntil === undefined || world.now > calibratedUntil) return calibrate(world, instrument[0]);
+  const { characteristics } = versionOf(world, record.version);
+  const values = characteristics.slice(0, CHARACTERISTICS_MAX).map(({ code, lower, upper }) => {
+    return { code, value: world.chance(0.6) ? world.prng.between(lower, upper) : upper + 1 };
+  });
+  const digest = world.digest();
+  const op = { kind: "job.inspect", unit, instrument: instrument[0], values, digest } as const;
+  return world.by(inspector, { ...op, standard: undefined });
+}
+
+/** Jobs: from a maker's plan to units, and what is found of them. */
+export const fabricationDeeds: Deeds<keyof (typeof fabrication)["operations"]> = {
+  "job.open": [14, opening],
+  "job.start": [
+    14,
+    (world) =>
+      byMachine(
+        world,
+        jobWith(world, (it) => it.status === "OPEN"),
+        (job, { version }) => ({
+          kind: "job.start",
+          job,
+          content: world.chance(0.97) ? versionOf(world, version).contentDigest : world.digest(),
+        }),
+      ),
+  ],
+  "job.step": [
+    5,
+    (world) => {
+      const isUndone = (it: Job) => it.status === "RUNNING" && !isReady(world, it) && it.made === 0;
+      return byMachine(world, jobWith(world, isUndone), (job, { version, stepsDone }) => {
+        const next = versionOf(world, version).requiredSteps.find((it) => !stepsDone.includes(it));
+        const digests = { paramsDigest: world.digest(), telemetryRoot: world.digest() };
+        const [from, to] = [world.after(-1_000n), world.after(world.chance(0.95) ? 0n : 60_000_000_000n)];
+        return { kind: "job.step", job, step: next ?? "polish", ...digests, from, to };
+      });
+    },
+  ],
+  "job.produce": [18, production],
+  "job.inspect": [10, inspection],
+  "job.close": [
+    2.5,
+    (world) => {
+      const found = jobWith(world, (it) => it.status === "RUNNING" && it.made === it.qty);
+      return found && world.by(found[1].maker, { kind: "job.close", job: found[0] });
+    },
+  ],
+  "job.abort": [
+    0.5,
+    (world) => {
+      const found = jobWith(world, (it) => it.status === "RUNNING" || it.status === "OPEN");
+      return found && world.by(found[1].maker, { kind: "job.abort", job: found[0] });
+    },
+  ],
+};

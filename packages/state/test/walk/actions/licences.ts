@@ -1,0 +1,64 @@
+import type { Id } from "@touchmark/core";
+import { designs, designVersions } from "../../../src/modules/designs/records.ts";
+import type { licensing } from "../../../src/modules/licences/module.ts";
+import { type Licence, licences } from "../../../src/modules/licences/records.ts";
+import type { Deed, Deeds, World } from "../world.ts";
+
+function grant(world: World): Deed | undefined {
+  const found = world.mostly(designVersions, (it) => it.status === "LIVE");
+  const design = found && world.find(designs, found[1].design);
+  if (found === undefined || design === undefined) return undefined;
+  const [id] = found;
+  const [quota, scrap, tests] = [world.prng.below(20), world.prng.below(3), world.prng.below(3)];
+  const until = world.deadline(world.parameter("deadlineMax"));
+  const bound = { machine: undefined, order: undefined, wrappedKey: undefined, until };
+  const subject = { kind: "version", id } as const;
+  const grantee = world.withRole("maker");
+  return world.by(design.owner, { kind: "licence.grant", subject, grantee, ...bound, quota, scrap, tests });
+}
+
+function take(world: World): Deed | undefined {
+  const found = world.mostly(designVersions, (it) => it.status === "LIVE" && it.policy === "licensed");
+  if (found === undefined) return undefined;
+  const until = world.deadline(world.parameter("deadlineMax"));
+  const [version] = found;
+  const quota = world.prng.below(20);
+  return world.by(world.withRole("maker"), { kind: "licence.take", version, order: undefined, quota, until });
+}
+
+function active(world: World): readonly [Id<"licn">, Licence] | undefined {
+  return world.mostly(licences, (it) => it.status === "ACTIVE");
+}
+
+/** Whose design it is now. */
+function licensorOf(world: World, { version }: Licence): Id<"acct"> {
+  const record = world.find(designVersions, version);
+  return (record && world.find(designs, record.design)?.owner) ?? world.anybody();
+}
+
+type LicenceOperation = keyof (typeof licensing)["operations"];
+
+export const licenceDeeds: Deeds<LicenceOperation> = {
+  "licence.grant": [1.5, grant],
+  "licence.take": [1, take],
+  "licence.deliver": [
+    1,
+    (world) => {
+      const found = active(world);
+      if (found === undefined) return undefined;
+      const [licence, record] = found;
+      const wrappedKey = world.prng.bytes(48);
+      return world.by(licensorOf(world, record), { kind: "licence.deliver", licence, wrappedKey });
+    },
+  ],
+  "licence.revoke": [
+    0.7,
+    (world) => {
+      const found = active(world);
+      if (found === undefined) return undefined;
+      const [licence, record] = found;
+      const by = world.pick([record.grantee, licensorOf(world, record)]);
+      return world.by(by, { kind: "licence.revoke", licence });
+    },
+  ],
+};

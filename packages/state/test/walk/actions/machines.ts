@@ -1,0 +1,132 @@
+import type { Id } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
+import { standards } from "../../../src/modules/certification/records.ts";
+import { type Equipment, MACHINE_KINDS, machines } from "../../../src/modules/identity/records.ts";
+import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { holderOf } from "./certification.ts";
+
+type MachineEntry = Entry<Id<"mach">, Equipment>;
+
+function machineWith(world: World, holds: (it: Equipment) => boolean): MachineEntry | undefined {
+  return world.mostly(machines, (it) => it.status !== "RETIRED" && holds(it));
+}
+
+function byOwner(
+  world: World,
+  holds: (it: Equipment) => boolean,
+  op: (id: Id<"mach">, it: Equipment) => Op,
+): Deed | undefined {
+  const found = machineWith(world, holds);
+  return found && world.by(found[1].owner, op(...found));
+}
+
+function registration(world: World): Deed {
+  const owner = world.withRole(world.pick(["maker", "supplier"]));
+  const parent = world.chance(0.3) ? world.some(machines, (it) => isSame(it.owner, owner)) : undefined;
+  return world.by(owner, {
+    kind: "machine.register",
+    type: world.pick(MACHINE_KINDS),
+    model: world.pick(["P400", "CMM 7"]),
+    serial: `${world.prng.below(world.chance(0.1) ? 5 : 1_000_000)}`,
+    site: "Hall 2",
+    region: "DE-BY",
+    tags: ["metal"],
+    ...world.newKeyFor("machine", owner),
+    parent: parent?.[0],
+  });
+}
+
+function calibration(world: World): Deed | undefined {
+  const found = machineWith(world, () => true);
+  const standard = world.mostly(standards, (_, id) => holderOf(world, id, "auditor") !== undefined);
+  if (found === undefined || standard === undefined) return undefined;
+  const auditor = holderOf(world, standard[0], "auditor") ?? world.withRole("auditor");
+  const until = world.deadline(world.parameter("calibrationMax"));
+  const op = { kind: "machine.calibrate", machine: found[0], standard: standard[0], until } as const;
+  return world.by(auditor, { ...op, digest: world.digest() });
+}
+
+type MachineOperation = Extract<Op["kind"], `machine.${string}`>;
+
+/** Machines that make, measure and read. */
+export const machineDeeds: Deeds<MachineOperation> = {
+  "machine.register": [2, registration],
+  "machine.update": [
+    0.5,
+    (world) =>
+      byOwner(
+        world,
+        () => true,
+        (machine) => {
+          return { kind: "machine.update", machine, site: "Hall 3", region: "", tags: [] };
+        },
+      ),
+  ],
+  "machine.rotate": [
+    0.7,
+    (world) =>
+      byOwner(
+        world,
+        () => true,
+        (machine, { owner }) => {
+          return { kind: "machine.rotate", machine, ...world.newKeyFor("machine", owner) };
+        },
+      ),
+  ],
+  "machine.suspend": [
+    0.7,
+    (world) =>
+      byOwner(
+        world,
+        (it) => it.status === "ACTIVE",
+        (machine) => ({ kind: "machine.suspend", machine }),
+      ),
+  ],
+  "machine.resume": [
+    1,
+    (world) =>
+      byOwner(
+        world,
+        (it) => it.status === "SUSPENDED",
+        (machine) => ({ kind: "machine.resume", machine }),
+      ),
+  ],
+  "machine.retire": [
+    0.5,
+    (world) =>
+      byOwner(
+        world,
+        () => true,
+        (machine) => ({ kind: "machine.retire", machine }),
+      ),
+  ],
+  "machine.offer": [
+    1,
+    (world) =>
+      byOwner(
+        world,
+        (it) => it.offer === undefined,
+        (machine, { owner }) => {
+          return { kind: "machine.offer", machine, to: world.otherThan(owner) };
+        },
+      ),
+  ],
+  "machine.accept": [
+    1,
+    (world) => {
+      const found = machineWith(world, (it) => it.offer !== undefined);
+      const to = found?.[1].offer;
+      return found && world.by(to ?? world.anybody(), { kind: "machine.accept", machine: found[0] });
+    },
+  ],
+  "machine.rescind": [
+    0.5,
+    (world) => {
+      const found = machineWith(world, (it) => it.offer !== undefined);
+      if (found === undefined) return undefined;
+      const [machine, { owner, offer }] = found;
+      return world.by(world.pick([owner, offer ?? owner]), { kind: "machine.rescind", machine });
+    },
+  ],
+  "machine.calibrate": [1, calibration],
+};

@@ -1,0 +1,190 @@
+import { DAY, type Id, type Nanos, Quantity } from "@touchmark/core";
+import { programmes, standards } from "../../../src/modules/certification/records.ts";
+import type { materials } from "../../../src/modules/materials/module.ts";
+import { type Lot, lots, type Price } from "../../../src/modules/materials/records.ts";
+import { balances } from "../../../src/modules/payments/records.ts";
+import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+
+type LotEntry = Entry<Id<"lot">, Lot>;
+
+/** What programmes and lots are of. */
+export const CLASSES = ["PA12", "316L"] as const;
+export const UNIT = "mg";
+
+function isFresh(world: World, { registeredAt }: Lot): boolean {
+  return world.now - registeredAt <= DAY;
+}
+
+/** Often a fresh one, so that much happens to some. */
+export function lotWith(
+  world: World,
+  status: Lot["status"],
+  suits: (lot: Lot) => boolean = () => true,
+): LotEntry | undefined {
+  const isFit = (it: Lot) => it.status === status && suits(it);
+  const fresh = world.chance(0.6) ? world.some(lots, (it) => isFit(it) && isFresh(world, it)) : undefined;
+  return fresh ?? world.mostly(lots, isFit);
+}
+
+function owned(
+  world: World,
+  found: LotEntry | undefined,
+  deed: (entry: LotEntry) => Deed["op"],
+): Deed | undefined {
+  return found === undefined ? undefined : world.by(found[1].owner, deed(found));
+}
+
+function registration(world: World): Deed {
+  const { now } = world;
+  const running = world.mostly(programmes, (it) => it.status === "ACTIVE" && it.from <= now && now <= it.to);
+  const [id, programme] = world.chance(0.75) ? (running ?? []) : [];
+  const owner = programme?.producer ?? world.withRole("supplier");
+  const left = programme === undefined ? 1_000_000 : programme.capacity - programme.used;
+  const quantity = world.chance(0.8) ? Quantity.of(world.prng.between(1, 400)) : world.quantityNear(left);
+  return world.by(owner, {
+    kind: "lot.register",
+    class: programme?.class ?? world.pick(CLASSES),
+    unit: programme?.unit ?? UNIT,
+    quantity,
+    programme: id,
+    producedAt: world.after(-BigInt(world.prng.below(1_000))),
+    bestBefore: world.chance(0.5) ? world.deadline(300n * DAY) : undefined,
+    digest: world.digest(),
+  });
+}
+
+/** Others of the same owner, class, unit and programme. */
+function alike(world: World, lot: Lot): readonly LotEntry[] {
+  const sameProgramme = (it: Lot) => it.programme === lot.programme || isSame(it.programme, lot.programme);
+  return world
+    .all(lots)
+    .filter(
+      ([, it]) =>
+        it.status === "OPEN" && isSame(it.owner, lot.owner) && it.class === lot.class && sameProgramme(it),
+    );
+}
+
+function merging(world: World): Deed | undefined {
+  const groups = world.all(lots).filter(([, it]) => it.status === "OPEN" && alike(world, it).length > 1);
+  if (groups.length === 0) return undefined;
+  const [, first] = world.pick(groups);
+  const parts = world.prng.shuffle(alike(world, first)).slice(0, world.prng.between(2, 5));
+  const ids = parts.map(([id]) => id);
+  if (world.chance(0.05)) ids.push(world.pick(world.all(lots))[0]);
+  return world.by(first.owner, { kind: "lot.merge", lots: ids, digest: world.digest() });
+}
+
+function price(world: World): Price {
+  if (world.chance(0.4)) return undefined;
+  return { currency: world.currency(), amount: world.amountTo(world.chance(0.8) ? 40 : 100_000) };
+}
+
+/** Where the receiver can pay, mostly. */
+function isPayable(world: World, { offer }: Lot, now: Nanos): boolean {
+  if (offer === undefined || now > offer.until) return false;
+  if (offer.price === undefined) return true;
+  const balance = world.find(balances, { account: offer.to, currency: offer.price.currency });
+  return balance !== undefined && balance.free >= offer.price.amount;
+}
+
+function certifierOf(world: World, { programme }: Lot): Id<"acct"> | undefined {
+  const record = programme === undefined ? undefined : world.find(programmes, programme);
+  if (record === undefined) return undefined;
+  const body = world.find(standards, record.standard)?.body;
+  return world.chance(0.75) ? record.certifier : body;
+}
+
+/** Lots: registered, split, merged, given away, sold, lost, blocked. */
+export const materialsDeeds: Deeds<keyof (typeof materials)["operations"]> = {
+  "lot.register": [5, registration],
+  "lot.split": [
+    3,
+    (world) =>
+      owned(
+        world,
+        lotWith(world, "OPEN", (it) => it.left > 1),
+        ([lot, { left }]) => {
+          const parts = world.prng.between(1, 4);
+          const quantities = Array.from({ length: parts }, () =>
+            world.quantityNear(Math.floor(left / parts)),
+          );
+          return { kind: "lot.split", lot, quantities };
+        },
+      ),
+  ],
+  "lot.merge": [3, merging],
+  "lot.offer": [
+    4,
+    (world) =>
+      owned(world, lotWith(world, "OPEN"), ([lot, { owner }]) => ({
+        kind: "lot.offer",
+        lot,
+        to: world.otherThan(owner),
+        price: price(world),
+        until: world.deadline(world.parameter("deadlineMax")),
+      })),
+  ],
+  "lot.accept": [
+    4,
+    (world) => {
+      const found = lotWith(world, "OFFERED", (it) => isPayable(world, it, world.now));
+      if (found?.[1].offer === undefined) return undefined;
+      const [lot, { left, offer }] = found;
+      const quantity = world.chance(0.9) ? left : world.quantityNear(left);
+      // B-3: what is offered to one isn't to another.
+      const to = world.chance(0.8) ? offer.to : world.anybody();
+      return world.by(to, { kind: "lot.accept", lot, quantity, price: offer.price });
+    },
+  ],
+  "lot.rescind": [
+    1,
+    (world) => {
+      const found = lotWith(world, "OFFERED");
+      if (found === undefined) return undefined;
+      const [lot, { owner, offer }] = found;
+      return world.by(world.pick([owner, offer?.to ?? owner]), { kind: "lot.rescind", lot });
+    },
+  ],
+  "lot.lose": [
+    2,
+    (world) => {
+      const status = world.pick(["OPEN", "OPEN", "BLOCKED"] as const);
+      return owned(world, lotWith(world, status), ([lot, { left, reserved }]) => {
+        return { kind: "lot.lose", lot, quantity: world.quantityNear(left - reserved) };
+      });
+    },
+  ],
+  "lot.withdraw": [
+    2,
+    (world) => {
+      // What something has become of meanwhile is what somebody would withdraw.
+      const isTouched = (it: Lot) => it.transferred || it.findings.length > 0;
+      const isWhole = (it: Lot) => it.parents.length === 0 && isFresh(world, it);
+      const isWanted = (it: Lot) => it.status === "OPEN" && isWhole(it) && isTouched(it);
+      const touched = world.chance(0.5) ? world.some(lots, isWanted) : undefined;
+      return owned(world, touched ?? lotWith(world, "OPEN", isWhole), ([lot]) => ({
+        kind: "lot.withdraw",
+        lot,
+      }));
+    },
+  ],
+  "lot.block": [
+    5,
+    (world) => {
+      const status = world.pick(["OPEN", "OFFERED"] as const);
+      const found = lotWith(world, status, (it) => it.programme !== undefined);
+      const certifier = found && certifierOf(world, found[1]);
+      if (found === undefined || certifier === undefined) return undefined;
+      return world.by(certifier, { kind: "lot.block", lot: found[0], reason: world.digest() });
+    },
+  ],
+  "lot.unblock": [
+    5,
+    (world) => {
+      const found = lotWith(world, "BLOCKED");
+      const certifier = found && certifierOf(world, found[1]);
+      if (found === undefined || certifier === undefined) return undefined;
+      return world.by(certifier, { kind: "lot.unblock", lot: found[0] });
+    },
+  ],
+};

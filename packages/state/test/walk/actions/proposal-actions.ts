@@ -1,0 +1,206 @@
+import { Amount, DAY, equalBytes, Height, type Id, Nanos } from "@touchmark/core";
+import { chainSpace } from "../../../src/engine/genesis.ts";
+import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/engine/parameters.ts";
+import { type Member, membersOf } from "../../../src/engine/validators.ts";
+import { ONLY_KEY, versions, withdrawn } from "../../../src/engine/versions.ts";
+import { registry } from "../../../src/modules/all.ts";
+import type { Action, ActionKind } from "../../../src/modules/governance/actions.ts";
+import { arbiterRoster } from "../../../src/modules/governance/records.ts";
+import { hasRole } from "../../../src/modules/identity/guards.ts";
+import { type Participant, participants, ROLES, type Role } from "../../../src/modules/identity/records.ts";
+import { balances, currencies } from "../../../src/modules/payments/records.ts";
+import type { World } from "../world.ts";
+
+/** Validators, and who is to be one. */
+export function members(world: World): readonly Member[] {
+  return membersOf(world.store.view);
+}
+
+/** The roles that only a proposal gives. */
+const BY_PROPOSAL: readonly Role[] = [
+  "registrar",
+  "certifier",
+  "standards",
+  "arbiter",
+  "issuer",
+  "sealIssuer",
+  "sealVerifier",
+  "attestor",
+];
+
+function parameterChange(world: World): Action {
+  const name = world.pick(PARAMETER_NAMES);
+  const { number, unit, standard, least, most } = parameterOf(name);
+  // A walk on which nobody may do anything any more, or nothing is ever due, shows little.
+  const [low, high] = [BigInt(least), BigInt(most)];
+  const middle = (low + BigInt(standard)) / 2n;
+  const drawn = world.pick([
+    BigInt(standard),
+    BigInt(standard),
+    middle,
+    low,
+    world.chance(0.2) ? high + 1n : high,
+  ]);
+  const value: StoredParameter =
+    unit === "nanos" ? { kind: "nanos", value: Nanos.of(drawn) } : { kind: "number", value: Number(drawn) };
+  return {
+    kind: "params.set",
+    parameter: number,
+    value: isSafe(value) ? value : { kind: "number", value: 0 },
+  };
+}
+
+function isSafe({ value }: StoredParameter): boolean {
+  return typeof value === "bigint" || Number.isSafeInteger(value);
+}
+
+function operationNumber(world: World): number {
+  const gone = world.find(withdrawn, ONLY_KEY) ?? [];
+  return world.pick([...registry.operations.map((it) => it.number), ...gone]);
+}
+
+function arbiter(world: World, isOn: boolean): Id<"acct"> {
+  const roster = world.find(arbiterRoster, ONLY_KEY) ?? [];
+  const isListed = (id: Id<"acct">) => roster.some((it) => equalBytes(it, id));
+  const found = world.mostly(participants, (it, id) =>
+    isOn ? isListed(id) : hasRole(it, "arbiter", world.now) && !isListed(id),
+  );
+  return found === undefined ? world.withRole("arbiter") : found[0];
+}
+
+/** Mostly a registrar or certifier without a seat. */
+function candidate(world: World): Id<"acct"> {
+  const seated = members(world);
+  const suspended = seated.filter((it) => it.suspendedAt !== undefined).map((it) => it.participant);
+  if (suspended.length > 0 && world.chance(0.5)) return world.pick(suspended);
+  const mayValidate = world.mostly(
+    participants,
+    (it, id) =>
+      it.status === "VERIFIED" &&
+      (hasRole(it, "registrar", world.now) || hasRole(it, "certifier", world.now)) &&
+      !seated.some((seat) => equalBytes(seat.participant, id)),
+  );
+  return mayValidate === undefined ? world.anybody() : mayValidate[0];
+}
+
+function someRole(world: World): Action {
+  const participant = world.anybody();
+  const own = world.participant(participant).roles.map((it) => it.role);
+  // Whole offices are not to die out by chance: mostly what stands is left.
+  const role = own.length > 0 && world.chance(0.8) ? world.pick(own) : world.pick(ROLES);
+  return { kind: "role.withdraw", participant, role };
+}
+
+/** Mostly only where there is something to do. */
+function unlessIdle<T>(
+  world: World,
+  found: readonly [T, unknown] | undefined,
+  other: () => T,
+): T | undefined {
+  if (found !== undefined) return found[0];
+  return world.chance(0.05) ? other() : undefined;
+}
+
+type DrawAction = (world: World) => Action | undefined;
+
+function ofCurrency(kind: "currency.pause" | "currency.resume", isPaused: boolean): DrawAction {
+  return (world) => {
+    const found = world.some(currencies, (it) => it.paused === isPaused);
+    const currency = unlessIdle(world, found, () => "EUR");
+    return currency === undefined ? undefined : { kind, currency };
+  };
+}
+
+function ofParticipant(
+  kind: "participant.suspend" | "participant.reinstate" | "recovery.stop",
+  holds: (it: Participant) => boolean,
+): DrawAction {
+  return (world) => {
+    const participant = unlessIdle(world, world.some(participants, holds), () => world.anybody());
+    return participant === undefined ? undefined : { kind, participant };
+  };
+}
+
+function activation(world: World): Action {
+  const { version, from } = (world.find(versions, ONLY_KEY) ?? []).at(-1) ?? { version: 1, from: 0 };
+  const height = Height.of(Math.max(from, world.height) + world.pick([0, 1, 20, 60, 200]));
+  return { kind: "version.activate", version: Math.max(2, version + world.pick([1, 1, 2, 0])), height };
+}
+
+function spending(world: World): Action {
+  const fund = world.find(chainSpace, ONLY_KEY)?.fund ?? world.anybody();
+  const found = world.mostly(balances, (it, { account }) => it.free > 0 && equalBytes(account, fund));
+  const [currency, free] = found === undefined ? [world.currency(), 10] : [found[0].currency, found[1].free];
+  const amount = world.chance(0.5) ? Amount.of(Math.min(free, 5)) : world.amountNear(free);
+  return { kind: "fund.spend", to: world.anybody(), currency, amount, digest: world.digest() };
+}
+
+function licence(world: World): Action {
+  const known = world.all(currencies).map(([code]) => code);
+  const others = ["CHF", "USD", "GBP"].filter((it) => !known.includes(it));
+  const currency = world.pick(others.length > 0 && world.chance(0.9) ? others : known);
+  const parties = { issuer: world.withRole("issuer"), attestor: world.withRole("attestor") };
+  return { kind: "currency.license", currency, ...parties, decimals: 2 };
+}
+
+const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawAction]>> = {
+  "validator.add": [
+    3,
+    (world) => {
+      const participant = candidate(world);
+      return { kind: "validator.add", participant, ...world.newKeyFor("validator", participant) };
+    },
+  ],
+  "validator.remove": [
+    0.7,
+    (world) => ({ kind: "validator.remove", participant: world.pick(members(world)).participant }),
+  ],
+  "params.set": [2, parameterChange],
+  "role.grant": [
+    3,
+    (world) => {
+      const participant = world.anybody();
+      const role = world.pick(world.chance(0.95) ? BY_PROPOSAL : ROLES);
+      const until = world.chance(0.3) ? world.deadline(300n * DAY) : undefined;
+      return { kind: "role.grant", participant, role, until };
+    },
+  ],
+  "role.withdraw": [0.5, someRole],
+  "currency.license": [1, licence],
+  "currency.pause": [0.5, ofCurrency("currency.pause", false)],
+  "currency.resume": [8, ofCurrency("currency.resume", true)],
+  "participant.suspend": [0.7, ofParticipant("participant.suspend", (it) => it.status !== "CLOSED")],
+  "participant.reinstate": [3, ofParticipant("participant.reinstate", (it) => it.status === "SUSPENDED")],
+  "recovery.stop": [1.5, ofParticipant("recovery.stop", (it) => it.recovery !== undefined)],
+  "version.activate": [0.7, activation],
+  "kind.withdraw": [0.5, (world) => ({ kind: "kind.withdraw", operation: operationNumber(world) })],
+  "kind.restore": [
+    4,
+    (world) => {
+      const gone = world.find(withdrawn, ONLY_KEY) ?? [];
+      const found = gone.length === 0 ? undefined : ([world.pick(gone), undefined] as const);
+      const operation = unlessIdle(world, found, () => operationNumber(world));
+      return operation === undefined ? undefined : { kind: "kind.restore", operation };
+    },
+  ],
+  "fund.spend": [2, spending],
+  fundBps: [1, (world) => ({ kind: "fundBps", bps: world.pick([0, 150, 300, 2_000, 2_001]) })],
+  "arbiter.add": [2, (world) => ({ kind: "arbiter.add", participant: arbiter(world, false) })],
+  "arbiter.remove": [1, (world) => ({ kind: "arbiter.remove", participant: arbiter(world, true) })],
+};
+
+const WEIGHED = Object.values(ACTIONS);
+const WEIGHT = WEIGHED.reduce((sum, [weight]) => sum + weight, 0);
+
+/** A proposal's payload that is mostly good now. */
+export function drawAction(world: World): Action {
+  let at = world.prng.fraction() * WEIGHT;
+  for (const [weight, draw] of WEIGHED) {
+    at -= weight;
+    if (at >= 0) continue;
+    const action = draw(world);
+    if (action !== undefined) return action;
+    break;
+  }
+  return drawAction(world);
+}

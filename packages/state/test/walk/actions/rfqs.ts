@@ -1,0 +1,163 @@
+import { Amount, bytesToHex, DAY, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
+import { machines } from "../../../src/modules/identity/records.ts";
+import type { quoting } from "../../../src/modules/rfqs/module.ts";
+import { type Bid, type BidMeans, bids, type Rfq, rfqs } from "../../../src/modules/rfqs/records.ts";
+import { commitmentOf } from "../../../src/modules/rfqs/sealed.ts";
+import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { buyer, licenceOf, priced } from "./orders.ts";
+
+type RfqEntry = Entry<Id<"rfq">, Rfq>;
+type Publish = Extract<Op, { kind: "rfq.publish" }>;
+
+function eligibility(world: World): Publish["eligibility"] {
+  const isPicky = world.chance(0.15);
+  return {
+    role: isPicky ? "maker" : undefined,
+    standards: [],
+    tags: [],
+    model: undefined,
+    regions: [],
+    minCompleted: isPicky ? world.prng.below(2) : 0,
+    maxDisputedBps: 10_000,
+    invited: world.chance(0.1) ? [world.withRole("maker"), world.withRole("maker")] : [],
+  };
+}
+
+/** A few hours for bids: walks are short, and so is what their makers remember. */
+function bidding(world: World, closesAt: Nanos): Publish["bidding"] {
+  const after = (duration: bigint) => Nanos.of(closesAt + duration);
+  if (world.chance(0.6)) {
+    const least = world.parameter("revealLeast");
+    return { kind: "sealed", revealsBy: after(world.pick([HOUR, DAY, 3n * DAY, 10n * DAY, least - 1n])) };
+  }
+  const softClose = { window: MINUTE, closesBy: after(world.pick([0n, 3n * MINUTE, DAY])) };
+  return {
+    kind: "open",
+    tick: Amount.of(world.prng.below(3)),
+    softClose: world.chance(0.5) ? softClose : undefined,
+  };
+}
+
+function pricesBy({ bidding: how, closesAt }: Pick<Publish, "bidding" | "closesAt">): Nanos {
+  return how.kind === "sealed" ? how.revealsBy : (how.softClose?.closesBy ?? closesAt);
+}
+
+function publishing(world: World): Deed | undefined {
+  const [by, cash] = buyer(world);
+  const found = priced(world, [by], cash);
+  if (found === undefined) return undefined;
+  const { agreement, unitPrice } = found;
+  const closesAt = world.after(world.pick([HOUR, DAY, 3n * DAY, 3n * DAY, 10n * DAY, 0n]));
+  const how = { bidding: bidding(world, closesAt), closesAt };
+  const last = pricesBy(how);
+  const chooseBy = world.chance(0.3)
+    ? Nanos.of(last + world.pick([DAY, 20n * DAY, 20n * DAY, 0n]))
+    : undefined;
+  const maxUnitPrice = Amount.of(Math.min(unitPrice + world.prng.below(30), Amount.most));
+  return world.by(by, {
+    kind: "rfq.publish",
+    agreement: {
+      ...agreement,
+      carrier: world.chance(0.95) ? undefined : agreement.carrier,
+      window: world.chance(0.95) ? world.parameter("windowLeast") : agreement.window,
+      bond: Amount.of(Math.max(agreement.bond, world.chance(0.95) ? 1 : 0)),
+      qty: world.prng.between(1, 3),
+      configDigest: undefined,
+    },
+    maxUnitPrice,
+    dueAt: Nanos.of((chooseBy ?? last) + BigInt(world.prng.between(1, 60)) * DAY),
+    eligibility: eligibility(world),
+    ...how,
+    chooseBy,
+  });
+}
+
+/** Who bids: mostly a maker that hasn't yet. */
+function bidder(world: World, { bids: ids, buyer: one }: Rfq): Id<"acct"> {
+  const maker = world.withRole("maker");
+  const hasBid = ids.some((id) => isSame(world.find(bids, id)?.bidder, maker));
+  return (hasBid && world.chance(0.8)) || isSame(maker, one) ? world.withRole("maker") : maker;
+}
+
+function meansOf(world: World, { agreement }: Rfq, by: Id<"acct">): BidMeans {
+  const machine = world.chance(0.2) ? world.some(machines, (it) => isSame(it.owner, by))?.[0] : undefined;
+  const licence = world.chance(0.3) ? licenceOf(world, by, agreement.version) : undefined;
+  return { kit: undefined, licence, machine, papers: [] };
+}
+
+/** Mostly what the request allows and what covers a unit. */
+function quoteOf(world: World, { maxUnitPrice, dueAt, decidedBy }: Rfq) {
+  const least = Math.ceil(maxUnitPrice * 0.8);
+  const price = world.chance(0.93) ? world.prng.between(least, maxUnitPrice) : world.near(maxUnitPrice);
+  const day = world.chance(0.95) ? dueAt : world.pick([decidedBy, Nanos.of(dueAt + 1n)]);
+  return { unitPrice: Amount.of(price), dueAt: day };
+}
+
+function openRfq(world: World, kind: Rfq["bidding"]["kind"]): RfqEntry | undefined {
+  const isOpen = ({ status, until }: Rfq) => status === "OPEN" && until !== undefined && world.now <= until;
+  return world.mostly(rfqs, (it) => isOpen(it) && it.bidding.kind === kind);
+}
+
+function bidOn(world: World): Deed | undefined {
+  const found = openRfq(world, "open");
+  if (found === undefined) return undefined;
+  const [rfq, record] = found;
+  const by = bidder(world, record);
+  return world.by(by, { kind: "rfq.bid", rfq, ...quoteOf(world, record), ...meansOf(world, record, by) });
+}
+
+function commitTo(world: World): Deed | undefined {
+  const found = openRfq(world, "sealed");
+  if (found === undefined) return undefined;
+  const [rfq, record] = found;
+  const by = bidder(world, record);
+  const hidden = { ...quoteOf(world, record), salt: world.digest() };
+  const commitment = commitmentOf(world.chain, { rfq, bidder: by, ...hidden });
+  world.sealedQuotes.set(bytesToHex(commitment), hidden);
+  return world.by(by, { kind: "rfq.commit", rfq, commitment, ...meansOf(world, record, by) });
+}
+
+function isRevealing(world: World, { status, rfq }: Bid): boolean {
+  const record = world.find(rfqs, rfq);
+  if (status !== "SEALED" || record?.bidding.kind !== "sealed" || world.now > record.bidding.revealsBy)
+    return false;
+  return record.status === "REVEALING" || world.now > (record.until ?? world.now);
+}
+
+function revealing(world: World): Deed | undefined {
+  const found = world.mostly(bids, (it) => isRevealing(world, it));
+  const commitment = found?.[1].commitment;
+  const hidden = commitment === undefined ? undefined : world.sealedQuotes.get(bytesToHex(commitment));
+  if (found === undefined || hidden === undefined) return undefined;
+  const [bid, { bidder: by }] = found;
+  return world.by(by, { kind: "rfq.reveal", bid, ...hidden });
+}
+
+function isChoosable(world: World, { status, rfq }: Bid): boolean {
+  const record = world.find(rfqs, rfq);
+  return status === "STANDING" && record?.status === "CHOOSING" && world.now <= (record.until ?? world.now);
+}
+
+function choosing(world: World): Deed | undefined {
+  const found = world.mostly(bids, (it) => isChoosable(world, it));
+  if (found === undefined) return undefined;
+  const [bid, { rfq }] = found;
+  const by = world.find(rfqs, rfq)?.buyer ?? world.anybody();
+  return world.by(by, { kind: "rfq.choose", bid });
+}
+
+function cancelling(world: World): Deed | undefined {
+  const found = world.mostly(rfqs, (it) => it.status === "OPEN");
+  return found === undefined ? undefined : world.by(found[1].buyer, { kind: "rfq.cancel", rfq: found[0] });
+}
+
+/** Requests for quotes: published, bid for in both ways, decided, or called off. */
+export const rfqDeeds: Deeds<keyof (typeof quoting)["operations"]> = {
+  "rfq.publish": [7, publishing],
+  "rfq.bid": [9, bidOn],
+  "rfq.commit": [9, commitTo],
+  "rfq.reveal": [8, revealing],
+  "rfq.choose": [1.2, choosing],
+  "rfq.cancel": [0.5, cancelling],
+};
