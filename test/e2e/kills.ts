@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { expect } from "vitest";
-import { losePower } from "../../packages/node/test/wal/torn-disk.ts";
+import { losePower } from "../../packages/node/test/storage/wal/torn-disk.ts";
 import { NODES, PARTIES, Story } from "./story.ts";
 
 const PAYMENTS_AT_A_TIME = 8;

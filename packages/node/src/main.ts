@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { runNode } from "./run.ts";
+import { runNode } from "./app/program.ts";
 
 process.exitCode = await runNode(process.argv.slice(2), {
   env: process.env,

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { NodeMetrics } from "../src/metrics/node-metrics.ts";
-import { runNode } from "../src/run.ts";
+import { runNode } from "../src/app/program.ts";
+import { NodeMetrics } from "../src/telemetry/node-metrics.ts";
 import { startNode } from "./api/node.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../deploy");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { SUBMIT_REQUEST } from "../src/ingress/forwarder.ts";
-import { handlersOf } from "../src/protocol.ts";
-import { keyOf } from "./network/nodes.ts";
+import { handlersOf } from "../src/app/protocol.ts";
+import { SUBMIT_REQUEST } from "../src/mempool/forwarder.ts";
+import { keyOf } from "./p2p/nodes.ts";
 
 test("N-56, N-67 a node without a seat is blamed for nothing where it asks a validator that isn't ready, or has left", async () => {
   const faults: string[] = [];

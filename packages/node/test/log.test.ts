@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Log } from "../src/log.ts";
+import { Log } from "../src/telemetry/log.ts";
 
 function said(level: string, format: string): readonly string[] {
   const lines: string[] = [];

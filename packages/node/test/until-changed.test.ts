@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { expect, test } from "vitest";
-import { untilChanged } from "../src/until-changed.ts";
+import { untilChanged } from "../src/runtime/until-changed.ts";
 
 /** Wakes whoever sleeps again and again, and changes the word only at the end. */
 const WAKER = `

@@ -1,6 +1,6 @@
 import { binary, boolean, integer, optional, text, tuple, type ValueOf, variant } from "@touchmark/core";
 import { choice } from "@touchmark/state";
-import { LOG_LEVELS } from "../log.ts";
+import { LOG_LEVELS } from "../telemetry/log.ts";
 
 const WHO_CHARACTERS_MAX = 64;
 const ADDRESS_CHARACTERS_MAX = 256;

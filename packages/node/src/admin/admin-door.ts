@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
-import { writeOwnFile } from "../home/own-file.ts";
+import { writeOwnFile } from "../config/own-file.ts";
 
 const TOKEN_BYTES = 32;
 

@@ -2,11 +2,11 @@ import { Session } from "node:inspector/promises";
 import { isIP } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { assertNever, bytesToHex } from "@touchmark/core";
-import { isAddress } from "../home/config.ts";
-import { writeOwnFile } from "../home/own-file.ts";
-import type { Log } from "../log.ts";
-import type { Admission } from "../network/admission.ts";
-import { isKey } from "../network/conduct.ts";
+import { isAddress } from "../config/config.ts";
+import { writeOwnFile } from "../config/own-file.ts";
+import type { Admission } from "../p2p/admission.ts";
+import { isKey } from "../p2p/conduct.ts";
+import type { Log } from "../telemetry/log.ts";
 import type { AdminAction, AdminAnswer } from "./actions.ts";
 
 export interface AdminParts {

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { sourceOf } from "../network/host.ts";
+import { sourceOf } from "../p2p/host.ts";
 
 export interface ClientAddress {
   /** An IPv4 address, or the network of an IPv6 one. */

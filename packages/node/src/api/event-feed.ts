@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 import { Height } from "@touchmark/core";
-import { isBlocksGone } from "../errors.ts";
+import { isBlocksGone } from "../runtime/errors.ts";
 import { type Cursor, cursorToText } from "./cursor.ts";
 import { EventPages } from "./event-pages.ts";
 import type { ApiLimits } from "./limits.ts";

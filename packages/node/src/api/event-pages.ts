@@ -1,5 +1,5 @@
 import { type Height, toJson, type ValueOf } from "@touchmark/core";
-import type { PlacedEvent } from "../chain/chain-reader.ts";
+import type { PlacedEvent } from "../execution/chain-reader.ts";
 import { cursorToText } from "./cursor.ts";
 import type { ChainReads } from "./ports.ts";
 import { feedEvent } from "./schemas.ts";

@@ -1,5 +1,5 @@
 import { byteAt, Nanos, type Txid } from "@touchmark/core";
-import type { BlockRecord } from "../chain/tables.ts";
+import type { BlockRecord } from "../execution/tables.ts";
 
 /**
  * N-131: which transactions can't be in any final block, so that nobody asks the database about them.

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
-import { NodeError } from "../errors.ts";
+import { NodeError } from "../runtime/errors.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ListenAddress } from "./ports.ts";
 import { Problem, problemText } from "./problems.ts";

@@ -1,9 +1,9 @@
 import type { Height, Txid } from "@touchmark/core";
 import type { AdminAction, AdminAnswer } from "../admin/actions.ts";
 import type { ClockReport } from "../clock/clock-watch.ts";
-import type { NodeErrorCode } from "../errors.ts";
-import type { SubmitAnswer } from "../ingress/ports.ts";
-import type { PeerReport } from "../network/admission.ts";
+import type { SubmitAnswer } from "../mempool/ports.ts";
+import type { PeerReport } from "../p2p/admission.ts";
+import type { NodeErrorCode } from "../runtime/errors.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { LeafProof, ListenAddress, NodeStatus } from "./ports.ts";
 

@@ -1,8 +1,8 @@
 import { copyBytes, packList, type Txid } from "@touchmark/core";
 import type { AdminAction, AdminAnswer } from "../admin/actions.ts";
 import type { ClockReport } from "../clock/clock-watch.ts";
-import type { SubmitAnswer } from "../ingress/ports.ts";
-import type { PeerReport } from "../network/admission.ts";
+import type { SubmitAnswer } from "../mempool/ports.ts";
+import type { PeerReport } from "../p2p/admission.ts";
 import type { CallKind, FromApi, LinkCalls, LinkRequest } from "./link-protocol.ts";
 import type { LeafProof, NodeLink, NodeStatus } from "./ports.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";

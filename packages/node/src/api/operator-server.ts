@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Metrics } from "../metrics/metrics.ts";
+import type { Metrics } from "../telemetry/metrics.ts";
 import { HttpServer } from "./http.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink, NodeStatus } from "./ports.ts";

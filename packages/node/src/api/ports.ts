@@ -1,12 +1,12 @@
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import type { Digest, Epoch, Height, Id, Txid } from "@touchmark/core";
 import type { Receipt, StateProof, StateView, StoredEntry } from "@touchmark/state";
-import type { FoundTransaction, PlacedEvent } from "../chain/chain-reader.ts";
-import type { Link } from "../chain/links.ts";
-import type { BlockRecord, LaneStamp, OutcomeRecord } from "../chain/tables.ts";
 import type { ClockReport } from "../clock/clock-watch.ts";
-import type { SubmitAnswer } from "../ingress/ports.ts";
-import type { PeerReport } from "../network/admission.ts";
+import type { FoundTransaction, PlacedEvent } from "../execution/chain-reader.ts";
+import type { Link } from "../execution/links.ts";
+import type { BlockRecord, LaneStamp, OutcomeRecord } from "../execution/tables.ts";
+import type { SubmitAnswer } from "../mempool/ports.ts";
+import type { PeerReport } from "../p2p/admission.ts";
 
 /** N-43: what the API reads of the chain database; `ChainReader` is one. */
 export interface ChainReads {

@@ -1,7 +1,7 @@
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
 import { bytesToKey, Height, type Nanos, type Txid } from "@touchmark/core";
 import type { Receipt, Transaction } from "@touchmark/state";
-import type { BlockRecord } from "../chain/tables.ts";
+import type { BlockRecord } from "../execution/tables.ts";
 import { FinalTxids } from "./final-txids.ts";
 import type { ChainReads } from "./ports.ts";
 

@@ -34,7 +34,7 @@ import {
   stateProof,
   validators,
 } from "@touchmark/state";
-import { laneStamp } from "../chain/tables.ts";
+import { laneStamp } from "../execution/tables.ts";
 import { API_LIMITS, PAGE_MAX } from "./limits.ts";
 
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);

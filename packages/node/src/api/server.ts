@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Hasher, Height } from "@touchmark/core";
-import { Metrics } from "../metrics/metrics.ts";
+import { Metrics } from "../telemetry/metrics.ts";
 import { BodyBudget, readBody } from "./body.ts";
 import { type ClientAddress, ClientAddresses } from "./client-address.ts";
 import { EventFeed } from "./event-feed.ts";

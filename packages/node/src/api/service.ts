@@ -8,8 +8,8 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
-import type { FoundTransaction } from "../chain/chain-reader.ts";
-import type { SubmitAnswer } from "../ingress/ports.ts";
+import type { FoundTransaction } from "../execution/chain-reader.ts";
+import type { SubmitAnswer } from "../mempool/ports.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ChainReads, NodeLink } from "./ports.ts";

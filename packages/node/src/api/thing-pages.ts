@@ -11,7 +11,7 @@ import {
   toId,
 } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
-import type { LinkedKind } from "../chain/links.ts";
+import type { LinkedKind } from "../execution/links.ts";
 import { type LeafPage, leafPage } from "./leaf-pages.ts";
 import { PAGE_MAX } from "./limits.ts";
 import type { ChainReads } from "./ports.ts";

@@ -1,4 +1,4 @@
-import type { SubmitAnswer } from "../ingress/ports.ts";
+import type { SubmitAnswer } from "../mempool/ports.ts";
 import { busy } from "./problems.ts";
 
 interface Waiting {

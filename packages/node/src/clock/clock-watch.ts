@@ -1,6 +1,6 @@
 import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, must, type Nanos } from "@touchmark/core";
-import type { Log, LogFields } from "../log.ts";
+import type { Log, LogFields } from "../telemetry/log.ts";
 import type { Tracking } from "./chrony.ts";
 
 /** N-23: by how much a validator's clock is ahead of this one, as it was measured last. */

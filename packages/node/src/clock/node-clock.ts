@@ -1,6 +1,6 @@
 import { uptime } from "node:os";
 import { Nanos } from "@touchmark/core";
-import type { Log } from "../log.ts";
+import type { Log } from "../telemetry/log.ts";
 import type { Clock } from "./clock.ts";
 import { NANOS_PER_MS, type TimeSources, wallAtEdge, wallAtStart, wallNow } from "./wall-edge.ts";
 

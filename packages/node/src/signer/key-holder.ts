@@ -11,8 +11,8 @@ import {
 } from "@touchmark/consensus";
 import { type Digest, equalBytes, type Hasher, type Signer } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
-import type { OpenedHome } from "../home/home.ts";
-import type { LogPort } from "../loop/ports.ts";
+import type { OpenedHome } from "../config/home.ts";
+import type { LogPort } from "../consensus/ports.ts";
 import { RemoteSigner } from "./remote-signer.ts";
 
 /** Who has the validator's key: this process, or another one (N-102). */

@@ -2,8 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { assert, type Digest, equalBytes, type Hasher, type Signer } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { NodeError } from "../errors.ts";
-import type { LogPort } from "../loop/ports.ts";
+import type { LogPort } from "../consensus/ports.ts";
+import { NodeError } from "../runtime/errors.ts";
 import {
   AnswerRoom,
   type FromSignerThread,

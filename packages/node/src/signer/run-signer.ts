@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import type { NodeError } from "../errors.ts";
-import type { Log } from "../log.ts";
+import type { NodeError } from "../runtime/errors.ts";
+import type { Log } from "../telemetry/log.ts";
 import { SignedBook } from "./signed-book.ts";
 import { SignerServer } from "./signer-server.ts";
 

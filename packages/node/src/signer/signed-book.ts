@@ -2,8 +2,8 @@ import { closeSync, existsSync, ftruncateSync, openSync, readFileSync } from "no
 import { type FileHandle, open, rename } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { bytesToHex } from "@touchmark/core";
-import { NodeError } from "../errors.ts";
-import { syncFolderOf, writeOwnFile } from "../home/own-file.ts";
+import { syncFolderOf, writeOwnFile } from "../config/own-file.ts";
+import { NodeError } from "../runtime/errors.ts";
 import type { SignedPlace, SignedText } from "./signed-text.ts";
 
 /** As many places as some thousand heights have; whatever is older is refused unseen. */

@@ -1,4 +1,4 @@
-import { untilChanged } from "../until-changed.ts";
+import { untilChanged } from "../runtime/until-changed.ts";
 
 const ANSWER_BYTES = 256;
 const WORDS = 2;

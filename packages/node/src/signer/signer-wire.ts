@@ -1,6 +1,6 @@
 import { laneBatchBody } from "@touchmark/consensus";
 import { concatBytes, u32ToBytes } from "@touchmark/core";
-import { joinFrames } from "../network/frames.ts";
+import { joinFrames } from "../p2p/frames.ts";
 
 /**
  * N-102: node and signer speak in frames (N-50), each with its kind in the first byte. The signer begins with its

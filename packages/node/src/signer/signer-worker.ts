@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { parentPort, workerData } from "node:worker_threads";
 import { isRejection, must } from "@touchmark/core";
-import { FrameReader } from "../network/frames.ts";
+import { FrameReader } from "../p2p/frames.ts";
 import {
   AnswerRoom,
   type FromSignerThread,

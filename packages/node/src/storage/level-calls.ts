@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { must } from "@touchmark/core";
-import { NodeError } from "../errors.ts";
-import { untilChanged } from "../until-changed.ts";
+import { NodeError } from "../runtime/errors.ts";
+import { untilChanged } from "../runtime/until-changed.ts";
 
 export interface LevelThreadOptions {
   readonly path: string;

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { assert, concatBytes, must, utf8ToBytes } from "@touchmark/core";
 import type { FixedReader, SnapshotStore, StoredEntry, Write } from "@touchmark/state";
-import { NodeError } from "../errors.ts";
+import { NodeError } from "../runtime/errors.ts";
 import { LeafCache } from "./leaf-cache.ts";
 import { LevelCalls, nodeErrorOf } from "./level-calls.ts";
 import { type Database, openLevel } from "./open-level.ts";

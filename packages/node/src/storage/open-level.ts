@@ -2,7 +2,7 @@ import { open, readdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
-import { NodeError } from "../errors.ts";
+import { NodeError } from "../runtime/errors.ts";
 import { nodeErrorOf } from "./level-calls.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;

@@ -1,6 +1,6 @@
 import { isRejection } from "@touchmark/core";
 import { type Chain, StateStore } from "@touchmark/state";
-import { NodeError, type NodeErrorCode } from "../errors.ts";
+import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { LevelStore } from "./level-store.ts";
 
 const CODES = {

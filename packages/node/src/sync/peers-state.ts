@@ -1,10 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import { bytesToHex, type Height } from "@touchmark/core";
-import type { ExecutorThread } from "../chain/executor-thread.ts";
-import type { Log } from "../log.ts";
-import type { NodeMetrics } from "../metrics/node-metrics.ts";
-import type { Admission } from "../network/admission.ts";
-import type { Transport } from "../network/transport.ts";
+import type { ExecutorThread } from "../execution/executor-thread.ts";
+import type { Admission } from "../p2p/admission.ts";
+import type { Transport } from "../p2p/transport.ts";
+import type { Log } from "../telemetry/log.ts";
+import type { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { StateFetch } from "./state-fetch.ts";
 import { STATE_REQUEST } from "./state-wire.ts";
 

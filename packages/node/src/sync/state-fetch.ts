@@ -9,7 +9,7 @@
  */
 import type { PeerKey } from "@touchmark/consensus";
 import { byteAt, bytesToKey, compareBytes, decode, encode, type Height, isRejection } from "@touchmark/core";
-import type { ImportPiece, ImportWants } from "../chain/state-import.ts";
+import type { ImportPiece, ImportWants } from "../execution/state-import.ts";
 import { type StateAnswer, type StateAsk, stateAnswer, stateAsk } from "./state-wire.ts";
 
 /** So many chunks are asked for at once, and so many lists of each peer: a connection takes twice as many requests. */

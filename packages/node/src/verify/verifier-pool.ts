@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import type { Committee, TransactionFacts } from "@touchmark/consensus";
 import { assert, copyBytes, must, Nanos, toTxid } from "@touchmark/core";
-import { NodeError } from "../errors.ts";
+import { NodeError } from "../runtime/errors.ts";
 import type {
   JudgedMessage,
   JudgedTransactions,

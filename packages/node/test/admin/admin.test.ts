@@ -6,11 +6,11 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { AdminAction } from "../../src/admin/actions.ts";
 import { Admin } from "../../src/admin/admin.ts";
 import { AdminDoor } from "../../src/admin/admin-door.ts";
-import { Log } from "../../src/log.ts";
-import { NodeMetrics } from "../../src/metrics/node-metrics.ts";
-import { Admission } from "../../src/network/admission.ts";
-import type { PeerAddress } from "../../src/network/transport.ts";
-import { keyOf, until } from "../network/nodes.ts";
+import { Admission } from "../../src/p2p/admission.ts";
+import type { PeerAddress } from "../../src/p2p/transport.ts";
+import { Log } from "../../src/telemetry/log.ts";
+import { NodeMetrics } from "../../src/telemetry/node-metrics.ts";
+import { keyOf, until } from "../p2p/nodes.ts";
 
 let folder = "";
 beforeEach(() => {

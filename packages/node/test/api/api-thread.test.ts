@@ -4,8 +4,8 @@ import { Height, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { type ApiHost, ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
-import { Driver, temporaryFolder } from "../chain/threads.ts";
-import { finalityOf } from "../chain/world.ts";
+import { Driver, temporaryFolder } from "../execution/threads.ts";
+import { finalityOf } from "../execution/world.ts";
 import { FeedClient } from "./feed-reader.ts";
 import { call, GENESIS, hexTxid, payment, post, problem, TestLoop } from "./node.ts";
 

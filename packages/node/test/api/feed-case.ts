@@ -1,6 +1,6 @@
 import { Amount, Height, Prng } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Maker } from "../chain/world.ts";
+import type { Maker } from "../execution/world.ts";
 import { FeedClient } from "./feed-reader.ts";
 import { startNode, type TestNode } from "./node.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { idToText } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../chain/threads.ts";
+import { temporaryFolder } from "../execution/threads.ts";
 import { hexTxid, payment, startNode } from "./node.ts";
 
 const run = promisify(execFile);

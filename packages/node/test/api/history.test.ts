@@ -2,7 +2,7 @@ import { bytesToKey, Height, idToText } from "@touchmark/core";
 import { KEYSPACE_NUMBERS } from "@touchmark/state";
 import { expect, test } from "vitest";
 import type { ChainReads } from "../../src/api/ports.ts";
-import { history } from "../chain/world.ts";
+import { history } from "../execution/world.ts";
 import { call, EUR, GENESIS, payment, problem, startNode } from "./node.ts";
 
 const LEAVES_MAX = 10_000;

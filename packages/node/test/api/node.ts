@@ -18,12 +18,12 @@ import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
 import { OperatorServer } from "../../src/api/operator-server.ts";
 import type { ChainReads, LeafProof, NodeLink, NodeStatus } from "../../src/api/ports.ts";
 import { ApiServer } from "../../src/api/server.ts";
-import { ChainReader } from "../../src/chain/chain-reader.ts";
 import type { ClockReport } from "../../src/clock/clock-watch.ts";
-import type { SubmitAnswer } from "../../src/ingress/ports.ts";
-import type { PeerReport } from "../../src/network/admission.ts";
-import { Driver, temporaryFolder } from "../chain/threads.ts";
-import { type FullBlock, finalityOf, genesisOf, keyOf, Maker, validatorName } from "../chain/world.ts";
+import { ChainReader } from "../../src/execution/chain-reader.ts";
+import type { SubmitAnswer } from "../../src/mempool/ports.ts";
+import type { PeerReport } from "../../src/p2p/admission.ts";
+import { Driver, temporaryFolder } from "../execution/threads.ts";
+import { type FullBlock, finalityOf, genesisOf, keyOf, Maker, validatorName } from "../execution/world.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
 const envelope = envelopeSchema(registry);

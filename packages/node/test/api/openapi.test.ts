@@ -13,7 +13,7 @@ import { balances, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { openApi } from "../../src/api/openapi.ts";
 import { ROUTES } from "../../src/api/routes/all.ts";
-import { keyOf } from "../chain/world.ts";
+import { keyOf } from "../execution/world.ts";
 import { type Doc, faultsOf } from "./json-schema.ts";
 import { call, EUR, hexTxid, payment, startNode, type TestNode, txidOf } from "./node.ts";
 

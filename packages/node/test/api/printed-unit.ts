@@ -1,6 +1,6 @@
 import { Amount, DAY, Height, type Id, must, Nanos, toId } from "@touchmark/core";
 import { claimDigest, type Op, possessionDigest } from "@touchmark/state";
-import { digestOf, keyOf, type Maker, signerOf } from "../chain/world.ts";
+import { digestOf, keyOf, type Maker, signerOf } from "../execution/world.ts";
 import { pass, type TestNode } from "./node.ts";
 
 const [contentDigest, salt] = [digestOf("bracket"), digestOf("salt")];

@@ -3,7 +3,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { balances, participants, storeKey, toStateRoot, verifyProof } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { proofAnswer } from "../../src/api/schemas.ts";
-import { archivedOf, batchOf, keyOf, START, validatorName } from "../chain/world.ts";
+import { archivedOf, batchOf, keyOf, START, validatorName } from "../execution/world.ts";
 import { call, EUR, type Got, hexTxid, payment, problem, startNode, txidOf } from "./node.ts";
 
 interface Page {

@@ -1,7 +1,7 @@
 import { Amount, idToText, toId } from "@touchmark/core";
 import { claimDigest, type Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { digestOf, type Maker } from "../chain/world.ts";
+import { digestOf, type Maker } from "../execution/world.ts";
 import { call, pass, problem, startNode } from "./node.ts";
 
 const SALT = digestOf("salt");

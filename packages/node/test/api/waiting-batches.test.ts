@@ -1,7 +1,7 @@
 import { packList } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { WaitingBatches } from "../../src/api/waiting-batches.ts";
-import type { SubmitAnswer } from "../../src/ingress/ports.ts";
+import type { SubmitAnswer } from "../../src/mempool/ports.ts";
 import { payment, post, startNode, txidOf } from "./node.ts";
 
 const BATCH = "/v1/transactions/batch";

@@ -2,7 +2,7 @@ import { Nanos } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { readTracking, type Tracking } from "../../src/clock/chrony.ts";
 import { ClockWatch } from "../../src/clock/clock-watch.ts";
-import { committeeOf, keyOf } from "../network/nodes.ts";
+import { committeeOf, keyOf } from "../p2p/nodes.ts";
 
 const MS = 1_000_000n;
 const open: ClockWatch[] = [];

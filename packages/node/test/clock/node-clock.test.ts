@@ -1,7 +1,7 @@
 import { Prng } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import { NodeClock } from "../../src/clock/node-clock.ts";
-import { processClock } from "../loop/fakes.ts";
+import { processClock } from "../consensus/fakes.ts";
 import { clockSuite } from "./clock-suite.ts";
 import { FakeTime, MS, SECOND } from "./fake-time.ts";
 

@@ -19,8 +19,8 @@ import {
 } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { adminAction } from "../../src/admin/actions.ts";
+import { dumpedChain } from "../../src/admin/dump.ts";
 import { batchBody, submitBody } from "../../src/api/schemas.ts";
-import { dumpedChain } from "../../src/upkeep/dump.ts";
 import { drawEncoded } from "./draw.ts";
 import type { Target } from "./target.ts";
 

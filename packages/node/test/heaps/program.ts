@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { getHeapStatistics } from "node:v8";
 import { isMainThread, parentPort, Worker } from "node:worker_threads";
-import { keepHeapsSmall } from "../../src/heaps.ts";
+import { keepHeapsSmall } from "../../src/runtime/heaps.ts";
 
 /** A thread keeps each thing until so many others have come, as a node keeps transactions: then it is old garbage. */
 const KEPT = 200_000;

@@ -7,9 +7,9 @@ import { secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { RemoteSigner, signerAnswers } from "../../src/signer/remote-signer.ts";
-import { MemoryLog } from "../loop/fakes.ts";
-import { until } from "../network/nodes.ts";
-import { recordOf } from "../wal/records.ts";
+import { MemoryLog } from "../consensus/fakes.ts";
+import { until } from "../p2p/nodes.ts";
+import { recordOf } from "../storage/wal/records.ts";
 import { textsOf } from "./texts.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/main.ts");

@@ -1,7 +1,7 @@
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { bytesToKey, decode, encode, Height, isRejection, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import type { ImportPiece, ImportWants } from "../../src/chain/state-import.ts";
+import type { ImportPiece, ImportWants } from "../../src/execution/state-import.ts";
 import { StateFetch, StateGone } from "../../src/sync/state-fetch.ts";
 import { type StateAnswer, type StateAsk, stateAnswer, stateAsk } from "../../src/sync/state-wire.ts";
 

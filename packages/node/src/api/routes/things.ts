@@ -19,7 +19,7 @@ import {
   standards,
   units,
 } from "@touchmark/state";
-import type { LinkedKind } from "../../chain/links.ts";
+import type { LinkedKind } from "../../execution/links.ts";
 import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { AS_OF_PROBLEMS, asOf, recordAt } from "../records.ts";

@@ -1,6 +1,6 @@
 import { bytesToHex, type Txid } from "@touchmark/core";
 import type { RefusalRecord, Transaction } from "@touchmark/state";
-import type { FoundTransaction } from "../../chain/chain-reader.ts";
+import type { FoundTransaction } from "../../execution/chain-reader.ts";
 import { txidParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { answer, json, type Route, route } from "../route.ts";

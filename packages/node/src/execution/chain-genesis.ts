@@ -1,0 +1,47 @@
+import { type Genesis, isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
+import { isRejection, must } from "@touchmark/core";
+import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
+import {
+  type Chain,
+  initialStateOf,
+  MemoryStore,
+  readAll,
+  registry,
+  StateStore,
+  type Write,
+} from "@touchmark/state";
+import { NodeError } from "../runtime/errors.ts";
+
+/** Where a chain begins, for those who execute it and for those who agree on it. */
+export interface ChainGenesis {
+  readonly chain: Chain;
+  /** Of `ReplicaConfig`. */
+  readonly genesis: Genesis;
+  /** The leaves of height 0. */
+  readonly writes: readonly Write[];
+}
+
+export function toValidatorKeys(keys: readonly Uint8Array[]): readonly ValidatorKey[] {
+  return keys.map((key) => must(isValidatorKey(key) ? key : undefined, "the key of a validator"));
+}
+
+/** L-20: the chain that these bytes begin. */
+export function readChainGenesis(bytes: Uint8Array): ChainGenesis {
+  const ports = {
+    hasher: nativeHasher,
+    verifier: nativeVerifier,
+    isRegistrableKey: nativeIsRegistrableKey,
+  };
+  const start = initialStateOf(ports, bytes);
+  if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", what: `${start}` });
+  const { chainId, digest, time, validators, writes } = start;
+  const store = new MemoryStore();
+  const { root } = StateStore.begin(ports, store, writes).head;
+  const [first] = readAll(store, registry.timerSpace);
+  const genesis = { digest, time, stateRoot: root, validators: toValidatorKeys(validators) };
+  return {
+    chain: { ...ports, chainId },
+    genesis: first === undefined ? genesis : { ...genesis, nextTimerDue: first[0].due },
+    writes,
+  };
+}

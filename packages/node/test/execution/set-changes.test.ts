@@ -1,0 +1,53 @@
+import { join } from "node:path";
+import { bytesToHex, Epoch, type Height, must } from "@touchmark/core";
+import { Engine, registry } from "@touchmark/state";
+import { expect, onTestFinished, test } from "vitest";
+import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
+import { ChainReader } from "../../src/execution/chain-reader.ts";
+import { ChainStore } from "../../src/execution/chain-store.ts";
+import { temporaryFolder } from "./threads.ts";
+import { finalityOf, genesisOf, history } from "./world.ts";
+
+const GENESIS = genesisOf();
+
+test("N-86 the ends of epochs behind which another set votes are kept with their certificates, and no others", async () => {
+  const path = join(temporaryFolder(), "chain");
+  const start = readChainGenesis(GENESIS);
+  const store = await ChainStore.open({ path, sync: false }, start);
+  const { store: reader, commitment, recentList } = store.state;
+  const engine = new Engine({ registry, chain: start.chain, reader, commitment, recentList });
+  const all = start.genesis.validators;
+  // Two heights an epoch; the set shrinks with epochs 1 and 3.
+  const sets = [all, all.slice(1), all.slice(1), all.slice(2)];
+  for (const full of [...history(GENESIS, 8, 2)]) {
+    const { block, contents } = full;
+    const epoch = Math.floor((block.height - 1) / 2);
+    const transactions = block.transactions.map((it, i) => ({
+      ...it,
+      content: must(contents[i], "a content"),
+    }));
+    const applied = engine.applyBlock({ ...block, transactions });
+    const { height, stateRoot, receiptsRoot } = applied;
+    const outcome = {
+      ...{ height, epoch: Epoch.of(epoch), blockHash: block.blockHash, stateRoot, receiptsRoot },
+      ...{ receipts: 0, events: 0, nextTimerDue: undefined, nextValidators: undefined, joiners: [] },
+      ...{ suspends: false, suspended: [], validators: must(sets[epoch], "a set") },
+    };
+    store.append({ block, contents, applied, outcome });
+    store.keepFinality(finalityOf(full, stateRoot));
+  }
+  store.flush();
+  const chain = await ChainReader.open(path);
+  onTestFinished(async () => {
+    await chain.close();
+    await store.close();
+  });
+  const changesFrom = async (epoch: number): Promise<readonly (readonly [Height, readonly string[]])[]> => {
+    const changes = must(await chain.setChanges(Epoch.of(epoch), 10), "changes");
+    return changes.map((it) => [it.finality.height, it.validators.map(bytesToHex)]);
+  };
+  const [first, second] = [2, 6].map((height, i) => [height, all.slice(i + 1).map(bytesToHex)]);
+  expect(await changesFrom(0)).toEqual([first, second]);
+  expect(await changesFrom(1)).toEqual([second]);
+  expect(await changesFrom(3)).toEqual([]);
+});

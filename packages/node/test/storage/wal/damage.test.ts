@@ -1,0 +1,102 @@
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { must, Prng } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { NodeError } from "../../../src/runtime/errors.ts";
+import { Wal } from "../../../src/storage/wal/wal.ts";
+import { contentOf, lastEntryOf, writeEntry } from "./diary.ts";
+import { openWal, temporaryFolder } from "./folders.ts";
+import { durable } from "./log-suite.ts";
+import { CHAIN, recordOf, txidOf } from "./records.ts";
+
+const BYTES = 2_000;
+/** LevelDB reads its log in blocks of so many bytes, and passes over the rest of a block that is damaged. */
+const BLOCK_BYTES = 32 * 1024;
+const ENTRIES = 150;
+
+function fileOf(path: string, ending: string): string {
+  const names = readdirSync(path).filter((it) => it.endsWith(ending));
+  return join(path, must(names.toSorted().at(-1), `a file ${ending}`));
+}
+
+/** A copy in which one byte of the file is another one. */
+function damagedCopy(path: string, ending: string, at: number): string {
+  const copy = join(temporaryFolder(), "wal");
+  cpSync(path, copy, { recursive: true });
+  const file = fileOf(copy, ending);
+  const bytes = readFileSync(file);
+  bytes.set([(bytes[at] ?? 0) ^ 0x55], at);
+  writeFileSync(file, bytes);
+  return copy;
+}
+
+/** The last entry of a log that opens, or the code with which it is refused. */
+async function outcomeOf(path: string): Promise<number | string> {
+  try {
+    const wal = await Wal.open({ path, chain: CHAIN, onFailure: () => undefined });
+    const recovered = wal.takeRecovered();
+    await wal.close();
+    return lastEntryOf(recovered, BYTES);
+  } catch (error) {
+    if (error instanceof NodeError) return error.code;
+    throw error;
+  }
+}
+
+async function diaryOf(entries: number): Promise<string> {
+  const wal = await openWal(join(temporaryFolder(), "wal"));
+  for (let number = 1; number <= entries; number++) {
+    writeEntry(wal, number, BYTES);
+    if (number % 3 === 0) await durable(wal);
+  }
+  await wal.close();
+  return wal.path;
+}
+
+test("N-31 damage in LevelDB's log is refused, or it is the end that is missing: never anything in between", async () => {
+  const path = await diaryOf(ENTRIES);
+  const { length } = readFileSync(fileOf(path, ".log"));
+  const prng = new Prng(5);
+  const outcomes = new Map<string, number>();
+  for (let i = 0; i < 40; i++) {
+    const at = prng.below(length);
+    const outcome = await outcomeOf(damagedCopy(path, ".log", at));
+    const name = typeof outcome === "number" ? "opened" : outcome;
+    outcomes.set(name, (outcomes.get(name) ?? 0) + 1);
+    // What is behind the damaged block is read, so what is in it is missed.
+    if (Math.floor(at / BLOCK_BYTES) + 1 < Math.floor(length / BLOCK_BYTES))
+      expect(outcome).not.toBe("opened");
+    if (typeof outcome === "number") expect(outcome).toBeLessThanOrEqual(ENTRIES);
+  }
+  expect([...outcomes.keys()].toSorted()).toEqual(["LOG_DAMAGED", "opened"]);
+});
+
+test("N-31 damage in a table of LevelDB is refused, or nothing is lost by it", async () => {
+  const path = await diaryOf(ENTRIES);
+  // Opening it made a table of what stood in the log.
+  await (await openWal(path)).close();
+  const { length } = readFileSync(fileOf(path, ".ldb"));
+  const prng = new Prng(6);
+  const codes = new Set<string>();
+  for (let i = 0; i < 40; i++) {
+    const outcome = await outcomeOf(damagedCopy(path, ".ldb", prng.below(length)));
+    if (typeof outcome === "number") expect(outcome).toBe(ENTRIES);
+    else codes.add(outcome);
+  }
+  expect(codes).toContain("LOG_DAMAGED");
+  for (const code of codes) expect(["LOG_DAMAGED", "STORE_CORRUPT", "STORE_FOREIGN"]).toContain(code);
+});
+
+test("N-31 contents that are missing in the middle are noticed, though no record is", async () => {
+  const wal = await openWal(join(temporaryFolder(), "wal"));
+  wal.append(recordOf(1));
+  await durable(wal);
+  for (let number = 1; number < 100; number++) {
+    wal.keepContent(txidOf(number), contentOf(number, BYTES));
+    await durable(wal);
+  }
+  wal.append(recordOf(2));
+  await wal.close();
+  const outcome = await outcomeOf(damagedCopy(wal.path, ".log", BLOCK_BYTES + 100));
+  expect(outcome).toBe("LOG_DAMAGED");
+});

@@ -1,0 +1,34 @@
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Prng } from "@touchmark/core";
+import { onTestFinished } from "vitest";
+import type { NodeError } from "../../../src/runtime/errors.ts";
+import { Wal } from "../../../src/storage/wal/wal.ts";
+import { CHAIN } from "./records.ts";
+import { type LogEnd, tearLog } from "./torn-disk.ts";
+
+export function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+export async function openWal(
+  path: string,
+  onFailure: (error: NodeError) => void = (error) => {
+    throw error;
+  },
+): Promise<Wal> {
+  const wal = await Wal.open({ path, chain: CHAIN, onFailure });
+  onTestFinished(() => wal.close());
+  return wal;
+}
+
+/** The folder as a crash at this moment would leave it. */
+export function crashedCopy(path: string, synced: LogEnd | undefined, prng: Prng): string {
+  const copy = join(temporaryFolder(), "wal");
+  cpSync(path, copy, { recursive: true });
+  tearLog(copy, synced ?? { file: "", bytes: 0 }, prng);
+  return copy;
+}
