@@ -276,10 +276,10 @@ export class BenchChain {
       return record;
     });
     const lanes = this.lanes.map((key, lane) => {
-      const stamps = BigUint64Array.from(records, (_, i) => begins + BigInt(LANES * i + lane));
+      const timestamps = BigUint64Array.from(records, (_, i) => begins + BigInt(LANES * i + lane));
       const batches = Array.from({ length: Math.ceil(records.length / BATCH) }, (_, i) => {
         const [from, to] = [i * BATCH, (i + 1) * BATCH];
-        return { records: records.slice(from, to), stamps: stamps.slice(from, to) };
+        return { records: records.slice(from, to), timestamps: timestamps.slice(from, to) };
       });
       const head = Nanos.of(begins + SECOND);
       return { key, tip: { seq: Seq.of(height), digest: ZERO_DIGEST }, head, batches, counts: true };

@@ -50,7 +50,7 @@ interface OrderPlan {
 /** What a lane sees, in its order: columns, for objects would leave the collector work that isn't the order's. */
 interface Seen {
   readonly indexes: Int32Array;
-  readonly stamps: BigUint64Array;
+  readonly timestamps: BigUint64Array;
 }
 
 /** Everything about the cuts that does not depend on one table of transactions. */
@@ -80,14 +80,14 @@ function drawSeen(prng: Prng, perCut: number, count: number): Seen {
   );
   const indexes = Int32Array.from({ length: count }, (_, i) => i);
   indexes.sort((a, b) => (arrivals[a] ?? 0) - (arrivals[b] ?? 0) || a - b);
-  const stamps = new BigUint64Array(count);
+  const timestamps = new BigUint64Array(count);
   // S-1: strictly increasing.
   let last = 0;
   indexes.forEach((index, i) => {
     last = Math.max(arrivals[index] ?? 0, last + 1);
-    stamps[i] = GENESIS + BigInt(last);
+    timestamps[i] = GENESIS + BigInt(last);
   });
-  return { indexes, stamps };
+  return { indexes, timestamps };
 }
 
 type Cuts = readonly (readonly LaneAdvance[])[];
@@ -105,17 +105,17 @@ function makeCuts({ keys, txids, seen }: Material, table: TransactionTable): Cut
   return digests.map((digest, cut) => {
     const head = Nanos.of(GENESIS + BigInt((cut + 1) * PERIOD_NS));
     return keys.map((key, lane) => {
-      const { indexes, stamps } = must(seen[lane], "what the lane sees");
+      const { indexes, timestamps } = must(seen[lane], "what the lane sees");
       const from = must(places[lane], "a place");
       let until = from;
-      while (until < stamps.length && must(stamps[until], "stamp") <= head) until++;
+      while (until < timestamps.length && must(timestamps[until], "timestamp") <= head) until++;
       places[lane] = until;
       const batches: SightedBatch[] = [];
       for (let at = from; at < until; at += BATCH) {
         const end = Math.min(at + BATCH, until);
         batches.push({
           records: Array.from(indexes.subarray(at, end), (index) => must(records[index], "record")),
-          stamps: stamps.slice(at, end),
+          timestamps: timestamps.slice(at, end),
         });
       }
       return { key, tip: { seq: Seq.of(cut + 1), digest }, head, batches, counts: true };
@@ -163,8 +163,9 @@ function floorLap({ seen, txids }: Material): (tally: Tally) => void {
   return ({ ms, things }) => {
     const startedAt = performance.now();
     let highest = 0n;
-    for (const { stamps } of seen) for (const stamp of stamps) if (stamp > highest) highest = stamp;
-    const sorted = must(seen[0], "a lane").stamps.slice().sort();
+    for (const { timestamps } of seen)
+      for (const timestamp of timestamps) if (timestamp > highest) highest = timestamp;
+    const sorted = must(seen[0], "a lane").timestamps.slice().sort();
     ms[0] = (ms[0] ?? 0) + performance.now() - startedAt;
     assert(sorted.length === txids.length && highest > GENESIS, "the floor has read them all");
     things[0] = (things[0] ?? 0) + txids.length;

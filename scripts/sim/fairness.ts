@@ -89,7 +89,7 @@ function twoPercents(a: number, ofA: number, b: number, ofB: number): string {
 const COLUMNS: readonly (readonly [title: string, cell: (row: FairnessRow) => string])[] = [
   ["protocol", (row) => row.protocol],
   ["n", (row) => String(row.validators)],
-  ["stamps", ({ hostile }) => String(hostile.stampViolations ?? "–")],
+  ["timestamps", ({ hostile }) => String(hostile.timestampViolations ?? "–")],
   ["arrivals", ({ hostile }) => String(hostile.arrivalViolations)],
   [
     "flipped",
@@ -149,8 +149,8 @@ function run({ seed, runs, sizes, json }: Options): number {
   if (!json) console.log(`${table(rows)}\n${NOTES}`);
   const isBroken = rows.some(
     ({ honest, hostile }) =>
-      (hostile.stampViolations ?? 0) + (honest.stampViolations ?? 0) > 0 ||
-      (hostile.stampViolations !== undefined && hostile.arrivalViolations + honest.arrivalViolations > 0),
+      (hostile.timestampViolations ?? 0) + (honest.timestampViolations ?? 0) > 0 ||
+      (hostile.timestampViolations !== undefined && hostile.arrivalViolations + honest.arrivalViolations > 0),
   );
   return isBroken ? EXIT_VIOLATION : EXIT_OK;
 }

@@ -19,7 +19,7 @@ import { expect, test } from "vitest";
 
 /** The state judges evidence by formats of its own (G-6); these tests hold them against those of consensus. */
 const CHAIN: consensus.Chain = { chainId: "story-0123456789abcdef", hasher: portableHasher };
-const STAMP = 1_790_000_000_000_000_000n;
+const TIMESTAMP = 1_790_000_000_000_000_000n;
 
 function bytesOf(prng: Prng, length: number): Uint8Array {
   return Uint8Array.from({ length }, () => prng.below(256));
@@ -34,10 +34,10 @@ function batchOf(prng: Prng, sightings: number): consensus.LaneBatch {
     lane,
     seq: Seq.of(prng.below(1_000_000)),
     prev: toDigest(bytesOf(prng, 32)),
-    head: Nanos.of(STAMP + BigInt(prng.below(1_000_000))),
+    head: Nanos.of(TIMESTAMP + BigInt(prng.below(1_000_000))),
     sightings: Array.from({ length: sightings }, (_, i) => ({
       txid: toTxid(bytesOf(prng, 32)),
-      stamp: Nanos.of(STAMP + BigInt(i)),
+      timestamp: Nanos.of(TIMESTAMP + BigInt(i)),
     })),
   };
   return { ...body, signature: signer.sign(consensus.batchDigest(CHAIN, body)) };

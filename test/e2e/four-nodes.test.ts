@@ -22,8 +22,8 @@ test("N-3, N-70 four processes: payments through all of them are final in one or
   for (const api of story.apis) {
     const told = await api.transaction(must(first, "a payment").txid);
     expect(told.status).toBe("ok");
-    expect(told.stamps.length).toBeGreaterThanOrEqual(2);
-    expect(told.stamps.some(({ stamp }) => stamp <= must(told.time, "its time"))).toBe(true);
+    expect(told.timestamps.length).toBeGreaterThanOrEqual(2);
+    expect(told.timestamps.some(({ timestamp }) => timestamp <= must(told.time, "its time"))).toBe(true);
   }
 });
 

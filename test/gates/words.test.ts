@@ -6,7 +6,7 @@ function find(path: string, text: string): readonly string[] {
   return messagesOf(findWords(treeOf({ [path]: text })));
 }
 
-const STAMP = spelled("time", "stamp");
+const TIMESTAMP = spelled("time", "timestamp");
 
 describe("banned words", () => {
   test.each([
@@ -16,7 +16,7 @@ describe("banned words", () => {
     ["stub", "docs/guide/a.md", spelled("This works for ", "now.")],
     ["stand-in", "packages/core/src/a.ts", spelled("// a place", "holder")],
     ["stand-in", "docs/spec/wire.md", spelled("A simpl", "ified protocol.")],
-    ["stamp", "packages/core/src/a.ts", `const block${STAMP.replace("t", "T")}Ns = 1;`],
+    ["timestamp", "packages/core/src/a.ts", `const block${TIMESTAMP.replace("t", "T")}Ns = 1;`],
     ["sighting", "docs/spec/wire.md", spelled("Each arrival ", "stamp counts.")],
     ["horizon", "packages/core/src/a.ts", spelled("const low", "Water", "mark = 1;")],
     ["final", "docs/spec/wire.md", spelled("A block is final", "ized.")],
@@ -74,10 +74,10 @@ describe("banned words", () => {
   test("an allowance names the word and gives a reason, on the line or the one above", () => {
     const path = "packages/node/src/a.ts";
     const allowance = "// tidy-allow(stamp): the logger's own option";
-    expect(find(path, `log({ ${STAMP}: false }); ${allowance}\n`)).toEqual([]);
-    expect(find(path, `${allowance}\nlog({ ${STAMP}: false });\n`)).toEqual([]);
-    expect(find(path, `${allowance}\n\nlog({ ${STAMP}: false });\n`)).toHaveLength(1);
-    expect(find(path, `// tidy-allow(stamp):\nlog({ ${STAMP}: false });\n`)).toHaveLength(1);
-    expect(find(path, `// tidy-allow(final): the logger's\nlog({ ${STAMP}: false });\n`)).toHaveLength(1);
+    expect(find(path, `log({ ${TIMESTAMP}: false }); ${allowance}\n`)).toEqual([]);
+    expect(find(path, `${allowance}\nlog({ ${TIMESTAMP}: false });\n`)).toEqual([]);
+    expect(find(path, `${allowance}\n\nlog({ ${TIMESTAMP}: false });\n`)).toHaveLength(1);
+    expect(find(path, `// tidy-allow(stamp):\nlog({ ${TIMESTAMP}: false });\n`)).toHaveLength(1);
+    expect(find(path, `// tidy-allow(final): the logger's\nlog({ ${TIMESTAMP}: false });\n`)).toHaveLength(1);
   });
 });

@@ -17,7 +17,12 @@ test("sim fairness prints a row for each protocol, as one object each where prog
     .split("\n")
     .map((line): unknown => JSON.parse(line));
   expect(rows).toMatchObject([
-    { protocol: "touchmark", validators: 4, hostile: { stampViolations: 0, arrivalViolations: 0 }, seed: 1 },
+    {
+      protocol: "touchmark",
+      validators: 4,
+      hostile: { timestampViolations: 0, arrivalViolations: 0 },
+      seed: 1,
+    },
     { protocol: "leader-ordered", validators: 4, honest: { arrivalViolations: 0 }, runs: 1 },
   ]);
 }, 60_000);

@@ -90,7 +90,7 @@ export const transactionAnswer = tuple({
   index: optional(COUNT),
   time: optional(Nanos.schema),
   /** When each validator's lane saw it, by its own clock; ascending. */
-  stamps: list(tuple({ lane: validatorKey, stamp: Nanos.schema }), 0, 2 * VALIDATORS_MAX),
+  timestamps: list(tuple({ lane: validatorKey, timestamp: Nanos.schema }), 0, 2 * VALIDATORS_MAX),
   failure: optional(refusal),
   events: list(registry.eventSchema, 0, EVENTS_SHOWN_MAX),
   transaction: optional(envelopeSchema(registry)),

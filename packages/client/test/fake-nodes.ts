@@ -156,7 +156,7 @@ export class FakeNode {
     const txid = toTxid(Uint8Array.from(Buffer.from(hex, "hex")));
     const isKnown = this.ledger.hasExecuted(hex, this.horizon) || this.held.has(hex);
     if (!isKnown) return this.say(response, 404, { code: "TRANSACTION_UNKNOWN", title: "unknown" }, misdeed);
-    const json = { txid: hex, status: this.statusOf(txid), stamps: [], events: [] };
+    const json = { txid: hex, status: this.statusOf(txid), timestamps: [], events: [] };
     this.say(response, 200, json, misdeed);
   }
 

@@ -3,7 +3,7 @@ import type { ValidatorIndex } from "./committee.ts";
 
 /** What a replica tells of itself: the shell logs and counts, the simulator draws and checks. */
 export type Fact =
-  | { readonly kind: "sighted"; readonly txid: Txid; readonly stamp: Nanos }
+  | { readonly kind: "sighted"; readonly txid: Txid; readonly timestamp: Nanos }
   | { readonly kind: "declined"; readonly txid: Txid; readonly why: string }
   | { readonly kind: "proposed"; readonly view: View; readonly height: Height; readonly digest: Digest }
   | { readonly kind: "waiting"; readonly height: Height; readonly why: string }

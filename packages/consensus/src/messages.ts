@@ -49,7 +49,7 @@ const validatorIndex: Schema<ValidatorIndex> = refine(integer(0, VALIDATORS_MAX 
 export const tip = tuple({ seq: Seq.schema, digest: digestSchema });
 export type Tip = ValueOf<typeof tip>;
 
-export const sighting = tuple({ txid: txidSchema, stamp: Nanos.schema });
+export const sighting = tuple({ txid: txidSchema, timestamp: Nanos.schema });
 export type Sighting = ValueOf<typeof sighting>;
 
 const laneBatchFields = {

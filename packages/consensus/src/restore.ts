@@ -123,7 +123,7 @@ export class Restore {
       if (lane === undefined) continue;
       if (state.isSelf(key)) sightings.coveredLive = live.length;
       const records = live.map(({ txid }) => state.table.use(txid));
-      sightings.held(lane, { records, stamps: BigUint64Array.from(live, ({ stamp }) => stamp) });
+      sightings.held(lane, { records, timestamps: BigUint64Array.from(live, ({ timestamp }) => timestamp) });
       // The order has a use of each of its own.
       for (const record of records) state.table.release(record);
     }

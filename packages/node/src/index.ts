@@ -4,7 +4,7 @@ export { type ClockListener, NodeClock } from "./clock/node-clock.ts";
 export { blockWrites } from "./execution/block-records.ts";
 export * from "./execution/chain-reader.ts";
 export { type ExecutorOptions, ExecutorThread } from "./execution/executor-thread.ts";
-export type { BlockRecord, LaneStamp, OutcomeRecord } from "./execution/tables.ts";
+export type { BlockRecord, LaneTimestamp, OutcomeRecord } from "./execution/tables.ts";
 export { Libp2pTransport, type Libp2pTransportOptions } from "./p2p/libp2p-transport.ts";
 export { DEFAULT_LIMITS, type TransportLimits } from "./p2p/limits.ts";
 export { MemoryNetwork, type MemoryNetworkOptions } from "./p2p/memory-network.ts";

@@ -5,7 +5,7 @@ import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
 /** Without O-1's minimum: the lower median of the stamps that happen to be there. One liar moves it. */
 export const PRESENT_MEDIAN: OrderRules = {
   ...FAIR_ORDER,
-  stampsBelow: (present) => (present - 1) >> 1,
+  timestampsBelow: (present) => (present - 1) >> 1,
 };
 
 /** O-2 with the memory cut short: what is in a block is forgotten when it expires. */

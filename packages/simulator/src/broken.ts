@@ -18,7 +18,7 @@ export interface ShellFlaws {
   /** P-7: whether what must wait for the disk does. */
   readonly waitsForDisk: boolean;
   /** S-1: whether content is given in when it arrives, and not once it is checked. */
-  readonly stampsArrival: boolean;
+  readonly timestampsArrival: boolean;
   /** What of its log a machine finds again. */
   readonly recover: (records: readonly DurableRecord[]) => readonly DurableRecord[];
   /** How many signers the certificates have that machines accept. */
@@ -35,7 +35,7 @@ export interface Flaw {
 
 export const SOUND_SHELL: ShellFlaws = {
   waitsForDisk: true,
-  stampsArrival: true,
+  timestampsArrival: true,
   recover: (records) => records,
   quorum: (committee) => committee.quorum,
 };
@@ -127,7 +127,7 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map<string, Flaw>([
       shell: { recover: withoutKept },
     },
   ],
-  ["late-stamp", { what: "S-1: content is stamped once it is checked", shell: { stampsArrival: false } }],
+  ["late-stamp", { what: "S-1: content is stamped once it is checked", shell: { timestampsArrival: false } }],
   ["literal-ttl", { what: "O-2: txids are forgotten at their validUntil", rules: ordering(LITERAL_TTL) }],
   [
     "forgets-at-valid-until",

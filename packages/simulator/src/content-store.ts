@@ -72,7 +72,7 @@ export class ContentStore {
   private readonly timing: ContentTiming;
   private readonly limits: ReaderLimits;
   /** False as a negative control: the replica hears of content only once it is checked. */
-  private readonly stampsArrival: boolean;
+  private readonly timestampsArrival: boolean;
   private readonly held = new Map<string, SimTransaction>();
   /** What is being checked, by its ref; a verdict on what was dropped meanwhile counts for nothing. */
   private readonly checking = new Map<number, Unread<Arriving>>();
@@ -87,11 +87,11 @@ export class ContentStore {
   private lastRef = 0;
   private wokenFor: bigint | undefined;
 
-  constructor(ports: ContentPorts, timing: ContentTiming, limits: ReaderLimits, stampsArrival: boolean) {
+  constructor(ports: ContentPorts, timing: ContentTiming, limits: ReaderLimits, timestampsArrival: boolean) {
     this.ports = ports;
     this.timing = timing;
     this.limits = limits;
-    this.stampsArrival = stampsArrival;
+    this.timestampsArrival = timestampsArrival;
     this.reader = new FairReader(limits);
   }
 
@@ -152,12 +152,12 @@ export class ContentStore {
     this.ports.arrived(transaction);
     // S-2 (c): by the time of its stamp: where this machine sights it, the others must have it.
     const isTimely = this.ports.isTimely(transaction);
-    if (this.stampsArrival) this.ports.input({ kind: "arrived", refs: [ref] });
+    if (this.timestampsArrival) this.ports.input({ kind: "arrived", refs: [ref] });
     const drawn = this.ports.prng.fraction();
     const delay = this.timing.checkLeast + Math.ceil(this.timing.checkSpread * drawn * drawn * drawn);
     this.ports.after(delay, () => {
       if (!this.endCheck(ref)) return;
-      if (!this.stampsArrival) this.ports.input({ kind: "arrived", refs: [ref] });
+      if (!this.timestampsArrival) this.ports.input({ kind: "arrived", refs: [ref] });
       this.judge({ transaction, origin, source }, ref, isTimely);
       this.readOn();
     });

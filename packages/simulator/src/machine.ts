@@ -81,7 +81,7 @@ export class Machine implements Endpoint {
       this.contentPorts(),
       traits.content,
       readerLimits(world.params),
-      shell.stampsArrival,
+      shell.timestampsArrival,
     );
     this.shelf = new Shelf(world.chain);
     this.truncation = new Truncation(this.disk, this.executor, this.prng, (delay, run) =>

@@ -24,7 +24,7 @@ export function messageToText(message: Message): string {
   switch (message.kind) {
     case "batch": {
       const { lane, seq, head, sightings } = message.batch;
-      const seen = sightings.map((it) => `${shortName(it.txid)}@${timeToText(it.stamp)}`).join(" ");
+      const seen = sightings.map((it) => `${shortName(it.txid)}@${timeToText(it.timestamp)}`).join(" ");
       return `batch ${shortName(lane)}#${seq} head ${timeToText(head)} [${seen}]`;
     }
     case "preprepare": {

@@ -10,7 +10,7 @@ const BYTES = 60_000;
 /** A store with a clock of its own, and when each content was stamped and sent on. */
 class Rig {
   readonly store: ContentStore;
-  readonly stamped = new Map<string, number>();
+  readonly timestamped = new Map<string, number>();
   readonly sentOn: { readonly key: string; readonly introducer: number }[] = [];
   private readonly pool = new TransactionPool();
   private readonly prng = new Prng(1);
@@ -25,7 +25,7 @@ class Rig {
         this.due.push({ at: this.now + delay, run });
       },
       input: () => undefined,
-      arrived: ({ key }) => this.stamped.set(key, this.now),
+      arrived: ({ key }) => this.timestamped.set(key, this.now),
       now: (): Nanos => this.time,
       isKnown: ({ facts }) => facts.sender[0] === 0,
       isTimely: ({ facts }) => facts.validUntil > this.time,
@@ -68,15 +68,15 @@ test("S-2, S-1 one introducer's flood, over many peers, doesn't delay what anoth
   flood.forEach((it, i) => {
     rig.store.arrive(it, "bundle", { peer: i % 60, introducer: 7 });
   });
-  expect(rig.stamped.size).toBeLessThan(flood.length / 2);
+  expect(rig.timestamped.size).toBeLessThan(flood.length / 2);
   const honest = rig.create("known");
   rig.store.arrive(honest, "bundle", { peer: 61, introducer: 3 });
   rig.run(MILLIS);
-  expect(rig.stamped.get(honest.key)).toBeLessThanOrEqual(200 * MICROS);
+  expect(rig.timestamped.get(honest.key)).toBeLessThanOrEqual(200 * MICROS);
   expect(rig.sentOn.find(({ key }) => key === honest.key)?.introducer).toBe(3);
   rig.run(1_000 * MILLIS);
   // S-1: what wasn't read stayed in its stream, and came in time.
-  for (const it of flood) expect(rig.stamped.has(it.key)).toBe(true);
+  for (const it of flood) expect(rig.timestamped.has(it.key)).toBe(true);
 });
 
 test("S-2 what this machine asked for comes through its own clients' flood, whoever knows the sender", () => {
@@ -85,19 +85,19 @@ test("S-2 what this machine asked for comes through its own clients' flood, whoe
   const asked = rig.create("unknown");
   rig.store.arrive(asked, "fetched", { peer: 2, introducer: 2 });
   rig.run(MILLIS);
-  expect(rig.stamped.get(asked.key)).toBeLessThanOrEqual(200 * MICROS);
+  expect(rig.timestamped.get(asked.key)).toBeLessThanOrEqual(200 * MICROS);
 });
 
 test("S-2 unknown senders come through at a pace, and what waits is looked at again in time", () => {
   const rig = new Rig();
   const unknown = Array.from({ length: 10 }, () => rig.create("unknown"));
   for (const it of unknown) rig.store.arrive(it, "bundle", { peer: 1, introducer: 1 });
-  const stamped = () => unknown.filter(({ key }) => rig.stamped.has(key)).length;
-  expect(stamped()).toBe(1);
+  const timestamped = () => unknown.filter(({ key }) => rig.timestamped.has(key)).length;
+  expect(timestamped()).toBe(1);
   rig.run(450 * MILLIS);
-  expect(stamped()).toBe(5);
+  expect(timestamped()).toBe(5);
   rig.run(2_000 * MILLIS);
-  expect(stamped()).toBe(10);
+  expect(timestamped()).toBe(10);
 });
 
 test("S-2 what is no use to others any more isn't passed on, so it doesn't go round for ever", () => {
@@ -105,6 +105,6 @@ test("S-2 what is no use to others any more isn't passed on, so it doesn't go ro
   const [late, timely] = [rig.create("known", 0n), rig.create("known")];
   for (const it of [late, timely]) rig.store.arrive(it, "client");
   rig.run(MILLIS);
-  expect([late, timely].map(({ key }) => rig.stamped.has(key))).toEqual([true, true]);
+  expect([late, timely].map(({ key }) => rig.timestamped.has(key))).toEqual([true, true]);
   expect(rig.sentOn.map(({ key }) => key)).toEqual([timely.key]);
 });

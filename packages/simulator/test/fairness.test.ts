@@ -19,7 +19,7 @@ describe("a leader that wants the later of two concurrent transactions first", (
     const { honest, hostile } = measureFairness("touchmark", { ...TINY, validators: n });
     expect([honest.pairs, hostile.pairs]).toEqual([12, 12]);
     for (const counts of [honest, hostile]) {
-      expect(counts.stampViolations).toBe(0);
+      expect(counts.timestampViolations).toBe(0);
       expect(counts.arrivalViolations).toBe(0);
       // Ordering linearizability once more, told in pairs.
       expect(counts.flipped).toBe(counts.overlappingFlipped);

@@ -78,12 +78,12 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
         code: failure?.code,
         reason: failure?.title,
       });
-      const stamps = answer.stamps.map(({ lane, stamp }) => ({
+      const timestamps = answer.timestamps.map(({ lane, timestamp }) => ({
         validator: bytesToHex(lane),
-        stamp: stamp.toString(),
-        ...(time === undefined ? {} : { fromTime: `${stamp - time} ns` }),
+        timestamp: timestamp.toString(),
+        ...(time === undefined ? {} : { fromTime: `${timestamp - time} ns` }),
       }));
-      out.list(["validator", "stamp", "fromTime"], stamps, "no validator's stamp is kept here");
+      out.list(["validator", "timestamp", "fromTime"], timestamps, "no validator's stamp is kept here");
     });
 
   withExample(withSigning(tx.command("sign <file>")), "tx sign payment.json --as alice > signed.txt")

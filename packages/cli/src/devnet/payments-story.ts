@@ -125,7 +125,7 @@ export async function tellPayments(told: Told): Promise<void> {
     ),
   );
   rows.sort((a, b) => a.height - b.height || a.place - b.place);
-  const columns = ["payment", "node", "height", "place", "stamps", "spreadMs", "orderedMs", "finalMs"];
+  const columns = ["payment", "node", "height", "place", "timestamps", "spreadMs", "orderedMs", "finalMs"];
   out.list(columns, rows, "no payment");
   const stages = stageRows(before, await readStageTimes(devnet));
   out.note("where the time went, in milliseconds a payment:");
@@ -180,7 +180,7 @@ async function ended(api: Api, { txid }: SignedTransaction, signal: AbortSignal)
     try {
       const answer = await api.transaction(txid);
       // Stamps come with the archived lanes, a moment after the block.
-      if (answer.status !== "received" && answer.stamps.length > 0) return answer;
+      if (answer.status !== "received" && answer.timestamps.length > 0) return answer;
     } catch (error) {
       const isUnknown = error instanceof ApiProblem && error.code === "TRANSACTION_UNKNOWN";
       if (!isUnknown && !(error instanceof ClientError && error.code === "NODE_LATE")) throw error;
@@ -196,15 +196,15 @@ function milliseconds(nanos: bigint): string {
   return (Number(nanos) / NANOS_IN_A_MILLISECOND).toFixed(2);
 }
 
-function rowOf({ label, node }: Payment, { height, index, time, stamps }: TransactionAnswer, ms: number) {
-  const all = stamps.map((it) => it.stamp).sort((a, b) => (a < b ? -1 : 1));
+function rowOf({ label, node }: Payment, { height, index, time, timestamps }: TransactionAnswer, ms: number) {
+  const all = timestamps.map((it) => it.timestamp).sort((a, b) => (a < b ? -1 : 1));
   const [first = 0n] = all;
   return {
     payment: label,
     node,
     height: height ?? 0,
     place: index ?? 0,
-    stamps: all.length,
+    timestamps: all.length,
     spreadMs: milliseconds((all.at(-1) ?? first) - first),
     orderedMs: time === undefined ? "" : milliseconds(time - first),
     finalMs: ms.toFixed(1),

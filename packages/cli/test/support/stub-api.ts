@@ -192,8 +192,8 @@ function participantOf(key: string): object {
 
 function looked(options: StubOptions, txid: string): object | number {
   const known = found(options, txid);
-  const stamps = [{ lane: ZERO, stamp: "1799999999999000000" }];
-  return known === undefined ? 404 : { ...known, index: 0, time: HORIZON, stamps, events: [] };
+  const timestamps = [{ lane: ZERO, timestamp: "1799999999999000000" }];
+  return known === undefined ? 404 : { ...known, index: 0, time: HORIZON, timestamps, events: [] };
 }
 
 function countOf(body: Buffer, currency: string): number {

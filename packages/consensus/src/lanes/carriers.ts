@@ -13,7 +13,7 @@ interface Entry {
 }
 
 /** Later than every stamp. */
-export const NO_STAMP = 0xffff_ffff_ffff_ffffn;
+export const NO_TIMESTAMP = 0xffff_ffff_ffff_ffffn;
 
 /** S-2, S-6: which lanes name a transaction that is not yet ordered; the own one too. */
 export class Carriers {
@@ -27,14 +27,14 @@ export class Carriers {
   }
 
   /** A lane names it. True if that makes it one that f+1 lanes carry; none where that changes nothing. */
-  note(lane: Lane, record: TransactionRecord, stamp: bigint): boolean | undefined {
-    const entry = this.entries.get(record) ?? { lanes: new Set<Lane>(), counting: 0, lowest: NO_STAMP };
+  note(lane: Lane, record: TransactionRecord, timestamp: bigint): boolean | undefined {
+    const entry = this.entries.get(record) ?? { lanes: new Set<Lane>(), counting: 0, lowest: NO_TIMESTAMP };
     this.entries.set(record, entry);
     if (entry.lanes.has(lane)) return undefined;
     entry.lanes.add(lane);
     if (!this.counts(lane)) return undefined;
     entry.counting++;
-    if (stamp < entry.lowest) entry.lowest = stamp;
+    if (timestamp < entry.lowest) entry.lowest = timestamp;
     const isShared = entry.counting === this.shared.state.committee.f + 1;
     if (isShared) this.common.add(record);
     return isShared;
@@ -51,7 +51,7 @@ export class Carriers {
 
   /** The lowest stamp by a lane that counts. */
   lowestOf(record: TransactionRecord): bigint {
-    return this.entries.get(record)?.lowest ?? NO_STAMP;
+    return this.entries.get(record)?.lowest ?? NO_TIMESTAMP;
   }
 
   /** Those whose lanes name the transaction hold its content. */

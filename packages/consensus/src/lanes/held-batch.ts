@@ -8,7 +8,7 @@ export interface HeldBatch extends NamedBatch {
   readonly batch: LaneBatch;
   /** Of the batch's sightings, in their order. */
   readonly records: readonly TransactionRecord[];
-  readonly stamps: BigUint64Array;
+  readonly timestamps: BigUint64Array;
   /** When this replica first held it linked (V-2). */
   readonly heldAt: Nanos;
 }

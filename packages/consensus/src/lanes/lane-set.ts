@@ -18,9 +18,9 @@ export interface LaneListener {
 /** S-1: stamps strictly increase, and none is past the head. What breaks this was signed, so it is evidence. */
 export function keepsPromises(batch: LaneBatch): boolean {
   let last = -1n;
-  for (const { stamp } of batch.sightings) {
-    if (stamp <= last) return false;
-    last = stamp;
+  for (const { timestamp } of batch.sightings) {
+    if (timestamp <= last) return false;
+    last = timestamp;
   }
   return last <= batch.head;
 }
@@ -146,22 +146,22 @@ export class LaneSet {
     const follows =
       batch.seq === prev.seq + 1 &&
       batch.head > prev.head &&
-      (first === undefined || first.stamp > prev.head);
+      (first === undefined || first.timestamp > prev.head);
     if (!follows) return { kind: "invalid", why: "DOES_NOT_FOLLOW" };
     return { kind: "held", held: this.hold(lane, batch, name, now) };
   }
 
   private hold(lane: Lane, batch: LaneBatch, name: NamedBatch, now: Nanos): HeldBatch {
-    const stamps = new BigUint64Array(batch.sightings.length);
+    const timestamps = new BigUint64Array(batch.sightings.length);
     const records: TransactionRecord[] = [];
     // Batches are kept for long, and every lane names the same ids: one copy of each is enough.
-    const sightings = batch.sightings.map(({ txid, stamp }, i) => {
-      stamps[i] = stamp;
+    const sightings = batch.sightings.map(({ txid, timestamp }, i) => {
+      timestamps[i] = timestamp;
       const record = this.table.use(txid);
       records.push(record);
-      return { txid: record.txid, stamp };
+      return { txid: record.txid, timestamp };
     });
-    const held: HeldBatch = { ...name, batch: { ...batch, sightings }, records, stamps, heldAt: now };
+    const held: HeldBatch = { ...name, batch: { ...batch, sightings }, records, timestamps, heldAt: now };
     lane.hold(held);
     this.version++;
     this.listener.held(lane, held);

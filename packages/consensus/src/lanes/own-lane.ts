@@ -7,7 +7,7 @@ import type { TransactionRecord } from "../transactions.ts";
 
 export interface Ready {
   readonly record: TransactionRecord;
-  readonly stamp: Nanos;
+  readonly timestamp: Nanos;
 }
 
 const SIGHTING_BYTES_MAX = 45;
@@ -62,28 +62,28 @@ export class OwnLane {
   }
 
   /** S-1: the stamp of something that arrives now. */
-  stamp(now: Nanos): Nanos {
+  timestamp(now: Nanos): Nanos {
     const next = this.last + 1n;
     this.last = now > next ? now : Nanos.of(next);
     return this.last;
   }
 
   arrived(ref: number, now: Nanos): void {
-    this.pending.set(ref, this.stamp(now));
+    this.pending.set(ref, this.timestamp(now));
   }
 
   /** The stamp of what was under verification; none if it took too long and was dropped. */
   judged(ref: number): Nanos | undefined {
-    const stamp = this.pending.get(ref);
+    const timestamp = this.pending.get(ref);
     this.pending.delete(ref);
-    return stamp;
+    return timestamp;
   }
 
   /** S-1: what is unverified for too long counts as never held, so that it can't hold the promise back. */
   dropOverdue(now: Nanos): readonly number[] {
     const overdue: number[] = [];
-    for (const [ref, stamp] of this.pending) {
-      if (now - stamp <= this.params.verifyHold) break;
+    for (const [ref, timestamp] of this.pending) {
+      if (now - timestamp <= this.params.verifyHold) break;
       overdue.push(ref);
       this.pending.delete(ref);
     }
@@ -91,7 +91,7 @@ export class OwnLane {
   }
 
   private get oldestPending(): Nanos | undefined {
-    for (const stamp of this.pending.values()) return stamp;
+    for (const timestamp of this.pending.values()) return timestamp;
     return undefined;
   }
 
@@ -101,11 +101,11 @@ export class OwnLane {
     return oldest === undefined ? undefined : Nanos.of(oldest + this.params.verifyHold + 1n);
   }
 
-  sight(record: TransactionRecord, stamp: Nanos): void {
+  sight(record: TransactionRecord, timestamp: Nanos): void {
     // Verification may finish out of order; a batch goes by stamps.
     let at = this.ready.length;
-    while (at > 0 && (this.ready[at - 1]?.stamp ?? 0n) > stamp) at--;
-    this.ready.splice(at, 0, { record, stamp });
+    while (at > 0 && (this.ready[at - 1]?.timestamp ?? 0n) > timestamp) at--;
+    this.ready.splice(at, 0, { record, timestamp });
   }
 
   /** The last arrival that is fully judged: nothing at or below it is open. */
@@ -118,7 +118,7 @@ export class OwnLane {
   get hasSightings(): boolean {
     const [first] = this.ready;
     const until = this.judgedUntil;
-    return first !== undefined && (until === undefined || first.stamp <= until);
+    return first !== undefined && (until === undefined || first.timestamp <= until);
   }
 
   get isFull(): boolean {
@@ -148,7 +148,7 @@ export class OwnLane {
     const until = this.judgedUntil;
     const taken: Ready[] = [];
     for (const it of this.ready) {
-      if (taken.length >= this.sightingsMax || (until !== undefined && it.stamp > until)) break;
+      if (taken.length >= this.sightingsMax || (until !== undefined && it.timestamp > until)) break;
       taken.push(it);
     }
     const rest = this.ready[taken.length];
@@ -156,15 +156,15 @@ export class OwnLane {
     if (this.last > head) head = this.last;
     if (until !== undefined && until < head) head = until;
     // A batch that is full leaves sightings behind, whose stamps the head may not pass.
-    if (rest !== undefined && rest.stamp <= head) head = Nanos.of(rest.stamp - 1n);
+    if (rest !== undefined && rest.timestamp <= head) head = Nanos.of(rest.timestamp - 1n);
     if (head <= this.head) return undefined;
     this.ready.splice(0, taken.length);
-    const sightings = taken.map((it) => ({ txid: it.record.txid, stamp: it.stamp }));
+    const sightings = taken.map((it) => ({ txid: it.record.txid, timestamp: it.timestamp }));
     const body = { epoch, lane: this.key, seq: Seq.of(this.seq + 1), prev: this.tip, head, sightings };
     const digest = batchDigest(this.chain, body);
     const batch: LaneBatch = { ...body, signature: this.signer.sign(digest) };
     assert(
-      taken.every((it) => it.stamp > this.head && it.stamp <= head),
+      taken.every((it) => it.timestamp > this.head && it.timestamp <= head),
       "S-1: stamps lie between the heads",
     );
     this.seq = body.seq;

@@ -4,7 +4,7 @@ import type { Admission, CheckedContent, TransactionFacts } from "../input.ts";
 import type { LaneBatch } from "../messages.ts";
 import type { Shared } from "../replica-state.ts";
 import type { TransactionRecord } from "../transactions.ts";
-import { Carriers, NO_STAMP } from "./carriers.ts";
+import { Carriers, NO_TIMESTAMP } from "./carriers.ts";
 import type { HeldBatch } from "./held-batch.ts";
 import type { Lane } from "./lane.ts";
 import { OwnLane } from "./own-lane.ts";
@@ -74,48 +74,48 @@ export class Sightings {
   /** Where verification came out good, the content is held from now on, and sighted if S-2 says so. */
   checked({ ref, transaction: facts }: CheckedContent): void {
     const { state } = this.shared;
-    const stamp = this.own.judged(ref);
+    const timestamp = this.own.judged(ref);
     // S-1: without a stamp it took too long, and counts as never held.
-    if (facts === undefined || stamp === undefined) return;
+    if (facts === undefined || timestamp === undefined) return;
     const record = state.table.use(facts.txid);
     if (record.facts === undefined && record.orderedAt === undefined) {
-      state.table.hold(record, facts, stamp);
-      state.out.persist({ kind: "content", transaction: facts, arrived: stamp });
-      this.consider(record, stamp);
+      state.table.hold(record, facts, timestamp);
+      state.out.persist({ kind: "content", transaction: facts, arrived: timestamp });
+      this.consider(record, timestamp);
     }
     state.table.release(record);
   }
 
   /** Content that a restart found in the log: it was held, and its first stamp may never have been told. */
   again(record: TransactionRecord): void {
-    if (!this.sighted.has(record)) this.consider(record, this.own.stamp(this.shared.state.now));
+    if (!this.sighted.has(record)) this.consider(record, this.own.timestamp(this.shared.state.now));
   }
 
   /** S-2 (a), (b), S-6. */
-  private consider(record: TransactionRecord, stamp: Nanos): void {
+  private consider(record: TransactionRecord, timestamp: Nanos): void {
     const { facts } = record;
     if (facts === undefined || this.sighted.has(record) || record.orderedAt !== undefined) return;
     if (!this.shared.state.runsLane) return;
     // O-2: what no cut can take any more may have stood in this lane before, in what a checkpoint left out.
-    if (this.isOver(record) || !this.isTimely(facts, stamp, this.shared.state.committee.n)) {
+    if (this.isOver(record) || !this.isTimely(facts, timestamp, this.shared.state.committee.n)) {
       this.decline(record, "WINDOW");
       return;
     }
     const carriers = this.carriers.countOf(record);
-    if (!this.isTimely(facts, stamp, carriers)) {
+    if (!this.isTimely(facts, timestamp, carriers)) {
       // S-2 (a): the batch that carries it is usually on its way, as its content was.
       this.wait(record, "validity");
       return;
     }
     const shared = carriers > this.shared.state.committee.f;
     if (!shared && !this.admission.accepts(facts.sender)) this.wait(record, "sender");
-    else if (this.roomFor(record)) this.sight(record, stamp);
+    else if (this.roomFor(record)) this.sight(record, timestamp);
     else this.wait(record, "room");
   }
 
-  private isTimely({ validUntil }: TransactionFacts, stamp: bigint, carriers: number): boolean {
+  private isTimely({ validUntil }: TransactionFacts, timestamp: bigint, carriers: number): boolean {
     const { rules, params, committee } = this.shared.state;
-    return mayBeSighted(validUntil, stamp, rules.lanes.validity(params), { carriers, f: committee.f });
+    return mayBeSighted(validUntil, timestamp, rules.lanes.validity(params), { carriers, f: committee.f });
   }
 
   /** Those whose lanes name the transaction hold its content. */
@@ -149,26 +149,26 @@ export class Sightings {
     this.shared.state.out.observe({ kind: "declined", txid: record.txid, why });
   }
 
-  private sight(record: TransactionRecord, stamp: Nanos): void {
+  private sight(record: TransactionRecord, timestamp: Nanos): void {
     this.sighted.add(record);
     record.uses++;
-    this.noteUncovered(record, stamp);
-    this.own.sight(record, stamp);
+    this.noteUncovered(record, timestamp);
+    this.own.sight(record, timestamp);
     this.quicken();
-    this.shared.state.out.observe({ kind: "sighted", txid: record.txid, stamp });
+    this.shared.state.out.observe({ kind: "sighted", txid: record.txid, timestamp });
   }
 
   /** A batch of any lane is held: who carries what. Gives what f+1 lanes carry since now. */
-  held(lane: Lane, held: Pick<HeldBatch, "records" | "stamps">): readonly TransactionRecord[] {
+  held(lane: Lane, held: Pick<HeldBatch, "records" | "timestamps">): readonly TransactionRecord[] {
     const { f } = this.shared.state.committee;
     const shared: TransactionRecord[] = [];
     const isOwn = this.shared.state.isSelf(lane.key);
     held.records.forEach((record, i) => {
-      const stamp = held.stamps[i] ?? NO_STAMP;
-      if (isOwn) this.noteUncovered(record, stamp);
+      const timestamp = held.timestamps[i] ?? NO_TIMESTAMP;
+      if (isOwn) this.noteUncovered(record, timestamp);
       if (this.isOver(record)) return;
       if (isOwn) this.markSighted(record);
-      const isShared = this.carriers.note(lane, record, stamp);
+      const isShared = this.carriers.note(lane, record, timestamp);
       if (isShared === undefined) return;
       if (isShared) shared.push(record);
       const waits = this.waiting.get(record);
@@ -207,9 +207,10 @@ export class Sightings {
     record.uses++;
   }
 
-  private noteUncovered(record: TransactionRecord, stamp: bigint): void {
-    if (this.uncovered.has(record) || record.orderedAt !== undefined || stamp <= this.settledUntil()) return;
-    this.uncovered.set(record, stamp);
+  private noteUncovered(record: TransactionRecord, timestamp: bigint): void {
+    if (this.uncovered.has(record) || record.orderedAt !== undefined || timestamp <= this.settledUntil())
+      return;
+    this.uncovered.set(record, timestamp);
     record.uses++;
   }
 
@@ -223,7 +224,7 @@ export class Sightings {
 
   private takeUp(record: TransactionRecord): void {
     this.waiting.delete(record);
-    this.consider(record, this.own.stamp(this.shared.state.now));
+    this.consider(record, this.own.timestamp(this.shared.state.now));
     this.shared.state.table.release(record);
   }
 
@@ -231,8 +232,8 @@ export class Sightings {
   settled(): void {
     const { table } = this.shared.state;
     const until = this.settledUntil();
-    for (const [record, stamp] of this.uncovered) {
-      if (record.orderedAt === undefined && stamp > until) continue;
+    for (const [record, timestamp] of this.uncovered) {
+      if (record.orderedAt === undefined && timestamp > until) continue;
       this.uncovered.delete(record);
       table.release(record);
     }
@@ -249,17 +250,19 @@ export class Sightings {
   retake(): void {
     const { state } = this.shared;
     const { table } = state;
-    const ready: { readonly record: TransactionRecord; readonly stamp: bigint }[] = [];
+    const ready: { readonly record: TransactionRecord; readonly timestamp: bigint }[] = [];
     for (const { record, why } of this.waiting.values()) {
       const { facts } = record;
       if (facts === undefined || this.isOver(record) || state.now >= facts.validUntil) {
         this.waiting.delete(record);
         table.release(record);
       } else if (this.roomFor(record) && this.isReady(record, facts, why)) {
-        ready.push({ record, stamp: this.lowestStamp(record) });
+        ready.push({ record, timestamp: this.lowestTimestamp(record) });
       }
     }
-    ready.sort((a, b) => (a.stamp < b.stamp ? -1 : a.stamp > b.stamp ? 1 : compareTxids(a.record, b.record)));
+    ready.sort((a, b) =>
+      a.timestamp < b.timestamp ? -1 : a.timestamp > b.timestamp ? 1 : compareTxids(a.record, b.record),
+    );
     for (const { record } of ready) if (this.roomFor(record)) this.takeUp(record);
   }
 
@@ -275,8 +278,8 @@ export class Sightings {
   }
 
   /** The lowest stamp that some lane gave it; of what no lane carries, when it came here. */
-  private lowestStamp(record: TransactionRecord): bigint {
-    const arrived = record.arrived ?? NO_STAMP;
+  private lowestTimestamp(record: TransactionRecord): bigint {
+    const arrived = record.arrived ?? NO_TIMESTAMP;
     const lowest = this.carriers.lowestOf(record);
     return lowest < arrived ? lowest : arrived;
   }

@@ -20,11 +20,11 @@ const BY_NOBODY: Carried = { carriers: 0, f: 0 };
  */
 export function mayBeSighted(
   validUntil: bigint,
-  stamp: bigint,
+  timestamp: bigint,
   { ttl, leastValidity }: Validity,
   { carriers, f }: Carried = BY_NOBODY,
 ): boolean {
-  if (validUntil > stamp + ttl) return false;
+  if (validUntil > timestamp + ttl) return false;
   const steps = BigInt(Math.max(0, f + 1 - carriers));
-  return stamp + (leastValidity * steps) / BigInt(f + 1) < validUntil;
+  return timestamp + (leastValidity * steps) / BigInt(f + 1) < validUntil;
 }

@@ -118,15 +118,15 @@ export class Extender {
 
   /** C-2, O-2, O-3. */
   private choose({ from, advance, ofTips, ranked }: Work): Chosen | MissingContent {
-    const { entries, stamps } = ranked;
+    const { entries, timestamps } = ranked;
     const sifted = new Sifted(entries.length);
     for (let i = 0; i < entries.length; i++) {
-      if ((stamps[i] ?? 0n) <= ofTips) this.sift(ranked, i, from.horizon, sifted);
+      if ((timestamps[i] ?? 0n) <= ofTips) this.sift(ranked, i, from.horizon, sifted);
     }
-    const order = this.ranking.byConsensusStamp(ranked, sifted.due.subarray(0, sifted.count));
+    const order = this.ranking.byConsensusTimestamp(ranked, sifted.due.subarray(0, sifted.count));
     const bytesAt = (place: number): number => sifted.bytes[order[place] ?? NONE] ?? 0;
-    const stampAt = (place: number): bigint => stamps[order[place] ?? NONE] ?? 0n;
-    const list = { length: order.length, stampAt, bytesAt };
+    const timestampAt = (place: number): bigint => timestamps[order[place] ?? NONE] ?? 0n;
+    const list = { length: order.length, timestampAt, bytesAt };
     // C-2: where the horizon can't move, nothing is ordered, since too few lanes may be complete through it.
     const choice =
       ofTips > from.horizon
@@ -134,7 +134,7 @@ export class Extender {
         : { horizon: ofTips, due: 0, full: false };
     // V-1: without its content nobody can tell whether a transaction is due. Were more of them due, the
     // horizon could only be lower, so those past this one change nothing.
-    const missing = sifted.unknown.filter((i) => must(stamps[i], "stamp") <= choice.horizon);
+    const missing = sifted.unknown.filter((i) => must(timestamps[i], "timestamp") <= choice.horizon);
     if (missing.length > 0) return { missing: missing.map((i) => must(entries[i], "entry").record) };
     this.ranking.breakTies(ranked, order, choice.due, advance.parentDigest);
     const fitting = prefixThatFits(choice.due, bytesAt, this.limits);
@@ -143,14 +143,14 @@ export class Extender {
   }
 
   /** O-2 */
-  private sift({ entries, stamps }: Ranked, index: number, parentHorizon: bigint, sifted: Sifted): void {
+  private sift({ entries, timestamps }: Ranked, index: number, parentHorizon: bigint, sifted: Sifted): void {
     const facts = entries[index]?.record.facts;
     if (facts === undefined) {
       sifted.unknown.push(index);
       return;
     }
-    const stamp = must(stamps[index], "stamp");
-    if (!this.rules.isInTime(stamp, parentHorizon, facts.validUntil, this.limits.ttl)) return;
+    const timestamp = must(timestamps[index], "timestamp");
+    if (!this.rules.isInTime(timestamp, parentHorizon, facts.validUntil, this.limits.ttl)) return;
     sifted.bytes[index] = facts.bytes;
     sifted.due[sifted.count++] = index;
   }
@@ -189,7 +189,7 @@ export class Extender {
     for (const index of taken) {
       const entry = must(ranked.entries[index], "entry");
       const { txid, validUntil } = must(entry.record.facts, "content of what is due");
-      time = this.rules.time(must(ranked.stamps[index], "stamp"), from.horizon, time);
+      time = this.rules.time(must(ranked.timestamps[index], "timestamp"), from.horizon, time);
       transactions.push({ txid, time: asNanos(time), expired: time > validUntil });
       departures.push({ entry, orderedUntil: validUntil, newest: NONE, orderedBefore: undefined });
     }
@@ -200,7 +200,7 @@ export class Extender {
    * S-6: of what is within the horizon and in no block, only what is due in the new state is live; the rest
    * never will be in a block.
    */
-  private leftover({ entries, stamps }: Ranked, chosen: Chosen, departures: Departure[]): Leftover {
+  private leftover({ entries, timestamps }: Ranked, chosen: Chosen, departures: Departure[]): Leftover {
     const { horizon, taken } = chosen;
     const isTaken = new Uint8Array(entries.length);
     for (const index of taken) isTaken[index] = 1;
@@ -210,13 +210,14 @@ export class Extender {
     entries.forEach((entry, i) => {
       if (isTaken[i] === 1) return;
       // What is ignored from now on can only make c later.
-      const stamp = must(stamps[i], "stamp") > horizon ? undefined : this.ranking.consensusStamp(entry);
-      if (stamp === undefined || stamp > horizon) {
+      const timestamp =
+        must(timestamps[i], "timestamp") > horizon ? undefined : this.ranking.consensusTimestamp(entry);
+      if (timestamp === undefined || timestamp > horizon) {
         ripe.push(entry);
         return;
       }
       const { validUntil } = must(entry.record.facts, "content of what is within the horizon");
-      if (this.rules.isInTime(stamp, horizon, validUntil, this.limits.ttl)) {
+      if (this.rules.isInTime(timestamp, horizon, validUntil, this.limits.ttl)) {
         stillDue++;
         ripe.push(entry);
       } else departures.push({ entry, orderedUntil: undefined, newest: NONE, orderedBefore: undefined });

@@ -18,7 +18,7 @@ export function horizonOf(lanes: readonly LaneAdvance[], f: number, rules: Order
 /** What is due at the horizon of the tips, by ascending c. */
 export interface DueList {
   readonly length: number;
-  stampAt(place: number): bigint;
+  timestampAt(place: number): bigint;
   bytesAt(place: number): number;
 }
 
@@ -59,7 +59,7 @@ export function chooseHorizon(
     return { horizon: ofTips, due: list.length, full: false };
   }
   // The first stamp at which it is too much. What shares it with the last that fit stays out with it.
-  const tooMuchAt = list.stampAt(fits);
+  const tooMuchAt = list.timestampAt(fits);
   const least = parentHorizon + 1n;
   if (tooMuchAt > least) {
     return { horizon: tooMuchAt - 1n, due: countBelow(list, tooMuchAt), full: true };
@@ -67,12 +67,12 @@ export function chooseHorizon(
   return { horizon: least, due: countBelow(list, least + 1n), full: true };
 }
 
-function countBelow(list: DueList, stamp: bigint): number {
+function countBelow(list: DueList, timestamp: bigint): number {
   let low = 0;
   let high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (list.stampAt(middle) < stamp) low = middle + 1;
+    if (list.timestampAt(middle) < timestamp) low = middle + 1;
     else high = middle;
   }
   return low;

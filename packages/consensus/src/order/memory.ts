@@ -35,7 +35,7 @@ function liveLanes(
   return settled.lanes.map(({ lane, tip, head }) => {
     const live: LaneMemory["live"][number][] = [];
     for (let at = lane.oldest; at !== NONE; at = sightings.afterOf(at)) {
-      live.push({ txid: sightings.entryOf(at).record.txid, stamp: Nanos.of(sightings.stampOf(at)) });
+      live.push({ txid: sightings.entryOf(at).record.txid, timestamp: Nanos.of(sightings.timestampOf(at)) });
     }
     return { key: lane.key, tip, head, live, dead: isDead(lane.key) };
   });
@@ -68,7 +68,7 @@ export function fromMemory(parts: BookParts, table: TransactionTable, memory: Or
       key,
       lanes.map((it) => it.lane),
     );
-    for (const { txid, stamp } of live) parts.sightings.push(entryOf(txid), lane, stamp);
+    for (const { txid, timestamp } of live) parts.sightings.push(entryOf(txid), lane, timestamp);
     lanes.push({ lane, tip, head, counts: true, live: live.length });
   }
   for (const piece of memory.remembered) {

@@ -29,7 +29,7 @@ export interface OrderSetting {
   readonly rules?: OrderRules;
 }
 
-const STAMP_MAX = 0xffff_ffff_ffff_ffffn;
+const TIMESTAMP_MAX = 0xffff_ffff_ffff_ffffn;
 
 /**
  * The order: a function of the chain of cuts, and of nothing else (section 5 of the consensus design).
@@ -175,9 +175,9 @@ export class OrderBook {
     this.view.moveTo(point);
     const ignoredUpTo = this.rules.ignoredUpTo(point.horizon, this.limits.ttl);
     let count = 0;
-    for (const { records, stamps } of batches) {
+    for (const { records, timestamps } of batches) {
       records.forEach((record, i) => {
-        if (must(stamps[i], "stamp") <= ignoredUpTo) return;
+        if (must(timestamps[i], "timestamp") <= ignoredUpTo) return;
         const { entry } = record;
         if (entry === undefined || !this.view.isRemembered(entry, point.horizon)) count++;
       });
@@ -213,7 +213,7 @@ export class OrderBook {
     const { sightings, entries } = this.parts;
     const ignoredUpTo = this.rules.ignoredUpTo(point.horizon, this.limits.ttl);
     for (const { lane } of point.lanes) sightings.freeUpTo(lane, ignoredUpTo, entries);
-    for (const lane of this.leaving) sightings.freeUpTo(lane, STAMP_MAX, entries);
+    for (const lane of this.leaving) sightings.freeUpTo(lane, TIMESTAMP_MAX, entries);
     this.leaving = this.leaving.filter((lane) => lane.oldest !== NONE);
   }
 

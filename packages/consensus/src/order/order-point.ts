@@ -6,7 +6,7 @@ import type { Tip } from "../messages.ts";
 import type { TransactionRecord } from "../transactions.ts";
 
 /** Of a batch, what the order looks at. */
-export type SightedBatch = Pick<HeldBatch, "records" | "stamps">;
+export type SightedBatch = Pick<HeldBatch, "records" | "timestamps">;
 
 /** What a cut adds of one lane. */
 export interface LaneAdvance {

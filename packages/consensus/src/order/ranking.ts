@@ -2,15 +2,15 @@ import { compareBytes, concatBytes, type Hasher, must } from "@touchmark/core";
 import { type Entry, NONE } from "./entries.ts";
 import type { OrderRules } from "./rules.ts";
 import { LANE_IDS_MAX, type OrderLane, type SightingPool } from "./sighting-pool.ts";
-import { sortByStamp } from "./stamp-sort.ts";
+import { sortByTimestamp } from "./stamp-sort.ts";
 
 /** O-3: stands for a stamp that isn't there. */
-const NO_STAMP = 0xffff_ffff_ffff_ffffn;
+const NO_TIMESTAMP = 0xffff_ffff_ffff_ffffn;
 
 /** Transactions, each with its c at the same place. */
 export interface Ranked {
   readonly entries: readonly Entry[];
-  readonly stamps: BigUint64Array;
+  readonly timestamps: BigUint64Array;
 }
 
 /** One of several whose c is the same. */
@@ -57,21 +57,21 @@ export class Ranking {
 
   /** Those with a finite c. */
   rank(candidates: readonly Entry[]): Ranked {
-    const stamps = new BigUint64Array(candidates.length);
+    const timestamps = new BigUint64Array(candidates.length);
     const entries: Entry[] = [];
-    for (const entry of candidates) this.rankOne(entry, entries, stamps);
-    return { entries, stamps };
+    for (const entry of candidates) this.rankOne(entry, entries, timestamps);
+    return { entries, timestamps };
   }
 
-  private rankOne(entry: Entry, entries: Entry[], stamps: BigUint64Array): void {
+  private rankOne(entry: Entry, entries: Entry[], timestamps: BigUint64Array): void {
     const at = this.place(entry);
     if (at < 0) return;
-    stamps[entries.length] = must(this.sorted[at], "stamp");
+    timestamps[entries.length] = must(this.sorted[at], "timestamp");
     entries.push(entry);
   }
 
   /** O-1: c; none where too few lanes have stamped it. */
-  consensusStamp(entry: Entry): bigint | undefined {
+  consensusTimestamp(entry: Entry): bigint | undefined {
     const at = this.place(entry);
     return at < 0 ? undefined : this.sorted[at];
   }
@@ -79,58 +79,58 @@ export class Ranking {
   /** Where in `sorted` its c stands; -1 if it has none. */
   private place(entry: Entry): number {
     // No chain is longer than its uses, so most of what few lanes have seen is not even looked at.
-    if (this.rules.stampsBelow(entry.uses, this.f) >= entry.uses) return -1;
+    if (this.rules.timestampsBelow(entry.uses, this.f) >= entry.uses) return -1;
     this.gather(entry);
-    const at = this.rules.stampsBelow(this.present, this.f);
+    const at = this.rules.timestampsBelow(this.present, this.f);
     return at < this.present ? at : -1;
   }
 
   private gather(entry: Entry): void {
-    const { stamps, lanes, older } = this.sightings;
+    const { timestamps, lanes, older } = this.sightings;
     const look = ++this.look;
     this.present = 0;
     for (let at = entry.newest; at !== NONE; at = older[at] ?? NONE) {
       const lane = lanes[at] ?? 0;
-      const stamp = stamps[at] ?? NO_STAMP;
-      if (this.counts[lane] === 0 || stamp <= this.ignoredUpTo) continue;
+      const timestamp = timestamps[at] ?? NO_TIMESTAMP;
+      if (this.counts[lane] === 0 || timestamp <= this.ignoredUpTo) continue;
       // O-1: of two by one lane the smaller counts, which is the older one, for stamps of a lane increase.
-      if (this.lookOfLane[lane] === look) this.remove(this.ofLane[lane] ?? NO_STAMP);
+      if (this.lookOfLane[lane] === look) this.remove(this.ofLane[lane] ?? NO_TIMESTAMP);
       this.lookOfLane[lane] = look;
-      this.ofLane[lane] = stamp;
-      this.insert(stamp);
+      this.ofLane[lane] = timestamp;
+      this.insert(timestamp);
     }
   }
 
-  private insert(stamp: bigint): void {
+  private insert(timestamp: bigint): void {
     const { sorted } = this;
     let at = this.present++;
     while (at > 0) {
       const before = sorted[at - 1] ?? 0n;
-      if (before <= stamp) break;
+      if (before <= timestamp) break;
       sorted[at] = before;
       at--;
     }
-    sorted[at] = stamp;
+    sorted[at] = timestamp;
   }
 
-  private remove(stamp: bigint): void {
-    const at = this.sorted.indexOf(stamp);
+  private remove(timestamp: bigint): void {
+    const at = this.sorted.indexOf(timestamp);
     this.sorted.copyWithin(at, at + 1, this.present);
     this.present--;
   }
 
   /** O-3, as far as c decides: the indexes of `chosen`, by ascending c. */
-  byConsensusStamp(ranked: Ranked, chosen: Int32Array): Int32Array {
-    return sortByStamp(chosen, ranked.stamps);
+  byConsensusTimestamp(ranked: Ranked, chosen: Int32Array): Int32Array {
+    return sortByTimestamp(chosen, ranked.timestamps);
   }
 
   /** O-3: settles, in place, the order of those of the first `count` whose c is the same. */
   breakTies(ranked: Ranked, order: Int32Array, count: number, parentDigest: Uint8Array): void {
     let start = 0;
     while (start < count) {
-      const stamp = ranked.stamps[order[start] ?? 0];
+      const timestamp = ranked.timestamps[order[start] ?? 0];
       let end = start + 1;
-      while (end < count && ranked.stamps[order[end] ?? 0] === stamp) end++;
+      while (end < count && ranked.timestamps[order[end] ?? 0] === timestamp) end++;
       // One lane gives one stamp once, so no more than n share a c.
       if (end - start > 1) order.set(this.tieOrder(ranked, order.subarray(start, end), parentDigest), start);
       start = end;
@@ -140,28 +140,28 @@ export class Ranking {
   private tieOrder(ranked: Ranked, tied: Int32Array, parentDigest: Uint8Array): readonly number[] {
     const members = Array.from(tied, (index): Tied => {
       const entry = must(ranked.entries[index], "tied transaction");
-      return { index, entry, rest: this.stampsFromC(entry), salted: undefined };
+      return { index, entry, rest: this.timestampsFromC(entry), salted: undefined };
     });
     // O-3: only those whose stamps are all the same are worth a hash.
     const salted = (member: Tied): Uint8Array => {
       member.salted ??= this.hasher.sha256(concatBytes(parentDigest, member.entry.record.txid));
       return member.salted;
     };
-    members.sort((a, b) => compareStamps(a.rest, b.rest) || compareBytes(salted(a), salted(b)));
+    members.sort((a, b) => compareTimestamps(a.rest, b.rest) || compareBytes(salted(a), salted(b)));
     return members.map(({ index }) => index);
   }
 
   /** O-3: the list that a transaction is sorted by. */
-  private stampsFromC(entry: Entry): BigUint64Array {
+  private timestampsFromC(entry: Entry): BigUint64Array {
     const at = this.place(entry);
     return this.sorted.slice(at, this.present);
   }
 }
 
-function compareStamps(a: BigUint64Array, b: BigUint64Array): number {
+function compareTimestamps(a: BigUint64Array, b: BigUint64Array): number {
   const longer = Math.max(a.length, b.length);
   for (let i = 0; i < longer; i++) {
-    const [x, y] = [a[i] ?? NO_STAMP, b[i] ?? NO_STAMP];
+    const [x, y] = [a[i] ?? NO_TIMESTAMP, b[i] ?? NO_TIMESTAMP];
     if (x !== y) return x < y ? -1 : 1;
   }
   return 0;

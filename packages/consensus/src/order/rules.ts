@@ -7,7 +7,7 @@ export interface OrderRules {
    * O-1: how many of a transaction's stamps, ascending, come before the one that is c. Where there are not
    * more than that many, c is +∞.
    */
-  stampsBelow(present: number, f: number): number;
+  timestampsBelow(present: number, f: number): number;
   /** O-2: stamps up to here are ignored. */
   ignoredUpTo(parentHorizon: bigint, ttl: bigint): bigint;
   /** O-2: whether a transaction whose c is within the horizon may be ordered. */
@@ -32,7 +32,7 @@ function later(a: bigint, b: bigint): bigint {
 
 export const FAIR_ORDER: OrderRules = {
   // O-1: f lanes may lie about any stamp, so the f smallest prove nothing.
-  stampsBelow: (_present, f) => f,
+  timestampsBelow: (_present, f) => f,
   // O-2: near the genesis time nothing is that old yet.
   ignoredUpTo: (parentHorizon, ttl) => (parentHorizon > ttl ? parentHorizon - ttl : 0n),
   // O-2: the first clause makes "expired" definite: once the horizon is there, no late stamp brings it back.

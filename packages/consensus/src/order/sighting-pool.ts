@@ -31,7 +31,7 @@ export class OrderLane {
  * transactions would cost its full width for each junk id that one faulty lane names.
  */
 export class SightingPool {
-  stamps = new BigUint64Array(FIRST_CAPACITY);
+  timestamps = new BigUint64Array(FIRST_CAPACITY);
   /** The lane's id. */
   lanes = new Uint8Array(FIRST_CAPACITY);
   /** The next older one of the same transaction; of a free place, the next free one. */
@@ -45,8 +45,8 @@ export class SightingPool {
   private firstFree = NONE;
   private used = 0;
 
-  stampOf(at: number): bigint {
-    return must(this.stamps[at], "stamp");
+  timestampOf(at: number): bigint {
+    return must(this.timestamps[at], "timestamp");
   }
 
   olderOf(at: number): number {
@@ -76,12 +76,15 @@ export class SightingPool {
   }
 
   /** A new sighting, the newest of its lane and of its transaction. */
-  push(entry: Entry, lane: OrderLane, stamp: bigint): void {
+  push(entry: Entry, lane: OrderLane, timestamp: bigint): void {
     const at = this.place();
     const before = lane.newest;
     // S-1: whoever holds a lane's batches has checked this; that old sightings end first hangs on it.
-    assert(before === NONE || stamp > this.stampOf(before), "S-1: stamps of a lane strictly increase");
-    this.stamps[at] = stamp;
+    assert(
+      before === NONE || timestamp > this.timestampOf(before),
+      "S-1: stamps of a lane strictly increase",
+    );
+    this.timestamps[at] = timestamp;
     this.lanes[at] = lane.id;
     this.gone[at] = 0;
     this.entries[at] = entry;
@@ -101,23 +104,23 @@ export class SightingPool {
       this.firstFree = this.olderOf(free);
       return free;
     }
-    if (this.used === this.stamps.length) this.grow();
+    if (this.used === this.timestamps.length) this.grow();
     return this.used++;
   }
 
   private grow(): void {
-    const capacity = 2 * this.stamps.length;
+    const capacity = 2 * this.timestamps.length;
     const wider = (column: Int32Array): Int32Array<ArrayBuffer> => {
       const copy = new Int32Array(capacity);
       copy.set(column);
       return copy;
     };
-    const stamps = new BigUint64Array(capacity);
-    stamps.set(this.stamps);
+    const timestamps = new BigUint64Array(capacity);
+    timestamps.set(this.timestamps);
     const [lanes, gone] = [new Uint8Array(capacity), new Uint8Array(capacity)];
     lanes.set(this.lanes);
     gone.set(this.gone);
-    this.stamps = stamps;
+    this.timestamps = timestamps;
     this.lanes = lanes;
     this.gone = gone;
     this.older = wider(this.older);
@@ -151,7 +154,7 @@ export class SightingPool {
   markGone(newest: number, live: Int32Array, ignoredUpTo: bigint): void {
     for (let at = newest; at !== NONE; at = this.olderOf(at)) {
       this.gone[at] = 1;
-      if (this.stampOf(at) <= ignoredUpTo) continue;
+      if (this.timestampOf(at) <= ignoredUpTo) continue;
       const lane = this.lanes[at] ?? 0;
       live[lane] = (live[lane] ?? 0) - 1;
     }
@@ -165,9 +168,9 @@ export class SightingPool {
   countBetween(lane: OrderLane, from: bigint, to: bigint): number {
     let count = 0;
     for (let at = lane.oldest; at !== NONE; at = this.afterOf(at)) {
-      const stamp = this.stampOf(at);
-      if (stamp > to) break;
-      if (stamp > from && !this.isGone(at)) count++;
+      const timestamp = this.timestampOf(at);
+      if (timestamp > to) break;
+      if (timestamp > from && !this.isGone(at)) count++;
     }
     return count;
   }
@@ -188,9 +191,9 @@ export class SightingPool {
    * Lets go of the lane's sightings up to a stamp. What is gone at some point in view stays: it hangs in a
    * chain of that point, and goes with it when the point settles, or here, later, when the point is dropped.
    */
-  freeUpTo(lane: OrderLane, stamp: bigint, entries: Entries): void {
+  freeUpTo(lane: OrderLane, timestamp: bigint, entries: Entries): void {
     let at = lane.oldest;
-    while (at !== NONE && this.stampOf(at) <= stamp) {
+    while (at !== NONE && this.timestampOf(at) <= timestamp) {
       const after = this.afterOf(at);
       if (!this.isGone(at)) {
         const entry = this.entryOf(at);

@@ -6,27 +6,27 @@ const RUN = 8;
  * bottom. The language's own sort calls back for each comparison, which costs more than all else in a merge
  * of lanes.
  */
-export function sortByStamp(indexes: Int32Array, stamps: BigUint64Array): Int32Array {
+export function sortByTimestamp(indexes: Int32Array, timestamps: BigUint64Array): Int32Array {
   let from = indexes.slice();
   for (let start = 0; start < from.length; start += RUN) {
-    insertRun(from, stamps, start, Math.min(start + RUN, from.length));
+    insertRun(from, timestamps, start, Math.min(start + RUN, from.length));
   }
   let to = new Int32Array(from.length);
   for (let width = RUN; width < from.length; width *= 2) {
     for (let start = 0; start < from.length; start += 2 * width) {
-      mergeRuns(from, to, stamps, start, width);
+      mergeRuns(from, to, timestamps, start, width);
     }
     [from, to] = [to, from];
   }
   return from;
 }
 
-function insertRun(indexes: Int32Array, stamps: BigUint64Array, start: number, end: number): void {
+function insertRun(indexes: Int32Array, timestamps: BigUint64Array, start: number, end: number): void {
   for (let i = start + 1; i < end; i++) {
     const index = indexes[i] ?? 0;
-    const stamp = stamps[index] ?? 0n;
+    const timestamp = timestamps[index] ?? 0n;
     let at = i;
-    while (at > start && (stamps[indexes[at - 1] ?? 0] ?? 0n) > stamp) {
+    while (at > start && (timestamps[indexes[at - 1] ?? 0] ?? 0n) > timestamp) {
       indexes[at] = indexes[at - 1] ?? 0;
       at--;
     }
@@ -37,7 +37,7 @@ function insertRun(indexes: Int32Array, stamps: BigUint64Array, start: number, e
 function mergeRuns(
   from: Int32Array,
   to: Int32Array,
-  stamps: BigUint64Array,
+  timestamps: BigUint64Array,
   start: number,
   width: number,
 ): void {
@@ -47,7 +47,7 @@ function mergeRuns(
   for (let at = start; at < end; at++) {
     const a = from[left] ?? 0;
     const b = from[right] ?? 0;
-    const takesLeft = right >= end || (left < middle && (stamps[a] ?? 0n) <= (stamps[b] ?? 0n));
+    const takesLeft = right >= end || (left < middle && (timestamps[a] ?? 0n) <= (timestamps[b] ?? 0n));
     to[at] = takesLeft ? a : b;
     if (takesLeft) left++;
     else right++;

@@ -112,24 +112,24 @@ export class View {
 
   // Loops of many rounds in a call that comes once for each cut are compiled late and left again: what they
   // do stands in calls of their own, here and in all of `order`.
-  private enterBatch(step: LaneStep, { records, stamps }: SightedBatch, pass: Pass): void {
+  private enterBatch(step: LaneStep, { records, timestamps }: SightedBatch, pass: Pass): void {
     for (let i = 0; i < records.length; i++) {
       // O-2: what is ignored now is ignored in every later cut.
-      if ((stamps[i] ?? 0n) > pass.ignoredUpTo)
-        this.enterOne(step, must(records[i], "record"), stamps, i, pass);
+      if ((timestamps[i] ?? 0n) > pass.ignoredUpTo)
+        this.enterOne(step, must(records[i], "record"), timestamps, i, pass);
     }
   }
 
   private enterOne(
     step: LaneStep,
     record: TransactionRecord,
-    stamps: BigUint64Array,
+    timestamps: BigUint64Array,
     index: number,
     pass: Pass,
   ): void {
     const entry = this.entries.at(record);
     if (this.isRemembered(entry, pass.horizon)) return;
-    this.sightings.push(entry, step.lane, must(stamps[index], "stamp"));
+    this.sightings.push(entry, step.lane, must(timestamps[index], "timestamp"));
     step.added++;
     if (entry.seenBy === pass.visit) return;
     entry.seenBy = pass.visit;

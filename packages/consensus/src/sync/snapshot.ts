@@ -30,7 +30,7 @@ export class SnapshotMaker {
     const { epoch, height, digest, blockHash, horizon, lastTime } = order;
     const pieces: Piece[] = [];
     const lanes = order.lanes.map(({ key, tip, head, dead, live }) => {
-      const entries = live.map(({ txid, stamp }) => ({ txid, at: stamp }));
+      const entries = live.map(({ txid, timestamp }) => ({ txid, at: timestamp }));
       const ofLane: Piece[] = [];
       for (let at = 0; at < entries.length; at += PIECE_ENTRIES_MAX) {
         ofLane.push(entries.slice(at, at + PIECE_ENTRIES_MAX));
@@ -74,7 +74,7 @@ function memoryOf(manifest: Manifest, pieces: readonly Piece[]): ChainMemory {
   let next = 0;
   const take = (): Piece => must(pieces[next++], "piece");
   const lanes = manifest.lanes.map(({ key, tip, head, dead, pieces: digests }) => {
-    const live = digests.flatMap(() => take().map(({ txid, at }) => ({ txid, stamp: at })));
+    const live = digests.flatMap(() => take().map(({ txid, at }) => ({ txid, timestamp: at })));
     return { key, tip, head, dead, live };
   });
   const remembered = manifest.remembered.map(() => take().map(({ txid, at }) => ({ txid, validUntil: at })));

@@ -45,7 +45,7 @@ class Model {
   }
 
   /** S-1: when content is whole there. */
-  private stamp({ at, entry }: Arrival, lane: number): bigint {
+  private timestamp({ at, entry }: Arrival, lane: number): bigint {
     return lane === entry ? at : at + this.setting.md;
   }
 
@@ -71,8 +71,8 @@ class Model {
     return this.arrivals.flatMap((arrival, i) => {
       if (done.has(i)) return [];
       const covered = heads.flatMap((head, lane) => {
-        const stamp = this.stamp(arrival, lane);
-        return stamp <= head ? [stamp] : [];
+        const timestamp = this.timestamp(arrival, lane);
+        return timestamp <= head ? [timestamp] : [];
       });
       const c = nth(covered, f);
       return c !== undefined && c <= horizon ? [i] : [];

@@ -92,8 +92,8 @@ describe("linking", () => {
     const place = placeOf(first);
     const wrongSeq = batchOf(world.signer, { seq: 2, digest: place.digest }, 200);
     const headStands = batchOf(world.signer, place, 100);
-    const stampTooLow = batchOf(world.signer, place, 200, [["b", 100]]);
-    for (const batch of [wrongSeq, headStands, stampTooLow])
+    const timestampTooLow = batchOf(world.signer, place, 200, [["b", 100]]);
+    for (const batch of [wrongSeq, headStands, timestampTooLow])
       expect(world.add(batch)).toEqual({ kind: "invalid", why: "DOES_NOT_FOLLOW" });
     expect(world.lane.newest.seq).toBe(1);
     expect(world.add(batchOf(world.signer, place, 200, [["b", 101]])).kind).toBe("held");

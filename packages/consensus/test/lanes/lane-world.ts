@@ -41,7 +41,7 @@ export function batchOf(
   signer: core.Signer,
   prev: Place,
   head: number,
-  sightings: readonly (readonly [name: string | number, stamp: number])[] = [],
+  sightings: readonly (readonly [name: string | number, timestamp: number])[] = [],
   epoch = EPOCH,
 ): LaneBatch {
   const body = {
@@ -50,7 +50,9 @@ export function batchOf(
     seq: core.Seq.of(prev.seq + 1),
     prev: prev.digest,
     head: at(head),
-    sightings: sightings.map(([name, stamp]): Sighting => ({ txid: txidOf(name), stamp: at(stamp) })),
+    sightings: sightings.map(
+      ([name, timestamp]): Sighting => ({ txid: txidOf(name), timestamp: at(timestamp) }),
+    ),
   };
   return { ...body, signature: signer.sign(batchDigest(CHAIN, body)) };
 }
@@ -110,11 +112,11 @@ export function brokenPromises(batches: readonly LaneBatch[], genesis: bigint = 
     if (batch.seq !== seq + 1) broken.push(`seq ${batch.seq} after ${seq}`);
     if (core.bytesToHex(batch.prev) !== core.bytesToHex(prev)) broken.push(`prev of ${batch.seq}`);
     if (batch.head <= head) broken.push(`head of ${batch.seq} does not rise`);
-    for (const { stamp } of batch.sightings) {
-      if (stamp <= last) broken.push(`stamp ${stamp} of ${batch.seq} is not past ${last}`);
-      if (stamp <= head) broken.push(`stamp ${stamp} of ${batch.seq} was promised not to come`);
-      if (stamp > batch.head) broken.push(`stamp ${stamp} of ${batch.seq} is past its head`);
-      last = stamp;
+    for (const { timestamp } of batch.sightings) {
+      if (timestamp <= last) broken.push(`stamp ${timestamp} of ${batch.seq} is not past ${last}`);
+      if (timestamp <= head) broken.push(`stamp ${timestamp} of ${batch.seq} was promised not to come`);
+      if (timestamp > batch.head) broken.push(`stamp ${timestamp} of ${batch.seq} is past its head`);
+      last = timestamp;
     }
     [seq, head, prev] = [batch.seq, batch.head, placeOf(batch).digest];
   }

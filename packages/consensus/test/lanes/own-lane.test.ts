@@ -24,9 +24,9 @@ class Rig {
 
   /** Verification of what arrived came out good. */
   good(ref: number): core.Nanos | undefined {
-    const stamp = this.lane.judged(ref);
-    if (stamp !== undefined) this.lane.sight(this.table.use(txidOf(this.names++)), stamp);
-    return stamp;
+    const timestamp = this.lane.judged(ref);
+    if (timestamp !== undefined) this.lane.sight(this.table.use(txidOf(this.names++)), timestamp);
+    return timestamp;
   }
 
   seal(now: bigint | number, foreignHead: core.Nanos = NOWHERE): LaneBatch | undefined {
@@ -36,26 +36,26 @@ class Rig {
   }
 }
 
-const stampsOf = (batch: LaneBatch | undefined): bigint[] =>
-  batch?.sightings.map(({ stamp }) => stamp - T0) ?? [];
+const timestampsOf = (batch: LaneBatch | undefined): bigint[] =>
+  batch?.sightings.map(({ timestamp }) => timestamp - T0) ?? [];
 
-describe("stamps", () => {
+describe("timestamps", () => {
   test("S-1 a stamp is the time of arrival, and strictly rises while the clock stands or goes back", () => {
     const { lane } = new Rig();
-    const stamps = [100, 100, 100, 40, 7, 103, 104].map((now) => lane.stamp(at(now)) - T0);
-    expect(stamps).toEqual([100n, 101n, 102n, 103n, 104n, 105n, 106n]);
-    expect(lane.stamp(at(5_000)) - T0).toBe(5_000n);
+    const timestamps = [100, 100, 100, 40, 7, 103, 104].map((now) => lane.timestamp(at(now)) - T0);
+    expect(timestamps).toEqual([100n, 101n, 102n, 103n, 104n, 105n, 106n]);
+    expect(lane.timestamp(at(5_000)) - T0).toBe(5_000n);
   });
 
   test("S-1 the first stamp is past the genesis time, whatever the clock says", () => {
     const { lane } = new Rig();
-    expect(lane.stamp(core.Nanos.of(0n))).toBe(T0 + 1n);
+    expect(lane.timestamp(core.Nanos.of(0n))).toBe(T0 + 1n);
   });
 
   test("S-1 no stamp comes at or below a head that was promised, foreign heads included", () => {
     const rig = new Rig();
     expect(rig.seal(10, at(900))?.head).toBe(at(900));
-    expect(rig.lane.stamp(at(20))).toBe(at(901));
+    expect(rig.lane.timestamp(at(20))).toBe(at(901));
   });
 });
 
@@ -67,12 +67,12 @@ describe("promises", () => {
     rig.good(2);
     expect(rig.lane.hasSightings).toBe(false);
     const first = rig.seal(300);
-    expect([first?.head, stampsOf(first)]).toEqual([at(99), []]);
+    expect([first?.head, timestampsOf(first)]).toEqual([at(99), []]);
     // Nothing more can be promised before the verdict on the first.
     expect(rig.seal(400)).toBe(undefined);
     rig.good(1);
     const second = rig.seal(500);
-    expect([second?.head, stampsOf(second)]).toEqual([at(500), [100n, 200n]]);
+    expect([second?.head, timestampsOf(second)]).toEqual([at(500), [100n, 200n]]);
     expect(brokenPromises(rig.batches)).toEqual([]);
   });
 
@@ -80,7 +80,7 @@ describe("promises", () => {
     const rig = new Rig();
     for (let ref = 0; ref < 6; ref++) rig.lane.arrived(ref, at(10 * (ref + 1)));
     for (const ref of [3, 0, 5, 1, 4, 2]) rig.good(ref);
-    expect(stampsOf(rig.seal(100))).toEqual([10n, 20n, 30n, 40n, 50n, 60n]);
+    expect(timestampsOf(rig.seal(100))).toEqual([10n, 20n, 30n, 40n, 50n, 60n]);
   });
 
   test("S-1 what was refused holds nothing back and is never sighted", () => {
@@ -90,7 +90,7 @@ describe("promises", () => {
     rig.good(2);
     expect(rig.lane.judged(1)).toBe(at(10));
     expect(rig.lane.judged(1)).toBe(undefined);
-    expect(stampsOf(rig.seal(30))).toEqual([20n]);
+    expect(timestampsOf(rig.seal(30))).toEqual([20n]);
   });
 
   test("S-1 what is unverified for longer than the verify hold is dropped, and counts as never held", () => {
@@ -123,11 +123,11 @@ describe("promises", () => {
       expect(rig.lane.isFull).toBe(ref > 2);
       rig.good(ref);
     }
-    expect(stampsOf(rig.seal(100))).toEqual([10n, 11n, 12n]);
+    expect(timestampsOf(rig.seal(100))).toEqual([10n, 11n, 12n]);
     expect(rig.batches[0]?.head).toBe(at(12));
-    expect(stampsOf(rig.seal(100))).toEqual([13n, 14n, 15n]);
+    expect(timestampsOf(rig.seal(100))).toEqual([13n, 14n, 15n]);
     expect(rig.lane.isFull).toBe(false);
-    expect(stampsOf(rig.seal(100))).toEqual([16n, 17n]);
+    expect(timestampsOf(rig.seal(100))).toEqual([16n, 17n]);
     expect(rig.batches[2]?.head).toBe(at(100));
     expect(brokenPromises(rig.batches)).toEqual([]);
   });

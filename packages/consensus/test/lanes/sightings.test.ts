@@ -22,7 +22,7 @@ describe("what is sighted", () => {
     const rig = new Rig().to(3n * MS);
     rig.arrive("a");
     rig.to(4n * MS);
-    expect(rig.batches[0]?.sightings[0]?.stamp).toBe(at(3n * MS));
+    expect(rig.batches[0]?.sightings[0]?.timestamp).toBe(at(3n * MS));
     expect(rig.effects.map((it) => it.kind)).toContain("persist");
   });
 
@@ -74,8 +74,8 @@ describe("what is sighted", () => {
     rig.carried(2, "poor");
     rig.to(40n * MS);
     expect(rig.has("poor")).toBe(true);
-    const stamp = rig.batches.flatMap((it) => it.sightings)[0]?.stamp ?? 0n;
-    expect(stamp).toBeGreaterThanOrEqual(at(20n * MS));
+    const timestamp = rig.batches.flatMap((it) => it.sightings)[0]?.timestamp ?? 0n;
+    expect(timestamp).toBeGreaterThanOrEqual(at(20n * MS));
   });
 
   test("S-2 and once its final state accepts the sender", () => {

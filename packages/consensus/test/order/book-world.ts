@@ -34,14 +34,14 @@ export function txidOf(hex: string): ReturnType<typeof toTxid> {
 
 export interface PlainSighting {
   readonly txid: string;
-  readonly stamp: bigint;
+  readonly timestamp: bigint;
 }
 
 /** A batch as the order sees it; its records have one more use each. */
 export function toBatch(table: TransactionTable, sightings: readonly PlainSighting[]): SightedBatch {
   return {
     records: sightings.map(({ txid }) => table.use(txidOf(txid))),
-    stamps: BigUint64Array.from(sightings, ({ stamp }) => stamp),
+    timestamps: BigUint64Array.from(sightings, ({ timestamp }) => timestamp),
   };
 }
 
@@ -60,7 +60,9 @@ export function toAdvance(
   batches: readonly SightedBatch[],
   counts = true,
 ): LaneAdvance {
-  const told = batches.map(({ records, stamps }) => `${records.map((it) => bytesToHex(it.txid))} ${stamps}`);
+  const told = batches.map(
+    ({ records, timestamps }) => `${records.map((it) => bytesToHex(it.txid))} ${timestamps}`,
+  );
   const tip = { seq: Seq.of(seq), digest: toDigest(named(`${name}/${seq}/${head}/${told}`)) };
   return { key: keyOf(name), tip, head: Nanos.of(head), batches, counts };
 }

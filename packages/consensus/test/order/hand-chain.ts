@@ -24,7 +24,7 @@ export interface HandLimits {
 /** What a cut adds of a lane: its new head, and what it has seen since, ascending. */
 export interface Said {
   readonly head: bigint;
-  readonly sees?: readonly (readonly [transaction: string, stamp: bigint])[];
+  readonly sees?: readonly (readonly [transaction: string, timestamp: bigint])[];
   /** True where nothing is said. */
   readonly counts?: boolean;
 }
@@ -111,7 +111,10 @@ export class HandChain {
       parentDigest: before.digest,
       f: Math.floor((counting - 1) / 3),
       lanes: [...lanes].map(([name, { seq, head, counts }]) => {
-        const sees = (cut.lanes[name]?.sees ?? []).map(([it, stamp]) => ({ txid: this.txid(it), stamp }));
+        const sees = (cut.lanes[name]?.sees ?? []).map(([it, timestamp]) => ({
+          txid: this.txid(it),
+          timestamp,
+        }));
         return toAdvance(name, seq, head, sees.length > 0 ? [toBatch(this.table, sees)] : [], counts);
       }),
     });

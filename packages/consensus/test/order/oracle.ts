@@ -9,7 +9,7 @@ import { createHash } from "node:crypto";
  */
 interface OracleSighting {
   readonly txid: string;
-  readonly stamp: bigint;
+  readonly timestamp: bigint;
 }
 
 interface OracleLane {
@@ -76,7 +76,7 @@ export type OracleAnswer =
   | { readonly kind: "rejected" }
   | { readonly kind: "missing"; readonly txids: readonly string[] };
 
-const MISSING_STAMP = 2n ** 64n - 1n;
+const MISSING_TIMESTAMP = 2n ** 64n - 1n;
 
 interface Held extends OracleSighting {
   readonly lane: string;
@@ -94,13 +94,13 @@ function subtract(a: bigint, b: bigint): bigint {
 }
 
 /** O-1, the sorted list; O-2, what is ignored. */
-function stampsOf(txid: string, held: readonly Held[], cut: OracleCut, ignoredUpTo: bigint): bigint[] {
+function timestampsOf(txid: string, held: readonly Held[], cut: OracleCut, ignoredUpTo: bigint): bigint[] {
   const list: bigint[] = [];
   for (const lane of cut.lanes) {
     if (!lane.counts) continue;
     const own = held
-      .filter((it) => it.lane === lane.name && it.txid === txid && it.stamp > ignoredUpTo)
-      .map((it) => it.stamp);
+      .filter((it) => it.lane === lane.name && it.txid === txid && it.timestamp > ignoredUpTo)
+      .map((it) => it.timestamp);
     if (own.length > 0) list.push(own.reduce((a, b) => (a < b ? a : b)));
   }
   return list.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
@@ -117,7 +117,7 @@ function salt(parentDigest: Uint8Array, txid: string): string {
 
 interface Candidate {
   readonly txid: string;
-  readonly stamps: readonly bigint[];
+  readonly timestamps: readonly bigint[];
   readonly c: bigint;
   readonly facts: OracleFacts | undefined;
 }
@@ -126,7 +126,7 @@ function byFairOrder(cut: OracleCut): (a: Candidate, b: Candidate) => number {
   const n = cut.lanes.length;
   return (a, b) => {
     for (let i = cut.f; i < n; i++) {
-      const [x, y] = [a.stamps[i] ?? MISSING_STAMP, b.stamps[i] ?? MISSING_STAMP];
+      const [x, y] = [a.timestamps[i] ?? MISSING_TIMESTAMP, b.timestamps[i] ?? MISSING_TIMESTAMP];
       if (x !== y) return x < y ? -1 : 1;
     }
     return salt(cut.parentDigest, a.txid) < salt(cut.parentDigest, b.txid) ? -1 : 1;
@@ -171,9 +171,9 @@ function addSightings(state: State, cut: OracleCut, world: OracleWorld): void {
   // E-1: a lane that has left counts no more, nor if it comes back.
   state.held = state.held.filter((it) => cut.lanes.some((lane) => lane.name === it.lane));
   for (const lane of cut.lanes) {
-    for (const { txid, stamp } of lane.sightings) {
-      if (stamp <= ignoredUpTo || state.remembered.some((it) => it.txid === txid)) continue;
-      state.held.push({ lane: lane.name, txid, stamp });
+    for (const { txid, timestamp } of lane.sightings) {
+      if (timestamp <= ignoredUpTo || state.remembered.some((it) => it.txid === txid)) continue;
+      state.held.push({ lane: lane.name, txid, timestamp });
     }
   }
 }
@@ -182,10 +182,10 @@ function addSightings(state: State, cut: OracleCut, world: OracleWorld): void {
 function keep(state: State, cut: OracleCut, world: OracleWorld): number {
   const { ttl } = world.limits;
   const ignoredUpTo = subtract(state.horizon, ttl);
-  state.held = state.held.filter((it) => it.stamp > ignoredUpTo);
+  state.held = state.held.filter((it) => it.timestamp > ignoredUpTo);
   let stillDue = 0;
   for (const txid of new Set(state.held.map((it) => it.txid))) {
-    const c = stampsOf(txid, state.held, cut, ignoredUpTo)[cut.f];
+    const c = timestampsOf(txid, state.held, cut, ignoredUpTo)[cut.f];
     if (c === undefined || c > state.horizon) continue;
     const facts = world.facts(txid);
     if (facts === undefined) throw new Error("the oracle lacks content within the horizon");
@@ -210,9 +210,9 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleAnswe
   const liveCounts = cut.lanes.map((lane) => state.held.filter((it) => it.lane === lane.name).length);
   const candidates: Candidate[] = [];
   for (const txid of new Set(state.held.map((it) => it.txid))) {
-    const stamps = stampsOf(txid, state.held, cut, ignoredUpTo);
-    const c = stamps[cut.f];
-    if (c !== undefined && c <= ofTips) candidates.push({ txid, stamps, c, facts: world.facts(txid) });
+    const timestamps = timestampsOf(txid, state.held, cut, ignoredUpTo);
+    const c = timestamps[cut.f];
+    if (c !== undefined && c <= ofTips) candidates.push({ txid, timestamps, c, facts: world.facts(txid) });
   }
   const due = candidates.filter(
     ({ c, facts }) => facts !== undefined && isInTime(c, parentHorizon, facts.validUntil, world.limits.ttl),
@@ -248,8 +248,8 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleAnswe
     live: cut.lanes.map((lane) =>
       state.held
         .filter((it) => it.lane === lane.name)
-        .map(({ txid, stamp }) => ({ txid, stamp }))
-        .sort((a, b) => (a.stamp < b.stamp ? -1 : 1)),
+        .map(({ txid, timestamp }) => ({ txid, timestamp }))
+        .sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1)),
     ),
     remembered: state.remembered.map((it) => ({ ...it })),
   };

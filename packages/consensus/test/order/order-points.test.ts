@@ -9,16 +9,16 @@ import { everyone, HandChain, type HandCut } from "./hand-chain.ts";
 function drawCuts(prng: Prng, lanes: number, cuts: number, names: readonly string[]): readonly HandCut[] {
   const plans = Array.from({ length: lanes }, () =>
     names
-      .map((name) => ({ name, stamp: BigInt(1 + prng.below(cuts * 10)) }))
-      .sort((a, b) => (a.stamp < b.stamp ? -1 : 1))
-      .filter(({ stamp }, i, all) => i === 0 || stamp !== all[i - 1]?.stamp),
+      .map((name) => ({ name, timestamp: BigInt(1 + prng.below(cuts * 10)) }))
+      .sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1))
+      .filter(({ timestamp }, i, all) => i === 0 || timestamp !== all[i - 1]?.timestamp),
   );
   return Array.from({ length: cuts }, (_, cut) => {
     const [from, head] = [BigInt(cut * 10), BigInt((cut + 1) * 10)];
     return everyone(lanes, head, (lane) =>
       must(plans[lane], "plan")
-        .filter(({ stamp }) => stamp > from && stamp <= head)
-        .map(({ name, stamp }) => [name, stamp] as const),
+        .filter(({ timestamp }) => timestamp > from && timestamp <= head)
+        .map(({ name, timestamp }) => [name, timestamp] as const),
     );
   });
 }
@@ -255,7 +255,7 @@ test("C-3 what a batch would add to the live sightings of its lane can be asked 
     ["C", 17n],
   ]);
   const record = (name: string) => chain.table.use(chain.idOf(name));
-  const batch = { records: ["A", "B", "C"].map(record), stamps: BigUint64Array.of(15n, 16n, 17n) };
+  const batch = { records: ["A", "B", "C"].map(record), timestamps: BigUint64Array.of(15n, 16n, 17n) };
   expect(chain.book.countLive(chain.book.settled, [batch])).toBe(2);
   for (const name of ["B", "C"]) chain.content(name, 90n);
   expect(chain.extend(chain.book.settled, cut).liveCounts).toEqual([2]);

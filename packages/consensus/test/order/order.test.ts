@@ -10,8 +10,8 @@ test("O-1 c is the (f+1)-th smallest stamp, for every set of 1 to 31 lanes", () 
     const f = Math.floor((n - 1) / 3);
     const chain = new HandChain(n);
     chain.content("A", 900n);
-    const stamps = prng.shuffle(Array.from({ length: n }, (_, i) => BigInt(10 * (i + 1))));
-    const point = chain.deliver(everyone(n, 500n, (lane) => [["A", stamps[lane] ?? 0n]]));
+    const timestamps = prng.shuffle(Array.from({ length: n }, (_, i) => BigInt(10 * (i + 1))));
+    const point = chain.deliver(everyone(n, 500n, (lane) => [["A", timestamps[lane] ?? 0n]]));
     expect(chain.block(point)).toEqual([`A@${10 * (f + 1)}`]);
   }
 });
@@ -92,7 +92,7 @@ test("O-2 a late transaction is ordered while the parent's horizon is below its 
 });
 
 test("O-2 stamps up to the parent's T − TTL are ignored", () => {
-  for (const [stamp, block] of [
+  for (const [timestamp, block] of [
     [51n, ["A@151"]],
     [50n, []],
   ] as const) {
@@ -104,7 +104,7 @@ test("O-2 stamps up to the parent's T − TTL are ignored", () => {
     const point = chain.deliver({
       lanes: {
         ...everyone(4, 160n, (lane) => (lane === 1 ? [["A", 151n]] : [])).lanes,
-        "lane 0": { head: 160n, sees: [["A", stamp]] },
+        "lane 0": { head: 160n, sees: [["A", timestamp]] },
       },
     });
     expect(point.liveCounts).toEqual([block.length, 1, 0, 0]);
@@ -234,7 +234,7 @@ test("O-3 equal c: by the later stamps, a missing one last, and then by the hash
 test("O-4 times strictly increase along the chain, and stay behind nothing that was ordered before", () => {
   const chain = new HandChain(4);
   for (const name of ["A", "B", "C"]) chain.content(name, 500n);
-  const all = (name: string, stamp: bigint) => [[name, stamp]] as const;
+  const all = (name: string, timestamp: bigint) => [[name, timestamp]] as const;
   const one = chain.deliver(everyone(4, 40n, (lane) => (lane < 2 ? [["A", 40n]] : [["B", 40n]])));
   expect(chain.block(one).map((it) => it.slice(1))).toEqual(["@40", "@41"]);
   expect([one.horizon, one.lastTime, one.timersUntil]).toEqual([40n, 41n, 41n]);

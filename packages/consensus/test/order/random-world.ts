@@ -267,8 +267,8 @@ export class RandomWorld {
     const count = Math.min(span, prng.between(0, this.shape.burst));
     const offsets = new Set<number>();
     while (offsets.size < count) offsets.add(prng.below(span));
-    const stamps = [...offsets].sort((a, b) => b - a).map((offset) => head - BigInt(offset));
-    const all = stamps.map((stamp) => ({ txid: this.pickTxid(stamp), stamp }));
+    const timestamps = [...offsets].sort((a, b) => b - a).map((offset) => head - BigInt(offset));
+    const all = timestamps.map((timestamp) => ({ txid: this.pickTxid(timestamp), timestamp }));
     const sightings = this.isFaulty(lane) ? all : all.filter((it) => this.isProper(it, already));
     const split = prng.below(sightings.length + 1);
     return {
@@ -286,9 +286,9 @@ export class RandomWorld {
   }
 
   /** S-2 (a) */
-  private isProper({ txid, stamp }: PlainSighting, already: Set<string>): boolean {
+  private isProper({ txid, timestamp }: PlainSighting, already: Set<string>): boolean {
     const { validUntil } = must(this.all.get(txid), "transaction");
-    if (already.has(txid) || validUntil <= stamp || validUntil > stamp + this.shape.ttl) return false;
+    if (already.has(txid) || validUntil <= timestamp || validUntil > timestamp + this.shape.ttl) return false;
     already.add(txid);
     return true;
   }
@@ -452,7 +452,7 @@ export class RandomWorld {
     const answer = this.oracle(this.root.history);
     if (answer.kind !== "block" || this.shape.keepsS2 === true) return;
     const live = memory.lanes.map((lane) =>
-      lane.live.map(({ txid, stamp }) => ({ txid: bytesToHex(txid), stamp })),
+      lane.live.map(({ txid, timestamp }) => ({ txid: bytesToHex(txid), timestamp })),
     );
     // Y-1: a piece stays whole until the last of it is forgotten.
     const remembered = memory.remembered

@@ -20,7 +20,7 @@ function sighted(
   batches: readonly consensus.LaneBatch[],
 ): readonly consensus.SightedBatch[] {
   return batches.map(({ sightings }) => ({
-    stamps: BigUint64Array.from(sightings, ({ stamp }) => stamp),
+    timestamps: BigUint64Array.from(sightings, ({ timestamp }) => timestamp),
     records: sightings.map(({ txid }) => {
       const record = table.use(txid);
       const facts = core.must(cluster.contents.get(core.bytesToKey(txid)), "archived content");

@@ -118,7 +118,7 @@ describe("pieces", () => {
         tip: { seq: core.Seq.of(9), digest: OTHER },
         head: world.at(50),
         dead: false,
-        live: i === 0 ? [{ txid: core.toTxid(world.digestOf("live")), stamp: world.at(41) }] : [],
+        live: i === 0 ? [{ txid: core.toTxid(world.digestOf("live")), timestamp: world.at(41) }] : [],
       })),
       remembered: [[{ txid: core.toTxid(world.digestOf("old")), validUntil: world.at(99) }]],
     },

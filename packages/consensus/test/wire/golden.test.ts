@@ -57,7 +57,7 @@ describe("written out by hand", () => {
     const binary32 = (bytes: Uint8Array) => Buffer.concat([Buffer.from([0xc4, 32]), bytes]);
     const nanos = (value: bigint) => Buffer.concat([Buffer.from([0xcf]), u64(value)]);
     const entries = sightings.map((it) =>
-      Buffer.concat([Buffer.from([0x92]), binary32(it.txid), nanos(it.stamp)]),
+      Buffer.concat([Buffer.from([0x92]), binary32(it.txid), nanos(it.timestamp)]),
     );
     const body = Buffer.concat([
       Buffer.from([0x96, 3]),

@@ -17,8 +17,8 @@ function sample<K extends consensus.Message["kind"]>(kind: K): consensus.Message
 
 const TXID = core.toTxid(digestOf("tx a"));
 const LIVE = [
-  { txid: TXID, stamp: at(700) },
-  { txid: core.toTxid(digestOf("tx b")), stamp: at(800) },
+  { txid: TXID, timestamp: at(700) },
+  { txid: core.toTxid(digestOf("tx b")), timestamp: at(800) },
 ];
 const certificate = core.must(sample("preprepare").parentCertificate, "certificate");
 const { finality } = sample("finality");

@@ -83,7 +83,7 @@ export class RandomMessages {
     seq: this.seq(),
     prev: this.digest(),
     head: this.nanos(),
-    sightings: this.some(0, 1_024, () => ({ txid: core.toTxid(this.digest()), stamp: this.nanos() })),
+    sightings: this.some(0, 1_024, () => ({ txid: core.toTxid(this.digest()), timestamp: this.nanos() })),
     signature: this.signature(),
   });
 

@@ -32,8 +32,8 @@ export const at = (offset: number): core.Nanos => core.Nanos.of(NANOS + BigInt(o
 
 export function batch(owner = 0, seq = 7, head = 900, epoch = EPOCH): consensus.LaneBatch {
   const sightings = [
-    { txid: core.toTxid(digestOf("tx a")), stamp: at(700) },
-    { txid: core.toTxid(digestOf("tx b")), stamp: at(800) },
+    { txid: core.toTxid(digestOf("tx a")), timestamp: at(700) },
+    { txid: core.toTxid(digestOf("tx b")), timestamp: at(800) },
   ];
   const key = core.must(KEYS[owner], "key");
   const body = {

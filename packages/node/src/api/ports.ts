@@ -4,7 +4,7 @@ import type { Receipt, StateProof, StateView, StoredEntry } from "@touchmark/sta
 import type { ClockReport } from "../clock/clock-watch.ts";
 import type { FoundTransaction, PlacedEvent } from "../execution/chain-reader.ts";
 import type { Link } from "../execution/links.ts";
-import type { BlockRecord, LaneStamp, OutcomeRecord } from "../execution/tables.ts";
+import type { BlockRecord, LaneTimestamp, OutcomeRecord } from "../execution/tables.ts";
 import type { SubmitAnswer } from "../mempool/ports.ts";
 import type { PeerReport } from "../p2p/admission.ts";
 
@@ -34,7 +34,7 @@ export interface ChainReads {
   receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined;
   transaction(txid: Txid): Promise<FoundTransaction | undefined>;
   /** When each lane saw it, ascending: also of one that is in no block. */
-  stamps(txid: Txid): Promise<readonly LaneStamp[]>;
+  timestamps(txid: Txid): Promise<readonly LaneTimestamp[]>;
   /** The certificate that vouches for this height: its own, or the next one above. */
   finality(height: Height): Promise<FinalityCertificate | undefined>;
   /** Changes of the set from this epoch on, ascending; none where this node's blocks begin later. */

@@ -34,7 +34,7 @@ import {
   stateProof,
   validators,
 } from "@touchmark/state";
-import { laneStamp } from "../execution/tables.ts";
+import { laneTimestamp } from "../execution/tables.ts";
 import { API_LIMITS, PAGE_MAX } from "./limits.ts";
 
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);
@@ -100,7 +100,7 @@ export const transactionAnswer = tuple({
   /** The consensus time. */
   time: optional(Nanos.schema),
   /** O-1: when each lane saw it, ascending. */
-  stamps: list(laneStamp, 0, 2 * VALIDATORS_MAX),
+  timestamps: list(laneTimestamp, 0, 2 * VALIDATORS_MAX),
   failure: optional(refusal),
   /** The first thousand; the feed has them all. */
   events: list(registry.eventSchema, 0, EVENTS_SHOWN_MAX),

@@ -7,7 +7,7 @@ import {
   decodeRecord,
   itemsIn,
   keyIn,
-  type LaneStamp,
+  type LaneTimestamp,
   pieceKeys,
   pieceWrites,
   type RecordSource,
@@ -59,20 +59,21 @@ function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Wr
 }
 
 /** What these batches say of when each lane saw a transaction: of a lane that names it twice, what is smaller (O-1). */
-export function stampWrites(height: Height, batches: readonly LaneBatch[]): readonly Write[] {
-  const byTxid = new Map<string, { readonly txid: Txid; readonly byLane: Map<string, LaneStamp> }>();
+export function timestampWrites(height: Height, batches: readonly LaneBatch[]): readonly Write[] {
+  const byTxid = new Map<string, { readonly txid: Txid; readonly byLane: Map<string, LaneTimestamp> }>();
   for (const { lane, sightings } of batches) {
     const laneText = bytesToKey(lane);
-    for (const { txid, stamp } of sightings) {
+    for (const { txid, timestamp } of sightings) {
       const text = bytesToKey(txid);
       const known = byTxid.get(text) ?? { txid, byLane: new Map() };
       byTxid.set(text, known);
       const before = known.byLane.get(laneText);
-      if (before === undefined || stamp < before.stamp) known.byLane.set(laneText, { lane, stamp });
+      if (before === undefined || timestamp < before.timestamp)
+        known.byLane.set(laneText, { lane, timestamp });
     }
   }
   return [...byTxid.values()].map(({ txid, byLane }) =>
-    writeIn(tables.stamps, { txid, height }, [...byLane.values()]),
+    writeIn(tables.timestamps, { txid, height }, [...byLane.values()]),
   );
 }
 
@@ -109,6 +110,6 @@ function archivedKeys(source: RecordSource, height: Height): readonly Uint8Array
   return [
     keyIn(tables.archived, height),
     ...digests.map((digest) => keyIn(tables.batches, digest)),
-    ...stampWrites(height, batches).map(({ key }) => key),
+    ...timestampWrites(height, batches).map(({ key }) => key),
   ];
 }

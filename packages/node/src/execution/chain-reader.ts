@@ -38,7 +38,7 @@ import {
   itemsIn,
   keyFrom,
   keyIn,
-  type LaneStamp,
+  type LaneTimestamp,
   type OutcomeRecord,
   type RecordSource,
   recordIn,
@@ -54,7 +54,7 @@ export interface FoundTransaction {
   readonly content: Uint8Array;
   readonly receipt: Receipt;
   /** When each lane saw it, ascending, as far as this node archives. */
-  readonly stamps: readonly LaneStamp[];
+  readonly timestamps: readonly LaneTimestamp[];
 }
 
 /** An event with its cursor: height and index. */
@@ -96,7 +96,7 @@ interface LeafRange {
 
 const INDEX_MAX = 0xffff_ffff;
 /** Heights that name one transaction's stamps. */
-const STAMP_RECORDS_MAX = 64;
+const TIMESTAMP_RECORDS_MAX = 64;
 
 /** N-43: the chain database for a thread that only reads. What a block wrote is there as a whole or not at all. */
 export class ChainReader {
@@ -217,7 +217,7 @@ export class ChainReader {
       content: itemIn(this.source, tables.contents, height, index),
       receipt: this.receiptOf(itemIn(this.source, tables.receipts, height, place.receipt)),
     }));
-    return found && { height, index, time, ...found, stamps: await this.stamps(txid) };
+    return found && { height, index, time, ...found, timestamps: await this.timestamps(txid) };
   }
 
   /** What a transaction came to, and no more: its stamps take many times as long. */
@@ -235,16 +235,16 @@ export class ChainReader {
   }
 
   /** When each lane saw a transaction, ascending, as far as this node archives: also of one that is in no block. */
-  async stamps(txid: Txid): Promise<readonly LaneStamp[]> {
-    const keyAt = (height: Height) => keyIn(tables.stamps, { txid, height });
-    const range = { gte: keyAt(Height.least), lte: keyAt(Height.most), limit: STAMP_RECORDS_MAX };
+  async timestamps(txid: Txid): Promise<readonly LaneTimestamp[]> {
+    const keyAt = (height: Height) => keyIn(tables.timestamps, { txid, height });
+    const range = { gte: keyAt(Height.least), lte: keyAt(Height.most), limit: TIMESTAMP_RECORDS_MAX };
     const found = await this.list(range);
-    const byLane = new Map<string, LaneStamp>();
-    for (const it of found.flatMap((bytes) => decodeRecord(tables.stamps, bytes, this.source.path))) {
+    const byLane = new Map<string, LaneTimestamp>();
+    for (const it of found.flatMap((bytes) => decodeRecord(tables.timestamps, bytes, this.source.path))) {
       const before = byLane.get(bytesToKey(it.lane));
-      if (before === undefined || it.stamp < before.stamp) byLane.set(bytesToKey(it.lane), it);
+      if (before === undefined || it.timestamp < before.timestamp) byLane.set(bytesToKey(it.lane), it);
     }
-    return [...byLane.values()].sort((a, b) => (a.stamp < b.stamp ? -1 : 1));
+    return [...byLane.values()].sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1));
   }
 
   /** The certificate that vouches for this height: its own, or the next one above that there is. */

@@ -10,7 +10,7 @@ import { type AppliedBlock, chainSpace, ONLY_KEY, StateStore, viewOf, type Write
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore } from "../storage/level-store.ts";
 import { openState } from "../storage/open-state.ts";
-import { blockWrites, removalOf, stampWrites } from "./block-records.ts";
+import { blockWrites, removalOf, timestampWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { beginEarlier, dropEnded, earlierWrites, endEarlier } from "./earlier-leaves.ts";
 import { type BlockRecord, firstIn, type OutcomeRecord, recordIn, tables, writeIn } from "./tables.ts";
@@ -134,7 +134,7 @@ export class ChainStore implements ArchiveShelf {
     const digests = batches.map((batch) => batchDigest(this.start.chain, batch));
     const record = { cut, finality: finality.height, batches: digests };
     this.keepFinality(finality);
-    this.pending.push(writeIn(tables.archived, height, record), ...stampWrites(height, batches));
+    this.pending.push(writeIn(tables.archived, height, record), ...timestampWrites(height, batches));
     for (const [i, batch] of batches.entries())
       this.pending.push(writeIn(tables.batches, must(digests[i], "a digest"), batch));
   }

@@ -55,7 +55,7 @@ const BY_HEIGHT: readonly ((height: Height) => Uint8Array)[] = [
 /** What it leaves all over a table, from this first byte on. */
 const SCATTERED: readonly ((byte: number) => Uint8Array)[] = [
   (byte) => keyIn(tables.places, toTxid(digestFrom(byte))),
-  (byte) => keyIn(tables.stamps, { txid: toTxid(digestFrom(byte)), height: Height.least }),
+  (byte) => keyIn(tables.timestamps, { txid: toTxid(digestFrom(byte)), height: Height.least }),
   (byte) => keyIn(tables.batches, digestFrom(byte)),
   (byte) => keyIn(tables.threads, { unit: unitFrom(byte), height: Height.least, index: 0 }),
 ];

@@ -121,8 +121,8 @@ const archivedRecord = tuple({
   batches: list(digestSchema, 0, BLOCK_BATCHES_MAX),
 });
 
-export const laneStamp = tuple({ lane: validatorKey, stamp: Nanos.schema });
-export type LaneStamp = ValueOf<typeof laneStamp>;
+export const laneTimestamp = tuple({ lane: validatorKey, timestamp: Nanos.schema });
+export type LaneTimestamp = ValueOf<typeof laneTimestamp>;
 
 /**
  * N-40: the numbers are above those of every keyspace, so nothing here is in the tree, and no snapshot takes it. None
@@ -138,11 +138,11 @@ export const tables = {
   archived: { name: "archived block", number: 0x8007, key: Height.schema, value: archivedRecord },
   batches: { name: "batch", number: 0x8008, key: digestSchema, value: laneBatch },
   /** What an archived height says of a transaction; a later one may say more. */
-  stamps: {
-    name: "stamps",
+  timestamps: {
+    name: "timestamps",
     number: 0x8009,
     key: tuple({ txid: txidSchema, height: Height.schema }),
-    value: list(laneStamp, 1, LANES_MAX),
+    value: list(laneTimestamp, 1, LANES_MAX),
   },
   /** N-48: what has to do with this id, by kind. */
   links: {

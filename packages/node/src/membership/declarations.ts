@@ -14,10 +14,10 @@ import {
   ONLY_KEY,
   type Op,
   registry,
-  STAMP_TTL,
   type StateView,
   signedBatch,
   signTransaction,
+  TIMESTAMP_TTL,
   TRANSACTION_BYTES_MAX,
   validatorSet,
   validators,
@@ -91,7 +91,7 @@ export class Declarations {
     const own = view.get(validators, signer.publicKey);
     if (own === undefined || !isCaughtUp()) return;
     const hasRunLong =
-      own.status === "JOINING" && own.runsSince !== undefined && now > own.runsSince + STAMP_TTL;
+      own.status === "JOINING" && own.runsSince !== undefined && now > own.runsSince + TIMESTAMP_TTL;
     if (hasRunLong && now >= this.readyAt) {
       this.readyAt = now + AGAIN_AFTER;
       this.say("this node declares itself ready", { kind: "validator.ready", key: signer.publicKey });

@@ -49,7 +49,7 @@ export interface IngressParts {
 }
 
 /** Content that is being checked. */
-interface Stamped {
+interface Timestamped {
   readonly unread: Unread<Incoming>;
   /** When it was stamped, or hardly before. */
   readonly at: Nanos;
@@ -57,7 +57,7 @@ interface Stamped {
   isOverdue: boolean;
 }
 
-interface Judged extends Pick<Stamped, "at" | "isOverdue"> {
+interface Judged extends Pick<Timestamped, "at" | "isOverdue"> {
   readonly ref: number;
   readonly item: Incoming;
   readonly verdict: TransactionVerdict;
@@ -81,7 +81,7 @@ export class Ingress {
   private readonly room: WaitingRoom;
   private readonly pace: CheckingPace;
   private readonly held = new Map<string, Uint8Array>();
-  private readonly checking = new Map<number, Stamped>();
+  private readonly checking = new Map<number, Timestamped>();
   private lastRef = 0;
   private readsSoon = false;
   private isOver = false;
@@ -202,8 +202,8 @@ export class Ingress {
   /** S-1: not checked in time, so until it is checked it counts as never held. */
   dropped(refs: readonly number[]): void {
     for (const ref of refs) {
-      const stamped = this.checking.get(ref);
-      if (stamped !== undefined) stamped.isOverdue = true;
+      const timestamped = this.checking.get(ref);
+      if (timestamped !== undefined) timestamped.isOverdue = true;
     }
   }
 

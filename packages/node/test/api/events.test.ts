@@ -23,7 +23,7 @@ function readsOf(chain: ChainReads): ChainReads {
     thread: (unit, after, limit) => chain.thread(unit, after, limit),
     receipt: (txid) => chain.receipt(txid),
     transaction: (txid) => chain.transaction(txid),
-    stamps: (txid) => chain.stamps(txid),
+    timestamps: (txid) => chain.timestamps(txid),
     finality: (height) => chain.finality(height),
     setChanges: (from, limit) => chain.setChanges(from, limit),
     linked: (link, range) => chain.linked(link, range),

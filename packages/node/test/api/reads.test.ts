@@ -22,8 +22,10 @@ test("N-70 a transaction's answer has its place, its time, each validator's stam
   const bytes = payment(loop, 25);
   const block = loop.maker.block([payment(loop), bytes]);
   await loop.sealAs(block);
-  const stampOf = (seat: number) => Nanos.of(START + BigInt(seat));
-  const batches = [2, 0, 1].map((seat) => batchOf(seat, 1, [{ txid: txidOf(bytes), stamp: stampOf(seat) }]));
+  const timestampOf = (seat: number) => Nanos.of(START + BigInt(seat));
+  const batches = [2, 0, 1].map((seat) =>
+    batchOf(seat, 1, [{ txid: txidOf(bytes), timestamp: timestampOf(seat) }]),
+  );
   loop.driver.thread.archive(archivedOf(block, batches));
   await loop.driver.durable();
   const { height, transactions } = block.block;
@@ -33,8 +35,8 @@ test("N-70 a transaction's answer has its place, its time, each validator's stam
     height,
     index: 1,
     time: `${must(transactions[1], "a transaction").time}`,
-    stamps: [0, 1, 2].map((seat) => {
-      return { lane: bytesToHex(keyOf(validatorName(seat))), stamp: `${stampOf(seat)}` };
+    timestamps: [0, 1, 2].map((seat) => {
+      return { lane: bytesToHex(keyOf(validatorName(seat))), timestamp: `${timestampOf(seat)}` };
     }),
     events: [
       {

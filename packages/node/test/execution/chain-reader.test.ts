@@ -63,7 +63,7 @@ test("N-43 a reader finds each block, its transactions with contents and receipt
     for (const [index, { txid, time }] of block.transactions.entries()) {
       transactions++;
       const place = { height, index, time, content: contents[index], receipt: own[index] };
-      expect(await reader.transaction(txid)).toEqual({ ...place, stamps: [] });
+      expect(await reader.transaction(txid)).toEqual({ ...place, timestamps: [] });
       expect(reader.content(txid)).toEqual(contents[index]);
     }
     const events = [...reader.events(height)];
@@ -171,9 +171,9 @@ test("N-44, Y-1 what is archived is served by height and by digest, and tells ev
   const driver = await start(path);
   await driver.run(blocks.slice(0, 2));
   const { txid } = must(at(1).block.transactions[0], "a transaction");
-  const stampOf = (by: number) => addNanos(START, Nanos.of(BigInt(by)));
-  const seen = (by: number) => ({ txid, stamp: stampOf(by) });
-  const alone = { txid: txidOf("in no block"), stamp: stampOf(9) };
+  const timestampOf = (by: number) => addNanos(START, Nanos.of(BigInt(by)));
+  const seen = (by: number) => ({ txid, timestamp: timestampOf(by) });
+  const alone = { txid: txidOf("in no block"), timestamp: timestampOf(9) };
   // A hostile lane names a transaction over and over.
   const batches = [
     batchOf(0, 1, [seen(40), alone]),
@@ -206,11 +206,11 @@ test("N-44, Y-1 what is archived is served by height and by digest, and tells ev
   );
   const { reader } = driver.thread;
   const lanes = [1, 2, 0].map((seat) => bytesToHex(keyOf(validatorName(seat))));
-  const stamps = (await reader.transaction(txid))?.stamps ?? [];
-  expect(stamps.map((it) => bytesToHex(it.lane))).toEqual(lanes);
-  expect(stamps.map((it) => it.stamp)).toEqual([10, 30, 40].map(stampOf));
-  expect((await reader.stamps(alone.txid)).map((it) => it.stamp)).toEqual([stampOf(9)]);
-  expect(await reader.stamps(txidOf("nobody's"))).toEqual([]);
+  const timestamps = (await reader.transaction(txid))?.timestamps ?? [];
+  expect(timestamps.map((it) => bytesToHex(it.lane))).toEqual(lanes);
+  expect(timestamps.map((it) => it.timestamp)).toEqual([10, 30, 40].map(timestampOf));
+  expect((await reader.timestamps(alone.txid)).map((it) => it.timestamp)).toEqual([timestampOf(9)]);
+  expect(await reader.timestamps(txidOf("nobody's"))).toEqual([]);
 });
 
 test("N-43 a record that is gone or damaged is named, and never passed over", async () => {

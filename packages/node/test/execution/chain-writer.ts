@@ -19,7 +19,7 @@ thread.onFailure = (error) => {
 const blocks = [...history(genesis, CRASH_HEIGHTS, CRASH_PER_BLOCK)];
 thread.onExecuted = ({ height, stateRoot }) => {
   const full = must(blocks[height - 1], "a block");
-  const sightings = full.block.transactions.map(({ txid }) => ({ txid, stamp: START }));
+  const sightings = full.block.transactions.map(({ txid }) => ({ txid, timestamp: START }));
   thread.archive(archivedOf(full, [batchOf(0, height, sightings)], stateRoot));
   if (height % CHECKPOINT_EVERY === 0) thread.settled(height);
   thread.whenDurable(() => process.stdout.write(`${height} ${bytesToHex(stateRoot)}\n`));

@@ -223,7 +223,7 @@ test("N-41 a disk that fails is told to the loop, and the thread still ends", as
   await driver.run(blocks.slice(0, 2));
   // The file that is open goes on taking writes; the next one can't be made.
   rmSync(path, { recursive: true });
-  const sightings = Array.from({ length: 1_000 }, (_, i) => ({ txid: txidOf(`${i}`), stamp: START }));
+  const sightings = Array.from({ length: 1_000 }, (_, i) => ({ txid: txidOf(`${i}`), timestamp: START }));
   for (let seq = 1; seq < 100; seq++) {
     driver.thread.archive(archivedOf(at(1), [batchOf(0, seq, sightings)]));
     driver.thread.whenDurable(() => undefined);

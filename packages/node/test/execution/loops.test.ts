@@ -75,6 +75,6 @@ test("N-41 a node that crashes executes what it had ordered, and goes on", {
   for (const txid of after) {
     await until(() => last.finalities.has(last.height));
     await new Promise<void>((resolve) => last.thread?.whenDurable(resolve));
-    expect((await reader.stamps(txid)).length).toBeGreaterThanOrEqual(2);
+    expect((await reader.timestamps(txid)).length).toBeGreaterThanOrEqual(2);
   }
 });

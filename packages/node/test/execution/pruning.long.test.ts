@@ -23,7 +23,7 @@ async function diskAfter(transactions: number, prunes: boolean) {
   for (const full of history(genesis, (2 * transactions) / PER_BLOCK, PER_BLOCK)) {
     const { height, transactions: own } = full.block;
     const { stateRoot } = await driver.runOne(full);
-    const sightings = own.map(({ txid }) => ({ txid, stamp: START }));
+    const sightings = own.map(({ txid }) => ({ txid, timestamp: START }));
     thread.archive(
       archivedOf(
         full,

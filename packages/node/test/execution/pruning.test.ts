@@ -26,7 +26,7 @@ async function run(path: string, { settled, retention = { heights: 5, time: 10n 
   const pruner = must(executor.pruner, "a pruner");
   for (const [i, full] of blocks.entries()) {
     const { stateRoot } = executor.execute(full.block, full.contents).outcome;
-    const sightings = full.block.transactions.map(({ txid }) => ({ txid, stamp: START }));
+    const sightings = full.block.transactions.map(({ txid }) => ({ txid, timestamp: START }));
     store.archive(archivedOf(full, [batchOf(0, i + 1, sightings)], stateRoot));
     store.flush();
   }
@@ -59,7 +59,7 @@ const TABLES = [
   ),
   ...[tables.contents, tables.receipts].map((it) => heightsIn(it, ({ height }) => height)),
   heightsIn(tables.places, (txid) => heightOfTxid.get(bytesToHex(txid))),
-  heightsIn(tables.stamps, ({ height }) => height),
+  heightsIn(tables.timestamps, ({ height }) => height),
   heightsIn(tables.threads, ({ height }) => height),
   heightsIn(tables.batches, (_, value) => {
     const batch = decode(tables.batches.value, value);

@@ -19,8 +19,8 @@ import {
   envelopeSchema,
   ONLY_KEY,
   registry,
-  STAMP_TTL,
   storeKey,
+  TIMESTAMP_TTL,
   validatorSet,
   validators,
   viewOf,
@@ -30,7 +30,7 @@ import { Declarations } from "../../src/membership/declarations.ts";
 import { keyOf, signerOf } from "../p2p/nodes.ts";
 
 const BEGUN = Nanos.of(1_790_000_000_000_000_000n);
-const READY_AT = addNanos(BEGUN, STAMP_TTL) + 1n;
+const READY_AT = addNanos(BEGUN, TIMESTAMP_TTL) + 1n;
 const schema = envelopeSchema(registry);
 const leaves = new Map<string, Uint8Array>();
 let now: bigint = BEGUN;
@@ -101,7 +101,7 @@ test("E-2 a joiner declares itself ready once its lane has run for the life of a
 function batchOf(sightings: number, head: bigint): LaneBatch {
   const all = Array.from({ length: sightings }, (_, i) => ({
     txid: toTxid(new Uint8Array(32).fill(i)),
-    stamp: Nanos.of(BEGUN + BigInt(i)),
+    timestamp: Nanos.of(BEGUN + BigInt(i)),
   }));
   const place = { epoch: Epoch.of(0), lane: keyOf(2), seq: Seq.of(1), prev: ZERO_DIGEST };
   return { ...place, head: Nanos.of(head), sightings: all, signature: new Uint8Array(64) };

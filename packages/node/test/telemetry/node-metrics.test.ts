@@ -51,7 +51,7 @@ test("N-77 each transaction is measured once in each stage of its way", () => {
     stages.passed(txid, "arrive");
     stages.passed(txid, "verify");
   }
-  stages.sighted({ sightings: [{ txid: first, stamp: Nanos.of(1n) }] });
+  stages.sighted({ sightings: [{ txid: first, timestamp: Nanos.of(1n) }] });
   expect(countsOf(metrics)).toEqual([2, 2, 1, 0, 0, 0, 0, 0]);
   metrics.fact({ kind: "prepared", view: View.of(0), height: Height.of(1) });
   // The third came by a lane, and never through here.

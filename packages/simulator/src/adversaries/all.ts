@@ -3,12 +3,12 @@ import { createBogusTips } from "./bogus-tips.ts";
 import { createEquivocatingLane } from "./equivocating-lane.ts";
 import { createEquivocatingLeader } from "./equivocating-leader.ts";
 import { createForgedViewChanges } from "./forged-view-changes.ts";
-import { createFutureStamps } from "./future-stamps.ts";
+import { createFutureTimestamps } from "./future-stamps.ts";
 import { createHiddenOffers } from "./hidden-offers.ts";
 import { createJunkTxids } from "./junk-txids.ts";
 import { createLanePoison } from "./lane-poison.ts";
 import { createLyingClocks } from "./lying-clocks.ts";
-import { createPastStamps } from "./past-stamps.ts";
+import { createPastTimestamps } from "./past-stamps.ts";
 import { createResurrect } from "./resurrect.ts";
 import { createSelectiveLane } from "./selective-lane.ts";
 import { createSilent } from "./silent.ts";
@@ -31,8 +31,8 @@ export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string,
   ["equivocating-leader", createEquivocatingLeader],
   ["equivocating-lane", createEquivocatingLane],
   ["selective-lane", createSelectiveLane],
-  ["past-stamps", createPastStamps],
-  ["future-stamps", createFutureStamps],
+  ["past-stamps", createPastTimestamps],
+  ["future-stamps", createFutureTimestamps],
   ["withheld-content", createWithheldContent],
   ["withheld-batches", createWithheldBatches],
   ["hidden-offers", createHiddenOffers],

@@ -19,7 +19,7 @@ export function createJunkTxids(world: HostileWorld): Adversary {
     const room = Math.max(1, FLOOD_BATCH_MAX - sightings.length);
     const count = flood > 0 ? Math.min(flood, room) : prng.between(1, JUNK_MAX);
     flood = Math.max(0, flood - count);
-    const extra = Array.from({ length: count }, () => ({ txid: junk(), stamp: head }));
+    const extra = Array.from({ length: count }, () => ({ txid: junk(), timestamp: head }));
     world.act(`${extra.length} invented txids`);
     return { head, sightings: [...sightings, ...extra] };
   });

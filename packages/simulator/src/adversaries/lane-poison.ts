@@ -92,9 +92,9 @@ class LanePoison implements Adversary {
     this.left -= count;
     this.shown.push({ at: this.now + this.shownAfter, transactions: [...shared, ...own] });
     world.act(`${own.length} new transactions, and ${shared.length} of another's, that shall only take room`);
-    const stamp = addNanos(head, this.ahead);
-    const poison = [...shared, ...own].map(({ facts }) => ({ txid: facts.txid, stamp }));
-    return { head: stamp, sightings: poison };
+    const timestamp = addNanos(head, this.ahead);
+    const poison = [...shared, ...own].map(({ facts }) => ({ txid: facts.txid, timestamp }));
+    return { head: timestamp, sightings: poison };
   }
 
   /** What the others of its kind have made lately, and somebody can still take up. */

@@ -70,10 +70,10 @@ export class LaneRewriter {
 /** S-1: the least change after which stamps ascend above the last head, and none is above the new one. */
 function lawful(wanted: Rewritten, prevHead: Nanos): Rewritten {
   let last: bigint = prevHead;
-  const sightings = wanted.sightings.map(({ txid, stamp }) => {
-    last = stamp > last ? stamp : last + 1n;
-    return { txid, stamp: Nanos.of(last) };
+  const sightings = wanted.sightings.map(({ txid, timestamp }) => {
+    last = timestamp > last ? timestamp : last + 1n;
+    return { txid, timestamp: Nanos.of(last) };
   });
-  const least = sightings.at(-1)?.stamp ?? Nanos.of(last + 1n);
+  const least = sightings.at(-1)?.timestamp ?? Nanos.of(last + 1n);
   return { head: wanted.head > least ? wanted.head : least, sightings };
 }

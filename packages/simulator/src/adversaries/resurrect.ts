@@ -52,15 +52,15 @@ class Resurrector {
 
   private sightAgain(
     batch: LaneBatch,
-    stampOf: (at: number) => Nanos,
+    timestampOf: (at: number) => Nanos,
   ): { readonly head: Nanos; readonly sightings: readonly Sighting[] } {
     const { world } = this;
     const size = world.prng.between(1, OLD_MAX);
     const old = world.prng.shuffle([...this.ordered.values()]).slice(0, size);
     for (const it of old) world.spread(it, world.peers());
     world.act(`${old.length} ordered transactions sighted again`);
-    const again = old.map(({ facts }, at) => ({ txid: facts.txid, stamp: stampOf(at) }));
-    const sightings = [...again, ...batch.sightings].sort((a, b) => Number(a.stamp - b.stamp));
+    const again = old.map(({ facts }, at) => ({ txid: facts.txid, timestamp: timestampOf(at) }));
+    const sightings = [...again, ...batch.sightings].sort((a, b) => Number(a.timestamp - b.timestamp));
     return { head: batch.head, sightings };
   }
 }

@@ -2,7 +2,7 @@ import { MICROSECOND } from "@touchmark/core";
 import type { OwnSend, SeenBatch } from "./batches.ts";
 import { latest } from "./bigints.ts";
 import type { RunLog } from "./run-log.ts";
-import type { StampOf } from "./stamps.ts";
+import type { TimestampOf } from "./stamps.ts";
 import { ARRIVALS_KEPT_MAX, type Arrival, type SeenTransaction } from "./transactions.ts";
 
 /** Stamps given to what was refused move `last` on by one each, unseen: this much of that is let pass. */
@@ -27,7 +27,7 @@ type OwnBatch = SeenBatch & { readonly own: OwnSend };
  * - the machine had stopped its lane because of its clock (S-7);
  * - it was unverified for too long, and dropped (S-1); the stamp is that of a later arrival.
  */
-export function stampsOfArrivals(log: RunLog): StampOf {
+export function timestampsOfArrivals(log: RunLog): TimestampOf {
   const lanes = new Map<string, Map<string, bigint>>();
   for (const lane of log.batches.ownLanes)
     lanes.set(lane, new LaneReplay(log).replay(log.batches.ownOf(lane)));
@@ -37,7 +37,7 @@ export function stampsOfArrivals(log: RunLog): StampOf {
 /** One lane, from its first batch to its last. */
 class LaneReplay {
   private readonly log: RunLog;
-  private readonly stamps = new Map<string, bigint>();
+  private readonly timestamps = new Map<string, bigint>();
   /** S-1's last, as far as the lane itself shows it; none where batches before were never sent. */
   private last: bigint | undefined;
   private seq = 0;
@@ -53,27 +53,27 @@ class LaneReplay {
       if (seq !== this.seq + 1) this.last = undefined;
       this.seq = seq;
       seen.transactions.forEach((key, i) => {
-        const stamp = sightings[i]?.stamp;
-        if (stamp === undefined) return;
-        const effective = this.judge(key, stamp, seen);
-        if (!this.stamps.has(key)) this.stamps.set(key, effective);
+        const timestamp = sightings[i]?.timestamp;
+        if (timestamp === undefined) return;
+        const effective = this.judge(key, timestamp, seen);
+        if (!this.timestamps.has(key)) this.timestamps.set(key, effective);
         this.last = effective;
       });
       this.last = head;
     }
-    return this.stamps;
+    return this.timestamps;
   }
 
-  private judge(key: string, stamp: bigint, seen: OwnBatch): bigint {
+  private judge(key: string, timestamp: bigint, seen: OwnBatch): bigint {
     const transaction = this.log.transactions.get(key);
-    if (transaction === undefined || this.last === undefined) return stamp;
-    if (stamp <= this.last + 1n + SLACK) return stamp;
+    if (transaction === undefined || this.last === undefined) return timestamp;
+    if (timestamp <= this.last + 1n + SLACK) return timestamp;
     const all = transaction.arrivals.get(seen.own.machine) ?? [];
     const arrivals = all.filter((it) => it.order < seen.own.order && this.counts(it, transaction, seen.own));
     const [first] = arrivals;
-    if (first === undefined || stamp <= first.expected + SLACK) return stamp;
-    if (all.length > ARRIVALS_KEPT_MAX || this.isExcused(first, transaction, seen.own)) return stamp;
-    return this.isOfLater(arrivals, stamp, seen) ? stamp : first.expected;
+    if (first === undefined || timestamp <= first.expected + SLACK) return timestamp;
+    if (all.length > ARRIVALS_KEPT_MAX || this.isExcused(first, transaction, seen.own)) return timestamp;
+    return this.isOfLater(arrivals, timestamp, seen) ? timestamp : first.expected;
   }
 
   private counts(arrival: Arrival, { submitted }: SeenTransaction, own: OwnSend): boolean {
@@ -90,13 +90,13 @@ class LaneReplay {
   }
 
   /** Whether the stamp is that of a later arrival, and all before it may have been dropped by then. */
-  private isOfLater(arrivals: readonly Arrival[], stamp: bigint, { own, batch }: OwnBatch): boolean {
+  private isOfLater(arrivals: readonly Arrival[], timestamp: bigint, { own, batch }: OwnBatch): boolean {
     const hold = this.log.setup.params.verifyHold;
     const clock = latest(own.clockSeen, batch.head);
     const isDropped = (it: Arrival): boolean =>
       (own.at - it.at) * 10n >= hold * HOLD_TENTHS || clock - it.expected >= hold;
     for (const arrival of arrivals.slice(1)) {
-      const distance = stamp - arrival.expected;
+      const distance = timestamp - arrival.expected;
       if (distance > SLACK || distance < -SLACK) continue;
       return arrivals.filter((it) => it.order < arrival.order).every(isDropped);
     }

@@ -46,7 +46,7 @@ function sameContent(a: LaneBatch, b: LaneBatch): boolean {
   if (!equalBytes(a.prev, b.prev)) return false;
   return a.sightings.every((it, i) => {
     const other = b.sightings[i];
-    return other !== undefined && it.stamp === other.stamp && equalBytes(it.txid, other.txid);
+    return other !== undefined && it.timestamp === other.timestamp && equalBytes(it.txid, other.txid);
   });
 }
 

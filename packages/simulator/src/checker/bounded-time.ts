@@ -74,7 +74,7 @@ class TimeReview {
     const floor = latest(this.horizon, this.timersUntil, this.lastTime);
     if (time <= floor) return `is not after ${floor}`;
     if (set.hostile > set.f) return undefined;
-    const { early, late } = boundsOf(set, this.log.stamps, bytesToKey(txid));
+    const { early, late } = boundsOf(set, this.log.timestamps, bytesToKey(txid));
     // What one validator alone stamped and was kept from sending by a crash, the world has never seen.
     if (early === undefined) return set.n > 1 ? "stands on too few correct stamps" : undefined;
     if (time < early) return `is below the lowest stamp of correct validators, ${early}`;

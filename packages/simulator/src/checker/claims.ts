@@ -1,7 +1,7 @@
 import { compareBigints } from "./bigints.ts";
 import type { RunLog } from "./run-log.ts";
 import type { ValidatorSet } from "./sets.ts";
-import { boundsOf, type StampOf, stampsIn } from "./stamps.ts";
+import { boundsOf, type TimestampOf, timestampsIn } from "./stamps.ts";
 
 /** A transaction that enough correct validators saw to claim a place in the order. */
 export interface Claim {
@@ -19,13 +19,13 @@ export interface Claim {
  */
 export class Claims {
   private readonly log: RunLog;
-  private readonly stampOf: StampOf;
+  private readonly timestampOf: TimestampOf;
   private readonly ordered = new Set<string>();
   private readonly bySet = new Map<number, { readonly list: readonly Claim[]; at: number }>();
 
-  constructor(log: RunLog, stampOf: StampOf) {
+  constructor(log: RunLog, timestampOf: TimestampOf) {
     this.log = log;
-    this.stampOf = stampOf;
+    this.timestampOf = timestampOf;
   }
 
   order(key: string): void {
@@ -53,11 +53,13 @@ export class Claims {
     const { ttl } = this.log.setup.params;
     const claims: Claim[] = [];
     for (const { key, submitted } of this.log.transactions.all) {
-      const { late } = boundsOf(set, this.stampOf, key);
+      const { late } = boundsOf(set, this.timestampOf, key);
       if (late === undefined || submitted === undefined) continue;
       const { validUntil } = submitted;
-      const isAdmissible = (stamp: bigint): boolean => stamp < validUntil && validUntil <= stamp + ttl;
-      if (stampsIn(set, this.log.stamps, key).every(isAdmissible)) claims.push({ key, late, validUntil });
+      const isAdmissible = (timestamp: bigint): boolean =>
+        timestamp < validUntil && validUntil <= timestamp + ttl;
+      if (timestampsIn(set, this.log.timestamps, key).every(isAdmissible))
+        claims.push({ key, late, validUntil });
     }
     return claims.sort((a, b) => compareBigints(a.late, b.late) || (a.key < b.key ? -1 : 1));
   }

@@ -20,7 +20,7 @@ const FORKS_KEPT_MAX = 4;
 type ReceivedLane = Map<number, Received[]>;
 
 function follows({ head }: LaneBatch, batch: LaneBatch): boolean {
-  const first = batch.sightings[0]?.stamp ?? batch.head;
+  const first = batch.sightings[0]?.timestamp ?? batch.head;
   return batch.head > head && first > head;
 }
 

@@ -4,7 +4,7 @@ import { Claims } from "./claims.ts";
 import { nameOfTransaction } from "./names.ts";
 import type { RunLog } from "./run-log.ts";
 import type { ValidatorSet } from "./sets.ts";
-import { boundsOf, type StampOf } from "./stamps.ts";
+import { boundsOf, type TimestampOf } from "./stamps.ts";
 
 /**
  * Ordering linearizability, over whatever stamps it is given: if late(A) < early(B) in the set that ordered
@@ -16,15 +16,15 @@ import { boundsOf, type StampOf } from "./stamps.ts";
  *
  * One sweep: of the open claims only the earliest is the one that a transaction can have overtaken by most.
  */
-export function findInversions(log: RunLog, stampOf: StampOf): readonly string[] {
-  const claims = new Claims(log, stampOf);
+export function findInversions(log: RunLog, timestampOf: TimestampOf): readonly string[] {
+  const claims = new Claims(log, timestampOf);
   const found: string[] = [];
   let horizon: bigint = log.setup.genesis.time;
   for (const { block } of log.deliveries.chain) {
     const set = log.sets.of(block.epoch);
     if (set === undefined) break;
     for (const transaction of block.transactions) {
-      const inversion = judge(claims, set, stampOf, block, transaction, horizon);
+      const inversion = judge(claims, set, timestampOf, block, transaction, horizon);
       if (inversion !== undefined) found.push(inversion);
     }
     horizon = block.horizon;
@@ -35,14 +35,14 @@ export function findInversions(log: RunLog, stampOf: StampOf): readonly string[]
 function judge(
   claims: Claims,
   set: ValidatorSet,
-  stampOf: StampOf,
+  timestampOf: TimestampOf,
   { height }: Block,
   { txid }: OrderedTransaction,
   parentHorizon: bigint,
 ): string | undefined {
   const key = bytesToKey(txid);
   claims.order(key);
-  const { early } = boundsOf(set, stampOf, key);
+  const { early } = boundsOf(set, timestampOf, key);
   const first = claims.firstOpen(set, parentHorizon);
   if (early === undefined || first === undefined || first.late >= early) return undefined;
   return (

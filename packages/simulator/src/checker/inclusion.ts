@@ -17,7 +17,7 @@ export function inclusion(log: RunLog): Property {
 }
 
 function findLeftOut(log: RunLog): readonly string[] {
-  const claims = new Claims(log, log.stamps);
+  const claims = new Claims(log, log.timestamps);
   const found: string[] = [];
   let horizon: bigint = log.setup.genesis.time;
   for (const { block } of log.deliveries.chain) {

@@ -31,7 +31,7 @@ class LaneReview {
   readonly found: string[] = [];
   private readonly log: RunLog;
   private readonly lane: string;
-  private readonly stamps = new Map<string, bigint>();
+  private readonly timestamps = new Map<string, bigint>();
   private before: OwnBatch | undefined;
   private last: bigint;
 
@@ -49,7 +49,7 @@ class LaneReview {
     }
     this.judgeLink(seen);
     if (head < this.last) this.break(seq, `has head ${head}, below ${this.last}`);
-    this.judgeStamps(seen);
+    this.judgeTimestamps(seen);
     if (head > this.last) this.last = head;
     this.before = seen;
   }
@@ -63,32 +63,32 @@ class LaneReview {
       this.break(seq, "is not linked to the one before");
   }
 
-  private judgeStamps(seen: OwnBatch): void {
+  private judgeTimestamps(seen: OwnBatch): void {
     const { batch, transactions, own } = seen;
     transactions.forEach((key, i) => {
-      const stamp = batch.sightings[i]?.stamp ?? 0n;
+      const timestamp = batch.sightings[i]?.timestamp ?? 0n;
       const broken = [
-        stamp <= this.last ? `not above ${this.last}` : undefined,
-        stamp > batch.head ? `above its head ${batch.head}` : undefined,
+        timestamp <= this.last ? `not above ${this.last}` : undefined,
+        timestamp > batch.head ? `above its head ${batch.head}` : undefined,
         this.repetition(key, own),
-        this.inadmissible(key, stamp, own),
+        this.inadmissible(key, timestamp, own),
       ];
       for (const why of broken) {
         if (why !== undefined)
-          this.break(batch.seq, `names ${nameOfTransaction(key)} with stamp ${stamp}, ${why}`);
+          this.break(batch.seq, `names ${nameOfTransaction(key)} with stamp ${timestamp}, ${why}`);
       }
-      this.last = latest(this.last, stamp);
-      this.stamps.set(key, stamp);
+      this.last = latest(this.last, timestamp);
+      this.timestamps.set(key, timestamp);
     });
   }
 
   private repetition(key: string, own: OwnSend): string | undefined {
-    const known = this.stamps.get(key);
+    const known = this.timestamps.get(key);
     if (known === undefined || known + this.log.setup.params.ttl <= own.horizon) return undefined;
     return `and had named it with ${known}`;
   }
 
-  private inadmissible(key: string, stamp: bigint, own: OwnSend): string | undefined {
+  private inadmissible(key: string, timestamp: bigint, own: OwnSend): string | undefined {
     const seen = this.log.transactions.get(key);
     const arrivals = (seen?.arrivals.get(own.machine) ?? []).filter((it) => it.order < own.order);
     const wasSet = this.log.transactions.clockSetBetween(
@@ -96,11 +96,11 @@ class LaneReview {
       arrivals[0]?.order ?? own.order,
       own.order,
     );
-    if (!wasSet && arrivals.every((it) => stamp < it.clock)) return "which had not reached it by then";
+    if (!wasSet && arrivals.every((it) => timestamp < it.clock)) return "which had not reached it by then";
     if (seen?.submitted === undefined) return undefined;
     const { validUntil } = seen.submitted;
-    if (stamp >= validUntil) return `not below its validUntil ${validUntil}`;
-    if (validUntil > stamp + this.log.setup.params.ttl)
+    if (timestamp >= validUntil) return `not below its validUntil ${validUntil}`;
+    if (validUntil > timestamp + this.log.setup.params.ttl)
       return `more than TTL before its validUntil ${validUntil}`;
     return undefined;
   }

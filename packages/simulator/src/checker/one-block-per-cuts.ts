@@ -116,8 +116,8 @@ class Replay {
     const { params } = this.log.setup;
     const all = this.order.due(set, head, this.horizon);
     if (countFitting(all, params) === all.length) return { horizon: head, due: this.rank(all) };
-    const byStamp = [...all].sort((a, b) => compareBigints(a.c, b.c));
-    const over = byStamp[countFitting(byStamp, params)];
+    const byTimestamp = [...all].sort((a, b) => compareBigints(a.c, b.c));
+    const over = byTimestamp[countFitting(byTimestamp, params)];
     const lower = (over?.c ?? 0n) - 1n;
     if (lower > this.horizon) return { horizon: lower, due: this.rank(all.filter((it) => it.c <= lower)) };
     const horizon = this.horizon + 1n;

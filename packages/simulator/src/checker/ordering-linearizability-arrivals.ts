@@ -1,4 +1,4 @@
-import { stampsOfArrivals } from "./arrivals.ts";
+import { timestampsOfArrivals } from "./arrivals.ts";
 import { findInversions } from "./fair-order.ts";
 import type { RunLog } from "./run-log.ts";
 import { atEnd, type Property } from "./setup.ts";
@@ -9,5 +9,5 @@ import { atEnd, type Property } from "./setup.ts";
  * sights anew what it had long held (E-1). `stampsOfArrivals` says when an arrival counts.
  */
 export function orderingLinearizabilityArrivals(log: RunLog): Property {
-  return atEnd("ordering-linearizability-arrivals", () => findInversions(log, stampsOfArrivals(log)));
+  return atEnd("ordering-linearizability-arrivals", () => findInversions(log, timestampsOfArrivals(log)));
 }

@@ -12,7 +12,7 @@ const MISSING = 0xffff_ffff_ffff_ffffn;
 interface Waiting {
   readonly seen: SeenTransaction;
   /** Its stamps by lane, in the lanes' order. */
-  readonly stamps: Map<string, bigint[]>;
+  readonly timestamps: Map<string, bigint[]>;
   /** What was computed of it, for a set and as long as no stamp is added or falls away. */
   vector: readonly bigint[] | undefined;
   vectorEpoch: number;
@@ -44,16 +44,16 @@ export class PlainOrder {
 
   add(sent: Batches, lane: string, batch: LaneBatch): void {
     const keys = sent.add(batch).transactions;
-    batch.sightings.forEach(({ stamp }, i) => {
+    batch.sightings.forEach(({ timestamp }, i) => {
       const key = keys[i] ?? "";
       const seen = this.transactions.get(key);
       // What no client made has no content, and so nobody correct votes for it: V-1.
       if (seen?.submitted === undefined || this.ordered.has(key)) return;
       const waiting = this.waiting.get(key) ?? createWaiting(seen);
       this.waiting.set(key, waiting);
-      const stamps = waiting.stamps.get(lane) ?? [];
-      waiting.stamps.set(lane, stamps);
-      stamps.push(stamp);
+      const timestamps = waiting.timestamps.get(lane) ?? [];
+      waiting.timestamps.set(lane, timestamps);
+      timestamps.push(timestamp);
       waiting.vector = undefined;
     });
   }
@@ -86,7 +86,7 @@ export class PlainOrder {
 }
 
 function createWaiting(seen: SeenTransaction): Waiting {
-  return { seen, stamps: new Map(), vector: undefined, vectorEpoch: -1, least: 0n };
+  return { seen, timestamps: new Map(), vector: undefined, vectorEpoch: -1, least: 0n };
 }
 
 /** O-1: each lane's smallest stamp that is not ignored, ascending, from the (f + 1)-th on; empty if fewer. */
@@ -96,7 +96,7 @@ function vectorOf(waiting: Waiting, set: ValidatorSet, ignored: bigint): readonl
   }
   const smallest: bigint[] = [];
   for (const lane of set.counting) {
-    const counted = (waiting.stamps.get(lane) ?? []).filter((it) => it > ignored).sort(compareBigints);
+    const counted = (waiting.timestamps.get(lane) ?? []).filter((it) => it > ignored).sort(compareBigints);
     if (counted[0] !== undefined) smallest.push(counted[0]);
   }
   smallest.sort(compareBigints);

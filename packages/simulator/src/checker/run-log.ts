@@ -5,7 +5,7 @@ import { Deliveries } from "./deliveries.ts";
 import { Machines } from "./machines.ts";
 import { ValidatorSets } from "./sets.ts";
 import type { RunEventKind, RunEventOf, RunSetup } from "./setup.ts";
-import { correctStamps, type StampOf } from "./stamps.ts";
+import { correctTimestamps, type TimestampOf } from "./stamps.ts";
 import { Transactions } from "./transactions.ts";
 
 type Deed = RunEventOf<"arrived" | "clockSet" | "delivered" | "adopted" | "executed" | "fact">;
@@ -47,7 +47,7 @@ export class RunLog {
   /** How many events were seen: later events have higher numbers. */
   order = 0;
   private derived:
-    | { readonly order: number; readonly sets: ValidatorSets; readonly stamps: StampOf }
+    | { readonly order: number; readonly sets: ValidatorSets; readonly timestamps: TimestampOf }
     | undefined;
 
   constructor(setup: RunSetup) {
@@ -56,10 +56,10 @@ export class RunLog {
   }
 
   /** Of the run so far; computed once at its end. */
-  private get summary(): { readonly sets: ValidatorSets; readonly stamps: StampOf } {
+  private get summary(): { readonly sets: ValidatorSets; readonly timestamps: TimestampOf } {
     if (this.derived?.order !== this.order) {
       const sets = new ValidatorSets(this.setup, this.deliveries);
-      this.derived = { order: this.order, sets, stamps: correctStamps(this.batches) };
+      this.derived = { order: this.order, sets, timestamps: correctTimestamps(this.batches) };
     }
     return this.derived;
   }
@@ -68,8 +68,8 @@ export class RunLog {
     return this.summary.sets;
   }
 
-  get stamps(): StampOf {
-    return this.summary.stamps;
+  get timestamps(): TimestampOf {
+    return this.summary.timestamps;
   }
 
   observe(event: RunEvent): void {

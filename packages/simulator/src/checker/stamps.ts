@@ -3,19 +3,19 @@ import { compareBigints } from "./bigints.ts";
 import type { ValidatorSet } from "./sets.ts";
 
 /** When a lane first saw a transaction; none where it never sighted it. */
-export type StampOf = (lane: string, transaction: string) => bigint | undefined;
+export type TimestampOf = (lane: string, transaction: string) => bigint | undefined;
 
 /** The smallest stamp of each correct lane for each transaction, from the batches that its owner sent. */
-export function correctStamps(sent: Batches): StampOf {
+export function correctTimestamps(sent: Batches): TimestampOf {
   const lanes = new Map<string, Map<string, bigint>>();
   for (const lane of sent.ownLanes) {
-    const stamps = new Map<string, bigint>();
-    lanes.set(lane, stamps);
+    const timestamps = new Map<string, bigint>();
+    lanes.set(lane, timestamps);
     for (const { batch, transactions } of sent.ownOf(lane)) {
       transactions.forEach((transaction, i) => {
-        const stamp = batch.sightings[i]?.stamp;
+        const timestamp = batch.sightings[i]?.timestamp;
         // Stamps of a correct lane rise, so the first is the smallest.
-        if (stamp !== undefined && !stamps.has(transaction)) stamps.set(transaction, stamp);
+        if (timestamp !== undefined && !timestamps.has(transaction)) timestamps.set(transaction, timestamp);
       });
     }
   }
@@ -23,13 +23,17 @@ export function correctStamps(sent: Batches): StampOf {
 }
 
 /** What the correct members of a set gave a transaction, ascending. */
-export function stampsIn(set: ValidatorSet, stampOf: StampOf, transaction: string): readonly bigint[] {
-  const stamps: bigint[] = [];
+export function timestampsIn(
+  set: ValidatorSet,
+  timestampOf: TimestampOf,
+  transaction: string,
+): readonly bigint[] {
+  const timestamps: bigint[] = [];
   for (const lane of set.correct) {
-    const stamp = stampOf(lane, transaction);
-    if (stamp !== undefined) stamps.push(stamp);
+    const timestamp = timestampOf(lane, transaction);
+    if (timestamp !== undefined) timestamps.push(timestamp);
   }
-  return stamps.sort(compareBigints);
+  return timestamps.sort(compareBigints);
 }
 
 /**
@@ -45,13 +49,13 @@ export function stampsIn(set: ValidatorSet, stampOf: StampOf, transaction: strin
  * set has more than f hostile members, which is promised nothing; `late` where too few correct lanes ever
  * sighted the transaction, be it that it was final before they held it: they bound nothing.
  */
-export interface StampBounds {
+export interface TimestampBounds {
   readonly early: bigint | undefined;
   readonly late: bigint | undefined;
 }
 
-export function boundsOf(set: ValidatorSet, stampOf: StampOf, transaction: string): StampBounds {
+export function boundsOf(set: ValidatorSet, timestampOf: TimestampOf, transaction: string): TimestampBounds {
   if (set.hostile > set.f) return { early: undefined, late: undefined };
-  const stamps = stampsIn(set, stampOf, transaction);
-  return { early: stamps[set.f - set.hostile], late: stamps[2 * set.f] };
+  const timestamps = timestampsIn(set, timestampOf, transaction);
+  return { early: timestamps[set.f - set.hostile], late: timestamps[2 * set.f] };
 }

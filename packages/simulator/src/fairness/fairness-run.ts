@@ -1,10 +1,10 @@
 import { type Message, message as messageSchema } from "@touchmark/consensus";
 import { bytesToKey, encode } from "@touchmark/core";
-import { stampsOfArrivals } from "../checker/arrivals.ts";
+import { timestampsOfArrivals } from "../checker/arrivals.ts";
 import { findInversions } from "../checker/fair-order.ts";
 import { RunLog } from "../checker/run-log.ts";
 import type { RunSetup } from "../checker/setup.ts";
-import { boundsOf, type StampOf } from "../checker/stamps.ts";
+import { boundsOf, type TimestampOf } from "../checker/stamps.ts";
 import { Cluster } from "../cluster.ts";
 import type { RunListener } from "../event-log.ts";
 import type { CreateReplica } from "../machine.ts";
@@ -23,25 +23,25 @@ export interface PairCounts {
   readonly overlapping: number;
   readonly overlappingFlipped: number;
   /** Ordering linearizability, as the checker defines it: over what correct lanes said; none without lanes. */
-  readonly stampViolations: number | undefined;
+  readonly timestampViolations: number | undefined;
   /** And over when content was whole at correct validators. */
   readonly arrivalViolations: number;
 }
 
 export function addPairCounts(a: PairCounts, b: PairCounts): PairCounts {
-  const hasStamps = a.stampViolations !== undefined && b.stampViolations !== undefined;
+  const hasTimestamps = a.timestampViolations !== undefined && b.timestampViolations !== undefined;
   return {
     pairs: a.pairs + b.pairs,
     flipped: a.flipped + b.flipped,
     overlapping: a.overlapping + b.overlapping,
     overlappingFlipped: a.overlappingFlipped + b.overlappingFlipped,
-    stampViolations: hasStamps ? a.stampViolations + b.stampViolations : undefined,
+    timestampViolations: hasTimestamps ? a.timestampViolations + b.timestampViolations : undefined,
     arrivalViolations: a.arrivalViolations + b.arrivalViolations,
   };
 }
 
 /** The first stamp that S-1 gives at each correct machine: for a protocol that has no lanes. */
-function plainArrivals(log: RunLog, cluster: Cluster): StampOf {
+function plainArrivals(log: RunLog, cluster: Cluster): TimestampOf {
   const numbers = new Map(cluster.machines.map((it) => [bytesToKey(it.key), it.number]));
   return (lane, transaction) => {
     const number = numbers.get(lane);
@@ -99,15 +99,15 @@ export function watchPairs({ plan, createReplica, wishes, hostile }: PairsRun): 
 export function runPairs(run: PairsRun): PairCounts {
   const { wishes, hasLanes } = run;
   const { log, cluster } = watchPairs(run);
-  const arrivals = hasLanes ? stampsOfArrivals(log) : plainArrivals(log, cluster);
+  const arrivals = hasLanes ? timestampsOfArrivals(log) : plainArrivals(log, cluster);
   return {
-    ...countPairs(log, wishes, hasLanes ? log.stamps : arrivals),
-    stampViolations: hasLanes ? findInversions(log, log.stamps).length : undefined,
+    ...countPairs(log, wishes, hasLanes ? log.timestamps : arrivals),
+    timestampViolations: hasLanes ? findInversions(log, log.timestamps).length : undefined,
     arrivalViolations: findInversions(log, arrivals).length,
   };
 }
 
-function countPairs(log: RunLog, wishes: Wishes, stampOf: StampOf) {
+function countPairs(log: RunLog, wishes: Wishes, timestampOf: TimestampOf) {
   const places = placesOf(log);
   const counts = { pairs: 0, flipped: 0, overlapping: 0, overlappingFlipped: 0 };
   for (const { first, second } of wishes.pairs) {
@@ -117,8 +117,8 @@ function countPairs(log: RunLog, wishes: Wishes, stampOf: StampOf) {
     counts.pairs += 1;
     if (isFlipped) counts.flipped += 1;
     const set = log.sets.newest;
-    const { late } = boundsOf(set, stampOf, first);
-    const { early } = boundsOf(set, stampOf, second);
+    const { late } = boundsOf(set, timestampOf, first);
+    const { early } = boundsOf(set, timestampOf, second);
     if (late === undefined || early === undefined || late < early) continue;
     counts.overlapping += 1;
     if (isFlipped) counts.overlappingFlipped += 1;

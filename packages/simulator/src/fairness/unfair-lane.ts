@@ -12,7 +12,7 @@ export function createUnfairLane(owner: LaneOwner, wishes: Wishes): LaneRewriter
   return new LaneRewriter(owner, ({ head, sightings }: LaneBatch, prevHead) => {
     const hastened = sightings.filter((it) => wishes.isSecond(bytesToKey(it.txid)));
     if (hastened.length === 0) return "swallow";
-    const early = hastened.map(({ txid }, at) => ({ txid, stamp: Nanos.of(prevHead + BigInt(at + 1)) }));
+    const early = hastened.map(({ txid }, at) => ({ txid, timestamp: Nanos.of(prevHead + BigInt(at + 1)) }));
     return { head, sightings: early };
   });
 }

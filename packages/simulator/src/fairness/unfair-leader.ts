@@ -83,7 +83,7 @@ export class UnfairLeader implements StateMachine<Input, Effect> {
   }
 
   private note({ sightings }: LaneBatch, lane: string): void {
-    for (const { txid, stamp } of sightings) {
+    for (const { txid, timestamp } of sightings) {
       const key = bytesToKey(txid);
       const wish = this.wishes.of(key);
       if (wish === undefined) continue;
@@ -91,8 +91,8 @@ export class UnfairLeader implements StateMachine<Input, Effect> {
       this.seen.set(wish, lanes);
       const seen = lanes.get(lane) ?? { first: undefined, second: undefined };
       lanes.set(lane, seen);
-      if (key === wish.first) seen.first = stamp;
-      else seen.second = stamp;
+      if (key === wish.first) seen.first = timestamp;
+      else seen.second = timestamp;
     }
   }
 
@@ -151,29 +151,29 @@ export class UnfairLeader implements StateMachine<Input, Effect> {
   private decide(wish: Wish, now: Nanos, effects: Effect[]): void {
     const lanes = this.seen.get(wish) ?? new Map<string, Seen>();
     const seconds = this.correct.flatMap((lane) => {
-      const stamp = lanes.get(lane)?.second;
-      return stamp === undefined ? [] : [{ lane, stamp }];
+      const timestamp = lanes.get(lane)?.second;
+      return timestamp === undefined ? [] : [{ lane, timestamp }];
     });
     const [lowest, ...others] = seconds;
     if (lowest === undefined) {
       this.settle(wish);
       return;
     }
-    const b = others.reduce((least, it) => (it.stamp < least.stamp ? it : least), lowest);
-    const early = this.correct.filter((lane) => (lanes.get(lane)?.first ?? b.stamp + 1n) <= b.stamp);
+    const b = others.reduce((least, it) => (it.timestamp < least.timestamp ? it : least), lowest);
+    const early = this.correct.filter((lane) => (lanes.get(lane)?.first ?? b.timestamp + 1n) <= b.timestamp);
     const behind = new Set(early.filter((lane) => lane !== b.lane).slice(0, this.f));
     if (early.length - behind.size > this.f) {
       this.settle(wish);
       return;
     }
     // The lane with b first: whatever horizon a later one completes, the second is due in it.
-    this.release(({ lane }) => lane === b.lane && !this.isPast(lane, b.stamp), now, effects);
-    this.release(({ lane }) => !behind.has(lane) && !this.isPast(lane, b.stamp), now, effects);
+    this.release(({ lane }) => lane === b.lane && !this.isPast(lane, b.timestamp), now, effects);
+    this.release(({ lane }) => !behind.has(lane) && !this.isPast(lane, b.timestamp), now, effects);
   }
 
   /** The replica inside holds the lane far enough. */
-  private isPast(lane: string, stamp: Nanos): boolean {
-    return (this.givenHeads.get(lane) ?? 0n) >= stamp;
+  private isPast(lane: string, timestamp: Nanos): boolean {
+    return (this.givenHeads.get(lane) ?? 0n) >= timestamp;
   }
 
   private release(isWanted: (it: Waiting) => boolean, now: Nanos, effects: Effect[]): void {

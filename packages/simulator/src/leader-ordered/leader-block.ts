@@ -54,7 +54,7 @@ export function createLeaderBatch(
   const height = Height.of(tip.height + 1);
   const seq = Seq.of(height);
   const head = later(now, tip.horizon + 1n);
-  const sightings = transactions.map(({ facts, arrived }) => ({ txid: facts.txid, stamp: arrived }));
+  const sightings = transactions.map(({ facts, arrived }) => ({ txid: facts.txid, timestamp: arrived }));
   const body = { epoch, lane, seq, prev: tip.digest, head, sightings };
   const digest = batchDigest(chain, body);
   const batch = { ...body, signature: signer.sign(digest) };
@@ -71,7 +71,7 @@ export function createRelay(
   held: readonly Held[],
   now: Nanos,
 ): LaneBatch {
-  const sightings = held.map(({ facts, arrived }) => ({ txid: facts.txid, stamp: arrived }));
+  const sightings = held.map(({ facts, arrived }) => ({ txid: facts.txid, timestamp: arrived }));
   const body = { epoch, lane, seq: RELAY, prev: ZERO_DIGEST, head: now, sightings };
   return { ...body, signature: signer.sign(batchDigest(chain, body)) };
 }
@@ -101,8 +101,8 @@ export function orderBatch(
 ): { readonly block: Block; readonly tip: ChainTip } {
   const { epoch } = batch;
   let lastTime: bigint = later(tip.lastTime, tip.horizon);
-  const transactions = batch.sightings.map(({ txid, stamp }) => {
-    const time = later(stamp, lastTime + 1n);
+  const transactions = batch.sightings.map(({ txid, timestamp }) => {
+    const time = later(timestamp, lastTime + 1n);
     lastTime = time;
     return { txid, time, expired: time > validUntil(txid) };
   });

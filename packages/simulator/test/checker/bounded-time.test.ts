@@ -6,10 +6,10 @@ import { length, ms } from "./names.ts";
 
 const COMPANIONS = ["bounded-time", "one-block-per-cuts"];
 
-function aAt(time: Nanos, stamps = 10): readonly string[] {
+function aAt(time: Nanos, timestamps = 10): readonly string[] {
   const run = new RunBuilder({ hostile: [3] }).submit("A");
-  for (const lane of [0, 1, 2]) run.batch(lane, ms(30 + lane), { A: ms(stamps + lane) });
-  run.batch(3, ms(33), { A: ms(stamps + 1) });
+  for (const lane of [0, 1, 2]) run.batch(lane, ms(30 + lane), { A: ms(timestamps + lane) });
+  run.batch(3, ms(33), { A: ms(timestamps + 1) });
   return run.block({ horizon: ms(31), order: [["A", time]] }).broken();
 }
 
@@ -112,8 +112,8 @@ test("O-4 timersUntil follows times that were pushed past the horizon", () => {
     const built = new RunBuilder().submit("A").submit("B").batches(30);
     built.block({ horizon: ms(31) });
     for (const lane of [0, 1, 2, 3]) {
-      const stamp = ms(30 + lane + 0.000001);
-      built.batch(lane, Nanos.of(stamp + 1n), { A: stamp, B: Nanos.of(stamp + 1n) });
+      const timestamp = ms(30 + lane + 0.000001);
+      built.batch(lane, Nanos.of(timestamp + 1n), { A: timestamp, B: Nanos.of(timestamp + 1n) });
     }
     const order = [["A", ms(31.000001)] as const, ["B", ms(31.000002)] as const];
     return built.block({ horizon: ms(31.000002), order, timersUntil }).broken();

@@ -147,7 +147,7 @@ export class RunBuilder {
     options: BatchOptions = {},
   ): this {
     if (options.arrives !== false) {
-      for (const [name, stamp] of Object.entries(sightings)) this.arrive(lane, name, stamp);
+      for (const [name, timestamp] of Object.entries(sightings)) this.arrive(lane, name, timestamp);
     }
     const batch = this.lanes.make(lane, head, sightings, options);
     return this.send(lane, { kind: "batch", batch }, options.at ?? head);
@@ -156,8 +156,8 @@ export class RunBuilder {
   /** The same sightings by every lane, each lane's a millisecond after the lane's before. */
   batches(head: number, sightings: Readonly<Record<string, number>> = {}): this {
     for (const lane of this.set) {
-      const stamps = Object.entries(sightings).map(([name, stamp]) => [name, ms(stamp + lane)]);
-      this.batch(lane, ms(head + lane), Object.fromEntries(stamps));
+      const timestamps = Object.entries(sightings).map(([name, timestamp]) => [name, ms(timestamp + lane)]);
+      this.batch(lane, ms(head + lane), Object.fromEntries(timestamps));
     }
     return this;
   }

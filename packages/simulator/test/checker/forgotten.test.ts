@@ -11,9 +11,13 @@ const healed: BuildOptions = {
 const VALID_UNTIL = ms(2_420);
 const END = ms(4_000);
 
-function carriedBy(lanes: readonly number[], options: BuildOptions = healed, stamp = ms(400)): RunBuilder {
+function carriedBy(
+  lanes: readonly number[],
+  options: BuildOptions = healed,
+  timestamp = ms(400),
+): RunBuilder {
   const run = new RunBuilder(options).submit("A", { validUntil: VALID_UNTIL });
-  for (const lane of lanes) run.batch(lane, ms(410), { A: stamp });
+  for (const lane of lanes) run.batch(lane, ms(410), { A: timestamp });
   return run;
 }
 

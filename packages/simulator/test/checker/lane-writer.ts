@@ -39,7 +39,7 @@ export class LaneWriter {
       seq: Seq.of(seq),
       prev: prev ?? (before === undefined ? ZERO_DIGEST : batchDigest(chain, before)),
       head,
-      sightings: Object.entries(sightings).map(([name, stamp]) => ({ txid: txid(name), stamp })),
+      sightings: Object.entries(sightings).map(([name, timestamp]) => ({ txid: txid(name), timestamp })),
     };
     const batch = { ...body, signature: sign(key, batchDigest(chain, body)) };
     if (isTip) sent.push(batch);

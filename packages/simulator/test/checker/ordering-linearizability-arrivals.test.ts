@@ -8,7 +8,10 @@ const ARRIVALS = "ordering-linearizability-arrivals";
  * A is whole everywhere from 10 to 13 ms and is stamped from 40 to 43 ms only; B arrives from 20 to 23 ms
  * and is stamped at once. By stamps B is first.
  */
-function lateStamps(between: (run: RunBuilder) => void = () => undefined, arrivesAgain = true): RunBuilder {
+function lateTimestamps(
+  between: (run: RunBuilder) => void = () => undefined,
+  arrivesAgain = true,
+): RunBuilder {
   const run = new RunBuilder().submit("A").submit("B");
   for (const lane of [0, 1, 2, 3]) run.arrive(lane, "A", ms(10 + lane));
   between(run);
@@ -22,33 +25,33 @@ function lateStamps(between: (run: RunBuilder) => void = () => undefined, arrive
 }
 
 test("S-1 stamps taken after verification are invisible in stamps, and seen in arrivals", () => {
-  expect(lateStamps(undefined, false).broken()).toEqual([ARRIVALS]);
+  expect(lateTimestamps(undefined, false).broken()).toEqual([ARRIVALS]);
 });
 
 test("S-1 a second arrival does not renew the first", () => {
-  expect(lateStamps().broken()).toEqual([ARRIVALS]);
+  expect(lateTimestamps().broken()).toEqual([ARRIVALS]);
 });
 
 test("S-3 an arrival that was lost in a crash counts from its later stamp", () => {
   const restart = (run: RunBuilder): void => {
     for (const lane of [0, 1, 2, 3]) run.crash(lane, ms(14)).start(lane, "restart", ms(15));
   };
-  expect(lateStamps(restart).broken()).toEqual([]);
-  expect(lateStamps(restart, false).broken()).toEqual([]);
+  expect(lateTimestamps(restart).broken()).toEqual([]);
+  expect(lateTimestamps(restart, false).broken()).toEqual([]);
 });
 
 test("S-2 what was declined is stamped when it is taken up", () => {
   const decline = (run: RunBuilder): void => {
     for (const lane of [0, 1, 2, 3]) run.fact(lane, { kind: "declined", txid: txid("A"), why: "SENDER" });
   };
-  expect(lateStamps(decline, false).broken()).toEqual([]);
+  expect(lateTimestamps(decline, false).broken()).toEqual([]);
 });
 
 test("S-7 what arrives while a lane is stopped may be stamped when it goes on", () => {
   const stop = (run: RunBuilder): void => {
     for (const lane of [0, 1, 2, 3]) run.fact(lane, { kind: "clockAhead", by: ms(1) });
   };
-  expect(lateStamps(stop, false).broken()).toEqual([]);
+  expect(lateTimestamps(stop, false).broken()).toEqual([]);
 });
 
 test("S-1 what was unverified for too long counts from its next arrival", () => {
@@ -206,5 +209,5 @@ test("S-1 of very many arrivals of one transaction any may be the one that count
   const again = (run: RunBuilder): void => {
     for (let i = 0; i < 20; i++) for (const lane of [0, 1, 2, 3]) run.arrive(lane, "A", ms(14 + i / 10));
   };
-  expect(lateStamps(again).violations([ARRIVALS])).toEqual([]);
+  expect(lateTimestamps(again).violations([ARRIVALS])).toEqual([]);
 });

@@ -2,7 +2,7 @@
  * L-17: what must hold between parameters, beside the bounds of each: every change is checked against all of these, and
  * so is genesis. A vote can't make a chain on which nothing fits any more.
  */
-import { type ParameterName, type ParameterValue, STAMP_TTL } from "./parameters.ts";
+import { type ParameterName, type ParameterValue, TIMESTAMP_TTL } from "./parameters.ts";
 
 type Lookup = <Name extends ParameterName>(name: Name) => ParameterValue<Name>;
 
@@ -13,7 +13,7 @@ interface Relation {
 
 const RELATIONS: readonly Relation[] = [
   // L-4: what outlives its replay mark could run twice.
-  { name: "window + skew ≤ life of a stamp", holds: (of) => of("window") + of("skew") <= STAMP_TTL },
+  { name: "window + skew ≤ life of a stamp", holds: (of) => of("window") + of("skew") <= TIMESTAMP_TTL },
   { name: "windowLeast ≤ windowMost", holds: (of) => of("windowLeast") <= of("windowMost") },
   // Else no order and no RFQ could be placed.
   { name: "windowMost ≤ deadlineMax", holds: (of) => of("windowMost") <= of("deadlineMax") },

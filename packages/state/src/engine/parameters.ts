@@ -55,7 +55,7 @@ function duration(
 }
 
 /** The TTL of stamps in consensus: no transaction may be executed twice, so nothing may outlive it. */
-export const STAMP_TTL: Nanos = Nanos.of(5n * MINUTE);
+export const TIMESTAMP_TTL: Nanos = Nanos.of(5n * MINUTE);
 
 /** L-9: the last so many nanoseconds count against a quota. */
 export const QUOTA_PERIOD: Nanos = Nanos.of(20n * SECOND);
@@ -170,6 +170,6 @@ for (const name of PARAMETER_NAMES) {
 }
 // L-4: replay marks live as long as stamps; what could run after they have gone must not exist.
 assert(
-  PARAMETERS.window.most + PARAMETERS.skew.most <= STAMP_TTL,
+  PARAMETERS.window.most + PARAMETERS.skew.most <= TIMESTAMP_TTL,
   "window and skew together never pass the life of a stamp",
 );

@@ -35,7 +35,7 @@ import { type HashSecret, KeyBytes, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
 import { choice } from "./choice.ts";
 import type { Chain } from "./module.ts";
-import { QUOTA_PERIOD, STAMP_TTL } from "./parameters.ts";
+import { QUOTA_PERIOD, TIMESTAMP_TTL } from "./parameters.ts";
 
 /**
  * L-9: the kinds of keys of a participant, each with a quota of its own: whoever holds a stolen one, or one that was
@@ -164,7 +164,7 @@ export class RecentBlocks {
 
   /** L-4: heights whose marks are past the life of every transaction in them. */
   expire(now: Nanos): readonly Height[] {
-    const first = this.blocks.findIndex((it) => addNanos(it.lastTime, STAMP_TTL) >= now);
+    const first = this.blocks.findIndex((it) => addNanos(it.lastTime, TIMESTAMP_TTL) >= now);
     const gone = this.blocks.slice(0, first < 0 ? this.blocks.length : first);
     if (gone.length === 0) return [];
     this.blocks = this.blocks.slice(gone.length);

@@ -24,7 +24,7 @@ import {
 import { acct, publicKey } from "../modules/identity/records.ts";
 import { type Keyspace, keyspace, type StateView } from "../store/keyspace.ts";
 import { choice } from "./choice.ts";
-import { STAMP_TTL } from "./parameters.ts";
+import { TIMESTAMP_TTL } from "./parameters.ts";
 import { check, refuse } from "./refusal.ts";
 import { ONLY_KEY, ONLY_SCHEMA } from "./versions.ts";
 
@@ -222,7 +222,7 @@ export function declareReady(state: StateWriter, key: Uint8Array, now: Nanos): v
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   const { status, runsSince } = record;
   check(status === "JOINING" && runsSince !== undefined, "WRONG_STATUS");
-  check(now >= addNanos(runsSince, STAMP_TTL), "NOT_YET_VALID");
+  check(now >= addNanos(runsSince, TIMESTAMP_TTL), "NOT_YET_VALID");
   state.put(validators, key, { ...record, status: "READY" });
 }
 

@@ -19,7 +19,7 @@ import {
   PARAMETERS,
   parameterOf,
   parameters,
-  STAMP_TTL,
+  TIMESTAMP_TTL,
 } from "../../src/engine/parameters.ts";
 import { receiptsRoot } from "../../src/engine/receipt.ts";
 import { ONLY_KEY, versions, withdrawn } from "../../src/engine/versions.ts";
@@ -95,7 +95,7 @@ test("L-17 every default is within its bounds, what is outside or of another uni
     }
   }
   expect([...readAll(new Ledger().store, parameters)]).toEqual([]);
-  expect(PARAMETERS.window.most + PARAMETERS.skew.most <= STAMP_TTL).toBe(true);
+  expect(PARAMETERS.window.most + PARAMETERS.skew.most <= TIMESTAMP_TTL).toBe(true);
 });
 
 test("L-17 a parameter of the state takes the place of its default", () => {

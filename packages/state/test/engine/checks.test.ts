@@ -1,6 +1,6 @@
 import { addNanos, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PARAMETERS, STAMP_TTL } from "../../src/engine/parameters.ts";
+import { PARAMETERS, TIMESTAMP_TTL } from "../../src/engine/parameters.ts";
 import { recent } from "../../src/engine/recent.ts";
 import { codeOf, Ledger, type Sent } from "../support/ledger.ts";
 import { rings, toyRegistry } from "../support/toy.ts";
@@ -22,10 +22,10 @@ function sentBy(ledger: Ledger, changes: Partial<Sent>): Parameters<Ledger["send
 
 test("L-3 another chain's transaction is refused, costs nothing and leaves no mark", () => {
   const ledger = ledgerOf();
-  const stamp = at(ledger, 1n);
+  const timestamp = at(ledger, 1n);
   expect(codeOf(ledger.sendAny(sentBy(ledger, { chainId: "other-0011223344556677" })))).toBe("WRONG_CHAIN");
   expect(ledger.blocks.at(-1)?.recentList).toBeUndefined();
-  expect(codeOf(ledger.sendAny(sentBy(ledger, { at: stamp })))).toBe("ok");
+  expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp })))).toBe("ok");
 });
 
 test("L-4 a second transaction of one sender and stamp is refused, after a success and after a failure", () => {
@@ -42,8 +42,8 @@ test("L-4 a second transaction of one sender and stamp is refused, after a succe
 
 test("L-4 two of one name in one block: the first runs, the second is refused", () => {
   const ledger = ledgerOf();
-  const stamp = at(ledger, 1n);
-  const sent = { by: "Cy", ops: [OK], at: stamp };
+  const timestamp = at(ledger, 1n);
+  const sent = { by: "Cy", ops: [OK], at: timestamp };
   const { receipts } = ledger.block([
     { ...sent, time: at(ledger, 1n) },
     { ...sent, time: at(ledger, 2n) },
@@ -53,15 +53,15 @@ test("L-4 two of one name in one block: the first runs, the second is refused", 
 
 test("L-4 a replay is refused after a restart too, up to the last nanosecond in which it could run", () => {
   const ledger = ledgerOf();
-  const stamp = at(ledger, 1n);
-  const validUntil = addNanos(stamp, window.standard);
-  expect(codeOf(ledger.sendAny(sentBy(ledger, { at: stamp, validUntil })))).toBe("ok");
+  const timestamp = at(ledger, 1n);
+  const validUntil = addNanos(timestamp, window.standard);
+  expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp, validUntil })))).toBe("ok");
   ledger.wait(window.standard - 10n);
   ledger.restart();
-  expect(codeOf(ledger.sendAny(sentBy(ledger, { at: stamp, validUntil, time: validUntil })))).toBe(
+  expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp, validUntil, time: validUntil })))).toBe(
     "REPLAYED",
   );
-  const late = { at: stamp, validUntil, time: addNanos(validUntil, Nanos.of(1n)) };
+  const late = { at: timestamp, validUntil, time: addNanos(validUntil, Nanos.of(1n)) };
   expect(codeOf(ledger.sendAny(sentBy(ledger, late)))).toBe("REPLAYED");
 });
 
@@ -86,10 +86,10 @@ test("L-4 the window: skew early and validUntil are kept to the nanosecond, and 
 
 test("L-3 of several faults the first in the order of checks gives the code", () => {
   const ledger = ledgerOf();
-  const stamp = at(ledger, 1n);
-  ledger.sendAny(sentBy(ledger, { at: stamp }));
-  const tooLong = addNanos(stamp, Nanos.of(10n * MINUTE));
-  const worst = { at: stamp, validUntil: tooLong, by: "Cy", for: ledger.id("Mia") };
+  const timestamp = at(ledger, 1n);
+  ledger.sendAny(sentBy(ledger, { at: timestamp }));
+  const tooLong = addNanos(timestamp, Nanos.of(10n * MINUTE));
+  const worst = { at: timestamp, validUntil: tooLong, by: "Cy", for: ledger.id("Mia") };
   expect(codeOf(ledger.sendAny(sentBy(ledger, { ...worst, chainId: "other-0011223344556677" })))).toBe(
     "WRONG_CHAIN",
   );
@@ -109,7 +109,7 @@ test("L-13 a block's list has its digest as a leaf, and both go when its marks d
   ledger.sendAny(sentBy(ledger, {}));
   const { height } = must(ledger.blocks.at(-1), "a block");
   expect(ledger.view.get(recent, height)).toBeDefined();
-  expect(ledger.wait(STAMP_TTL).recentOver).toEqual([]);
+  expect(ledger.wait(TIMESTAMP_TTL).recentOver).toEqual([]);
   expect(ledger.wait(1n).recentOver).toEqual([height]);
   expect(ledger.view.get(recent, height)).toBeUndefined();
   expect(ledger.lists.size).toBe(0);

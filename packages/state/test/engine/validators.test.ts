@@ -1,6 +1,6 @@
 import { addNanos, bytesToHex, Epoch, Height, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { STAMP_TTL } from "../../src/engine/parameters.ts";
+import { TIMESTAMP_TTL } from "../../src/engine/parameters.ts";
 import { Refusal } from "../../src/engine/refusal.ts";
 import {
   admitValidator,
@@ -24,7 +24,7 @@ import { Ledger } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 
 const START = Nanos.of(1_790_000_000_000_000_000n);
-const READY_AT = addNanos(START, STAMP_TTL);
+const READY_AT = addNanos(START, TIMESTAMP_TTL);
 
 /** A state with so many validators, named v0, v1 …, and nothing else. */
 function stateOf(count: number): Overlay {
@@ -108,7 +108,7 @@ test("L-19 at n = 4 one lane of a joiner runs; the second's begins, and its time
   turnEpoch(state, Epoch.of(1));
   placeJoiners(state, READY_AT);
   expect(names(joinersOf(state))).toEqual([second]);
-  const later = addNanos(READY_AT, STAMP_TTL);
+  const later = addNanos(READY_AT, TIMESTAMP_TTL);
   expect(codeOf(() => declareReady(state, keyOf(second), Nanos.of(later - 1n)))).toBe("NOT_YET_VALID");
   declareReady(state, keyOf(second), later);
   turnEpoch(state, Epoch.of(2));

@@ -138,18 +138,18 @@ class Run {
       ops: this.toOps(act),
       time,
       for: actsFor === undefined ? undefined : names.participant(actsFor, complain),
-      at: at === undefined ? this.freeStamp(key ?? who, time) : names.moment(at, complain),
+      at: at === undefined ? this.freeTimestamp(key ?? who, time) : names.moment(at, complain),
       ...(validUntil === undefined ? {} : { validUntil: names.moment(validUntil, complain) }),
       ...(chainId === undefined ? {} : { chainId }),
     };
   }
 
   /** L-4: sender and stamp name a transaction, so a second one of the same nanosecond is stamped a little earlier. */
-  private freeStamp(by: string, time: Nanos): Nanos {
-    const { stamped } = this.stage;
+  private freeTimestamp(by: string, time: Nanos): Nanos {
+    const { timestamped } = this.stage;
     let at = time;
-    while (stamped.has(`${by} ${at}`)) at = subtractNanos(at, Nanos.of(1n));
-    stamped.add(`${by} ${at}`);
+    while (timestamped.has(`${by} ${at}`)) at = subtractNanos(at, Nanos.of(1n));
+    timestamped.add(`${by} ${at}`);
     return at;
   }
 

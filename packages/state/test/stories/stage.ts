@@ -17,7 +17,7 @@ export interface Stage {
   /** Who may send: by the name of the key. */
   readonly cast: ReadonlySet<string>;
   /** Senders, each with the stamps that it has used. */
-  readonly stamped: Set<string>;
+  readonly timestamped: Set<string>;
 }
 
 interface Item {
@@ -132,5 +132,5 @@ export function setStage(
     names.moments.set(name, names.moment(value, complain));
   const funds = itemsOf(story, "money");
   if (funds.length > 0) fund(ledger, names, funds);
-  return { ledger, names, cast: new Set(cast.map((it) => it.name)), stamped: new Set() };
+  return { ledger, names, cast: new Set(cast.map((it) => it.name)), timestamped: new Set() };
 }

@@ -79,9 +79,9 @@ export class LanePaths {
 /** S-1: stamps ascend, from behind the head before to the own head. */
 function keepsPromises({ sightings, head }: LaneBatch, headBefore: Nanos): boolean {
   let last: bigint = headBefore;
-  for (const { stamp } of sightings) {
-    if (stamp <= last) return false;
-    last = stamp;
+  for (const { timestamp } of sightings) {
+    if (timestamp <= last) return false;
+    last = timestamp;
   }
   return last <= head && head > headBefore;
 }

@@ -127,7 +127,7 @@ export class OrderAudit {
       const sighted = batches.map(({ sightings }) => {
         const records = sightings.map(({ txid }) => this.table.use(txid));
         used.push(...records);
-        return { records, stamps: BigUint64Array.from(sightings, ({ stamp }) => stamp) };
+        return { records, timestamps: BigUint64Array.from(sightings, ({ timestamp }) => timestamp) };
       });
       return { ...lane, batches: sighted };
     });

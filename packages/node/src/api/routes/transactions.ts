@@ -19,9 +19,16 @@ function envelopeOf({ chainId, sender, for: actsFor, at, validUntil, ops, signat
 }
 
 function foundAnswer(service: Service, txid: Txid, found: FoundTransaction): TransactionAnswer {
-  const { height, index, time, content, receipt, stamps } = found;
+  const { height, index, time, content, receipt, timestamps } = found;
   const transaction = service.decode(content);
-  const shown = { txid, height, index, time, stamps, transaction: transaction && envelopeOf(transaction) };
+  const shown = {
+    txid,
+    height,
+    index,
+    time,
+    timestamps,
+    transaction: transaction && envelopeOf(transaction),
+  };
   // What isn't certified yet isn't said: it could only be another's word against this node's.
   if (!service.isFinal(found)) return { ...shown, status: "received", failure: undefined, events: [] };
   const events = receipt.events.slice(0, EVENTS_SHOWN_MAX);
@@ -36,14 +43,14 @@ async function waitingAnswer(service: Service, txid: Txid): Promise<TransactionA
   const isOver =
     transaction === undefined ? service.isExpired(txid) : service.progress.isPast(transaction.validUntil);
   if (transaction === undefined && !isOver) throw new Problem("TRANSACTION_UNKNOWN");
-  const stamps = await service.chain.stamps(txid);
+  const timestamps = await service.chain.timestamps(txid);
   return {
     txid,
     status: isOver ? "expired" : "received",
     height: undefined,
     index: undefined,
     time: undefined,
-    stamps,
+    timestamps,
     failure: isOver ? failureOf({ code: "EXPIRED", opIndex: undefined, data: [] }) : undefined,
     events: [],
     transaction: transaction && envelopeOf(transaction),

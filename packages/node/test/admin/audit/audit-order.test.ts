@@ -144,20 +144,20 @@ test("N-45 the order of a chain is computed again from the lanes, and what was a
     [withTransaction, expect.stringContaining("transactions are stored, by the lanes")],
   ]);
 
-  const otherStamp = await altered(path, (store, source) => {
+  const otherTimestamp = await altered(path, (store, source) => {
     const { batches } = must(recordIn(source, tables.archived, withSighting), "an archived height");
     const digest = must(
       batches.find((it) => (recordIn(source, tables.batches, it)?.sightings.length ?? 0) > 0),
       "a batch with sightings",
     );
     const batch = must(recordIn(source, tables.batches, digest), "a batch");
-    const sightings = batch.sightings.map((it) => ({ ...it, stamp: addNanos(it.stamp, NANO) }));
+    const sightings = batch.sightings.map((it) => ({ ...it, timestamp: addNanos(it.timestamp, NANO) }));
     store.write([writeIn(tables.batches, digest, { ...batch, sightings })]);
   });
-  const ofStamp = await audited(otherStamp, genesis);
-  expect(ofStamp.computed).toBe(withSighting - 1);
-  expect(ofStamp.found.map(([height]) => height)).toEqual([withSighting, withSighting]);
-  expect(ofStamp.found.map(([, what]) => what)).toEqual([
+  const ofTimestamp = await audited(otherTimestamp, genesis);
+  expect(ofTimestamp.computed).toBe(withSighting - 1);
+  expect(ofTimestamp.found.map(([height]) => height)).toEqual([withSighting, withSighting]);
+  expect(ofTimestamp.found.map(([, what]) => what)).toEqual([
     expect.stringContaining("isn't signed by it"),
     expect.stringContaining("isn't the one that its lane's owner made"),
   ]);

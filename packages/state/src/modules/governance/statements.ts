@@ -36,7 +36,7 @@ const body = {
   seq: Seq.schema,
   prev: digestSchema,
   head: Nanos.schema,
-  sightings: list(tuple({ txid: txidSchema, stamp: Nanos.schema }), 0, SIGHTINGS_MAX),
+  sightings: list(tuple({ txid: txidSchema, timestamp: Nanos.schema }), 0, SIGHTINGS_MAX),
 } as const;
 const signature = binary(SIGNATURE_BYTES);
 const batchBody = tuple(body);
@@ -80,9 +80,9 @@ export function voteDigest(
 
 /** S-1: stamps strictly increase, and none is past the head: else the batch proves its owner faulty by itself. */
 export function breaksPromise({ sightings, head }: SignedBatch): boolean {
-  return sightings.some(({ stamp }, i) => {
+  return sightings.some(({ timestamp }, i) => {
     const before = sightings[i - 1];
-    return stamp > head || (before !== undefined && stamp <= before.stamp);
+    return timestamp > head || (before !== undefined && timestamp <= before.timestamp);
   });
 }
 

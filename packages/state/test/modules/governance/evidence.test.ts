@@ -25,7 +25,7 @@ import {
 } from "./support.ts";
 
 const REG = "validator of Reg";
-const STAMP = 1_780_000_000_000_000_000n;
+const TIMESTAMP = 1_780_000_000_000_000_000n;
 
 function submitBatches(ledger: Ledger, first: SignedBatch, second: SignedBatch, by = "Cy") {
   return ledger.send(by, { kind: "evidence.submit", proof: { kind: "batches", first, second } });
@@ -121,8 +121,8 @@ describe("two batches", () => {
 describe("one batch", () => {
   test("S-1 that breaks its promise by itself suspends its validator", () => {
     const cases = [
-      { head: Nanos.of(STAMP), sightings: sightings(1, STAMP + 1n) },
-      { head: Nanos.of(STAMP + 9n), sightings: sightings(2, STAMP, 0n) },
+      { head: Nanos.of(TIMESTAMP), sightings: sightings(1, TIMESTAMP + 1n) },
+      { head: Nanos.of(TIMESTAMP + 9n), sightings: sightings(2, TIMESTAMP, 0n) },
     ];
     for (const changes of cases) {
       const ledger = new Ledger();
@@ -133,10 +133,13 @@ describe("one batch", () => {
 
   test("S-1 that keeps it proves nothing", () => {
     const ledger = new Ledger();
-    const good = { head: Nanos.of(STAMP + 1n), sightings: sightings(2, STAMP) };
+    const good = { head: Nanos.of(TIMESTAMP + 1n), sightings: sightings(2, TIMESTAMP) };
     expect(breaksPromise(signedBatch(ledger, REG, good))).toBe(false);
     expect(codeOf(submitBatch(ledger, signedBatch(ledger, REG, good)))).toBe("EVIDENCE_INVALID");
-    const broken = signedBatch(ledger, REG, { head: Nanos.of(STAMP), sightings: sightings(1, STAMP + 1n) });
+    const broken = signedBatch(ledger, REG, {
+      head: Nanos.of(TIMESTAMP),
+      sightings: sightings(1, TIMESTAMP + 1n),
+    });
     expect(codeOf(submitBatch(ledger, { ...broken, prev: digestOf("changed") }))).toBe("EVIDENCE_UNSIGNED");
   });
 });
@@ -144,7 +147,7 @@ describe("one batch", () => {
 describe("deposits", () => {
   test("G-6 two full batches fit no transaction together, and each fits one alone", () => {
     const ledger = new Ledger();
-    const full = { sightings: sightings(1_024, STAMP), head: Nanos.of(STAMP + 2_000n) };
+    const full = { sightings: sightings(1_024, TIMESTAMP), head: Nanos.of(TIMESTAMP + 2_000n) };
     const [a, b] = [
       signedBatch(ledger, REG, full),
       signedBatch(ledger, REG, { ...full, prev: digestOf("other") }),

@@ -143,7 +143,7 @@ export function signedBatch(
 export function sightings(count: number, first: bigint, step = 1n): SignedBatch["sightings"] {
   return Array.from({ length: count }, (_, i) => ({
     txid: toTxid(digestOf(`sighted ${i}`)),
-    stamp: Nanos.of(first + BigInt(i) * step),
+    timestamp: Nanos.of(first + BigInt(i) * step),
   }));
 }
 

@@ -296,8 +296,8 @@ class Walk {
       : addNanos(ledger.now, Nanos.of(this.random.pick([1n, 1n, 1_000_000_000n, HOUR])));
     // What the operation says of now is said for its own time.
     const op = this.opOf(it);
-    const stamped = it.do === "offer" && it.until <= time ? { ...it, until: it.until } : it;
-    const may = this.slow.try(stamped, time);
+    const timestamped = it.do === "offer" && it.until <= time ? { ...it, until: it.until } : it;
+    const may = this.slow.try(timestamped, time);
     const receipt = ledger.sendAny({ by: it.by, ops: [op], time });
     const what = `seed ${this.seed}: ${JSON.stringify(it, (_, value) => (typeof value === "bigint" ? `${value}` : value))} ${receipt.refusal?.code}`;
     expect(receipt.refusal === undefined, what).toBe(may);

@@ -109,8 +109,11 @@ function rotated(world: World): Deed {
 
 function signedBatch(world: World, lane: Uint8Array, seq: number, isBroken: boolean): SignedBatch {
   const head = world.now;
-  const stamps = isBroken ? [2n, 1n] : [1n, 2n];
-  const sightings = stamps.map((stamp) => ({ txid: toTxid(world.digest()), stamp: Nanos.of(stamp) }));
+  const timestamps = isBroken ? [2n, 1n] : [1n, 2n];
+  const sightings = timestamps.map((timestamp) => ({
+    txid: toTxid(world.digest()),
+    timestamp: Nanos.of(timestamp),
+  }));
   const body = {
     epoch: Epoch.of(world.epoch),
     lane,

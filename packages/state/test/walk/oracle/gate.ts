@@ -2,7 +2,7 @@ import type { Transaction } from "../../../src/engine/transaction.ts";
 import { show } from "./names.ts";
 
 const SECOND = 1_000_000_000n;
-const STAMP_LIFE = 300n * SECOND;
+const TIMESTAMP_LIFE = 300n * SECOND;
 const QUOTA_PERIOD = 20n * SECOND;
 
 interface Cost {
@@ -96,7 +96,7 @@ export class Gate {
   endBlock(lastTime: bigint | undefined, clock: bigint): void {
     for (const [mark, time] of this.marks) {
       const last = time ?? lastTime ?? clock;
-      if (last + STAMP_LIFE < clock) this.marks.delete(mark);
+      if (last + TIMESTAMP_LIFE < clock) this.marks.delete(mark);
       else this.marks.set(mark, last);
     }
   }

@@ -86,13 +86,13 @@ function run(blocks: Plan, budget: number, codes: Set<string>): void {
   const ledger = new WatchedLedger({ blockTimersMax: budget });
   begin(ledger);
   let now: bigint = ledger.now;
-  let stamp = 0n;
+  let timestamp = 0n;
   for (const block of blocks) {
     const sent = block.transactions.map(({ by, after, ops }): Sent => {
       now += BigInt(after);
       const time = Nanos.of(now);
-      stamp++;
-      return { by, time, at: Nanos.of(now + stamp), ops: ops.map((it) => toOp(ledger, it, now)) };
+      timestamp++;
+      return { by, time, at: Nanos.of(now + timestamp), ops: ops.map((it) => toOp(ledger, it, now)) };
     });
     now += BigInt(block.after);
     expect(ledger.watch(sent, Nanos.of(now))).toEqual([]);

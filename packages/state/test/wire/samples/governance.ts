@@ -17,7 +17,7 @@ const batch = {
   seq: Seq.of(7),
   prev: digest,
   head: SAMPLE_TIME,
-  sightings: [{ txid: toTxid(sampleDigest(4)), stamp: SAMPLE_TIME }],
+  sightings: [{ txid: toTxid(sampleDigest(4)), timestamp: SAMPLE_TIME }],
   signature,
 };
 const side = { digest, signature };
