@@ -1,26 +1,26 @@
 import { join } from "node:path";
 import type { Write } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
-import { makeFolder, removeFolder } from "./temporary.ts";
+import { makeDirectory, removeDirectory } from "./temporary.ts";
 
 /** What a database costs at least: one synced batch of LevelDB, and nothing of ours around it. */
 export class RawLevel {
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly db: ClassicLevel<Uint8Array, Uint8Array>;
 
-  private constructor(folder: string, db: ClassicLevel<Uint8Array, Uint8Array>) {
-    this.folder = folder;
+  private constructor(directory: string, db: ClassicLevel<Uint8Array, Uint8Array>) {
+    this.directory = directory;
     this.db = db;
   }
 
   static async open(): Promise<RawLevel> {
-    const folder = makeFolder();
-    const db = new ClassicLevel<Uint8Array, Uint8Array>(join(folder, "raw"), {
+    const directory = makeDirectory();
+    const db = new ClassicLevel<Uint8Array, Uint8Array>(join(directory, "raw"), {
       keyEncoding: "view",
       valueEncoding: "view",
     });
     await db.open();
-    return new RawLevel(folder, db);
+    return new RawLevel(directory, db);
   }
 
   /** Milliseconds until all of it is on the disk. */
@@ -37,6 +37,6 @@ export class RawLevel {
 
   async close(): Promise<void> {
     await this.db.close();
-    removeFolder(this.folder);
+    removeDirectory(this.directory);
   }
 }

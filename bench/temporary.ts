@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** Folders of a bench: they go with the process, however it ends but by SIGKILL. */
-const folders = new Set<string>();
+const directories = new Set<string>();
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 const EXIT_INTERRUPTED = 130;
 /** A database may still be writing there. */
@@ -15,24 +15,24 @@ function interrupted(signal: NodeJS.Signals): void {
 }
 
 function removeAll(): void {
-  for (const folder of folders) removeFolder(folder);
+  for (const directory of directories) removeDirectory(directory);
 }
 
-export function makeFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-bench-"));
+export function makeDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-bench-"));
   // Only while there is something to remove: what computes without a pause could else not be interrupted.
-  if (folders.size === 0) {
+  if (directories.size === 0) {
     process.on("exit", removeAll);
     for (const signal of SIGNALS) process.on(signal, interrupted);
   }
-  folders.add(folder);
-  return folder;
+  directories.add(directory);
+  return directory;
 }
 
-export function removeFolder(folder: string): void {
-  rmSync(folder, { recursive: true, force: true, maxRetries: TRIES });
-  folders.delete(folder);
-  if (folders.size > 0) return;
+export function removeDirectory(directory: string): void {
+  rmSync(directory, { recursive: true, force: true, maxRetries: TRIES });
+  directories.delete(directory);
+  if (directories.size > 0) return;
   process.off("exit", removeAll);
   for (const signal of SIGNALS) process.off(signal, interrupted);
 }

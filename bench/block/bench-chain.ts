@@ -37,7 +37,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import { accountLeaves, CHAIN_ID, chainLeaves, drawAccounts } from "../micro/ledger.ts";
-import { makeFolder, removeFolder } from "../temporary.ts";
+import { makeDirectory, removeDirectory } from "../temporary.ts";
 import { Senders } from "./senders.ts";
 
 /** What a block goes through, in this order. */
@@ -84,7 +84,7 @@ const chain = {
 type Verified = Awaited<ReturnType<BenchChain["verify"]>>;
 
 interface Parts {
-  readonly folder: string;
+  readonly directory: string;
   readonly store: LevelStore;
   readonly pool: VerifierPool;
   readonly state: StateStore;
@@ -158,19 +158,19 @@ export class BenchChain {
 
   static async begin(prng: Prng, sizes: ChainSizes, threads: number): Promise<BenchChain> {
     const senders = new Senders(prng, sizes.senders);
-    const folder = makeFolder();
-    const store = await LevelStore.open({ path: join(folder, "chain"), keepsLeaves: true });
+    const directory = makeDirectory();
+    const store = await LevelStore.open({ path: join(directory, "chain"), keepsLeaves: true });
     const onFailure = (error: unknown) => assert(false, `${error}`);
     const pool = new VerifierPool({ chainId: CHAIN_ID, threads, onFailure });
-    const parts = { folder, store, pool, senders, ...(await fill(prng, store, sizes, senders)) };
+    const parts = { directory, store, pool, senders, ...(await fill(prng, store, sizes, senders)) };
     return new BenchChain(prng, parts, sizes.cachedLeaves);
   }
 
   async close(): Promise<void> {
-    const { pool, store, folder } = this.parts;
+    const { pool, store, directory } = this.parts;
     await pool.close();
     await store.close();
-    removeFolder(folder);
+    removeDirectory(directory);
   }
 
   private get accounts(): number {

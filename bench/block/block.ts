@@ -5,7 +5,7 @@ import { median } from "../harness.ts";
 import { Floors } from "../net/floors.ts";
 import { onOneCore } from "../one-core.ts";
 import { RawLevel } from "../raw-level.ts";
-import { makeFolder, removeFolder } from "../temporary.ts";
+import { makeDirectory, removeDirectory } from "../temporary.ts";
 import { BenchChain, type BlockShape, type ChainSizes, STAGES } from "./bench-chain.ts";
 import { factsOf } from "./next-block.ts";
 
@@ -91,9 +91,9 @@ async function overlapping(chain: BenchChain, prng: Prng, shape: BlockShape, blo
 
 async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
   const { plain, full, ...sizes } = isTiny ? TINY : FULL;
-  const folder = makeFolder();
+  const directory = makeDirectory();
   const raw = await RawLevel.open();
-  const floors = new Floors(folder, { isTiny });
+  const floors = new Floors(directory, { isTiny });
   const [one, two] = [await BenchChain.begin(prng, sizes, 1), await BenchChain.begin(prng, sizes, 2)];
   try {
     await one.warmUp();
@@ -130,7 +130,7 @@ async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measur
     await one.close();
     await two.close();
     await raw.close();
-    removeFolder(folder);
+    removeDirectory(directory);
   }
 }
 

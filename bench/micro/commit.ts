@@ -5,7 +5,7 @@ import type { Write } from "@touchmark/state";
 import type { Bench } from "../figure.ts";
 import { median } from "../harness.ts";
 import { RawLevel } from "../raw-level.ts";
-import { makeFolder, removeFolder } from "../temporary.ts";
+import { makeDirectory, removeDirectory } from "../temporary.ts";
 
 /**
  * What it costs for each one-op transfer to store a block of them: two balances, a part of the block's list and a
@@ -35,8 +35,8 @@ export const commitBenches: readonly Bench[] = [
     async run({ prng, plan, isTiny }) {
       const count = isTiny ? TINY_BLOCK : FULL_BLOCK;
       const blocks = Array.from({ length: BLOCKS_PER_RUN }, () => drawWrites(prng, count));
-      const folder = makeFolder();
-      const store = await LevelStore.open({ path: join(folder, "store") });
+      const directory = makeDirectory();
+      const store = await LevelStore.open({ path: join(directory, "store") });
       const raw = await RawLevel.open();
       const [ours, floor]: [number[], number[]] = [[], []];
       try {
@@ -54,7 +54,7 @@ export const commitBenches: readonly Bench[] = [
       } finally {
         await raw.close();
         await store.close();
-        removeFolder(folder);
+        removeDirectory(directory);
       }
       const each = (ms: readonly number[]) => (median(ms) * NS_PER_MS) / count;
       return [{ value: each(ours), floor: each(floor) }];

@@ -6,7 +6,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { Wal } from "@touchmark/node";
 import type { Bench } from "../figure.ts";
 import { median, type Plan } from "../harness.ts";
-import { makeFolder, removeFolder } from "../temporary.ts";
+import { makeDirectory, removeDirectory } from "../temporary.ts";
 
 /**
  * What it costs for each record that a turn of the loop appends, until all of the turn is durable.
@@ -58,12 +58,12 @@ export const walBenches: readonly Bench[] = [
     kinds: [{ bench: "micro.wal.append", unit: "ns", floorIs: "one append and fdatasync of as many bytes" }],
     async run({ prng, plan }) {
       const turns = Array.from({ length: TURNS }, () => drawTurn(prng));
-      const folder = makeFolder();
+      const directory = makeDirectory();
       const onFailure = (error: Error) => {
         throw error;
       };
-      const wal = await Wal.open({ path: join(folder, "wal"), chain: CHAIN, onFailure });
-      const file = openSync(join(folder, "file"), "a");
+      const wal = await Wal.open({ path: join(directory, "wal"), chain: CHAIN, onFailure });
+      const file = openSync(join(directory, "file"), "a");
       const appended = prng.bytes(RECORDS_PER_TURN * RECORD_BYTES);
       try {
         const ours = async (turn: number): Promise<void> => {
@@ -78,7 +78,7 @@ export const walBenches: readonly Bench[] = [
       } finally {
         closeSync(file);
         await wal.close();
-        removeFolder(folder);
+        removeDirectory(directory);
       }
     },
   },

@@ -103,7 +103,7 @@ export const aloneBench: Bench = {
   ],
   async run(context) {
     const load = await Load.begin({ nodes: 1 });
-    const floors = new Floors(load.network.folder, context);
+    const floors = new Floors(load.network.directory, context);
     try {
       const loaded = await measureLoaded({ load, floors }, context);
       const replayed = await measureReplay({ load, floors });

@@ -86,7 +86,7 @@ export const distanceBench: Bench = {
   async run(context) {
     const distance = new Distance();
     const load = await Load.begin({ between: distance });
-    const floors = new Floors(load.network.folder, context);
+    const floors = new Floors(load.network.directory, context);
     try {
       const measured: Measured[] = [];
       for (const delayMs of DELAYS_MS) {

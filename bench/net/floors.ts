@@ -31,9 +31,9 @@ export class Floors {
   private readonly isTiny: boolean;
   private socket: Promise<Socket> | undefined;
 
-  constructor(folder: string, { isTiny }: Pick<Context, "isTiny">) {
+  constructor(directory: string, { isTiny }: Pick<Context, "isTiny">) {
     this.isTiny = isTiny;
-    this.path = join(folder, "floor");
+    this.path = join(directory, "floor");
     this.file = new SyncedFile(this.path);
     const program = join(import.meta.dirname, "floor-process.ts");
     this.children = [0, 1].map((at) => fork(program, [`${this.path}-${at}`]));

@@ -128,7 +128,7 @@ export const netBenches: readonly Bench[] = [
     async run(context) {
       const { lone, transfers, idleMs } = sizesOf(context);
       const load = await Load.begin();
-      const floors = new Floors(load.network.folder, context);
+      const floors = new Floors(load.network.directory, context);
       try {
         const idle = await measureIdle(load, floors, idleMs);
         const finality = await measureLone(load, floors, lone);

@@ -89,7 +89,7 @@ class Soak {
 
 async function measure(context: Context): Promise<readonly Measured[]> {
   const load = await Load.begin();
-  const floors = new Floors(load.network.folder, context);
+  const floors = new Floors(load.network.directory, context);
   try {
     const soak = new Soak(load, context);
     await soak.run(context.minutes * MS_PER_MINUTE);

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/simulator";
 import type { Options } from "./options.ts";
 
-const FOLDER = join(import.meta.dirname, "../../packages/simulator/test/scenarios");
+const DIRECTORY = join(import.meta.dirname, "../../packages/simulator/test/scenarios");
 const EXIT_OK = 0;
 const EXIT_VIOLATION = 1;
 const EXIT_USAGE = 2;
@@ -39,8 +39,8 @@ export function tellScenario(path: string, { trace, timeline, spec }: Options): 
 
 /** The scenario that says how it fails without a rule. */
 function scenarioOf(flaw: string): string | undefined {
-  return readdirSync(FOLDER)
-    .map((file) => join(FOLDER, file))
+  return readdirSync(DIRECTORY)
+    .map((file) => join(DIRECTORY, file))
     .find((path) => {
       const scenario = parseScenario(readFileSync(path, "utf8"));
       return !(scenario instanceof ScenarioError) && scenario.controls.some((it) => it.flaw === flaw);

@@ -44,7 +44,7 @@ const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 
 interface Place {
   /** The folder that relative imports may not leave. */
-  readonly folder: string;
+  readonly directory: string;
   /** Its name in ARROWS. */
   readonly name: string;
   readonly isTest: boolean;
@@ -67,10 +67,14 @@ function placeOf(path: string): Place | undefined {
   const [top, name, part] = path.split("/");
   if (top === "packages" && name !== undefined) {
     const isNative = part === "native";
-    return { folder: `packages/${name}`, name: isNative ? `${name}/native` : name, isTest: part === "test" };
+    return {
+      directory: `packages/${name}`,
+      name: isNative ? `${name}/native` : name,
+      isTest: part === "test",
+    };
   }
   if (top === "bench" || top === "test" || top === "scripts") {
-    return { folder: top, name: top, isTest: top === "test" };
+    return { directory: top, name: top, isTest: top === "test" };
   }
   return undefined;
 }
@@ -113,7 +117,7 @@ function urlsOf(code: readonly Token[]): readonly Import[] {
 
 /** Any other use of where this file is could lead out of the package: a path that is put together, say. */
 function metaFaults(code: readonly Token[], from: Place): readonly Fault[] {
-  if (!from.folder.startsWith("packages/") || from.isTest) return [];
+  if (!from.directory.startsWith("packages/") || from.isTest) return [];
   const literal = new Set(code.map((_, at) => literalUrlEnd(code, at)));
   return code.flatMap((token, at): Fault[] => {
     if (!isImportMeta(code, at) || literal.has(at) || code[at + 4]?.value === "main") return [];
@@ -153,13 +157,14 @@ function judgeRelative(path: string, from: Place, specifier: string): string | u
   if ((from.isTest || from.name === "bench") && target.startsWith("test/support/")) return undefined;
   // Tests across packages run on what a package's own tests make.
   if (from.name === "test" && /^packages\/[^/]+\/test\//.test(target)) return undefined;
-  if (!target.startsWith(`${from.folder}/`)) {
-    return `${specifier} leaves ${from.folder}: import the other package's public entry`;
+  if (!target.startsWith(`${from.directory}/`)) {
+    return `${specifier} leaves ${from.directory}: import the other package's public entry`;
   }
   if (!from.isTest && target.startsWith(`packages/${from.name}/native/`)) {
     return `${from.name} must run where there is no Node: it can't import ${from.name}/native`;
   }
-  if (!from.isTest && target.startsWith(`${from.folder}/test/`)) return "what ships can't import test code";
+  if (!from.isTest && target.startsWith(`${from.directory}/test/`))
+    return "what ships can't import test code";
   return undefined;
 }
 
@@ -214,7 +219,8 @@ function judgeFile(tree: Tree, file: TreeFile): readonly Fault[] {
   if (from === undefined) return [];
   if (isJavaScript(file.path)) return [{ line: 1, message: "no gate judges JavaScript: write TypeScript" }];
   if (!isTypeScript(file.path)) return [];
-  if (!ARROWS.has(from.name)) return [{ line: 1, message: `${from.folder} has no arrows: add it to ARROWS` }];
+  if (!ARROWS.has(from.name))
+    return [{ line: 1, message: `${from.directory} has no arrows: add it to ARROWS` }];
   return judgeCode(tree, file, from);
 }
 

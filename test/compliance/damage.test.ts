@@ -4,14 +4,14 @@ import { bytesToHex, must, Prng } from "@touchmark/core";
 import { NodeError, openState } from "@touchmark/node";
 import { MemoryStore } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { openLevelStore, temporaryFolder } from "./folders.ts";
+import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { CHAIN, Ledger, makeHistory } from "./history.ts";
 import { beginImport, handNext, SnapshotTaken, taken } from "./snapshots.ts";
 
 /** A closed store behind a history. LevelDB has it in its log; opened once more, in a table. Roots from genesis on. */
-async function folderOf(roots: string[]): Promise<string> {
+async function directoryOf(roots: string[]): Promise<string> {
   const history = makeHistory(4, 120);
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
   const ledger = Ledger.begin(store, 100);
   for (const block of history.blocks) ledger.apply(block);
@@ -48,7 +48,7 @@ async function opened(path: string): Promise<{ readonly height: number; readonly
 }
 
 test("L-23 a store whose log is damaged in its middle is refused, though LevelDB opens it", async () => {
-  const path = await folderOf([]);
+  const path = await directoryOf([]);
   damage(path, ".log", (size) => size >> 2);
   const store = await openLevelStore({ path });
   // Something is left: LevelDB has passed over the damage.
@@ -64,12 +64,12 @@ test.each([".log", ".ldb"])(
   "L-23 wherever a %s is damaged, what opens is a state that was",
   async (ending) => {
     const roots: string[] = [];
-    const path = await folderOf(roots);
+    const path = await directoryOf(roots);
     if (ending === ".ldb") await opened(path);
     const prng = new Prng(8);
     let refused = 0;
     for (let i = 0; i < 10; i++) {
-      const copy = join(temporaryFolder(), "damaged");
+      const copy = join(temporaryDirectory(), "damaged");
       cpSync(path, copy, { recursive: true });
       damage(copy, ending, (size) => prng.below(size), prng.between(1, 255));
       const outcome = await opened(copy);
@@ -83,7 +83,7 @@ test.each([".log", ".ldb"])(
 );
 
 test("L-23 a store without a state, and one whose import isn't over, are refused with other codes", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   expect(await opened(path)).toMatchObject({ code: "STORE_EMPTY", at: path });
   const ledger = Ledger.begin(new MemoryStore(), 100);
   const { snapshot } = new SnapshotTaken(ledger, new MemoryStore());

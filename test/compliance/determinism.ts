@@ -8,7 +8,7 @@ import {
   type SnapshotStore,
 } from "@touchmark/state";
 import { expect } from "vitest";
-import { openLevelStore, temporaryFolder } from "./folders.ts";
+import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
 import { importAll, SnapshotTaken } from "./snapshots.ts";
 
@@ -72,7 +72,7 @@ function memoryStores(): Stores {
 }
 
 function diskStores(cacheBytes: number): Stores {
-  const options = { path: join(temporaryFolder(), "chain"), sync: false, cacheBytes };
+  const options = { path: join(temporaryDirectory(), "chain"), sync: false, cacheBytes };
   let store: Awaited<ReturnType<typeof openLevelStore>> | undefined;
   const open = async () => {
     await store?.close();
@@ -82,7 +82,7 @@ function diskStores(cacheBytes: number): Stores {
   return {
     open,
     reopen: open,
-    other: () => openLevelStore({ ...options, path: join(temporaryFolder(), "copy") }),
+    other: () => openLevelStore({ ...options, path: join(temporaryDirectory(), "copy") }),
   };
 }
 

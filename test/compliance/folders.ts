@@ -5,10 +5,10 @@ import { LevelStore, type LevelStoreOptions } from "@touchmark/node";
 import { onTestFinished } from "vitest";
 
 /** A folder that is gone when the test is over. */
-export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 /** A store that is closed when the test is over, if the test hasn't done it. */

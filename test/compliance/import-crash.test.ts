@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { bytesToHex } from "@touchmark/core";
 import { MemoryStore, type SnapshotStore, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { openLevelStore, temporaryFolder } from "./folders.ts";
+import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { CHAIN, type History, Ledger } from "./history.ts";
 import { beginImport, handNext, nameOfNext, shortStory, taken } from "./snapshots.ts";
 
@@ -82,7 +82,7 @@ async function importAndKill(path: string): Promise<readonly string[]> {
 }
 
 test("T-12 a process that imports into LevelDB and is killed over and over ends with the state", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const done = new Set<string>();
   for (let names: readonly string[] = []; names.at(-1) !== "complete"; ) {
     names = await importAndKill(path);

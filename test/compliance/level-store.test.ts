@@ -15,7 +15,7 @@ import { fileURLToPath } from "node:url";
 import { must, Prng } from "@touchmark/core";
 import { LevelStore, NodeError, type NodeErrorCode } from "@touchmark/node";
 import { expect, onTestFinished, test } from "vitest";
-import { openLevelStore, temporaryFolder } from "./folders.ts";
+import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { batchOfRound, roundOfStore } from "./rounds.ts";
 import { snapshotSuite } from "./snapshot-suite.ts";
 import { type StoreUnderTest, storeSuite } from "./store-suite.ts";
@@ -29,7 +29,7 @@ function onDisk(keepsLeaves: boolean): StoreUnderTest {
     return store;
   };
   return {
-    open: () => openAt(join(temporaryFolder(), "chain")),
+    open: () => openAt(join(temporaryDirectory(), "chain")),
     reopen: async (store) => {
       if (store instanceof LevelStore) await store.close();
       return openAt(must(paths.get(store), "its folder"));
@@ -82,8 +82,8 @@ async function expectRefusal(path: string, code: NodeErrorCode): Promise<NodeErr
 }
 
 /** A closed store of so many rounds, in a folder of its own. */
-async function folderOfRounds(rounds: number): Promise<string> {
-  const path = join(temporaryFolder(), "chain");
+async function directoryOfRounds(rounds: number): Promise<string> {
+  const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
   for (let round = 1; round <= rounds; round++) store.write(batchOfRound(round));
   await store.close();
@@ -101,7 +101,7 @@ function fileOf(path: string, ending: RegExp): string {
 }
 
 test("L-1 a store whose process was killed has each batch whole or not at all, and all that it said were written", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const prng = new Prng(3);
   let round = 0;
   for (let kill = 0; kill < 4; kill++) {
@@ -115,12 +115,12 @@ test("L-1 a store whose process was killed has each batch whole or not at all, a
 });
 
 test("L-1 a store whose log ends anywhere has each batch whole or not at all", async () => {
-  const path = await folderOfRounds(8);
+  const path = await directoryOfRounds(8);
   const { size } = statSync(fileOf(path, /\.log$/));
   const prng = new Prng(4);
   const seen = new Set<number>();
   for (let i = 0; i < 12; i++) {
-    const copy = join(temporaryFolder(), "cut");
+    const copy = join(temporaryDirectory(), "cut");
     cpSync(path, copy, { recursive: true });
     truncateSync(fileOf(copy, /\.log$/), prng.below(size));
     const store = await openLevelStore({ path: copy });
@@ -131,7 +131,7 @@ test("L-1 a store whose log ends anywhere has each batch whole or not at all", a
 });
 
 test("a store that is open already is refused, within a process and from another", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
   await expectRefusal(path, "STORE_LOCKED");
   store.write([{ key: KEY, value: VALUE }]);
@@ -146,7 +146,7 @@ test("a store that is open already is refused, within a process and from another
 });
 
 test("a folder of other files is refused and left as it is", async () => {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   writeFileSync(join(path, "letter.txt"), "dear reader");
   await expectRefusal(path, "STORE_FOREIGN");
   expect(readdirSync(path)).toEqual(["letter.txt"]);
@@ -154,7 +154,7 @@ test("a folder of other files is refused and left as it is", async () => {
 });
 
 test("a folder that can't be made is an error with its cause", async () => {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   writeFileSync(join(path, "file"), "");
   const error = await failureOf(LevelStore.open({ path: join(path, "file", "chain") }));
   expect(["STORE_FOREIGN", "STORE_IO"]).toContain(error.code);
@@ -162,7 +162,7 @@ test("a folder that can't be made is an error with its cause", async () => {
 });
 
 test("a store whose files are damaged or gone is refused, and nothing is begun anew in its place", async () => {
-  const path = await folderOfRounds(3);
+  const path = await directoryOfRounds(3);
   const damages: readonly (readonly [string, (copy: string) => void])[] = [
     ["the name of its manifest is gone", (copy) => rmSync(join(copy, "CURRENT"))],
     ["the name of its manifest is none", (copy) => writeFileSync(join(copy, "CURRENT"), "MANIFEST")],
@@ -170,7 +170,7 @@ test("a store whose files are damaged or gone is refused, and nothing is begun a
     ["its manifest is noise", (copy) => writeFileSync(fileOf(copy, /^MANIFEST/), new Prng(1).bytes(300))],
   ];
   for (const [what, damage] of damages) {
-    const copy = join(temporaryFolder(), "damaged");
+    const copy = join(temporaryDirectory(), "damaged");
     cpSync(path, copy, { recursive: true });
     damage(copy);
     const error = await failureOf(LevelStore.open({ path: copy }));
@@ -180,7 +180,7 @@ test("a store whose files are damaged or gone is refused, and nothing is begun a
 });
 
 test("a store that was stopped before it was ever there begins anew", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   mkdirSync(path);
   for (const name of ["LOCK", "LOG", "MANIFEST-000001"]) writeFileSync(join(path, name), "");
   const store = await openLevelStore({ path });
@@ -189,7 +189,7 @@ test("a store that was stopped before it was ever there begins anew", async () =
 });
 
 test("a long list comes whole, with the last keyspace of all, and a write in its middle is a bug", async () => {
-  const store = await openLevelStore({ path: temporaryFolder() });
+  const store = await openLevelStore({ path: temporaryDirectory() });
   const numbers = Array.from({ length: 9_000 }, (_, i) => i);
   store.write(numbers.map((i) => ({ key: Uint8Array.of(255, 255, i >> 8, i & 255), value: VALUE })));
   store.write([{ key: Uint8Array.of(255, 254, 255), value: VALUE }]);
@@ -203,7 +203,7 @@ test("a long list comes whole, with the last keyspace of all, and a write in its
 });
 
 test("a closed store answers nothing, and closing it again is nothing", async () => {
-  const store = await openLevelStore({ path: temporaryFolder(), sync: false, cacheBytes: 0 });
+  const store = await openLevelStore({ path: temporaryDirectory(), sync: false, cacheBytes: 0 });
   store.write([{ key: KEY, value: VALUE }]);
   await store.close();
   await store.close();
@@ -213,7 +213,7 @@ test("a closed store answers nothing, and closing it again is nothing", async ()
 });
 
 test("a store whose disk fails says so, and takes nothing more", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path, sync: false });
   store.write([{ key: KEY, value: VALUE }]);
   // The file that is open goes on taking writes; the next one can't be made.

@@ -62,8 +62,8 @@ test("N-13, N-32 a full disk stops the node with its message, and nothing that w
 test("N-13 data that can't be written is named, and the node goes on once it can", async () => {
   const { network } = story;
   await network.kill(VICTIM, "SIGTERM");
-  for (const folder of ["wal", "chain"]) {
-    const path = join(network.homeOf(VICTIM), "data", folder);
+  for (const directory of ["wal", "chain"]) {
+    const path = join(network.homeOf(VICTIM), "data", directory);
     chmodSync(path, 0o500);
     network.startIn(VICTIM, { by: BOUND_BY_MODES });
     expect(await network.ended(VICTIM)).toBe(4);

@@ -5,9 +5,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { FIGURE_NAMES, runBench, SUITES } from "./bench-figures.ts";
 
 test("bench runs whole blocks and four real processes, and prints and draws every figure beside its floor", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-page-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const page = join(folder, "page.html");
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-page-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const page = join(directory, "page.html");
   const figures = await runBench(...SUITES, "--tiny", "--html", page);
   expect(figures.map((it) => it.bench)).toEqual(FIGURE_NAMES);
   for (const { bench, value } of figures) expect(value, bench).toBeGreaterThanOrEqual(0);

@@ -59,16 +59,21 @@ const { CHROMIUM = "chromium" } = process.env;
 
 /** Without what it would ask of the world. */
 function browse(url: string): void {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-browser-"));
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-browser-"));
   const quiet = ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync"];
-  const first = ["--headless", "--no-first-run", "--disable-component-update", `--user-data-dir=${folder}`];
+  const first = [
+    "--headless",
+    "--no-first-run",
+    "--disable-component-update",
+    `--user-data-dir=${directory}`,
+  ];
   // As root it doesn't start otherwise.
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const browser = spawn(CHROMIUM, [...first, ...quiet, ...root, url], { stdio: "ignore" });
   onTestFinished(async () => {
     browser.kill();
     await once(browser, "exit");
-    rmSync(folder, { recursive: true, force: true, maxRetries: 9 });
+    rmSync(directory, { recursive: true, force: true, maxRetries: 9 });
   });
 }
 

@@ -9,8 +9,8 @@ import { claimPorts } from "../support/ports.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
 
-const folder = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
-const home = join(folder, "net");
+const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
+const home = join(directory, "net");
 /** In this process, where a start of the program would show nothing more. */
 const user = new TestUser();
 let url = "";
@@ -69,7 +69,7 @@ afterAll(async () => {
   network.child.kill("SIGINT");
   await network.ended;
   await user.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test("N-96 N-99 four real nodes order payments alike, and see a thing from its design to its buyer's hand", () => {
@@ -197,7 +197,7 @@ test("N-126 a unit that is built into another stands in its thread, with a story
 
 test("N-122 a proof needs no node, and one that is altered, or of another chain, is refused", async () => {
   const genesis = join(home, "genesis.json");
-  const file = join(folder, "eur.proof");
+  const file = join(directory, "eur.proof");
   const { out } = await inProcess("proof", "get", "EUR");
   writeFileSync(file, out);
   const verify = (trust: string) =>

@@ -10,7 +10,7 @@ const ROOT = join(import.meta.dirname, "../..");
 const ARCHIVES = join(ROOT, "out/packages");
 const run = promisify(execFile);
 
-const folder = mkdtempSync(join(tmpdir(), "touchmark-install-"));
+const directory = mkdtempSync(join(tmpdir(), "touchmark-install-"));
 let nodes: readonly string[] = [];
 
 /** Made, and installed by npm into an empty folder: nothing of this workspace is near. */
@@ -18,19 +18,19 @@ beforeAll(async () => {
   await run(process.execPath, [join(ROOT, "scripts/package.ts")]);
   const archives = readdirSync(ARCHIVES).filter((it) => it.endsWith(".tgz"));
   const flags = ["--no-audit", "--no-fund", "--loglevel=error"];
-  await run("npm", ["install", ...flags, ...archives.map((it) => join(ARCHIVES, it))], { cwd: folder });
+  await run("npm", ["install", ...flags, ...archives.map((it) => join(ARCHIVES, it))], { cwd: directory });
   const { stdout } = await run(process.execPath, [join(ROOT, "scripts/test-nodes.ts"), "--binaries"]);
   nodes = stdout.trim().split("\n");
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test("N-94 what npm installs runs a network on every Node that is supported", async () => {
   expect(nodes).toHaveLength(3);
   for (const [at, node] of nodes.entries()) {
     const touchmark = (...args: readonly string[]) =>
-      run(node, [join(folder, "node_modules/.bin/touchmark"), ...args]);
-    const home = ["--home", join(folder, `net-${at}`), "--port-base", String(await claimPorts())];
+      run(node, [join(directory, "node_modules/.bin/touchmark"), ...args]);
+    const home = ["--home", join(directory, `net-${at}`), "--port-base", String(await claimPorts())];
     const { stdout } = await touchmark(
       "devnet",
       ...home,
@@ -46,7 +46,7 @@ test("N-94 what npm installs runs a network on every Node that is supported", as
 
 test("N-81 what npm installs has types that a strict compiler takes", async () => {
   writeFileSync(
-    join(folder, "use.ts"),
+    join(directory, "use.ts"),
     `import { Api, type StatusAnswer } from "@touchmark/client";
 export const status: Promise<StatusAnswer> = new Api({ url: "http://127.0.0.1:7702" }).status();
 `,
@@ -63,8 +63,8 @@ export const status: Promise<StatusAnswer> = new Api({ url: "http://127.0.0.1:77
     "--lib",
     "es2024,dom",
   ];
-  const checked = await run(join(ROOT, "node_modules/.bin/tsc"), [...flags, join(folder, "use.ts")], {
-    cwd: folder,
+  const checked = await run(join(ROOT, "node_modules/.bin/tsc"), [...flags, join(directory, "use.ts")], {
+    cwd: directory,
   });
   expect(checked.stdout).toBe("");
 });

@@ -10,8 +10,8 @@ const QUIET_MS = 10_000;
 const SHARE_MAX = 0.05;
 const WRITTEN_MAX = 4_096;
 
-function bytesIn(folder: string): number {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((it) => it.isFile());
+function bytesIn(directory: string): number {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((it) => it.isFile());
   return files.reduce((sum, it) => sum + statSync(join(it.parentPath, it.name)).size, 0);
 }
 

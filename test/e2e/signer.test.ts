@@ -25,7 +25,7 @@ test("N-102 a validator whose signer is killed under load halts, and goes on wit
   await story.mint();
   // Its key moves out of the node, as an operator would do it.
   const { network } = story;
-  const home = join(network.folder, "signer");
+  const home = join(network.directory, "signer");
   mkdirSync(home, { mode: 0o700 });
   await network.kill(3, "SIGTERM");
   renameSync(join(network.homeOf(3), "config/validator_key.json"), join(home, "validator_key.json"));

@@ -17,7 +17,7 @@ test("N-112, N-114 a backup of a node under load verifies, is a state that all h
   await story.mint();
   const { network } = story;
   const [backup, restored, dump] = ["backup", "restored", "dump.json"].map((it) =>
-    join(network.folder, it),
+    join(network.directory, it),
   ) as [string, string, string];
   const home = network.homeOf(0);
   const load = new Load(story, 2);

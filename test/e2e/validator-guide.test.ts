@@ -19,7 +19,7 @@ const GUIDE = readFileSync(join(ROOT, "docs/guide/validator.md"), "utf8");
 /** What goes round. */
 const SHARED = ["genesis.json", "peers.txt"];
 
-const folder = mkdtempSync(join(tmpdir(), "touchmark-guide-"));
+const directory = mkdtempSync(join(tmpdir(), "touchmark-guide-"));
 const started: ChildProcess[] = [];
 
 afterAll(async () => {
@@ -33,7 +33,7 @@ afterAll(async () => {
         }),
     ),
   );
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 interface Organisation {
@@ -46,13 +46,13 @@ const wordOf = (name: string) => `the word of ${name}`;
 
 /** As four machines would have it: a home, a folder and ports for each, and the program on the path. */
 function organisations(portBase: number): readonly Organisation[] {
-  const bin = join(folder, "bin");
+  const bin = join(directory, "bin");
   mkdirSync(bin);
   const main = join(ROOT, "packages/cli/src/main.ts");
   writeFileSync(join(bin, "touchmark"), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
   chmodSync(join(bin, "touchmark"), 0o755);
   return [...GUIDE.matchAll(/^\| (\w+) \| `(--role [^`]+)` \|$/gm)].map(([, name = "", roles = ""], i) => {
-    const [cwd, base] = [join(folder, name), portBase + 10 * i];
+    const [cwd, base] = [join(directory, name), portBase + 10 * i];
     mkdirSync(cwd);
     for (const file of ["register.pdf", "reserves.pdf"]) writeFileSync(join(cwd, file), `${file} of ${name}`);
     writeFileSync(join(cwd, "passphrase.txt"), `${wordOf(name)}\n`);

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { registry } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { folderOf, ROOT } from "./planted.ts";
+import { directoryOf, ROOT } from "./planted.ts";
 
 const MAIN = join(ROOT, "bench/main.ts");
 
@@ -132,14 +132,14 @@ describe("the bench runs, whatever its timings", () => {
   });
 
   test("W-29 nothing is measured where native code answers wrongly", () => {
-    const folder = folderOf({
+    const directory = directoryOf({
       "wrong-hash.mjs": [
         'import { createRequire } from "node:module";',
         `const sodium = createRequire(${JSON.stringify(MAIN)})("sodium-native");`,
         "sodium.crypto_hash_sha256 = (output) => output.fill(0);",
       ].join("\n"),
     });
-    const preload = join(folder, "wrong-hash.mjs");
+    const preload = join(directory, "wrong-hash.mjs");
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
       ["--import", preload, MAIN, "--tiny", "--only", "verify.ed25519-native"],
@@ -152,7 +152,7 @@ describe("the bench runs, whatever its timings", () => {
   test("two runs are compared by their ratios, whatever the machine did, and a page shows one of them", () => {
     const line = (ratio: number, settings = "full", cpu = "two cores") =>
       JSON.stringify({ bench: "a.rate", unit: "tx/s", value: 1, floor: 1, ratio, settings, cpu });
-    const folder = folderOf({
+    const directory = directoryOf({
       before: `${line(0.5)}\n`,
       after: `${line(0.25)}\n`,
       zero: `${line(0)}\n`,
@@ -160,7 +160,7 @@ describe("the bench runs, whatever its timings", () => {
       elsewhere: `${line(0.5, "full", "many cores")}\n`,
       none: "nothing",
     });
-    const file = (name: string) => join(folder, name);
+    const file = (name: string) => join(directory, name);
     expect(bench("compare", file("before"), file("after")).out).toMatch(
       /a\.rate +0\.50 +0\.25 +-50 % +WORSE/,
     );
@@ -181,11 +181,11 @@ describe("the bench runs, whatever its timings", () => {
       JSON.stringify({ ...line, bench: "scale.validators", value: keys, ratio: 100 / keys }),
       JSON.stringify({ ...line, bench: "fairness.apart", unit: "%", value: share, ratio: share }),
     ];
-    const folder = folderOf({
+    const directory = directoryOf({
       "before.json": lines(100, 0.1).join("\n"),
       "after.json": lines(40, 0.2).join("\n"),
     });
-    const { code, out } = bench("compare", join(folder, "before.json"), join(folder, "after.json"));
+    const { code, out } = bench("compare", join(directory, "before.json"), join(directory, "after.json"));
     expect(code).toBe(0);
     expect(out).toMatch(/scale\.validators +100\.00 +40\.00 +-60 % {2}better by its value in ns/);
     expect(out).toMatch(/fairness\.apart .* 0 % {2}by its value in %$/m);
@@ -200,8 +200,8 @@ describe("the bench runs, whatever its timings", () => {
       { id: 4, callFrame: call("(idle)", "") },
     ];
     const profile = { nodes, samples: [2, 3, 4], timeDeltas: [100, 300, 5_000] };
-    const folder = folderOf({ "a.cpuprofile": JSON.stringify(profile), "b.cpuprofile": "{}" });
-    const file = (name: string) => join(folder, name);
+    const directory = directoryOf({ "a.cpuprofile": JSON.stringify(profile), "b.cpuprofile": "{}" });
+    const file = (name: string) => join(directory, name);
     expect(bench("flame", file("a.cpuprofile"), file("a.svg")).code).toBe(0);
     const picture = readFileSync(file("a.svg"), "utf8");
     const titles = [...picture.matchAll(/<title>(.*?)<\/title>/g)].map(([, title]) => title);

@@ -1,7 +1,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { folderOf, ROOT, runGate, spelled } from "./planted.ts";
+import { directoryOf, ROOT, runGate, spelled } from "./planted.ts";
 
 const PASSING = 'test("passes", () => {});\n';
 
@@ -11,9 +11,9 @@ function runSuite(files: Readonly<Record<string, string>>): {
   lastLine: string | undefined;
 } {
   const reporters = ["--reporter=default", `--reporter=${join(ROOT, "scripts/closing-line-reporter.ts")}`];
-  const folder = folderOf(files);
-  const args = ["run", "--root", folder, "--globals", "--passWithNoTests", ...reporters];
-  const { code, stdout } = runGate("vitest", args, folder);
+  const directory = directoryOf(files);
+  const args = ["run", "--root", directory, "--globals", "--passWithNoTests", ...reporters];
+  const { code, stdout } = runGate("vitest", args, directory);
   return { code, lastLine: stdout.trimEnd().split("\n").at(-1) };
 }
 
@@ -45,10 +45,10 @@ test("a file that does not load, and an error outside of every test, count as fa
 
 test("a focused test fails under the project's own configuration, and its file with it", () => {
   const focused = spelled('import { test } from "vitest";\ntest.on', 'ly("passes", () => {});\n');
-  const folder = folderOf({ "packages/a/test/a.test.ts": focused });
-  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
-  const config = ["--root", folder, "--config", join(ROOT, "vitest.config.ts"), "--project=unit"];
-  const { code, stdout, stderr } = runGate("vitest", ["run", ...config, "--reporter=default"], folder);
+  const directory = directoryOf({ "packages/a/test/a.test.ts": focused });
+  symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
+  const config = ["--root", directory, "--config", join(ROOT, "vitest.config.ts"), "--project=unit"];
+  const { code, stdout, stderr } = runGate("vitest", ["run", ...config, "--reporter=default"], directory);
   expect(code, stdout + stderr).toBe(1);
   expect(stdout + stderr).toContain("Unexpected .on" + "ly modifier");
 });

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { folderOf, ROOT, runGate } from "./planted.ts";
+import { directoryOf, ROOT, runGate } from "./planted.ts";
 
 const PLUGINS = "scripts/biome";
 const CONFIG = ["biome.json", ...readdirSync(join(ROOT, PLUGINS)).map((name) => `${PLUGINS}/${name}`)];
@@ -10,9 +10,9 @@ const CONFIG = ["biome.json", ...readdirSync(join(ROOT, PLUGINS)).map((name) => 
 function lint(lines: Readonly<Record<string, string>>): readonly string[] {
   const config = CONFIG.map((path) => [path, readFileSync(join(ROOT, path), "utf8")]);
   const planted = Object.entries(lines).map(([path, line]) => [path, `export const planted = ${line};\n`]);
-  const folder = folderOf(Object.fromEntries([...config, ...planted]));
+  const directory = directoryOf(Object.fromEntries([...config, ...planted]));
   const args = ["lint", "--reporter=github", "--colors=off", "--max-diagnostics=none"];
-  const { stdout } = runGate("biome", args, folder);
+  const { stdout } = runGate("biome", args, directory);
   return stdout.split("\n").filter((line) => line.startsWith("::error"));
 }
 

@@ -22,14 +22,14 @@ export function spelled(...pieces: readonly string[]): string {
 }
 
 /** A folder outside of the repository, for gates that read the disk; gone after the test. */
-export function folderOf(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-gate-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+export function directoryOf(files: Readonly<Record<string, string>>): string {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-gate-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
   }
-  return folder;
+  return directory;
 }
 
 export interface GateRun {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { folderOf, type GateRun, ROOT, runGate } from "./planted.ts";
+import { directoryOf, type GateRun, ROOT, runGate } from "./planted.ts";
 
 /** What pure code has no types for: it belongs to Node or to the browser. */
 const ABSENT = [
@@ -21,12 +21,12 @@ function typeCheckAs(name: string, files: Readonly<Record<string, string>>): Gat
     include: ["*.ts"],
     references: [],
   };
-  const folder = folderOf({
+  const directory = directoryOf({
     ...files,
     "package.json": '{ "type": "module" }',
     "tsconfig.json": JSON.stringify(config),
   });
-  return runGate("tsc", ["-p", folder, "--pretty", "false"], folder);
+  return runGate("tsc", ["-p", directory, "--pretty", "false"], directory);
 }
 
 describe("types of pure packages", () => {

@@ -16,16 +16,16 @@ function scenario(...args: readonly string[]): { status: number | null; stdout: 
 }
 
 test("sim --scenario runs a file, shows it line by line and draws it", () => {
-  const folder = mkdtempSync(join(tmpdir(), "scenario-"));
+  const directory = mkdtempSync(join(tmpdir(), "scenario-"));
   try {
-    const picture = join(folder, "run.html");
+    const picture = join(directory, "run.html");
     const { status, stdout, stderr } = scenario(LOST_FINALS, "--trace", "--timeline", picture);
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     expect(stdout).toContain("delivered h1");
     expect(stdout).toContain("i-lost-finals.scenario: 11 steps, all as expected");
     expect(readFileSync(picture, "utf8")).toContain("i-lost-finals");
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });
 
@@ -36,15 +36,15 @@ test("sim --scenario --broken takes a rule out, and says which line got somethin
 });
 
 test("sim --scenario names the line that it doesn't understand", () => {
-  const folder = mkdtempSync(join(tmpdir(), "scenario-"));
+  const directory = mkdtempSync(join(tmpdir(), "scenario-"));
   try {
-    const file = join(folder, "wrong.scenario");
+    const file = join(directory, "wrong.scenario");
     writeFileSync(file, "validators 4\n\nflee\n");
     const { status, stderr } = scenario(file);
     expect(status).toBe(2);
     expect(stderr).toContain("line 3: no step begins like this: flee");
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });
 

@@ -54,7 +54,7 @@ interface Seat {
 
 /** A network of validators as real processes, with homes in a folder of their own. */
 export class Network {
-  readonly folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   readonly genesis: BuiltGenesis;
   /** Those who pay one another, each with a key of its own; the first is the issuer. */
   readonly parties: readonly Signer[];
@@ -91,9 +91,9 @@ export class Network {
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
     });
-    writeFileSync(join(this.folder, "genesis.json"), JSON.stringify(this.genesis.json));
+    writeFileSync(join(this.directory, "genesis.json"), JSON.stringify(this.genesis.json));
     this.seats = keys.map((key, i) => ({
-      home: join(this.folder, `node-${i}`),
+      home: join(this.directory, `node-${i}`),
       key,
       portBase: portBase + 10 * i,
       process: undefined,
@@ -120,7 +120,7 @@ export class Network {
   /** Makes the home anew, with the key that the seat had from the beginning. */
   async initAgain(i: number, { peers, peersAt = LISTENS_AT }: Neighbours): Promise<void> {
     const seat = must(this.seats[i], "seat");
-    const keyFile = join(this.folder, `key-${i}.json`);
+    const keyFile = join(this.directory, `key-${i}.json`);
     rmSync(keyFile, { force: true });
     await writeKeyFile(keyFile, seat.key, undefined);
     this.command(i, "init", ...this.homeFlags(seat, { peers, peersAt }), "--validator-key", keyFile);
@@ -129,7 +129,7 @@ export class Network {
   /** One more node, with a key of its own that has no seat; its configuration names these peers alone. */
   add(peers: readonly number[], ...flags: readonly string[]): number {
     const i = this.seats.length;
-    this.addHome(join(this.folder, `node-${i}`));
+    this.addHome(join(this.directory, `node-${i}`));
     const seat = must(this.seats[i], "seat");
     this.command(i, "init", ...this.homeFlags(seat, { peers }), "--insecure-plain-keys", ...flags);
     return i;
@@ -164,7 +164,7 @@ export class Network {
       return ["--peer", `${bytesToHex(nativeSigner(key).publicKey)}@${reachedAt(port)}`];
     });
     const said = peersAt === LISTENS_AT ? [] : ["--p2p-announce", reachedAt(portBase)];
-    const genesis = join(this.folder, "genesis.json");
+    const genesis = join(this.directory, "genesis.json");
     return ["--genesis", genesis, "--port-base", String(portBase), ...listed, ...said];
   }
 
@@ -291,7 +291,7 @@ export class Network {
 
   async stop(): Promise<readonly (number | null)[]> {
     const codes = await Promise.all(this.seats.map((_, i) => this.kill(i, "SIGTERM")));
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
     return codes;
   }
 }

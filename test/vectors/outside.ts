@@ -20,8 +20,8 @@ export function findOutsideVectors(
   if (named !== undefined && !existsSync(named)) {
     throw new Error(`TOUCHMARK_VECTORS names ${named}, where there is no folder`);
   }
-  const folder = named ?? beside;
-  return existsSync(folder) ? folder : undefined;
+  const directory = named ?? beside;
+  return existsSync(directory) ? directory : undefined;
 }
 
 type Json = Readonly<Record<string, unknown>>;
@@ -102,8 +102,8 @@ function readGroup(group: Json, { algorithm, form }: WycheproofFile): SignatureC
 }
 
 /** A file that is not there has no cases; the test says that it must have some. */
-function readJson(folder: string, file: string): unknown {
-  const path = join(folder, file);
+function readJson(directory: string, file: string): unknown {
+  const path = join(directory, file);
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;
 }
 
@@ -112,8 +112,8 @@ export interface OutsideSource extends Source {
   readonly promised: number | undefined;
 }
 
-function readWycheproof(folder: string, file: WycheproofFile): OutsideSource {
-  const parsed = readJson(folder, file.file);
+function readWycheproof(directory: string, file: WycheproofFile): OutsideSource {
+  const parsed = readJson(directory, file.file);
   if (parsed === undefined) return { name: file.name, cases: [], promised: undefined };
   const top = object(parsed, file.file);
   const cases = list(top["testGroups"], "testGroups").flatMap((group) => readGroup(group, file));
@@ -140,9 +140,9 @@ export const SPECCHECK_VERDICTS: readonly { readonly accepts: boolean; readonly 
   { accepts: false, why: "key of small order and non-canonical; it holds where the key is hashed as sent" },
 ];
 
-function readSpeccheck(folder: string): OutsideSource {
+function readSpeccheck(directory: string): OutsideSource {
   const name = "speccheck Ed25519";
-  const parsed = readJson(folder, "speccheck-ed25519.json");
+  const parsed = readJson(directory, "speccheck-ed25519.json");
   if (parsed === undefined) return { name, cases: [], promised: SPECCHECK_VERDICTS.length };
   const cases = list(parsed, name).map((one, index): SignatureCase => {
     const verdict = SPECCHECK_VERDICTS[index];
@@ -161,8 +161,8 @@ function readSpeccheck(folder: string): OutsideSource {
   return { name, cases, promised: SPECCHECK_VERDICTS.length };
 }
 
-export function readOutsideSources(folder: string): readonly OutsideSource[] {
-  return [...WYCHEPROOF.map((file) => readWycheproof(folder, file)), readSpeccheck(folder)];
+export function readOutsideSources(directory: string): readonly OutsideSource[] {
+  return [...WYCHEPROOF.map((file) => readWycheproof(directory, file)), readSpeccheck(directory)];
 }
 
 /** The files of the folder that gave no case, or fewer than they have: a run without them is no run. */

@@ -35,16 +35,16 @@ function verdictOf({ item }: SignatureCase, signature = item.signature): unknown
   }
 }
 
-const folder = findOutsideVectors(process.env["TOUCHMARK_VECTORS"]);
-if (folder === undefined) {
+const directory = findOutsideVectors(process.env["TOUCHMARK_VECTORS"]);
+if (directory === undefined) {
   process.stdout.write("\noutside vectors were NOT run through the ledger's seals: there are none here.\n");
 }
 
 // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
-test.skipIf(folder === undefined).each(["Wycheproof P-256 DER", "Wycheproof P-256 P1363"])(
+test.skipIf(directory === undefined).each(["Wycheproof P-256 DER", "Wycheproof P-256 P1363"])(
   "SE-2 a seal's answer counts exactly where %s says so, with high s and low",
   (name) => {
-    const sources = readOutsideSources(folder ?? "").filter((it) => it.name === name);
+    const sources = readOutsideSources(directory ?? "").filter((it) => it.name === name);
     expect(findUnread(sources)).toEqual([]);
     const cases = sources.flatMap((it) => it.cases);
     const counts = { taken: 0, refused: 0 };

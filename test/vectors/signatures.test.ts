@@ -90,7 +90,7 @@ describe("our own vectors", () => {
   });
 });
 
-const folder = findOutsideVectors(process.env["TOUCHMARK_VECTORS"]);
+const directory = findOutsideVectors(process.env["TOUCHMARK_VECTORS"]);
 
 describe("outside vectors", () => {
   test("W-29 a folder without the files, or one that is named and not there, is a failure", () => {
@@ -107,7 +107,7 @@ describe("outside vectors", () => {
     }
   });
 
-  if (folder === undefined) {
+  if (directory === undefined) {
     process.stdout.write(
       "\noutside vectors (Wycheproof, speccheck) were NOT run: there is no ../shared/vectors beside the\n" +
         "repository, and TOUCHMARK_VECTORS is not set. The project's own vectors were.\n",
@@ -115,10 +115,10 @@ describe("outside vectors", () => {
   }
 
   // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
-  test.skipIf(folder === undefined)(
+  test.skipIf(directory === undefined)(
     "W-29 all implementations and the oracle agree on every outside case, and with its verdict",
     () => {
-      const sources = readOutsideSources(folder ?? "");
+      const sources = readOutsideSources(directory ?? "");
       expect(findUnread(sources)).toEqual([]);
       expectAgreement(run(JUDGES_AND_ORACLE, sources));
     },
@@ -126,11 +126,11 @@ describe("outside vectors", () => {
   );
 
   // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
-  test.skipIf(folder === undefined)(
+  test.skipIf(directory === undefined)(
     "W-22 of speccheck's twelve cases the rule accepts number 3 alone",
     () => {
       const cases =
-        readOutsideSources(folder ?? "").find(({ name }) => name.startsWith("speccheck"))?.cases ?? [];
+        readOutsideSources(directory ?? "").find(({ name }) => name.startsWith("speccheck"))?.cases ?? [];
       for (const { verifier } of JUDGES_AND_ORACLE) {
         const accepted = cases.map(({ item }) => verifier.verify(item));
         expect(accepted).toEqual(SPECCHECK_VERDICTS.map(({ accepts }) => accepts));
@@ -166,8 +166,8 @@ describe("readers that are not ours", () => {
   });
 
   // tidy-allow(focus): the vectors are not part of the repository, and their absence is printed
-  test.skipIf(folder === undefined)("W-25 and on Wycheproof's cases", () => {
-    const source = readOutsideSources(folder ?? "").find(({ name }) => name === "Wycheproof P-256 DER");
+  test.skipIf(directory === undefined)("W-25 and on Wycheproof's cases", () => {
+    const source = readOutsideSources(directory ?? "").find(({ name }) => name === "Wycheproof P-256 DER");
     expectOpensslAgrees(source?.cases ?? []);
   });
 

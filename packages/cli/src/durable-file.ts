@@ -3,8 +3,8 @@ import { dirname } from "node:path";
 
 /** In the place of what was there, for its owner alone: after a crash one of the two is there, and whole. */
 export function writeDurably(path: string, text: string): void {
-  const folder = dirname(path);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const directory = dirname(path);
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
   const draft = `${path}.${process.pid}.new`;
   const file = openSync(draft, "w", 0o600);
   try {
@@ -15,7 +15,7 @@ export function writeDurably(path: string, text: string): void {
   }
   renameSync(draft, path);
   // The name is durable with its folder.
-  const names = openSync(folder, "r");
+  const names = openSync(directory, "r");
   try {
     fsyncSync(names);
   } finally {

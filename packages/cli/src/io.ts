@@ -5,7 +5,7 @@ export interface Io {
   err(text: string): void;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The user's own folder. */
-  readonly homeFolder: string;
+  readonly homeDirectory: string;
   /** Whether a person looks at `out`. */
   readonly isTerminal: boolean;
   /** All of the standard input. */

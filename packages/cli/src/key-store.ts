@@ -17,13 +17,13 @@ export interface KeyStoreOptions {
 
 /** N-93: the keys of one user, by name, in `keys` of the home; files by N-80. */
 export class KeyStore {
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly io: Io;
   private readonly passphraseFile: string | undefined;
 
   constructor(io: Io, { home, passphraseFile }: KeyStoreOptions) {
     this.io = io;
-    this.folder = join(home, "keys");
+    this.directory = join(home, "keys");
     this.passphraseFile = passphraseFile;
   }
 
@@ -34,16 +34,16 @@ export class KeyStore {
         "letters, digits, dots, dashes; at most 64",
       );
     }
-    return join(this.folder, `${name}${ENDING}`);
+    return join(this.directory, `${name}${ENDING}`);
   }
 
   names(): readonly string[] {
     try {
-      const files = readdirSync(this.folder).filter((it) => it.endsWith(ENDING));
+      const files = readdirSync(this.directory).filter((it) => it.endsWith(ENDING));
       return files.map((it) => it.slice(0, -ENDING.length)).sort((a, b) => (a < b ? -1 : 1));
     } catch (error) {
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
-      throw new KeyFileError("KEY_FILE_IO", { at: this.folder, cause: error });
+      throw new KeyFileError("KEY_FILE_IO", { at: this.directory, cause: error });
     }
   }
 
@@ -65,7 +65,7 @@ export class KeyStore {
     const path = this.path(name);
     if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { at: path });
     const passphrase = isPlain ? undefined : await this.newPassphrase(name);
-    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+    mkdirSync(this.directory, { recursive: true, mode: 0o700 });
     await writeKeyFile(path, secret, passphrase);
   }
 

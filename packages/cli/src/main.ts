@@ -30,7 +30,7 @@ process.exitCode = await run(process.argv.slice(2), {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
   env: process.env,
-  homeFolder: homedir(),
+  homeDirectory: homedir(),
   isTerminal: process.stdout.isTTY === true,
   readInput,
   askHidden: (question) => askHidden(question, process.stdin, process.stderr),

@@ -8,13 +8,13 @@ import { objectOf } from "./json-object.ts";
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
 /** N-124: what was signed for deeds that have a name, in `sent` of the home. */
-export class SentFolder implements Outbox {
-  private readonly folder: string;
+export class SentDirectory implements Outbox {
+  private readonly directory: string;
   /** What the command line asks for: another deed needs another name. */
   private readonly said: string;
 
   constructor(home: string, said: string) {
-    this.folder = join(home, "sent");
+    this.directory = join(home, "sent");
     this.said = said;
   }
 
@@ -42,6 +42,6 @@ export class SentFolder implements Outbox {
         `--once ${JSON.stringify(name)} can't be a name`,
         "letters, digits, dots, dashes; at most 128",
       );
-    return join(this.folder, `${name}.json`);
+    return join(this.directory, `${name}.json`);
   }
 }

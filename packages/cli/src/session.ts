@@ -35,7 +35,7 @@ const TIMEOUT_SECONDS = 30;
 const TIMEOUT_SECONDS_MAX = 3_600;
 
 function homeOf(io: Io, flag: string | undefined): string {
-  return resolve(flag ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeFolder, ".touchmark"));
+  return resolve(flag ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeDirectory, ".touchmark"));
 }
 
 /** N-90: what a command works with; flags go before variables, variables before the standard. */

@@ -33,12 +33,12 @@ async function open(answer: (body: string) => object): Promise<string[]> {
   });
   const address = server.address();
   const port = typeof address === "object" ? address?.port : 0;
-  mkdirSync(join(user.folder, "config"), { recursive: true });
-  writeFileSync(join(user.folder, "config/admin.json"), JSON.stringify({ port, token: "secret" }));
+  mkdirSync(join(user.directory, "config"), { recursive: true });
+  writeFileSync(join(user.directory, "config/admin.json"), JSON.stringify({ port, token: "secret" }));
   return heard;
 }
 
-const admin = (...argv: readonly string[]) => user.run("admin", ...argv, "--home", user.folder);
+const admin = (...argv: readonly string[]) => user.run("admin", ...argv, "--home", user.directory);
 
 test("N-101 each verb is one action, with the token of the node's home", async () => {
   const heard = await open(() => ({ isDone: true, said: "it is done" }));

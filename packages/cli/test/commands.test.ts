@@ -38,7 +38,7 @@ describe("N-93 keys", () => {
     const two = { typed: ["correct horse", "correct horse"] };
     expect((await user.runIn(two, "key", "new", "a")).code).toBe(EXIT.ok);
     expect(user.questions).toHaveLength(2);
-    const file = join(user.folder, "phrase");
+    const file = join(user.directory, "phrase");
     writeFileSync(file, "correct horse\n");
     const byFile = await user.run("key", "export", "a", "--secret", "--passphrase-file", file);
     const byEnv = await user.runIn(
@@ -65,13 +65,13 @@ describe("N-93 keys", () => {
 
   test("N-93 a key is never written over, names lead nowhere else, and others' reading is refused", async () => {
     await user.run("key", "new", "mine", PLAIN);
-    const before = readFileSync(join(user.folder, ".touchmark/keys/mine.json"), "utf8");
+    const before = readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8");
     expect(await user.run("key", "new", "mine", PLAIN)).toMatchObject({ code: EXIT.key });
-    expect(readFileSync(join(user.folder, ".touchmark/keys/mine.json"), "utf8")).toBe(before);
+    expect(readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8")).toBe(before);
     expect(await user.run("key", "new", "../mine", PLAIN)).toMatchObject({ code: EXIT.usage });
     expect(await user.run("key", "show", "other")).toMatchObject({ code: EXIT.missing });
     expect(await user.run("key", "export", "mine")).toMatchObject({ code: EXIT.usage, out: "" });
-    chmodSync(join(user.folder, ".touchmark/keys/mine.json"), 0o644);
+    chmodSync(join(user.directory, ".touchmark/keys/mine.json"), 0o644);
     expect(await user.run("key", "show", "mine")).toMatchObject({ code: EXIT.key });
     expect(await user.runIn({ input: "12" }, "key", "import", "x", "-")).toMatchObject({ code: EXIT.usage });
   });
@@ -81,7 +81,7 @@ test("N-66 the key of a node's home is proven for an account, and takes over the
   await user.run("key", "new", "operator", PLAIN);
   await user.run("key", "new", "node", PLAIN);
   const [file, who] = [
-    join(user.folder, ".touchmark/keys/node.json"),
+    join(user.directory, ".touchmark/keys/node.json"),
     ["--as", "operator", "--for", ACCOUNT],
   ];
   const proven = JSON.parse((await user.run("validator", "proof", file, ...who, "--json")).out);
@@ -127,7 +127,7 @@ describe("N-92 operations and transactions", () => {
     const signed = await user.runIn({ input: ops }, "tx", "sign", "-", "--chain", "story-0011223344556677");
     const decoded = await user.runIn({ input: signed.out }, "tx", "decode", "-", "--json");
     expect(JSON.parse(decoded.out)).toMatchObject({ isSigned: true, chainId: "story-0011223344556677" });
-    const file = join(user.folder, "signed.txt");
+    const file = join(user.directory, "signed.txt");
     writeFileSync(file, signed.out);
     const first = await user.run("tx", "send", file, "--json");
     expect(await user.run("tx", "send", file, "--json")).toEqual(first);
@@ -237,7 +237,7 @@ describe("N-97 chips", () => {
   const unit = "unit1qgpqyqszqgpqyqszqgpqyqszqgpqyqsz7nf64r";
 
   test("N-97 a chip is made, shown, opened, and refuses to be made again", async () => {
-    const file = join(user.folder, "chip.json");
+    const file = join(user.directory, "chip.json");
     const made = JSON.parse((await user.run("chip", "new", file, "--json")).out);
     expect(JSON.parse((await user.run("chip", "show", file, "--json")).out)).toMatchObject({
       ...{ uid: made.uid, publicKey: made.publicKey },
@@ -249,7 +249,7 @@ describe("N-97 chips", () => {
   });
 
   test("N-97 what it answers is signed and sent, or printed", async () => {
-    const file = join(user.folder, "chip.json");
+    const file = join(user.directory, "chip.json");
     await user.run("chip", "new", file);
     await user.run("key", "new", "mine", PLAIN);
     const as = ["--for", ACCOUNT] as const;

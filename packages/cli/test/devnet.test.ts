@@ -17,7 +17,7 @@ beforeEach(async () => {
 afterEach(() => user.stop());
 
 test("N-95 N-96 a network is made, tells its story, stops cleanly, and starts again on its folder", async () => {
-  const home = join(user.folder, "net");
+  const home = join(user.directory, "net");
   const portBase = await claimPorts();
   const ports = ["--port-base", `${portBase}`];
   const first = await user.run(
@@ -45,7 +45,7 @@ test("N-95 N-96 a network is made, tells its story, stops cleanly, and starts ag
 
 test("N-95 a network runs until it is interrupted", async () => {
   const stop = new AbortController();
-  const home = join(user.folder, "net");
+  const home = join(user.directory, "net");
   const argv = [
     "--home",
     home,
@@ -68,7 +68,7 @@ test("N-95 a node that ends by itself ends the network, with what it said last",
   const env = { STUB_FAILS: "1" };
   const argv = [
     "--home",
-    join(user.folder, "net"),
+    join(user.directory, "net"),
     "devnet",
     "--validators",
     "2",
@@ -83,10 +83,10 @@ test("N-95 a node that ends by itself ends the network, with what it said last",
 });
 
 test("N-94 init and start are the node's own program, with what was said, its output and its exit code", async () => {
-  const home = join(user.folder, "one");
-  const [genesis, key] = ["genesis", "key"].map((name) => join(user.folder, name));
-  await user.run("--home", user.folder, "key", "new", "validator", "--insecure-plain-keys");
-  const file = join(user.folder, "keys/validator.json");
+  const home = join(user.directory, "one");
+  const [genesis, key] = ["genesis", "key"].map((name) => join(user.directory, name));
+  await user.run("--home", user.directory, "key", "new", "validator", "--insecure-plain-keys");
+  const file = join(user.directory, "keys/validator.json");
   const missing = await user.run(
     "--home",
     home,
@@ -99,7 +99,7 @@ test("N-94 init and start are the node's own program, with what was said, its ou
   expect(missing.code).not.toBe(EXIT.ok);
   const made = await user.run(
     "--home",
-    join(user.folder, "two"),
+    join(user.directory, "two"),
     "init",
     "--genesis",
     file,
@@ -107,21 +107,21 @@ test("N-94 init and start are the node's own program, with what was said, its ou
     file,
   );
   expect(made).toMatchObject({ code: EXIT.ok });
-  expect(JSON.parse(made.out)).toMatchObject({ home: join(user.folder, "two") });
+  expect(JSON.parse(made.out)).toMatchObject({ home: join(user.directory, "two") });
   const twice = await user.run(
     "--home",
-    join(user.folder, "two"),
+    join(user.directory, "two"),
     "init",
     "--genesis",
     file,
     "--validator-key",
     file,
   );
-  expect(twice).toMatchObject({ code: 3, err: `HOME_EXISTS: ${join(user.folder, "two")}\n` });
+  expect(twice).toMatchObject({ code: 3, err: `HOME_EXISTS: ${join(user.directory, "two")}\n` });
   const failed = await user.runIn(
     { env: { STUB_FAILS: "1" } },
     "--home",
-    join(user.folder, "two"),
+    join(user.directory, "two"),
     "start",
     "--log-level",
     "info",
@@ -130,7 +130,7 @@ test("N-94 init and start are the node's own program, with what was said, its ou
 });
 
 test("N-45 N-94 audit order is the node's own program, with its home, its range and its exit code", async () => {
-  const home = join(user.folder, "one");
+  const home = join(user.directory, "one");
   const good = await user.run("--home", home, "audit", "order");
   expect(good).toMatchObject({ code: EXIT.ok, err: "" });
   expect(JSON.parse(good.out)).toEqual({ home });

@@ -22,7 +22,7 @@ function leavesOf(command: Command): readonly Command[] {
 
 const io = {
   env: {},
-  homeFolder: "",
+  homeDirectory: "",
   isTerminal: false,
   nodeProgram: "",
   interrupted: new AbortController().signal,

@@ -35,8 +35,8 @@ async function ceremony(file: string): Promise<void> {
     "quotaOps=5000",
   );
   for (const [i, roles] of ROLES.entries()) {
-    const home = ["--home", join(user.folder, `org-${i}`)];
-    const legal = join(user.folder, `register-${i}.txt`);
+    const home = ["--home", join(user.directory, `org-${i}`)];
+    const legal = join(user.directory, `register-${i}.txt`);
     writeFileSync(legal, `Organisation ${i}`);
     for (const key of ["org", "validator", "cold"]) await user.run(...home, "key", "new", key, PLAIN);
     const who = [
@@ -70,7 +70,7 @@ async function ceremony(file: string): Promise<void> {
 }
 
 test("N-120 four homes make one genesis, and a light client believes it", async () => {
-  const file = join(user.folder, "genesis.json");
+  const file = join(user.directory, "genesis.json");
   await ceremony(file);
   const shown = await user.run("genesis", "show", file);
   expect(shown.out).toMatch(/complete: it begins mint-[0-9a-f]{16};/);
@@ -90,7 +90,7 @@ test("N-120 four homes make one genesis, and a light client believes it", async 
 });
 
 test("N-120 an entry that somebody else has added is signed by its key, and by no other", async () => {
-  const file = join(user.folder, "genesis.json");
+  const file = join(user.directory, "genesis.json");
   await ceremony(file);
   for (const name of ["late", "other"]) await user.run("key", "new", name, PLAIN);
   const { publicKey } = JSON.parse((await user.run("key", "show", "late", "--json")).out);
@@ -109,7 +109,7 @@ test("N-120 an entry that somebody else has added is signed by its key, and by n
 });
 
 test("N-120 a genesis is never written over, and what is wrong leaves the file as it was", async () => {
-  const file = join(user.folder, "genesis.json");
+  const file = join(user.directory, "genesis.json");
   await ceremony(file);
   const before = readFileSync(file, "utf8");
   const wrong: readonly (readonly [readonly string[], string])[] = [
@@ -125,7 +125,7 @@ test("N-120 a genesis is never written over, and what is wrong leaves the file a
       ["add-validator", file, "--key", "ab".repeat(32), "--participant", "cd".repeat(32)],
       "stands for a participant",
     ],
-    [["show", join(user.folder, "register-0.txt")], "no JSON"],
+    [["show", join(user.directory, "register-0.txt")], "no JSON"],
   ];
   for (const [argv, hint] of wrong) {
     const { code, err } = await user.run("genesis", ...argv);
@@ -172,7 +172,7 @@ test("N-125 networks are kept by name, one is in use, and a flag says another on
 });
 
 test("N-127 a shell completes nouns, verbs, flags and what flags choose from", async () => {
-  const file = join(user.folder, "completion");
+  const file = join(user.directory, "completion");
   writeFileSync(file, (await user.run("completion", "bash")).out);
   const complete = (...words: readonly string[]) => {
     const script = `. "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _touchmark; echo "\${COMPREPLY[*]}"`;

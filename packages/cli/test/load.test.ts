@@ -117,7 +117,7 @@ test("N-128 what can't work is found before a load of it is sent", async () => {
 });
 
 test("N-128 keys of other networks are left out, unless they were asked for by name", async () => {
-  const file = join(user.folder, "stranger.txt");
+  const file = join(user.directory, "stranger.txt");
   writeFileSync(file, STRANGER_SEED);
   expect((await user.run("key", "import", "stranger", file, "--insecure-plain-keys")).code).toBe(EXIT.ok);
   const { code, err } = await user.run(...LOAD, "--rate", "10");

@@ -95,12 +95,12 @@ async function writeNew(path: string, recordOf: () => Promise<ChipRecord>): Prom
   }
 }
 
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(dirname(path), "r");
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(dirname(path), "r");
   try {
-    await folder.sync();
+    await directory.sync();
   } finally {
-    await folder.close();
+    await directory.close();
   }
 }
 
@@ -157,7 +157,7 @@ export class ChipFile {
     } as const;
     try {
       await writeNew(path, () => Promise.resolve(record));
-      await syncFolder(path);
+      await syncDirectory(path);
     } catch (cause) {
       throw failureOf(cause, path, "CHIP_FILE_EXISTS");
     }
@@ -209,7 +209,7 @@ export class ChipFile {
     try {
       this.record = await writeNew(next, async () => to(await readRecord(this.path)));
       await rename(next, this.path);
-      await syncFolder(this.path);
+      await syncDirectory(this.path);
     } catch (cause) {
       throw failureOf(cause, this.path, "CHIP_FILE_BUSY");
     }

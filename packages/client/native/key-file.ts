@@ -178,11 +178,11 @@ export async function writeKeyFile(
     } finally {
       await handle.close();
     }
-    const folder = await open(dirname(path), "r");
+    const directory = await open(dirname(path), "r");
     try {
-      await folder.sync();
+      await directory.sync();
     } finally {
-      await folder.close();
+      await directory.close();
     }
   } catch (error) {
     throw ioError(path, error);

@@ -6,15 +6,15 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { publicKeyOfFile, readKeyFile, writeKeyFile } from "../native/index.ts";
 
 const SECRET = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(7));
-let folder = "";
-const path = () => join(folder, "key.json");
+let directory = "";
+const path = () => join(directory, "key.json");
 const say = (passphrase: string) => () => Promise.resolve(passphrase);
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function change(edit: (text: string) => string): void {
   writeFileSync(path(), edit(readFileSync(path(), "utf8")));

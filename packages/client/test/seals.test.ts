@@ -14,14 +14,14 @@ const [seal, unit, by] = [
   toId("unit", new Uint8Array(20).fill(2)),
   toId("acct", new Uint8Array(20).fill(3)),
 ];
-let folder = "";
-const path = () => join(folder, "chip.json");
+let directory = "";
+const path = () => join(directory, "chip.json");
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each(["p256", "ed25519"] as const)(
   "N-88 a chip with %s signs where it is put, and who asks",
@@ -83,7 +83,7 @@ test("N-89 a chip file is never written over, and one that isn't whole is refuse
   const facts = { profile: "challenge", algorithm: "ed25519" } as const;
   await ChipFile.create(path(), facts);
   await expect(ChipFile.create(path(), facts)).rejects.toMatchObject({ code: "CHIP_FILE_EXISTS" });
-  await expect(ChipFile.open(join(folder, "none.json"))).rejects.toMatchObject({ code: "CHIP_FILE_IO" });
+  await expect(ChipFile.open(join(directory, "none.json"))).rejects.toMatchObject({ code: "CHIP_FILE_IO" });
   const whole = JSON.parse(readFileSync(path(), "utf8"));
   for (const change of [
     { counter: -1 },

@@ -6,8 +6,8 @@ import { runNode } from "../src/app/program.ts";
 import { NodeMetrics } from "../src/telemetry/node-metrics.ts";
 import { startNode } from "./api/node.ts";
 
-const FOLDER = join(import.meta.dirname, "../../../deploy");
-const fileOf = (name: string) => readFileSync(join(FOLDER, name), "utf8");
+const DIRECTORY = join(import.meta.dirname, "../../../deploy");
+const fileOf = (name: string) => readFileSync(join(DIRECTORY, name), "utf8");
 
 /** By name, as a node tells them: the loop's and the API's. */
 async function metricsOfNode(): Promise<ReadonlySet<string>> {
@@ -38,7 +38,7 @@ test("N-103 a node may ask the kernel for its addresses, or it ends as soon as i
 });
 
 test("N-103 each unit starts the program with a command and flags that it has", async () => {
-  const units = readdirSync(FOLDER).filter((name) => name.endsWith(".service"));
+  const units = readdirSync(DIRECTORY).filter((name) => name.endsWith(".service"));
   expect(units).toHaveLength(2);
   for (const unit of units) {
     const line = must(/^ExecStart=(.*)$/m.exec(fileOf(unit))?.[1], "what is started");

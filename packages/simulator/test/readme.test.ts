@@ -5,13 +5,17 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 
 const readmePath = fileURLToPath(new URL("../../README.md", import.meta.url));
-const packageFolder = dirname(readmePath);
+const packageDirectory = dirname(readmePath);
 const readme = readFileSync(readmePath, "utf8");
 const blocks = [...readme.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code ?? "");
 
 function run(code: string): string {
   const options = ["--no-warnings", "--input-type=module-typescript", "--eval", code];
-  return execFileSync(process.execPath, options, { cwd: packageFolder, encoding: "utf8", timeout: 60_000 });
+  return execFileSync(process.execPath, options, {
+    cwd: packageDirectory,
+    encoding: "utf8",
+    timeout: 60_000,
+  });
 }
 
 test("the README's cluster in ten lines runs as it stands, and all four end at one height", () => {

@@ -8,16 +8,16 @@ import { runScenario } from "../src/scenario/run.ts";
 import type { Scenario } from "../src/scenario/steps.ts";
 import { ScenarioError } from "../src/scenario/words.ts";
 
-const FOLDER = join(import.meta.dirname, "scenarios");
+const DIRECTORY = join(import.meta.dirname, "scenarios");
 const ENDING = ".scenario";
-const NAMES = readdirSync(FOLDER)
+const NAMES = readdirSync(DIRECTORY)
   .filter((file) => file.endsWith(ENDING))
   .map((file) => file.slice(0, -ENDING.length))
   .sort();
 const TRACES = "abcdefghijklmnopqrstuv";
 
 function load(name: string): Scenario {
-  const scenario = parseScenario(readFileSync(join(FOLDER, name + ENDING), "utf8"));
+  const scenario = parseScenario(readFileSync(join(DIRECTORY, name + ENDING), "utf8"));
   if (scenario instanceof ScenarioError) throw scenario;
   return scenario;
 }

@@ -44,7 +44,7 @@ export function addDevnetCommand(program: Command, sessionOf: SessionOf): void {
 
 async function runDevnet(
   session: Session,
-  folder: string,
+  directory: string,
   { validators, portBase, demo, exit }: DevnetOptions,
 ) {
   const { io, out } = session;
@@ -53,11 +53,11 @@ async function runDevnet(
   const number = (what: string, text: string | undefined, least: number, most: number) =>
     text === undefined ? undefined : wholeNumber(what, text, least, most);
   const devnet = await openDevnet(io, {
-    folder,
+    directory,
     validators: number("--validators", validators, 1, VALIDATORS_MAX),
     portBase: number("--port-base", portBase, 1_024, PORT_BASE_MAX),
   });
-  out.note(`${devnet.chainId}: ${devnet.validators} nodes in ${folder}; keys of its people are there too`);
+  out.note(`${devnet.chainId}: ${devnet.validators} nodes in ${directory}; keys of its people are there too`);
   const nodes = new NodeProcesses(io, devnet);
   const signal = AbortSignal.any([io.interrupted, nodes.failed]);
   try {

@@ -18,7 +18,7 @@ import { CliError, usage } from "../cli-error.ts";
 import { EXIT } from "../exit-codes.ts";
 import { needed, withExample } from "../help.ts";
 import type { SessionOf } from "../program.ts";
-import { SentFolder } from "../sent-folder.ts";
+import { SentDirectory } from "../sent-folder.ts";
 import { type Session, wholeNumber } from "../session.ts";
 import { aboutNoun } from "./nouns.ts";
 
@@ -124,7 +124,7 @@ export async function perform(
   const { once, dryRun } = options;
   if (dryRun === true) return session.out.value("transaction", bytesToHex((await sign()).bytes));
   if (once === undefined) return await send(session, await sign(), options);
-  const parts = { outbox: new SentFolder(session.home, said), submitter: session.submitter };
+  const parts = { outbox: new SentDirectory(session.home, said), submitter: session.submitter };
   tell(session, await submitOnce(parts, { name: once, sign }, submittingOf(session, options)));
 }
 

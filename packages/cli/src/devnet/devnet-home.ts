@@ -21,7 +21,7 @@ import { nodeEnv } from "../node-program.ts";
  * no network for real money), and a home for each node.
  */
 export interface Devnet {
-  readonly folder: string;
+  readonly directory: string;
   readonly chainId: string;
   readonly portBase: number;
   readonly validators: number;
@@ -30,7 +30,7 @@ export interface Devnet {
 }
 
 export interface DevnetPlan {
-  readonly folder: string;
+  readonly directory: string;
   readonly validators: number | undefined;
   readonly portBase: number | undefined;
 }
@@ -68,13 +68,13 @@ const PEOPLE = {
 } as const;
 export type Person = keyof typeof PEOPLE;
 
-export function nodeHome({ folder }: Pick<Devnet, "folder">, at: number): string {
-  return join(folder, `node-${at}`);
+export function nodeHome({ directory }: Pick<Devnet, "directory">, at: number): string {
+  return join(directory, `node-${at}`);
 }
 
 /** Compiled once for all nodes and starts: half of what a start costs. */
-export function devnetEnv(io: Pick<Io, "env">, folder: string): Record<string, string> {
-  return { NODE_COMPILE_CACHE: join(folder, "compiled"), ...nodeEnv(io) };
+export function devnetEnv(io: Pick<Io, "env">, directory: string): Record<string, string> {
+  return { NODE_COMPILE_CACHE: join(directory, "compiled"), ...nodeEnv(io) };
 }
 
 export function apiUrl({ portBase }: Pick<Devnet, "portBase">, at: number): string {
@@ -87,29 +87,29 @@ export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, at: number): 
 
 /** The network of this folder; made where there is none yet. */
 export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
-  if (existsSync(join(plan.folder, FILE))) return known(plan);
-  if (existsSync(plan.folder) && existsSync(join(plan.folder, "nodes.new"))) {
+  if (existsSync(join(plan.directory, FILE))) return known(plan);
+  if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
     throw usage(
-      `${plan.folder} holds a network that was never whole`,
+      `${plan.directory} holds a network that was never whole`,
       "take the folder away, or name another with --home",
     );
   }
   return await make(io, plan);
 }
 
-function known({ folder, validators, portBase }: DevnetPlan): Devnet {
-  const found: unknown = JSON.parse(readFileSync(join(folder, FILE), "utf8"));
+function known({ directory, validators, portBase }: DevnetPlan): Devnet {
+  const found: unknown = JSON.parse(readFileSync(join(directory, FILE), "utf8"));
   if (!isDevnet(found))
-    throw usage(`${join(folder, FILE)} is damaged`, "take the folder away, or name another with --home");
+    throw usage(`${join(directory, FILE)} is damaged`, "take the folder away, or name another with --home");
   const isOther = (said: number | undefined, is: number) => said !== undefined && said !== is;
   if (isOther(validators, found.validators) || isOther(portBase, found.portBase)) {
     const is = `${found.validators} validators from port ${found.portBase} on`;
     throw usage(
-      `the network in ${folder} has ${is}`,
+      `the network in ${directory} has ${is}`,
       "leave the flags out, or name another folder with --home",
     );
   }
-  return { ...found, folder };
+  return { ...found, directory };
 }
 
 function isDevnet(value: unknown): value is Devnet {
@@ -120,11 +120,11 @@ function isDevnet(value: unknown): value is Devnet {
 
 async function make(
   io: Io,
-  { folder, validators = VALIDATORS_STANDARD, portBase = PORT_BASE_STANDARD }: DevnetPlan,
+  { directory, validators = VALIDATORS_STANDARD, portBase = PORT_BASE_STANDARD }: DevnetPlan,
 ) {
-  const marker = join(folder, "nodes.new");
+  const marker = join(directory, "nodes.new");
   for (const name of ["keys", "validators", "logs"])
-    mkdirSync(join(folder, name), { recursive: true, mode: 0o700 });
+    mkdirSync(join(directory, name), { recursive: true, mode: 0o700 });
   writeFileSync(marker, "");
   const people = Object.entries(PEOPLE).map(([name, roles]) => ({ name, roles, secret: newKey() }));
   const nodes = Array.from({ length: validators }, (_, at) => ({
@@ -133,9 +133,10 @@ async function make(
     secret: newKey(),
     validator: newKey(),
   }));
-  for (const { name, secret } of [...people, ...nodes]) await writePlain(join(folder, "keys", name), secret);
+  for (const { name, secret } of [...people, ...nodes])
+    await writePlain(join(directory, "keys", name), secret);
   for (const [at, { validator }] of nodes.entries())
-    await writePlain(join(folder, "validators", `${at}`), validator);
+    await writePlain(join(directory, "validators", `${at}`), validator);
 
   const all = [...people, ...nodes].map(({ name, roles, secret }) => ({
     name,
@@ -161,9 +162,9 @@ async function make(
     fund: signerNamed("fund"),
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],
   });
-  writeFileSync(join(folder, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
+  writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
   const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
-  for (const at of nodes.keys()) initNode(io, { folder, portBase, keys, at });
+  for (const at of nodes.keys()) initNode(io, { directory, portBase, keys, at });
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
@@ -171,8 +172,8 @@ async function make(
   const devnet = { chainId: genesis.chainId, portBase, validators, accounts };
   writeFileSync(marker, `${JSON.stringify(devnet, undefined, 2)}\n`);
   // What is half made is told from what is whole by this name.
-  renameSync(marker, join(folder, FILE));
-  return { ...devnet, folder };
+  renameSync(marker, join(directory, FILE));
+  return { ...devnet, directory };
 }
 
 function writePlain(path: string, secret: SecretKey): Promise<void> {
@@ -180,27 +181,27 @@ function writePlain(path: string, secret: SecretKey): Promise<void> {
 }
 
 interface NodePlan {
-  readonly folder: string;
+  readonly directory: string;
   readonly portBase: number;
   readonly keys: readonly string[];
   readonly at: number;
 }
 
-function initNode(io: Io, { folder, portBase, keys, at }: NodePlan): void {
+function initNode(io: Io, { directory, portBase, keys, at }: NodePlan): void {
   const peers = keys.flatMap((key, i) => {
     const port = portBase + PORTS_APART * i + 1;
     return i === at ? [] : ["--peer", `${key}@/ip4/127.0.0.1/tcp/${port}`];
   });
   const args = [
     "init",
-    ...["--home", nodeHome({ folder }, at)],
-    ...["--genesis", join(folder, "genesis.json")],
-    ...["--validator-key", join(folder, "validators", `${at}.json`)],
+    ...["--home", nodeHome({ directory }, at)],
+    ...["--genesis", join(directory, "genesis.json")],
+    ...["--validator-key", join(directory, "validators", `${at}.json`)],
     ...["--port-base", `${portBase + PORTS_APART * at}`],
     ...peers,
   ];
   const { status, stderr, error } = spawnSync(process.execPath, [io.nodeProgram, ...args], {
-    env: devnetEnv(io, folder),
+    env: devnetEnv(io, directory),
     encoding: "utf8",
   });
   if (status === 0) return;
@@ -209,6 +210,6 @@ function initNode(io: Io, { folder, portBase, keys, at }: NodePlan): void {
     "DEVNET_INIT",
     EXIT.network,
     `node ${at} can't be made: ${why}`,
-    `take ${folder} away, and try again`,
+    `take ${directory} away, and try again`,
   );
 }

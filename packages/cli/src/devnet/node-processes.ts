@@ -46,12 +46,12 @@ export class NodeProcesses {
   }
 
   private start(at: number): Running {
-    const log = join(this.devnet.folder, "logs", `node-${at}.log`);
+    const log = join(this.devnet.directory, "logs", `node-${at}.log`);
     const to = openSync(log, "a", 0o600);
     const args = [this.io.nodeProgram, "start", "--home", nodeHome(this.devnet, at)];
     const child = spawn(process.execPath, args, {
       stdio: ["ignore", to, to],
-      env: devnetEnv(this.io, this.devnet.folder),
+      env: devnetEnv(this.io, this.devnet.directory),
     });
     closeSync(to);
     const ended = new Promise<number | undefined>((resolve) => {
@@ -90,7 +90,7 @@ export class NodeProcesses {
     }
     this.failed.throwIfAborted();
     if (!late.aborted) return;
-    const advice = `look into ${join(this.devnet.folder, "logs")}`;
+    const advice = `look into ${join(this.devnet.directory, "logs")}`;
     throw new CliError("DEVNET_SLOW", EXIT.network, "the network didn't come up within five minutes", advice);
   }
 

@@ -88,8 +88,8 @@ class Teller {
   }
 
   private async builderOf(person: Person): Promise<TransactionBuilder> {
-    const { folder, chainId } = this.told.devnet;
-    const path = join(folder, "keys", `${person}.json`);
+    const { directory, chainId } = this.told.devnet;
+    const path = join(directory, "keys", `${person}.json`);
     return new TransactionBuilder({
       chainId,
       signer: signerOf(await readKeyFile(path, () => Promise.resolve(""))),

@@ -30,7 +30,7 @@ interface Entry {
 
 export interface StubOptions {
   /** A network's folder: its ledger is one file, which all of its nodes append to. */
-  readonly folder: string;
+  readonly directory: string;
   readonly chainId: string;
   readonly peers: number;
 }
@@ -40,8 +40,8 @@ export function stubApi(options: StubOptions): Server {
   return createServer((request, response) => void answer(options, request, response));
 }
 
-function ledgerFile({ folder }: StubOptions): string {
-  return join(folder, "stub-ledger.txt");
+function ledgerFile({ directory }: StubOptions): string {
+  return join(directory, "stub-ledger.txt");
 }
 
 function linesOf(options: StubOptions): readonly string[] {
@@ -65,14 +65,14 @@ function readEntry(hex: string): Entry {
   return { txid: bytesToHex(read.txid), sender, ops };
 }
 
-function accountsByKey({ folder }: StubOptions): ReadonlyMap<string, string> {
-  const devnet = join(folder, "devnet.json");
+function accountsByKey({ directory }: StubOptions): ReadonlyMap<string, string> {
+  const devnet = join(directory, "devnet.json");
   if (!existsSync(devnet)) return new Map();
   const { accounts } = JSON.parse(readFileSync(devnet, "utf8")) as { accounts: Record<string, string> };
-  const files = readdirSync(join(folder, "keys"));
+  const files = readdirSync(join(directory, "keys"));
   return new Map(
     files.map((file) => {
-      const { publicKey } = JSON.parse(readFileSync(join(folder, "keys", file), "utf8")) as {
+      const { publicKey } = JSON.parse(readFileSync(join(directory, "keys", file), "utf8")) as {
         publicKey: string;
       };
       return [publicKey, accounts[file.replace(".json", "")] ?? ""];

@@ -47,9 +47,9 @@ if (verb === "init") {
   process.exit(4);
 } else {
   const config = JSON.parse(readFileSync(join(home, "config/stub.json"), "utf8"));
-  const folder = dirname(home);
-  const { chainId } = JSON.parse(readFileSync(join(folder, "devnet.json"), "utf8"));
-  const server = stubApi({ folder, chainId, peers: config.peers }).listen(
+  const directory = dirname(home);
+  const { chainId } = JSON.parse(readFileSync(join(directory, "devnet.json"), "utf8"));
+  const server = stubApi({ directory, chainId, peers: config.peers }).listen(
     Number(config.portBase) + 2,
     "127.0.0.1",
   );

@@ -21,9 +21,13 @@ export interface Circumstances {
 
 /** A folder of one test, with a node's API beside it, and commands that are run in this process. */
 export class TestUser {
-  readonly folder = mkdtempSync(join(tmpdir(), "touchmark-cli-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "touchmark-cli-"));
   readonly questions: string[] = [];
-  private readonly server = stubApi({ folder: this.folder, chainId: "story-0011223344556677", peers: 3 });
+  private readonly server = stubApi({
+    directory: this.directory,
+    chainId: "story-0011223344556677",
+    peers: 3,
+  });
   private url = "";
   /** What a test leaves running ends with it. */
   private readonly over = new AbortController();
@@ -41,7 +45,7 @@ export class TestUser {
     await Promise.allSettled(this.runs);
     this.server.closeAllConnections();
     await new Promise((resolve) => this.server.close(resolve));
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   run(...argv: readonly string[]): Promise<Ran> {
@@ -62,7 +66,7 @@ export class TestUser {
         err += text;
       },
       env: { TOUCHMARK_NODE: this.url, ...env },
-      homeFolder: this.folder,
+      homeDirectory: this.directory,
       isTerminal: false,
       readInput: () => Promise.resolve(Buffer.from(input)),
       askHidden: (question) => {

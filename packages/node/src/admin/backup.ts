@@ -3,7 +3,7 @@ import { dirname, resolve } from "node:path";
 import type { Height } from "@touchmark/core";
 import { saidIn } from "../config/config.ts";
 import { homePaths, type MadeHome, makeHome, readGenesis } from "../config/home.ts";
-import { syncFolderOf, syncTree } from "../config/own-file.ts";
+import { syncDirectoryOf, syncTree } from "../config/own-file.ts";
 import { readChainGenesis } from "../execution/chain-genesis.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { bytesIn } from "../storage/bytes-in.ts";
@@ -35,7 +35,7 @@ export function draftOf(to: string): string {
 export async function makeBackup(
   home: string,
   to: string,
-  freeBytesAt: (folder: string) => number = freeBytes,
+  freeBytesAt: (directory: string) => number = freeBytes,
 ): Promise<MadeBackup> {
   const [paths, draft] = [homePaths(home), draftOf(to)];
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
@@ -62,7 +62,7 @@ export async function makeBackup(
     copyFileSync(paths.genesis, copy.genesis);
     syncTree(draft);
     renameSync(draft, to);
-    syncFolderOf(to);
+    syncDirectoryOf(to);
     return { backup: resolve(to), chainId: chain.chainId, height };
   } catch (error) {
     rmSync(draft, { recursive: true, force: true });
@@ -70,8 +70,8 @@ export async function makeBackup(
   }
 }
 
-function freeBytes(folder: string): number {
-  const { bavail, bsize } = statfsSync(folder);
+function freeBytes(directory: string): number {
+  const { bavail, bsize } = statfsSync(directory);
   return bavail * bsize;
 }
 

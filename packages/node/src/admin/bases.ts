@@ -26,13 +26,13 @@ export interface ReplayAsk {
  */
 export async function beginReplay(ask: ReplayAsk): Promise<Replay> {
   const { start, source, snapshot } = ask;
-  const folder = `${source.path}.replay`;
+  const directory = `${source.path}.replay`;
   const first = firstIn(source);
   if (snapshot !== undefined) {
     const file = SnapshotFile.open(start, snapshot);
     try {
       const { height } = file.head;
-      if (height >= first - 1 && height <= ask.to) return await Replay.begin(start, folder, file);
+      if (height >= first - 1 && height <= ask.to) return await Replay.begin(start, directory, file);
       const what = `it is of height ${height}, and the blocks here are ${first} to ${ask.to}`;
       throw new NodeError("STATE_NONE_TO_START", { at: snapshot, what });
     } finally {
@@ -42,30 +42,30 @@ export async function beginReplay(ask: ReplayAsk): Promise<Replay> {
   const copies = copiesIn(`${source.path}.copies`).filter((it) => it >= first - 1 && it <= ask.to);
   const height = ask.from === "newest" ? copies.at(-1) : copies[0];
   if (first === 1 && (ask.from === "oldest" || height === undefined))
-    return await Replay.begin(start, folder, undefined);
+    return await Replay.begin(start, directory, undefined);
   if (height === undefined)
     throw new NodeError("STATE_NONE_TO_START", {
       at: source.path,
       what: `the blocks here begin with height ${first}`,
     });
-  return await fromCopy(start, folder, join(`${source.path}.copies`, `${height}`));
+  return await fromCopy(start, directory, join(`${source.path}.copies`, `${height}`));
 }
 
 /** Ascending. */
-function copiesIn(folder: string): readonly Height[] {
-  const names = existsSync(folder) ? readdirSync(folder) : [];
+function copiesIn(directory: string): readonly Height[] {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
   return names
     .flatMap((name) => (Height.is(Number(name)) ? [Height.of(Number(name))] : []))
     .sort((a, b) => a - b);
 }
 
-async function fromCopy(start: ChainGenesis, folder: string, path: string): Promise<Replay> {
+async function fromCopy(start: ChainGenesis, directory: string, path: string): Promise<Replay> {
   const store = await LevelStore.open({ path, sync: false });
   try {
     const pieces = Snapshot.open(store);
     if (pieces === undefined)
       throw new NodeError("STATE_NONE_TO_START", { at: path, what: "the copy isn't whole" });
-    return await Replay.begin(start, folder, pieces);
+    return await Replay.begin(start, directory, pieces);
   } finally {
     await store.close();
   }

@@ -22,10 +22,14 @@ export class Replay {
   }
 
   /** From these pieces on, or from the genesis. What an earlier run has left in the folder is thrown away. */
-  static async begin(start: ChainGenesis, folder: string, pieces: StatePieces | undefined): Promise<Replay> {
-    rmSync(folder, { recursive: true, force: true });
+  static async begin(
+    start: ChainGenesis,
+    directory: string,
+    pieces: StatePieces | undefined,
+  ): Promise<Replay> {
+    rmSync(directory, { recursive: true, force: true });
     const store = await LevelStore.open({
-      path: folder,
+      path: directory,
       sync: false,
       keepsLeaves: true,
       // The next block is executed while the last one is written.
@@ -34,7 +38,7 @@ export class Replay {
     try {
       if (pieces === undefined)
         return new Replay(start, store, StateStore.begin(start.chain, store, start.writes));
-      await takePieces(start.chain, store, pieces, { at: folder });
+      await takePieces(start.chain, store, pieces, { at: directory });
       return new Replay(start, store, openState(start.chain, store));
     } catch (error) {
       await remove(store);

@@ -17,8 +17,8 @@ export interface ImportedSnapshot {
 export async function importSnapshot(home: string, path: string): Promise<ImportedSnapshot> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  for (const folder of [paths.chain, paths.wal])
-    if (existsSync(folder)) throw new NodeError("BACKUP_EXISTS", { at: folder });
+  for (const directory of [paths.chain, paths.wal])
+    if (existsSync(directory)) throw new NodeError("BACKUP_EXISTS", { at: directory });
   if (!existsSync(path)) throw refused(path, "there is no such file");
   const start = readChainGenesis(readGenesis(paths.genesis).bytes);
   const file = SnapshotFile.open(start, path);

@@ -9,18 +9,19 @@ export function writeOwnFile(path: string, text: string): void {
   fsyncSync(file);
   closeSync(file);
   renameSync(draft, path);
-  syncFolderOf(path);
+  syncDirectoryOf(path);
 }
 
 /** A new name is durable with its folder. */
-export function syncFolderOf(path: string): void {
+export function syncDirectoryOf(path: string): void {
   sync(dirname(path));
 }
 
 /** All that is in a folder. */
-export function syncTree(folder: string): void {
-  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) sync(join(folder, name));
-  sync(folder);
+export function syncTree(directory: string): void {
+  for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" }))
+    sync(join(directory, name));
+  sync(directory);
 }
 
 /** A file or a folder. */

@@ -11,7 +11,7 @@ import { ChainReader } from "../execution/chain-reader.ts";
 import { putInPlace } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { levelCodes } from "../storage/level-calls.ts";
-import { syncFolder } from "../storage/open-level.ts";
+import { syncDirectory } from "../storage/open-level.ts";
 import { readConfig } from "./config.ts";
 import { errorOf, homePaths, readGenesis } from "./home.ts";
 
@@ -107,7 +107,7 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     if (isStranded) renameSync(paths.chain, `${paths.chain}.${before.slice(0, 16)}`);
     copyFileSync(paths.validatorKey, join(home, "config", `validator_key.${before.slice(0, 16)}.json`));
     renameSync(draft, paths.validatorKey);
-    await syncFolder(dirname(paths.validatorKey));
+    await syncDirectory(dirname(paths.validatorKey));
     // Only now: the old key must never find a log that has forgotten its votes.
     if (checkpoint !== undefined) renameSync(newLog, paths.wal);
     rmSync(paths.signed, { force: true });

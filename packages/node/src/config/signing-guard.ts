@@ -79,8 +79,8 @@ export class SigningGuard implements LogPort {
     writeSync(file, '{ "hasSigned": true }\n');
     fsyncSync(file);
     closeSync(file);
-    const folder = openSync(dirname(this.path), "r");
-    fsyncSync(folder);
-    closeSync(folder);
+    const directory = openSync(dirname(this.path), "r");
+    fsyncSync(directory);
+    closeSync(directory);
   }
 }

@@ -74,7 +74,7 @@ export class BlockExecutor {
     const store = await ChainStore.open(options, start);
     const { snapshotEvery } = defaultParams(start.genesis.validators.length);
     const copies = new StateCopies(start.chain, store.state.store, {
-      folder: `${options.path}.copies`,
+      directory: `${options.path}.copies`,
       every: copyEvery ?? snapshotEvery,
     });
     await copies.restore();

@@ -112,8 +112,8 @@ export class ChainReader {
   }
 
   /** Another thread of this process has opened it for writing. */
-  static async open(folder: string): Promise<ChainReader> {
-    const path = resolve(folder);
+  static async open(directory: string): Promise<ChainReader> {
+    const path = resolve(directory);
     const options = { keyEncoding: "view", valueEncoding: "view", createIfMissing: false } as const;
     const db: Database = new ClassicLevel(path, { ...options, multithreading: true });
     try {

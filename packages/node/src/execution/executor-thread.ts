@@ -108,8 +108,8 @@ export class ExecutorThread implements ExecutorPort {
     });
   }
 
-  static async start({ path: folder, ...options }: ExecutorOptions): Promise<ExecutorThread> {
-    const path = resolve(folder);
+  static async start({ path: directory, ...options }: ExecutorOptions): Promise<ExecutorThread> {
+    const path = resolve(directory);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
     try {

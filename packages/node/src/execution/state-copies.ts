@@ -28,7 +28,7 @@ interface Copy {
 export class StateCopies {
   private readonly chain: Pick<Chain, "hasher" | "chainId">;
   private readonly source: SnapshotStore;
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly every: number;
   private readonly fixed = new Map<Height, FixedReader>();
   private readonly copies = new Map<Height, Copy>();
@@ -38,17 +38,17 @@ export class StateCopies {
   constructor(
     chain: Pick<Chain, "hasher" | "chainId">,
     source: SnapshotStore,
-    options: { readonly folder: string; readonly every: number },
+    options: { readonly directory: string; readonly every: number },
   ) {
     this.chain = chain;
     this.source = source;
-    this.folder = options.folder;
+    this.directory = options.directory;
     this.every = options.every;
   }
 
   /** Copies that an earlier run has made serve on; what isn't whole is thrown away. */
   async restore(): Promise<void> {
-    const names = existsSync(this.folder) ? readdirSync(this.folder) : [];
+    const names = existsSync(this.directory) ? readdirSync(this.directory) : [];
     for (const name of names) {
       const height = Number(name);
       const store = Height.is(height) ? await this.open(height) : undefined;
@@ -130,7 +130,7 @@ export class StateCopies {
 
   private open(height: Height): Promise<LevelStore> {
     // Whatever is lost of a copy in a crash makes it none.
-    return LevelStore.open({ path: join(this.folder, `${height}`), sync: false });
+    return LevelStore.open({ path: join(this.directory, `${height}`), sync: false });
   }
 
   private async tidy(): Promise<void> {
@@ -145,7 +145,7 @@ export class StateCopies {
   }
 
   private remove(name: string): void {
-    rmSync(join(this.folder, name), { recursive: true, force: true });
+    rmSync(join(this.directory, name), { recursive: true, force: true });
   }
 }
 

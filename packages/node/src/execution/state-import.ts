@@ -61,15 +61,15 @@ export class StateImport {
 
   /** Goes on with what an earlier run has of this very state; what is there of another one is thrown away. */
   static async begin(path: string, start: ChainGenesis, finality: FinalityCertificate): Promise<StateImport> {
-    const folder = path + GROWING;
+    const directory = path + GROWING;
     const { height, stateRoot } = finality;
     const head: StateHead = { height, root: toStateRoot(stateRoot) };
     for (;;) {
-      const store = await LevelStore.open({ path: folder });
+      const store = await LevelStore.open({ path: directory });
       const pieces = SnapshotImport.begin(start.chain, store, head);
       if (!isRejection(pieces)) return new StateImport({ path, start, finality }, store, pieces);
       await store.close();
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   }
 

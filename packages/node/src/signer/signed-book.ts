@@ -2,7 +2,7 @@ import { closeSync, existsSync, ftruncateSync, openSync, readFileSync } from "no
 import { type FileHandle, open, rename } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { bytesToHex } from "@touchmark/core";
-import { syncFolderOf, writeOwnFile } from "../config/own-file.ts";
+import { syncDirectoryOf, writeOwnFile } from "../config/own-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import type { SignedPlace, SignedText } from "./signed-text.ts";
 
@@ -133,7 +133,7 @@ export class SignedBook {
     await draft.appendFile(this.heading + floors.join("") + entries.map(lineOf).join(""));
     await draft.datasync();
     await rename(`${this.path}.new`, this.path);
-    syncFolderOf(this.path);
+    syncDirectoryOf(this.path);
     await this.file.close();
     this.file = draft;
     this.lines = entries.length;

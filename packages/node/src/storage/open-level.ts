@@ -56,12 +56,12 @@ async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Pr
 }
 
 /** A folder's names are in the folder, which a loss of power would take back. */
-export async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
+export async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, "r");
   try {
-    await folder.sync();
+    await directory.sync();
   } finally {
-    await folder.close();
+    await directory.close();
   }
 }
 
@@ -79,7 +79,7 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   try {
     await db.open();
     await checkFormat(db, options);
-    if (isNew) for (const folder of [path, dirname(path)]) await syncFolder(folder);
+    if (isNew) for (const directory of [path, dirname(path)]) await syncDirectory(directory);
     return db;
   } catch (error) {
     await db.close();

@@ -12,11 +12,11 @@ import { Log } from "../../src/telemetry/log.ts";
 import { NodeMetrics } from "../../src/telemetry/node-metrics.ts";
 import { keyOf, until } from "../p2p/nodes.ts";
 
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 class Rig {
   readonly lines: string[] = [];
@@ -40,7 +40,7 @@ class Rig {
   readonly admin = new Admin({
     log: this.log,
     admission: this.admission,
-    profilePath: join(folder, "loop.cpuprofile"),
+    profilePath: join(directory, "loop.cpuprofile"),
     stop: () => {
       this.stops += 1;
     },
@@ -89,12 +89,12 @@ test("N-101 a profile is one file, and one is taken at a time; a stop comes behi
   expect(rig.does({ kind: "profile", seconds: 1 })).toBe(false);
   expect(rig.does({ kind: "stop" })).toBe(true);
   expect(rig.stops).toBe(0);
-  await until(() => rig.stops === 1 && existsSync(join(folder, "loop.cpuprofile")));
-  expect(JSON.parse(readFileSync(join(folder, "loop.cpuprofile"), "utf8"))).toHaveProperty("nodes");
+  await until(() => rig.stops === 1 && existsSync(join(directory, "loop.cpuprofile")));
+  expect(JSON.parse(readFileSync(join(directory, "loop.cpuprofile"), "utf8"))).toHaveProperty("nodes");
 });
 
 test("N-101 the token is drawn anew each time, for the node's own user alone, and goes with the node", () => {
-  const path = join(folder, "admin.json");
+  const path = join(directory, "admin.json");
   const first = new AdminDoor(path, 7_704);
   const second = new AdminDoor(path, 7_704);
   expect(first.token).toMatch(/^[0-9a-f]{64}$/);

@@ -16,7 +16,7 @@ import { tables, writeIn } from "../../src/execution/tables.ts";
 import { stateAnswer } from "../../src/sync/state-wire.ts";
 import { run } from "../config/run.ts";
 import { pay } from "../execution/seats.ts";
-import { Driver, temporaryFolder } from "../execution/threads.ts";
+import { Driver, temporaryDirectory } from "../execution/threads.ts";
 import { genesisOf, history } from "../execution/world.ts";
 import { alter, emptyHome, homeOfSeat, homeWith, paidSeats, signedHome } from "./signed-home.ts";
 
@@ -31,11 +31,11 @@ test("N-112 a backup that is made while blocks are executed is a chain at some h
   timeout: TIMEOUT_MS,
 }, async () => {
   const genesis = genesisOf();
-  const home = await homeWith(genesis, temporaryFolder());
+  const home = await homeWith(genesis, temporaryDirectory());
   const blocks = [...history(genesis, 400, 20)];
   const driver = await Driver.start({ path: homePaths(home).chain, genesis });
   await driver.run(blocks.slice(0, 100));
-  const to = join(temporaryFolder(), "backup");
+  const to = join(temporaryDirectory(), "backup");
   const [{ height }, reports] = await Promise.all([makeBackup(home, to), driver.run(blocks.slice(100))]);
   expect(height).toBeGreaterThanOrEqual(100);
   const { stateRoot } = must(reports.at(-1), "a report");
@@ -47,10 +47,10 @@ test("N-112 a backup that is made while blocks are executed is a chain at some h
 });
 
 test("N-112 a copy that the disk has no room for isn't begun, since the node itself needs it", async () => {
-  const home = await homeWith(genesisOf(), temporaryFolder());
+  const home = await homeWith(genesisOf(), temporaryDirectory());
   const driver = await Driver.start({ path: homePaths(home).chain, genesis: genesisOf() });
   await driver.run([...history(genesisOf(), 2, 1)]);
-  const to = join(temporaryFolder(), "backup");
+  const to = join(temporaryDirectory(), "backup");
   await expect(makeBackup(home, to, () => 200e6)).rejects.toThrow(/room enough/);
   expect([existsSync(to), existsSync(`${to}.new`)]).toEqual([false, false]);
 });
@@ -60,7 +60,7 @@ test("N-112 whoever restores a backup has another key, and a log in which nothin
 }, async () => {
   const { home, genesis, records } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
   expect(records.some((it) => it.kind === "sent")).toBe(true);
-  const [backup, restored] = [join(temporaryFolder(), "backup"), join(temporaryFolder(), "restored")];
+  const [backup, restored] = [join(temporaryDirectory(), "backup"), join(temporaryDirectory(), "restored")];
   const made = await run("backup", "--home", home, "--to", backup);
   expect(made, made.err).toMatchObject({ code: 0 });
   const { height } = JSON.parse(made.out) as { height: number };
@@ -124,7 +124,7 @@ test("N-113 a snapshot's file gives another home the certified state, and a base
     return must(isRejection(answer) ? undefined : answer, "an answer");
   };
   const home = await homeOfSeat(seat, genesis);
-  const file = join(temporaryFolder(), "state.snapshot");
+  const file = join(temporaryDirectory(), "state.snapshot");
   const { height } = await exportSnapshot(home, file, serve);
   expect(height % SNAPSHOT_EVERY).toBe(0);
   await pay(seats, maker, 4);
@@ -151,7 +151,7 @@ test("N-113 a snapshot's file gives another home the certified state, and a base
     const spoiled = new Uint8Array(whole);
     const at = prng.below(whole.length);
     spoiled[at] = (spoiled[at] ?? 0) ^ (1 << prng.below(8));
-    const path = join(temporaryFolder(), "spoiled");
+    const path = join(temporaryDirectory(), "spoiled");
     writeFileSync(path, i % 4 === 0 ? spoiled.subarray(0, at) : spoiled);
     const third = emptyHome(genesis);
     const { code, err } = await run("snapshot", "import", "--home", third, "--snapshot", path);

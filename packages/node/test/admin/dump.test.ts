@@ -8,7 +8,7 @@ import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { recordIn, tables, writeIn } from "../../src/execution/tables.ts";
 import { NodeError } from "../../src/runtime/errors.ts";
 import { run } from "../config/run.ts";
-import { temporaryFolder } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import { genesisOf, history } from "../execution/world.ts";
 import { alter, homeWith } from "./signed-home.ts";
 
@@ -16,12 +16,12 @@ const GENESIS = genesisOf();
 const OTHER = toDigest(new Uint8Array(32).fill(7));
 
 async function twoHomes(heights = 20) {
-  const chain = join(temporaryFolder(), "chain");
+  const chain = join(temporaryDirectory(), "chain");
   const executor = await BlockExecutor.open({ path: chain, genesis: GENESIS, sync: false });
   for (const { block, contents } of history(GENESIS, heights)) executor.execute(block, contents);
   await executor.store.close();
   const a = await homeWith(GENESIS, chain);
-  const b = join(temporaryFolder(), "b");
+  const b = join(temporaryDirectory(), "b");
   cpSync(a, b, { recursive: true });
   return { a, b };
 }
@@ -55,7 +55,7 @@ test("N-114 two nodes are compared height by height and leaf by leaf", async () 
 
 test("N-114 a dump has settings, heads and what heights came to, is compared like a home, and has no key", async () => {
   const { a, b } = await twoHomes();
-  const file = join(temporaryFolder(), "dump.json");
+  const file = join(temporaryDirectory(), "dump.json");
   expect(await run("debug", "dump", "--home", a, "--to", file)).toMatchObject({ code: 0 });
   expect((await run("debug", "dump", "--home", a, "--to", file)).err).toMatch(/^BACKUP_EXISTS/);
   const text = readFileSync(file, "utf8");
@@ -71,7 +71,7 @@ test("N-114 a dump has settings, heads and what heights came to, is compared lik
   });
   expect((await run("debug", "diff", file, join(a, "config", "config.toml"))).err).toMatch(/^DUMP_INVALID/);
   // Nothing in common is no likeness.
-  const late = join(temporaryFolder(), "late.json");
+  const late = join(temporaryDirectory(), "late.json");
   const dump = JSON.parse(text);
   dump.chain.heights = dump.chain.heights.slice(-3);
   writeFileSync(late, JSON.stringify(dump));
@@ -84,7 +84,7 @@ test("N-114 a dump has settings, heads and what heights came to, is compared lik
 });
 
 test("N-111 the node that runs in a home answers its owner's programs, and says why it can't", async () => {
-  const path = join(temporaryFolder(), "operator");
+  const path = join(temporaryDirectory(), "operator");
   expect(await askNode(path, { kind: "dump" })).toBeUndefined();
   const link = await OperatorLink.listen(path, (ask) =>
     ask.kind === "dump"

@@ -6,7 +6,7 @@ import { homePaths } from "../../src/config/home.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { run } from "../config/run.ts";
-import { temporaryFolder } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import { type FullBlock, finalityOf, genesisOf, history } from "../execution/world.ts";
 import { alter, homeWith } from "./signed-home.ts";
 
@@ -42,7 +42,7 @@ async function executed(path: string, all: readonly FullBlock[]): Promise<Digest
 test("N-111, N-115 a chain that went back holds what it held then, and comes to the same state again", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const [path, early] = [join(temporaryFolder(), "chain"), join(temporaryFolder(), "chain")];
+  const [path, early] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
   const root = await executed(path, blocks);
   await executed(early, blocks.slice(0, 12));
   const home = await homeWith(GENESIS, path);
@@ -59,7 +59,7 @@ test("N-111, N-115 a chain that went back holds what it held then, and comes to 
 });
 
 test("N-111 leaves that a disk has spoiled are mended by going back, even to where the chain is", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   await executed(path, blocks);
   const home = await homeWith(GENESIS, path);
   await alter(home, (leaves) => {

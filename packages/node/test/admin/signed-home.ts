@@ -10,11 +10,11 @@ import { LevelStore } from "../../src/storage/level-store.ts";
 import { Wal } from "../../src/storage/wal/wal.ts";
 import { processClock } from "../consensus/fakes.ts";
 import { giveAll, hasAll, pay, type Seat, startAll, until } from "../execution/seats.ts";
-import { temporaryFolder } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import type { Maker } from "../execution/world.ts";
 
 /** A home with this genesis, and with nothing else. */
-export function emptyHome(genesis: Uint8Array, home: string = join(temporaryFolder(), "home")): string {
+export function emptyHome(genesis: Uint8Array, home: string = join(temporaryDirectory(), "home")): string {
   const paths = homePaths(home);
   const value = decode(genesisSchema, genesis);
   mkdirSync(dirname(paths.config), { recursive: true });
@@ -40,8 +40,8 @@ export async function homeWith(
 }
 
 /** The home around a seat that runs; its log, which is in memory, as it is now. */
-export async function homeOfSeat({ folder, records }: Seat, genesis: Uint8Array): Promise<string> {
-  const home = emptyHome(genesis, dirname(dirname(folder)));
+export async function homeOfSeat({ directory, records }: Seat, genesis: Uint8Array): Promise<string> {
+  const home = emptyHome(genesis, dirname(dirname(directory)));
   await fillLog(home, genesis, records);
   return home;
 }
@@ -89,7 +89,7 @@ export async function signedHome(
   await certified(seat);
   const records = await seat.crash();
   for (const it of seats) await it.stop();
-  return { home: await homeWith(genesis, seat.folder, records), genesis, records };
+  return { home: await homeWith(genesis, seat.directory, records), genesis, records };
 }
 
 async function certified(seat: Seat): Promise<void> {

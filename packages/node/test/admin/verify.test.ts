@@ -8,7 +8,7 @@ import { keyIn, recordIn, tables, writeIn } from "../../src/execution/tables.ts"
 import type { LevelStore } from "../../src/storage/level-store.ts";
 import { run } from "../config/run.ts";
 import { processClock } from "../consensus/fakes.ts";
-import { temporaryFolder } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import { alter, signedHome } from "./signed-home.ts";
 
 /** Much is opened and read here, whatever else the machine has to do. */
@@ -138,7 +138,7 @@ test("N-110 what validators signed is executed again and is the same, and whatev
     out: expect.stringMatching(/as they were signed.* signatures of senders/),
   });
   for (const [name, what, spoilIt] of SPOILED) {
-    const copy = join(temporaryFolder(), "home");
+    const copy = join(temporaryDirectory(), "home");
     cpSync(home, copy, { recursive: true });
     let height = Height.of(0);
     await alter(copy, (store) => {
@@ -162,5 +162,5 @@ test("N-110 what validators signed is executed again and is the same, and whatev
   await alter(home, (store) => store.write([writeIn(tables.first, ONLY_KEY, Height.of(3))]));
   const { code, err } = await run("verify", "--home", home);
   expect([code, err.split(":")[0]]).toEqual([3, "STATE_NONE_TO_START"]);
-  expect(await run("verify", "--home", temporaryFolder())).toMatchObject({ code: 3 });
+  expect(await run("verify", "--home", temporaryDirectory())).toMatchObject({ code: 3 });
 });

@@ -4,7 +4,7 @@ import { Height, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { type ApiHost, ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
-import { Driver, temporaryFolder } from "../execution/threads.ts";
+import { Driver, temporaryDirectory } from "../execution/threads.ts";
 import { finalityOf } from "../execution/world.ts";
 import { FeedClient } from "./feed-reader.ts";
 import { call, GENESIS, hexTxid, payment, post, problem, TestLoop } from "./node.ts";
@@ -32,7 +32,7 @@ function hostOf(loop: TestLoop): ApiHost {
 }
 
 async function start(changes: Partial<ApiHost> = {}): Promise<Started> {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
   const mistakes: string[] = [];
   const thread = await ApiThread.start({
@@ -125,7 +125,7 @@ test("N-70 a port that is taken, and a chain that isn't there, are named", async
   onTestFinished(() => void taken.close());
   const address = taken.address();
   const port = typeof address === "object" && address !== null ? address.port : 0;
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
   const options = {
     finalHeight: Height.of(0),
@@ -140,7 +140,7 @@ test("N-70 a port that is taken, and a chain that isn't there, are named", async
       at: `127.0.0.1:${port}`,
     },
   );
-  const nowhere = join(temporaryFolder(), "chain");
+  const nowhere = join(temporaryDirectory(), "chain");
   await expect(ApiThread.start({ ...options, path: nowhere, api: LOCAL })).rejects.toMatchObject({
     code: expect.stringMatching(/^STORE_/),
   });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { idToText } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../execution/threads.ts";
+import { temporaryDirectory } from "../execution/threads.ts";
 import { hexTxid, payment, startNode } from "./node.ts";
 
 const run = promisify(execFile);
@@ -33,9 +33,9 @@ function pattern(value: unknown): unknown {
 
 test("N-70 every example of the guide does what the guide says", async () => {
   const { loop, url } = await startNode();
-  const folder = temporaryFolder();
+  const directory = temporaryDirectory();
   const bytes = payment(loop, 5);
-  writeFileSync(join(folder, "payment.bin"), bytes);
+  writeFileSync(join(directory, "payment.bin"), bytes);
   const env = {
     ...process.env,
     API: url,
@@ -45,7 +45,7 @@ test("N-70 every example of the guide does what the guide says", async () => {
   const all = examples();
   expect(all).toHaveLength(GUIDE.split("```sh").length - 1);
   for (const { command, language, output } of all) {
-    const running = run("sh", ["-c", command], { cwd: folder, env });
+    const running = run("sh", ["-c", command], { cwd: directory, env });
     if (command.includes("wait=final")) {
       await expect.poll(() => loop.waiting.size).toBe(1);
       await loop.seal();

@@ -22,7 +22,7 @@ import type { ClockReport } from "../../src/clock/clock-watch.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { SubmitAnswer } from "../../src/mempool/ports.ts";
 import type { PeerReport } from "../../src/p2p/admission.ts";
-import { Driver, temporaryFolder } from "../execution/threads.ts";
+import { Driver, temporaryDirectory } from "../execution/threads.ts";
 import { type FullBlock, finalityOf, genesisOf, keyOf, Maker, validatorName } from "../execution/world.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
@@ -168,7 +168,7 @@ export async function startNode({
   ...rations
 }: TestNodeOptions = {}): Promise<TestNode> {
   const limits = { ...API_LIMITS, ...changes };
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS, keepsHistory }));
   const { maker } = loop;
   await loop.seal(maker.funding(maker.nextTime));

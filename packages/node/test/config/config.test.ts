@@ -6,14 +6,14 @@ import { type ConfigSources, readConfig } from "../../src/config/config.ts";
 import { flagOf, SETTING_NAMES, variableOf } from "../../src/config/settings.ts";
 
 const KEY = "ab".repeat(32);
-let folder = "";
-const path = () => join(folder, "config.toml");
+let directory = "";
+const path = () => join(directory, "config.toml");
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function read(text: string, { flags = {}, env = {} }: Partial<ConfigSources> = {}) {
   writeFileSync(path(), text);
@@ -24,7 +24,7 @@ function refusal(text: string, sources: Partial<ConfigSources> = {}): string {
   try {
     read(text, sources);
   } catch (error) {
-    return String(error).replace(folder, "");
+    return String(error).replace(directory, "");
   }
   return "";
 }

@@ -27,11 +27,11 @@ import { run, runUntil } from "./run.ts";
 const keyOf = (seed: number) => secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed));
 const signerOf = (seed: number) => nativeSigner(keyOf(seed));
 const PEER = `${bytesToHex(signerOf(9).publicKey)}@/ip4/127.0.0.1/tcp/7711`;
-let folder = "";
-const at = (name: string) => join(folder, name);
+let directory = "";
+const at = (name: string) => join(directory, name);
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   const [registrar, validator, fund] = [signerOf(1), signerOf(2), signerOf(3)];
   const genesis = buildGenesis({
     name: "one-node",
@@ -47,7 +47,7 @@ beforeEach(() => {
   writeFileSync(at("genesis.json"), JSON.stringify(genesis.json));
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const init = (...args: readonly string[]) =>
   run("init", "--home", at("home"), "--genesis", at("genesis.json"), ...args);
@@ -98,7 +98,7 @@ describe("a home", () => {
       code: 3,
     });
     expect(existsSync(at("home"))).toBe(false);
-    expect(readdirSync(folder)).toEqual(["genesis.json"]);
+    expect(readdirSync(directory)).toEqual(["genesis.json"]);
   });
 
   test("N-11 a folder that holds nothing but people's own keys becomes a home", async () => {
@@ -127,7 +127,7 @@ describe("a home", () => {
     await expect(makeHome({ ...plan, home: at("home"), settings })).rejects.toMatchObject({
       code: "CONFIG_INVALID",
     });
-    expect(readdirSync(folder)).toEqual(["genesis.json"]);
+    expect(readdirSync(directory)).toEqual(["genesis.json"]);
   });
 });
 

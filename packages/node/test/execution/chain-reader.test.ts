@@ -9,7 +9,7 @@ import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
 import { keyIn, tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
-import { Driver, temporaryFolder } from "./threads.ts";
+import { Driver, temporaryDirectory } from "./threads.ts";
 import {
   archivedOf,
   batchOf,
@@ -29,7 +29,7 @@ const GENESIS = genesisOf();
 const blocks = [...history(GENESIS, 30, 80)];
 const WINDOW = 4;
 
-async function start(path = join(temporaryFolder(), "chain")): Promise<Driver> {
+async function start(path = join(temporaryDirectory(), "chain")): Promise<Driver> {
   return await Driver.start({ path, genesis: GENESIS });
 }
 
@@ -44,7 +44,7 @@ function at(height: number): FullBlock {
 }
 
 test("N-43 a reader finds each block, its transactions with contents and receipts, and its events by their cursors", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   const reports = await driver.run(blocks);
   const reader = await openReader(path);
@@ -82,7 +82,7 @@ test("N-43 a reader finds each block, its transactions with contents and receipt
 });
 
 test("N-43 what is read while blocks are written is of one block", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   const reader = await openReader(path);
   const maker = new Maker(GENESIS);
@@ -120,7 +120,7 @@ test("N-43 what is read while blocks are written is of one block", async () => {
 });
 
 test("N-43 leaves are listed by what their keys begin with, from any of them on", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   await driver.run(blocks.slice(0, 3));
   const { reader } = driver.thread;
@@ -140,7 +140,7 @@ test("N-43 leaves are listed by what their keys begin with, from any of them on"
 });
 
 test("N-43 a height is vouched for by its own certificate, or by the next one above", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   const reports = await driver.run(blocks.slice(0, 6));
   const reader = await openReader(path);
@@ -157,7 +157,7 @@ test("N-43 a height is vouched for by its own certificate, or by the next one ab
 });
 
 test("N-40 a folder whose state isn't the one that is final is refused as damaged", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   await driver.run(blocks.slice(0, 3));
   driver.thread.final(Height.of(3), finalityOf(at(3), digestOf("another root")));
@@ -167,7 +167,7 @@ test("N-40 a folder whose state isn't the one that is final is refused as damage
 });
 
 test("N-44, Y-1 what is archived is served by height and by digest, and tells every lane's stamps", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await start(path);
   await driver.run(blocks.slice(0, 2));
   const { txid } = must(at(1).block.transactions[0], "a transaction");
@@ -214,7 +214,7 @@ test("N-44, Y-1 what is archived is served by height and by digest, and tells ev
 });
 
 test("N-43 a record that is gone or damaged is named, and never passed over", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const first = await start(path);
   await first.run(blocks.slice(0, 4));
   await first.thread.close();

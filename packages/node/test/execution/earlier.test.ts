@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { recordIn, tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
-import { temporaryFolder } from "./threads.ts";
+import { temporaryDirectory } from "./threads.ts";
 import { type FullBlock, genesisOf, history } from "./world.ts";
 
 const GENESIS = genesisOf();
@@ -22,7 +22,7 @@ async function runOn(path: string, keepsHistory: boolean, blocks: readonly FullB
 }
 
 test("N-115 a history ends with the first block without it, is deleted by the next start, and begins anew", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const blocks = [...history(GENESIS, 6)];
   expect(await runOn(path, true, blocks.slice(0, 3))).toEqual({ since: 0, hasLeaves: true });
   // A start that was a mistake, and executed nothing.

@@ -27,7 +27,7 @@ import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import { SenderVerdicts } from "../../src/execution/sender-verdicts.ts";
 import type { NodeErrorCode } from "../../src/runtime/errors.ts";
-import { Driver, temporaryFolder } from "./threads.ts";
+import { Driver, temporaryDirectory } from "./threads.ts";
 import {
   archivedOf,
   batchOf,
@@ -93,7 +93,7 @@ function idOfSession({ reader }: ExecutorThread): Id<"sess"> {
 }
 
 test("N-41 blocks are executed in their order, and give the roots that they give anywhere", async () => {
-  const driver = await Driver.start({ path: join(temporaryFolder(), "chain"), genesis: GENESIS });
+  const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
   expect(driver.thread.height).toBe(0);
   const reports = await driver.run(blocks);
   expect(reports.map((it) => it.height)).toEqual(blocks.map((it) => it.block.height));
@@ -112,7 +112,7 @@ test("N-41 blocks are executed in their order, and give the roots that they give
 });
 
 test("N-41 a height that is asked for again, also behind a restart, is answered as it was, and isn't executed", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const first = await Driver.start({ path, genesis: GENESIS });
   const reports = await first.run(blocks.slice(0, 8));
   const [again] = await first.run([at(3)]);
@@ -130,7 +130,7 @@ test("N-41 a height that is asked for again, also behind a restart, is answered 
 });
 
 test("N-40 a new folder begins at height 0 with what consensus is to be told of the genesis", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const first = await Driver.start({ path, genesis: GENESIS });
   const { genesis, chain, writes } = readChainGenesis(GENESIS);
   expect(first.thread.genesis).toEqual(genesis);
@@ -144,7 +144,7 @@ test("N-40 a new folder begins at height 0 with what consensus is to be told of 
 });
 
 test("N-40 a folder of another genesis, and what is no genesis, are refused by name", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await Driver.start({ path, genesis: GENESIS });
   await driver.run(blocks.slice(0, 2));
   await driver.thread.close();
@@ -182,7 +182,7 @@ test("N-41 what contradicts what was executed is a failure, and nothing is done 
     ],
   ];
   for (const [code, fault] of faults) {
-    const driver = await Driver.start({ path: join(temporaryFolder(), "chain"), genesis: GENESIS });
+    const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
     await driver.run(blocks.slice(0, 3));
     fault(driver.thread);
     driver.thread.execute(at(4).block, at(4).contents);
@@ -204,7 +204,7 @@ test("N-41 L-18 a program stops by name at the height whose version it doesn't h
   const opened = maker.block([maker.transaction("Ada", [{ kind: "proposal.open", action, closesAt }], now)]);
   const waited = maker.block([], { timersUntil: addNanos(now, Nanos.of(7n * DAY)) });
   const [last, next] = [maker.block([]), maker.block([])];
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await Driver.start({ path, genesis });
   await driver.run([opened, waited, last]);
   driver.thread.execute(next.block, next.contents);
@@ -218,7 +218,7 @@ test("N-41 L-18 a program stops by name at the height whose version it doesn't h
 });
 
 test("N-41 a disk that fails is told to the loop, and the thread still ends", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const driver = await Driver.start({ path, genesis: GENESIS });
   await driver.run(blocks.slice(0, 2));
   // The file that is open goes on taking writes; the next one can't be made.
@@ -235,7 +235,7 @@ test("N-41 a disk that fails is told to the loop, and the thread still ends", as
 });
 
 test("N-41, T-7 a leaf of the newest state is proven, and that there is none", async () => {
-  const driver = await Driver.start({ path: join(temporaryFolder(), "chain"), genesis: GENESIS });
+  const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
   const reports = await driver.run(blocks);
   const { thread } = driver;
   for (const name of ["Ada", "nobody"]) {
@@ -252,7 +252,7 @@ test("N-41, T-7 a leaf of the newest state is proven, and that there is none", a
 });
 
 test("N-42 senders are accepted by the newest state, and verdicts last until it says otherwise", async () => {
-  const driver = await Driver.start({ path: join(temporaryFolder(), "chain"), genesis: GENESIS });
+  const driver = await Driver.start({ path: join(temporaryDirectory(), "chain"), genesis: GENESIS });
   const { thread } = driver;
   const maker = new Maker(GENESIS);
   const { key, grant, revoke } = sessionOf(maker);
@@ -289,7 +289,7 @@ test("N-42 verdicts are forgotten before they fill the memory, and drawn again",
 });
 
 test("N-43 what the thread wrote can be read when it has ended, until the last reader is closed", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const first = await Driver.start({ path, genesis: GENESIS });
   await first.run(blocks);
   await first.thread.close();

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { Height, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { bytesIn } from "../../src/storage/bytes-in.ts";
-import { Driver, temporaryFolder } from "./threads.ts";
+import { Driver, temporaryDirectory } from "./threads.ts";
 import { archivedOf, batchOf, genesisOf, history, START } from "./world.ts";
 
 /** Those of a real chain (Y-1). */
@@ -14,7 +14,7 @@ const MIB = 1024 * 1024;
 /** What the chain database takes after so many transactions, each block archived with its lanes' batches. */
 async function diskAfter(transactions: number, prunes: boolean) {
   const genesis = genesisOf();
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const retention = prunes ? { retention: { heights: KEPT_HEIGHTS, time: 0n } } : {};
   const driver = await Driver.start({ path, genesis, copyEvery: CHECKPOINT_EVERY, ...retention });
   const { thread } = driver;

@@ -6,7 +6,7 @@ import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { killOverAndOver } from "./crash.ts";
-import { temporaryFolder } from "./threads.ts";
+import { temporaryDirectory } from "./threads.ts";
 import { archivedOf, batchOf, genesisOf, history, START } from "./world.ts";
 
 const GENESIS = genesisOf();
@@ -79,7 +79,7 @@ async function recordsIn(path: string): Promise<ReadonlyMap<string, number>> {
 }
 
 test("N-49 heights that are deleted leave nothing behind, and what stays is whole", async () => {
-  const [kept, pruned] = [join(temporaryFolder(), "chain"), join(temporaryFolder(), "chain")];
+  const [kept, pruned] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
   await (await run(kept, { settled: 0 })).store.close();
   const { store } = await run(pruned, { settled: 40 });
   expect(store.first).toBe(40);
@@ -108,14 +108,14 @@ test("N-49 what is young, what others may ask for, and what a start needs stays"
     { settled: HEIGHTS, retention: { heights: HEIGHTS + 9, time: 0n }, first: 1 },
   ];
   for (const { first, ...ask } of cases) {
-    const { store } = await run(join(temporaryFolder(), "chain"), ask);
+    const { store } = await run(join(temporaryDirectory(), "chain"), ask);
     expect(store.first).toBe(first);
     await store.close();
   }
 });
 
 test("N-49 the leaves are as they were, and a start goes on behind them", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const { store } = await run(path, { settled: 50 });
   const { head } = store.state;
   await store.close();
@@ -127,5 +127,5 @@ test("N-49 the leaves are as they were, and a start goes on behind them", async 
 });
 
 test("N-49 an executor that is killed while it deletes ends where one ends that never was", async () => {
-  await killOverAndOver(join(temporaryFolder(), "chain"), new Prng(13), 2, { keeps: 20 });
+  await killOverAndOver(join(temporaryDirectory(), "chain"), new Prng(13), 2, { keeps: 20 });
 });

@@ -30,7 +30,7 @@ import type { ImportWants } from "../../src/execution/state-import.ts";
 import { StateFetch } from "../../src/sync/state-fetch.ts";
 import { type StateAsk, stateAsk } from "../../src/sync/state-wire.ts";
 import { MemoryContent, MemoryLog, processClock } from "../consensus/fakes.ts";
-import { temporaryFolder } from "./threads.ts";
+import { temporaryDirectory } from "./threads.ts";
 import { genesisOf, keyOf, Maker, signerOf, validatorName } from "./world.ts";
 
 const SEATS = [0, 1, 2, 3] as const;
@@ -53,7 +53,7 @@ export class Seat {
   private readonly name: string;
   private readonly given: Given;
   /** Of the chain database. */
-  readonly folder = join(temporaryFolder(), "data", "chain");
+  readonly directory = join(temporaryDirectory(), "data", "chain");
   private readonly genesis: Uint8Array;
   private readonly content = new MemoryContent();
   private log = new MemoryLog();
@@ -89,7 +89,7 @@ export class Seat {
   async start(records: readonly DurableRecord[] = []): Promise<void> {
     const params = { ...defaultParams(SEATS.length), ...this.given.params };
     const thread = await ExecutorThread.start({
-      ...{ path: this.folder, genesis: this.genesis, sync: true },
+      ...{ path: this.directory, genesis: this.genesis, sync: true },
       copyEvery: params.snapshotEvery,
     });
     this.thread = thread;

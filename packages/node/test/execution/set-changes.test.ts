@@ -5,13 +5,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
-import { temporaryFolder } from "./threads.ts";
+import { temporaryDirectory } from "./threads.ts";
 import { finalityOf, genesisOf, history } from "./world.ts";
 
 const GENESIS = genesisOf();
 
 test("N-86 the ends of epochs behind which another set votes are kept with their certificates, and no others", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const start = readChainGenesis(GENESIS);
   const store = await ChainStore.open({ path, sync: false }, start);
   const { store: reader, commitment, recentList } = store.state;

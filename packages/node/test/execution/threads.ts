@@ -9,10 +9,10 @@ import type { NodeError } from "../../src/runtime/errors.ts";
 import type { FullBlock } from "./world.ts";
 
 /** A folder that is gone when the test is over. */
-export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 /** A thread that a test waits for. */

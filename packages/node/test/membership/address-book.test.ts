@@ -8,13 +8,13 @@ import { AddressBook } from "../../src/membership/address-book.ts";
 import { keyOf, signerOf } from "../p2p/nodes.ts";
 
 const [HERE, THERE] = ["/ip4/192.0.2.1/tcp/7701", "/dns4/node.example.com/tcp/7701"];
-let folder = "";
+let directory = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** The book of the node of this number, among members 1 to 3. */
 function bookOf(n: number, { file = `${n}`, chainId = "chain" } = {}): AddressBook {
@@ -24,7 +24,7 @@ function bookOf(n: number, { file = `${n}`, chainId = "chain" } = {}): AddressBo
     hasher: nativeHasher,
     verifier: nativeVerifier,
     signer: signerOf(n),
-    path: join(folder, file),
+    path: join(directory, file),
     isMember: (key) => members.includes(key.join()),
   });
 }

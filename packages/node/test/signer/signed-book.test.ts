@@ -9,13 +9,13 @@ import { readSignedText } from "../../src/signer/signed-text.ts";
 import { textsOf } from "./texts.ts";
 
 const texts = textsOf();
-let folder = "";
-const path = () => join(folder, "signed");
+let directory = "";
+const path = () => join(directory, "signed");
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "touchmark-"));
+  directory = mkdtempSync(join(tmpdir(), "touchmark-"));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 class Rig {
   readonly book: SignedBook;

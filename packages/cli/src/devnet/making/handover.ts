@@ -15,11 +15,11 @@ interface Sealed {
 /** Each unit gets a chip: Mia puts it on, Ivo's proof makes it count. */
 export async function seal(stage: Stage, units: readonly Id<"unit">[]): Promise<readonly Sealed[]> {
   const { chainId } = stage;
-  const folder = join(stage.folder, "chips");
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const directory = join(stage.directory, "chips");
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
   const kind = { profile: "counter", algorithm: "p256" } as const;
   const chips = await Promise.all(
-    units.map((_, i) => ChipFile.create(join(folder, `${Date.now()}-${i + 1}.json`), kind)),
+    units.map((_, i) => ChipFile.create(join(directory, `${Date.now()}-${i + 1}.json`), kind)),
   );
   const issuer = stage.account("sealer");
   const births = await Promise.all(chips.map((it) => provisionSeal(chainId, it, issuer)));

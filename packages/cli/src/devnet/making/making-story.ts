@@ -64,7 +64,7 @@ const START = { cy: 30_000, mia: 2_000, max: 2_000, moe: 2_000 };
 async function welcome(stage: Stage, run: string): Promise<void> {
   const secret = newKey();
   // What she buys is hers also when the story is over: whoever plays on does it with her key.
-  await writeKeyFile(join(stage.folder, "keys", `cy-${run}.json`), secret, undefined);
+  await writeKeyFile(join(stage.directory, "keys", `cy-${run}.json`), secret, undefined);
   const signer = stage.newSigner("cy", undefined, secret);
   const legalDigest = portableHasher.sha256(drawn(32));
   const registered = await stage.act(
@@ -114,7 +114,7 @@ async function showThread(stage: Stage, made: readonly Id<"unit">[]): Promise<vo
   const [unit] = made;
   const [api] = stage.apis;
   if (unit === undefined || api === undefined) throw differs("nothing was made");
-  const genesis: unknown = JSON.parse(readFileSync(join(stage.folder, "genesis.json"), "utf8"));
+  const genesis: unknown = JSON.parse(readFileSync(join(stage.directory, "genesis.json"), "utf8"));
   const teller = new ThreadTeller(api, new LightClient(api, trustGenesis(genesis)));
   const { text, branches = [], height, events } = await teller.tree(unit);
   for (const line of treeLines({ text, branches })) stage.out.note(line);

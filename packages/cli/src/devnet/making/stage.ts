@@ -68,8 +68,8 @@ export class Stage {
     this.statements = new Statements(this.chainId);
   }
 
-  get folder(): string {
-    return this.parts.devnet.folder;
+  get directory(): string {
+    return this.parts.devnet.directory;
   }
 
   account(name: string): Id<"acct"> {
@@ -127,7 +127,7 @@ export class Stage {
   private async signerOf(name: string): Promise<Signer> {
     const known = this.signers.get(name);
     if (known !== undefined) return known;
-    const path = join(this.parts.devnet.folder, "keys", `${name}.json`);
+    const path = join(this.parts.devnet.directory, "keys", `${name}.json`);
     const signer = signerOf(await readKeyFile(path, () => Promise.resolve("")));
     this.signers.set(name, signer);
     return signer;

@@ -10,7 +10,7 @@ import { LevelStore } from "../../../src/storage/level-store.ts";
 import { run } from "../../config/run.ts";
 import { processClock } from "../../consensus/fakes.ts";
 import { giveAll, hasAll, pay, startAll, until } from "../../execution/seats.ts";
-import { Driver, temporaryFolder } from "../../execution/threads.ts";
+import { Driver, temporaryDirectory } from "../../execution/threads.ts";
 import { genesisOf, history } from "../../execution/world.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -30,7 +30,7 @@ async function chain() {
   await until(() => (seat?.finalities.has(height) ?? false) || (seat?.height ?? 0) > height);
   await new Promise<void>((resolve) => must(seat?.thread, "a thread").whenDurable(resolve));
   for (const it of seats) await it.stop();
-  return { path: must(seat, "a seat").folder, genesis };
+  return { path: must(seat, "a seat").directory, genesis };
 }
 
 async function audited(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
@@ -49,7 +49,7 @@ async function altered(
   path: string,
   alter: (store: LevelStore, source: RecordSource) => void,
 ): Promise<string> {
-  const copy = join(temporaryFolder(), "chain");
+  const copy = join(temporaryDirectory(), "chain");
   cpSync(path, copy, { recursive: true });
   const store = await LevelStore.open({ path: copy, sync: false });
   alter(store, store);
@@ -59,7 +59,7 @@ async function altered(
 
 /** The home of a node with this chain database, as far as an audit looks at it. */
 function homeWith(path: string, genesis: Uint8Array): string {
-  const home = temporaryFolder();
+  const home = temporaryDirectory();
   const value = must(decodedGenesis(genesis), "a genesis");
   mkdirSync(join(home, "config"));
   writeFileSync(join(home, "config", "config.toml"), "");
@@ -178,7 +178,7 @@ test("N-45 the order of a chain is computed again from the lanes, and what was a
 });
 
 test("N-45 where nothing is archived, or not so much, the audit says so", async () => {
-  const path = join(temporaryFolder(), "chain");
+  const path = join(temporaryDirectory(), "chain");
   const genesis = genesisOf();
   const driver = await Driver.start({ path, genesis });
   await driver.run(history(genesis, 3));
@@ -187,11 +187,11 @@ test("N-45 where nothing is archived, or not so much, the audit says so", async 
 });
 
 test("N-45 N-13 what can't be audited ends with the code of its cause", async () => {
-  expect(await run("audit", "order", "--home", join(temporaryFolder(), "none"))).toMatchObject({
+  expect(await run("audit", "order", "--home", join(temporaryDirectory(), "none"))).toMatchObject({
     code: 3,
     out: "",
   });
-  expect(await run("audit", "order", "--home", temporaryFolder(), "--from", "0")).toMatchObject({
+  expect(await run("audit", "order", "--home", temporaryDirectory(), "--from", "0")).toMatchObject({
     code: 2,
     out: "",
   });

@@ -4,7 +4,7 @@ import { must, Prng } from "@touchmark/core";
 import { Cluster, quietPlan } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import { Wal } from "../../../src/storage/wal/wal.ts";
-import { crashedCopy, temporaryFolder } from "./folders.ts";
+import { crashedCopy, temporaryDirectory } from "./folders.ts";
 import { durable } from "./log-suite.ts";
 import { type LogEnd, logEnd } from "./torn-disk.ts";
 
@@ -26,7 +26,7 @@ test("P-7, N-30 what a cluster's machines persist comes back, from a crash in it
   for (const machine of cluster.machines) {
     const persisted = machine.disk.read();
     expect(persisted.some((it) => it.kind === "checkpoint")).toBe(true);
-    const wal = await openAt(join(temporaryFolder(), "wal"));
+    const wal = await openAt(join(temporaryDirectory(), "wal"));
     let [said, synced]: [number, LogEnd] = [0, logEnd(wal.path)];
     let torn: { readonly path: string; readonly said: number } | undefined;
     for (const [i, record] of persisted.entries()) {

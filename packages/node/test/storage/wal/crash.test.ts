@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { Prng } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { lastEntryOf, writeEntry } from "./diary.ts";
-import { crashedCopy, openWal, temporaryFolder } from "./folders.ts";
+import { crashedCopy, openWal, temporaryDirectory } from "./folders.ts";
 import { type LogEnd, logEnd, tearLog } from "./torn-disk.ts";
 
 const WRITER = fileURLToPath(new URL("./wal-writer.ts", import.meta.url));
@@ -19,7 +19,7 @@ function idle(prng: Prng): Promise<void> {
 test("N-30, N-31 after a crash of the machine all is there that was durable, and nothing is half there", async () => {
   for (let seed = 0; seed < 8; seed++) {
     const prng = new Prng(seed);
-    let path = join(temporaryFolder(), "wal");
+    let path = join(temporaryDirectory(), "wal");
     let number = 0;
     for (let crash = 0; crash < 3; crash++) {
       const wal = await openWal(path);
@@ -79,7 +79,7 @@ function ofLine(line: string | undefined): { said: number; synced: LogEnd } {
 
 test("N-30, N-31 a process that is killed while it writes loses nothing that it said was durable", async () => {
   const prng = new Prng(9);
-  const path = join(temporaryFolder(), "wal");
+  const path = join(temporaryDirectory(), "wal");
   let last = 0;
   for (let kill = 0; kill < 3; kill++) {
     // Contents of 30 KB each: LevelDB makes a table of every hundred and fifty, and begins another file.
@@ -95,7 +95,7 @@ test("N-30, N-31 a process that is killed while it writes loses nothing that it 
 });
 
 test("N-32 a process whose disk is full says so, and loses nothing that it said was durable", async () => {
-  const path = join(temporaryFolder(), "wal");
+  const path = join(temporaryDirectory(), "wal");
   // No file may grow over half a megabyte: to whoever writes, that is a disk without room.
   const limit = ["sh", "-c", `trap "" XFSZ; ulimit -f 1000; exec "$0" "$@"`];
   const lines = await linesOf(startWriter(path, 1, limit));

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { NodeError } from "../../../src/runtime/errors.ts";
 import { Wal } from "../../../src/storage/wal/wal.ts";
 import { contentOf, lastEntryOf, writeEntry } from "./diary.ts";
-import { openWal, temporaryFolder } from "./folders.ts";
+import { openWal, temporaryDirectory } from "./folders.ts";
 import { durable } from "./log-suite.ts";
 import { CHAIN, recordOf, txidOf } from "./records.ts";
 
@@ -21,7 +21,7 @@ function fileOf(path: string, ending: string): string {
 
 /** A copy in which one byte of the file is another one. */
 function damagedCopy(path: string, ending: string, at: number): string {
-  const copy = join(temporaryFolder(), "wal");
+  const copy = join(temporaryDirectory(), "wal");
   cpSync(path, copy, { recursive: true });
   const file = fileOf(copy, ending);
   const bytes = readFileSync(file);
@@ -44,7 +44,7 @@ async function outcomeOf(path: string): Promise<number | string> {
 }
 
 async function diaryOf(entries: number): Promise<string> {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (let number = 1; number <= entries; number++) {
     writeEntry(wal, number, BYTES);
     if (number % 3 === 0) await durable(wal);
@@ -88,7 +88,7 @@ test("N-31 damage in a table of LevelDB is refused, or nothing is lost by it", a
 });
 
 test("N-31 contents that are missing in the middle are noticed, though no record is", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   wal.append(recordOf(1));
   await durable(wal);
   for (let number = 1; number < 100; number++) {

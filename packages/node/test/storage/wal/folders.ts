@@ -8,10 +8,10 @@ import { Wal } from "../../../src/storage/wal/wal.ts";
 import { CHAIN } from "./records.ts";
 import { type LogEnd, tearLog } from "./torn-disk.ts";
 
-export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "touchmark-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 export async function openWal(
@@ -27,7 +27,7 @@ export async function openWal(
 
 /** The folder as a crash at this moment would leave it. */
 export function crashedCopy(path: string, synced: LogEnd | undefined, prng: Prng): string {
-  const copy = join(temporaryFolder(), "wal");
+  const copy = join(temporaryDirectory(), "wal");
   cpSync(path, copy, { recursive: true });
   tearLog(copy, synced ?? { file: "", bytes: 0 }, prng);
   return copy;

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { Wal } from "../../../src/storage/wal/wal.ts";
 import { MemoryLog } from "../../consensus/fakes.ts";
-import { crashedCopy, openWal, temporaryFolder } from "./folders.ts";
+import { crashedCopy, openWal, temporaryDirectory } from "./folders.ts";
 import { durable, logSuite } from "./log-suite.ts";
 import { type LogEnd, logEnd } from "./torn-disk.ts";
 
@@ -33,7 +33,7 @@ async function openAt(path: string): Promise<Wal> {
 }
 
 logSuite("LevelDB", {
-  open: () => openAt(join(temporaryFolder(), "wal")),
+  open: () => openAt(join(temporaryDirectory(), "wal")),
   async reopen(log, how) {
     if (!(log instanceof Wal)) throw new Error("another log");
     if (how === "closed") await log.close();

@@ -8,7 +8,7 @@ import { LevelStore } from "../../../src/storage/level-store.ts";
 import { Wal } from "../../../src/storage/wal/wal.ts";
 import { commitKey, HEAD_KEY, pieceKey, seal } from "../../../src/storage/wal/wal-format.ts";
 import { contentOf } from "./diary.ts";
-import { openWal, temporaryFolder } from "./folders.ts";
+import { openWal, temporaryDirectory } from "./folders.ts";
 import { durable } from "./log-suite.ts";
 import { CHAIN, checkpointOf, numberOf, recordOf, txidOf } from "./records.ts";
 
@@ -57,7 +57,7 @@ async function expectRefusal(path: string, code: NodeErrorCode, at: string): Pro
 
 /** Four commits: three records and a content, a content alone, a checkpoint, a record. Closed. */
 async function smallLog(): Promise<string> {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (const number of [1, 2, 3]) wal.append(recordOf(number));
   wal.keepContent(txidOf(1), contentOf(1, 99));
   await durable(wal);
@@ -75,13 +75,13 @@ test("N-31 a log of another chain is refused, and so is a folder of another stor
   const error = await refusalOf(path, { ...CHAIN, chainId: "another" });
   expect(error).toMatchObject({ code: "LOG_OTHER_CHAIN", at: path });
   expect(error.message).toContain(CHAIN.chainId);
-  const other = join(temporaryFolder(), "chain");
+  const other = join(temporaryDirectory(), "chain");
   await (await LevelStore.open({ path: other })).close();
   await expectRefusal(other, "STORE_FOREIGN", other);
 });
 
 test("N-30 a log has one owner", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   await expectRefusal(wal.path, "STORE_LOCKED", wal.path);
 });
 
@@ -148,7 +148,7 @@ test("N-31 a commit in another one's stead is refused, though its bytes are as t
 });
 
 test("N-30 a piece is stored once, and goes with the last checkpoint that names it", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   // Each remembers two pieces, one of them in common with the next.
   const places = [1, 2, 3, 4].map((number) => wal.append(checkpointOf(number)));
   await wal.close();
@@ -167,7 +167,7 @@ test("N-30 a piece is stored once, and goes with the last checkpoint that names 
 });
 
 test("N-30 a piece that is named again stays, though it was to be deleted", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (let number = 1; number <= 50; number++) wal.append(checkpointOf(number));
   const place = wal.append(recordOf(51));
   await durable(wal);
@@ -227,7 +227,7 @@ function spyOnWrites(): { readonly puts: number; readonly deletes: number; reado
 }
 
 test("N-30 all that is appended in one turn, and while a write is under way, is one write", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   const writes = spyOnWrites();
   for (let number = 0; number < 100; number++) wal.append(recordOf(number));
   wal.keepContent(txidOf(1), contentOf(1, 99));
@@ -244,7 +244,7 @@ test("N-30 all that is appended in one turn, and while a write is under way, is 
 });
 
 test("N-30 what nobody waits for goes with what somebody does wait for, or soon by itself", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   const writes = spyOnWrites();
   wal.append(recordOf(1));
   await new Promise((resolve) => setImmediate(resolve));
@@ -259,7 +259,7 @@ test("N-30 what nobody waits for goes with what somebody does wait for, or soon 
 });
 
 test("N-30 who waits for what is under way already doesn't wait for more", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   const writes = spyOnWrites();
   const writesAt: number[] = [];
   wal.append(recordOf(1));
@@ -279,7 +279,7 @@ test("N-30 who waits for what is under way already doesn't wait for more", async
 });
 
 test("N-30 a log is cut by its head first, and then a few needless things are deleted with each write", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (let number = 1; number <= 300; number++) {
     wal.append(recordOf(number));
     await durable(wal);
@@ -302,7 +302,7 @@ test("N-30 a log is cut by its head first, and then a few needless things are de
 });
 
 test("N-30 content is there from when it is kept until it is dropped, whatever is durable by then", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   const [txid, bytes, other] = [txidOf(1), contentOf(1, 99), contentOf(2, 99)];
   expect(wal.contentOf(txid)).toBeUndefined();
   wal.keepContent(txid, bytes);
@@ -327,7 +327,7 @@ test("N-30 content is there from when it is kept until it is dropped, whatever i
 });
 
 test("N-30 a log that is closed has written all, and has called everybody back", async () => {
-  const wal = await openWal(join(temporaryFolder(), "wal"));
+  const wal = await openWal(join(temporaryDirectory(), "wal"));
   let called = 0;
   wal.append(recordOf(1));
   wal.whenDurable(() => {
@@ -345,7 +345,7 @@ test("N-30 a log that is closed has written all, and has called everybody back",
 
 test("N-32 a log whose disk fails says so once, calls nobody back any more, and takes nothing", async () => {
   const failures: NodeError[] = [];
-  const wal = await openWal(join(temporaryFolder(), "wal"), (error) => failures.push(error));
+  const wal = await openWal(join(temporaryDirectory(), "wal"), (error) => failures.push(error));
   wal.append(recordOf(1));
   await durable(wal);
   // The file that is open goes on taking writes; the next one can't be made.
