@@ -75,12 +75,12 @@ function spaceOf<K, V>({ name, number, key, value }: Keyspace<K, V>): Space {
   };
 }
 
-interface Things extends Space {
+interface Entities extends Space {
   readonly kind: IdKind;
   keyOf(text: string): Uint8Array | undefined;
 }
 
-function things<Kind extends IdKind, V>(kind: Kind, space: Keyspace<Id<Kind>, V>): Things {
+function entities<Kind extends IdKind, V>(kind: Kind, space: Keyspace<Id<Kind>, V>): Entities {
   return {
     ...spaceOf(space),
     kind,
@@ -91,32 +91,32 @@ function things<Kind extends IdKind, V>(kind: Kind, space: Keyspace<Id<Kind>, V>
   };
 }
 
-const THINGS: readonly Things[] = [
-  things("acct", participants),
-  things("mach", machines),
-  things("sess", sessions),
-  things("cred", credentials),
-  things("stnd", standards),
-  things("accr", accreditations),
-  things("prog", programmes),
-  things("audt", audits),
-  things("cert", certificates),
-  things("lot", lots),
-  things("dsgn", designs),
-  things("vers", designVersions),
-  things("kit", kits),
-  things("licn", licences),
-  things("hold", holds),
-  things("offr", offers),
-  things("ordr", orders),
-  things("rfq", rfqs),
-  things("bid", bids),
-  things("job", jobs),
-  things("unit", units),
-  things("seal", seals),
-  things("prop", proposals),
+const ENTITIES: readonly Entities[] = [
+  entities("acct", participants),
+  entities("mach", machines),
+  entities("sess", sessions),
+  entities("cred", credentials),
+  entities("stnd", standards),
+  entities("accr", accreditations),
+  entities("prog", programmes),
+  entities("audt", audits),
+  entities("cert", certificates),
+  entities("lot", lots),
+  entities("dsgn", designs),
+  entities("vers", designVersions),
+  entities("kit", kits),
+  entities("licn", licences),
+  entities("hold", holds),
+  entities("offr", offers),
+  entities("ordr", orders),
+  entities("rfq", rfqs),
+  entities("bid", bids),
+  entities("job", jobs),
+  entities("unit", units),
+  entities("seal", seals),
+  entities("prop", proposals),
 ];
-const SPACES: readonly Space[] = [...THINGS, spaceOf(currencies), spaceOf(balances)];
+const SPACES: readonly Space[] = [...ENTITIES, spaceOf(currencies), spaceOf(balances)];
 
 const CURRENCY = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const BALANCE = /^(acct1[0-9a-z]+)\/([A-Z0-9.-]+)$/;
@@ -128,7 +128,7 @@ const RAW = /^(?:[0-9a-f]{2}){3,1024}$/;
  */
 export function leafKeyOf(text: string): Uint8Array | undefined {
   const parsed = fromBech32m(text);
-  if (!isRejection(parsed)) return THINGS.find((it) => it.kind === parsed.prefix)?.keyOf(text);
+  if (!isRejection(parsed)) return ENTITIES.find((it) => it.kind === parsed.prefix)?.keyOf(text);
   const [, account = "", currency = ""] = BALANCE.exec(text) ?? [];
   const id = idFromText("acct", account);
   if (!isRejection(id))

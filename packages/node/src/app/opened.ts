@@ -2,9 +2,9 @@
 export class Opened {
   private readonly closers: (() => Promise<void> | void)[] = [];
 
-  add<T>(thing: T, close: (thing: T) => Promise<void> | void): T {
-    this.closers.unshift(() => close(thing));
-    return thing;
+  add<T>(entity: T, close: (entity: T) => Promise<void> | void): T {
+    this.closers.unshift(() => close(entity));
+    return entity;
   }
 
   async close(): Promise<void> {

@@ -33,7 +33,7 @@ export function blockWrites(
     ...pieceWrites(tables.receipts, height, encodedReceipts),
     ...placeWrites(block, receipts),
     ...threadWrites(height, receipts),
-    ...linksOf(receipts.flatMap((it) => it.events)).map((it) => writeIn(tables.links, it, it.thing)),
+    ...linksOf(receipts.flatMap((it) => it.events)).map((it) => writeIn(tables.links, it, it.entity)),
   ];
 }
 

@@ -282,7 +282,7 @@ export class ChainReader {
     { of, kind }: Pick<Link, "of" | "kind">,
     { after, limit }: Behind,
   ): Promise<readonly Uint8Array[]> {
-    const keyAt = (thing: Uint8Array) => keyIn(tables.links, { of, kind, thing });
+    const keyAt = (entity: Uint8Array) => keyIn(tables.links, { of, kind, entity });
     const first = after ?? new Uint8Array(ID_BYTES);
     const last = new Uint8Array(ID_BYTES).fill(0xff);
     const found = await this.list({ gte: keyAt(first), lte: keyAt(last), limit: limit + 1 });

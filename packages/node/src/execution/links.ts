@@ -31,7 +31,7 @@ export interface Link {
   /** An id of any kind. */
   readonly of: Uint8Array;
   readonly kind: LinkedKind;
-  readonly thing: Uint8Array;
+  readonly entity: Uint8Array;
 }
 
 interface FoundId {
@@ -64,11 +64,11 @@ export function linksOf(events: Iterable<Named>): readonly Link[] {
     const fields = Object.entries(FIELDS.get(event.kind) ?? {});
     const ids = fields.flatMap(([name, { shape }]) => [...idsIn(shape, event[name])]);
     for (const [name, { shape }] of fields) {
-      const { kind, id: thing } = [...idsIn(shape, event[name])][0] ?? {};
+      const { kind, id: entity } = [...idsIn(shape, event[name])][0] ?? {};
       const linked = LINKED_KINDS.find((it) => it === kind);
-      if (linked === undefined || thing === undefined || shape.kind === "list") continue;
+      if (linked === undefined || entity === undefined || shape.kind === "list") continue;
       for (const { id: of } of ids) {
-        if (of !== thing) links.set(`${bytesToKey(of)}${bytesToKey(thing)}`, { of, kind: linked, thing });
+        if (of !== entity) links.set(`${bytesToKey(of)}${bytesToKey(entity)}`, { of, kind: linked, entity });
       }
     }
   }

@@ -148,7 +148,7 @@ export const tables = {
   links: {
     name: "link",
     number: 0x8010,
-    key: tuple({ of: binary(ID_BYTES), kind: choice(LINKED_KINDS), thing: binary(ID_BYTES) }),
+    key: tuple({ of: binary(ID_BYTES), kind: choice(LINKED_KINDS), entity: binary(ID_BYTES) }),
     value: binary(ID_BYTES),
   },
   /** E-1: the last height of an epoch behind which another set votes, and that set. */

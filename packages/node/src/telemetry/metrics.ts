@@ -148,13 +148,13 @@ export class Histogram implements Family {
   }
 
   /** So many things that took as long. */
-  observe(seconds: number, labels: Labels = {}, things = 1): void {
+  observe(seconds: number, labels: Labels = {}, entities = 1): void {
     const observed = this.seriesOf(labelText(labels));
     const found = BUCKETS.findIndex((most) => seconds <= most);
     const at = found < 0 ? BUCKETS.length : found;
-    observed.counts[at] = (observed.counts[at] ?? 0) + things;
-    observed.sum += seconds * things;
-    observed.count += things;
+    observed.counts[at] = (observed.counts[at] ?? 0) + entities;
+    observed.sum += seconds * entities;
+    observed.count += entities;
   }
 
   private seriesOf(text: string): Observed {

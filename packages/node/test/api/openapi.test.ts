@@ -33,7 +33,7 @@ interface Sample {
   readonly body?: Uint8Array;
 }
 
-const THINGS = {
+const ENTITIES = {
   designs: "dsgn",
   versions: "vers",
   kits: "kit",
@@ -54,9 +54,9 @@ const THINGS = {
 } as const satisfies Readonly<Record<string, IdKind>>;
 
 /** N-48: lists of things, of which there are none here. */
-function thingSamples(of: string): readonly Sample[] {
-  return Object.entries(THINGS).flatMap(([things, kind]): readonly Sample[] => {
-    const [list, one] = [`/v1/${things}`, `/v1/${things}/{id}`];
+function entitySamples(of: string): readonly Sample[] {
+  return Object.entries(ENTITIES).flatMap(([entities, kind]): readonly Sample[] => {
+    const [list, one] = [`/v1/${entities}`, `/v1/${entities}/{id}`];
     const none = idToText(kind, toId(kind, new Uint8Array(20)));
     return [
       { route: `GET ${list}`, path: `${list}?of=${of}&status=LIVE`, status: 200 },
@@ -140,7 +140,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/proposals/{id}", `/v1/proposals/${opened}`),
     get("/v1/proposals/{id}", `/v1/proposals/${nothing}`, 404),
     get("/v1/proposals/{id}", `/v1/proposals/${ada}`, 400),
-    ...thingSamples(ada),
+    ...entitySamples(ada),
     get(
       "/v1/units/{id}/thread",
       `/v1/units/${idToText("unit", toId("unit", new Uint8Array(20)))}/thread`,

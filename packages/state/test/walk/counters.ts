@@ -34,7 +34,7 @@ function isOpen({ status }: Order): boolean {
 }
 
 /** What each participant has open, counted on the things themselves. */
-function openThings(store: WalkStore): Tally {
+function openEntities(store: WalkStore): Tally {
   const open = new Tally();
   for (const [, { owner, status }] of store.all(machines)) if (status !== "RETIRED") open.add(owner);
   for (const [, { of, revoked }] of store.all(sessions)) if (!revoked) open.add(of);
@@ -101,7 +101,7 @@ function tiesOf(store: WalkStore): Tally {
 
 /** I-12: what participants count of themselves is what there is. */
 export function counterViolations(store: WalkStore): readonly string[] {
-  const [open, ties] = [openThings(store), tiesOf(store)];
+  const [open, ties] = [openEntities(store), tiesOf(store)];
   return store.all(participants).flatMap(([id, { openObjects, ties: counted }]) => {
     const name = `participant ${bytesToHex(id)}`;
     return [

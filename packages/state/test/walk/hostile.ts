@@ -49,7 +49,7 @@ function idsOf<K extends Uint8Array, V>(space: Keyspace<K, V>): (world: World) =
   return (world) => world.all(space).map(([id]) => id);
 }
 
-const THINGS = [
+const ENTITIES = [
   idsOf(participants),
   idsOf(machines),
   idsOf(sessions),
@@ -77,7 +77,7 @@ const THINGS = [
 
 /** Another thing of the same kind: somebody else's, or one that is over. */
 function anotherId(world: World, id: Uint8Array): Uint8Array {
-  const alike = THINGS.map((it) => it(world)).find((ids) => ids.some((it) => equalBytes(it, id)));
+  const alike = ENTITIES.map((it) => it(world)).find((ids) => ids.some((it) => equalBytes(it, id)));
   return alike === undefined || world.chance(0.1) ? world.prng.bytes(ID_BYTES) : world.pick(alike);
 }
 

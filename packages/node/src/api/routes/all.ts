@@ -5,7 +5,7 @@ import { EVENT_ROUTES } from "./events.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { SUBMIT_ROUTES } from "./submit.ts";
-import { THING_ROUTES } from "./things.ts";
+import { ENTITY_ROUTES } from "./things.ts";
 import { TRANSACTION_ROUTES } from "./transactions.ts";
 import { UNIT_ROUTES } from "./units.ts";
 
@@ -15,7 +15,7 @@ export const ROUTES: readonly Route[] = [
   ...TRANSACTION_ROUTES,
   ...BLOCK_ROUTES,
   ...LEDGER_ROUTES,
-  ...THING_ROUTES,
+  ...ENTITY_ROUTES,
   ...NODE_ROUTES,
   ...EVENT_ROUTES,
   ...UNIT_ROUTES,

@@ -25,7 +25,7 @@ import { Problem } from "../problems.ts";
 import { AS_OF_PROBLEMS, asOf, recordAt } from "../records.ts";
 import { answer, json, type Route, route } from "../route.ts";
 import { pageOf, recordOf } from "../schemas.ts";
-import { thingPage } from "../thing-pages.ts";
+import { entityPage } from "../thing-pages.ts";
 import { limit } from "./blocks.ts";
 
 const query = {
@@ -56,7 +56,7 @@ function routesOf<Kind extends LinkedKind, V>(
       answers: { 200: json("a page", page) },
       problems: [],
       async handle({ chain }, { query: ask }) {
-        return answer(page, await thingPage(chain, { kind, space }, ask));
+        return answer(page, await entityPage(chain, { kind, space }, ask));
       },
     }),
     route({
@@ -76,7 +76,7 @@ function routesOf<Kind extends LinkedKind, V>(
   ];
 }
 
-export const THING_ROUTES: readonly Route[] = [
+export const ENTITY_ROUTES: readonly Route[] = [
   ...routesOf("dsgn", designs, { path: "designs", one: "A design", many: "Designs" }),
   ...routesOf("vers", designVersions, { path: "versions", one: "A version", many: "Versions of designs" }),
   ...routesOf("kit", kits, { path: "kits", one: "A kit", many: "Kits" }),

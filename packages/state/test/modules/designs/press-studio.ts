@@ -12,7 +12,7 @@ import { Studio } from "./studio.ts";
 
 /** A studio in which things are made and paid for, as far as designs, kits and licences see it. */
 export class PressStudio extends Studio {
-  private things = 0;
+  private entities = 0;
 
   constructor(options: LedgerOptions = {}) {
     super({ registry: pressRegistry, ...options });
@@ -24,13 +24,13 @@ export class PressStudio extends Studio {
 
   /** A test job that is over, and whose one unit passed. */
   testJob(by: string, version: Id<"vers">, settingsDigest: Digest, changes: Partial<Job> = {}): Id<"job"> {
-    this.things++;
+    this.entities++;
     const { ledger } = this;
     const maker = ledger.id(by);
-    const machine = toId("mach", new Uint8Array(20).fill(this.things));
+    const machine = toId("mach", new Uint8Array(20).fill(this.entities));
     const none = { site: "", region: "", tags: [], parent: undefined, calibratedUntil: undefined };
-    const model = { kind: "fabricator", model: "P400", serial: `${this.things}`, openJobs: 0 } as const;
-    const key = keyOf(`machine ${this.things}`);
+    const model = { kind: "fabricator", model: "P400", serial: `${this.entities}`, openJobs: 0 } as const;
+    const key = keyOf(`machine ${this.entities}`);
     ledger.plant(machines, machine, {
       ...none,
       ...model,
@@ -39,7 +39,7 @@ export class PressStudio extends Studio {
       offer: undefined,
       status: "ACTIVE",
     });
-    const job = toId("job", new Uint8Array(20).fill(this.things));
+    const job = toId("job", new Uint8Array(20).fill(this.entities));
     const { priceSeq, currency, table } = this.version(version);
     const nothing = {
       order: undefined,
@@ -75,9 +75,9 @@ export class PressStudio extends Studio {
 
   /** An order that `by` has accepted. */
   order(by: string, version: Id<"vers">, changes: Partial<Order> = {}): Id<"ordr"> {
-    this.things++;
+    this.entities++;
     const { ledger } = this;
-    const id = toId("ordr", new Uint8Array(20).fill(this.things));
+    const id = toId("ordr", new Uint8Array(20).fill(this.entities));
     const [buyer, arbiter] = [ledger.id("Cy"), ledger.id("Arb")];
     const { priceSeq, currency, table } = this.version(version);
     const zero = amount(0);

@@ -168,7 +168,7 @@ export function isTimerKind(kind: string): kind is TimerKind {
 
 export interface Alarm {
   readonly kind: TimerKind;
-  readonly thing: string;
+  readonly entity: string;
   readonly due: bigint;
   readonly id: string;
 }
@@ -259,13 +259,13 @@ export class Book {
     else this.purses.set(`${account} ${currency}`, purse);
   }
 
-  setAlarm(kind: TimerKind, due: bigint, thing: string): void {
-    const id = timerIdOf(this.chainId, TIMERS[kind].number, due, thing);
-    this.alarms.set(`${kind} ${thing}`, { kind, thing, due, id });
+  setAlarm(kind: TimerKind, due: bigint, entity: string): void {
+    const id = timerIdOf(this.chainId, TIMERS[kind].number, due, entity);
+    this.alarms.set(`${kind} ${entity}`, { kind, entity, due, id });
   }
 
-  stopAlarm(kind: TimerKind, thing: string): void {
-    this.alarms.delete(`${kind} ${thing}`);
+  stopAlarm(kind: TimerKind, entity: string): void {
+    this.alarms.delete(`${kind} ${entity}`);
   }
 
   /** L-10: by due time, then by id. */

@@ -66,7 +66,9 @@ function* differencesOf<K, V extends object, Believed extends object>(
 
 /** L-10: every timer that is modelled is there, and no other; and of all kinds none that should have run. */
 function* timerDifferences(book: Book, leaves: Leaves, ranUntil: bigint | undefined): Iterable<string> {
-  const wanted = new Set([...book.alarms.values()].map(({ kind, thing, due }) => `${kind} ${thing} ${due}`));
+  const wanted = new Set(
+    [...book.alarms.values()].map(({ kind, entity, due }) => `${kind} ${entity} ${due}`),
+  );
   for (const [{ due }, timer] of leaves.all(registry.timerSpace)) {
     if (ranUntil !== undefined && due <= ranUntil) yield `timers: ${timer.kind} due ${due} hasn't run`;
     if (!isTimerKind(timer.kind)) continue;

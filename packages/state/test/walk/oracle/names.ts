@@ -29,11 +29,11 @@ export function idOf(kind: string, cause: string, opIndex: number, item: number)
 }
 
 /** L-10: the id of a timer that names one thing; by hand, in MessagePack: a list of its number and 20 bytes. */
-export function timerIdOf(chainId: string, kind: number, due: bigint, thing: string): string {
+export function timerIdOf(chainId: string, kind: number, due: bigint, entity: string): string {
   const dueBytes = Buffer.alloc(8);
   dueBytes.writeBigUInt64BE(due);
   const kindBytes = kind < 256 ? [0xcc, kind] : [0xcd, kind >> 8, kind & 255];
-  const value = Buffer.from([0x92, ...kindBytes, 0xc4, 20, ...Buffer.from(thing, "hex")]);
+  const value = Buffer.from([0x92, ...kindBytes, 0xc4, 20, ...Buffer.from(entity, "hex")]);
   const domain = [lengthBefore("touchmark/v1/timer"), lengthBefore(chainId), Buffer.alloc(8)];
   return hash("sha256", Buffer.concat([...domain, dueBytes, value]), "hex");
 }

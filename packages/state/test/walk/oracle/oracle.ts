@@ -186,7 +186,7 @@ export class Oracle {
   private needQuiet(until: bigint): void {
     const next = this.book.nextAlarm();
     if (next !== undefined && next.due <= until)
-      this.fault(`L-10 ${next.kind} of ${next.thing}, due ${next.due}, hasn't run by ${until}`);
+      this.fault(`L-10 ${next.kind} of ${next.entity}, due ${next.due}, hasn't run by ${until}`);
   }
 
   private deedOf(at: {
@@ -325,7 +325,7 @@ export class Oracle {
     const next = this.book.nextAlarm();
     const isFirst = next === undefined || !isBefore(next, { due, id: show(id) });
     if (!isTimerKind(timer.kind)) {
-      this.need(isFirst, `L-10 ${next?.kind} of ${next?.thing} should come before`, receipt);
+      this.need(isFirst, `L-10 ${next?.kind} of ${next?.entity} should come before`, receipt);
       if (timer.kind === "participant.lameKeyEnds") this.people.lameKeyEnds(show(timer["participant"]));
       if (timer.kind === "proposal.executes") this.runAction(deed, show(timer["proposal"]), events);
       this.follow(deed, events, []);
@@ -333,16 +333,16 @@ export class Oracle {
       this.noteEvents(events, due);
       return;
     }
-    const thing = show(timer[TIMERS[timer.kind].field]);
-    const alarm = this.book.alarms.get(`${timer.kind} ${thing}`);
+    const entity = show(timer[TIMERS[timer.kind].field]);
+    const alarm = this.book.alarms.get(`${timer.kind} ${entity}`);
     this.need(
       alarm !== undefined && alarm.due === due && alarm.id === show(id),
       "L-10 nobody set it",
       receipt,
     );
-    this.need(isFirst, `L-10 ${next?.kind} of ${next?.thing} should come before`, receipt);
-    this.book.stopAlarm(timer.kind, thing);
-    this.ring(deed, timer.kind, thing);
+    this.need(isFirst, `L-10 ${next?.kind} of ${next?.entity} should come before`, receipt);
+    this.book.stopAlarm(timer.kind, entity);
+    this.ring(deed, timer.kind, entity);
     this.follow(deed, events, []);
     this.need(deed.isGood(), `what it was for isn't there`, receipt);
     this.needTold(`${timer.kind} due ${due}`, deed.told, events);
@@ -354,13 +354,13 @@ export class Oracle {
     for (const it of faults) this.fault(it);
   }
 
-  private ring(deed: Deed, kind: keyof typeof TIMERS, thing: string): void {
-    if (kind === "lot.offerExpires") ringOffer(deed, thing);
-    else if (kind === "design.offerExpires") ringDesignOffer(deed, thing);
-    else if (kind === "design.contestLapses") ringContest(deed, thing);
-    else if (kind === "job.overdue") endTask(deed, thing);
-    else if (kind === "programme.lapses" || kind === "programme.ends") ringProgramme(deed, kind, thing);
-    else ringHold(deed, kind, thing);
+  private ring(deed: Deed, kind: keyof typeof TIMERS, entity: string): void {
+    if (kind === "lot.offerExpires") ringOffer(deed, entity);
+    else if (kind === "design.offerExpires") ringDesignOffer(deed, entity);
+    else if (kind === "design.contestLapses") ringContest(deed, entity);
+    else if (kind === "job.overdue") endTask(deed, entity);
+    else if (kind === "programme.lapses" || kind === "programme.ends") ringProgramme(deed, kind, entity);
+    else ringHold(deed, kind, entity);
   }
 
   /** What was voted for takes effect, or doesn't. */

@@ -21,11 +21,11 @@ function stakeOfRfq(
   part: "budget" | "deposit",
 ): Stake {
   const hold = part === "budget" ? budget : deposit;
-  return { thing: id, part, payer: show(buyer), currency: agreement.currency, hold };
+  return { entity: id, part, payer: show(buyer), currency: agreement.currency, hold };
 }
 
 function stakeOfBid(id: string, { bidder, deposit }: Bid, { agreement }: Rfq): Stake {
-  return { thing: id, part: "deposit", payer: show(bidder), currency: agreement.currency, hold: deposit };
+  return { entity: id, part: "deposit", payer: show(bidder), currency: agreement.currency, hold: deposit };
 }
 
 function needRfq({ leaves, faults }: Followed, id: string): Rfq | undefined {

@@ -10,7 +10,7 @@ export function followSeal(at: Followed, event: Named): void {
   const id = show(event["seal"]);
   const hold = found(leaves.all(sealCases), id)?.bond;
   const bondOf = (payer: string, currency: string): Stake => ({
-    thing: id,
+    entity: id,
     part: "bond",
     payer,
     currency,

@@ -23,7 +23,7 @@ export interface Followed {
 }
 
 export interface Stake {
-  readonly thing: string;
+  readonly entity: string;
   /** What it is there for. */
   readonly part: string;
   readonly payer: string;
@@ -38,8 +38,8 @@ export function found<T>(leaves: Iterable<readonly [Uint8Array, T]>, id: string)
 }
 
 /** A hold that is gone behind the block has any name. */
-export function holdOf({ book }: Deed, { thing, part, hold }: Stake): string {
-  const name = `${thing} ${part}`;
+export function holdOf({ book }: Deed, { entity, part, hold }: Stake): string {
+  const name = `${entity} ${part}`;
   const known = book.stakes.get(name) ?? (hold === undefined ? name : show(hold));
   book.stakes.set(name, known);
   return known;
@@ -51,13 +51,13 @@ export function leftIn(deed: Deed, it: Stake): bigint {
 
 function add(deed: Deed, it: Stake, amount: bigint): void {
   const { book } = deed;
-  const { thing, payer, currency } = it;
+  const { entity, payer, currency } = it;
   // A hold that was emptied is gone, and the next one for the same has another id.
-  if (!book.holds.has(holdOf(deed, it))) book.stakes.delete(`${thing} ${it.part}`);
+  if (!book.holds.has(holdOf(deed, it))) book.stakes.delete(`${entity} ${it.part}`);
   const hold = holdOf(deed, it);
   const left = (book.holds.get(hold)?.left ?? 0n) + amount;
   addHeld(book, payer, currency, amount);
-  book.holds.set(hold, { payer, currency, left, owner: { kind: "object", id: thing }, until: undefined });
+  book.holds.set(hold, { payer, currency, left, owner: { kind: "object", id: entity }, until: undefined });
 }
 
 /** Free money of its payer is held from now on. */

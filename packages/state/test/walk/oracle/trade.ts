@@ -20,7 +20,7 @@ type Part = (typeof PARTS)[number];
 
 function stakeOf(id: string, order: Order, part: Part): Stake {
   const { buyer, maker, currency } = order.terms;
-  return { thing: id, part, payer: show(part === "bond" ? maker : buyer), currency, hold: order[part] };
+  return { entity: id, part, payer: show(part === "bond" ? maker : buyer), currency, hold: order[part] };
 }
 
 /** What each unit owes, as it was pinned: whatever is paid later is paid by this. */
