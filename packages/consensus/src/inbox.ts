@@ -156,11 +156,11 @@ export class Inbox {
       case "snapshot":
         fetching.onSnapshot(from, message);
         break;
-      case "askPieces":
-        serving.onAskPieces(from, message);
+      case "askChunks":
+        serving.onAskChunks(from, message);
         break;
-      case "piece":
-        fetching.onPiece(from, message);
+      case "chunk":
+        fetching.onChunk(from, message);
         break;
       case "block":
         this.onBlock(from, message);

@@ -21,6 +21,8 @@ import {
   variant,
 } from "@touchmark/core";
 import {
+  type Chunk,
+  chunk,
   cut,
   finalityCertificate,
   laneBatch,
@@ -29,15 +31,13 @@ import {
   type MessageOf,
   manifest,
   message,
-  type Piece,
-  piece,
   prepareCertificate,
   SET_CHANGES_MAX,
   setChange,
 } from "./messages.ts";
 import type { DurableRecord, LogRecord, SignedOnce, Snapshot } from "./recovery.ts";
-import { type Chain, pieceDigest } from "./signing.ts";
-import { pieceDigests, snapshotOf } from "./sync/snapshot.ts";
+import { type Chain, chunkDigest } from "./signing.ts";
+import { chunkDigests, snapshotOf } from "./sync/snapshot.ts";
 
 /**
  * P-7: what a log holds, as bytes. What a checkpoint remembers of the order is large, and mostly the same as in the
@@ -98,10 +98,10 @@ export interface LoggedRecord {
   /** The record, and those that it takes over: they become durable together. */
   readonly records: readonly Uint8Array[];
   /** What has to be stored beside them, if it isn't yet. */
-  readonly pieces: readonly LoggedPiece[];
+  readonly chunks: readonly LoggedChunk[];
 }
 
-export interface LoggedPiece {
+export interface LoggedChunk {
   readonly digest: Digest;
   /** Made only where it is stored. */
   bytes(): Uint8Array;
@@ -118,27 +118,27 @@ export class LogFormat {
   }
 
   encode(record: DurableRecord): LoggedRecord {
-    if (record.kind !== "checkpoint") return { records: [encode(storedRecord, record)], pieces: [] };
-    const { finality, manifest: names, ends, kept, pieces: entries } = record.checkpoint;
+    if (record.kind !== "checkpoint") return { records: [encode(storedRecord, record)], chunks: [] };
+    const { finality, manifest: names, ends, kept, chunks: entries } = record.checkpoint;
     const header: StoredRecord = { kind: "checkpoint", finality, manifest: names, ends, kept: kept.length };
-    const digests = pieceDigests(names);
-    const pieces = entries.map((it, i) => ({
+    const digests = chunkDigests(names);
+    const chunks = entries.map((it, i) => ({
       digest: must(digests[i], "the digest of a piece"),
-      bytes: () => encode(piece, it),
+      bytes: () => encode(chunk, it),
     }));
-    return { records: [header, ...kept].map((it) => encode(storedRecord, it)), pieces };
+    return { records: [header, ...kept].map((it) => encode(storedRecord, it)), chunks };
   }
 
   /** The digests of the pieces that this record names: they stay as long as it does. */
-  piecesOf(bytes: Uint8Array): readonly Digest[] {
+  chunksOf(bytes: Uint8Array): readonly Digest[] {
     const stored = decode(storedRecord, bytes);
-    return isRejection(stored) || stored.kind !== "checkpoint" ? [] : pieceDigests(stored.manifest);
+    return isRejection(stored) || stored.kind !== "checkpoint" ? [] : chunkDigests(stored.manifest);
   }
 
   /** All records of a log, in their order. */
   decode(
     entries: Iterable<Uint8Array>,
-    pieceBytes: (digest: Digest) => Uint8Array | undefined,
+    chunkBytes: (digest: Digest) => Uint8Array | undefined,
   ): Result<readonly DurableRecord[], LogCode> {
     const records: DurableRecord[] = [];
     let kept: LogRecord[] = [];
@@ -152,7 +152,7 @@ export class LogFormat {
         continue;
       }
       if (keptLeft > 0) return reject("LOG_RECORD", { at: records.length, code: "CHECKPOINT_CUT_OFF" });
-      const snapshot = this.snapshotOf(stored.manifest, pieceBytes);
+      const snapshot = this.snapshotOf(stored.manifest, chunkBytes);
       if (isRejection(snapshot)) return snapshot;
       const { finality, ends } = stored;
       kept = [];
@@ -164,18 +164,18 @@ export class LogFormat {
 
   private snapshotOf(
     names: Manifest,
-    pieceBytes: (digest: Digest) => Uint8Array | undefined,
+    chunkBytes: (digest: Digest) => Uint8Array | undefined,
   ): Result<Snapshot, LogCode> {
-    const pieces: Piece[] = [];
-    for (const digest of pieceDigests(names)) {
-      const found = pieceBytes(digest);
+    const chunks: Chunk[] = [];
+    for (const digest of chunkDigests(names)) {
+      const found = chunkBytes(digest);
       if (found === undefined) return reject("LOG_PIECE_MISSING", { digest: bytesToHex(digest) });
-      const decoded = decode(piece, found);
-      if (isRejection(decoded) || !equalBytes(pieceDigest(this.chain, decoded), digest)) {
+      const decoded = decode(chunk, found);
+      if (isRejection(decoded) || !equalBytes(chunkDigest(this.chain, decoded), digest)) {
         return reject("LOG_PIECE", { digest: bytesToHex(digest) });
       }
-      pieces.push(decoded);
+      chunks.push(decoded);
     }
-    return snapshotOf(this.chain, names, pieces);
+    return snapshotOf(this.chain, names, chunks);
   }
 }

@@ -75,24 +75,24 @@ export const cut = tuple({
 export type Cut = ValueOf<typeof cut>;
 
 /** Y-1: how many sightings or txids stand in one piece of a snapshot. */
-export const PIECE_ENTRIES_MAX = 4_096;
+export const CHUNK_ENTRIES_MAX = 4_096;
 /** Pieces of one lane; more than LIVE_MAX may fill (S-6). */
-const LANE_PIECES_MAX = 16;
+const LANE_CHUNKS_MAX = 16;
 /** Pieces of what is remembered, each of some thousand transactions of the last 2 TTL. */
-const REMEMBERED_PIECES_MAX = 65_536;
+const REMEMBERED_CHUNKS_MAX = 65_536;
 /** Lanes that have left the cuts and stay known, for their owners never sign a number twice (E-1). */
 export const PAST_LANES_MAX = 4_096;
 /** Y-1: pieces that one request names. */
-export const PIECES_ASKED_MAX = 256;
+export const CHUNKS_ASKED_MAX = 256;
 /** Y-1: changes of the set that a snapshot can bridge. */
 export const SET_CHANGES_MAX = 128;
 
 /** Y-1: a piece: sightings of one lane with their stamps, or ordered transactions with their validUntil. */
-export const piece = list(tuple({ txid: txidSchema, at: Nanos.schema }), 1, PIECE_ENTRIES_MAX);
-export type Piece = ValueOf<typeof piece>;
+export const chunk = list(tuple({ txid: txidSchema, at: Nanos.schema }), 1, CHUNK_ENTRIES_MAX);
+export type Chunk = ValueOf<typeof chunk>;
 
 /** Pieces are numbered through: the lanes' in their order, then those of what is remembered. */
-const PIECE_INDEX_MAX = LANES_MAX * LANE_PIECES_MAX + REMEMBERED_PIECES_MAX;
+const CHUNK_INDEX_MAX = LANES_MAX * LANE_CHUNKS_MAX + REMEMBERED_CHUNKS_MAX;
 
 /** Where the cuts have left a lane. */
 const laneEndFields = {
@@ -120,9 +120,9 @@ export const manifest = tuple({
   epochEnd: Height.schema,
   validators: list(validatorKey, 1, VALIDATORS_MAX),
   joiners: list(joinersFrom, 0, WINDOW_FORMAT_MAX + 1),
-  lanes: list(tuple({ ...laneEndFields, pieces: list(digestSchema, 0, LANE_PIECES_MAX) }), 1, LANES_MAX),
+  lanes: list(tuple({ ...laneEndFields, chunks: list(digestSchema, 0, LANE_CHUNKS_MAX) }), 1, LANES_MAX),
   past: list(laneEnd, 0, PAST_LANES_MAX),
-  remembered: list(digestSchema, 0, REMEMBERED_PIECES_MAX),
+  remembered: list(digestSchema, 0, REMEMBERED_CHUNKS_MAX),
 });
 export type Manifest = ValueOf<typeof manifest>;
 
@@ -256,8 +256,8 @@ export const message = variant({
       manifest,
     },
   ],
-  askPieces: [21, { height: Height.schema, indexes: list(integer(0, PIECE_INDEX_MAX), 1, PIECES_ASKED_MAX) }],
-  piece: [22, { height: Height.schema, index: integer(0, PIECE_INDEX_MAX), entries: piece }],
+  askChunks: [21, { height: Height.schema, indexes: list(integer(0, CHUNK_INDEX_MAX), 1, CHUNKS_ASKED_MAX) }],
+  chunk: [22, { height: Height.schema, index: integer(0, CHUNK_INDEX_MAX), entries: chunk }],
   /** P-6: q signatures of COMMIT, the CC of the rules, for one that has missed them. */
   committed: [23, votesFields],
 });

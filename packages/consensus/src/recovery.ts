@@ -2,6 +2,7 @@ import type { Digest, Epoch, Height, Nanos, Txid } from "@touchmark/core";
 import type { ValidatorKey } from "./committee.ts";
 import type { Admission, TransactionFacts } from "./input.ts";
 import type {
+  Chunk,
   Cut,
   FinalityCertificate,
   JoinersFrom,
@@ -9,7 +10,6 @@ import type {
   LaneEnd,
   Manifest,
   MessageOf,
-  Piece,
   PrepareCertificate,
   SetChange,
   Sighting,
@@ -40,7 +40,7 @@ export interface LaneMemory extends LaneEnd {
 }
 
 /** O-2: transactions in the order of the chain: of one large block, or of several small ones. */
-export type RememberedPiece = readonly { readonly txid: Txid; readonly validUntil: Nanos }[];
+export type RememberedChunk = readonly { readonly txid: Txid; readonly validUntil: Nanos }[];
 
 /** The order's whole memory after a final height (Y-1): with it and later batches, every later order follows. */
 export interface OrderMemory {
@@ -53,7 +53,7 @@ export interface OrderMemory {
   readonly lastTime: Nanos;
   readonly lanes: readonly LaneMemory[];
   /** O-2: what was ordered and could still be sighted again, and what stands in one piece with such. */
-  readonly remembered: readonly RememberedPiece[];
+  readonly remembered: readonly RememberedChunk[];
 }
 
 /** Y-1: all that later heights follow from; FINAL signs its digest at the heights of snapshots. */
@@ -75,7 +75,7 @@ export interface Snapshot {
   /** The digest of the manifest, which FINAL signs. */
   readonly digest: Digest;
   /** In the order of the manifest's digests. */
-  readonly pieces: readonly Piece[];
+  readonly chunks: readonly Chunk[];
 }
 
 /** A snapshot whose height is final by a certificate of its own. */

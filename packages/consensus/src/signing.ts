@@ -16,7 +16,9 @@ import {
 } from "@touchmark/core";
 import {
   type Chosen,
+  type Chunk,
   type Cut,
+  chunk as chunkSchema,
   cut as cutSchema,
   type FinalBody,
   type FinalityCertificate,
@@ -26,8 +28,6 @@ import {
   type Manifest,
   type MessageOf,
   manifest as manifestSchema,
-  type Piece,
-  piece as pieceSchema,
   type ViewChange,
 } from "./messages.ts";
 
@@ -184,8 +184,8 @@ export function validatorsHash(chain: Chain, epoch: Epoch, keys: readonly Uint8A
 const NO_EPOCH = Epoch.of(0);
 
 /** Y-1: a piece of a snapshot; what it is a piece of, the manifest says. */
-export function pieceDigest(chain: Chain, entries: Piece): Digest {
-  return digestOf(chain, "piece", NO_EPOCH, encode(pieceSchema, entries));
+export function chunkDigest(chain: Chain, entries: Chunk): Digest {
+  return digestOf(chain, "chunk", NO_EPOCH, encode(chunkSchema, entries));
 }
 
 /** Y-1: all that later heights follow from, as FINAL signs it at the heights of snapshots. */

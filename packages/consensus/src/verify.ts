@@ -127,8 +127,8 @@ class Collector {
       case "cut":
       case "askBlock":
       case "askSnapshot":
-      case "askPieces":
-      case "piece":
+      case "askChunks":
+      case "chunk":
       case "ping":
         // What these say is believed of nobody: it is checked by digest, or only answered.
         return undefined;

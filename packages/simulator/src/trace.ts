@@ -70,9 +70,9 @@ export function messageToText(message: Message): string {
       return `askSnapshot h${message.height}`;
     case "snapshot":
       return `snapshot h${message.manifest.height} over ${message.changes.length} changes of the set`;
-    case "askPieces":
+    case "askChunks":
       return `askPieces h${message.height} [${message.indexes.join(" ")}]`;
-    case "piece":
+    case "chunk":
       return `piece h${message.height} ${message.index} of ${message.entries.length}`;
     case "committed":
       return `committed v${message.view} h${message.height} ${shortName(message.digest)}`;

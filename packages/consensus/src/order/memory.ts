@@ -71,8 +71,8 @@ export function fromMemory(parts: BookParts, table: TransactionTable, memory: Or
     for (const { txid, timestamp } of live) parts.sightings.push(entryOf(txid), lane, timestamp);
     lanes.push({ lane, tip, head, counts: true, live: live.length });
   }
-  for (const piece of memory.remembered) {
-    const departures = piece.map(({ txid, validUntil }): Departure => {
+  for (const chunk of memory.remembered) {
+    const departures = chunk.map(({ txid, validUntil }): Departure => {
       const entry = entryOf(txid);
       entry.orderedUntil = validUntil;
       return { entry, orderedUntil: validUntil, newest: NONE, orderedBefore: undefined };

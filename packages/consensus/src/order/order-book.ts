@@ -1,6 +1,6 @@
 import { assert, type Hasher, Height, must, type Nanos, reject, Seq, ZERO_DIGEST } from "@touchmark/core";
 import type { ValidatorKey } from "../committee.ts";
-import type { OrderMemory, RememberedPiece } from "../recovery.ts";
+import type { OrderMemory, RememberedChunk } from "../recovery.ts";
 import type { TransactionRecord, TransactionTable } from "../transactions.ts";
 import { Entries, NONE } from "./entries.ts";
 import { Extender, type ExtenderLimits, type NewLane } from "./extender.ts";
@@ -86,7 +86,7 @@ export class OrderBook {
   }
 
   /** Y-1: the parts of what is remembered that stay as they are, the newest first. */
-  get rememberedWhole(): Iterable<RememberedPiece> {
+  get rememberedWhole(): Iterable<RememberedChunk> {
     return this.parts.remembered.whole();
   }
 

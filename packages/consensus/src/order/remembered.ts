@@ -1,5 +1,5 @@
-import { PIECE_ENTRIES_MAX } from "../messages.ts";
-import type { RememberedPiece } from "../recovery.ts";
+import { CHUNK_ENTRIES_MAX } from "../messages.ts";
+import type { RememberedChunk } from "../recovery.ts";
 import type { Entries, Entry } from "./entries.ts";
 import type { OrderRules } from "./rules.ts";
 import type { Departure } from "./view.ts";
@@ -14,11 +14,11 @@ interface Group {
 }
 
 /** Small blocks share a piece, or a leader in a hurry could make more of them than a snapshot can list. */
-const PIECE_ENTRIES_LEAST = 1_024;
+const CHUNK_ENTRIES_LEAST = 1_024;
 
 /** Y-1: a piece stands in snapshots, always the same, until the last of its transactions is forgotten. */
-interface TimedPiece {
-  readonly piece: RememberedPiece;
+interface TimedChunk {
+  readonly chunk: RememberedChunk;
   readonly until: bigint;
 }
 
@@ -35,7 +35,7 @@ export class Remembered {
   private readonly rules: OrderRules;
   private readonly ttl: bigint;
   private readonly groups: Group[] = [];
-  private pieces: TimedPiece[] = [];
+  private chunks: TimedChunk[] = [];
 
   constructor(entries: Entries, rules: OrderRules, ttl: bigint) {
     this.entries = entries;
@@ -45,19 +45,19 @@ export class Remembered {
 
   /** A block is settled. */
   add(departures: readonly Departure[], horizon: bigint): void {
-    this.extendPieces(this.hold(departures, horizon), horizon);
+    this.extendChunks(this.hold(departures, horizon), horizon);
   }
 
   /** Y-1: a piece of a memory stays what it is there. */
   restore(departures: readonly Departure[], horizon: bigint): void {
-    this.pieces.push(this.timed(this.hold(departures, horizon)));
+    this.chunks.push(this.timed(this.hold(departures, horizon)));
   }
 
   /** Gives what of these is ordered. */
-  private hold(departures: readonly Departure[], horizon: bigint): RememberedPiece {
+  private hold(departures: readonly Departure[], horizon: bigint): RememberedChunk {
     const ordered: Entry[] = [];
     const dead: Entry[] = [];
-    const transactions: RememberedPiece[number][] = [];
+    const transactions: RememberedChunk[number][] = [];
     let latest = 0n;
     for (const { entry, orderedUntil } of departures) {
       entry.uses++;
@@ -80,28 +80,28 @@ export class Remembered {
    * Y-1: which transactions share a piece follows from the chain alone. A piece that is forgotten by now is out
    * of every memory, so it takes nothing more in.
    */
-  private extendPieces(transactions: RememberedPiece, horizon: bigint): void {
+  private extendChunks(transactions: RememberedChunk, horizon: bigint): void {
     if (transactions.length === 0) return;
-    const last = this.pieces[this.pieces.length - 1];
-    const isOpen = last !== undefined && last.piece.length < PIECE_ENTRIES_LEAST && last.until > horizon;
-    if (isOpen) this.pieces.pop();
-    const all = isOpen ? [...last.piece, ...transactions] : transactions;
-    for (let at = 0; at < all.length; at += PIECE_ENTRIES_MAX) {
-      this.pieces.push(this.timed(all.slice(at, at + PIECE_ENTRIES_MAX)));
+    const last = this.chunks[this.chunks.length - 1];
+    const isOpen = last !== undefined && last.chunk.length < CHUNK_ENTRIES_LEAST && last.until > horizon;
+    if (isOpen) this.chunks.pop();
+    const all = isOpen ? [...last.chunk, ...transactions] : transactions;
+    for (let at = 0; at < all.length; at += CHUNK_ENTRIES_MAX) {
+      this.chunks.push(this.timed(all.slice(at, at + CHUNK_ENTRIES_MAX)));
     }
   }
 
-  private timed(piece: RememberedPiece): TimedPiece {
+  private timed(chunk: RememberedChunk): TimedChunk {
     let latest = 0n;
-    for (const { validUntil } of piece) if (validUntil > latest) latest = validUntil;
-    return { piece, until: this.rules.rememberedUntil(latest, this.ttl) };
+    for (const { validUntil } of chunk) if (validUntil > latest) latest = validUntil;
+    return { chunk, until: this.rules.rememberedUntil(latest, this.ttl) };
   }
 
   /** Pieces that take nothing more in, the newest first. */
-  *whole(): Iterable<RememberedPiece> {
-    for (let at = this.pieces.length - 1; at >= 0; at--) {
-      const piece = this.pieces[at]?.piece ?? [];
-      if (at < this.pieces.length - 1 || piece.length >= PIECE_ENTRIES_LEAST) yield piece;
+  *whole(): Iterable<RememberedChunk> {
+    for (let at = this.chunks.length - 1; at >= 0; at--) {
+      const chunk = this.chunks[at]?.chunk ?? [];
+      if (at < this.chunks.length - 1 || chunk.length >= CHUNK_ENTRIES_LEAST) yield chunk;
     }
   }
 
@@ -112,13 +112,13 @@ export class Remembered {
       for (const entry of ordered) this.entries.drop(entry);
       for (const entry of dead) this.entries.drop(entry);
     }
-    if ((this.pieces[0]?.until ?? horizon + 1n) <= horizon) {
-      this.pieces = this.pieces.filter(({ until }) => until > horizon);
+    if ((this.chunks[0]?.until ?? horizon + 1n) <= horizon) {
+      this.chunks = this.chunks.filter(({ until }) => until > horizon);
     }
   }
 
   /** Y-1: all that is remembered at this horizon, in the order of the chain, and what stands in one piece with it. */
-  at(horizon: bigint): readonly RememberedPiece[] {
-    return this.pieces.filter(({ until }) => horizon < until).map(({ piece }) => piece);
+  at(horizon: bigint): readonly RememberedChunk[] {
+    return this.chunks.filter(({ until }) => horizon < until).map(({ chunk }) => chunk);
   }
 }

@@ -99,8 +99,8 @@ export class Checkpoints {
   }
 
   /** A start went from this one, so others may. */
-  begunFrom({ memory, manifest, digest, pieces, finality }: FinalSnapshot): void {
-    this.serve({ memory, manifest, digest, pieces, finality });
+  begunFrom({ memory, manifest, digest, chunks, finality }: FinalSnapshot): void {
+    this.serve({ memory, manifest, digest, chunks, finality });
   }
 
   /** P-7, S-3: with whatever in the log still matters behind the height. */

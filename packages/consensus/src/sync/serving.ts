@@ -98,14 +98,14 @@ export class Serving {
     state.out.send(from, { kind: "snapshot", knownEpoch: ask.epoch, changes, finality, manifest });
   }
 
-  onAskPieces(from: PeerKey, { height, indexes }: MessageOf<"askPieces">): void {
+  onAskChunks(from: PeerKey, { height, indexes }: MessageOf<"askChunks">): void {
     const { state } = this.shared;
     const snapshot = this.checkpoints.fetch(height);
     for (const index of indexes) {
-      const entries = snapshot?.pieces[index];
+      const entries = snapshot?.chunks[index];
       if (entries === undefined || !this.rations.allows(from, state.now)) return;
       this.rations.spend(from, state.now, SIGHTING_BYTES * entries.length);
-      state.out.send(from, { kind: "piece", height, index, entries });
+      state.out.send(from, { kind: "chunk", height, index, entries });
     }
   }
 }

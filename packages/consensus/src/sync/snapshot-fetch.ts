@@ -1,10 +1,10 @@
 import { bytesToKey, type Digest, equalBytes, must } from "@touchmark/core";
 import type { PeerKey } from "../input.ts";
-import { type MessageOf, PIECES_ASKED_MAX, type Piece, type SetChange } from "../messages.ts";
+import { CHUNKS_ASKED_MAX, type Chunk, type MessageOf, type SetChange } from "../messages.ts";
 import type { FinalSnapshot } from "../recovery.ts";
 import type { Shared } from "../replica-state.ts";
-import { pieceDigest } from "../signing.ts";
-import { pieceDigests, snapshotOf } from "./snapshot.ts";
+import { chunkDigest } from "../signing.ts";
+import { chunkDigests, snapshotOf } from "./snapshot.ts";
 
 /** Without progress for so long a replica asks whether others are further; doubled once all were asked in vain. */
 const PATIENCE = 5_000_000_000n;
@@ -24,7 +24,7 @@ interface Fetch {
   readonly contents: MessageOf<"snapshot">;
   readonly digests: readonly Digest[];
   /** By digest; what an earlier snapshot had too is here already. */
-  readonly pieces: Map<string, Piece>;
+  readonly chunks: Map<string, Chunk>;
   /** The numbers of those that aren't, ascending. */
   readonly missing: Set<number>;
   peer: PeerKey;
@@ -53,7 +53,7 @@ export class SnapshotFetch {
   private turn = 0;
   private fetch: Fetch | undefined;
   /** What came of a snapshot that nobody serves any more: the next one has most of it. */
-  private leftover: ReadonlyMap<string, Piece> = new Map();
+  private leftover: ReadonlyMap<string, Chunk> = new Map();
 
   constructor(shared: Shared, done: (fetched: Fetched) => void) {
     this.shared = shared;
@@ -67,7 +67,7 @@ export class SnapshotFetch {
     // Its own time begins with the first input.
     if (this.progressAt === 0n || state.delivered.height > this.height) this.progressed();
     if (this.fetch !== undefined) {
-      this.askPieces(this.fetch);
+      this.askChunks(this.fetch);
       return;
     }
     if (!this.isBehind || state.now < this.askAt) return;
@@ -139,23 +139,23 @@ export class SnapshotFetch {
     if (message.knownEpoch !== state.committee.epoch) return;
     // Blocks are the way for whoever gets on with them.
     if (!this.isTooFar(height) && state.now < this.progressAt + PATIENCE) return;
-    const digests = pieceDigests(message.manifest);
-    const pieces = new Map<string, Piece>();
+    const digests = chunkDigests(message.manifest);
+    const chunks = new Map<string, Chunk>();
     const missing = new Set<number>();
     digests.forEach((digest, index) => {
       const key = bytesToKey(digest);
       const known = this.leftover.get(key);
       if (known === undefined) missing.add(index);
-      else pieces.set(key, known);
+      else chunks.set(key, known);
     });
     this.leftover = new Map();
     const asked = new Set<number>();
-    const begun = { contents: message, digests, pieces, missing, asked };
+    const begun = { contents: message, digests, chunks, missing, asked };
     this.fetch = { ...begun, peer: from, askedAt: state.now, fruitless: 0 };
-    this.askPieces(this.fetch);
+    this.askChunks(this.fetch);
   }
 
-  private askPieces(fetch: Fetch): void {
+  private askChunks(fetch: Fetch): void {
     const { state } = this.shared;
     if (fetch.missing.size === 0) {
       this.complete(fetch);
@@ -166,10 +166,10 @@ export class SnapshotFetch {
       this.turnAway(fetch);
       if (this.fetch !== fetch) return;
     }
-    const indexes = [...fetch.missing].slice(0, PIECES_ASKED_MAX);
+    const indexes = [...fetch.missing].slice(0, CHUNKS_ASKED_MAX);
     fetch.asked = new Set(indexes);
     fetch.askedAt = state.now;
-    state.out.send(fetch.peer, { kind: "askPieces", height: fetch.contents.manifest.height, indexes });
+    state.out.send(fetch.peer, { kind: "askChunks", height: fetch.contents.manifest.height, indexes });
   }
 
   /** The peer lied, or has nothing: the next one is asked; after some, for another snapshot. */
@@ -178,31 +178,31 @@ export class SnapshotFetch {
     fetch.asked.clear();
     if (++fetch.fruitless < FRUITLESS_MAX) return;
     this.fetch = undefined;
-    this.leftover = fetch.pieces;
+    this.leftover = fetch.chunks;
     this.patience = PATIENCE;
   }
 
-  onPiece(from: PeerKey, { height, index, entries }: MessageOf<"piece">): void {
+  onChunk(from: PeerKey, { height, index, entries }: MessageOf<"chunk">): void {
     const { fetch } = this;
     const { state } = this.shared;
     if (fetch === undefined || fetch.contents.manifest.height !== height || !fetch.asked.has(index)) return;
     if (bytesToKey(from) !== bytesToKey(fetch.peer)) return;
     const digest = fetch.digests[index];
-    if (digest === undefined || !equalBytes(digest, pieceDigest(state.chain, entries))) {
-      state.out.observe({ kind: "ignored", message: "piece", why: "Y-1 DIGEST" });
+    if (digest === undefined || !equalBytes(digest, chunkDigest(state.chain, entries))) {
+      state.out.observe({ kind: "ignored", message: "chunk", why: "Y-1 DIGEST" });
       this.turnAway(fetch);
       return;
     }
-    fetch.pieces.set(bytesToKey(digest), entries);
+    fetch.chunks.set(bytesToKey(digest), entries);
     fetch.missing.delete(index);
     fetch.asked.delete(index);
     fetch.fruitless = 0;
   }
 
-  private complete({ contents, digests, pieces }: Fetch): void {
+  private complete({ contents, digests, chunks }: Fetch): void {
     this.fetch = undefined;
     const { finality, manifest, changes } = contents;
-    const inOrder = digests.map((digest) => must(pieces.get(bytesToKey(digest)), "piece"));
+    const inOrder = digests.map((digest) => must(chunks.get(bytesToKey(digest)), "chunk"));
     const snapshot = snapshotOf(this.shared.state.chain, manifest, inOrder);
     this.done({ snapshot: { ...snapshot, finality }, changes });
   }

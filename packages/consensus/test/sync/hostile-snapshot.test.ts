@@ -30,8 +30,8 @@ describe("a snapshot that is not what q validators signed", () => {
   const { manifest } = world.snapshot();
   const [lane] = manifest.lanes;
   test.each<readonly [string, Partial<Manifest>]>([
-    ["live sightings", { lanes: manifest.lanes.map((it) => ({ ...it, pieces: [OTHER] })) }],
-    ["fewer live sightings", { lanes: manifest.lanes.map((it) => ({ ...it, pieces: [] })) }],
+    ["live sightings", { lanes: manifest.lanes.map((it) => ({ ...it, chunks: [OTHER] })) }],
+    ["fewer live sightings", { lanes: manifest.lanes.map((it) => ({ ...it, chunks: [] })) }],
     ["a lane's tip", { lanes: manifest.lanes.map((it) => ({ ...it, tip: core.must(lane, "lane").tip })) }],
     ["what is remembered", { remembered: manifest.remembered.slice(1) }],
     ["the order of what is remembered", { remembered: manifest.remembered.toReversed() }],
@@ -92,7 +92,7 @@ describe("the chain of sets", () => {
   });
 });
 
-describe("pieces", () => {
+describe("chunks", () => {
   const [self, liar, honest] = [world.signerAt(0), core.must(KEYS[1], "key"), core.must(KEYS[2], "key")];
 
   function sharedOf(): Shared {
@@ -134,7 +134,7 @@ describe("pieces", () => {
     const done: Fetched[] = [];
     const fetching = new SnapshotFetch(shared, (it) => done.push(it));
     const { state } = shared;
-    const sent: (readonly [to: string, MessageOf<"askSnapshot"> | MessageOf<"askPieces">])[] = [];
+    const sent: (readonly [to: string, MessageOf<"askSnapshot"> | MessageOf<"askChunks">])[] = [];
     const after = (seconds: bigint): void => {
       state.now = core.Nanos.of(state.now + seconds * core.SECOND);
       fetching.tick();
@@ -144,7 +144,7 @@ describe("pieces", () => {
       for (const effect of effects) {
         if (effect.kind !== "send") continue;
         const { message, to } = effect;
-        if (message.kind === "askSnapshot" || message.kind === "askPieces")
+        if (message.kind === "askSnapshot" || message.kind === "askChunks")
           sent.push([core.bytesToHex(to), message]);
       }
     };
@@ -160,8 +160,8 @@ describe("pieces", () => {
       });
       collect(state.out.take());
     };
-    const give = (from: consensus.ValidatorKey, index: number, entries: consensus.Piece): void => {
-      fetching.onPiece(from, { kind: "piece", height: core.Height.of(40), index, entries });
+    const give = (from: consensus.ValidatorKey, index: number, entries: consensus.Chunk): void => {
+      fetching.onChunk(from, { kind: "chunk", height: core.Height.of(40), index, entries });
       fetching.tick();
       collect(state.out.take());
     };
@@ -170,8 +170,8 @@ describe("pieces", () => {
     return { after, answer, give, sent, done, state: shared.state };
   }
 
-  const good = snapshot.pieces;
-  const asked = (sent: ReturnType<typeof stage>["sent"]) => sent.filter(([, it]) => it.kind === "askPieces");
+  const good = snapshot.chunks;
+  const asked = (sent: ReturnType<typeof stage>["sent"]) => sent.filter(([, it]) => it.kind === "askChunks");
 
   test("Y-1 make the memory that they were made of", () => {
     const { after, answer, give, sent, done } = stage();
@@ -198,11 +198,11 @@ describe("pieces", () => {
     answer(liar);
     expect(asked(sent).map(([to]) => to)).toEqual([core.bytesToHex(liar)]);
     const [first, second] = good;
-    give(liar, 0, [...core.must(first, "piece"), ...core.must(second, "piece")]);
+    give(liar, 0, [...core.must(first, "chunk"), ...core.must(second, "chunk")]);
     const [, [next]] = asked(sent) as [unknown, [string]];
     expect(next).not.toBe(core.bytesToHex(world.signerAt(0).publicKey));
     // What a peer sends that isn't asked, even what is true, is passed over.
-    give(core.bytesToHex(liar) === next ? honest : liar, 0, core.must(first, "piece"));
+    give(core.bytesToHex(liar) === next ? honest : liar, 0, core.must(first, "chunk"));
     expect(done).toEqual([]);
     const peer = core.must(
       KEYS.find((key) => core.bytesToHex(key) === next),
@@ -216,22 +216,22 @@ describe("pieces", () => {
     const { after, answer, give, sent, done } = stage();
     after(6n);
     answer(honest);
-    give(honest, 0, core.must(good[0], "piece"));
+    give(honest, 0, core.must(good[0], "chunk"));
     for (let second = 0; second < 12; second++) after(1n);
     expect(new Set(asked(sent).map(([to]) => to)).size).toBe(3);
     expect(sent.filter(([, it]) => it.kind === "askSnapshot").length).toBeGreaterThan(1);
     // Piece 0 is here already.
     answer(liar);
     const last = core.must(asked(sent).at(-1), "question")[1];
-    expect(last.kind === "askPieces" && last.indexes).toEqual([1]);
-    give(liar, 1, core.must(good[1], "piece"));
+    expect(last.kind === "askChunks" && last.indexes).toEqual([1]);
+    give(liar, 1, core.must(good[1], "chunk"));
     expect(done.map((it) => it.snapshot.memory)).toEqual([memory]);
   });
 
   test("Y-1 of one that is too large there are none: the format refuses it", () => {
     const entry = core.must(good[0]?.[0], "entry");
-    const entries = Array.from({ length: consensus.PIECE_ENTRIES_MAX + 1 }, () => entry);
-    const value = core.validate(consensus.message, { kind: "piece", height: 40, index: 0, entries });
+    const entries = Array.from({ length: consensus.CHUNK_ENTRIES_MAX + 1 }, () => entry);
+    const value = core.validate(consensus.message, { kind: "chunk", height: 40, index: 0, entries });
     expect(core.isRejection(value)).toBe(true);
   });
 });

@@ -3,13 +3,13 @@ import { describe, expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
 import {
   batch,
+  CHUNK,
   changeTo,
   cutAt,
   digestOf,
   height,
   KEYS,
   newView,
-  PIECE,
   SAMPLES,
   signersOf,
   snapshot,
@@ -59,7 +59,7 @@ function mostBytes(): Readonly<Record<string, number>> {
     block: cut + finality + header + 512 * batchBytes,
     finality,
     snapshot: number + setChanges + finality + manifest,
-    piece: number + small + 4 + header + 4_096 * (header + digest + number),
+    chunk: number + small + 4 + header + 4_096 * (header + digest + number),
   };
 }
 
@@ -107,16 +107,16 @@ describe("bounds", () => {
       "CODEC_LENGTH",
     ]);
 
-    const entry = core.must(PIECE[0], "entry");
-    const withEntries = (count: number) => ({ ...SAMPLES["piece"], entries: many(count, entry) });
-    const withIndexes = (count: number) => ({ ...SAMPLES["askPieces"], indexes: many(count, 1) });
+    const entry = core.must(CHUNK[0], "entry");
+    const withEntries = (count: number) => ({ ...SAMPLES["chunk"], entries: many(count, entry) });
+    const withIndexes = (count: number) => ({ ...SAMPLES["askChunks"], indexes: many(count, 1) });
     const withSets = (count: number) => ({ ...snapshot(), changes: many(count, changeTo(KEYS)) });
-    const withPieces = (count: number) => snapshot({ remembered: many(count, digestOf("piece")) });
+    const withChunks = (count: number) => snapshot({ remembered: many(count, digestOf("chunk")) });
     const limits = [
       [withEntries, 4_096],
       [withIndexes, 256],
       [withSets, 128],
-      [withPieces, 65_536],
+      [withChunks, 65_536],
     ] as const;
     for (const [made, most] of limits) expect(refusal(made(most))).toBe("accepted");
     for (const [made, most] of limits.slice(0, 3)) expect(refusal(made(most + 1))).toBe("CODEC_LENGTH");

@@ -57,18 +57,18 @@ const format = new consensus.LogFormat(CHAIN);
 
 /** Stores like a log does: pieces by their digests. */
 class Stored {
-  readonly pieces = new Map<string, Uint8Array>();
+  readonly chunks = new Map<string, Uint8Array>();
 
   encode(record: consensus.DurableRecord): readonly Uint8Array[] {
-    const { records, pieces } = format.encode(record);
-    for (const piece of pieces) this.pieces.set(core.bytesToKey(piece.digest), piece.bytes());
+    const { records, chunks } = format.encode(record);
+    for (const chunk of chunks) this.chunks.set(core.bytesToKey(chunk.digest), chunk.bytes());
     return records;
   }
 
   decode(
     ...entries: readonly Uint8Array[]
   ): core.Result<readonly consensus.DurableRecord[], consensus.LogCode> {
-    return format.decode(entries, (digest) => this.pieces.get(core.bytesToKey(digest)));
+    return format.decode(entries, (digest) => this.chunks.get(core.bytesToKey(digest)));
   }
 }
 
@@ -86,15 +86,15 @@ describe("the log's records", () => {
     const stored = new Stored();
     const records = stored.encode(core.must(RECORDS["checkpoint"], "checkpoint"));
     const [header = new Uint8Array()] = records;
-    expect(format.piecesOf(header).map(core.bytesToKey)).toEqual([...stored.pieces.keys()]);
-    const [[key, piece] = ["", header]] = stored.pieces;
-    stored.pieces.set(key, header);
+    expect(format.chunksOf(header).map(core.bytesToKey)).toEqual([...stored.chunks.keys()]);
+    const [[key, chunk] = ["", header]] = stored.chunks;
+    stored.chunks.set(key, header);
     expect(stored.decode(...records)).toMatchObject({ code: "LOG_PIECE" });
-    stored.pieces.delete(key);
+    stored.chunks.delete(key);
     expect(stored.decode(...records)).toMatchObject({ code: "LOG_PIECE_MISSING" });
-    stored.pieces.set(key, piece);
+    stored.chunks.set(key, chunk);
     expect(core.isRejection(stored.decode(...records))).toBe(false);
-    expect(stored.encode(content).flatMap((it) => format.piecesOf(it))).toEqual([]);
+    expect(stored.encode(content).flatMap((it) => format.chunksOf(it))).toEqual([]);
   });
 
   test("P-7 a checkpoint without all that it takes over is cut off", () => {
@@ -134,10 +134,10 @@ describe("the log's records", () => {
     for (const machine of cluster.machines) {
       const log = machine.disk.read();
       const logged = log.map((record) => ours.encode(record));
-      const pieces = logged
-        .flatMap((it) => it.pieces)
+      const chunks = logged
+        .flatMap((it) => it.chunks)
         .map((it) => [core.bytesToKey(it.digest), it.bytes()] as const);
-      const byDigest = new Map(pieces);
+      const byDigest = new Map(chunks);
       const entries = logged.flatMap((it) => it.records);
       expect(ours.decode(entries, (digest) => byDigest.get(core.bytesToKey(digest)))).toEqual(log);
       const kinds = new Set(log.map(({ kind }) => kind));

@@ -26,8 +26,8 @@ const KINDS = [
   "pong",
   "askSnapshot",
   "snapshot",
-  "askPieces",
-  "piece",
+  "askChunks",
+  "chunk",
   "committed",
 ] as const;
 
@@ -128,7 +128,7 @@ export class RandomMessages {
 
   private readonly keys = () => this.some(1, 31, this.key);
 
-  private piece(): consensus.Piece {
+  private chunk(): consensus.Chunk {
     return this.some(1, 4_096, () => ({ txid: core.toTxid(this.digest()), at: this.nanos() }));
   }
 
@@ -138,7 +138,7 @@ export class RandomMessages {
     const { epoch, height } = this.point();
     const times = { horizon: this.nanos(), lastTime: this.nanos(), epochEnd: this.height() };
     const joiners = this.some(0, 17, () => ({ from: this.height(), keys: this.some(0, 10, this.key) }));
-    const lanes = this.some(1, 41, () => ({ ...end(), pieces: this.some(0, 16, digest) }));
+    const lanes = this.some(1, 41, () => ({ ...end(), chunks: this.some(0, 16, digest) }));
     const [past, remembered] = [this.some(0, 4_096, end), this.some(0, 65_536, digest)];
     const names = { epoch, height, digest: digest(), blockHash: digest() };
     return { ...names, ...times, validators: this.keys(), joiners, lanes, past, remembered };
@@ -203,10 +203,10 @@ export class RandomMessages {
         const changes = this.some(0, 128, () => ({ finality: this.finality(), validators: this.keys() }));
         return { kind, knownEpoch: epoch, changes, finality: this.finality(), manifest: this.manifest() };
       }
-      case "askPieces":
+      case "askChunks":
         return { kind, height, indexes: this.some(1, 16, () => this.prng.below(60_000)) };
-      case "piece":
-        return { kind, height, index: this.prng.below(60_000), entries: this.piece() };
+      case "chunk":
+        return { kind, height, index: this.prng.below(60_000), entries: this.chunk() };
       case "committed":
         return { kind, ...this.certificate() };
     }

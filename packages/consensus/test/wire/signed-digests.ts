@@ -4,6 +4,7 @@ import {
   at,
   batch,
   CHAIN,
+  CHUNK,
   cutAt,
   digestOf,
   EPOCH,
@@ -12,7 +13,6 @@ import {
   KEYS,
   manifest,
   newView,
-  PIECE,
   view,
   viewChange,
 } from "./signed-world.ts";
@@ -40,7 +40,7 @@ export function digests(): Readonly<Record<string, core.Digest>> {
     pong: consensus.pongDigest(CHAIN, { epoch: EPOCH, nonce: at(5), time: at(9) }),
     block: consensus.blockHash(CHAIN, EPOCH, digestOf("cut"), digestOf("parent"), transactions),
     validators: consensus.validatorsHash(CHAIN, EPOCH, KEYS),
-    piece: consensus.pieceDigest(CHAIN, PIECE),
+    chunk: consensus.chunkDigest(CHAIN, CHUNK),
     manifest: consensus.manifestDigest(CHAIN, manifest()),
   };
 }

@@ -160,7 +160,7 @@ function complaint(): consensus.MessageOf<"complaint"> {
   return { kind: "complaint", epoch: EPOCH, view: view(1), validator: indexAt(3), signature };
 }
 
-export const PIECE: consensus.Piece = [
+export const CHUNK: consensus.Chunk = [
   { txid: core.toTxid(digestOf("tx a")), at: at(40) },
   { txid: core.toTxid(digestOf("tx b")), at: at(41) },
 ];
@@ -168,10 +168,10 @@ export const PIECE: consensus.Piece = [
 /** Each lane with a piece, one lane that has left, one joiner to come. */
 export function manifest(changed: Partial<consensus.Manifest> = {}): consensus.Manifest {
   const { epoch, height: h, digest, blockHash } = finalBody();
-  const piece = consensus.pieceDigest(CHAIN, PIECE);
+  const chunk = consensus.chunkDigest(CHAIN, CHUNK);
   const lanes = KEYS.map((key, i) => {
     const tip = { seq: core.Seq.of(9 + i), digest: digestOf(`tip ${i}`) };
-    return { key, tip, head: at(50 + i), dead: i === 3, pieces: [piece] };
+    return { key, tip, head: at(50 + i), dead: i === 3, chunks: [chunk] };
   });
   const tip = { seq: core.Seq.of(5), digest: digestOf("tip of one that left") };
   const keyOf = (byte: number): readonly consensus.ValidatorKey[] => {
@@ -182,7 +182,7 @@ export function manifest(changed: Partial<consensus.Manifest> = {}): consensus.M
   const place = { epoch, height: h, digest, blockHash, horizon: at(60), lastTime: at(55) };
   const sets = { epochEnd: height(10_000), validators: KEYS, joiners };
   const ends = keyOf(7).map((key): consensus.LaneEnd => ({ key, tip, head: at(30), dead: false }));
-  return { ...place, ...sets, lanes, past: ends, remembered: [piece, digestOf("another piece")], ...changed };
+  return { ...place, ...sets, lanes, past: ends, remembered: [chunk, digestOf("another piece")], ...changed };
 }
 
 export function snapshot(
@@ -237,7 +237,7 @@ export const SAMPLES: Readonly<Record<string, consensus.Message>> = {
   askSnapshot: { kind: "askSnapshot", epoch: EPOCH, height: height(7) },
   snapshot: snapshot(),
   "snapshot over a change of the set": snapshotOverChange(),
-  askPieces: { kind: "askPieces", height: height(10), indexes: [0, 5] },
-  piece: { kind: "piece", height: height(10), index: 5, entries: PIECE },
+  askChunks: { kind: "askChunks", height: height(10), indexes: [0, 5] },
+  chunk: { kind: "chunk", height: height(10), index: 5, entries: CHUNK },
   committed: committed(),
 };

@@ -62,10 +62,10 @@ function copiesIn(directory: string): readonly Height[] {
 async function fromCopy(start: ChainGenesis, directory: string, path: string): Promise<Replay> {
   const store = await LevelStore.open({ path, sync: false });
   try {
-    const pieces = Snapshot.open(store);
-    if (pieces === undefined)
+    const chunks = Snapshot.open(store);
+    if (chunks === undefined)
       throw new NodeError("STATE_NONE_TO_START", { at: path, what: "the copy isn't whole" });
-    return await Replay.begin(start, directory, pieces);
+    return await Replay.begin(start, directory, chunks);
   } finally {
     await store.close();
   }

@@ -36,9 +36,9 @@ function lineOf(socket: Socket, bytesMax: number): Promise<string> {
     let text = "";
     socket.setEncoding("utf8");
     const end = (): void => resolve(text.split("\n")[0] ?? "");
-    socket.on("data", (piece: string) => {
-      text += piece;
-      if (piece.includes("\n") || text.length > bytesMax) end();
+    socket.on("data", (chunk: string) => {
+      text += chunk;
+      if (chunk.includes("\n") || text.length > bytesMax) end();
     });
     socket.once("end", end);
     socket.once("error", reject);

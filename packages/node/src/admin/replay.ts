@@ -6,7 +6,7 @@ import { type BlockRecord, itemsIn, type RecordSource, recordIn, tables } from "
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore } from "../storage/level-store.ts";
 import { openState } from "../storage/open-state.ts";
-import { type StatePieces, takePieces } from "./state-pieces.ts";
+import { type StateChunks, takeChunks } from "./state-pieces.ts";
 
 /** N-110: executes stored blocks again, on a state of its own beside the chain database. */
 export class Replay {
@@ -25,7 +25,7 @@ export class Replay {
   static async begin(
     start: ChainGenesis,
     directory: string,
-    pieces: StatePieces | undefined,
+    chunks: StateChunks | undefined,
   ): Promise<Replay> {
     rmSync(directory, { recursive: true, force: true });
     const store = await LevelStore.open({
@@ -36,9 +36,9 @@ export class Replay {
       writesBehind: true,
     });
     try {
-      if (pieces === undefined)
+      if (chunks === undefined)
         return new Replay(start, store, StateStore.begin(start.chain, store, start.writes));
-      await takePieces(start.chain, store, pieces, { at: directory });
+      await takeChunks(start.chain, store, chunks, { at: directory });
       return new Replay(start, store, openState(start.chain, store));
     } catch (error) {
       await remove(store);

@@ -40,10 +40,10 @@ export async function exportSnapshot(
     const checkpoint = await newestCheckpoint(log, chain, reader.height);
     if (checkpoint === undefined) throw refused(to, "the chain has no checkpoint yet");
     const { height, stateRoot } = checkpoint.finality;
-    const pieceOf = async (ask: StateAsk): Promise<Uint8Array> => {
+    const chunkOf = async (ask: StateAsk): Promise<Uint8Array> => {
       for (;;) {
         const answer = await serve(ask);
-        if (answer.kind === "piece") return answer.bytes;
+        if (answer.kind === "chunk") return answer.bytes;
         if (answer.kind !== "making")
           throw refused(
             to,
@@ -54,8 +54,8 @@ export async function exportSnapshot(
     };
     const state = {
       head: { height, root: toStateRoot(stateRoot) },
-      chunk: (at: Uint8Array) => pieceOf({ kind: "chunk", height, at }),
-      list: (of: Height) => pieceOf({ kind: "list", height, of }),
+      chunk: (at: Uint8Array) => chunkOf({ kind: "chunk", height, at }),
+      list: (of: Height) => chunkOf({ kind: "list", height, of }),
     };
     const changes = (await changesIn(reader, to)).filter(({ finality }) => finality.height < height);
     await writeSnapshotFile(start, to, { checkpoint, changes, state });

@@ -1,15 +1,15 @@
 import { closeSync, existsSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 import {
   type Checkpoint,
+  type Chunk,
   Committee,
+  chunk,
+  chunkDigest,
+  chunkDigests,
   type Manifest,
   type Message,
   MessageVerifier,
   message,
-  type Piece,
-  piece,
-  pieceDigest,
-  pieceDigests,
   type SetChange,
   snapshotOf,
 } from "@touchmark/consensus";
@@ -33,7 +33,7 @@ import {
   type Write,
 } from "@touchmark/state";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
-import { refused, type StatePieces, takePieces } from "./state-pieces.ts";
+import { refused, type StateChunks, takeChunks } from "./state-pieces.ts";
 
 type SnapshotMessage = Extract<Message, { readonly kind: "snapshot" }>;
 
@@ -54,7 +54,7 @@ export interface SnapshotParts {
   readonly checkpoint: Omit<Checkpoint, "kept">;
   /** Every change of the set up to there (N-86). */
   readonly changes: readonly SetChange[];
-  readonly state: StatePieces;
+  readonly state: StateChunks;
 }
 
 /**
@@ -68,7 +68,7 @@ export async function writeSnapshotFile(
   parts: SnapshotParts,
 ): Promise<void> {
   const { checkpoint, changes, state } = parts;
-  const { finality, manifest, pieces } = checkpoint;
+  const { finality, manifest, chunks } = checkpoint;
   const said: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
   judge(start, said, to);
   const draft = `${to}.new`;
@@ -78,8 +78,8 @@ export async function writeSnapshotFile(
     writeSync(file, bytes);
   };
   try {
-    for (const bytes of [FORMAT, encode(message, said), ...pieces.map((it) => encode(piece, it))]) put(bytes);
-    await takePieces(start.chain, new ListsOnly(), state, { at: to, taken: put });
+    for (const bytes of [FORMAT, encode(message, said), ...chunks.map((it) => encode(chunk, it))]) put(bytes);
+    await takeChunks(start.chain, new ListsOnly(), state, { at: to, taken: put });
     fsyncSync(file);
     renameSync(draft, to);
   } finally {
@@ -97,7 +97,7 @@ function judge({ chain, genesis }: ChainGenesis, said: SnapshotMessage, at: stri
 }
 
 /** N-113: such a file, read from front to end. Nothing of it is believed before it is proven. */
-export class SnapshotFile implements StatePieces {
+export class SnapshotFile implements StateChunks {
   readonly head: StateHead;
   readonly finality: SnapshotMessage["finality"];
   readonly checkpoint: Checkpoint;
@@ -112,7 +112,7 @@ export class SnapshotFile implements StatePieces {
     if (isRejection(said) || said.kind !== "snapshot") throw refused(path, "its beginning is damaged");
     judge(start, said, path);
     const { finality, manifest, changes } = said;
-    const snapshot = snapshotOf(start.chain, manifest, this.pieces(start, manifest));
+    const snapshot = snapshotOf(start.chain, manifest, this.chunks(start, manifest));
     this.finality = finality;
     this.head = { height: finality.height, root: toStateRoot(finality.stateRoot) };
     this.checkpoint = { ...snapshot, finality, ends: changes, kept: [] };
@@ -140,10 +140,10 @@ export class SnapshotFile implements StatePieces {
     closeSync(this.file);
   }
 
-  private pieces({ chain }: ChainGenesis, manifest: Manifest): readonly Piece[] {
-    return pieceDigests(manifest).map((digest) => {
-      const found = decode(piece, this.next());
-      if (!isRejection(found) && equalBytes(pieceDigest(chain, found), digest)) return found;
+  private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly Chunk[] {
+    return chunkDigests(manifest).map((digest) => {
+      const found = decode(chunk, this.next());
+      if (!isRejection(found) && equalBytes(chunkDigest(chain, found), digest)) return found;
       throw refused(this.path, "what consensus remembers isn't what was signed");
     });
   }

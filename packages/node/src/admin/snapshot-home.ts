@@ -6,7 +6,7 @@ import { putInPlace, StateImport } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { writeLog } from "./public-log.ts";
 import { SnapshotFile } from "./snapshot-file.ts";
-import { nextPiece, refused } from "./state-pieces.ts";
+import { nextChunk, refused } from "./state-pieces.ts";
 
 export interface ImportedSnapshot {
   readonly home: string;
@@ -26,7 +26,7 @@ export async function importSnapshot(home: string, path: string): Promise<Import
     const state = await StateImport.begin(paths.chain, start, file.finality);
     try {
       while (!state.isComplete) {
-        const refusal = state.take(await nextPiece(file, state.wants, path));
+        const refusal = state.take(await nextChunk(file, state.wants, path));
         if (refusal !== undefined) throw refused(path, refusal);
       }
       await writeLog(paths.wal, start.chain, file.checkpoint);

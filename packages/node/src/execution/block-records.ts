@@ -4,12 +4,12 @@ import { type AppliedBlock, type Receipt, receiptSchema, registry, type Write } 
 import { linksOf } from "./links.ts";
 import {
   type BlockRecord,
+  chunkKeys,
+  chunkWrites,
   decodeRecord,
   itemsIn,
   keyIn,
   type LaneTimestamp,
-  pieceKeys,
-  pieceWrites,
   type RecordSource,
   recordIn,
   tables,
@@ -29,8 +29,8 @@ export function blockWrites(
   const { height } = block;
   return [
     writeIn(tables.blocks, height, block),
-    ...pieceWrites(tables.contents, height, contents),
-    ...pieceWrites(tables.receipts, height, encodedReceipts),
+    ...chunkWrites(tables.contents, height, contents),
+    ...chunkWrites(tables.receipts, height, encodedReceipts),
     ...placeWrites(block, receipts),
     ...threadWrites(height, receipts),
     ...linksOf(receipts.flatMap((it) => it.events)).map((it) => writeIn(tables.links, it, it.entity)),
@@ -96,8 +96,8 @@ export function executedRemoval(source: RecordSource, height: Height): readonly 
   return [
     keyIn(tables.blocks, height),
     keyIn(tables.outcomes, height),
-    ...pieceKeys(tables.contents, height, block.transactions.length),
-    ...pieceKeys(tables.receipts, height, receipts.length),
+    ...chunkKeys(tables.contents, height, block.transactions.length),
+    ...chunkKeys(tables.receipts, height, receipts.length),
     ...[...placeWrites(block, receipts), ...threadWrites(height, receipts)].map(({ key }) => key),
   ].map((key) => ({ key, value: undefined }));
 }

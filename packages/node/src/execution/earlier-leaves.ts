@@ -31,7 +31,7 @@ export function endEarlier(source: RecordSource): readonly Write[] {
 }
 
 /** So many go in one write. */
-const PIECE = 10_000;
+const CHUNK = 10_000;
 
 /** Deletes what came to an end, and gives its room back. */
 export async function dropEnded(store: LevelStore): Promise<void> {
@@ -39,14 +39,14 @@ export async function dropEnded(store: LevelStore): Promise<void> {
   if (isBegun(store)) return;
   let hasAny = false;
   for (;;) {
-    const piece: Write[] = [];
+    const chunk: Write[] = [];
     for (const { key } of store.entries(number)) {
-      piece.push({ key, value: undefined });
-      if (piece.length === PIECE) break;
+      chunk.push({ key, value: undefined });
+      if (chunk.length === CHUNK) break;
     }
-    if (piece.length === 0) break;
+    if (chunk.length === 0) break;
     hasAny = true;
-    store.write(piece);
+    store.write(chunk);
   }
   const [from, before] = [number, number + 1].map((it) => Uint8Array.of(it >> 8, it & 255));
   if (hasAny && from !== undefined && before !== undefined) await store.compact(from, before);

@@ -4,7 +4,7 @@ import type { Digest, Height } from "@touchmark/core";
 import type { ImportCode } from "@touchmark/state";
 import type { NodeErrorCode } from "../runtime/errors.ts";
 import type { Retention } from "./pruner.ts";
-import type { ImportPiece, ImportWants } from "./state-import.ts";
+import type { ImportChunk, ImportWants } from "./state-import.ts";
 
 /** N-41: what goes between the loop and the executor thread. Requests are answered in their order. */
 export interface ExecutorThreadData {
@@ -38,7 +38,7 @@ export type ExecutorRequest =
   /** N-46: what another node asks of a copied state, and is answered. */
   | { readonly kind: "serve"; readonly ask: Uint8Array }
   /** N-47 */
-  | { readonly kind: "import"; readonly piece: ImportPiece }
+  | { readonly kind: "import"; readonly chunk: ImportChunk }
   /** N-49 */
   | { readonly kind: "settled"; readonly below: Height }
   | { readonly kind: "flush" }

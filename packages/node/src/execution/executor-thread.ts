@@ -34,7 +34,7 @@ import { type StateAsk, stateAnswer, stateAsk } from "../sync/state-wire.ts";
 import { ChainReader } from "./chain-reader.ts";
 import type { ExecutorReply, ExecutorRequest, ExecutorThreadData, ProvenReply } from "./executor-protocol.ts";
 import { SenderVerdicts } from "./sender-verdicts.ts";
-import { type ImportPiece, type ImportWants, putInPlace } from "./state-import.ts";
+import { type ImportChunk, type ImportWants, putInPlace } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
 export type ExecutorOptions = ExecutorThreadData;
@@ -215,10 +215,10 @@ export class ExecutorThread implements ExecutorPort {
   }
 
   /** N-47: a piece of the state that is wanted; the next one once this is answered. Never answered where the thread fails. */
-  give(piece: ImportPiece): Promise<ImportedReply> {
+  give(chunk: ImportChunk): Promise<ImportedReply> {
     return new Promise((done) => {
       this.given = done;
-      this.ask({ kind: "import", piece });
+      this.ask({ kind: "import", chunk });
     });
   }
 

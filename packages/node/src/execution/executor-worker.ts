@@ -22,7 +22,7 @@ import { NodeError } from "../runtime/errors.ts";
 import { stateAnswer, stateAsk } from "../sync/state-wire.ts";
 import { type BlockAnswer, BlockExecutor } from "./block-executor.ts";
 import type { ExecutorReply, ExecutorRequest, ExecutorThreadData } from "./executor-protocol.ts";
-import { type ImportPiece, StateImport } from "./state-import.ts";
+import { type ImportChunk, StateImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
 /** Certificates and archived blocks go with the next block, or after so long. */
@@ -82,7 +82,7 @@ class Service {
 
   take(request: ExecutorRequest): void {
     if (request.kind === "close") void this.close();
-    else if (request.kind === "import") void this.importPiece(request.piece);
+    else if (request.kind === "import") void this.importChunk(request.chunk);
     else if (!this.isBehind || !IS_OF_THE_CHAIN.has(request.kind)) this.attempt(() => this.perform(request));
   }
 
@@ -170,13 +170,13 @@ class Service {
   }
 
   /** Pieces come one after the other: the next is sent when this one is answered. */
-  private async importPiece(piece: ImportPiece): Promise<void> {
-    const pieces = must(this.import, "an import that has begun");
+  private async importChunk(chunk: ImportChunk): Promise<void> {
+    const chunks = must(this.import, "an import that has begun");
     try {
-      const refusal = pieces.take(piece);
-      if (pieces.isComplete) {
+      const refusal = chunks.take(chunk);
+      if (chunks.isComplete) {
         this.import = undefined;
-        await pieces.end();
+        await chunks.end();
       }
       const wants = this.import?.wants;
       reply({ kind: "imported", refusal, wants });

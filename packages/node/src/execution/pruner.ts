@@ -46,8 +46,8 @@ function unitFrom(byte: number): Id<"unit"> {
 const BY_HEIGHT: readonly ((height: Height) => Uint8Array)[] = [
   (height) => keyIn(tables.blocks, height),
   (height) => keyIn(tables.outcomes, height),
-  (height) => keyIn(tables.contents, { height, piece: 0 }),
-  (height) => keyIn(tables.receipts, { height, piece: 0 }),
+  (height) => keyIn(tables.contents, { height, chunk: 0 }),
+  (height) => keyIn(tables.receipts, { height, chunk: 0 }),
   (height) => keyIn(tables.finalities, height),
   (height) => keyIn(tables.archived, height),
 ];

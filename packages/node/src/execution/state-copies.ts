@@ -158,5 +158,5 @@ function answerOf(snapshot: Snapshot, ask: StateAsk): StateAnswer {
     };
   }
   const bytes = ask.kind === "chunk" ? snapshot.chunk(ask.at) : snapshot.list(ask.of);
-  return bytes === undefined ? { kind: "unknown" } : { kind: "piece", bytes };
+  return bytes === undefined ? { kind: "unknown" } : { kind: "chunk", bytes };
 }

@@ -26,7 +26,7 @@ export interface ImportWants {
 }
 
 /** A piece as it came from a peer. */
-export type ImportPiece =
+export type ImportChunk =
   | { readonly kind: "chunk"; readonly bytes: Uint8Array }
   | { readonly kind: "list"; readonly of: Height; readonly bytes: Uint8Array };
 
@@ -45,18 +45,18 @@ export class StateImport {
   private readonly path: string;
   private readonly finality: FinalityCertificate;
   private readonly store: LevelStore;
-  private readonly pieces: SnapshotImport;
+  private readonly chunks: SnapshotImport;
 
   private constructor(
     { path, start, finality }: { path: string; start: ChainGenesis; finality: FinalityCertificate },
     store: LevelStore,
-    pieces: SnapshotImport,
+    chunks: SnapshotImport,
   ) {
     this.path = path;
     this.start = start;
     this.finality = finality;
     this.store = store;
-    this.pieces = pieces;
+    this.chunks = chunks;
   }
 
   /** Goes on with what an earlier run has of this very state; what is there of another one is thrown away. */
@@ -66,27 +66,27 @@ export class StateImport {
     const head: StateHead = { height, root: toStateRoot(stateRoot) };
     for (;;) {
       const store = await LevelStore.open({ path: directory });
-      const pieces = SnapshotImport.begin(start.chain, store, head);
-      if (!isRejection(pieces)) return new StateImport({ path, start, finality }, store, pieces);
+      const chunks = SnapshotImport.begin(start.chain, store, head);
+      if (!isRejection(chunks)) return new StateImport({ path, start, finality }, store, chunks);
       await store.close();
       rmSync(directory, { recursive: true });
     }
   }
 
   get wants(): ImportWants {
-    return { chunk: this.pieces.nextChunk, lists: this.pieces.nextLists(LISTS_WANTED) };
+    return { chunk: this.chunks.nextChunk, lists: this.chunks.nextLists(LISTS_WANTED) };
   }
 
   get isComplete(): boolean {
-    return this.pieces.isComplete;
+    return this.chunks.isComplete;
   }
 
   /** Why it isn't taken; it changes nothing then. */
-  take(piece: ImportPiece): ImportCode | undefined {
+  take(chunk: ImportChunk): ImportCode | undefined {
     const taken =
-      piece.kind === "chunk"
-        ? this.pieces.acceptChunk(piece.bytes)
-        : this.pieces.acceptList(piece.of, piece.bytes);
+      chunk.kind === "chunk"
+        ? this.chunks.acceptChunk(chunk.bytes)
+        : this.chunks.acceptList(chunk.of, chunk.bytes);
     return isRejection<ImportCode>(taken) ? taken.code : undefined;
   }
 

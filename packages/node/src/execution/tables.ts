@@ -52,7 +52,7 @@ interface Table<K, V> {
 }
 
 /** Items of a block by so many in a record: one of them is found without reading all of them. */
-type PieceTable = Omit<Table<ValueOf<typeof pieceKey>, never>, "value">;
+type ChunkTable = Omit<Table<ValueOf<typeof chunkKey>, never>, "value">;
 
 /** From where records are read. */
 export interface RecordSource {
@@ -60,13 +60,13 @@ export interface RecordSource {
   get(key: Uint8Array): Uint8Array | undefined;
 }
 
-const PIECE_ITEMS = 32;
+const CHUNK_ITEMS = 32;
 const COUNT_MAX = 0xffff_ffff;
 const BLOCK_TRANSACTIONS_MAX = 100_000;
 const BLOCK_BATCHES_MAX = 100_000;
 /** The set, whoever joins it, and whoever waits to. */
 const keyList = list(validatorKey, 0, 2 * LANES_MAX + VALIDATORS_MAX);
-const pieceKey = tuple({ height: Height.schema, piece: integer(0, COUNT_MAX) });
+const chunkKey = tuple({ height: Height.schema, chunk: integer(0, COUNT_MAX) });
 
 /** The order of a height, as it was delivered. */
 export const blockRecord = tuple({
@@ -130,8 +130,8 @@ export type LaneTimestamp = ValueOf<typeof laneTimestamp>;
  */
 export const tables = {
   blocks: { name: "block", number: 0x8001, key: Height.schema, value: blockRecord },
-  contents: { name: "contents", number: 0x8002, key: pieceKey },
-  receipts: { name: "receipts", number: 0x8003, key: pieceKey },
+  contents: { name: "contents", number: 0x8002, key: chunkKey },
+  receipts: { name: "receipts", number: 0x8003, key: chunkKey },
   outcomes: { name: "outcome", number: 0x8004, key: Height.schema, value: outcomeRecord },
   places: { name: "transaction", number: 0x8005, key: txidSchema, value: placeRecord },
   finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
@@ -222,24 +222,24 @@ export function firstIn(source: RecordSource): Height {
 }
 
 /** Of the records that hold so many items of a height. */
-export function pieceKeys(table: PieceTable, height: Height, items: number): readonly Uint8Array[] {
-  return Array.from({ length: Math.ceil(items / PIECE_ITEMS) }, (_, piece) =>
-    keyIn(table, { height, piece }),
+export function chunkKeys(table: ChunkTable, height: Height, items: number): readonly Uint8Array[] {
+  return Array.from({ length: Math.ceil(items / CHUNK_ITEMS) }, (_, chunk) =>
+    keyIn(table, { height, chunk }),
   );
 }
 
-export function pieceWrites(
-  table: PieceTable,
+export function chunkWrites(
+  table: ChunkTable,
   height: Height,
   items: readonly Uint8Array[],
 ): readonly Write[] {
-  return pieceKeys(table, height, items.length).map((key, piece) => {
-    return { key, value: packList(items.slice(piece * PIECE_ITEMS, (piece + 1) * PIECE_ITEMS)) };
+  return chunkKeys(table, height, items.length).map((key, chunk) => {
+    return { key, value: packList(items.slice(chunk * CHUNK_ITEMS, (chunk + 1) * CHUNK_ITEMS)) };
   });
 }
 
-function pieceIn(source: RecordSource, table: PieceTable, height: Height, piece: number, least: number) {
-  const packed = source.get(keyIn(table, { height, piece }));
+function chunkIn(source: RecordSource, table: ChunkTable, height: Height, chunk: number, least: number) {
+  const packed = source.get(keyIn(table, { height, chunk }));
   const items = packed && unpackList(packed);
   if (items !== undefined && items.length >= least) return items;
   // N-49: whoever reads while blocks are deleted may come too late.
@@ -248,18 +248,18 @@ function pieceIn(source: RecordSource, table: PieceTable, height: Height, piece:
 }
 
 /** One of the items, which is there. */
-export function itemIn(source: RecordSource, table: PieceTable, height: Height, index: number): Uint8Array {
-  const at = index % PIECE_ITEMS;
-  return must(pieceIn(source, table, height, Math.floor(index / PIECE_ITEMS), at + 1)[at], "an item");
+export function itemIn(source: RecordSource, table: ChunkTable, height: Height, index: number): Uint8Array {
+  const at = index % CHUNK_ITEMS;
+  return must(chunkIn(source, table, height, Math.floor(index / CHUNK_ITEMS), at + 1)[at], "an item");
 }
 
 /** All of the items, of which there are so many; a record is read when it is come to. */
 export function* itemsIn(
   source: RecordSource,
-  table: PieceTable,
+  table: ChunkTable,
   height: Height,
   count: number,
 ): Iterable<Uint8Array> {
-  for (let at = 0; at < count; at += PIECE_ITEMS)
-    yield* pieceIn(source, table, height, at / PIECE_ITEMS, Math.min(PIECE_ITEMS, count - at));
+  for (let at = 0; at < count; at += CHUNK_ITEMS)
+    yield* chunkIn(source, table, height, at / CHUNK_ITEMS, Math.min(CHUNK_ITEMS, count - at));
 }

@@ -14,7 +14,7 @@ const WEIGHTS = {
   /** Content that its introducer has to have checked; little, since one such bundle has hundreds. */
   CONTENT: 5,
   /** A piece of a state that isn't under the root that q validators signed. */
-  PIECE: 100,
+  CHUNK: 100,
   /** A greeting that isn't one, is of another chain, or is signed wrongly. */
   GREETING: 10,
   /** More than is read of anybody: of those without a vote only. */

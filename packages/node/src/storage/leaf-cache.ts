@@ -19,7 +19,7 @@ const HEADER_BYTES = 4;
 const VALUE_BYTES_MAX = 1_024;
 const NOTHING = -1;
 /** Copies stand in pieces of so many bytes: the runtime takes longer for memory of its own than for a copy. */
-const PIECE_BYTES = 16 * 1_024;
+const CHUNK_BYTES = 16 * 1_024;
 
 export class LeafCache {
   private readonly ring: Uint8Array;
@@ -28,8 +28,8 @@ export class LeafCache {
   private readonly starts: Float64Array;
   private readonly mask: number;
   private end = 1;
-  private piece = new Uint8Array(PIECE_BYTES);
-  private pieceEnd = 0;
+  private chunk = new Uint8Array(CHUNK_BYTES);
+  private chunkEnd = 0;
 
   /** A power of two. */
   constructor(bytes: number) {
@@ -49,13 +49,13 @@ export class LeafCache {
 
   /** The ring's bytes are soon others'. */
   private copy(at: number, length: number): Uint8Array {
-    if (this.pieceEnd + length > PIECE_BYTES) {
-      this.piece = new Uint8Array(PIECE_BYTES);
-      this.pieceEnd = 0;
+    if (this.chunkEnd + length > CHUNK_BYTES) {
+      this.chunk = new Uint8Array(CHUNK_BYTES);
+      this.chunkEnd = 0;
     }
-    const copy = this.piece.subarray(this.pieceEnd, this.pieceEnd + length);
+    const copy = this.chunk.subarray(this.chunkEnd, this.chunkEnd + length);
     copy.set(this.ring.subarray(at, at + length));
-    this.pieceEnd += length;
+    this.chunkEnd += length;
     return copy;
   }
 

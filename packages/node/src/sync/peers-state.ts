@@ -29,13 +29,13 @@ export function fetchFromPeers(height: Height, parts: PeersStateParts): StateFet
   return new StateFetch(height, {
     peers: () => transport.peers.map((it) => it.key),
     ask: (peer, body) => transport.request(peer, STATE_REQUEST, body, WITHIN_MS),
-    give: (piece) => executor.give(piece),
+    give: (chunk) => executor.give(chunk),
     pause: (ms) => setTimeout(ms),
     listener: {
       progress: (share) => metrics.stateFetched(share),
       refused: (from, code) => {
         log.warn("a peer gave a wrong piece of the state", { from: bytesToHex(from), code });
-        admission.fault(from, "PIECE");
+        admission.fault(from, "CHUNK");
       },
     },
   });

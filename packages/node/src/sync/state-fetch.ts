@@ -9,7 +9,7 @@
  */
 import type { PeerKey } from "@touchmark/consensus";
 import { byteAt, bytesToKey, compareBytes, decode, encode, type Height, isRejection } from "@touchmark/core";
-import type { ImportPiece, ImportWants } from "../execution/state-import.ts";
+import type { ImportChunk, ImportWants } from "../execution/state-import.ts";
 import { type StateAnswer, type StateAsk, stateAnswer, stateAsk } from "./state-wire.ts";
 
 /** So many chunks are asked for at once, and so many lists of each peer: a connection takes twice as many requests. */
@@ -24,7 +24,7 @@ export interface StateFetchParts {
   /** Fails where the peer doesn't answer in time. */
   readonly ask: (peer: PeerKey, body: Uint8Array) => Promise<Uint8Array>;
   /** The importer's verdict on a piece: why it is refused, and what is wanted next; nothing where all is there. */
-  readonly give: (piece: ImportPiece) => Promise<{
+  readonly give: (chunk: ImportChunk) => Promise<{
     readonly refusal: string | undefined;
     readonly wants: ImportWants | undefined;
   }>;
@@ -71,9 +71,9 @@ export class StateFetch {
   private async next({ chunk, lists }: ImportWants): Promise<ImportWants | undefined> {
     const [of] = lists;
     const { from, bytes } = chunk === undefined ? await this.list(lists) : await this.chunk(chunk);
-    const piece: ImportPiece =
+    const received: ImportChunk =
       chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
-    const { refusal, wants } = await this.parts.give(piece);
+    const { refusal, wants } = await this.parts.give(received);
     if (refusal === undefined) return wants;
     this.useless.add(bytesToKey(from));
     this.parts.listener.refused(from, refusal);
@@ -121,12 +121,12 @@ export class StateFetch {
   }
 
   private async ask(ask: StateAsk): Promise<Found> {
-    const { from, bytes } = await this.answer(ask, "piece");
+    const { from, bytes } = await this.answer(ask, "chunk");
     return { from, bytes };
   }
 
   /** The first peer's, in turn, that has it. */
-  private async answer<Kind extends "piece" | "beginnings">(
+  private async answer<Kind extends "chunk" | "beginnings">(
     ask: StateAsk,
     wanted: Kind,
   ): Promise<Extract<StateAnswer, { kind: Kind }> & { readonly from: PeerKey }> {

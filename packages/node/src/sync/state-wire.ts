@@ -18,14 +18,14 @@ export type StateAsk = ValueOf<typeof stateAsk>;
 
 export const BEGINNINGS_MAX = 4_096;
 /** The longest list of recent transactions is longer than the longest chunk. */
-const PIECE_BYTES_MAX: number = 8 * SNAPSHOT_CHUNK_BYTES_MAX;
+const CHUNK_BYTES_MAX: number = 8 * SNAPSHOT_CHUNK_BYTES_MAX;
 
 export const stateAnswer = variant({
   /** There is no copy of that height here, or no such piece. */
   unknown: [1, {}],
   /** The copy is being made: ask again soon. */
   making: [2, {}],
-  piece: [3, { bytes: binary(0, PIECE_BYTES_MAX) }],
+  chunk: [3, { bytes: binary(0, CHUNK_BYTES_MAX) }],
   beginnings: [4, { at: list(keyHash, 0, BEGINNINGS_MAX) }],
 });
 export type StateAnswer = ValueOf<typeof stateAnswer>;

@@ -38,7 +38,7 @@ const SPOILED: readonly [string, RegExp, (store: LevelStore) => Height][] = [
     /the content of transaction 0/,
     (store) => {
       const height = first(store, (it) => transactionsAt(store, it) === 1);
-      spoil(store, keyIn(tables.contents, { height, piece: 0 }));
+      spoil(store, keyIn(tables.contents, { height, chunk: 0 }));
       return height;
     },
   ],
@@ -47,7 +47,7 @@ const SPOILED: readonly [string, RegExp, (store: LevelStore) => Height][] = [
     /receipt 0 differs/,
     (store) => {
       const height = first(store, (it) => transactionsAt(store, it) === 1);
-      spoil(store, keyIn(tables.receipts, { height, piece: 0 }));
+      spoil(store, keyIn(tables.receipts, { height, chunk: 0 }));
       return height;
     },
   ],

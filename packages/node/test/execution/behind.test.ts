@@ -8,7 +8,7 @@ const TIMEOUT_MS = 120_000;
 /** So few that a short absence is too long for blocks to lead back. */
 const PARAMS = { snapshotEvery: 4, keptHeights: 8, archives: false };
 
-const NOTHING = { kind: "piece", bytes: Uint8Array.of(0x90) } as const;
+const NOTHING = { kind: "chunk", bytes: Uint8Array.of(0x90) } as const;
 
 function rootAt(seat: Seat, height: number): string {
   const outcome = seat.thread?.reader.outcome(Height.of(height));
@@ -40,7 +40,7 @@ test("N-46 N-47 who was away for longer than blocks are kept fetches a state, wh
   const txids = await pay(seats, maker, 4);
   await until(() => hasAll(away, txids));
   expect(away.fetched[0]).toBeGreaterThan(left);
-  for (const code of away.wrongPieces) expect(code).toBe("CHUNK_MALFORMED");
+  for (const code of away.wrongChunks) expect(code).toBe("CHUNK_MALFORMED");
   const height = Math.min(...seats.map((it) => it.height));
   for (const seat of seats) expect(rootAt(seat, height)).toBe(rootAt(away, height));
   // What happened before is elsewhere, and isn't taken for nothing.

@@ -220,11 +220,11 @@ test("N-43 a record that is gone or damaged is named, and never passed over", as
   await first.thread.close();
   const store = await LevelStore.open({ path, sync: false });
   const height = Height.of(2);
-  const key = keyIn(tables.receipts, { height, piece: 0 });
+  const key = keyIn(tables.receipts, { height, chunk: 0 });
   const held = must(store.get(key), "receipts");
   store.write([
     { key, value: held.subarray(0, held.length - 1) },
-    { key: keyIn(tables.contents, { height, piece: 0 }), value: undefined },
+    { key: keyIn(tables.contents, { height, chunk: 0 }), value: undefined },
     { key: keyIn(tables.outcomes, Height.of(3)), value: Uint8Array.of(1) },
   ]);
   await store.close();

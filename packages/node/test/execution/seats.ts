@@ -49,7 +49,7 @@ export class Seat {
   readonly key: ValidatorKey;
   readonly finalities = new Map<number, FinalityCertificate>();
   readonly failures: unknown[] = [];
-  readonly wrongPieces: string[] = [];
+  readonly wrongChunks: string[] = [];
   private readonly name: string;
   private readonly given: Given;
   /** Of the chain database. */
@@ -123,9 +123,9 @@ export class Seat {
         const ask = decode(stateAsk, body);
         return isRejection(ask) ? Promise.reject(new Error(ask.code)) : seat.serve(ask);
       },
-      give: (piece) => thread.give(piece),
+      give: (chunk) => thread.give(chunk),
       pause: (ms) => setTimeout(ms / 10),
-      listener: { progress: () => undefined, refused: (_from, code) => this.wrongPieces.push(code) },
+      listener: { progress: () => undefined, refused: (_from, code) => this.wrongChunks.push(code) },
     });
     await fetch.run(wants);
     await this.start(await this.crash());

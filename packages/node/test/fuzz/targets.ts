@@ -1,10 +1,10 @@
 import {
   Committee,
+  chunk,
   isValidatorKey,
   type Message,
   MessageVerifier,
   message as messageSchema,
-  piece,
 } from "@touchmark/consensus";
 import {
   assert,
@@ -250,7 +250,7 @@ export const TARGETS: readonly Target[] = [
   codec("state-ask", stateAsk),
   codec("state-answer", stateAnswer),
   codec("snapshot-chunk", snapshotChunk),
-  codec("snapshot-piece", piece),
+  codec("snapshot-piece", chunk),
   codec("addresses", addressRecords),
   codec("lane-answer", laneNumber),
   codec("submit-answer", submitAnswers),

@@ -81,7 +81,7 @@ test("N-56 whoever does twice what no honest node does is let go for a minute, t
   ]);
   vi.advanceTimersByTime(MINUTE_MS);
   expect(rig.hears(EVIL)).toBe(true);
-  rig.faults(EVIL, "PIECE", 1);
+  rig.faults(EVIL, "CHUNK", 1);
   vi.advanceTimersByTime(MINUTE_MS);
   expect(rig.hears(EVIL)).toBe(false);
   vi.advanceTimersByTime(MINUTE_MS);
@@ -108,10 +108,10 @@ test("N-56 load cuts off no validator of the set, only whoever has no vote", () 
 
 test("N-56 no more than f validators are banned at once: if more look faulty, the fault is here", () => {
   const rig = new Rig();
-  rig.faults(EVIL, "PIECE", 1);
-  rig.faults(OTHER, "PIECE", 1);
-  rig.faults(HONEST, "PIECE", 1);
-  rig.faults(JOINER, "PIECE", 1);
+  rig.faults(EVIL, "CHUNK", 1);
+  rig.faults(OTHER, "CHUNK", 1);
+  rig.faults(HONEST, "CHUNK", 1);
+  rig.faults(JOINER, "CHUNK", 1);
   expect([EVIL, OTHER, HONEST, JOINER].map((key) => rig.hears(key))).toEqual([false, true, true, false]);
   expect(rig.told).toEqual(["banned PIECE", "spared PIECE", "spared PIECE", "banned PIECE"]);
 });
@@ -133,7 +133,7 @@ test("N-56 a host that greets wrongly again and again is barred, but never one w
 
 test("N-56 the allow-list is never banned, but by the operator, who may end any ban too", () => {
   const rig = new Rig([bytesToHex(EVIL), "192.0.2.7"]);
-  rig.faults(EVIL, "PIECE", 9);
+  rig.faults(EVIL, "CHUNK", 9);
   rig.refuse("WRONG_CHAIN", "192.0.2.7", 50);
   expect(rig.told).toEqual([]);
   rig.admission.ban(bytesToHex(EVIL), MINUTE_MS);
@@ -145,7 +145,7 @@ test("N-56 the allow-list is never banned, but by the operator, who may end any 
 
 test("N-56 who is banned stays so when the node starts again in place", () => {
   const rig = new Rig();
-  rig.faults(EVIL, "PIECE", 1);
+  rig.faults(EVIL, "CHUNK", 1);
   vi.advanceTimersByTime(MINUTE_MS / 2);
   const next = new Rig([], rig.admission.report.bans);
   expect(next.hears(EVIL)).toBe(false);
@@ -177,10 +177,10 @@ test("N-56, N-65 a follower is known by its host, since its next key costs nothi
 
 test("N-56 an attacker with many keys is remembered in a bounded place, and no validator forgotten for it", () => {
   const rig = new Rig();
-  rig.faults(EVIL, "PIECE", 1);
+  rig.faults(EVIL, "CHUNK", 1);
   for (let i = 0; i < 6_000; i++) {
     const key = Uint8Array.from({ length: 32 }, (_, place) => (place === 0 ? i & 255 : i >> 8));
-    if (isValidatorKey(key)) rig.faults(key, "PIECE", 1);
+    if (isValidatorKey(key)) rig.faults(key, "CHUNK", 1);
   }
   expect(rig.admission.report.bans).toHaveLength(4_096);
   expect(rig.admission.isBanned(EVIL)).toBe(true);

@@ -1,7 +1,7 @@
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { bytesToKey, decode, encode, Height, isRejection, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import type { ImportPiece, ImportWants } from "../../src/execution/state-import.ts";
+import type { ImportChunk, ImportWants } from "../../src/execution/state-import.ts";
 import { StateFetch, StateGone } from "../../src/sync/state-fetch.ts";
 import { type StateAnswer, type StateAsk, stateAnswer, stateAsk } from "../../src/sync/state-wire.ts";
 
@@ -23,8 +23,8 @@ type Answers = (ask: StateAsk, times: number) => StateAnswer | undefined;
 function honest(ask: StateAsk): StateAnswer {
   if (ask.kind === "beginnings")
     return { kind: "beginnings", at: BEGINNINGS.filter((it) => Buffer.compare(it, ask.from) >= 0) };
-  if (ask.kind === "list") return { kind: "piece", bytes: Uint8Array.of(ask.of % 256) };
-  return { kind: "piece", bytes: ask.at };
+  if (ask.kind === "list") return { kind: "chunk", bytes: Uint8Array.of(ask.of % 256) };
+  return { kind: "chunk", bytes: ask.at };
 }
 
 /** An import that takes the chunks in their order, and then the lists. */
@@ -39,12 +39,12 @@ class Importer {
     return this.lists.length === 0 ? undefined : { chunk: undefined, lists: this.lists.slice(0, 20) };
   }
 
-  give(piece: ImportPiece) {
+  give(chunk: ImportChunk) {
     const wanted =
-      piece.kind === "chunk" ? BEGINNINGS[this.next] : Uint8Array.of(must(this.lists[0], "a list") % 256);
-    if (wanted === undefined || Buffer.compare(piece.bytes, wanted) !== 0)
+      chunk.kind === "chunk" ? BEGINNINGS[this.next] : Uint8Array.of(must(this.lists[0], "a list") % 256);
+    if (wanted === undefined || Buffer.compare(chunk.bytes, wanted) !== 0)
       return Promise.resolve({ refusal: "CHUNK_PROOF", wants: this.wants });
-    if (piece.kind === "chunk") this.next++;
+    if (chunk.kind === "chunk") this.next++;
     else this.lists.shift();
     return Promise.resolve({ refusal: undefined, wants: this.wants });
   }
@@ -70,7 +70,7 @@ function fetching(peers: readonly Answers[]) {
       if (answer === undefined) throw new Error("late");
       return encode(stateAnswer, answer);
     },
-    give: (piece) => importer.give(piece),
+    give: (chunk) => importer.give(chunk),
     pause: () => new Promise(setImmediate),
     listener: { progress: () => undefined, refused: (from) => importer.refused.push(from) },
   });
@@ -90,7 +90,7 @@ test("N-47 a state comes from several peers at once, each piece in its turn", as
 
 test("N-47 who gives a false piece is told of and asked no more; the rest leads on", async () => {
   const liar: Answers = (ask) =>
-    ask.kind === "chunk" ? { kind: "piece", bytes: Uint8Array.of(9) } : honest(ask);
+    ask.kind === "chunk" ? { kind: "chunk", bytes: Uint8Array.of(9) } : honest(ask);
   const { run, importer, asked } = fetching([liar, honest]);
   await run();
   expect(importer.wants).toBe(undefined);

@@ -109,8 +109,8 @@ const MESSAGES: Readonly<Record<Message["kind"], true>> = {
   pong: true,
   askSnapshot: true,
   snapshot: true,
-  askPieces: true,
-  piece: true,
+  askChunks: true,
+  chunk: true,
   committed: true,
 };
 

@@ -1,11 +1,11 @@
-import type { LoggedPiece } from "@touchmark/consensus";
+import type { LoggedChunk } from "@touchmark/consensus";
 import type { Txid } from "@touchmark/core";
 import type { StoredRecord } from "./wal-format.ts";
 
 /** What becomes durable together, and what happens then. */
 export class Commit {
   readonly records: StoredRecord[] = [];
-  readonly pieces: LoggedPiece[] = [];
+  readonly chunks: LoggedChunk[] = [];
   /** By `bytesToKey` of the txid, as is what is dropped. */
   readonly contents = new Map<string, { readonly txid: Txid; readonly bytes: Uint8Array }>();
   readonly dropped = new Map<string, Txid>();

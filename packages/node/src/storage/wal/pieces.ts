@@ -6,7 +6,7 @@ interface Naming {
 }
 
 /** N-30: which checkpoints name which pieces. Each is stored once, and for as long as one of them names it. */
-export class Pieces {
+export class Chunks {
   private namings: Naming[] = [];
   private readonly uses = new Map<string, number>();
   private readonly idle = new Map<string, Digest>();

@@ -6,7 +6,7 @@ import type { ContentsSum } from "./kept-contents.ts";
  * N-31: the log's keys and values. A key begins with its kind; a value begins with the CRC-32 of key and value, since
  * LevelDB doesn't look at its own where it reads a table. A value under another key is as wrong as another value.
  */
-const [HEAD, COMMIT, PIECE, CONTENT] = [1, 2, 3, 4];
+const [HEAD, COMMIT, CHUNK, CONTENT] = [1, 2, 3, 4];
 
 export const WAL_FORMAT = utf8ToBytes("touchmark log 1");
 export const HEAD_KEY = Uint8Array.of(HEAD);
@@ -20,8 +20,8 @@ export function commitKey(number: number): Uint8Array {
   return concatBytes(Uint8Array.of(COMMIT), u64ToBytes(BigInt(number)));
 }
 
-export function pieceKey(digest: Digest): Uint8Array {
-  return concatBytes(Uint8Array.of(PIECE), digest);
+export function chunkKey(digest: Digest): Uint8Array {
+  return concatBytes(Uint8Array.of(CHUNK), digest);
 }
 
 export function contentKey(txid: Txid): Uint8Array {
@@ -33,12 +33,12 @@ export function nameOfKey(key: Uint8Array): Uint8Array {
   return Uint8Array.from(key.subarray(1));
 }
 
-export const PIECES: KeyRange = { gte: Uint8Array.of(PIECE), lt: Uint8Array.of(PIECE + 1) };
+export const CHUNKS: KeyRange = { gte: Uint8Array.of(CHUNK), lt: Uint8Array.of(CHUNK + 1) };
 export const CONTENTS: KeyRange = { gte: Uint8Array.of(CONTENT), lt: Uint8Array.of(CONTENT + 1) };
 
 /** Commits from this one to before that one, or all that follow. */
 export function commitsBetween(from: number, before?: number): KeyRange {
-  return { gte: commitKey(from), lt: before === undefined ? PIECES.gte : commitKey(before) };
+  return { gte: commitKey(from), lt: before === undefined ? CHUNKS.gte : commitKey(before) };
 }
 
 export function numberOfCommit(key: Uint8Array): number {
@@ -106,7 +106,7 @@ export function unsealHead(sealed: Uint8Array): Head | undefined {
 /** A record as its bytes, and whether it names pieces. */
 export interface StoredRecord {
   readonly bytes: Uint8Array;
-  readonly namesPieces: boolean;
+  readonly namesChunks: boolean;
 }
 
 /** What one commit says, in one value: its first place and its contents' sum, then each record with mark and length. */
@@ -129,8 +129,8 @@ export function sealCommit(key: Uint8Array, { place, contents, records }: Commit
   numbers.setUint32(8, contents.count);
   numbers.setUint32(12, contents.sum);
   let at = ENTRY_HEADER_BYTES;
-  for (const { bytes, namesPieces } of records) {
-    numbers.setUint8(at, namesPieces ? 1 : 0);
+  for (const { bytes, namesChunks } of records) {
+    numbers.setUint8(at, namesChunks ? 1 : 0);
     numbers.setUint32(at + 1, bytes.length);
     value.set(bytes, at + RECORD_HEADER_BYTES);
     at += RECORD_HEADER_BYTES + bytes.length;
@@ -149,7 +149,7 @@ export function unsealCommit(key: Uint8Array, sealed: Uint8Array): CommitEntry |
     const start = at + RECORD_HEADER_BYTES;
     const end = start + numbers.getUint32(at + 1);
     if (end > value.length) return undefined;
-    records.push({ bytes: value.subarray(start, end), namesPieces: numbers.getUint8(at) === 1 });
+    records.push({ bytes: value.subarray(start, end), namesChunks: numbers.getUint8(at) === 1 });
     at = end;
   }
   const contents = { count: numbers.getUint32(8), sum: numbers.getUint32(12) };

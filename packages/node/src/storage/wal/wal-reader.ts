@@ -4,10 +4,12 @@ import { NodeError } from "../../runtime/errors.ts";
 import { levelCodes, nodeErrorOf } from "../level-calls.ts";
 import type { Database } from "../open-level.ts";
 import { type ContentsSum, KeptContents } from "./kept-contents.ts";
-import { Pieces } from "./pieces.ts";
+import { Chunks } from "./pieces.ts";
 import {
+  CHUNKS,
   CONTENTS,
   type CommitEntry,
+  chunkKey,
   commitKey,
   commitsBetween,
   HEAD_KEY,
@@ -15,8 +17,6 @@ import {
   type KeyRange,
   nameOfKey,
   numberOfCommit,
-  PIECES,
-  pieceKey,
   sealHead,
   unseal,
   unsealCommit,
@@ -35,7 +35,7 @@ export interface FoundLog {
   /** The first place of each commit from the head's on. */
   readonly places: readonly number[];
   readonly nextPlace: number;
-  readonly pieces: Pieces;
+  readonly chunks: Chunks;
   /** The first commit that is still there, though it doesn't count any more. */
   readonly oldestCommit: number;
   readonly recovered: RecoveredLog;
@@ -72,7 +72,7 @@ export class WalReader {
 
   private async readAll(format: LogFormat): Promise<FoundLog> {
     const head = await this.readHead();
-    const pieces = new Pieces();
+    const chunks = new Chunks();
     const places: number[] = [];
     let sum: ContentsSum = { count: 0, sum: 0 };
     let next = head.place;
@@ -81,22 +81,22 @@ export class WalReader {
       sum = entry.contents;
     });
     const tracked = function* (): Iterable<Uint8Array> {
-      for (const { bytes, namesPieces, place } of entries) {
-        if (namesPieces) pieces.name(place, format.piecesOf(bytes));
+      for (const { bytes, namesChunks, place } of entries) {
+        if (namesChunks) chunks.name(place, format.chunksOf(bytes));
         next = place + 1;
         yield bytes;
       }
     };
-    const records = format.decode(tracked(), (digest) => this.readPiece(digest));
+    const records = format.decode(tracked(), (digest) => this.readChunk(digest));
     if (isRejection(records))
       throw this.damage(`place ${Math.max(head.place, next - 1)}`, records.toString());
     const behind = await this.keysOf(commitsBetween(head.commit + places.length), 1);
     if (behind.length > 0) throw this.damage(`place ${next}`, "a commit is missing");
-    for (const key of await this.keysOf(PIECES)) pieces.found(toDigest(nameOfKey(key)));
+    for (const key of await this.keysOf(CHUNKS)) chunks.found(toDigest(nameOfKey(key)));
     const [oldest] = await this.keysOf(commitsBetween(0, head.commit), 1);
     const contents = await this.readContents(sum);
     const oldestCommit = oldest === undefined ? head.commit : numberOfCommit(oldest);
-    return { head, places, nextPlace: next, pieces, oldestCommit, recovered: { records, contents } };
+    return { head, places, nextPlace: next, chunks, oldestCommit, recovered: { records, contents } };
   }
 
   private async readHead(): Promise<Head> {
@@ -138,8 +138,8 @@ export class WalReader {
     }
   }
 
-  private readPiece(digest: Digest): Uint8Array | undefined {
-    const key = pieceKey(digest);
+  private readChunk(digest: Digest): Uint8Array | undefined {
+    const key = chunkKey(digest);
     const sealed = this.db.getSync(key);
     if (sealed === undefined) return undefined;
     const bytes = unseal(key, sealed);

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Chain, type DurableRecord, LogFormat, type LoggedPiece } from "@touchmark/consensus";
+import { type Chain, type DurableRecord, LogFormat, type LoggedChunk } from "@touchmark/consensus";
 import { assert, bytesToHex, bytesToKey, type Txid } from "@touchmark/core";
 import type { LogPort } from "../../consensus/ports.ts";
 import { NodeError } from "../../runtime/errors.ts";
@@ -7,12 +7,12 @@ import { nodeErrorOf } from "../level-calls.ts";
 import { type Database, openLevel } from "../open-level.ts";
 import { Commit } from "./commit.ts";
 import { KeptContents } from "./kept-contents.ts";
-import type { Pieces } from "./pieces.ts";
+import type { Chunks } from "./pieces.ts";
 import {
+  chunkKey,
   commitKey,
   contentKey,
   HEAD_KEY,
-  pieceKey,
   seal,
   sealCommit,
   sealHead,
@@ -58,7 +58,7 @@ export class Wal implements LogPort {
   private nextPlace: number;
   /** What stands in front of it is to go, with the next write. */
   private cut: number | undefined;
-  private readonly pieces: Pieces;
+  private readonly chunks: Chunks;
   /** Those on the disk, or on their way there. */
   private readonly kept: KeptContents;
   /** Commits from this one to before the head's are needless, and still there. */
@@ -83,7 +83,7 @@ export class Wal implements LogPort {
     this.head = found.head;
     this.places = [...found.places];
     this.nextPlace = found.nextPlace;
-    this.pieces = found.pieces;
+    this.chunks = found.chunks;
     this.kept = new KeptContents(found.recovered.contents.keys());
     this.oldestCommit = found.oldestCommit;
   }
@@ -116,26 +116,26 @@ export class Wal implements LogPort {
 
   append(record: DurableRecord): number {
     this.checkOpen();
-    const { records, pieces } = this.format.encode(record);
+    const { records, chunks } = this.format.encode(record);
     const place = this.nextPlace;
     this.nextPlace += records.length;
     if (this.failure !== undefined) return place;
-    const namesPieces = record.kind === "checkpoint";
+    const namesChunks = record.kind === "checkpoint";
     for (const [i, bytes] of records.entries())
-      this.open.records.push({ bytes, namesPieces: namesPieces && i === 0 });
-    if (namesPieces) this.keepPieces(place, pieces);
+      this.open.records.push({ bytes, namesChunks: namesChunks && i === 0 });
+    if (namesChunks) this.keepChunks(place, chunks);
     this.schedule();
     return place;
   }
 
-  private keepPieces(place: number, pieces: readonly LoggedPiece[]): void {
+  private keepChunks(place: number, chunks: readonly LoggedChunk[]): void {
     const wanted = new Set(
-      this.pieces.name(
+      this.chunks.name(
         place,
-        pieces.map((it) => it.digest),
+        chunks.map((it) => it.digest),
       ),
     );
-    for (const piece of pieces) if (wanted.has(piece.digest)) this.open.pieces.push(piece);
+    for (const chunk of chunks) if (wanted.has(chunk.digest)) this.open.chunks.push(chunk);
   }
 
   whenDurable(run: () => void): void {
@@ -210,7 +210,7 @@ export class Wal implements LogPort {
   }
 
   private get hasNeedless(): boolean {
-    return this.oldestCommit < this.head.commit || this.pieces.hasIdle;
+    return this.oldestCommit < this.head.commit || this.chunks.hasIdle;
   }
 
   private checkOpen(): void {
@@ -268,10 +268,10 @@ export class Wal implements LogPort {
     }
   }
 
-  private put(batch: Batch, { records, pieces, contents, dropped, isEmpty }: Commit): void {
+  private put(batch: Batch, { records, chunks, contents, dropped, isEmpty }: Commit): void {
     if (isEmpty) return;
     const putSealed = (at: Uint8Array, value: Uint8Array) => batch.put(at, seal(at, value));
-    for (const { digest, bytes } of pieces) putSealed(pieceKey(digest), bytes());
+    for (const { digest, bytes } of chunks) putSealed(chunkKey(digest), bytes());
     for (const [name, { txid, bytes }] of contents) {
       this.kept.add(name, txid);
       putSealed(contentKey(txid), bytes);
@@ -294,12 +294,12 @@ export class Wal implements LogPort {
     places.splice(0, at);
     this.head = { ...head, place: cut, commit: head.commit + at };
     batch.put(HEAD_KEY, sealHead(this.head));
-    this.pieces.forgetBefore(cut);
+    this.chunks.forgetBefore(cut);
   }
 
   private deleteNeedless(batch: Batch, count: number): void {
-    const digests = this.pieces.takeIdle(count);
-    for (const digest of digests) batch.del(pieceKey(digest));
+    const digests = this.chunks.takeIdle(count);
+    for (const digest of digests) batch.del(chunkKey(digest));
     const before = Math.min(this.head.commit, this.oldestCommit + count - digests.length);
     for (; this.oldestCommit < before; this.oldestCommit++) batch.del(commitKey(this.oldestCommit));
   }

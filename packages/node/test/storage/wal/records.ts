@@ -4,7 +4,7 @@ import {
   type DurableRecord,
   isValidatorKey,
   type LogRecord,
-  type RememberedPiece,
+  type RememberedChunk,
   SnapshotMaker,
 } from "@touchmark/consensus";
 import {
@@ -42,7 +42,7 @@ export function recordOf(number: number): LogRecord {
   return { kind: "content", transaction, arrived: Nanos.of(BigInt(number)) };
 }
 
-function rememberedOf(number: number): RememberedPiece {
+function rememberedOf(number: number): RememberedChunk {
   return [{ txid: txidOf(number), validUntil: Nanos.of(BigInt(number)) }];
 }
 

@@ -6,13 +6,13 @@ import { afterEach, expect, test, vi } from "vitest";
 import type { NodeError, NodeErrorCode } from "../../../src/runtime/errors.ts";
 import { LevelStore } from "../../../src/storage/level-store.ts";
 import { Wal } from "../../../src/storage/wal/wal.ts";
-import { commitKey, HEAD_KEY, pieceKey, seal } from "../../../src/storage/wal/wal-format.ts";
+import { chunkKey, commitKey, HEAD_KEY, seal } from "../../../src/storage/wal/wal-format.ts";
 import { contentOf } from "./diary.ts";
 import { openWal, temporaryDirectory } from "./folders.ts";
 import { durable } from "./log-suite.ts";
 import { CHAIN, checkpointOf, numberOf, recordOf, txidOf } from "./records.ts";
 
-const [COMMIT, PIECE] = [2, 3];
+const [COMMIT, CHUNK] = [2, 3];
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -120,7 +120,7 @@ test("N-31 whatever isn't as it was written is named, wherever it stands", async
       names.add(error.at.slice(path.length).replace(/ [0-9a-f]{64}$/, ""));
     }
     await withRaw(path, (db) => db.put(key, value));
-    if (key[0] !== PIECE) continue;
+    if (key[0] !== CHUNK) continue;
     await withRaw(path, (db) => db.del(key));
     expect((await refusalOf(path)).message).toContain("LOG_PIECE_MISSING");
     await withRaw(path, (db) => db.put(key, value));
@@ -152,7 +152,7 @@ test("N-30 a piece is stored once, and goes with the last checkpoint that names 
   // Each remembers two pieces, one of them in common with the next.
   const places = [1, 2, 3, 4].map((number) => wal.append(checkpointOf(number)));
   await wal.close();
-  expect(await countOf(wal.path, PIECE)).toBe(5);
+  expect(await countOf(wal.path, CHUNK)).toBe(5);
   const again = await openWal(wal.path);
   again.takeRecovered();
   again.truncateBefore(places[2] ?? 0);
@@ -161,7 +161,7 @@ test("N-30 a piece is stored once, and goes with the last checkpoint that names 
   // Named once more, after it was deleted.
   again.append(checkpointOf(1));
   await again.close();
-  expect(await countOf(wal.path, PIECE)).toBe(3 + 2);
+  expect(await countOf(wal.path, CHUNK)).toBe(3 + 2);
   const last = await openWal(wal.path);
   expect(last.takeRecovered().records.map(numberOf)).toEqual([3, 4, 1]);
 });
@@ -178,7 +178,7 @@ test("N-30 a piece that is named again stays, though it was to be deleted", asyn
   await durable(wal);
   for (let turn = 0; turn < 3; turn++) await durable(wal);
   await wal.close();
-  expect(await countOf(wal.path, PIECE)).toBe(2);
+  expect(await countOf(wal.path, CHUNK)).toBe(2);
   expect((await openWal(wal.path)).takeRecovered().records.map(numberOf)).toEqual([51, 50]);
 });
 
@@ -191,14 +191,14 @@ test("N-30 what a crash left of what was needless goes after the next start, in 
   wal.truncateBefore(place);
   // The head is durable when it is closed, and what it makes needless is still there.
   await wal.close();
-  await withRaw(path, (db) => db.put(pieceKey(toDigest(new Uint8Array(32))), Uint8Array.of(1)));
+  await withRaw(path, (db) => db.put(chunkKey(toDigest(new Uint8Array(32))), Uint8Array.of(1)));
   expect(await countOf(path, COMMIT)).toBe(5);
   const again = await openWal(path);
   expect(again.takeRecovered().records.map(numberOf)).toEqual([6]);
   for (let turn = 0; turn < 3; turn++) await durable(again);
   await again.close();
   expect(await countOf(path, COMMIT)).toBe(1);
-  expect(await countOf(path, PIECE)).toBe(2);
+  expect(await countOf(path, CHUNK)).toBe(2);
 });
 
 /** What LevelDB is asked to write, and whether it has to be on the disk before it answers. */
