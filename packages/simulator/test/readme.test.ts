@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 
-const readmePath = fileURLToPath(new URL("../../README.md", import.meta.url));
+const readmePath = fileURLToPath(new URL("../README.md", import.meta.url));
 const packageDirectory = dirname(readmePath);
 const readme = readFileSync(readmePath, "utf8");
 const blocks = [...readme.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code ?? "");

@@ -41,7 +41,7 @@ export const LEDGER_ADVICE: Readonly<Record<RefusalCode, readonly [title: string
   DEADLINE_PASSED: ["a deadline has passed", "nothing can be done within this deadline any more"],
   DEADLINE_OUT_OF_BOUNDS: [
     "a deadline is too near or too far",
-    "choose one within the bounds in docs/spec/state.md",
+    "choose one within the bounds in docs/reference/operations.md",
   ],
   OVERFLOW: ["a number would become too large", "use smaller amounts"],
   TOO_MANY_OPEN: ["too many things are open already", "bring some of them to an end first"],
@@ -181,7 +181,7 @@ export const LEDGER_ADVICE: Readonly<Record<RefusalCode, readonly [title: string
   LAST_VALIDATOR: ["the set would be empty", "add another validator first"],
   PARAMETER_OUT_OF_BOUNDS: [
     "the parameter is out of its bounds",
-    "choose a value within those in docs/spec/state.md",
+    "choose a value within those in docs/reference/operations.md",
   ],
   PARAMETERS_CONFLICT: ["the parameters would contradict one another", "change the other one first"],
   NOT_BY_THIS_KIND: ["it isn't changed by this kind of proposal", "use the kind that is meant for it"],

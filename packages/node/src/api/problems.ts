@@ -155,23 +155,23 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
     "build the transaction by the schemas of this chain",
   ],
   CODEC_NON_CANONICAL: ["a value isn't in its one form", "encode it with the shortest form that there is"],
-  CODEC_RANGE: ["a number is out of its bounds", "look at the operation's fields in docs/spec/state.md"],
+  CODEC_RANGE: ["a number is out of its bounds", "look at the operation's fields in docs/reference/operations.md"],
   CODEC_LENGTH: [
     "a text, bytes or a list is too short or too long",
-    "look at the operation's fields in docs/spec/state.md",
+    "look at the operation's fields in docs/reference/operations.md",
   ],
   CODEC_TEXT: ["a text isn't well-formed UTF-8", "encode texts as UTF-8"],
   CODEC_UNKNOWN_KIND: [
     "there is no operation of this number",
-    "look at the operations in docs/spec/state.md",
+    "look at the operations in docs/reference/operations.md",
   ],
   CODEC_UNKNOWN_FIELD: [
     "the operation has no such field",
-    "look at the operation's fields in docs/spec/state.md",
+    "look at the operation's fields in docs/reference/operations.md",
   ],
   CODEC_REFUSED: [
     "a value breaks a condition of its field",
-    "look at the operation's fields in docs/spec/state.md",
+    "look at the operation's fields in docs/reference/operations.md",
   ],
 };
 

@@ -1,7 +1,7 @@
 /**
  * What a machine is written against. A machine is a folder of `machines/` with three tables: its operations,
  * its timers, its events. Each entry is a constant with a number that never changes, its fields as codec
- * schemas, and a `run` that looks at the state, refuses or goes on, and writes. docs/guide/state-machines.md
+ * schemas, and a `run` that looks at the state, refuses or goes on, and writes. docs/guide/writing-a-module.md
  * builds one step by step.
  *
  * `run` is all or nothing: whatever it wrote before it refused is taken back, so guards need not come first.

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { registry } from "../../src/modules/all.ts";
@@ -7,7 +7,11 @@ import { type Act, type Outcome, parseStory, type Scene, type Story } from "./pa
 import { runStory } from "./run.ts";
 import { headAndFields } from "./written.ts";
 
-const SPEC = readFileSync(join(import.meta.dirname, "../../../../docs/spec/state.md"), "utf8");
+const SPEC_DIRECTORY = join(import.meta.dirname, "../../../../docs/spec");
+const SPEC = readdirSync(SPEC_DIRECTORY, { recursive: true, encoding: "utf8" })
+  .filter((file) => file.endsWith(".md"))
+  .map((file) => readFileSync(join(SPEC_DIRECTORY, file), "utf8"))
+  .join("\n");
 
 /** The same story, told otherwise in one place, and the line of that place. */
 interface Mistold {
@@ -87,11 +91,11 @@ test("every operation of the ledger succeeds in a story, and every timer runs in
   expect(registry.timers.map((it) => it.name).filter((it) => !run.has(it))).toEqual([]);
 });
 
-test("the example of docs/guide/stories.md is a story, and comes out as it is told", () => {
-  const guide = readFileSync(join(import.meta.dirname, "../../../../docs/guide/stories.md"), "utf8");
+test("the example of docs/guide/story-tests.md is a story, and comes out as it is told", () => {
+  const guide = readFileSync(join(import.meta.dirname, "../../../../docs/guide/story-tests.md"), "utf8");
   const [, example = ""] = guide.split("```\n");
   expect(example).toContain("comes out");
-  expect(runStory(parseStory("stories.md", example), load)).toBeUndefined();
+  expect(runStory(parseStory("story-tests.md", example), load)).toBeUndefined();
 });
 
 /** What the runner reports of a story in which this text is replaced. */
