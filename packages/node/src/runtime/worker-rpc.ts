@@ -1,0 +1,209 @@
+/**
+ * Typed calls between two threads. Each side describes its methods as an interface, and both sides can call the other.
+ *
+ * Handlers start in the order in which the calls were sent. A synchronous handler responds before the next message is
+ * handled, so its response keeps its place among the notifications that the same thread sends.
+ */
+import { parentPort, type Transferable, Worker } from "node:worker_threads";
+import { must } from "@touchmark/core";
+import { NodeError, type NodeErrorCode } from "./errors.ts";
+
+/** A `Worker` or a `MessagePort`. */
+export interface RpcPort {
+  postMessage(message: unknown, transfer?: readonly Transferable[]): void;
+  on(event: "message", listener: (message: never) => void): unknown;
+}
+
+type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
+type Result<Api extends Methods<Api>, Name extends keyof Api> = Awaited<ReturnType<Api[Name]>>;
+
+/** The implementation of an interface. Any method may be asynchronous, and may wrap its result in `Transfer`. */
+export type RpcHandlers<Api extends Methods<Api>> = {
+  readonly [Name in keyof Api]: (
+    ...args: Parameters<Api[Name]>
+  ) => Result<Api, Name> | Transfer<Result<Api, Name>> | Promise<Result<Api, Name>>;
+};
+
+/** The interface of a side that serves no calls. */
+export type NoMethods = Record<never, never>;
+
+/** A result whose buffers are moved to the caller instead of being copied. */
+export class Transfer<T> {
+  readonly value: T;
+  readonly buffers: readonly Transferable[];
+
+  constructor(value: T, buffers: readonly Transferable[]) {
+    this.value = value;
+    this.buffers = buffers;
+  }
+}
+
+/** The transfer list for byte arrays. Each array must own its whole buffer, which the sender can no longer use. */
+export function buffersOf(arrays: readonly Uint8Array[]): ArrayBuffer[] {
+  return arrays.flatMap(({ buffer }) => (buffer instanceof ArrayBuffer ? [buffer] : []));
+}
+
+/** The code and location under which a thread reports an error that is not a `NodeError`. */
+export interface ErrorOrigin {
+  readonly code: NodeErrorCode;
+  readonly at: string;
+}
+
+/** A `NodeError` as plain data, because structured cloning drops custom properties of errors. */
+export interface SerializedError extends ErrorOrigin {
+  readonly what: string | undefined;
+  /** The stack trace in the thread that threw. */
+  readonly cause: string;
+}
+
+export function serializeError(error: unknown, origin: ErrorOrigin): SerializedError {
+  const cause = error instanceof Error ? `${error.stack}` : String(error);
+  if (error instanceof NodeError) return { code: error.code, at: error.at, what: error.what, cause };
+  return { ...origin, what: undefined, cause };
+}
+
+export function deserializeError({ code, at, what, cause }: SerializedError): NodeError {
+  return new NodeError(code, what === undefined ? { at, cause } : { at, what, cause });
+}
+
+export interface RpcOptions<Local extends Methods<Local>> {
+  readonly handlers: RpcHandlers<Local>;
+  readonly origin: ErrorOrigin;
+  /** Called on the serving side when the handler of a call fails. The caller's promise is rejected as well. */
+  readonly onHandlerError?: (error: unknown) => void;
+  /** Rejects calls that get no response in time. By default a call waits until `abort`. */
+  readonly timeout?: { readonly ms: number; readonly error: (method: string) => Error };
+}
+
+interface Request<Api> {
+  readonly kind: "request";
+  /** Undefined for a notification. */
+  readonly id: number | undefined;
+  readonly method: keyof Api;
+  readonly args: readonly unknown[];
+}
+
+type Response =
+  | { readonly kind: "result"; readonly id: number; readonly value: unknown }
+  | { readonly kind: "error"; readonly id: number; readonly error: SerializedError };
+
+interface PendingCall {
+  resolve(value: unknown): void;
+  reject(error: Error): void;
+  readonly timer: NodeJS.Timeout | undefined;
+}
+
+/** One end of a channel: calls the methods of `Remote` and serves the methods of `Local`. */
+export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Local> = NoMethods> {
+  private readonly port: RpcPort;
+  private readonly options: RpcOptions<Local>;
+  private readonly pending = new Map<number, PendingCall>();
+  private lastId = 0;
+  private abortReason: Error | undefined;
+
+  constructor(port: RpcPort, options: RpcOptions<Local>) {
+    this.port = port;
+    this.options = options;
+    port.on("message", (message: Request<Local> | Response) => {
+      if (message.kind === "request") this.serve(message);
+      else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
+      else this.takePending(message.id)?.reject(deserializeError(message.error));
+    });
+  }
+
+  call<Name extends keyof Remote & string>(
+    method: Name,
+    args: Parameters<Remote[Name]>,
+    transfer?: readonly Transferable[],
+  ): Promise<Result<Remote, Name>> {
+    if (this.abortReason !== undefined) return Promise.reject(this.abortReason);
+    const { timeout } = this.options;
+    const id = ++this.lastId;
+    return new Promise<Result<Remote, Name>>((resolve, reject) => {
+      this.post({ kind: "request", id, method, args }, transfer);
+      const timer =
+        timeout && setTimeout(() => this.takePending(id)?.reject(timeout.error(method)), timeout.ms);
+      this.pending.set(id, { resolve, reject, timer });
+    });
+  }
+
+  /** Calls a method without a response. An error in its handler is an uncaught exception in the other thread. */
+  notify<Name extends keyof Remote & string>(
+    method: Name,
+    args: Parameters<Remote[Name]>,
+    transfer?: readonly Transferable[],
+  ): void {
+    this.post({ kind: "request", id: undefined, method, args }, transfer);
+  }
+
+  /** Rejects all pending and future calls. Notifications still work, so the other thread can be told to close. */
+  abort(reason: Error): void {
+    this.abortReason ??= reason;
+    for (const id of this.pending.keys()) this.takePending(id)?.reject(reason);
+  }
+
+  private serve({ id, method, args }: Request<Local>): void {
+    const { handlers } = this.options;
+    if (id === undefined) {
+      Reflect.apply(handlers[method], handlers, args);
+      return;
+    }
+    try {
+      const result: unknown = Reflect.apply(handlers[method], handlers, args);
+      if (result instanceof Promise)
+        result.then((value) => this.respond(id, value)).catch((error) => this.respondWithError(id, error));
+      else this.respond(id, result);
+    } catch (error) {
+      this.respondWithError(id, error);
+    }
+  }
+
+  private respond(id: number, result: unknown): void {
+    if (result instanceof Transfer) this.post({ kind: "result", id, value: result.value }, result.buffers);
+    else this.post({ kind: "result", id, value: result });
+  }
+
+  private respondWithError(id: number, error: unknown): void {
+    this.options.onHandlerError?.(error);
+    this.post({ kind: "error", id, error: serializeError(error, this.options.origin) });
+  }
+
+  private post(message: Request<Remote> | Response, transfer?: readonly Transferable[]): void {
+    this.port.postMessage(message, transfer);
+  }
+
+  /** Returns undefined if the call has timed out or was aborted. */
+  private takePending(id: number): PendingCall | undefined {
+    const call = this.pending.get(id);
+    this.pending.delete(id);
+    clearTimeout(call?.timer);
+    return call;
+  }
+}
+
+/** Starts a worker thread that does not inherit the Node.js flags of this process. */
+export function startWorker(
+  url: URL,
+  name: string,
+  workerData: unknown,
+  transferList: Transferable[] = [],
+): Worker {
+  return new Worker(url, { name, workerData, transferList, execArgv: [] });
+}
+
+/** Reports an uncaught exception in a worker, and its exit. The listener must ignore an exit that it requested. */
+export function onWorkerFailure(
+  worker: Worker,
+  { code, at }: ErrorOrigin,
+  listener: (error: NodeError) => void,
+): void {
+  worker.on("error", (cause) => listener(new NodeError(code, { at, cause })));
+  worker.on("exit", (exitCode) =>
+    listener(new NodeError(code, { at, what: `the thread exited with code ${exitCode}` })),
+  );
+}
+
+/** Inside a worker, the port to the thread that started it. */
+export function workerPort(): NonNullable<typeof parentPort> {
+  return must(parentPort ?? undefined, "the parent port of a worker thread");
+}
