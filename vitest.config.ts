@@ -31,7 +31,7 @@ export default defineConfig({
     passWithNoTests: true,
     // A focused test would leave the others out and pass.
     allowOnly: false,
-    reporters: ["default", "./scripts/closing-line-reporter.ts"],
+    reporters: ["default", "./scripts/summary-reporter.ts"],
     projects: [
       // Long enough for a machine that has much else to do: a limit is there for what hangs.
       project("unit", ["packages/*/test/**/*.test.ts", "test/gates/**/*.test.ts"], {

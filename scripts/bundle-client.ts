@@ -7,16 +7,15 @@ const ENTRY = join(import.meta.dirname, "../packages/client/src/index.ts");
 export interface Bundle {
   readonly code: string;
   readonly bytes: number;
-  /** As a server sends it. */
   readonly gzipBytes: number;
 }
 
-/** The whole client as one file that browsers load: a module, or a script that sets `touchmark`. */
+/** Bundles the client for browsers, as an ES module or as a script that sets the global `touchmark`. */
 export async function bundleClient(format: "esm" | "iife"): Promise<Bundle> {
   const build = await rolldown({
     input: ENTRY,
     platform: "browser",
-    // What isn't found, such as a module of Node, is an error and no warning.
+    // Treat warnings as errors. An unresolved import, such as a Node module, is only a warning by default.
     onLog: (_, log) => {
       throw new Error(log.message);
     },

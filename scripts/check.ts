@@ -3,9 +3,9 @@ import { join } from "node:path";
 
 const HELP = `Usage: pnpm check
 
-Runs every static gate, also after one has failed: types, format and lint, unused code and
-dependencies, and the project's own rules (pnpm tidy). Exits with 1 if any gate fails.
-pnpm format mends what can be mended by itself.
+Runs all static checks: types, formatting and lint, unused code and dependencies, and the
+project rules (pnpm tidy). Exits with 1 if any check fails.
+Run pnpm format to apply automatic fixes.
 `;
 
 const ROOT = join(import.meta.dirname, "..");
@@ -17,7 +17,7 @@ interface Gate {
   readonly args: readonly string[];
 }
 
-/** Biome writes colours into pipes too, unless it is told not to. */
+/** Biome writes colour codes to pipes unless they are turned off. */
 const BIOME_COLORS = process.stdout.isTTY ? [] : ["--colors=off"];
 
 const GATES: readonly Gate[] = [
@@ -30,7 +30,7 @@ const GATES: readonly Gate[] = [
 function passes({ name, command, args }: Gate): boolean {
   console.log(`=== ${name}`);
   const startedAt = performance.now();
-  // Findings are what this command prints, whichever stream a gate writes them to.
+  // Send each tool's stderr to stdout, so that all findings appear in one stream.
   const run = spawnSync(command, args, { cwd: ROOT, stdio: ["ignore", 1, 1] });
   if (run.error !== undefined) throw run.error;
   const seconds = (performance.now() - startedAt) / 1_000;

@@ -5,8 +5,8 @@ import { bundleClient } from "./bundle-client.ts";
 
 const HELP = `Usage: pnpm package
 
-Makes of every package what can be published: JavaScript and types in out/packages/NAME, and beside it the
-archive that npm installs; and of the client one file for browsers. All archives together, in any empty folder:
+Builds each package as JavaScript with type declarations in out/packages/NAME, packs it as an
+npm archive, and bundles the client for browsers. To install the archives in an empty directory:
 
   npm install PATH/out/packages/*.tgz
   npx touchmark --help
@@ -15,17 +15,17 @@ archive that npm installs; and of the client one file for browsers. All archives
 const ROOT = join(import.meta.dirname, "..");
 const OUT = join(ROOT, "out/packages");
 const SCOPE = "@touchmark/";
-/** In the order in which they import one another. */
+/** In dependency order. */
 const PACKAGES = ["core", "consensus", "simulator", "state", "client", "node", "cli"] as const;
 type Package = (typeof PACKAGES)[number];
 
-/** The programs of a package, by name. */
-const PROGRAMS: Readonly<Partial<Record<Package, Readonly<Record<string, string>>>>> = {
+/** The `bin` entries of each package. */
+const BINARIES: Readonly<Partial<Record<Package, Readonly<Record<string, string>>>>> = {
   cli: { touchmark: "./src/main.js" },
   node: { "touchmark-node": "./src/main.js" },
 };
-/** What a package runs and never imports: its manifest here doesn't name it, and who installs it needs it. */
-const RUNS: Readonly<Partial<Record<Package, Package>>> = { cli: "node" };
+/** Packages that are spawned rather than imported. Only the published manifest lists them as dependencies. */
+const SPAWNS: Readonly<Partial<Record<Package, Package>>> = { cli: "node" };
 
 interface Manifest {
   readonly version: string;
@@ -40,7 +40,7 @@ function run(program: string, args: readonly string[], cwd: string): void {
   if (status !== 0) throw new Error(`${program} ${args.join(" ")}:\n${stdout}${stderr}`, { cause: error });
 }
 
-/** The compiler writes `./name.js` into imports; files that are started as workers are named in URLs. */
+/** The compiler rewrites extensions in JavaScript imports, but not in worker URLs or declaration files. */
 function withEmittedNames(text: string): string {
   return text
     .replaceAll(/(new URL\("\.\/[\w-]+)\.ts(", import\.meta\.url\))/g, "$1.js$2")
@@ -67,9 +67,9 @@ function emit(name: Package, part: string): void {
 
 function publishedManifest(name: Package, manifest: Manifest): Readonly<Record<string, unknown>> {
   const { private: _, devDependencies: __, exports, dependencies = {}, version, ...rest } = manifest;
-  const runs = RUNS[name];
-  const all = { ...dependencies, ...(runs === undefined ? {} : { [SCOPE + runs]: version }) };
-  const programs = PROGRAMS[name];
+  const spawned = SPAWNS[name];
+  const all = { ...dependencies, ...(spawned === undefined ? {} : { [SCOPE + spawned]: version }) };
+  const binaries = BINARIES[name];
   return {
     ...rest,
     version,
@@ -80,15 +80,18 @@ function publishedManifest(name: Package, manifest: Manifest): Readonly<Record<s
         return [entry, { types: `${emitted}.d.ts`, default: `${emitted}.js` }];
       }),
     ),
-    ...(programs === undefined ? {} : { bin: programs }),
-    // All of one version: they are made together.
+    ...(binaries === undefined ? {} : { bin: binaries }),
+    // All workspace packages are released with the same version.
     dependencies: Object.fromEntries(
-      Object.entries(all).map(([of, range]) => [of, of.startsWith(SCOPE) ? version : range]),
+      Object.entries(all).map(([dependency, range]) => [
+        dependency,
+        dependency.startsWith(SCOPE) ? version : range,
+      ]),
     ),
   };
 }
 
-function make(name: Package): void {
+function buildPackage(name: Package): void {
   const from = join(ROOT, "packages", name);
   const to = join(OUT, name);
   const manifest: Manifest = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
@@ -108,17 +111,17 @@ async function main(args: readonly string[]): Promise<number> {
     return 0;
   }
   rmSync(OUT, { recursive: true, force: true });
-  // The types of each package are what the next one is compiled against.
+  // Each package compiles against the declaration files of its dependencies.
   run(join(ROOT, "node_modules/.bin/tsc"), ["-b"], ROOT);
   for (const name of PACKAGES) {
-    make(name);
+    buildPackage(name);
     console.log(`${SCOPE}${name}`);
   }
   const { code, bytes, gzipBytes } = await bundleClient("esm");
   writeFileSync(join(OUT, "touchmark-client.js"), code);
   const kib = (count: number) => `${Math.round(count / 1_024)} KiB`;
-  console.log(`touchmark-client.js, for browsers: ${kib(bytes)}, ${kib(gzipBytes)} as gzip`);
-  console.log(`all of it is in ${OUT}`);
+  console.log(`touchmark-client.js (browser bundle): ${kib(bytes)}, ${kib(gzipBytes)} gzipped`);
+  console.log(`Output directory: ${OUT}`);
   return 0;
 }
 

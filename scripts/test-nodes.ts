@@ -4,10 +4,9 @@ import { join } from "node:path";
 
 const HELP = `Usage: pnpm test:nodes [--binaries] [test arguments]
 
-Runs the whole suite on each Node that this project supports, and says on which it fails.
-With --binaries it runs nothing and prints the path of each Node, one a line.
-A Node that is not the running one is installed by npm into out/nodes/ on first use; delete that folder to
-get newer ones. Arguments go to pnpm test.
+Runs the tests on each supported Node version. Other arguments are passed to pnpm test.
+With --binaries, only prints the path of each Node binary.
+Missing versions are installed into out/nodes/. Delete that directory to update them.
 `;
 
 const ROOT = join(import.meta.dirname, "..");
@@ -17,10 +16,10 @@ interface Outcome {
   readonly version: string;
   readonly code: number;
   readonly seconds: number;
-  readonly closingLine: string;
+  readonly summary: string;
 }
 
-/** The binary of a major version: the running one, or the one that the npm package `node` carries. */
+/** Returns the Node binary for a major version, installing it from the npm package `node` if needed. */
 function nodeBinary(major: string): string {
   if (process.versions.node.split(".")[0] === major) return process.execPath;
   const prefix = join(ROOT, "out/nodes", major);
@@ -29,10 +28,11 @@ function nodeBinary(major: string): string {
     mkdirSync(prefix, { recursive: true });
     const flags = ["--no-audit", "--no-fund", "--loglevel=error"];
     const install = spawnSync("npm", ["install", "--prefix", prefix, ...flags, `node@${major}`], {
-      // What is printed here is paths.
+      // Keep stdout free for the paths that --binaries prints.
       stdio: ["ignore", 2, 2],
     });
-    if (install.status !== 0) throw new Error(`npm did not install node@${major}`, { cause: install.error });
+    if (install.status !== 0)
+      throw new Error(`npm could not install node@${major}`, { cause: install.error });
   }
   return binary;
 }
@@ -41,7 +41,7 @@ function versionOf(binary: string): string {
   return spawnSync(binary, ["--version"], { encoding: "utf8" }).stdout.trim();
 }
 
-/** Shows the run while it goes on, and keeps its last line. `scripts/test.ts` hands its own Node on. */
+/** Streams the output of the test run and keeps its last line. */
 function runSuite(binary: string, args: readonly string[]): Promise<Outcome> {
   const version = versionOf(binary);
   console.log(`\n=== Node ${version}`);
@@ -58,7 +58,7 @@ function runSuite(binary: string, args: readonly string[]): Promise<Outcome> {
     child.once("error", fail);
     child.once("close", (code) => {
       const seconds = (performance.now() - startedAt) / 1_000;
-      resolve({ version, code: code ?? 1, seconds, closingLine: tail.trimEnd().split("\n").at(-1) ?? "" });
+      resolve({ version, code: code ?? 1, seconds, summary: tail.trimEnd().split("\n").at(-1) ?? "" });
     });
   });
 }
@@ -75,11 +75,11 @@ async function main(args: readonly string[]): Promise<number> {
   const outcomes: Outcome[] = [];
   for (const binary of MAJORS.map(nodeBinary)) outcomes.push(await runSuite(binary, args));
 
-  console.log("\n=== Nodes");
-  for (const { version, code, seconds, closingLine } of outcomes) {
+  console.log("\n=== Summary");
+  for (const { version, code, seconds, summary } of outcomes) {
     const state = code === 0 ? "ok" : `exit ${code}`;
     console.log(
-      [version.padEnd(10), state.padEnd(8), `${seconds.toFixed(1)} s`.padStart(9), closingLine].join("  "),
+      [version.padEnd(10), state.padEnd(8), `${seconds.toFixed(1)} s`.padStart(9), summary].join("  "),
     );
   }
   return outcomes.every(({ code }) => code === 0) ? 0 : 1;

@@ -2,37 +2,27 @@ import { spawnSync } from "node:child_process";
 import { lstatSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { findAll } from "./tidy/all.ts";
-import { SIZES_PATH } from "./tidy/sizes.ts";
 import type { Tree, TreeFile } from "./tidy/tree.ts";
 
 const HELP = `Usage: pnpm tidy
 
-Looks for what no compiler or linter sees: imports and manifests against the package arrows, ways around
-the purity of pure packages, banned words (with what to write instead), files that grew too long, and
-rules of docs/spec that no code or test cites.
-The rules are in scripts/tidy/. Exits with 1 when it finds something.
+Checks the project rules that the compiler and the linter do not cover: dependencies between
+packages, import cycles between directories, purity, banned words, file length, and citations
+of spec rules. The rules are in scripts/tidy/. Exits with 1 if there are findings.
 `;
 
 const ROOT = join(import.meta.dirname, "..");
 
-/** The file in the last commit; undefined where it, or the commit, is not there. */
-function committedText(path: string): string | undefined {
-  const shown = spawnSync("git", ["show", `HEAD:${path}`], { cwd: ROOT, encoding: "utf8" });
-  if (shown.error !== undefined) throw shown.error;
-  return shown.status === 0 ? shown.stdout : undefined;
-}
-
-/** A link is not followed: what it leads to would be read under a name that is not its own. */
+/** Does not follow symbolic links, which would check a file under the wrong path. */
 function loadFile(path: string): readonly TreeFile[] {
   const at = join(ROOT, path);
   const found = lstatSync(at, { throwIfNoEntry: false });
   if (found === undefined) return [];
   if (found.isSymbolicLink()) return [{ path, text: readlinkSync(at), isLink: true }];
-  const committed = path === SIZES_PATH ? committedText(path) : undefined;
-  return [{ path, text: readFileSync(at, "utf8"), committed }];
+  return [{ path, text: readFileSync(at, "utf8") }];
 }
 
-/** What git tracks, or would with the next `git add`: text only. */
+/** Loads all text files that git tracks or does not ignore. */
 function loadTree(): Tree {
   const listed = spawnSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], {
     cwd: ROOT,

@@ -1,19 +1,28 @@
-import { findArrows } from "./arrows.ts";
-import { findManifests } from "./manifests.ts";
-import { findPurity } from "./purity.ts";
-import { findSizes } from "./sizes.ts";
-import { findSpecRules } from "./spec-rules.ts";
+import { checkCycles } from "./cycles.ts";
+import { checkImports } from "./imports.ts";
+import { checkManifests } from "./manifests.ts";
+import { checkPurity } from "./purity.ts";
+import { checkSizes } from "./sizes.ts";
+import { checkSpecRules } from "./spec-rules.ts";
 import type { Finding, Rule, Tree } from "./tree.ts";
-import { findWords } from "./words.ts";
+import { checkWords } from "./words.ts";
 
-const RULES: readonly Rule[] = [findArrows, findManifests, findPurity, findWords, findSizes, findSpecRules];
+const RULES: readonly Rule[] = [
+  checkImports,
+  checkCycles,
+  checkManifests,
+  checkPurity,
+  checkWords,
+  checkSizes,
+  checkSpecRules,
+];
 
-/** Every finding of every rule, by path and line. */
+/** Runs every rule and returns the findings sorted by path and line. */
 export function findAll(tree: Tree): readonly Finding[] {
   return RULES.flatMap((rule) => rule(tree)).sort((a, b) => comparePaths(a.path, b.path) || a.line - b.line);
 }
 
-/** By code unit, so that every machine prints the same order. */
+/** Compares by code unit, so that the order does not depend on the locale. */
 function comparePaths(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;

@@ -1,18 +1,23 @@
-import { ARROWS } from "./arrows.ts";
+import { ALLOWED_IMPORTS } from "./imports.ts";
 import { type Finding, linesOf, type Tree, type TreeFile } from "./tree.ts";
 
 /**
- * What a manifest lets a package import: the arrows hold there too, under the packages' own names. An
- * alias, a folder, or a table of `imports` would be a way around them that no import shows.
+ * Checks that package manifests follow the allowed dependencies. Aliases, linked directories and subpath
+ * imports are rejected, because they would bypass the import check.
  */
 const MANIFEST = /(?:^|\/)package\.json$/;
-const TABLES = ["dependencies", "devDependencies", "optionalDependencies", "peerDependencies"] as const;
-/** Of the registry; anything else than a version could be a package of ours by another name. */
+const DEPENDENCY_FIELDS = [
+  "dependencies",
+  "devDependencies",
+  "optionalDependencies",
+  "peerDependencies",
+] as const;
+/** A registry version. Any other specifier could point to a workspace package under another name. */
 const VERSION = /^[~^]?\d[\w.+-]*$/;
-const OURS = "@touchmark/";
+const SCOPE = "@touchmark/";
 
-interface Fault {
-  /** The text by which the line is found. */
+interface Problem {
+  /** Text that locates the line in the manifest. */
   readonly at: string;
   readonly message: string;
 }
@@ -21,43 +26,48 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The name in ARROWS of what a manifest describes; undefined where none should be. */
-function describedBy(path: string): string | undefined {
+/** The manifest's key in ALLOWED_IMPORTS, or undefined if a manifest is not expected at this path. */
+function packageOf(path: string): string | undefined {
   if (path === "package.json") return "scripts";
   return /^(?:packages\/)?([^/]+)\/package\.json$/.exec(path)?.[1];
 }
 
-function judgeDependency(from: string, name: string, version: unknown): string | undefined {
+function checkDependency(from: string, name: string, version: unknown): string | undefined {
   const text = String(version);
-  if (!name.startsWith(OURS)) return VERSION.test(text) ? undefined : `${name}: write a version, not ${text}`;
-  if (text !== "workspace:*") return `${name} is of this workspace: write workspace:*`;
-  const target = name.slice(OURS.length);
-  const may = ARROWS.get(from) ?? [];
-  return may.includes(target) ? undefined : `${from} must not depend on ${target}`;
+  if (!name.startsWith(SCOPE))
+    return VERSION.test(text) ? undefined : `${name}: expected a version number, got ${text}`;
+  if (text !== "workspace:*") return `${name} is a workspace package: use workspace:*`;
+  const target = name.slice(SCOPE.length);
+  const targets = ALLOWED_IMPORTS.get(from) ?? [];
+  return targets.includes(target) ? undefined : `${from} must not depend on ${target}`;
 }
 
-function judgeManifest(path: string, manifest: Readonly<Record<string, unknown>>): readonly Fault[] {
-  const from = describedBy(path);
-  if (from === undefined) return [{ at: "{", message: "a package has one manifest, at its top" }];
-  const faults: Fault[] = [];
-  const isNamed = path === "package.json" || manifest["name"] === OURS + from;
-  if (!isNamed) faults.push({ at: '"name"', message: `its name is ${OURS}${from}, as its folder's` });
-  if ("imports" in manifest) faults.push({ at: '"imports"', message: "imports hide what is imported" });
-  for (const table of TABLES) {
+function checkManifest(path: string, manifest: Readonly<Record<string, unknown>>): readonly Problem[] {
+  const from = packageOf(path);
+  if (from === undefined) return [{ at: "{", message: "a package has one manifest, in its root directory" }];
+  const problems: Problem[] = [];
+  const isNamed = path === "package.json" || manifest["name"] === SCOPE + from;
+  if (!isNamed)
+    problems.push({ at: '"name"', message: `the name must be ${SCOPE}${from}, to match the directory` });
+  if ("imports" in manifest)
+    problems.push({ at: '"imports"', message: "subpath imports are not allowed: use package names" });
+  for (const table of DEPENDENCY_FIELDS) {
     const dependencies = manifest[table];
     for (const [name, version] of isRecord(dependencies) ? Object.entries(dependencies) : []) {
-      const message = judgeDependency(from, name, version);
-      if (message !== undefined) faults.push({ at: `"${name}"`, message });
+      const message = checkDependency(from, name, version);
+      if (message !== undefined) problems.push({ at: `"${name}"`, message });
     }
   }
-  return faults;
+  return problems;
 }
 
-function findInFile({ path, text }: TreeFile): readonly Finding[] {
+function checkFile({ path, text }: TreeFile): readonly Finding[] {
   const manifest: unknown = JSON.parse(text);
-  const faults = isRecord(manifest) ? judgeManifest(path, manifest) : [{ at: "", message: "is no object" }];
+  const problems = isRecord(manifest)
+    ? checkManifest(path, manifest)
+    : [{ at: "", message: "the manifest must be a JSON object" }];
   const lines = linesOf(text);
-  return faults.map(({ at, message }) => {
+  return problems.map(({ at, message }) => {
     const line =
       Math.max(
         0,
@@ -67,6 +77,6 @@ function findInFile({ path, text }: TreeFile): readonly Finding[] {
   });
 }
 
-export function findManifests(tree: Tree): readonly Finding[] {
-  return tree.filter((file) => MANIFEST.test(file.path)).flatMap(findInFile);
+export function checkManifests(tree: Tree): readonly Finding[] {
+  return tree.filter((file) => MANIFEST.test(file.path)).flatMap(checkFile);
 }

@@ -10,8 +10,8 @@ import {
 } from "./tree.ts";
 
 /**
- * A rule of docs/spec that is marked built stands in a comment of what a package ships, and in the name of
- * a test; nothing cites a rule that the spec doesn't have. A rule starts a line: `**ZZ-3 Canonical integers.** [built] …` or `[planned]`.
+ * Checks that every rule in docs/spec is cited in a source comment and in a test name, and that every cited
+ * rule exists. A rule starts a line: `**ZZ-3 Canonical integers.** …`.
  */
 interface Located {
   readonly path: string;
@@ -22,14 +22,9 @@ interface Citation extends Located {
   readonly id: string;
 }
 
-interface SpecRule extends Citation {
-  readonly isBuilt: boolean;
-}
-
 const RULE_START = /^\*\*([A-Z]{1,2}-\d+[a-z]?)\b/;
-const RULE_STATE = /^\*\*[^*]+\*\* \[(built|planned)\]/;
 const CITATION = /(?<![\w-])[A-Z]{1,2}-\d+[a-z]?(?!\w)/g;
-/** Curves are named like rules, and agreement's family is P. */
+/** Elliptic curve names look like ids of the rule family P. */
 const NOT_RULES: ReadonlySet<string> = new Set(["P-256", "P-384", "P-521"]);
 
 function isSpec(path: string): boolean {
@@ -40,27 +35,20 @@ function findingAt({ path, line }: Located, message: string): Finding {
   return { path, line, rule: "spec", message };
 }
 
-function rulesOf({ path, text }: TreeFile): { rules: readonly SpecRule[]; malformed: readonly Finding[] } {
-  const rules: SpecRule[] = [];
-  const malformed: Finding[] = [];
-  for (const [index, content] of linesOf(text).entries()) {
+function rulesOf({ path, text }: TreeFile): readonly Citation[] {
+  return linesOf(text).flatMap((content, index) => {
     const id = RULE_START.exec(content)?.[1];
-    if (id === undefined) continue;
-    const line = index + 1;
-    const state = RULE_STATE.exec(content)?.[1];
-    if (state !== undefined) rules.push({ id, isBuilt: state === "built", path, line });
-    else malformed.push(findingAt({ path, line }, `${id} lacks [built] or [planned] after its bold name`));
-  }
-  return { rules, malformed };
+    return id === undefined ? [] : [{ id, path, line: index + 1 }];
+  });
 }
 
-/** Where a rule can be named at all; elsewhere the same characters would be a subtraction. */
-function isWriting(token: Token): boolean {
+/** Outside comments and strings, a rule id would be a subtraction. */
+function isCommentOrString(token: Token): boolean {
   return token.kind === "comment" || token.kind === "text";
 }
 
 function citationsIn(path: string, tokens: readonly Token[]): readonly Citation[] {
-  return tokens.filter(isWriting).flatMap((token) =>
+  return tokens.filter(isCommentOrString).flatMap((token) =>
     [...token.value.matchAll(CITATION)].map((match) => {
       const linesBefore = token.value.slice(0, match.index).split("\n").length - 1;
       return { id: match[0], path, line: token.line + linesBefore };
@@ -73,7 +61,7 @@ const OPENING: ReadonlyMap<string, string> = new Map([
   ["<", ">"],
 ]);
 
-/** The index behind the brackets that open here; this index where none do. */
+/** Returns the index after the bracket pair that opens at `start`, or `start` if none opens there. */
 function skipBrackets(code: readonly Token[], start: number): number {
   const opening = code[start]?.value ?? "";
   const closing = OPENING.get(opening);
@@ -88,18 +76,18 @@ function skipBrackets(code: readonly Token[], start: number): number {
   return code.length;
 }
 
-/** The bracket in front of the arguments of `test(…)`, `test.each<T>(…)(…)`, `describe.skipIf(…)(…)`. */
+/** Returns the index of the bracket that opens the arguments of `test(…)` or `test.each<T>(…)(…)`. */
 function argumentsOf(code: readonly Token[], word: number): number {
   let at = word + 1;
   while (code[at]?.value === ".") at += 2;
   at = code[at]?.value === "<" ? skipBrackets(code, at) : at;
-  const behind = skipBrackets(code, at);
-  return code[behind]?.value === "(" ? behind : at;
+  const after = skipBrackets(code, at);
+  return code[after]?.value === "(" ? after : at;
 }
 
 const TEST_WORDS: ReadonlySet<string> = new Set(["test", "it", "describe"]);
 
-/** The names that tests have: the text that is a call's first argument, all parts of it if it is a template. */
+/** Returns the string tokens in the first argument of each test call. */
 function testNamesOf(code: readonly Token[]): readonly Token[] {
   return code.flatMap((token, index) => {
     const isTestWord = token.kind === "word" && TEST_WORDS.has(token.value) && code[index - 1]?.value !== ".";
@@ -111,12 +99,12 @@ function testNamesOf(code: readonly Token[]): readonly Token[] {
   });
 }
 
-function findRepeated(rules: readonly SpecRule[]): readonly Finding[] {
-  const first = new Map<string, SpecRule>();
+function findDuplicates(rules: readonly Citation[]): readonly Finding[] {
+  const first = new Map<string, Citation>();
   return rules.flatMap((rule) => {
     const earlier = first.get(rule.id);
     if (earlier !== undefined) {
-      return [findingAt(rule, `${rule.id} is already a rule at ${earlier.path}:${earlier.line}`)];
+      return [findingAt(rule, `${rule.id} is already defined at ${earlier.path}:${earlier.line}`)];
     }
     first.set(rule.id, rule);
     return [];
@@ -132,7 +120,7 @@ interface TokenFile {
   readonly tokens: readonly Token[];
 }
 
-/** A text of the program is no citation: nobody reads it beside the code that keeps the rule. */
+/** Only comments count as citations in source code. Strings do not. */
 function codeCitationsOf({ path, tokens }: TokenFile): readonly Citation[] {
   if (!isPackageSource(path)) return [];
   return citationsIn(
@@ -146,9 +134,8 @@ function testCitationsOf({ path, tokens }: TokenFile): readonly Citation[] {
   return citationsIn(path, testNamesOf(tokens.filter((token) => token.kind !== "comment")));
 }
 
-export function findSpecRules(tree: Tree): readonly Finding[] {
-  const specs = tree.filter((file) => isSpec(file.path)).map(rulesOf);
-  const rules = specs.flatMap((spec) => spec.rules);
+export function checkSpecRules(tree: Tree): readonly Finding[] {
+  const rules = tree.filter((file) => isSpec(file.path)).flatMap(rulesOf);
   const ids = new Set(rules.map((rule) => rule.id));
   const families = new Set(rules.map((rule) => familyOf(rule.id)));
 
@@ -159,17 +146,15 @@ export function findSpecRules(tree: Tree): readonly Finding[] {
   const inCode = new Set(files.flatMap(codeCitationsOf).map((found) => found.id));
   const inTests = new Set(files.flatMap(testCitationsOf).map((found) => found.id));
 
-  const built = rules.filter((rule) => rule.isBuilt);
-  const uncoded = built.filter((rule) => !inCode.has(rule.id));
-  const untested = built.filter((rule) => !inTests.has(rule.id));
+  const uncoded = rules.filter((rule) => !inCode.has(rule.id));
+  const untested = rules.filter((rule) => !inTests.has(rule.id));
   const unknown = citations.filter(
     ({ id }) => families.has(familyOf(id)) && !ids.has(id) && !NOT_RULES.has(id),
   );
   return [
-    ...specs.flatMap((spec) => spec.malformed),
-    ...findRepeated(rules),
-    ...uncoded.map((rule) => findingAt(rule, `${rule.id} is marked built, and no comment in code cites it`)),
-    ...untested.map((rule) => findingAt(rule, `${rule.id} is marked built, and no test's name cites it`)),
-    ...unknown.map((found) => findingAt(found, `${found.id} is no rule of docs/spec`)),
+    ...findDuplicates(rules),
+    ...uncoded.map((rule) => findingAt(rule, `${rule.id} is not cited in any source comment`)),
+    ...untested.map((rule) => findingAt(rule, `${rule.id} is not cited in any test name`)),
+    ...unknown.map((found) => findingAt(found, `${found.id} is not defined in docs/spec`)),
   ];
 }

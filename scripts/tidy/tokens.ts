@@ -2,16 +2,16 @@ import { SyntaxKind } from "typescript/unstable/ast";
 import { createScanner, type Scanner } from "typescript/unstable/ast/scanner";
 
 /**
- * TypeScript as the compiler's own scanner cuts it. A scanner alone can't tell a division from a regular
- * expression, nor the end of a template's hole from a closing brace; a parser tells it which, and here
- * the token before and a stack of open brackets do. Where they can't, the slash is `unclear`, which is a
- * finding: a scanner that guessed wrongly would take the code behind it for text.
+ * Tokenizes TypeScript with the compiler's scanner. Without a parser, the scanner cannot distinguish division
+ * from a regular expression, or the end of a template expression from a closing brace. This file decides from
+ * the previous token and a stack of open brackets. A slash that is still ambiguous becomes an `unclear` token
+ * and is reported, because a wrong guess would hide the code after it.
  */
 export interface Token {
   readonly kind: "word" | "text" | "comment" | "mark" | "unclear";
-  /** A string's content without its quotes; anything else as it stands. */
+  /** The source text. For a string, its value without the quotes. */
   readonly value: string;
-  /** From 1. */
+  /** Starts at 1. */
   readonly line: number;
 }
 
@@ -31,7 +31,7 @@ const SPACE: ReadonlySet<SyntaxKind> = new Set([
   SyntaxKind.NewLineTrivia,
   SyntaxKind.ConflictMarkerTrivia,
 ]);
-/** After one of these, as after a name, a slash divides. */
+/** A slash after one of these tokens is a division. */
 const VALUE_ENDS: ReadonlySet<SyntaxKind> = new Set([
   SyntaxKind.NumericLiteral,
   SyntaxKind.BigIntLiteral,
@@ -45,24 +45,24 @@ const VALUE_ENDS: ReadonlySet<SyntaxKind> = new Set([
   SyntaxKind.PlusPlusToken,
   SyntaxKind.MinusMinusToken,
 ]);
-/** What stands in brackets behind one of these is no value: a statement follows. */
-const HEADS: ReadonlySet<string> = new Set(["if", "while", "for", "with"]);
-/** Words that are names in one place, and in another stand before a value. */
-const NAMES_OR_NOT: ReadonlySet<string> = new Set(["of", "await", "yield"]);
+/** A statement follows the parentheses after these keywords, so a slash there starts a regular expression. */
+const STATEMENT_KEYWORDS: ReadonlySet<string> = new Set(["if", "while", "for", "with"]);
+/** Contextual keywords: each can be an identifier or can precede a value. */
+const CONTEXTUAL_KEYWORDS: ReadonlySet<string> = new Set(["of", "await", "yield"]);
 
-/** What a slash means where it could stand next. */
+/** How a slash would be read if it were the next token. */
 type Slash = "divides" | "begins" | "unclear";
 
-class Cutter {
+class Tokenizer {
   readonly tokens: Token[] = [];
   readonly #scanner: Scanner;
   readonly #braces: ("block" | "hole")[] = [];
-  /** For each open bracket, what a slash behind its end means. */
+  /** For each open parenthesis, how to read a slash after the matching closing one. */
   readonly #brackets: Slash[] = [];
   #slash: Slash = "begins";
-  /** The last two tokens that are no comments. */
-  #before: Token | undefined;
-  #beforeThat: Token | undefined;
+  /** The previous two tokens, ignoring comments. */
+  #previous: Token | undefined;
+  #secondPrevious: Token | undefined;
   #line = 1;
 
   constructor(text: string) {
@@ -70,7 +70,7 @@ class Cutter {
   }
 
   run(): readonly Token[] {
-    for (let kind = this.#scan(); kind !== SyntaxKind.EndOfFile; kind = this.#scan()) this.#take(kind);
+    for (let kind = this.#scan(); kind !== SyntaxKind.EndOfFile; kind = this.#scan()) this.#consume(kind);
     return this.tokens;
   }
 
@@ -78,11 +78,11 @@ class Cutter {
     const token = { kind, value, line: this.#line };
     this.tokens.push(token);
     if (kind === "comment") return;
-    this.#beforeThat = this.#before;
-    this.#before = token;
+    this.#secondPrevious = this.#previous;
+    this.#previous = token;
   }
 
-  /** One token, with slashes resolved by what came before and braces by the templates that are open. */
+  /** Scans one token, resolving slashes and template braces. */
   #scan(): SyntaxKind {
     const scanner = this.#scanner;
     const kind = scanner.scan();
@@ -100,14 +100,14 @@ class Cutter {
     return kind;
   }
 
-  #take(kind: SyntaxKind): void {
+  #consume(kind: SyntaxKind): void {
     const scanner = this.#scanner;
     const source = scanner.getTokenText();
     if (COMMENTS.has(kind)) this.#add("comment", source);
     else if (!SPACE.has(kind)) {
       const isWord = scanner.isIdentifier() || scanner.isReservedWord();
-      this.#slash = this.#slashBehind(kind, isWord);
-      // A word may be spelled with escapes, and is the same word.
+      this.#slash = this.#slashAfter(kind, isWord);
+      // Use the token value, because an identifier can contain Unicode escapes.
       if (STRINGS.has(kind)) this.#add("text", scanner.getTokenValue());
       else if (isWord) this.#add("word", scanner.getTokenValue());
       else this.#add("mark", source);
@@ -115,34 +115,34 @@ class Cutter {
     this.#line += source.split("\n").length - 1;
   }
 
-  #slashBehind(kind: SyntaxKind, isWord: boolean): Slash {
+  #slashAfter(kind: SyntaxKind, isWord: boolean): Slash {
     if (kind === SyntaxKind.OpenParenToken) {
-      this.#brackets.push(this.#slashBehindBrackets());
+      this.#brackets.push(this.#slashAfterParentheses());
       return "begins";
     }
     if (kind === SyntaxKind.CloseParenToken) return this.#brackets.pop() ?? "unclear";
-    // Behind a block begins a statement, and behind an object a slash divides.
+    // A slash starts a regular expression after a block, but is a division after an object literal.
     if (kind === SyntaxKind.CloseBraceToken) return "unclear";
     if (!isWord) return VALUE_ENDS.has(kind) ? "divides" : "begins";
-    if (isMember(this.#before)) return "divides";
-    if (NAMES_OR_NOT.has(this.#scanner.getTokenValue())) return "unclear";
+    if (isMember(this.#previous)) return "divides";
+    if (CONTEXTUAL_KEYWORDS.has(this.#scanner.getTokenValue())) return "unclear";
     return this.#scanner.isIdentifier() || VALUE_ENDS.has(kind) ? "divides" : "begins";
   }
 
-  #slashBehindBrackets(): Slash {
-    const head = this.#before;
-    if (head?.kind !== "word" || isMember(this.#beforeThat)) return "divides";
+  #slashAfterParentheses(): Slash {
+    const head = this.#previous;
+    if (head?.kind !== "word" || isMember(this.#secondPrevious)) return "divides";
     // `for await (…)` or `await (…)`.
     if (head.value === "await") return "unclear";
-    return HEADS.has(head.value) ? "begins" : "divides";
+    return STATEMENT_KEYWORDS.has(head.value) ? "begins" : "divides";
   }
 }
 
-/** Whether what follows this token is a property's name. */
+/** Whether the token after this one is a property name. */
 function isMember(before: Token | undefined): boolean {
   return before?.kind === "mark" && (before.value === "." || before.value === "?.");
 }
 
 export function tokensOf(text: string): readonly Token[] {
-  return new Cutter(text).run();
+  return new Tokenizer(text).run();
 }

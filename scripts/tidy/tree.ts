@@ -1,15 +1,12 @@
 /**
- * What every rule of tidy sees: the tracked files as text. Rules are pure functions of it, so that a test
- * can hand them a tree with a planted fault.
+ * A tracked file. Rules are pure functions of the list of files, so tests can run them on in-memory fixtures.
  */
 export interface TreeFile {
-  /** From the root of the repository, with `/`. */
+  /** Relative to the repository root, with `/` as the separator. */
   readonly path: string;
   readonly text: string;
-  /** A symbolic link; its text is where it leads. */
+  /** True for a symbolic link. `text` is then the link target. */
   readonly isLink?: boolean;
-  /** The text in the last commit, of the few files that must not change freely; undefined if it is not there. */
-  readonly committed?: string | undefined;
 }
 
 export type Tree = readonly TreeFile[];
@@ -31,17 +28,17 @@ export function isJavaScript(path: string): boolean {
   return /\.[cm]?jsx?$/.test(path);
 }
 
-/** A comment that the compiler obeys. */
+/** Whether the comment is a triple-slash compiler directive. */
 export function isDirective(comment: string): boolean {
   return /^\/\/\/\s*</.test(comment);
 }
 
-/** Tests, with what only they use: fixtures, oracles, vectors. */
+/** Whether the file is a test or a test helper. */
 export function isTest(path: string): boolean {
   return /^(?:test|packages\/[^/]+\/test)\//.test(path);
 }
 
-/** What a package ships. */
+/** Whether the file is part of a published package. */
 export function isPackageSource(path: string): boolean {
   return /^packages\/[^/]+\/(?:src|native)\//.test(path);
 }

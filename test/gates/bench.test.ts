@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { registry } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { directoryOf, ROOT } from "./planted.ts";
+import { ROOT, writeFixture } from "./fixtures.ts";
 
 const MAIN = join(ROOT, "bench/main.ts");
 
@@ -132,7 +132,7 @@ describe("the bench runs, whatever its timings", () => {
   });
 
   test("W-29 nothing is measured where native code answers wrongly", () => {
-    const directory = directoryOf({
+    const directory = writeFixture({
       "wrong-hash.mjs": [
         'import { createRequire } from "node:module";',
         `const sodium = createRequire(${JSON.stringify(MAIN)})("sodium-native");`,
@@ -152,7 +152,7 @@ describe("the bench runs, whatever its timings", () => {
   test("two runs are compared by their ratios, whatever the machine did, and a page shows one of them", () => {
     const line = (ratio: number, settings = "full", cpu = "two cores") =>
       JSON.stringify({ bench: "a.rate", unit: "tx/s", value: 1, floor: 1, ratio, settings, cpu });
-    const directory = directoryOf({
+    const directory = writeFixture({
       before: `${line(0.5)}\n`,
       after: `${line(0.25)}\n`,
       zero: `${line(0)}\n`,
@@ -181,7 +181,7 @@ describe("the bench runs, whatever its timings", () => {
       JSON.stringify({ ...line, bench: "scale.validators", value: keys, ratio: 100 / keys }),
       JSON.stringify({ ...line, bench: "fairness.apart", unit: "%", value: share, ratio: share }),
     ];
-    const directory = directoryOf({
+    const directory = writeFixture({
       "before.json": lines(100, 0.1).join("\n"),
       "after.json": lines(40, 0.2).join("\n"),
     });
@@ -200,7 +200,7 @@ describe("the bench runs, whatever its timings", () => {
       { id: 4, callFrame: call("(idle)", "") },
     ];
     const profile = { nodes, samples: [2, 3, 4], timeDeltas: [100, 300, 5_000] };
-    const directory = directoryOf({ "a.cpuprofile": JSON.stringify(profile), "b.cpuprofile": "{}" });
+    const directory = writeFixture({ "a.cpuprofile": JSON.stringify(profile), "b.cpuprofile": "{}" });
     const file = (name: string) => join(directory, name);
     expect(bench("flame", file("a.cpuprofile"), file("a.svg")).code).toBe(0);
     const picture = readFileSync(file("a.svg"), "utf8");

@@ -1,16 +1,18 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { directoryOf, ROOT, runGate } from "./planted.ts";
+import { ROOT, runGate, writeFixture } from "./fixtures.ts";
 
 const PLUGINS = "scripts/biome";
 const CONFIG = ["biome.json", ...readdirSync(join(ROOT, PLUGINS)).map((name) => `${PLUGINS}/${name}`)];
 
-/** The real configuration beside planted files, one line of code each; gives a line per finding. */
+/**
+ * Lints fixture files, each with one expression, using the real configuration. Returns one line per finding.
+ */
 function lint(lines: Readonly<Record<string, string>>): readonly string[] {
   const config = CONFIG.map((path) => [path, readFileSync(join(ROOT, path), "utf8")]);
   const planted = Object.entries(lines).map(([path, line]) => [path, `export const planted = ${line};\n`]);
-  const directory = directoryOf(Object.fromEntries([...config, ...planted]));
+  const directory = writeFixture(Object.fromEntries([...config, ...planted]));
   const args = ["lint", "--reporter=github", "--colors=off", "--max-diagnostics=none"];
   const { stdout } = runGate("biome", args, directory);
   return stdout.split("\n").filter((line) => line.startsWith("::error"));
@@ -48,17 +50,20 @@ const IMPURE: readonly (readonly [text: string, finding: string])[] = [
   ["[2, 1].sort()", "Compare function missing"],
 ];
 
-describe("lint of pure packages", () => {
-  test.each(["core", "consensus", "state"])("%s depends on its arguments alone", (name) => {
-    const paths = IMPURE.map((_, index) => `packages/${name}/src/planted${index}.ts`);
-    const findings = lint(Object.fromEntries(IMPURE.map(([text], index) => [paths[index], text])));
-    for (const [index, [, message]] of IMPURE.entries()) {
-      const own = findings.filter((finding) => finding.includes(`${paths[index]},`));
-      expect(own, IMPURE[index]?.[0]).toContainEqual(expect.stringContaining(message));
-    }
-  });
+describe("lint rules for pure packages", () => {
+  test.each(["core", "consensus", "state"])(
+    "%s cannot use clocks, randomness or platform globals",
+    (name) => {
+      const paths = IMPURE.map((_, index) => `packages/${name}/src/planted${index}.ts`);
+      const findings = lint(Object.fromEntries(IMPURE.map(([text], index) => [paths[index], text])));
+      for (const [index, [, message]] of IMPURE.entries()) {
+        const own = findings.filter((finding) => finding.includes(`${paths[index]},`));
+        expect(own, IMPURE[index]?.[0]).toContainEqual(expect.stringContaining(message));
+      }
+    },
+  );
 
-  test("exact arithmetic passes, and the shell may read the clock", () => {
+  test("exact Math functions are allowed, and the node may read the clock", () => {
     const exact = "Math.max(1, Math.floor(2.5), Math.imul(3, 4), Math.clz32(5), Math.trunc(6), Math.abs(7))";
     expect(
       lint({ "packages/state/src/planted.ts": exact, "packages/node/src/planted.ts": "Date.now()" }),
@@ -66,7 +71,7 @@ describe("lint of pure packages", () => {
   });
 });
 
-describe("lint of everything", () => {
+describe("lint rules for all packages", () => {
   test.each([
     ["noExplicitAny", "[] satisfies any[]"],
     ["noNonNullAssertion", "[1][0]!"],

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { findPurity } from "../../scripts/tidy/purity.ts";
-import { messagesOf, treeOf } from "./planted.ts";
+import { checkPurity } from "../../scripts/tidy/purity.ts";
+import { messagesOf, treeOf } from "./fixtures.ts";
 
 function find(path: string, text: string): readonly string[] {
-  return messagesOf(findPurity(treeOf({ [path]: text })));
+  return messagesOf(checkPurity(treeOf({ [path]: text })));
 }
 
-describe("what would bring a machine into pure code", () => {
+describe("purity check", () => {
   test.each([
     ["declare const process: { pid: number };", "declare"],
     ["declare let Date: any;", "declare"],
@@ -18,10 +18,10 @@ describe("what would bring a machine into pure code", () => {
     ['declare module "node:fs" {}', "declare"],
     ["declare namespace process {}", "declare"],
     ["declare\n  const process: symbol;", "declare"],
-    ["const later = async () => 1;", "at once"],
-    ["async function later() {}", "at once"],
-    ["for await (const one of many) use(one);", "at once"],
-    ["await later;", "at once"],
+    ["const later = async () => 1;", "synchronous"],
+    ["async function later() {}", "synchronous"],
+    ["for await (const one of many) use(one);", "synchronous"],
+    ["await later;", "synchronous"],
     ["const root = 2 ** 0.5;", "powers"],
     ["value **= 2;", "powers"],
     ['a.localeCompare("b");', "localeCompare"],
@@ -34,7 +34,7 @@ describe("what would bring a machine into pure code", () => {
     ["Error.captureStackTrace(error);", "captureStackTrace"],
     ['(() => 1).constructor("return 1")();', "constructor"],
     ['(() => 1)["constructor"]("return 1")();', "constructor"],
-  ])("a finding: %s", (text, message) => {
+  ])("reports %s", (text, message) => {
     for (const name of ["core", "consensus", "state"]) {
       expect(find(`packages/${name}/src/a.ts`, `${text}\n`)).toEqual([expect.stringContaining(message)]);
     }
@@ -48,7 +48,7 @@ describe("what would bring a machine into pure code", () => {
     ["packages/core/src/a.ts", "class A { constructor(seed: number) { use(1n << 64n, 2 * 3); } }"],
     ["packages/node/src/a.ts", "await start(error.stack, 2 ** 0.5);"],
     ["packages/consensus/test/a.test.ts", "await start();"],
-  ])("nothing in %s: %s", (path, text) => {
+  ])("reports nothing in %s: %s", (path, text) => {
     expect(find(path, `${text}\n`)).toEqual([]);
   });
 });

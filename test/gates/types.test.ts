@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { directoryOf, type GateRun, ROOT, runGate } from "./planted.ts";
+import { type GateRun, ROOT, runGate, writeFixture } from "./fixtures.ts";
 
-/** What pure code has no types for: it belongs to Node or to the browser. */
-const ABSENT = [
+/** Node and browser APIs, which must not type-check in pure packages. */
+const PLATFORM_APIS = [
   "process.pid",
   "setTimeout(() => {}, 1)",
   'Buffer.from("a")',
@@ -16,12 +16,12 @@ const ABSENT = [
 function typeCheckAs(name: string, files: Readonly<Record<string, string>>): GateRun {
   const config = {
     extends: join(ROOT, "packages", name, "src/tsconfig.json"),
-    // The planted files stand elsewhere; that @types/node can be found makes their refusal the package's own.
+    // Make @types/node resolvable, so that only the package's own configuration can cause the errors.
     compilerOptions: { rootDir: ".", outDir: "out", typeRoots: [join(ROOT, "node_modules/@types")] },
     include: ["*.ts"],
     references: [],
   };
-  const directory = directoryOf({
+  const directory = writeFixture({
     ...files,
     "package.json": '{ "type": "module" }',
     "tsconfig.json": JSON.stringify(config),
@@ -30,14 +30,17 @@ function typeCheckAs(name: string, files: Readonly<Record<string, string>>): Gat
 }
 
 describe("types of pure packages", () => {
-  test.each(["core", "consensus", "state"])("%s has no Node and no browser", (name) => {
-    const planted = ABSENT.map((text, index) => [`planted${index}.ts`, `export const planted = ${text};\n`]);
+  test.each(["core", "consensus", "state"])("Node and browser globals do not type-check in %s", (name) => {
+    const planted = PLATFORM_APIS.map((text, index) => [
+      `planted${index}.ts`,
+      `export const planted = ${text};\n`,
+    ]);
     const { code, stdout } = typeCheckAs(name, Object.fromEntries(planted));
     expect(code).not.toBe(0);
     for (const [file] of planted) expect(stdout).toContain(`${file}(1,24): error`);
   });
 
-  test("what ECMAScript has type-checks", () => {
+  test("standard ECMAScript type-checks", () => {
     const text = "export const planted: Uint8Array = new Uint8Array(Math.max(1, 2));\n";
     expect(typeCheckAs("consensus", { "planted.ts": text })).toEqual({ code: 0, stdout: "", stderr: "" });
   });

@@ -1,17 +1,17 @@
 import type { Reporter, TestModule } from "vitest/node";
 
 /**
- * Ends the output with `N passed, N failed, N skipped`, alone on the last line, for whoever reads the run
- * with a program. It is written as the process exits, after all that the other reporters have to say.
+ * Prints `N passed, N failed, N skipped` as the last line, for CI systems to parse. The line is written on
+ * process exit, so that it follows the output of the other reporters.
  */
-export default class ClosingLineReporter implements Reporter {
+export default class SummaryReporter implements Reporter {
   private passed = 0;
   private failed = 0;
   private skipped = 0;
 
   onInit(): void {
     process.once("exit", () => {
-      // A run that ran nothing has shown nothing.
+      // A run without any test counts as a failure.
       if (this.passed + this.failed === 0 && !process.exitCode) process.exitCode = 1;
       process.stdout.write(`${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped\n`);
     });
@@ -20,7 +20,7 @@ export default class ClosingLineReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
     this.passed = 0;
     this.skipped = 0;
-    // An error outside of every test fails the run too, and must not read as "0 failed".
+    // An error outside any test fails the run, so the summary must not show "0 failed".
     this.failed = unhandledErrors.length;
     for (const module of modules) this.count(module);
   }
@@ -33,7 +33,7 @@ export default class ClosingLineReporter implements Reporter {
       else if (state === "failed") failedTests++;
       else this.skipped++;
     }
-    // A file that did not load, or whose hook threw, failed without a failed test.
+    // A file that fails to load, or whose hook throws, has no failed test of its own.
     this.failed += module.state() === "failed" ? Math.max(failedTests, 1) : failedTests;
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { findArrows } from "../../scripts/tidy/arrows.ts";
-import { messagesOf, treeOf } from "./planted.ts";
+import { checkImports } from "../../scripts/tidy/imports.ts";
+import { messagesOf, treeOf } from "./fixtures.ts";
 
 const MANIFESTS = {
   "packages/core/package.json": '{ "exports": { ".": "./src/index.ts", "./native": "./native/index.ts" } }',
@@ -12,10 +12,10 @@ const MANIFESTS = {
 };
 
 function find(path: string, text: string): readonly string[] {
-  return messagesOf(findArrows(treeOf({ ...MANIFESTS, [path]: text })));
+  return messagesOf(checkImports(treeOf({ ...MANIFESTS, [path]: text })));
 }
 
-describe("arrows between packages", () => {
+describe("imports between packages", () => {
   test.each([
     ["packages/consensus/src/a.ts", "@touchmark/core"],
     ["packages/state/src/a.ts", "@touchmark/core"],
@@ -33,7 +33,7 @@ describe("arrows between packages", () => {
     ["packages/consensus/test/a.test.ts", "node:fs"],
     ["bench/micro/a.ts", "@touchmark/core/native"],
     ["test/e2e/a.test.ts", "@touchmark/node"],
-    ["test/gates/a.test.ts", "../../scripts/tidy/arrows.ts"],
+    ["test/gates/a.test.ts", "../../scripts/tidy/imports.ts"],
   ])("%s may import %s", (path, specifier) => {
     expect(find(path, `import { a } from "${specifier}";\n`)).toEqual([]);
   });
@@ -55,15 +55,15 @@ describe("arrows between packages", () => {
     ["test/e2e/a.test.ts", "../../packages/core/src/index.ts", "leaves test"],
     ["scripts/a.ts", "../packages/core/src/index.ts", "leaves scripts"],
     ["scripts/a.ts", "@touchmark/state", "scripts must not import state: it may import core, consensus"],
-    ["packages/node/src/a.ts", "../test/oracle.ts", "what ships can't import test code"],
+    ["packages/node/src/a.ts", "../test/oracle.ts", "package source cannot import test code"],
     ["packages/node/src/a.ts", "../../../test/support/a.ts", "leaves packages/node"],
     ["packages/node/test/a.test.ts", "../../../test/e2e/a.ts", "leaves packages/node"],
-    ["packages/core/src/a.ts", "../native/index.ts", "can't import core/native"],
-    ["packages/core/src/a.ts", "node:fs", "core is pure: it can't import Node's node:fs"],
-    ["packages/state/src/a.ts", "crypto", "state is pure: it can't import Node's crypto"],
+    ["packages/core/src/a.ts", "../native/index.ts", "cannot import core/native"],
+    ["packages/core/src/a.ts", "node:fs", "core is pure and cannot import the Node module node:fs"],
+    ["packages/state/src/a.ts", "crypto", "state is pure and cannot import the Node module crypto"],
     ["packages/core/src/a.ts", "sodium-native", "belongs in core/native"],
     ["packages/core/src/a.ts", "@chainsafe/hashtree", "belongs in core/native"],
-    ["packages/new/src/a.ts", "@touchmark/core", "packages/new has no arrows"],
+    ["packages/new/src/a.ts", "@touchmark/core", "packages/new is not a known package"],
   ])("%s may not import %s", (path, specifier, message) => {
     expect(find(path, `import { a } from "${specifier}";\n`)).toEqual([expect.stringContaining(message)]);
   });
@@ -81,7 +81,7 @@ describe("arrows between packages", () => {
     ['if (half) /`/.test(b); import "@touchmark/node"; // `'],
     ['a.if(b) / 2; import "@touchmark/node"; // /'],
     ['a.return / 2; import "@touchmark/node"; // /'],
-  ])("sees %s", (text) => {
+  ])("detects the import in %s", (text) => {
     expect(find("packages/cli/src/a.ts", text)).toEqual([
       expect.stringContaining("cli must not import node"),
     ]);
@@ -92,8 +92,9 @@ describe("arrows between packages", () => {
     ["const text = 'import \"@touchmark/node\"';"],
     ["const text = `import '@touchmark/node'`;"],
     ["const half = from / 2; const text = `import '@touchmark/node'`; // /"],
+    ["ctx.require(orders, id);"],
     ['client.import("@touchmark/node");'],
-  ])("leaves %s alone", (text) => {
+  ])("finds no import in %s", (text) => {
     expect(find("packages/cli/src/a.ts", text)).toEqual([]);
   });
 
@@ -101,40 +102,37 @@ describe("arrows between packages", () => {
     ["packages/cli/src/a.ts", 'new Worker(new URL("../../node/src/index.ts", import.meta.url))'],
     ["packages/cli/src/a.ts", 'new URL("a/../../../node/src/index.ts", import.meta.url)'],
     ["bench/macro/a.ts", 'new URL("../../packages/node/src/index.ts", import.meta.url)'],
-  ])("a URL leads no further than an import, in %s: %s", (path, text) => {
+  ])("a URL that leaves the package is reported in %s: %s", (path, text) => {
     expect(find(path, `${text};\n`)).toEqual([expect.stringContaining("leaves")]);
   });
 
-  test("tests across packages use what a package's own tests have made, and nothing else of its inside", () => {
+  test("cross-package tests may import a package's test helpers but not its source files", () => {
     const from = (path: string) =>
       find("test/compliance/a.ts", `import { a } from "../../packages/${path}";\n`);
     expect(from("state/test/walk/history.ts")).toEqual([]);
     expect(from("state/src/engine.ts")).toEqual([expect.stringContaining("leaves")]);
   });
 
-  test("a worker of its own, and an address elsewhere, are nobody else's code", () => {
+  test("worker URLs inside the package and unrelated URLs are allowed", () => {
     const text = 'new Worker(new URL("./worker.ts", import.meta.url)); new URL(path, base);\n';
     expect(find("packages/node/src/a.ts", text)).toEqual([]);
     expect(find("test/e2e/a.test.ts", 'join(import.meta.dirname, "../..");\n')).toEqual([]);
   });
 
-  test.each(["js", "mjs", "cjs", "jsx"])(
-    "JavaScript is judged by nothing, so there is none: .%s",
-    (ending) => {
-      expect(find(`packages/cli/src/a.${ending}`, "\n")).toEqual([
-        expect.stringContaining("write TypeScript"),
-      ]);
-    },
-  );
+  test.each(["js", "mjs", "cjs", "jsx"])("a .%s file is reported", (extension) => {
+    expect(find(`packages/cli/src/a.${extension}`, "\n")).toEqual([
+      expect.stringContaining("use TypeScript"),
+    ]);
+  });
 
-  test("a symbolic link could lead anywhere", () => {
+  test("a symbolic link is reported", () => {
     const link = { path: "packages/cli/src/engine", text: "", isLink: true };
-    expect(messagesOf(findArrows([...treeOf(MANIFESTS), link]))).toEqual([
+    expect(messagesOf(checkImports([...treeOf(MANIFESTS), link]))).toEqual([
       expect.stringContaining("a symbolic link"),
     ]);
   });
 
-  test("names path and line", () => {
+  test("a finding includes the path and the line", () => {
     expect(find("packages/cli/src/a.ts", '// one\n\nimport "@touchmark/node";\n')[0]).toMatch(
       /^packages\/cli\/src\/a\.ts:3 /,
     );
@@ -143,23 +141,24 @@ describe("arrows between packages", () => {
   test.each([
     ["const a = require('@touchmark/node');", "CommonJS"],
     ['import { createRequire } from "node:module";', "CommonJS"],
+    ["module.require('@touchmark/node');", "CommonJS"],
     ["const load = module.createRequire(base);", "CommonJS"],
     ["const a = r\\u0065quire('@touchmark/node');", "CommonJS"],
     ["const a = await import(name);", "computed import"],
     ['const a = await import("@touchmark/" + name);', "computed import"],
     ["const a = new URL(name, import.meta.url);", "computed import"],
     ['const a = join(import.meta.dirname, "../../node/src/index.ts");', "import.meta"],
-    ['import "#node";', "imports of a manifest"],
-    ['import "data:text/javascript,1";', "on no machine but one"],
-    ['import "/packages/node/src/index.ts";', "on no machine but one"],
-    ['import "./%2e%2e/%2e%2e/node/src/index.ts";', "write the path plainly"],
-    ['import "..\\\\..\\\\node/src/index.ts";', "write the path plainly"],
+    ['import "#node";', "subpath import"],
+    ['import "data:text/javascript,1";', "absolute path or URL"],
+    ['import "/packages/node/src/index.ts";', "absolute path or URL"],
+    ['import "./%2e%2e/%2e%2e/node/src/index.ts";', "use a plain path"],
+    ['import "..\\\\..\\\\node/src/index.ts";', "use a plain path"],
     ['import "../node_modules/@touchmark/node/src/index.ts";', "node_modules"],
     ['import "commander/node_modules/@touchmark/node";', "node_modules"],
-    ['/// <reference path="../../node/src/index.ts" />', "a directive"],
-    ["///<reference types='node'/>", "a directive"],
-    ["const a = {} / 2; const b = `'/`;", "can't be told"],
-  ])("refuses what it can't follow: %s", (text, message) => {
+    ['/// <reference path="../../node/src/index.ts" />', "triple-slash directive"],
+    ["///<reference types='node'/>", "triple-slash directive"],
+    ["const a = {} / 2; const b = `'/`;", "ambiguous"],
+  ])("reports an import that cannot be checked: %s", (text, message) => {
     expect(find("packages/cli/src/a.ts", text)).toEqual([expect.stringContaining(message)]);
   });
 });

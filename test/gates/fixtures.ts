@@ -7,7 +7,7 @@ import type { Finding, Tree } from "../../scripts/tidy/tree.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
 
-/** A tree in memory, for tidy: path to text. */
+/** Builds an in-memory tree from a map of paths to file contents. */
 export function treeOf(files: Readonly<Record<string, string>>): Tree {
   return Object.entries(files).map(([path, text]) => ({ path, text }));
 }
@@ -16,13 +16,13 @@ export function messagesOf(findings: readonly Finding[]): readonly string[] {
   return findings.map(({ path, line, message }) => `${path}:${line} ${message}`);
 }
 
-/** A banned word in pieces, so that the test that plants it is not itself a finding. */
-export function spelled(...pieces: readonly string[]): string {
-  return pieces.join("");
+/** Joins the parts of a banned word, so that the test file itself does not contain the word. */
+export function joined(...parts: readonly string[]): string {
+  return parts.join("");
 }
 
-/** A folder outside of the repository, for gates that read the disk; gone after the test. */
-export function directoryOf(files: Readonly<Record<string, string>>): string {
+/** Writes files to a temporary directory, which is removed after the test. */
+export function writeFixture(files: Readonly<Record<string, string>>): string {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-gate-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [path, text] of Object.entries(files)) {
@@ -38,7 +38,7 @@ export interface GateRun {
   readonly stderr: string;
 }
 
-/** Runs one of the gates' own binaries. */
+/** Runs a tool from node_modules/.bin. */
 export function runGate(name: "tsc" | "biome" | "vitest", args: readonly string[], cwd: string): GateRun {
   const run = spawnSync(join(ROOT, "node_modules/.bin", name), args, { cwd, encoding: "utf8" });
   return { code: run.status, stdout: run.stdout, stderr: run.stderr };

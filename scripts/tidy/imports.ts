@@ -1,3 +1,4 @@
+/** Checks that imports follow the allowed dependencies between packages. */
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { type Token, tokensOf } from "./tokens.ts";
@@ -17,10 +18,10 @@ const ALL_ENTRIES = [
 ] as const;
 
 /**
- * Who may import whom (ARCHITECTURE.md draws it). Consensus and state never meet, and neither command line
- * nor web page can reach into the node: they speak to it through the client.
+ * The packages that each package may import (see ARCHITECTURE.md). Consensus and state never import each
+ * other. The CLI and the web app reach the node only through the client.
  */
-export const ARROWS: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
+export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
   ["core", []],
   ["core/native", ["core"]],
   ["consensus", ["core"]],
@@ -33,37 +34,37 @@ export const ARROWS: ReadonlyMap<string, readonly string[]> = new Map<string, re
   ["web", ["client"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
-  // The simulator is pure: what prints, and spreads seeds over cores, is scripts/sim.ts.
+  // The simulator has no IO, so its command line lives in scripts/sim.ts.
   ["scripts", ["core", "consensus", "simulator"]],
 ]);
 
-/** Their code runs in browsers and in the simulator, so it can't lean on Node. */
-export const PURE: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "state"]);
-/** Libraries with a native part: they stand behind `core/native`. */
+/** Packages that run in browsers and in the simulator. They must not use Node APIs. */
+export const PURE_PACKAGES: ReadonlySet<string> = new Set(["core", "consensus", "simulator", "state"]);
+/** Libraries with native code. Among the pure packages, only `core/native` may import them. */
 const NATIVE_LIBRARIES = /^(?:sodium-native|@chainsafe\/hashtree)(?:\/|$)/;
 
-interface Place {
-  /** The folder that relative imports may not leave. */
+interface Importer {
+  /** Relative imports must stay inside this directory. */
   readonly directory: string;
-  /** Its name in ARROWS. */
+  /** The key in ALLOWED_IMPORTS. */
   readonly name: string;
   readonly isTest: boolean;
 }
 
 interface Import {
-  /** Undefined where it is computed. */
+  /** Undefined if the specifier is computed. */
   readonly specifier: string | undefined;
   readonly line: number;
-  /** A URL beside this file, where `a.ts` is what `./a.ts` is elsewhere. */
+  /** True for `new URL(specifier, import.meta.url)`, where `a.ts` means `./a.ts`. */
   readonly isUrl?: boolean;
 }
 
-interface Fault {
+interface Problem {
   readonly line: number;
   readonly message: string | undefined;
 }
 
-function placeOf(path: string): Place | undefined {
+function importerOf(path: string): Importer | undefined {
   const [top, name, part] = path.split("/");
   if (top === "packages" && name !== undefined) {
     const isNative = part === "native";
@@ -79,8 +80,8 @@ function placeOf(path: string): Place | undefined {
   return undefined;
 }
 
-/** `import … from`, `export … from`, bare `import`, `import()` of values and of types. */
-function importsOf(code: readonly Token[]): readonly Import[] {
+/** Finds `import … from`, `export … from`, side-effect imports and `import()`. */
+export function importsOf(code: readonly Token[]): readonly Import[] {
   return code.flatMap((token, at): Import[] => {
     if (token.kind !== "word" || code[at - 1]?.value === ".") return [];
     const next = code[at + 1];
@@ -95,18 +96,17 @@ function importsOf(code: readonly Token[]): readonly Import[] {
   });
 }
 
-/** Whether `import.meta` starts here. */
 function isImportMeta(code: readonly Token[], at: number): boolean {
   return code[at]?.value === "import" && code[at + 1]?.value === "." && code[at + 2]?.value === "meta";
 }
 
-/** The second argument, `import.meta.url`, of a `new URL` that starts here with one name written out. */
+/** If `URL("literal", import.meta.url)` starts at this token, returns the index of its second argument. */
 function literalUrlEnd(code: readonly Token[], at: number): number | undefined {
   const isCall = code[at]?.value === "URL" && code[at + 1]?.value === "(" && code[at + 2]?.kind === "text";
   return isCall && code[at + 3]?.value === "," && isImportMeta(code, at + 4) ? at + 4 : undefined;
 }
 
-/** Where code is found beside this file and loaded as a worker, read, or run: as good as an import. */
+/** Finds files referenced by URL, such as worker scripts. They follow the same rules as imports. */
 function urlsOf(code: readonly Token[]): readonly Import[] {
   return code.flatMap((token, at): Import[] => {
     if (token.kind !== "word" || token.value !== "URL") return [];
@@ -115,33 +115,40 @@ function urlsOf(code: readonly Token[]): readonly Import[] {
   });
 }
 
-/** Any other use of where this file is could lead out of the package: a path that is put together, say. */
-function metaFaults(code: readonly Token[], from: Place): readonly Fault[] {
+/**
+ * Rejects other uses of `import.meta` in package source, because they can build paths that leave the package.
+ */
+function checkImportMeta(code: readonly Token[], from: Importer): readonly Problem[] {
   if (!from.directory.startsWith("packages/") || from.isTest) return [];
   const literal = new Set(code.map((_, at) => literalUrlEnd(code, at)));
-  return code.flatMap((token, at): Fault[] => {
+  return code.flatMap((token, at): Problem[] => {
     if (!isImportMeta(code, at) || literal.has(at) || code[at + 4]?.value === "main") return [];
     const isUrl = code[at - 1]?.value === ",";
-    const message = isUrl ? "a computed import can't be checked: write the name out" : META_MESSAGE;
+    const message = isUrl ? "a computed import cannot be checked: use a string literal" : META_MESSAGE;
     return [{ line: token.line, message }];
   });
 }
 
-const META_MESSAGE = 'import.meta leads anywhere: write new URL("./name.ts", import.meta.url)';
+const META_MESSAGE = 'this use of import.meta cannot be checked: use new URL("./name.ts", import.meta.url)';
 
-function tokenFaults(tokens: readonly Token[]): readonly Fault[] {
-  return tokens.flatMap(({ kind, value, line }, at): Fault[] => {
+function checkTokens(tokens: readonly Token[]): readonly Problem[] {
+  return tokens.flatMap(({ kind, value, line }, at): Problem[] => {
     if (kind === "unclear") {
-      return [{ line, message: "whether this slash divides can't be told: write it another way" }];
+      return [
+        { line, message: "this slash is ambiguous (division or regular expression): rewrite the expression" },
+      ];
     }
     if (kind === "comment" && isDirective(value))
-      return [{ line, message: "a directive is an import unseen" }];
-    const isRequire = value === "createRequire" || (value === "require" && tokens[at + 1]?.value === "(");
-    return kind === "word" && isRequire ? [{ line, message: "CommonJS: use import" }] : [];
+      return [{ line, message: "a triple-slash directive is not allowed: use import" }];
+    // A method called `require` is fine, unless it loads a module by name.
+    const isCall = value === "require" && tokens[at + 1]?.value === "(";
+    const isLoad = isCall && (tokens[at - 1]?.value !== "." || tokens[at + 2]?.kind === "text");
+    const isRequire = value === "createRequire" || isLoad;
+    return kind === "word" && isRequire ? [{ line, message: "CommonJS is not allowed: use import" }] : [];
   });
 }
 
-/** The entries that a package's own manifest opens: `.` and its named sub-paths. */
+/** The keys of `exports` in the package's manifest. */
 function publicEntries(tree: Tree, name: string): ReadonlySet<string> {
   const manifest = tree.find((file) => file.path === `packages/${name}/package.json`);
   const parsed: unknown = JSON.parse(manifest?.text ?? "{}");
@@ -149,85 +156,88 @@ function publicEntries(tree: Tree, name: string): ReadonlySet<string> {
   return new Set(Object.keys(entries ?? {}));
 }
 
-function judgeRelative(path: string, from: Place, specifier: string): string | undefined {
+function checkRelativeImport(path: string, from: Importer, specifier: string): string | undefined {
   const target = posix.join(posix.dirname(path), specifier);
-  // The gates are tested where all tests are, and have no package to import them from.
+  // The scripts are not a package, so their tests import them by path.
   if (from.name === "test" && target.startsWith("scripts/")) return undefined;
-  // Ports and networks of real processes: tests of several packages need them, and so do benches.
+  // Tests of several packages and the benchmarks share the helpers that start real nodes.
   if ((from.isTest || from.name === "bench") && target.startsWith("test/support/")) return undefined;
-  // Tests across packages run on what a package's own tests make.
+  // Cross-package tests may reuse the test helpers of any package.
   if (from.name === "test" && /^packages\/[^/]+\/test\//.test(target)) return undefined;
   if (!target.startsWith(`${from.directory}/`)) {
     return `${specifier} leaves ${from.directory}: import the other package's public entry`;
   }
   if (!from.isTest && target.startsWith(`packages/${from.name}/native/`)) {
-    return `${from.name} must run where there is no Node: it can't import ${from.name}/native`;
+    return `${from.name} must run without Node, so it cannot import ${from.name}/native`;
   }
   if (!from.isTest && target.startsWith(`${from.directory}/test/`))
-    return "what ships can't import test code";
+    return "package source cannot import test code";
   return undefined;
 }
 
-function judgePackage(tree: Tree, from: Place, specifier: string): string | undefined {
+function checkPackageImport(tree: Tree, from: Importer, specifier: string): string | undefined {
   const [, name = "", ...rest] = specifier.split("/");
   const entry = rest.length === 0 ? "." : `./${rest.join("/")}`;
   if (!publicEntries(tree, name).has(entry)) return `@touchmark/${name} has no public entry ${specifier}`;
 
   const target = entry === "./native" ? `${name}/native` : name;
-  const may = ARROWS.get(from.name) ?? [];
-  const mayTest = from.isTest && (target === "core/native" || target === "simulator" || target === from.name);
-  if (may.includes(target) || mayTest) return undefined;
-  const allowed = may.length === 0 ? "no other package" : may.join(", ");
+  const targets = ALLOWED_IMPORTS.get(from.name) ?? [];
+  const isAllowedInTests =
+    from.isTest && (target === "core/native" || target === "simulator" || target === from.name);
+  if (targets.includes(target) || isAllowedInTests) return undefined;
+  const allowed = targets.length === 0 ? "no other package" : targets.join(", ");
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }
 
 const RELATIVE = /^\.{1,2}(?:\/|$)/;
 
-function judge(
+function checkImport(
   tree: Tree,
   path: string,
-  from: Place,
+  from: Importer,
   { specifier, isUrl = false }: Import,
 ): string | undefined {
-  if (specifier === undefined) return "a computed import can't be checked: write the name out";
-  if (specifier.startsWith("#")) return `${specifier} goes by the imports of a manifest: name the package`;
+  if (specifier === undefined) return "a computed import cannot be checked: use a string literal";
+  if (specifier.startsWith("#")) return `${specifier} is a subpath import: use the package name`;
   if (specifier.split("/").includes("node_modules")) return `${specifier} reaches into node_modules`;
-  if (/^(?:\/|(?!node:)[a-z+]+:)/i.test(specifier)) return `${specifier} is there on no machine but one`;
-  if (/[%\\]/.test(specifier)) return `${specifier}: write the path plainly`;
-  if (isUrl || RELATIVE.test(specifier)) return judgeRelative(path, from, specifier);
-  if (specifier.startsWith("@touchmark/")) return judgePackage(tree, from, specifier);
-  if (!PURE.has(from.name) || from.isTest) return undefined;
-  if (isBuiltin(specifier)) return `${from.name} is pure: it can't import Node's ${specifier}`;
+  if (/^(?:\/|(?!node:)[a-z+]+:)/i.test(specifier))
+    return `${specifier} is an absolute path or URL: use a relative path or a package name`;
+  if (/[%\\]/.test(specifier)) return `${specifier} contains an escape character: use a plain path`;
+  if (isUrl || RELATIVE.test(specifier)) return checkRelativeImport(path, from, specifier);
+  if (specifier.startsWith("@touchmark/")) return checkPackageImport(tree, from, specifier);
+  if (!PURE_PACKAGES.has(from.name) || from.isTest) return undefined;
+  if (isBuiltin(specifier)) return `${from.name} is pure and cannot import the Node module ${specifier}`;
   return NATIVE_LIBRARIES.test(specifier)
-    ? `${specifier} has a native part: it belongs in core/native`
+    ? `${specifier} contains native code and belongs in core/native`
     : undefined;
 }
 
-function judgeCode(tree: Tree, { path, text }: TreeFile, from: Place): readonly Fault[] {
+function checkSource(tree: Tree, { path, text }: TreeFile, from: Importer): readonly Problem[] {
   const tokens = tokensOf(text);
   const code = tokens.filter((token) => token.kind !== "comment");
   const imports = [...importsOf(code), ...urlsOf(code)].map((found) => ({
     line: found.line,
-    message: judge(tree, path, from, found),
+    message: checkImport(tree, path, from, found),
   }));
-  return [...imports, ...metaFaults(code, from), ...tokenFaults(tokens)];
+  return [...imports, ...checkImportMeta(code, from), ...checkTokens(tokens)];
 }
 
-function judgeFile(tree: Tree, file: TreeFile): readonly Fault[] {
-  const from = placeOf(file.path);
-  if (file.isLink === true) return [{ line: 1, message: "a symbolic link leads anywhere: import instead" }];
+function checkFile(tree: Tree, file: TreeFile): readonly Problem[] {
+  const from = importerOf(file.path);
+  if (file.isLink === true) return [{ line: 1, message: "a symbolic link is not allowed: use an import" }];
   if (from === undefined) return [];
-  if (isJavaScript(file.path)) return [{ line: 1, message: "no gate judges JavaScript: write TypeScript" }];
+  if (isJavaScript(file.path))
+    return [{ line: 1, message: "JavaScript files are not checked: use TypeScript" }];
   if (!isTypeScript(file.path)) return [];
-  if (!ARROWS.has(from.name))
-    return [{ line: 1, message: `${from.directory} has no arrows: add it to ARROWS` }];
-  return judgeCode(tree, file, from);
+  if (!ALLOWED_IMPORTS.has(from.name))
+    return [{ line: 1, message: `${from.directory} is not a known package: add it to ALLOWED_IMPORTS` }];
+  return checkSource(tree, file, from);
 }
 
-export function findArrows(tree: Tree): readonly Finding[] {
+export function checkImports(tree: Tree): readonly Finding[] {
   return tree.flatMap((file) =>
-    judgeFile(tree, file).flatMap(({ line, message }) =>
-      message === undefined ? [] : [{ path: file.path, line, rule: "arrows", message }],
+    checkFile(tree, file).flatMap(({ line, message }) =>
+      message === undefined ? [] : [{ path: file.path, line, rule: "imports", message }],
     ),
   );
 }
