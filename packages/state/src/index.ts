@@ -26,9 +26,15 @@ export { type Share, split } from "./engine/split.ts";
 export * from "./engine/thread.ts";
 export * from "./engine/transaction.ts";
 export { validatorSet, validators } from "./engine/validators.ts";
-export { ONLY_KEY, PROGRAM_VERSION, unknownVersion, versionAt, versions } from "./engine/versions.ts";
+export {
+  firstUnsupportedVersion,
+  SINGLETON_KEY,
+  SUPPORTED_VERSION,
+  versionAt,
+  versions,
+} from "./engine/versions.ts";
 export * from "./merkle/index.ts";
-export { MACHINES, type Op, registry } from "./modules/all.ts";
+export { MODULES, type Op, registry } from "./modules/all.ts";
 export { certificationViolations } from "./modules/certification/invariants.ts";
 export * from "./modules/certification/records.ts";
 export { type CertificateReading, readCertificate } from "./modules/certification/standing.ts";
@@ -72,8 +78,8 @@ export { type Holders, holdersOf } from "./modules/units/unit.ts";
 export { copySnapshot, Snapshot, type SnapshotCode } from "./snapshot/export.ts";
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export {
-  LEAF_KEY_BYTES_MAX,
-  LEAF_VALUE_BYTES_MAX,
+  ENTRY_KEY_BYTES_MAX,
+  ENTRY_VALUE_BYTES_MAX,
   SNAPSHOT_CHUNK_BYTES_MAX,
   type SnapshotChunk,
   snapshotChunk,
@@ -89,4 +95,4 @@ export {
   storeKey,
 } from "./store/keyspace.ts";
 export * from "./store/reader.ts";
-export { headOf, type StateCode, type StateHead, StateStore, writesBetween } from "./store/state-store.ts";
+export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./store/state-store.ts";

@@ -25,7 +25,7 @@ import {
 } from "../modules/identity/records.ts";
 import type { StateView } from "../store/keyspace.ts";
 import type { RefusalCode } from "./codes.ts";
-import { type Operation, VIA_DEFAULT, type Via } from "./module.ts";
+import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
 import type { Payer } from "./recent.ts";
 import { validators } from "./validators.ts";
 
@@ -103,8 +103,8 @@ function classOfOwn(participant: Participant | undefined, sender: Uint8Array): P
   if (participant === undefined || participant.status === "FUND") return undefined;
   const { key, coldKey, lameKey } = participant;
   if (isSame(key, sender)) return "key";
-  if (isSame(coldKey, sender)) return "cold";
-  return isSame(lameKey, sender) ? "lame" : undefined;
+  if (isSame(coldKey, sender)) return "recovery";
+  return isSame(lameKey, sender) ? "previous" : undefined;
 }
 
 function isSame(key: Uint8Array | undefined, sender: Uint8Array): boolean {
@@ -141,7 +141,7 @@ export function resolveActor(
 
 function stranger(sender: Uint8Array): Actor {
   return {
-    via: "stranger",
+    via: "unregistered",
     sender,
     participant: undefined,
     isSuspended: false,
@@ -184,10 +184,10 @@ function actingAs(
 
 function rightOfKey(participant: Participant, sender: Uint8Array, now: Nanos): Via | undefined {
   if (equalBytes(participant.key, sender)) return "key";
-  if (participant.coldKey !== undefined && equalBytes(participant.coldKey, sender)) return "cold";
+  if (participant.coldKey !== undefined && equalBytes(participant.coldKey, sender)) return "recovery";
   const { lameKey, lameUntil } = participant;
   const isLame = lameKey !== undefined && equalBytes(lameKey, sender);
-  return isLame && lameUntil !== undefined && now <= lameUntil ? "lame" : undefined;
+  return isLame && lameUntil !== undefined && now <= lameUntil ? "previous" : undefined;
 }
 
 function ofParticipant(
@@ -253,8 +253,8 @@ export function refusalFor(
 ): "NOT_PERMITTED" | "OUT_OF_SCOPE" | "SUSPENDED" | undefined {
   if (!isAllowedVia(actor.via, operation)) return "NOT_PERMITTED";
   // I-5: the cold key still takes the present one from a thief, who otherwise votes with its seat.
-  const isStopped = actor.isSuspended && actor.via !== "cold";
-  if (isStopped && operation.exitSet !== true) return "SUSPENDED";
+  const isStopped = actor.isSuspended && actor.via !== "recovery";
+  if (isStopped && operation.alwaysAllowed !== true) return "SUSPENDED";
   if (actor.scopeAt === undefined) return undefined;
   // A session may end itself: that gives it nothing.
   if (actor.via === "session" && operation.name === "session.revoke") return undefined;
@@ -266,7 +266,7 @@ export function refusalFor(
 
 function isAllowedVia(via: Via, operation: Operation): boolean {
   if (via === "machine" && !MACHINE_KEY_OPERATIONS.has(operation.name)) return false;
-  return (operation.by ?? VIA_DEFAULT).includes(via);
+  return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 
 function isWithinObjects(scope: Scope, operation: Operation, fields: { readonly kind: string }): boolean {

@@ -15,7 +15,7 @@ const OPEN = 1;
 /** Whether this key has a place in the state, or may take one by registering itself. */
 export function acceptsSender(state: StateView, sender: Uint8Array): boolean {
   if (state.get(keys, sender) !== undefined) return payerOf(state, sender) !== undefined;
-  const { number, standard } = parameterOf("selfRegistration");
+  const { number, defaultValue: standard } = parameterOf("selfRegistration");
   return (state.get(parameters, number)?.value ?? standard) === OPEN;
 }
 

@@ -124,7 +124,7 @@ export class RunContext implements Context {
     return this.overlay.get(keyspace, key);
   }
 
-  need<K, V>(keyspace: Keyspace<K, V>, key: K): V {
+  require<K, V>(keyspace: Keyspace<K, V>, key: K): V {
     const value = this.get(keyspace, key);
     return value === undefined ? refuse("NOT_FOUND", { what: nameOfNumber(keyspace.number) }) : value;
   }
@@ -174,22 +174,22 @@ export class RunContext implements Context {
     const at = this.actor?.scopeAt;
     if (at === undefined || amount === 0) return;
     if (at.kind === "session") {
-      const session = this.need(sessions, at.id);
+      const session = this.require(sessions, at.id);
       this.put(sessions, at.id, { ...session, limits: spendWithin(session, currency, amount) });
       return;
     }
     const pair = { from: at.from, to: at.to };
-    const delegation = this.need(delegations, pair);
+    const delegation = this.require(delegations, pair);
     this.put(delegations, pair, { ...delegation, limits: spendWithin(delegation, currency, amount) });
   }
 
-  attempt(run: () => void, how: "do" | "rehearse"): Refusal | undefined {
+  attempt(run: () => void, how: "apply" | "dryRun"): Refusal | undefined {
     const { overlay, items, timersRemoved, isRehearsal } = this;
     const [mark, events, timers] = [overlay.mark(), this.events.length, this.timersSet.length];
-    this.isRehearsal ||= how === "rehearse";
+    this.isRehearsal ||= how === "dryRun";
     const refusal = refusalOf(run);
     this.isRehearsal = isRehearsal;
-    if (refusal === undefined && how === "do") return undefined;
+    if (refusal === undefined && how === "apply") return undefined;
     overlay.revert(mark);
     this.events.length = events;
     this.timersSet.length = timers;

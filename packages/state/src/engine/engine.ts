@@ -39,15 +39,15 @@ import { costOfEvents, Runner } from "./runner.ts";
 import { TimerQueue } from "./timers.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
 import {
+  advanceEpoch,
+  assignJoinerSlots,
   joinersOf,
-  placeJoiners,
+  nextValidatorSet,
   suspendedOf,
   suspendsAt,
-  turnEpoch,
   validatorSet,
-  wantedValidators,
 } from "./validators.ts";
-import { ONLY_KEY } from "./versions.ts";
+import { SINGLETON_KEY } from "./versions.ts";
 
 /** What consensus delivers, with the content of its transactions. */
 export interface BlockInput {
@@ -59,7 +59,7 @@ export interface BlockInput {
   readonly transactions: readonly {
     readonly txid: Txid;
     readonly time: Nanos;
-    readonly content: Uint8Array | Transaction;
+    readonly body: Uint8Array | Transaction;
   }[];
 }
 
@@ -69,7 +69,7 @@ export interface SenderAdmission {
 }
 
 /** What a state says to consensus. */
-export interface Standing {
+export interface ConsensusState {
   readonly nextTimerDue: Nanos | undefined;
   /** The set of the block's epoch, ascending. */
   readonly validators: readonly Uint8Array[];
@@ -82,7 +82,7 @@ export interface Standing {
 }
 
 /** What a block came to. The shell stores `writes`, `receipts` and `recentList` as one batch before the next block. */
-export interface AppliedBlock extends Standing {
+export interface AppliedBlock extends ConsensusState {
   readonly height: Height;
   readonly receipts: readonly Receipt[];
   readonly encodedReceipts: readonly Uint8Array[];
@@ -93,7 +93,7 @@ export interface AppliedBlock extends Standing {
   /** The block's list for `recent`, to be handed back at the next start; none where it had no transactions. */
   readonly recentList: Uint8Array | undefined;
   /** Heights whose lists are needed no more. */
-  readonly recentOver: readonly Height[];
+  readonly expiredRecent: readonly Height[];
 }
 
 export interface EngineOptions {
@@ -103,14 +103,14 @@ export interface EngineOptions {
   readonly commitment: Commitment;
   /** The list that a block of this height handed out. */
   readonly recentList: (height: Height) => Uint8Array | undefined;
-  readonly cachedLeaves?: number;
+  readonly cacheSize?: number;
   /** Of the tables in memory (key-table.ts): a node draws one; what comes out is the same with any. */
   readonly hashSecret?: HashSecret;
   /**
    * L-24: told of the signatures that the next transactions will have checked, as far as that can be seen, so that
    * `chain.verifier` may know what they are by then. What comes out is the same without.
    */
-  readonly foresee?: (items: readonly SignedItem[]) => void;
+  readonly preverify?: (items: readonly SignedItem[]) => void;
   /** L-11: what one block runs of timers; every node of a chain has the same. */
   readonly blockTimersMax?: number;
 }
@@ -144,9 +144,9 @@ export class Engine {
   private receipts: Receipt[] = [];
 
   constructor(options: EngineOptions) {
-    const { registry, chain, reader, cachedLeaves = CACHED_LEAVES_DEFAULT, hashSecret = NO_SECRET } = options;
+    const { registry, chain, reader, cacheSize = CACHED_LEAVES_DEFAULT, hashSecret = NO_SECRET } = options;
     this.options = options;
-    this.overlay = new Overlay(reader, cachedLeaves, hashSecret);
+    this.overlay = new Overlay(reader, cacheSize, hashSecret);
     this.recent = new RecentBlocks(chain, hashSecret);
     const context = new RunContext(this.overlay, registry, chain);
     this.runner = new Runner({
@@ -172,7 +172,7 @@ export class Engine {
   }
 
   /** What the state of the last height says to consensus, for whoever begins behind it. */
-  standing(): Standing {
+  consensusState(): ConsensusState {
     return this.forConsensus(this.height);
   }
 
@@ -184,7 +184,7 @@ export class Engine {
     this.budget = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.readsLeft = TIMER_READS_MAX;
     this.overlay.age();
-    turnEpoch(this.overlay, epoch);
+    advanceEpoch(this.overlay, epoch);
     this.runner.beginBlock(height, epoch);
     let clock = Nanos.of(0n);
     for (const { transaction, time } of this.inTurn(block.transactions)) {
@@ -210,12 +210,12 @@ export class Engine {
   }
 
   private prepare(transactions: BlockInput["transactions"]): readonly Due[] {
-    const { foresee } = this.options;
-    const piece = transactions.map(({ txid, time, content }) => {
+    const { preverify } = this.options;
+    const piece = transactions.map(({ txid, time, body: content }) => {
       return { time, transaction: this.transactionOf(txid, content) };
     });
-    const items = foresee && piece.flatMap((it) => this.runner.rehearse(it.transaction, it.time));
-    if (items !== undefined && items.length > 0) foresee?.(items);
+    const items = preverify && piece.flatMap((it) => this.runner.rehearse(it.transaction, it.time));
+    if (items !== undefined && items.length > 0) preverify?.(items);
     return piece;
   }
 
@@ -252,9 +252,9 @@ export class Engine {
     const root = receiptsRoot(chain, encodedReceipts);
     const list = this.recent.endBlock(height);
     if (list !== undefined) overlay.put(recent, height, list.digest);
-    const recentOver = this.recent.expire(clock);
-    for (const old of recentOver) overlay.remove(recent, old);
-    placeJoiners(overlay, clock);
+    const expiredRecent = this.recent.expire(clock);
+    for (const old of expiredRecent) overlay.remove(recent, old);
+    assignJoinerSlots(overlay, clock);
     this.ring.add(height, { hash: blockHash, time: clock, receiptsRoot: root });
     overlay.commit();
     const consensus = this.forConsensus(height);
@@ -268,16 +268,16 @@ export class Engine {
       writes,
       stateRoot,
       recentList: list?.bytes,
-      recentOver,
+      expiredRecent,
       ...consensus,
     };
   }
 
-  private forConsensus(height: Height): Standing {
+  private forConsensus(height: Height): ConsensusState {
     const { overlay } = this;
     this.timers.compact((key) => this.isLive(key));
-    const wanted = wantedValidators(overlay);
-    const current = must(overlay.get(validatorSet, ONLY_KEY), "the set of validators").current;
+    const wanted = nextValidatorSet(overlay);
+    const current = must(overlay.get(validatorSet, SINGLETON_KEY), "the set of validators").current;
     const isSame = wanted.length === current.length && wanted.every((key, i) => isSameKey(key, current[i]));
     return {
       nextTimerDue: this.timers.first((key) => this.isLive(key))?.due,

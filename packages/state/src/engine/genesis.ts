@@ -51,7 +51,7 @@ import { keyspace } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { MemoryStore, type Write } from "../store/reader.ts";
 import type { Chain } from "./module.ts";
-import { conflictOf } from "./parameter-relations.ts";
+import { findParameterConflict } from "./parameter-relations.ts";
 import {
   isParameterValue,
   PARAMETER_NAMES,
@@ -61,7 +61,7 @@ import {
   parameterValueSchema,
 } from "./parameters.ts";
 import { VALIDATORS_MAX, validatorSet, validators } from "./validators.ts";
-import { ONLY_KEY, ONLY_SCHEMA } from "./versions.ts";
+import { SINGLETON_KEY, SINGLETON_SCHEMA } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -124,7 +124,7 @@ export type GenesisCode =
 
 /** What the engine keeps of it. */
 const chainRecord = tuple({ genesis: digestSchema, name: text(3, 32), time: Nanos.schema, fund: acct });
-export const chainSpace = keyspace("chain", ONLY_SCHEMA, chainRecord);
+export const chainSpace = keyspace("chain", SINGLETON_SCHEMA, chainRecord);
 
 const NO_EPOCH = Epoch.of(0);
 
@@ -242,8 +242,8 @@ function faultOfParameters(body: GenesisBody): GenesisCode | undefined {
     return name !== undefined && isParameterValue(name, value);
   });
   const named = new Map(body.parameters.map((it) => [it.number, it.value.value]));
-  const conflict = conflictOf((name) => {
-    const { number, standard } = parameterOf(name);
+  const conflict = findParameterConflict((name) => {
+    const { number, defaultValue: standard } = parameterOf(name);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
     return (named.get(number) ?? standard) as ParameterValue<typeof name>;
   });
@@ -312,10 +312,10 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     overlay.put(keys, key, { kind: "validator", id: idOf(participant) });
   }
   const current = body.validators.map((it) => it.key).sort(compareBytes);
-  overlay.put(validatorSet, ONLY_KEY, { epoch: NO_EPOCH, current, members: current });
+  overlay.put(validatorSet, SINGLETON_KEY, { epoch: NO_EPOCH, current, members: current });
   if (body.arbiters.length > 0)
-    overlay.put(arbiterRoster, ONLY_KEY, body.arbiters.map(idOf).sort(compareBytes));
-  overlay.put(chainSpace, ONLY_KEY, {
+    overlay.put(arbiterRoster, SINGLETON_KEY, body.arbiters.map(idOf).sort(compareBytes));
+  overlay.put(chainSpace, SINGLETON_KEY, {
     genesis: digest,
     name: body.name,
     time: body.time,

@@ -41,9 +41,9 @@ export type Via =
   /** The participant's own key. */
   | "key"
   /** Its cold key, in a safe. */
-  | "cold"
+  | "recovery"
   /** The key that was just rotated away: it may object, for a while. */
-  | "lame"
+  | "previous"
   | "session"
   /** Another participant's own key, with `for` in the envelope. */
   | "delegation"
@@ -52,10 +52,10 @@ export type Via =
   /** A validator's or joiner's own key, as its node has it: for what the node says by itself. */
   | "validator"
   /** A key that the state doesn't know: it can only register. */
-  | "stranger";
+  | "unregistered";
 
 /** What an operation takes unless its `by` says otherwise. */
-export const VIA_DEFAULT: readonly Via[] = ["key", "session", "delegation"];
+export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 
 /** What one call of `run` works with. */
 export interface Context {
@@ -81,7 +81,7 @@ export interface Context {
   /** The value, which nobody changes: write `{ ...value, field }` back with `put`. */
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined;
   /** As `get`, and refused with NOT_FOUND where there is nothing. */
-  need<K, V>(keyspace: Keyspace<K, V>, key: K): V;
+  require<K, V>(keyspace: Keyspace<K, V>, key: K): V;
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void;
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void;
 
@@ -103,7 +103,7 @@ export interface Context {
    * Does something that may be refused without ending the operation: then what it wrote, emitted and set is taken
    * back, and here is why. With `rehearse` all is taken back in any case, and its events need no declaration.
    */
-  attempt(run: () => void, how: "do" | "rehearse"): Refusal | undefined;
+  attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
   /** The operation of that number, if this program has one: ask its `since` before anything follows from it. */
   operationOf(number: number): Operation | undefined;
 }
@@ -139,14 +139,14 @@ export interface Operation<F extends Fields = Fields> extends Declared<F> {
   /** By what right, where it isn't VIA_DEFAULT. */
   readonly by?: readonly Via[];
   /** L-18: always open to the suspended, and never withdrawn. */
-  readonly exitSet?: boolean;
+  readonly alwaysAllowed?: boolean;
   /** L-18: the first version of the state machine that knows it. */
   readonly since: number;
   /**
    * L-24: `run` has a chip's signature checked, and only reads before it. So the engine can ask beforehand which one that
    * will be, for others to check it meanwhile. L-9: it costs as much as ten others.
    */
-  readonly hearsChip?: boolean;
+  readonly verifiesChip?: boolean;
   /** L-8: the things that it touches. A session or delegation that names objects must name all of these. */
   objects?(fields: TupleOf<F>): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;
@@ -169,7 +169,7 @@ export function timer<const F extends Fields>(definition: TimerDefinition<F>): T
 }
 
 /** A machine as the registry takes it. Operations stand under their own names, so that types can be made of them. */
-export interface Machine {
+export interface Module {
   readonly name: string;
   readonly operations: Readonly<Record<string, Operation>>;
   readonly timers: readonly TimerDefinition[];

@@ -26,6 +26,6 @@ const RELATIONS: readonly Relation[] = [
 ];
 
 /** The name of a relation that doesn't hold. */
-export function conflictOf(of: Lookup): string | undefined {
+export function findParameterConflict(of: Lookup): string | undefined {
   return RELATIONS.find((it) => !it.holds(of))?.name;
 }

@@ -26,7 +26,7 @@ export class ParameterView {
 
   private read(): void {
     for (const name of PARAMETER_NAMES) {
-      const { number, standard } = parameterOf(name);
+      const { number, defaultValue: standard } = parameterOf(name);
       this.values.set(name, this.overlay.get(parameters, number)?.value ?? standard);
     }
     this.revision = this.overlay.revision(parameters);

@@ -9,25 +9,25 @@ import { keyspace } from "../store/keyspace.ts";
 interface NumberParameter {
   readonly number: number;
   readonly unit: "number";
-  readonly standard: number;
-  readonly least: number;
-  readonly most: number;
+  readonly defaultValue: number;
+  readonly min: number;
+  readonly max: number;
   readonly by: ChangedBy;
 }
 
 interface DurationParameter {
   readonly number: number;
   readonly unit: "nanos";
-  readonly standard: Nanos;
-  readonly least: Nanos;
-  readonly most: Nanos;
+  readonly defaultValue: Nanos;
+  readonly min: Nanos;
+  readonly max: Nanos;
   readonly by: ChangedBy;
 }
 
 /** The kind of proposal (2b §11); nobody, where only genesis says it. */
 type ChangedBy = "params.set" | "fundBps" | "genesis";
 
-const BPS_MOST = 10_000;
+const BPS_MAX = 10_000;
 
 function count<Name extends ChangedBy>(
   number: number,
@@ -35,7 +35,7 @@ function count<Name extends ChangedBy>(
   [least, most]: readonly [number, number],
   by: Name,
 ): NumberParameter {
-  return { number, unit: "number", standard, least, most, by };
+  return { number, unit: "number", defaultValue: standard, min: least, max: most, by };
 }
 
 function duration(
@@ -47,9 +47,9 @@ function duration(
   return {
     number,
     unit: "nanos",
-    standard: Nanos.of(standard),
-    least: Nanos.of(least),
-    most: Nanos.of(most),
+    defaultValue: Nanos.of(standard),
+    min: Nanos.of(least),
+    max: Nanos.of(most),
     by,
   };
 }
@@ -103,7 +103,7 @@ export const PARAMETERS = {
   windowMost: duration(92, 30n * DAY, [7n * DAY, 90n * DAY]),
   rulingTerm: duration(93, 14n * DAY, [DAY, 60n * DAY]),
   settlementDelay: duration(94, 72n * HOUR, [HOUR, 14n * DAY]),
-  lateBpsMost: count(95, BPS_MOST, [0, BPS_MOST], "params.set"),
+  lateBpsMost: count(95, BPS_MAX, [0, BPS_MAX], "params.set"),
   revealLeast: duration(96, 10n * MINUTE, [MINUTE, DAY]),
   // Seals: 120 to 129.
   proofAge: duration(120, 5n * MINUTE, [MINUTE, 5n * MINUTE]),
@@ -157,7 +157,7 @@ export const parameters = keyspace("parameters", keySchema, parameterValueSchema
 export function isParameterValue(name: ParameterName, stored: StoredParameter): boolean {
   const parameter = parameterOf(name);
   if (stored.kind !== parameter.unit) return false;
-  return stored.value >= parameter.least && stored.value <= parameter.most;
+  return stored.value >= parameter.min && stored.value <= parameter.max;
 }
 
 assert(
@@ -165,11 +165,11 @@ assert(
   "no two parameters share a number",
 );
 for (const name of PARAMETER_NAMES) {
-  const { standard, least, most } = parameterOf(name);
+  const { defaultValue: standard, min: least, max: most } = parameterOf(name);
   assert(standard >= least && standard <= most, `the default of ${name} is within its bounds`);
 }
 // L-4: replay marks live as long as stamps; what could run after they have gone must not exist.
 assert(
-  PARAMETERS.window.most + PARAMETERS.skew.most <= TIMESTAMP_TTL,
+  PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL,
   "window and skew together never pass the life of a stamp",
 );

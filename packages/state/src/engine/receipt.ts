@@ -26,7 +26,7 @@ import {
 } from "@touchmark/core";
 import { REFUSAL_CODES, type RefusalCode } from "./codes.ts";
 import type { Chain } from "./module.ts";
-import type { Refusal, RefusalData } from "./refusal.ts";
+import type { Refusal, RefusalDetails } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
@@ -76,7 +76,7 @@ export type RefusalRecord = ValueOf<typeof refusalSchema>;
 /** Text that is refused about is cut to its first characters; each takes at most four bytes. */
 const DATA_TEXT_SHOWN = DATA_TEXT_MAX / 4;
 
-function dataValueOf(value: RefusalData[string]): DataValue {
+function dataValueOf(value: RefusalDetails[string]): DataValue {
   switch (typeof value) {
     case "number":
       return Number.isSafeInteger(value) ? { kind: "number", value } : { kind: "text", value: String(value) };

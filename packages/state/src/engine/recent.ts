@@ -43,7 +43,7 @@ import { QUOTA_PERIOD, TIMESTAMP_TTL } from "./parameters.ts";
  */
 const payer = tuple({
   account: acct,
-  by: choice(["key", "cold", "lame", "session", "machine", "validator"]),
+  by: choice(["key", "recovery", "previous", "session", "machine", "validator"]),
 });
 export type Payer = ValueOf<typeof payer>;
 

@@ -1,9 +1,9 @@
 import type { RefusalCode } from "./codes.ts";
 
 /** Facts beside a code: ids and digests as bytes. Short: what people read comes from the code. */
-export type RefusalData = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;
+export type RefusalDetails = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;
 
-const NO_DATA: RefusalData = Object.freeze({});
+const NO_DATA: RefusalDetails = Object.freeze({});
 
 /**
  * What a guard throws. It is no Error (a refusal on the hot path must not cost a stack trace), and it never
@@ -11,20 +11,20 @@ const NO_DATA: RefusalData = Object.freeze({});
  */
 export class Refusal {
   readonly code: RefusalCode;
-  readonly data: RefusalData;
+  readonly data: RefusalDetails;
 
-  constructor(code: RefusalCode, data: RefusalData) {
+  constructor(code: RefusalCode, data: RefusalDetails) {
     this.code = code;
     this.data = data;
   }
 }
 
 /** The operation may not happen. All that the transaction did is taken back, and its receipt says why. */
-export function refuse(code: RefusalCode, data: RefusalData = NO_DATA): never {
+export function refuse(code: RefusalCode, data: RefusalDetails = NO_DATA): never {
   throw new Refusal(code, data);
 }
 
 /** The guard of an operation: what must hold, and the code where it doesn't. */
-export function check(holds: boolean, code: RefusalCode, data: RefusalData = NO_DATA): asserts holds {
+export function check(holds: boolean, code: RefusalCode, data: RefusalDetails = NO_DATA): asserts holds {
   if (!holds) refuse(code, data);
 }

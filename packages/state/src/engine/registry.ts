@@ -14,7 +14,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
-import type { EventDefinition, Machine, Operation, TimerDefinition } from "./module.ts";
+import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 
 /** An operation, a timer or an event as a value: its name, and its fields beside it. */
 export type Named = { readonly kind: string } & Readonly<Record<string, unknown>>;
@@ -79,14 +79,14 @@ function finder<T extends Entry>(entries: readonly T[], what: string): (kind: st
   };
 }
 
-function operationsOf(machine: Machine): readonly Operation[] {
+function operationsOf(machine: Module): readonly Operation[] {
   return Object.entries(machine.operations).map(([name, operation]) => {
     assert(name === operation.name, `${operation.name} stands under its own name`);
     return operation;
   });
 }
 
-export function createRegistry(machines: readonly Machine[]): Registry {
+export function createRegistry(machines: readonly Module[]): Registry {
   const operations = machines.flatMap(operationsOf).sort(byNumber);
   const timers = machines.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);

@@ -34,7 +34,7 @@ interface RunnerParts {
 /** L-9: to check a chip's signature takes as long as ten transfers. */
 const HEARING_COST = 10;
 
-function leastCost({ hearsChip }: Operation): number {
+function leastCost({ verifiesChip: hearsChip }: Operation): number {
   return hearsChip === true ? HEARING_COST : 1;
 }
 
@@ -71,7 +71,7 @@ class Rehearsal {
     const { context } = this;
     this.asked = [];
     context.beginOperation(opIndex, operation.events);
-    context.attempt(() => operation.run(context, op), "rehearse");
+    context.attempt(() => operation.run(context, op), "dryRun");
     return this.asked;
   }
 }
@@ -132,7 +132,7 @@ export class Runner {
   rehearse(transaction: Transaction, time: Nanos): readonly SignedItem[] {
     const { context, overlay, registry } = this.parts;
     const { ops, sender, txid, chainId } = transaction;
-    const isHeard = ops.some((op) => registry.operation(op.kind).hearsChip === true);
+    const isHeard = ops.some((op) => registry.operation(op.kind).verifiesChip === true);
     if (!isHeard || chainId !== context.chain.chainId) return NOTHING;
     // Who is let in by no quota, as that stands before its turn, has nothing checked either.
     const actor = this.admit(transaction, time, payerOf(overlay, sender));
@@ -140,7 +140,7 @@ export class Runner {
     this.rehearsal.context.begin(txid, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
-      const isNext = operation.hearsChip === true && this.barred(operation, op, actor) === undefined;
+      const isNext = operation.verifiesChip === true && this.barred(operation, op, actor) === undefined;
       return isNext ? this.rehearsal.of(operation, op, opIndex) : NOTHING;
     });
   }
@@ -198,7 +198,7 @@ export class Runner {
     const { overlay } = this.parts;
     if (operation.since > this.version) return "KIND_NOT_ACTIVE";
     // L-18: nobody can be locked in by a withdrawal.
-    if (operation.exitSet !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
+    if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
     return refusalFor(overlay, actor, operation, op);
   }
 

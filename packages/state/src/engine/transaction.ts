@@ -59,7 +59,7 @@ export interface Transaction extends Envelope {
 }
 
 /** What consensus is told of a transaction. */
-export interface TransactionFacts {
+export interface TransactionMetadata {
   readonly txid: Txid;
   readonly sender: Uint8Array;
   readonly validUntil: Nanos;
@@ -99,7 +99,7 @@ export function decodeTransaction(
 }
 
 /** How the bytes of every transaction of a chain begin: seven fields, the chain's id, the header of a key. */
-export function headOfTransactions(chainId: string): Uint8Array {
+export function transactionPrefix(chainId: string): Uint8Array {
   return concatBytes(
     Uint8Array.of(0x97),
     encode(text(1, CHAIN_ID_BYTES_MAX), chainId),
@@ -132,7 +132,7 @@ export function validUntilOf(bytes: Uint8Array): Nanos | undefined {
   return isRejection(validUntil) ? undefined : validUntil;
 }
 
-export function toFacts({ txid, sender, validUntil, bytes }: Transaction): TransactionFacts {
+export function toMetadata({ txid, sender, validUntil, bytes }: Transaction): TransactionMetadata {
   return { txid, sender, validUntil, bytes };
 }
 

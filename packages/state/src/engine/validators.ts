@@ -26,7 +26,7 @@ import { type Keyspace, keyspace, type StateView } from "../store/keyspace.ts";
 import { choice } from "./choice.ts";
 import { TIMESTAMP_TTL } from "./parameters.ts";
 import { check, refuse } from "./refusal.ts";
-import { ONLY_KEY, ONLY_SCHEMA } from "./versions.ts";
+import { SINGLETON_KEY, SINGLETON_SCHEMA } from "./versions.ts";
 
 /** The largest set that consensus takes. */
 export const VALIDATORS_MAX = 31;
@@ -54,7 +54,7 @@ const setRecord = tuple({
   members: list(publicKey, 1, MEMBERS_MAX),
 });
 type SetRecord = ValueOf<typeof setRecord>;
-export const validatorSet = keyspace("validatorSet", ONLY_SCHEMA, setRecord);
+export const validatorSet = keyspace("validatorSet", SINGLETON_SCHEMA, setRecord);
 
 /** What these functions need of a context or an overlay. */
 export interface StateWriter extends StateView {
@@ -66,19 +66,19 @@ export interface Member extends ValidatorRecord {
   readonly key: Uint8Array;
 }
 
-export function setOf(state: StateView): SetRecord {
-  return must(state.get(validatorSet, ONLY_KEY), "the set of validators");
+export function readValidatorSet(state: StateView): SetRecord {
+  return must(state.get(validatorSet, SINGLETON_KEY), "the set of validators");
 }
 
-export function membersOf(state: StateView): readonly Member[] {
-  return setOf(state).members.map((key) => ({
+export function readMembers(state: StateView): readonly Member[] {
+  return readValidatorSet(state).members.map((key) => ({
     key,
     ...must(state.get(validators, key), "a member's record"),
   }));
 }
 
 /** How many may come, and how many may go, with one epoch. */
-export function changesMax(n: number): number {
+export function maxChangesPerEpoch(n: number): number {
   return Math.max(1, Math.floor((n - 1) / 3));
 }
 
@@ -98,10 +98,10 @@ function isIn(keys: readonly Uint8Array[], key: Uint8Array): boolean {
 }
 
 /** The set that the next epoch has if it begins now, ascending. */
-export function wantedValidators(state: StateView): readonly Uint8Array[] {
-  const { current } = setOf(state);
-  const members = membersOf(state);
-  const most = changesMax(current.length);
+export function nextValidatorSet(state: StateView): readonly Uint8Array[] {
+  const { current } = readValidatorSet(state);
+  const members = readMembers(state);
+  const most = maxChangesPerEpoch(current.length);
   const ready = members.filter((it) => it.status === "READY").sort(byAdmission);
   const leaving = members.filter((it) => it.status === "LEAVING").sort(byAdmission);
   const coming: Member[] = [];
@@ -126,7 +126,7 @@ export function wantedValidators(state: StateView): readonly Uint8Array[] {
 
 /** Keys whose lanes run beside the set's (E-1 of agreement), ascending. */
 export function joinersOf(state: StateView): readonly Uint8Array[] {
-  return membersOf(state)
+  return readMembers(state)
     .filter(isJoining)
     .map((it) => it.key)
     .sort(compareBytes);
@@ -141,9 +141,9 @@ function isJoining({ status }: ValidatorRecord): boolean {
  * it has missed nothing. So its time counts from when it gets one of the max(1, f) places, and anew if it loses that
  * to a smaller set. `now` is the block's own time: a timer's may be long over when it runs (L-11).
  */
-export function placeJoiners(state: StateWriter, now: Nanos): void {
-  const most = changesMax(setOf(state).current.length);
-  const members = membersOf(state);
+export function assignJoinerSlots(state: StateWriter, now: Nanos): void {
+  const most = maxChangesPerEpoch(readValidatorSet(state).current.length);
+  const members = readMembers(state);
   const running = members.filter(isJoining).sort(byAdmission);
   for (const { key, ...record } of running.slice(most)) {
     state.put(validators, key, { ...record, status: "WAITING", runsSince: undefined });
@@ -155,24 +155,24 @@ export function placeJoiners(state: StateWriter, now: Nanos): void {
 }
 
 export function suspendedOf(state: StateView): readonly Uint8Array[] {
-  return membersOf(state)
+  return readMembers(state)
     .filter((it) => it.suspendedAt !== undefined)
     .map((it) => it.key);
 }
 
 /** Whether a validator was suspended at this height: then the epoch ends soon. */
 export function suspendsAt(state: StateView, height: Height): boolean {
-  return membersOf(state).some((it) => it.suspendedAt === height);
+  return readMembers(state).some((it) => it.suspendedAt === height);
 }
 
 /** The first block of an epoch: what was wanted at the end of the last one is the set. */
-export function turnEpoch(state: StateWriter, epoch: Epoch): void {
-  const set = setOf(state);
+export function advanceEpoch(state: StateWriter, epoch: Epoch): void {
+  const set = readValidatorSet(state);
   assert(epoch >= set.epoch, "epochs don't go back");
   if (epoch === set.epoch) return;
-  const current = wantedValidators(state);
+  const current = nextValidatorSet(state);
   const members: Uint8Array[] = [];
-  for (const { key, ...record } of membersOf(state)) {
+  for (const { key, ...record } of readMembers(state)) {
     const hasLeft = isIn(set.current, key) && !isIn(current, key);
     if (hasLeft) {
       state.remove(validators, key);
@@ -182,7 +182,7 @@ export function turnEpoch(state: StateWriter, epoch: Epoch): void {
     const hasCome = isIn(current, key) && !isIn(set.current, key);
     if (hasCome) state.put(validators, key, { ...record, status: "ACTIVE", replaces: undefined });
   }
-  state.put(validatorSet, ONLY_KEY, { epoch, current, members });
+  state.put(validatorSet, SINGLETON_KEY, { epoch, current, members });
 }
 
 interface Admission {
@@ -194,7 +194,7 @@ interface Admission {
 
 /** Governance: a key may join. */
 export function admitValidator(state: StateWriter, { key, participant, now, replaces }: Admission): void {
-  const set = setOf(state);
+  const set = readValidatorSet(state);
   check(state.get(validators, key) === undefined, "DUPLICATE");
   check(set.members.length < MEMBERS_MAX, "TOO_MANY_OPEN");
   if (replaces !== undefined) {
@@ -209,16 +209,16 @@ export function admitValidator(state: StateWriter, { key, participant, now, repl
     replaces,
     suspendedAt: undefined,
   });
-  state.put(validatorSet, ONLY_KEY, { ...set, members: [...set.members, key].sort(compareBytes) });
+  state.put(validatorSet, SINGLETON_KEY, { ...set, members: [...set.members, key].sort(compareBytes) });
 }
 
 /** The key that is on its way in for this one. */
 function replacementOf(state: StateView, replaced: Uint8Array): Member | undefined {
-  return membersOf(state).find((it) => it.replaces !== undefined && equalBytes(it.replaces, replaced));
+  return readMembers(state).find((it) => it.replaces !== undefined && equalBytes(it.replaces, replaced));
 }
 
 /** `validator.ready`: the joiner has followed the chain for the life of a stamp. */
-export function declareReady(state: StateWriter, key: Uint8Array, now: Nanos): void {
+export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   const { status, runsSince } = record;
   check(status === "JOINING" && runsSince !== undefined, "WRONG_STATUS");
@@ -233,15 +233,16 @@ export function declareReady(state: StateWriter, key: Uint8Array, now: Nanos): v
 export function removeValidator(state: StateWriter, key: Uint8Array): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   dropReplacement(state, key);
-  if (isIn(setOf(state).current, key)) state.put(validators, key, { ...record, status: "LEAVING" });
+  if (isIn(readValidatorSet(state).current, key))
+    state.put(validators, key, { ...record, status: "LEAVING" });
   else dropMember(state, key);
 }
 
 function dropMember(state: StateWriter, key: Uint8Array): void {
-  const set = setOf(state);
+  const set = readValidatorSet(state);
   state.remove(validators, key);
   const members = set.members.filter((it) => !equalBytes(it, key));
-  state.put(validatorSet, ONLY_KEY, { ...set, members });
+  state.put(validatorSet, SINGLETON_KEY, { ...set, members });
 }
 
 function dropReplacement(state: StateWriter, key: Uint8Array): void {
@@ -256,7 +257,7 @@ function dropReplacement(state: StateWriter, key: Uint8Array): void {
 export function suspendValidator(state: StateWriter, key: Uint8Array, height: Height): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   check(record.suspendedAt === undefined, "DUPLICATE");
-  if (!isIn(setOf(state).current, key)) {
+  if (!isIn(readValidatorSet(state).current, key)) {
     removeValidator(state, key);
     return;
   }

@@ -8,15 +8,15 @@ import { keyspace, type StateView } from "../store/keyspace.ts";
 const VERSION_MAX = 65_535;
 
 /** The newest version that this program has: under a newer one it must execute nothing (N-41). */
-export const PROGRAM_VERSION = 1;
+export const SUPPORTED_VERSION = 1;
 
 /** Of these one is in force, and the others wait for their heights. */
 export const ACTIVATIONS_MAX = 16;
 const WITHDRAWN_MAX = 1_024;
 
 /** The key of what there is one of. */
-export const ONLY_SCHEMA = integer(0, 0);
-export const ONLY_KEY = 0;
+export const SINGLETON_SCHEMA = integer(0, 0);
+export const SINGLETON_KEY = 0;
 
 const activation = tuple({ version: integer(1, VERSION_MAX), from: Height.schema });
 
@@ -24,22 +24,22 @@ const activation = tuple({ version: integer(1, VERSION_MAX), from: Height.schema
  * Ascending by version and height: the one in force, and those to come. Version 1 holds from the beginning and stands in
  * no record.
  */
-export const versions = keyspace("versions", ONLY_SCHEMA, list(activation, 1, ACTIVATIONS_MAX));
+export const versions = keyspace("versions", SINGLETON_SCHEMA, list(activation, 1, ACTIVATIONS_MAX));
 
 /** The numbers of the operations that are refused until they are restored, ascending. */
-export const withdrawn = keyspace("withdrawn", ONLY_SCHEMA, list(integer(1, 65_535), 1, WITHDRAWN_MAX));
+export const withdrawn = keyspace("withdrawn", SINGLETON_SCHEMA, list(integer(1, 65_535), 1, WITHDRAWN_MAX));
 
 /** At the height of now, or a later one: what was in force before that is forgotten. */
 export function versionAt(state: StateView, height: number): number {
-  const activations = state.get(versions, ONLY_KEY) ?? [];
+  const activations = state.get(versions, SINGLETON_KEY) ?? [];
   return activations.findLast((it) => it.from <= height)?.version ?? 1;
 }
 
 /** The first to come that this program doesn't have. */
-export function unknownVersion(state: StateView): ValueOf<typeof activation> | undefined {
-  return state.get(versions, ONLY_KEY)?.find((it) => it.version > PROGRAM_VERSION);
+export function firstUnsupportedVersion(state: StateView): ValueOf<typeof activation> | undefined {
+  return state.get(versions, SINGLETON_KEY)?.find((it) => it.version > SUPPORTED_VERSION);
 }
 
 export function isWithdrawn(state: StateView, operation: number): boolean {
-  return state.get(withdrawn, ONLY_KEY)?.includes(operation) ?? false;
+  return state.get(withdrawn, SINGLETON_KEY)?.includes(operation) ?? false;
 }

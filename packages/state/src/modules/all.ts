@@ -16,7 +16,7 @@ import { sealing } from "./seals/module.ts";
 import { tracing } from "./units/module.ts";
 
 /** Every machine of the ledger. A new one is added here, and to Operations below. */
-export const MACHINES = [
+export const MODULES = [
   identity,
   certification,
   materials,
@@ -55,4 +55,4 @@ type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {
 export type Op = VariantOf<KindsOf<Operations>>;
 
 /** The registry of the ledger. */
-export const registry: Registry = createRegistry(MACHINES);
+export const registry: Registry = createRegistry(MODULES);

@@ -27,13 +27,13 @@ import { chunkProof } from "../merkle/chunk.ts";
 import { keyHashOf, toKeyHash, valueHashOf } from "../merkle/digest.ts";
 import { decodeStored } from "../store/keyspace.ts";
 import {
-  type FixedReader,
+  type PinnedReader,
   readAll,
   type SnapshotStore,
   type StoredEntry,
   type Write,
 } from "../store/reader.ts";
-import { headOf, leavesOf, listKey, type StateHead, stateHead } from "../store/state-store.ts";
+import { allEntries, headOf, listKey, type StateHead, stateHead } from "../store/state-store.ts";
 import { type ChunkLimits, Outline } from "./outline.ts";
 import { SNAPSHOT_LIMITS, snapshotChunk, snapshotLeaf } from "./wire.ts";
 
@@ -74,7 +74,7 @@ const STEP_LEAVES = 512;
  */
 export function* copySnapshot(
   chain: Pick<Chain, "hasher" | "chainId">,
-  from: FixedReader,
+  from: PinnedReader,
   into: SnapshotStore,
   { limits = SNAPSHOT_LIMITS, stepLeaves = STEP_LEAVES }: CopyOptions = {},
 ): Generator<undefined, Result<Snapshot, SnapshotCode>> {
@@ -96,12 +96,12 @@ export function* copySnapshot(
 
 function* copyLeaves(
   hasher: Hasher,
-  from: FixedReader,
+  from: PinnedReader,
   into: SnapshotStore,
   stepLeaves: number,
 ): Generator<undefined> {
   let batch: Write[] = [];
-  for (const entry of leavesOf(from)) {
+  for (const entry of allEntries(from)) {
     batch.push(copyOf(hasher, entry));
     if (batch.length < stepLeaves) continue;
     into.write(batch);
@@ -130,7 +130,7 @@ function* outlineOf(hasher: Hasher, copy: SnapshotStore, { limits, stepLeaves }:
 /** One at a step, since a block's list can be long; the height of the first that isn't its leaf's. */
 function* copyLists(
   chain: Pick<Chain, "hasher" | "chainId">,
-  from: FixedReader,
+  from: PinnedReader,
   into: SnapshotStore,
 ): Generator<undefined, Height | undefined> {
   for (const [height, digest] of readAll(from, recent)) {

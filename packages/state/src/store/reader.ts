@@ -37,7 +37,7 @@ export interface Store extends Reader {
 }
 
 /** What a store held at one moment, whatever is written after it. */
-export interface FixedReader extends Reader {
+export interface PinnedReader extends Reader {
   release(): void;
 }
 
@@ -45,11 +45,11 @@ export interface FixedReader extends Reader {
 export interface SnapshotStore extends Store {
   /** The same list from these key bytes on, they included. */
   entries(number: number, from?: Uint8Array): Iterable<StoredEntry>;
-  fix(): FixedReader;
+  pin(): PinnedReader;
 }
 
 /** A store in memory. */
-export class MemoryStore implements SnapshotStore, FixedReader {
+export class MemoryStore implements SnapshotStore, PinnedReader {
   private readonly leaves = new Map<string, Uint8Array>();
 
   get size(): number {
@@ -69,7 +69,7 @@ export class MemoryStore implements SnapshotStore, FixedReader {
     return found.map(([key, value]) => ({ key: keyToBytes(key), value }));
   }
 
-  fix(): FixedReader {
+  pin(): PinnedReader {
     const fixed = new MemoryStore();
     for (const [key, value] of this.leaves) fixed.leaves.set(key, value);
     return fixed;

@@ -76,7 +76,7 @@ export function headWrite(head: StateHead): Write {
 }
 
 /** Every leaf of the state. */
-export function* leavesOf(reader: Reader): Iterable<StoredEntry> {
+export function* allEntries(reader: Reader): Iterable<StoredEntry> {
   for (const number of Object.values(KEYSPACE_NUMBERS)) yield* reader.entries(number);
 }
 
@@ -101,7 +101,7 @@ export class StateStore {
   }
 
   /** L-20: the state of height 0, into a store that is empty. */
-  static begin(chain: Pick<Chain, "hasher">, store: SnapshotStore, writes: readonly Write[]): StateStore {
+  static create(chain: Pick<Chain, "hasher">, store: SnapshotStore, writes: readonly Write[]): StateStore {
     assert(isEmpty(store), "a chain begins in an empty store");
     const commitment = new TreeCommitment(chain.hasher);
     const head = { height: Height.of(0), root: toStateRoot(commitment.update(writes)) };
@@ -138,7 +138,7 @@ export class StateStore {
 
   /** All of a block, with what the shell keeps beside it, or, if the machine stops, nothing. */
   write(
-    { height, stateRoot, writes, recentList, recentOver }: AppliedBlock,
+    { height, stateRoot, writes, recentList, expiredRecent: recentOver }: AppliedBlock,
     beside: readonly Write[] = [],
   ): void {
     assert(height === this.current.height + 1, "blocks are written in order, each once");
@@ -151,7 +151,7 @@ export class StateStore {
 }
 
 /** What makes the state of one store that of another: leaves, lists of recent transactions, height and root. */
-export function* writesBetween(from: Reader, to: Reader): Iterable<Write> {
+export function* diffStores(from: Reader, to: Reader): Iterable<Write> {
   for (const number of Object.values(KEYSPACE_NUMBERS)) {
     const wanted = to.entries(number)[Symbol.iterator]();
     let next = wanted.next();
@@ -176,13 +176,13 @@ export function* writesBetween(from: Reader, to: Reader): Iterable<Write> {
 /** Neither a leaf nor a record. */
 export function isEmpty(store: Reader): boolean {
   if (headOf(store) !== undefined || importOf(store) !== undefined) return false;
-  for (const _ of leavesOf(store)) return false;
+  for (const _ of allEntries(store)) return false;
   return true;
 }
 
 function treeOf({ hasher }: Pick<Chain, "hasher">, store: Reader): StateTree {
   const leaves = new ChangeList();
-  for (const { key, value } of leavesOf(store))
+  for (const { key, value } of allEntries(store))
     leaves.put(keyHashOf(hasher, key), valueHashOf(hasher, value));
   return StateTree.fromLeaves(hasher, leaves);
 }

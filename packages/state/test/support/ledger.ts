@@ -34,7 +34,7 @@ import { type Coverage, noteBlock } from "./transition-table.ts";
 export interface LedgerOptions {
   readonly genesis?: Partial<GenesisBody>;
   readonly registry?: Registry;
-  readonly cachedLeaves?: number;
+  readonly cacheSize?: number;
   readonly blockTimersMax?: number;
   /** L-24: whether the engine is to say which signatures come; it is, where nothing is said. */
   readonly looksAhead?: boolean;
@@ -88,7 +88,7 @@ export class Ledger {
   private sent = 0;
   private readonly coverage: Coverage | undefined;
   private readonly looksAhead: boolean;
-  private readonly limits: Pick<LedgerOptions, "cachedLeaves" | "blockTimersMax">;
+  private readonly limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax">;
 
   constructor({
     genesis = {},
@@ -169,8 +169,8 @@ export class Ledger {
       blockHash: blockHashOf(height),
       timersUntil: until,
       transactions: sent.map((it) => {
-        const content = this.transaction(it);
-        return { txid: content.txid, time: it.time, content };
+        const body = this.transaction(it);
+        return { txid: body.txid, time: it.time, body };
       }),
     });
     const { coverage } = this;
@@ -182,7 +182,7 @@ export class Ledger {
       );
     this.store.write(applied.writes);
     if (applied.recentList !== undefined) this.lists.set(height, applied.recentList);
-    for (const over of applied.recentOver) this.lists.delete(over);
+    for (const over of applied.expiredRecent) this.lists.delete(over);
     this.now = until;
     this.blocks.push(applied);
     return applied;

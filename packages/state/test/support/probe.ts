@@ -2,7 +2,7 @@ import { digestSchema } from "@touchmark/core";
 import type { RefusalCode } from "../../src/engine/codes.ts";
 import { type Context, type EventDefinition, operation } from "../../src/engine/module.ts";
 import { createRegistry, type Registry } from "../../src/engine/registry.ts";
-import { MACHINES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/modules/all.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
 
@@ -30,7 +30,7 @@ export function probeRegistry(
     since: 1,
     run: (ctx, { body }) => bodies.get(Buffer.from(body).toString("hex"))?.(ctx),
   });
-  return createRegistry([...MACHINES, { name: "probe", operations: { "probe.run": run }, timers: [] }]);
+  return createRegistry([...MODULES, { name: "probe", operations: { "probe.run": run }, timers: [] }]);
 }
 
 /** Runs it as an operation of this participant, and gives the code. */

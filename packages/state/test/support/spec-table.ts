@@ -23,7 +23,7 @@ function fieldsText(fields: object): string {
 
 function whoText(operation: Operation): string {
   const by = operation.by === undefined ? "" : `; by ${operation.by.join(", ")}`;
-  return `${operation.who}${by}${operation.exitSet === true ? "; exit set" : ""}`;
+  return `${operation.who}${by}${operation.alwaysAllowed === true ? "; exit set" : ""}`;
 }
 
 function operationRow(it: Operation): string {
@@ -63,9 +63,9 @@ function parameterRow([name, it]: readonly [string, Parameter]): string {
   return row(
     `\`${name}\``,
     `${it.number}`,
-    valueText(it.standard),
-    valueText(it.least),
-    valueText(it.most),
+    valueText(it.defaultValue),
+    valueText(it.min),
+    valueText(it.max),
     it.by,
   );
 }

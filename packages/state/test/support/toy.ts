@@ -125,7 +125,7 @@ const exit = operation({
   guard: "of the exit set",
   codes: [],
   events: [],
-  exitSet: true,
+  alwaysAllowed: true,
   since: 1,
   run(ctx) {
     ctx.put(rings, 1, 1);

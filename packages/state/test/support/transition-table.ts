@@ -1,6 +1,6 @@
 import { must } from "@touchmark/core";
 import { REFUSAL_CODES } from "../../src/engine/codes.ts";
-import type { Machine } from "../../src/engine/module.ts";
+import type { Module } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 
@@ -94,7 +94,7 @@ interface Row {
   readonly declared: readonly string[];
 }
 
-type Entries = readonly Pick<Machine["timers"][number], "name" | "number" | "codes">[];
+type Entries = readonly Pick<Module["timers"][number], "name" | "number" | "codes">[];
 
 /** Ascending by number; the number of a timer has a mark, since an operation may have the same one. */
 function rowsOf(machine: string, entries: Entries, mark: string): readonly Row[] {
@@ -108,7 +108,7 @@ function rowsOf(machine: string, entries: Entries, mark: string): readonly Row[]
     }));
 }
 
-function rowsOfAll(machines: readonly Machine[]): readonly Row[] {
+function rowsOfAll(machines: readonly Module[]): readonly Row[] {
   return [
     { machine: "engine", name: ENVELOPE, number: "", declared: ENVELOPE_CODES },
     ...machines.flatMap(({ name, operations, timers }) => [
@@ -119,7 +119,7 @@ function rowsOfAll(machines: readonly Machine[]): readonly Row[] {
 }
 
 /** Transitions never taken, declared codes never provoked, and timers that refused, which is a fault (L-10). */
-export function gapsOf(coverage: Coverage, machines: readonly Machine[]): readonly string[] {
+export function gapsOf(coverage: Coverage, machines: readonly Module[]): readonly string[] {
   const never = rowsOfAll(machines).flatMap(({ name, declared }) =>
     ["ok", ...declared]
       .filter((code) => timesOf(coverage, name, code) === 0)
@@ -157,7 +157,7 @@ function refusedText(coverage: Coverage, { name, declared }: Row): string {
  * A line for each transition of these machines, by number, then one for whatever else was counted, and a last one that
  * sums up.
  */
-export function coverageTable(coverage: Coverage, machines: readonly Machine[]): string {
+export function coverageTable(coverage: Coverage, machines: readonly Module[]): string {
   const known = rowsOfAll(machines);
   const names = new Set(known.map((it) => it.name));
   const others = [...coverage.keys()].filter((name) => !names.has(name)).sort();

@@ -1,6 +1,6 @@
 import { bytesToHex, must } from "@touchmark/core";
 import { chainSpace } from "../../src/engine/genesis.ts";
-import { ONLY_KEY } from "../../src/engine/versions.ts";
+import { SINGLETON_KEY } from "../../src/engine/versions.ts";
 import { accreditations, programmes, standards } from "../../src/modules/certification/records.ts";
 import { claims, contests, designs, designVersions } from "../../src/modules/designs/records.ts";
 import { jobs } from "../../src/modules/fabrication/records.ts";
@@ -94,8 +94,8 @@ function tiesOf(store: WalkStore): Tally {
     const isOver = status === "RETIRED" || status === "SCRAPPED";
     for (const id of [owner, custodian]) if (id !== undefined && !isOver) ties.add(id);
   }
-  for (const id of store.find(arbiterRoster, ONLY_KEY) ?? []) ties.add(id);
-  ties.add(must(store.find(chainSpace, ONLY_KEY), "the chain's record").fund);
+  for (const id of store.find(arbiterRoster, SINGLETON_KEY) ?? []) ties.add(id);
+  ties.add(must(store.find(chainSpace, SINGLETON_KEY), "the chain's record").fund);
   return ties;
 }
 

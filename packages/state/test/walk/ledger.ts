@@ -16,7 +16,7 @@ export interface LedgerSettings {
   readonly genesis: Partial<GenesisBody>;
   readonly registry: Registry;
   readonly createEngine: (options: EngineOptions) => Engine;
-  readonly cachedLeaves: number | undefined;
+  readonly cacheSize: number | undefined;
   readonly blockTimersMax: number | undefined;
 }
 
@@ -70,7 +70,7 @@ export class WalkLedger {
   }
 
   private open(): Engine {
-    const { registry, createEngine, cachedLeaves, blockTimersMax } = this.settings;
+    const { registry, createEngine, cacheSize, blockTimersMax } = this.settings;
     return createEngine({
       registry,
       chain: this.chain,
@@ -78,8 +78,8 @@ export class WalkLedger {
       commitment: this.commitment,
       recentList: (height) => this.lists.get(height),
       // L-24: as a node does, so that every walk shows that it changes nothing.
-      foresee: () => undefined,
-      ...(cachedLeaves === undefined ? {} : { cachedLeaves }),
+      preverify: () => undefined,
+      ...(cacheSize === undefined ? {} : { cacheSize }),
       ...(blockTimersMax === undefined ? {} : { blockTimersMax }),
     });
   }
@@ -111,13 +111,13 @@ export class WalkLedger {
       epoch,
       blockHash: digestOf(`block ${height}`),
       timersUntil,
-      transactions: ordered.map(({ txid, time, bytes }) => ({ txid, time, content: bytes })),
+      transactions: ordered.map(({ txid, time, bytes }) => ({ txid, time, body: bytes })),
     };
     const applied = this.engine.applyBlock(block);
     const changes = applied.writes.map((write) => ({ write, before: this.store.get(write.key) }));
     this.store.write(applied.writes);
     if (applied.recentList !== undefined) this.lists.set(height, applied.recentList);
-    for (const over of applied.recentOver) this.lists.delete(over);
+    for (const over of applied.expiredRecent) this.lists.delete(over);
     this.now = timersUntil;
     return { block, applied, changes };
   }

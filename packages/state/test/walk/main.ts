@@ -1,4 +1,4 @@
-import { MACHINES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/modules/all.ts";
 import { coverageTable } from "../support/transition-table.ts";
 import { HELP, type Options, parseOptions } from "./options.ts";
 import { walkOnAllCores } from "./pool.ts";
@@ -46,7 +46,7 @@ function report(summary: Summary, seconds: number, { json, coverage }: Options):
     console.log(summaryJson(summary, seconds));
     return;
   }
-  if (coverage) console.log(`${coverageTable(summary.coverage, MACHINES)}\n`);
+  if (coverage) console.log(`${coverageTable(summary.coverage, MODULES)}\n`);
   console.log(summaryTable(summary, seconds));
 }
 

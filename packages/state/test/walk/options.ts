@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { nearest } from "@touchmark/core";
+import { closestMatch } from "@touchmark/core";
 import { FLAWS } from "./flaws/flaws.ts";
 
 export const HELP = `Usage: pnpm walk [flags]
@@ -70,7 +70,7 @@ function readValues(args: readonly string[]): Values {
     if (token.kind !== "option") continue;
     if (!FLAGS.includes(token.name)) {
       throw new Problem(
-        `${token.rawName} is not a flag of walk. Did you mean --${nearest(token.name, FLAGS)}?`,
+        `${token.rawName} is not a flag of walk. Did you mean --${closestMatch(token.name, FLAGS)}?`,
       );
     }
     const isSwitch = SWITCHES.some((name) => name === token.name);

@@ -1,4 +1,4 @@
-import { MACHINES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/modules/all.ts";
 import { addCoverage, type Coverage, ENVELOPE, timesOf } from "../support/transition-table.ts";
 import { MALFORMED, type WalkResult } from "./walk.ts";
 
@@ -24,7 +24,7 @@ export class Summary {
 }
 
 /** Every operation and timer of the ledger, by machine. */
-const TRANSITIONS = MACHINES.map(({ name, operations, timers }) => ({
+const TRANSITIONS = MODULES.map(({ name, operations, timers }) => ({
   machine: name,
   names: [...Object.keys(operations), ...timers.map((it) => it.name)],
 }));

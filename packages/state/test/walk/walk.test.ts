@@ -42,6 +42,6 @@ function codesOf(coverage: Coverage): ReadonlySet<string> {
 
 test("L-12 a walk follows from its seed, whatever is cached: the same blocks, refusals and root", () => {
   const once = walk(7, { ops: 200 });
-  for (const cachedLeaves of [0, 3]) expect(walk(7, { ops: 200, cachedLeaves })).toEqual(once);
+  for (const cacheSize of [0, 3]) expect(walk(7, { ops: 200, cacheSize })).toEqual(once);
   expect(walk(8, { ops: 200 }).root).not.toBe(once.root);
 });

@@ -25,7 +25,7 @@ import type { GenesisBody } from "../../src/engine/genesis.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import { decodeTransaction, type Envelope, type Transaction } from "../../src/engine/transaction.ts";
-import { setOf } from "../../src/engine/validators.ts";
+import { readValidatorSet } from "../../src/engine/validators.ts";
 import { proposals } from "../../src/modules/governance/records.ts";
 import type { Role } from "../../src/modules/identity/records.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
@@ -46,7 +46,7 @@ export interface WalkOptions {
   /** A negative control: the ledger with a guard left out. */
   readonly flaw?: Flaw | undefined;
   /** L-12: how much the engine caches, where the seed doesn't say it. */
-  readonly cachedLeaves?: number;
+  readonly cacheSize?: number;
   /** Takes the blocks down instead of judging them. */
   readonly recorder?: Recorder;
 }
@@ -127,7 +127,7 @@ function settingsOf(seed: number, { registry, createEngine }: Flaw): LedgerSetti
     genesis: { ...people(), parameters },
     registry,
     createEngine,
-    cachedLeaves: prng.pick([undefined, undefined, 0, 10, 200]),
+    cacheSize: prng.pick([undefined, undefined, 0, 10, 200]),
     blockTimersMax: prng.pick([undefined, undefined, undefined, undefined, 2, 1, 0]),
   };
 }
@@ -166,13 +166,13 @@ class Walk {
   private readonly taken = new Set<string>();
   private readonly faults: Violation[] = [];
 
-  constructor(seed: number, { flaw = NO_FLAW, cachedLeaves, recorder }: WalkOptions) {
+  constructor(seed: number, { flaw = NO_FLAW, cacheSize, recorder }: WalkOptions) {
     this.registry = flaw.registry;
     this.recorder = recorder;
     const drawn = settingsOf(seed, flaw);
     const settings = {
       ...drawn,
-      ...(cachedLeaves === undefined ? {} : { cachedLeaves }),
+      ...(cacheSize === undefined ? {} : { cacheSize }),
       ...(recorder === undefined ? {} : { genesis: recorder.genesis, blockTimersMax: undefined }),
     };
     this.prng = new Prng(seed).fork("walk");
@@ -324,7 +324,7 @@ class Walk {
       ...violationsOf(ledger.store, registry),
       ...violationsNamed("lifecycle", lifecycleViolations(changes)),
       ...violationsNamed("oracle", disagreements),
-      ...violationsNamed("votes", this.votes.note(receipts, setOf(ledger.store.view).current)),
+      ...violationsNamed("votes", this.votes.note(receipts, readValidatorSet(ledger.store.view).current)),
       ...violationsNamed("threads", this.threads.note(receipts, ledger.store)),
       ...(height % FRESH_ROOT_EVERY === 0 ? this.rootViolations() : []),
     ];

@@ -209,7 +209,7 @@ export class World {
   }
 
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name> {
-    const { number, standard } = parameterOf(name);
+    const { number, defaultValue: standard } = parameterOf(name);
     const stored = this.find(parameters, number)?.value ?? standard;
     return stored as ParameterValue<Name>;
   }

@@ -156,7 +156,7 @@ function amendment(world: World): Deed | undefined {
   return world.by(overseer(world, found), {
     kind: "programme.amend",
     programme,
-    capacity: Quantity.of(Math.min(next, Quantity.most)),
+    capacity: Quantity.of(Math.min(next, Quantity.max)),
     audit: isMore || world.chance(0.3) ? audit : undefined,
   });
 }

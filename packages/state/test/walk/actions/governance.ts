@@ -13,7 +13,7 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
-import { setOf } from "../../../src/engine/validators.ts";
+import { readValidatorSet } from "../../../src/engine/validators.ts";
 import { ACTION_RULES } from "../../../src/modules/governance/actions.ts";
 import type { governance } from "../../../src/modules/governance/module.ts";
 import { deposits, memberVotes, type Proposal, proposals } from "../../../src/modules/governance/records.ts";
@@ -30,7 +30,7 @@ import { drawAction, members } from "./proposal-actions.ts";
 
 /** Those whose votes count. */
 function voters(world: World): readonly Id<"acct">[] {
-  const current = new Set(setOf(world.store.view).current.map(bytesToKey));
+  const current = new Set(readValidatorSet(world.store.view).current.map(bytesToKey));
   const seats = members(world).filter(
     (it) => current.has(bytesToKey(it.key)) && it.suspendedAt === undefined,
   );

@@ -1,5 +1,5 @@
 import { Amount, DAY, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
-import { ONLY_KEY } from "../../../src/engine/versions.ts";
+import { SINGLETON_KEY } from "../../../src/engine/versions.ts";
 import { designVersions, type Version } from "../../../src/modules/designs/records.ts";
 import { arbiterRoster } from "../../../src/modules/governance/records.ts";
 import { hasRole, isIndependent } from "../../../src/modules/identity/guards.ts";
@@ -34,7 +34,7 @@ function unitPrice(world: World, { price }: Version, fee: number): Amount {
   const owed = price + fee;
   const fund = Math.ceil((owed * world.parameter("fundBps")) / 9_000) + 1;
   const drawn = world.chance(0.05) ? world.near(owed) : owed + fund + world.prng.below(20);
-  return Amount.of(Math.min(Amount.most, drawn));
+  return Amount.of(Math.min(Amount.max, drawn));
 }
 
 /** One with this role who has nothing to do with the others, mostly. */
@@ -58,7 +58,7 @@ function maybe<T>(world: World, draw: () => T): T | undefined {
 
 /** Those of the roster that may still judge, if there are two. */
 function arbiters(world: World): readonly Id<"acct">[] {
-  const roster = world.find(arbiterRoster, ONLY_KEY) ?? [];
+  const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [];
   const fit = roster.filter((it) => {
     const arbiter = world.participant(it);
     return arbiter.status === "VERIFIED" && hasRole(arbiter, "arbiter", world.now);

@@ -1,6 +1,6 @@
 import { Amount, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
-import { ONLY_KEY } from "../../../src/engine/versions.ts";
+import { SINGLETON_KEY } from "../../../src/engine/versions.ts";
 import type { payments } from "../../../src/modules/payments/module.ts";
 import {
   type Balance,
@@ -70,7 +70,7 @@ function someCurrency(world: World): Entry<string, Currency> {
 function attested(world: World): Deed {
   const [currency, { attestor, supply }] = someCurrency(world);
   const drawn = world.pick([supply + 1_000, supply + 1_000, supply + 50, supply, supply - 1]);
-  const amount = world.chance(0.03) ? Amount.most : Math.min(Math.max(drawn, 0), Amount.most);
+  const amount = world.chance(0.03) ? Amount.max : Math.min(Math.max(drawn, 0), Amount.max);
   const longest = world.parameter("attestationMax");
   const until = world.chance(0.6) ? world.after(longest) : world.deadline(longest);
   return world.by(attestor, {
@@ -95,7 +95,7 @@ function minted(world: World): Deed | undefined {
 
 /** Now and then the fund, which has what it spends from somewhere. */
 function receiver(world: World, from: Id<"acct">): Id<"acct"> {
-  const fund = world.chance(0.15) ? world.find(chainSpace, ONLY_KEY)?.fund : undefined;
+  const fund = world.chance(0.15) ? world.find(chainSpace, SINGLETON_KEY)?.fund : undefined;
   return fund ?? world.otherThan(from);
 }
 

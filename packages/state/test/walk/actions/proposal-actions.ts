@@ -1,8 +1,8 @@
 import { Amount, DAY, equalBytes, Height, type Id, Nanos } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/engine/parameters.ts";
-import { type Member, membersOf } from "../../../src/engine/validators.ts";
-import { ONLY_KEY, versions, withdrawn } from "../../../src/engine/versions.ts";
+import { type Member, readMembers } from "../../../src/engine/validators.ts";
+import { SINGLETON_KEY, versions, withdrawn } from "../../../src/engine/versions.ts";
 import { registry } from "../../../src/modules/all.ts";
 import type { Action, ActionKind } from "../../../src/modules/governance/actions.ts";
 import { arbiterRoster } from "../../../src/modules/governance/records.ts";
@@ -13,7 +13,7 @@ import type { World } from "../world.ts";
 
 /** Validators, and who is to be one. */
 export function members(world: World): readonly Member[] {
-  return membersOf(world.store.view);
+  return readMembers(world.store.view);
 }
 
 /** The roles that only a proposal gives. */
@@ -30,7 +30,7 @@ const BY_PROPOSAL: readonly Role[] = [
 
 function parameterChange(world: World): Action {
   const name = world.pick(PARAMETER_NAMES);
-  const { number, unit, standard, least, most } = parameterOf(name);
+  const { number, unit, defaultValue: standard, min: least, max: most } = parameterOf(name);
   // A walk on which nobody may do anything any more, or nothing is ever due, shows little.
   const [low, high] = [BigInt(least), BigInt(most)];
   const middle = (low + BigInt(standard)) / 2n;
@@ -55,12 +55,12 @@ function isSafe({ value }: StoredParameter): boolean {
 }
 
 function operationNumber(world: World): number {
-  const gone = world.find(withdrawn, ONLY_KEY) ?? [];
+  const gone = world.find(withdrawn, SINGLETON_KEY) ?? [];
   return world.pick([...registry.operations.map((it) => it.number), ...gone]);
 }
 
 function arbiter(world: World, isOn: boolean): Id<"acct"> {
-  const roster = world.find(arbiterRoster, ONLY_KEY) ?? [];
+  const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [];
   const isListed = (id: Id<"acct">) => roster.some((it) => equalBytes(it, id));
   const found = world.mostly(participants, (it, id) =>
     isOn ? isListed(id) : hasRole(it, "arbiter", world.now) && !isListed(id),
@@ -122,13 +122,13 @@ function ofParticipant(
 }
 
 function activation(world: World): Action {
-  const { version, from } = (world.find(versions, ONLY_KEY) ?? []).at(-1) ?? { version: 1, from: 0 };
+  const { version, from } = (world.find(versions, SINGLETON_KEY) ?? []).at(-1) ?? { version: 1, from: 0 };
   const height = Height.of(Math.max(from, world.height) + world.pick([0, 1, 20, 60, 200]));
   return { kind: "version.activate", version: Math.max(2, version + world.pick([1, 1, 2, 0])), height };
 }
 
 function spending(world: World): Action {
-  const fund = world.find(chainSpace, ONLY_KEY)?.fund ?? world.anybody();
+  const fund = world.find(chainSpace, SINGLETON_KEY)?.fund ?? world.anybody();
   const found = world.mostly(balances, (it, { account }) => it.free > 0 && equalBytes(account, fund));
   const [currency, free] = found === undefined ? [world.currency(), 10] : [found[0].currency, found[1].free];
   const amount = world.chance(0.5) ? Amount.of(Math.min(free, 5)) : world.amountNear(free);
@@ -177,7 +177,7 @@ const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawA
   "kind.restore": [
     4,
     (world) => {
-      const gone = world.find(withdrawn, ONLY_KEY) ?? [];
+      const gone = world.find(withdrawn, SINGLETON_KEY) ?? [];
       const found = gone.length === 0 ? undefined : ([world.pick(gone), undefined] as const);
       const operation = unlessIdle(world, found, () => operationNumber(world));
       return operation === undefined ? undefined : { kind: "kind.restore", operation };

@@ -54,7 +54,7 @@ function publishing(world: World): Deed | undefined {
   const chooseBy = world.chance(0.3)
     ? Nanos.of(last + world.pick([DAY, 20n * DAY, 20n * DAY, 0n]))
     : undefined;
-  const maxUnitPrice = Amount.of(Math.min(unitPrice + world.prng.below(30), Amount.most));
+  const maxUnitPrice = Amount.of(Math.min(unitPrice + world.prng.below(30), Amount.max));
   return world.by(by, {
     kind: "rfq.publish",
     agreement: {

@@ -1,6 +1,6 @@
 import { type Digest, Height, type Id } from "@touchmark/core";
 import { blocks } from "../../../src/engine/blocks.ts";
-import { ONLY_KEY } from "../../../src/engine/versions.ts";
+import { SINGLETON_KEY } from "../../../src/engine/versions.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { arbiterRoster } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
@@ -163,7 +163,7 @@ function reporting(world: World): Deed | undefined {
 
 function clearing(world: World): Deed | undefined {
   const found = world.mostly(seals, (it) => it.status === "SUSPECT");
-  const roster = world.find(arbiterRoster, ONLY_KEY) ?? [];
+  const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [];
   if (found === undefined) return undefined;
   const by = roster.length === 0 ? world.anybody() : world.pick(roster);
   const op = {

@@ -1,8 +1,8 @@
 /** Negative controls: the ledger with one guard left out. Walks that don't find it look at too little. */
 import { Amount, type Fields, Nanos, Quantity } from "@touchmark/core";
-import type { Context, Machine, Operation, TimerDefinition } from "../../../src/engine/module.ts";
+import type { Context, Module, Operation, TimerDefinition } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
-import { MACHINES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/modules/all.ts";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
 import { accreditationHolders, audits, programmes } from "../../../src/modules/certification/records.ts";
@@ -61,17 +61,17 @@ function seeing<K, V>(
     const value = ctx.get(other, key);
     return other.number === space.number && value !== undefined ? look(value) : value;
   };
-  const need = (other: Keyspace<K, V>, key: K) => get(other, key) ?? ctx.need(other, key);
+  const need = (other: Keyspace<K, V>, key: K) => get(other, key) ?? ctx.require(other, key);
   return changed(ctx, { get, need });
 }
 
 type Run<F extends Fields> = Operation<F>["run"];
 
 /** All machines, and one operation does something else. */
-export function machinesWith<F extends Fields>(operation: Operation<F>, run: Run<F>): readonly Machine[] {
+export function machinesWith<F extends Fields>(operation: Operation<F>, run: Run<F>): readonly Module[] {
   const flawed = { ...operation, run };
   const { name } = operation;
-  return MACHINES.map((it) =>
+  return MODULES.map((it) =>
     Object.hasOwn(it.operations, name) ? { ...it, operations: { ...it.operations, [name]: flawed } } : it,
   );
 }
@@ -81,19 +81,19 @@ export function withOperation<F extends Fields>(operation: Operation<F>, run: Ru
 }
 
 /** All operations of a machine, in another context. */
-function withMachine(machine: Machine, see: (ctx: Context) => Context): Flaw {
+function withMachine(machine: Module, see: (ctx: Context) => Context): Flaw {
   const operations = Object.entries(machine.operations).map(([name, it]): [string, Operation] => [
     name,
     { ...it, run: (ctx, fields) => it.run(see(ctx), fields) },
   ]);
   const flawed = { ...machine, operations: Object.fromEntries(operations) };
-  const machines = MACHINES.map((it) => (it.name === machine.name ? flawed : it));
+  const machines = MODULES.map((it) => (it.name === machine.name ? flawed : it));
   return { ...NO_FLAW, registry: createRegistry(machines) };
 }
 
 export function withTimer<F extends Fields>(timer: TimerDefinition<F>, run: Run<F>): Flaw {
   const flawed = { ...timer, run };
-  const machines = MACHINES.map((it) => ({
+  const machines = MODULES.map((it) => ({
     ...it,
     timers: it.timers.map((other) => (other.name === timer.name ? flawed : other)),
   }));
@@ -123,17 +123,17 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   [
     "identity-rotate",
     withOperation(rotate, (ctx, fields) => {
-      const { sessionGeneration } = ctx.need(participants, ctx.acting);
+      const { sessionGeneration } = ctx.require(participants, ctx.acting);
       rotate.run(ctx, fields);
-      ctx.put(participants, ctx.acting, { ...ctx.need(participants, ctx.acting), sessionGeneration });
+      ctx.put(participants, ctx.acting, { ...ctx.require(participants, ctx.acting), sessionGeneration });
     }),
   ],
   [
     "identity-suspend",
     withOperation(suspend, (ctx, fields) => {
-      const { sessionGeneration } = ctx.need(participants, fields.participant);
+      const { sessionGeneration } = ctx.require(participants, fields.participant);
       suspend.run(ctx, fields);
-      const after = ctx.need(participants, fields.participant);
+      const after = ctx.require(participants, fields.participant);
       ctx.put(participants, fields.participant, { ...after, sessionGeneration });
     }),
   ],
@@ -164,12 +164,12 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   [
     "certification-capacity",
     withOperation(amend, (ctx, fields) => {
-      const { used } = ctx.need(programmes, fields.programme);
+      const { used } = ctx.require(programmes, fields.programme);
       amend.run(
         seeing(ctx, programmes, (it) => ({ ...it, used: Quantity.of(0) })),
         fields,
       );
-      ctx.put(programmes, fields.programme, { ...ctx.need(programmes, fields.programme), used });
+      ctx.put(programmes, fields.programme, { ...ctx.require(programmes, fields.programme), used });
     }),
   ],
   // more lots than the capacity.
@@ -183,7 +183,7 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
         fields,
       );
       if (programme === undefined || before === undefined) return;
-      ctx.put(programmes, programme, { ...ctx.need(programmes, programme), capacity: before.capacity });
+      ctx.put(programmes, programme, { ...ctx.require(programmes, programme), capacity: before.capacity });
     }),
   ],
   // B-3: whoever comes first takes what was offered to another.
@@ -236,12 +236,12 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   [
     "payments-mint",
     withOperation(mint, (ctx, fields) => {
-      const { attested } = ctx.need(currencies, fields.currency);
+      const { attested } = ctx.require(currencies, fields.currency);
       mint.run(
         seeing(ctx, currencies, (it) => ({ ...it, attested: Amount.of(MOST) })),
         fields,
       );
-      ctx.put(currencies, fields.currency, { ...ctx.need(currencies, fields.currency), attested });
+      ctx.put(currencies, fields.currency, { ...ctx.require(currencies, fields.currency), attested });
     }),
   ],
   // 2b §5: a hold pays after its time.
@@ -296,19 +296,19 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   [
     "orders-bond",
     withOperation(acceptOrder, (ctx, fields) => {
-      const { terms } = ctx.need(orders, fields.order);
+      const { terms } = ctx.require(orders, fields.order);
       acceptOrder.run(
         seeing(ctx, orders, (it) => ({ ...it, terms: { ...it.terms, bond: Amount.of(0) } })),
         fields,
       );
-      ctx.put(orders, fields.order, { ...ctx.need(orders, fields.order), terms });
+      ctx.put(orders, fields.order, { ...ctx.require(orders, fields.order), terms });
     }),
   ],
   // the price changes, and what is held for it doesn't.
   [
     "orders-amend",
     withOperation(approve, (ctx, fields) => {
-      const { escrow, terms } = ctx.need(orders, fields.order);
+      const { escrow, terms } = ctx.require(orders, fields.order);
       const at = { account: terms.buyer, currency: terms.currency };
       const [hold, balance] = [escrow && ctx.get(holds, escrow), ctx.get(balances, at)];
       approve.run(ctx, fields);
@@ -321,7 +321,7 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   [
     "orders-fail",
     withTimer(productionEnds, (ctx, fields) => {
-      const order = ctx.need(orders, fields.order);
+      const order = ctx.require(orders, fields.order);
       if (order.bond !== undefined) releaseHold(ctx, order.bond);
       ctx.put(orders, fields.order, { ...order, bond: undefined });
       productionEnds.run(ctx, fields);
@@ -351,12 +351,12 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   [
     "governance-veto",
     withTimer(proposalExecutes, (ctx, fields) => {
-      const { membersAgainst } = ctx.need(proposals, fields.proposal);
+      const { membersAgainst } = ctx.require(proposals, fields.proposal);
       proposalExecutes.run(
         seeing(ctx, proposals, (it) => ({ ...it, membersAgainst: 0 })),
         fields,
       );
-      ctx.put(proposals, fields.proposal, { ...ctx.need(proposals, fields.proposal), membersAgainst });
+      ctx.put(proposals, fields.proposal, { ...ctx.require(proposals, fields.proposal), membersAgainst });
     }),
   ],
   ["engine-quota", withEngine(withoutQuota)],
@@ -368,8 +368,8 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
     "rfqs-deposit",
     withOperation(commit, (ctx, fields) => {
       commit.run(ctx, fields);
-      const last = ctx.need(rfqs, fields.rfq).bids.at(-1);
-      const deposit = last && ctx.need(bids, last).deposit;
+      const last = ctx.require(rfqs, fields.rfq).bids.at(-1);
+      const deposit = last && ctx.require(bids, last).deposit;
       if (deposit !== undefined) releaseHold(ctx, deposit, Amount.of(1));
     }),
   ],
