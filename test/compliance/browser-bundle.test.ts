@@ -2,16 +2,16 @@ import { createContext, runInContext } from "node:vm";
 import { expect, test } from "vitest";
 import { bundleClient } from "../../scripts/bundle-client.ts";
 
-/** What every browser has; nothing of Node. */
+/** Globals that browsers provide. Node APIs are left out. */
 const BROWSER = {
   ...{ AbortController, AbortSignal, crypto, fetch, Headers, Response, setTimeout, clearTimeout },
   ...{ TextDecoder, TextEncoder, URL, queueMicrotask, performance, console },
 };
 
-test("N-87 the client runs as one file where there is no Node, light client and signatures included", async () => {
+test("N-87 the client bundle runs without Node APIs and can sign", async () => {
   const { code, bytes, gzipBytes } = await bundleClient("iife");
   console.log(
-    `the client for browsers: ${Math.round(bytes / 1_024)} KiB, ${Math.round(gzipBytes / 1_024)} KiB sent`,
+    `browser bundle: ${Math.round(bytes / 1_024)} KiB, ${Math.round(gzipBytes / 1_024)} KiB gzipped`,
   );
   const context = createContext({ ...BROWSER });
   const script = `${code}

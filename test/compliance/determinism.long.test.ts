@@ -1,8 +1,8 @@
 import { test } from "vitest";
-import { expectOneHistory } from "./determinism.ts";
+import { expectDeterministicRoots } from "./determinism.ts";
 
-test("L-1 L-12 T-11 T-12 5,000 blocks of everything give the same roots from memory, from disk and from a snapshot in the middle", () =>
-  expectOneHistory({
+test("L-1 L-12 T-11 T-12 5,000 random blocks give the same roots in memory, on disk and after a snapshot import", () =>
+  expectDeterministicRoots({
     seed: 7,
     length: 5_000,
     share: 0.8,

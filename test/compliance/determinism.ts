@@ -8,14 +8,13 @@ import {
   type SnapshotStore,
 } from "@touchmark/state";
 import { expect } from "vitest";
-import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
-import { importAll, SnapshotTaken } from "./snapshots.ts";
+import { importAll, SnapshotCopier } from "./snapshots.ts";
+import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
-/** A cache of one leaf is always wrong about what comes next; one of a million never forgets. */
+/** A cache of one entry almost always misses. A cache of a million entries never evicts. */
 const CACHES = [1, 100, 1_000_000];
 
-/** All kinds of events that there are. */
 const EVENTS = new Set(
   [...registry.operations, ...registry.timers].flatMap((it) => it.events.map((event) => event.name)),
 );
@@ -23,18 +22,18 @@ const EVENTS = new Set(
 export interface HistoryOptions {
   readonly seed: number;
   readonly length: number;
-  /** How many of all kinds of events must be in it, or it says little. */
+  /** The share of all event types that the history must contain to be a meaningful test. */
   readonly share: number;
-  /** Refusals that must be in it. */
+  /** Refusal codes that the history must contain. */
   readonly codes: readonly RefusalCode[];
   readonly caches?: readonly number[];
 }
 
 /**
- * L-1: one history has one root after each block: whatever store it runs on, whatever that keeps in memory, whenever
- * it was opened again, and also where it began behind a snapshot that was copied while the chain went on.
+ * L-1: checks that a history gives the same root after each block, regardless of the store, the cache size,
+ * restarts, and whether the store was imported from a snapshot.
  */
-export async function expectOneHistory(options: HistoryOptions): Promise<void> {
+export async function expectDeterministicRoots(options: HistoryOptions): Promise<void> {
   const { seed, length, share, codes, caches = CACHES } = options;
   const prng = new Prng(seed);
   const history = makeHistory(seed, length);
@@ -42,23 +41,22 @@ export async function expectOneHistory(options: HistoryOptions): Promise<void> {
   expect(outcomes.filter((it) => it === "transaction ok").length).toBeGreaterThan(length / 4);
   expect(outcomes.filter((it) => it === "timer ok").length).toBeGreaterThan(length / 50);
   const missing = [...EVENTS].filter((it) => !events.has(it));
-  expect(events.size, `without ${missing.join(" ")}`).toBeGreaterThanOrEqual(share * EVENTS.size);
+  expect(events.size, `missing events: ${missing.join(" ")}`).toBeGreaterThanOrEqual(share * EVENTS.size);
   expect(codes.filter((it) => !outcomes.includes(`transaction ${it}`))).toEqual([]);
-  for (const cached of caches) {
+  for (const cacheSize of caches) {
     const middle = prng.between(length >> 2, length >> 1);
-    const fromMemory = await run(history, memoryStores(), cached, middle);
-    const fromDisk = await run(history, diskStores(cached), cached, middle);
-    expect(fromDisk.pieces).toEqual(fromMemory.pieces);
-    await runBehind(history, memoryStores(), cached, fromDisk);
-    await runBehind(history, diskStores(cached), cached, fromMemory);
+    const fromMemory = await runFromGenesis(history, memoryStores(), cacheSize, middle);
+    const fromDisk = await runFromGenesis(history, diskStores(cacheSize), cacheSize, middle);
+    expect(fromDisk.chunks).toEqual(fromMemory.chunks);
+    await runFromSnapshot(history, memoryStores(), cacheSize, fromDisk);
+    await runFromSnapshot(history, diskStores(cacheSize), cacheSize, fromMemory);
   }
 }
 
 interface Stores {
   open(): Promise<SnapshotStore>;
-  /** The same store, opened again. */
   reopen(): Promise<SnapshotStore>;
-  /** Another one, empty, for a copy. */
+  /** Opens a second, empty store for a snapshot. */
   other(): Promise<SnapshotStore>;
 }
 
@@ -86,36 +84,36 @@ function diskStores(cacheBytes: number): Stores {
   };
 }
 
-/** From genesis, with two restarts, and a copy that is made while blocks are executed. */
-async function run(
+/** Executes from genesis with two restarts, and copies a snapshot while blocks are executed. */
+async function runFromGenesis(
   { blocks, roots }: Pick<History, "blocks" | "roots">,
   stores: Stores,
-  cached: number,
+  cacheSize: number,
   middle: number,
-): Promise<SnapshotTaken> {
-  let ledger = Ledger.begin(await stores.open(), cached);
-  let taken: SnapshotTaken | undefined;
+): Promise<SnapshotCopier> {
+  let ledger = Ledger.create(await stores.open(), cacheSize);
+  let copy: SnapshotCopier | undefined;
   const restarts = new Set([middle - 1, middle + ((blocks.length - middle) >> 1)]);
   for (const [i, block] of blocks.entries()) {
     expectRoot(ledger, block, roots);
-    taken?.step();
-    if (block.height === middle) taken = new SnapshotTaken(ledger, await stores.other());
-    if (!restarts.has(i + 1) || taken?.isCopying === true) continue;
-    ledger = Ledger.open(await stores.reopen(), cached);
-    expect(ledger.root, `opened again behind block ${block.height}`).toBe(roots[i]);
+    copy?.step();
+    if (block.height === middle) copy = new SnapshotCopier(ledger, await stores.other());
+    if (!restarts.has(i + 1) || copy?.isCopying === true) continue;
+    ledger = Ledger.open(await stores.reopen(), cacheSize);
+    expect(ledger.root, `root after reopening at block ${block.height}`).toBe(roots[i]);
   }
-  return must(taken, "a snapshot");
+  return must(copy, "a snapshot");
 }
 
-async function runBehind(
+async function runFromSnapshot(
   { blocks, roots }: Pick<History, "blocks" | "roots">,
   stores: Stores,
-  cached: number,
-  { snapshot }: SnapshotTaken,
+  cacheSize: number,
+  { snapshot }: SnapshotCopier,
 ): Promise<void> {
   const store = await stores.open();
   importAll(CHAIN, store, snapshot);
-  const ledger = Ledger.open(await stores.reopen(), cached);
+  const ledger = Ledger.open(await stores.reopen(), cacheSize);
   expect(ledger.engine.height).toBe(snapshot.head.height);
   for (const block of blocks.slice(snapshot.head.height)) expectRoot(ledger, block, roots);
 }

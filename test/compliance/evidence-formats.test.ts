@@ -17,7 +17,9 @@ import {
 import * as state from "@touchmark/state";
 import { expect, test } from "vitest";
 
-/** The state judges evidence by formats of its own (G-6); these tests hold them against those of consensus. */
+/**
+ * The state package has its own copy of the evidence formats (G-6). These tests compare it with consensus.
+ */
 const CHAIN: consensus.Chain = { chainId: "story-0123456789abcdef", hasher: portableHasher };
 const TIMESTAMP = 1_790_000_000_000_000_000n;
 
@@ -28,7 +30,7 @@ function bytesOf(prng: Prng, length: number): Uint8Array {
 function batchOf(prng: Prng, sightings: number): consensus.LaneBatch {
   const signer = portableSigner(secretKeyFromSeed("ed25519", bytesOf(prng, 32)));
   const { publicKey: lane } = signer;
-  if (!consensus.isValidatorKey(lane)) throw new Error("a key");
+  if (!consensus.isValidatorKey(lane)) throw new Error("expected a validator key");
   const body = {
     epoch: Epoch.of(prng.below(1_000_000)),
     lane,
@@ -44,7 +46,7 @@ function batchOf(prng: Prng, sightings: number): consensus.LaneBatch {
 }
 
 test.each([0, 1, 7, consensus.BATCH_SIGHTINGS_FORMAT_MAX])(
-  "G-6 a batch of %i sightings has the bytes and the digest of consensus",
+  "G-6 a batch of %i sightings has the same bytes and digest in state and consensus",
   (sightings) => {
     const batch = batchOf(new Prng(sightings), sightings);
     const bytes = encode(consensus.laneBatch, batch);
@@ -53,30 +55,33 @@ test.each([0, 1, 7, consensus.BATCH_SIGHTINGS_FORMAT_MAX])(
   },
 );
 
-test("G-6 the most sightings are as many in both", () => {
+test("G-6 the limit on sightings is the same in state and consensus", () => {
   const more = batchOf(new Prng(1), consensus.BATCH_SIGHTINGS_FORMAT_MAX);
   const last = more.sightings.slice(0, 1);
   expect(() => encode(state.signedBatch, { ...more, sightings: [...more.sightings, ...last] })).toThrow();
   expect(state.signedBatch.maxBytes).toBe(consensus.laneBatch.maxBytes);
 });
 
-test.each(["preprepare", "prepare", "commit"] as const)("G-6 a %s signs the digest of consensus", (phase) => {
-  const prng = new Prng(9);
-  for (let i = 0; i < 20; i++) {
-    const at = {
-      phase,
-      epoch: Epoch.of(prng.below(1_000_000)),
-      view: View.of(prng.below(1_000_000)),
-      height: Height.of(prng.below(1_000_000)),
-    };
-    const digest = toDigest(bytesOf(prng, 32));
-    expect(state.voteDigest(CHAIN, at, digest)).toEqual(
-      consensus.voteDigest(CHAIN, phase, { ...at, digest }),
-    );
-  }
-});
+test.each(["preprepare", "prepare", "commit"] as const)(
+  "G-6 a %s vote has the same digest in state and consensus",
+  (phase) => {
+    const prng = new Prng(9);
+    for (let i = 0; i < 20; i++) {
+      const at = {
+        phase,
+        epoch: Epoch.of(prng.below(1_000_000)),
+        view: View.of(prng.below(1_000_000)),
+        height: Height.of(prng.below(1_000_000)),
+      };
+      const digest = toDigest(bytesOf(prng, 32));
+      expect(state.voteDigest(CHAIN, at, digest)).toEqual(
+        consensus.voteDigest(CHAIN, phase, { ...at, digest }),
+      );
+    }
+  },
+);
 
-test("G-2 a quorum is that of consensus, for every size of a set", () => {
+test("G-2 the quorum size is the same in state and consensus for every validator count", () => {
   const keys = Array.from(
     { length: consensus.VALIDATORS_MAX },
     (_, i): Uint8Array => new Uint8Array(32).fill(i + 1),

@@ -2,8 +2,10 @@ import { bytesToHex, portableHasher, utf8ToBytes } from "@touchmark/core";
 import { makeHistory } from "./history.ts";
 
 /**
- * A program that makes the history of the seed at its first argument, as long as the second says, and prints how many
- * things happened in it, the digest of all its roots, and the last one.
+ * Usage: history-roots.ts SEED BLOCKS
+ *
+ * Generates a random history and prints the number of receipts, a digest of all roots and outcomes, and the
+ * last root.
  */
 const [seed, length] = process.argv.slice(2).map(Number);
 const { roots, outcomes } = makeHistory(seed ?? 1, length ?? 1);

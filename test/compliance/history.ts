@@ -11,26 +11,33 @@ import { CHAIN, START } from "../../packages/state/test/walk/history.ts";
 
 export { CHAIN, type History, makeHistory } from "../../packages/state/test/walk/history.ts";
 
-/** An engine on a store, with what the shell keeps. */
+/** An engine connected to a store, as in a node. */
 export class Ledger {
   readonly state: StateStore;
   readonly engine: Engine;
 
-  private constructor(state: StateStore, cachedLeaves: number) {
+  private constructor(state: StateStore, cacheSize: number) {
     this.state = state;
     const { store: reader, commitment, recentList } = state;
-    this.engine = new Engine({ registry, chain: CHAIN, reader, commitment, recentList, cachedLeaves });
+    this.engine = new Engine({
+      registry,
+      chain: CHAIN,
+      reader,
+      commitment,
+      recentList,
+      cacheSize,
+    });
   }
 
-  static begin(store: SnapshotStore, cachedLeaves: number): Ledger {
-    return new Ledger(StateStore.begin(CHAIN, store, START.writes), cachedLeaves);
+  static create(store: SnapshotStore, cacheSize: number): Ledger {
+    return new Ledger(StateStore.create(CHAIN, store, START.writes), cacheSize);
   }
 
-  /** A ledger on a store that has a state, as after a restart. */
-  static open(store: SnapshotStore, cachedLeaves: number): Ledger {
+  /** Opens a store that already has a state, as after a restart. */
+  static open(store: SnapshotStore, cacheSize: number): Ledger {
     const state = StateStore.open(CHAIN, store);
     if (isRejection(state)) throw new Error(state.toString());
-    return new Ledger(state, cachedLeaves);
+    return new Ledger(state, cacheSize);
   }
 
   get root(): string {

@@ -5,15 +5,15 @@ import { fileURLToPath } from "node:url";
 import { bytesToHex } from "@touchmark/core";
 import { MemoryStore, type SnapshotStore, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { CHAIN, type History, Ledger } from "./history.ts";
-import { beginImport, handNext, nameOfNext, shortStory, taken } from "./snapshots.ts";
+import { beginImport, importNext, nameOfNext, shortHistory, unwrap } from "./snapshots.ts";
+import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
 const WRITER = fileURLToPath(new URL("./import-writer.ts", import.meta.url));
-const { history, snapshot } = shortStory();
+const { history, snapshot } = shortHistory();
 
-/** A store whose machine stops at one of its writes: before it, or right after it. */
-class StoppingStore extends MemoryStore {
+/** Simulates a crash immediately before or after the nth write. */
+class CrashingStore extends MemoryStore {
   writesLeft = Number.POSITIVE_INFINITY;
   stopsBefore = false;
 
@@ -25,48 +25,51 @@ class StoppingStore extends MemoryStore {
   }
 }
 
-/** What was wanted, in this order, until it was complete or stopped. */
+/** Imports until completion or a crash. Returns the names of the requested items in order. */
 function importInto(store: SnapshotStore): readonly string[] {
-  const wanted: string[] = [];
+  const requested: string[] = [];
   try {
     const running = beginImport(CHAIN, store, snapshot);
     while (!running.isComplete) {
-      wanted.push(nameOfNext(running));
-      taken(handNext(running, snapshot));
+      requested.push(nameOfNext(running));
+      unwrap(importNext(running, snapshot));
     }
   } catch (error) {
     expect(error).toMatchObject({ message: "stopped" });
   }
-  return wanted;
+  return requested;
 }
 
-function goOn(store: SnapshotStore, { blocks, roots }: Pick<History, "blocks" | "roots">): void {
+function expectChainContinues(
+  store: SnapshotStore,
+  { blocks, roots }: Pick<History, "blocks" | "roots">,
+): void {
   const ledger = Ledger.open(store, 100);
   for (const block of blocks.slice(snapshot.head.height))
     expect(bytesToHex(ledger.apply(block).stateRoot)).toBe(roots[block.height - 1]);
 }
 
-test("T-12 stopped before or after any of its writes, an import goes on and fetches nothing again that is there", () => {
-  const pieces = importInto(new MemoryStore());
-  // One to begin, one for each piece, and one at the end.
-  const writes = pieces.length + 2;
-  expect(pieces.length).toBeGreaterThan(8);
+test("T-12 an import that crashes before or after any write resumes without fetching stored items again", () => {
+  const items = importInto(new MemoryStore());
+  // One write to start, one per item and one to finish.
+  const writes = items.length + 2;
+  expect(items.length).toBeGreaterThan(8);
   for (const stopsBefore of [true, false]) {
     for (let stop = 1; stop <= writes; stop++) {
-      const store = new StoppingStore();
+      const store = new CrashingStore();
       store.stopsBefore = stopsBefore;
       store.writesLeft = stop;
       importInto(store);
       store.writesLeft = Number.POSITIVE_INFINITY;
-      const isWhole = stop === writes && !stopsBefore;
+      const isComplete = stop === writes && !stopsBefore;
       const written = stop - (stopsBefore ? 1 : 0);
-      if (!isWhole) expect(importInto(store)).toEqual(pieces.slice(Math.max(0, written - 1)));
-      goOn(store, history);
+      if (!isComplete) expect(importInto(store)).toEqual(items.slice(Math.max(0, written - 1)));
+      expectChainContinues(store, history);
     }
   }
 });
 
-/** Kills the program when it has named its fourth piece; all that it has named. */
+/** Kills the importer after it prints its fourth item. Returns the names it printed. */
 async function importAndKill(path: string): Promise<readonly string[]> {
   const child = spawn(process.execPath, [WRITER, path], { stdio: ["ignore", "pipe", "inherit"] });
   onTestFinished(() => {
@@ -81,15 +84,15 @@ async function importAndKill(path: string): Promise<readonly string[]> {
   return text.split("\n").slice(0, -1);
 }
 
-test("T-12 a process that imports into LevelDB and is killed over and over ends with the state", async () => {
+test("T-12 an import into LevelDB completes when its process is killed repeatedly", async () => {
   const path = join(temporaryDirectory(), "chain");
   const done = new Set<string>();
   for (let names: readonly string[] = []; names.at(-1) !== "complete"; ) {
     names = await importAndKill(path);
-    // What was named behind a piece says that this was written.
+    // An item is known to be stored once the importer prints the next name.
     for (const name of names) expect(done.has(name), name).toBe(false);
     for (const name of names.slice(0, -1)) done.add(name);
   }
   expect(done.size).toBeGreaterThan(4);
-  goOn(await openLevelStore({ path }), history);
+  expectChainContinues(await openLevelStore({ path }), history);
 });

@@ -15,10 +15,10 @@ import { fileURLToPath } from "node:url";
 import { must, Prng } from "@touchmark/core";
 import { LevelStore, NodeError, type NodeErrorCode } from "@touchmark/node";
 import { expect, onTestFinished, test } from "vitest";
-import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { batchOfRound, roundOfStore } from "./rounds.ts";
 import { snapshotSuite } from "./snapshot-suite.ts";
 import { type StoreUnderTest, storeSuite } from "./store-suite.ts";
+import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
 const paths = new Map<unknown, string>();
 
@@ -32,13 +32,13 @@ function onDisk(keepsLeaves: boolean): StoreUnderTest {
     open: () => openAt(join(temporaryDirectory(), "chain")),
     reopen: async (store) => {
       if (store instanceof LevelStore) await store.close();
-      return openAt(must(paths.get(store), "its folder"));
+      return openAt(must(paths.get(store), "the store's path"));
     },
   };
 }
 for (const [name, keepsLeaves] of [
   ["LevelDB", false],
-  ["LevelDB with its leaves in memory", true],
+  ["LevelDB with an entry cache", true],
 ] as const) {
   storeSuite(name, onDisk(keepsLeaves));
   snapshotSuite(name, onDisk(keepsLeaves));
@@ -56,7 +56,7 @@ function startWriter(path: string, from: number): ChildProcess {
   return child;
 }
 
-/** The last round that it said was written, when it has said so of so many; it is killed in the middle of the next. */
+/** Kills the writer after it reports this many rounds. Returns the last round that it reported. */
 async function killAfter(child: ChildProcess, rounds: number): Promise<number> {
   let text = "";
   child.stdout?.on("data", (data: Buffer) => {
@@ -72,7 +72,7 @@ async function killAfter(child: ChildProcess, rounds: number): Promise<number> {
 async function failureOf(opening: Promise<unknown>): Promise<NodeError> {
   const error = await opening.catch((it: unknown) => it);
   if (error instanceof NodeError) return error;
-  throw new Error("it opened, or failed in another way", { cause: error });
+  throw new Error("expected a NodeError", { cause: error });
 }
 
 async function expectRefusal(path: string, code: NodeErrorCode): Promise<NodeError> {
@@ -81,8 +81,8 @@ async function expectRefusal(path: string, code: NodeErrorCode): Promise<NodeErr
   return error;
 }
 
-/** A closed store of so many rounds, in a folder of its own. */
-async function directoryOfRounds(rounds: number): Promise<string> {
+/** Writes this many rounds to a new store, closes it and returns its path. */
+async function writeRounds(rounds: number): Promise<string> {
   const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
   for (let round = 1; round <= rounds; round++) store.write(batchOfRound(round));
@@ -90,32 +90,32 @@ async function directoryOfRounds(rounds: number): Promise<string> {
   return path;
 }
 
-function fileOf(path: string, ending: RegExp): string {
+function fileOf(path: string, pattern: RegExp): string {
   return join(
     path,
     must(
-      readdirSync(path).find((it) => ending.test(it)),
-      `a file ${ending}`,
+      readdirSync(path).find((it) => pattern.test(it)),
+      `a file ${pattern}`,
     ),
   );
 }
 
-test("L-1 a store whose process was killed has each batch whole or not at all, and all that it said were written", async () => {
+test("L-1 after a kill, every batch is complete or absent, and every acknowledged batch is present", async () => {
   const path = join(temporaryDirectory(), "chain");
   const prng = new Prng(3);
   let round = 0;
   for (let kill = 0; kill < 4; kill++) {
-    const said = await killAfter(startWriter(path, round + 1), prng.between(5, 60));
+    const reported = await killAfter(startWriter(path, round + 1), prng.between(5, 60));
     const store = await openLevelStore({ path });
     round = roundOfStore(store);
     await store.close();
-    // What was written when it was killed may be there before it could be said.
-    expect([said, said + 1]).toContain(round);
+    // The last batch may have been written but not yet reported.
+    expect([reported, reported + 1]).toContain(round);
   }
 });
 
-test("L-1 a store whose log ends anywhere has each batch whole or not at all", async () => {
-  const path = await directoryOfRounds(8);
+test("L-1 after the log file is truncated at any point, every batch is complete or absent", async () => {
+  const path = await writeRounds(8);
   const { size } = statSync(fileOf(path, /\.log$/));
   const prng = new Prng(4);
   const seen = new Set<number>();
@@ -130,14 +130,14 @@ test("L-1 a store whose log ends anywhere has each batch whole or not at all", a
   expect(seen.size).toBeGreaterThan(3);
 });
 
-test("a store that is open already is refused, within a process and from another", async () => {
+test("a store that is already open is rejected, in the same process and in another", async () => {
   const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
   await expectRefusal(path, "STORE_LOCKED");
   store.write([{ key: KEY, value: VALUE }]);
   await store.close();
   const writer = startWriter(path, 1);
-  await once(must(writer.stdout ?? undefined, "its output"), "data");
+  await once(must(writer.stdout ?? undefined, "the writer's stdout"), "data");
   const error = await expectRefusal(path, "STORE_LOCKED");
   expect(error.cause).toBeInstanceOf(Error);
   await killAfter(writer, 1);
@@ -145,29 +145,29 @@ test("a store that is open already is refused, within a process and from another
   expect(again.get(KEY)).toEqual(VALUE);
 });
 
-test("a folder of other files is refused and left as it is", async () => {
+test("a directory with unrelated files is rejected and left unchanged", async () => {
   const path = temporaryDirectory();
   writeFileSync(join(path, "letter.txt"), "dear reader");
-  await expectRefusal(path, "STORE_FOREIGN");
+  await expectRefusal(path, "STORE_FORMAT_UNKNOWN");
   expect(readdirSync(path)).toEqual(["letter.txt"]);
-  await expectRefusal(join(path, "letter.txt"), "STORE_FOREIGN");
+  await expectRefusal(join(path, "letter.txt"), "STORE_FORMAT_UNKNOWN");
 });
 
-test("a folder that can't be made is an error with its cause", async () => {
+test("a directory that cannot be created gives an error with its cause", async () => {
   const path = temporaryDirectory();
   writeFileSync(join(path, "file"), "");
   const error = await failureOf(LevelStore.open({ path: join(path, "file", "chain") }));
-  expect(["STORE_FOREIGN", "STORE_IO"]).toContain(error.code);
+  expect(["STORE_FORMAT_UNKNOWN", "STORE_IO"]).toContain(error.code);
   expect(error.cause).toBeInstanceOf(Error);
 });
 
-test("a store whose files are damaged or gone is refused, and nothing is begun anew in its place", async () => {
-  const path = await directoryOfRounds(3);
+test("a store with corrupt or missing files is rejected and not recreated", async () => {
+  const path = await writeRounds(3);
   const damages: readonly (readonly [string, (copy: string) => void])[] = [
-    ["the name of its manifest is gone", (copy) => rmSync(join(copy, "CURRENT"))],
-    ["the name of its manifest is none", (copy) => writeFileSync(join(copy, "CURRENT"), "MANIFEST")],
-    ["its manifest is gone", (copy) => rmSync(fileOf(copy, /^MANIFEST/))],
-    ["its manifest is noise", (copy) => writeFileSync(fileOf(copy, /^MANIFEST/), new Prng(1).bytes(300))],
+    ["CURRENT is missing", (copy) => rmSync(join(copy, "CURRENT"))],
+    ["CURRENT is invalid", (copy) => writeFileSync(join(copy, "CURRENT"), "MANIFEST")],
+    ["the manifest is missing", (copy) => rmSync(fileOf(copy, /^MANIFEST/))],
+    ["the manifest is corrupt", (copy) => writeFileSync(fileOf(copy, /^MANIFEST/), new Prng(1).bytes(300))],
   ];
   for (const [what, damage] of damages) {
     const copy = join(temporaryDirectory(), "damaged");
@@ -179,7 +179,7 @@ test("a store whose files are damaged or gone is refused, and nothing is begun a
   }
 });
 
-test("a store that was stopped before it was ever there begins anew", async () => {
+test("a store whose creation was interrupted is created again", async () => {
   const path = join(temporaryDirectory(), "chain");
   mkdirSync(path);
   for (const name of ["LOCK", "LOG", "MANIFEST-000001"]) writeFileSync(join(path, name), "");
@@ -188,7 +188,7 @@ test("a store that was stopped before it was ever there begins anew", async () =
   expect(store.get(KEY)).toEqual(VALUE);
 });
 
-test("a long list comes whole, with the last keyspace of all, and a write in its middle is a bug", async () => {
+test("a long iteration over the last keyspace is complete, and writing during it throws", async () => {
   const store = await openLevelStore({ path: temporaryDirectory() });
   const numbers = Array.from({ length: 9_000 }, (_, i) => i);
   store.write(numbers.map((i) => ({ key: Uint8Array.of(255, 255, i >> 8, i & 255), value: VALUE })));
@@ -202,7 +202,7 @@ test("a long list comes whole, with the last keyspace of all, and a write in its
   expect(read).toThrow("read to its end");
 });
 
-test("a closed store answers nothing, and closing it again is nothing", async () => {
+test("a closed store throws on use, and closing it again has no effect", async () => {
   const store = await openLevelStore({ path: temporaryDirectory(), sync: false, cacheBytes: 0 });
   store.write([{ key: KEY, value: VALUE }]);
   await store.close();
@@ -212,11 +212,11 @@ test("a closed store answers nothing, and closing it again is nothing", async ()
   expect(() => [...store.entries(4)]).toThrow("while it is open");
 });
 
-test("a store whose disk fails says so, and takes nothing more", async () => {
+test("after a disk failure the store reports STORE_IO and rejects further use", async () => {
   const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path, sync: false });
   store.write([{ key: KEY, value: VALUE }]);
-  // The file that is open goes on taking writes; the next one can't be made.
+  // Writes to the open file still succeed, but creating the next file fails.
   rmSync(path, { recursive: true });
   const large = [{ key: KEY, value: new Uint8Array(1_000_000) }];
   const fill = () => {

@@ -2,8 +2,9 @@ import { LevelStore } from "@touchmark/node";
 import { batchOfRound } from "./rounds.ts";
 
 /**
- * A program to be killed: it writes one batch after another into the store at its first argument, from the round of
- * its second, and prints each round when it is written.
+ * Usage: level-writer.ts PATH FIRST_ROUND
+ *
+ * Writes batches until it is killed, and prints each round number after its write.
  */
 const [path = "", from = ""] = process.argv.slice(2);
 const store = await LevelStore.open({ path });

@@ -12,7 +12,7 @@ function run(binary: string, args: readonly string[]): string {
   return stdout.trim();
 }
 
-test("L-1 5,000 blocks have the same roots and outcomes on Node 22, 24 and 26", () => {
+test("L-1 5,000 blocks give the same roots and outcomes on Node 22, 24 and 26", () => {
   const binaries = run(process.execPath, [NODES, "--binaries"]).split("\n");
   expect(binaries.map((it) => run(it, ["--version"]).slice(0, 3))).toEqual(["v22", "v24", "v26"]);
   const results = binaries.map((it) => run(it, [ROOTS, "7", "5000"]));

@@ -14,66 +14,66 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
 import {
   beginImport,
-  handNext,
   importAll,
+  importNext,
   listOf,
   nameOfNext,
   SHORT_STEP,
-  SnapshotTaken,
-  taken,
+  SnapshotCopier,
+  unwrap,
 } from "./snapshots.ts";
 import type { StoreUnderTest } from "./store-suite.ts";
 
 const [LENGTH, MIDDLE] = [40, 25];
-const CACHED = 1_000;
+const CACHE_SIZE = 1_000;
 
-/** Everything that is stored, in hex: leaves and what is kept beside them. */
+/** All stored data in hex: state entries and store metadata. */
 function contentOf(store: SnapshotStore): readonly string[] {
-  const side = [1, 3].map((what) => store.get(Uint8Array.of(0, 0, what)) ?? new Uint8Array());
+  const metadata = [1, 3].map((what) => store.get(Uint8Array.of(0, 0, what)) ?? new Uint8Array());
   const leaves = Array.from({ length: 150 }, (_, i) => [...store.entries(i + 1)]).flat();
-  return [...side, ...leaves.flatMap(({ key, value }) => [key, value])].map(bytesToHex);
+  return [...metadata, ...leaves.flatMap(({ key, value }) => [key, value])].map(bytesToHex);
 }
 
-/** T-10 to T-12: every store gives the same snapshot, and takes it in the same way. */
+/** T-10 to T-12: every store implementation exports and imports the same snapshot. */
 export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): void {
-  describe(`T-12 snapshots and the store in ${name}`, () => {
+  describe(`T-12 snapshots with the store in ${name}`, () => {
     let history: History;
-    let source: SnapshotTaken;
+    let source: SnapshotCopier;
 
     beforeAll(() => {
       history = makeHistory(5, LENGTH, SHORT_STEP);
-      const ledger = Ledger.begin(new MemoryStore(), CACHED);
+      const ledger = Ledger.create(new MemoryStore(), CACHE_SIZE);
       for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
-      source = new SnapshotTaken(ledger, new MemoryStore());
-      expect(source.pieces.length).toBeGreaterThan(5);
+      source = new SnapshotCopier(ledger, new MemoryStore());
+      expect(source.chunks.length).toBeGreaterThan(5);
     });
 
-    function goOn(store: SnapshotStore): void {
-      const ledger = Ledger.open(store, CACHED);
+    function expectChainContinues(store: SnapshotStore): void {
+      const ledger = Ledger.open(store, CACHE_SIZE);
       const { blocks, roots } = history;
       expect(ledger.root).toBe(roots[MIDDLE - 1]);
       for (const block of blocks.slice(MIDDLE))
         expect(bytesToHex(ledger.apply(block).stateRoot)).toBe(roots[block.height - 1]);
     }
 
-    test("T-11 a copy is of the height at which it began, whatever was executed while it was made", async () => {
-      const ledger = Ledger.begin(await open(), CACHED);
+    test("T-11 a copy reflects the height at which it started, although blocks execute during the copy", async () => {
+      const ledger = Ledger.create(await open(), CACHE_SIZE);
       const { blocks, roots } = history;
       for (const block of blocks.slice(0, MIDDLE)) ledger.apply(block);
-      const copy = new SnapshotTaken(ledger, await open());
+      const copy = new SnapshotCopier(ledger, await open());
       for (const block of blocks.slice(MIDDLE)) {
         copy.step();
         expect(bytesToHex(ledger.apply(block).stateRoot)).toBe(roots[block.height - 1]);
       }
-      expect(copy.pieces).toEqual(source.pieces);
+      expect(copy.chunks).toEqual(source.chunks);
       expect(copy.snapshot.head).toEqual({ height: MIDDLE, root: source.snapshot.head.root });
     });
 
-    test("T-11 a copy that was stopped is none", async () => {
-      const ledger = Ledger.begin(await open(), CACHED);
+    test("T-11 an incomplete copy cannot be opened as a snapshot", async () => {
+      const ledger = Ledger.create(await open(), CACHE_SIZE);
       for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
       const into = await open();
-      const copy = new SnapshotTaken(ledger, into);
+      const copy = new SnapshotCopier(ledger, into);
       let steps = 0;
       for (; copy.isCopying; steps++) {
         expect(Snapshot.open(into)).toBeUndefined();
@@ -83,63 +83,63 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
       expect(Snapshot.open(into)?.head).toEqual(source.snapshot.head);
     });
 
-    test("T-12 with everything handed in the chain goes on as it did elsewhere", async () => {
+    test("T-12 after a complete import the chain continues with the same roots", async () => {
       const store = await open();
       importAll(CHAIN, store, source.snapshot);
-      goOn(await reopen(store));
+      expectChainContinues(await reopen(store));
     });
 
-    test("T-12 stopped after each piece, an import goes on with the next, and wants none twice", async () => {
+    test("T-12 an import that restarts after each item resumes with the next item", async () => {
       let store = await open();
-      const wanted: string[] = [];
+      const requested: string[] = [];
       for (let isComplete = false; !isComplete; ) {
         const running = beginImport(CHAIN, store, source.snapshot);
-        wanted.push(nameOfNext(running));
+        requested.push(nameOfNext(running));
         expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_UNFINISHED" });
-        taken(handNext(running, source.snapshot));
+        unwrap(importNext(running, source.snapshot));
         isComplete = running.isComplete;
-        // Opening takes a disk long, and lists are all alike.
+        // Reopening a store on disk is slow, so skip it for most of the lists.
         if (running.nextLists.length % 4 === 0) store = await reopen(store);
       }
-      const lists = wanted.filter((it) => it.startsWith("list"));
+      const lists = requested.filter((it) => it.startsWith("list"));
       const chunks = [...source.snapshot.beginnings()].map((it) => `chunk ${bytesToHex(it)}`);
-      expect(wanted.slice(0, chunks.length)).toEqual(chunks);
+      expect(requested.slice(0, chunks.length)).toEqual(chunks);
       expect(lists.length).toBeGreaterThan(MIDDLE / 3);
-      expect(new Set(wanted).size).toBe(wanted.length);
-      goOn(store);
+      expect(new Set(requested).size).toBe(requested.length);
+      expectChainContinues(store);
     });
 
-    test("T-12 true chunks of another cut leave nothing out, and lead no import away from honest sources", async () => {
-      const ledger = Ledger.begin(await open(), CACHED);
+    test("T-12 valid chunks of different sizes from two sources can be mixed", async () => {
+      const ledger = Ledger.create(await open(), CACHE_SIZE);
       for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
       const smaller = { limits: { leaves: 5, bytes: 3_000 }, stepLeaves: 16 };
-      const other = new SnapshotTaken(ledger, await open(), smaller).snapshot;
+      const other = new SnapshotCopier(ledger, await open(), smaller).snapshot;
       const store = await open();
       const running = beginImport(CHAIN, store, source.snapshot);
       for (let turn = 0; running.nextChunk !== undefined; turn++) {
         const from = turn % 2 === 0 ? other : source.snapshot;
-        taken(running.acceptChunk(must(from.chunk(running.nextChunk), "a chunk")));
+        unwrap(running.acceptChunk(must(from.chunk(running.nextChunk), "a chunk")));
       }
-      while (!running.isComplete) taken(handNext(running, source.snapshot));
-      goOn(store);
+      while (!running.isComplete) unwrap(importNext(running, source.snapshot));
+      expectChainContinues(store);
     });
 
-    test("T-12 a bad piece is refused with a code and changes nothing, and a good one is taken in its place", async () => {
+    test("T-12 an invalid item is rejected with a code and changes nothing, and a valid one is then accepted", async () => {
       const store = await open();
       const { snapshot } = source;
       const running = beginImport(CHAIN, store, snapshot);
-      for (const [code, bytes] of badChunks(snapshot.chunk(must(running.nextChunk, "a beginning")))) {
+      for (const [code, bytes] of badChunks(snapshot.chunk(must(running.nextChunk, "a chunk start")))) {
         const before = contentOf(store);
         expect(running.acceptChunk(bytes), code).toMatchObject({ code });
         expect(contentOf(store)).toEqual(before);
       }
       const [, second] = [...snapshot.beginnings()];
-      const later = must(snapshot.chunk(must(second, "a beginning")), "a chunk");
+      const later = must(snapshot.chunk(must(second, "a chunk start")), "a chunk");
       expect(running.acceptChunk(later)).toMatchObject({ code: "CHUNK_GAP" });
       const height = Height.of(2);
       const list = listOf(snapshot, height);
       expect(running.acceptList(height, list)).toMatchObject({ code: "LIST_NOT_NEEDED" });
-      while (running.nextChunk !== undefined) taken(handNext(running, snapshot));
+      while (running.nextChunk !== undefined) unwrap(importNext(running, snapshot));
       expect(running.acceptChunk(later)).toMatchObject({ code: "CHUNK_GAP" });
       const before = contentOf(store);
       const other = listOf(snapshot, must(running.nextLists(Number.MAX_SAFE_INTEGER).at(-1), "a height"));
@@ -149,11 +149,11 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
       expect(contentOf(store)).toEqual(before);
       expect(running.acceptList(height, list)).toBe(true);
       expect(running.acceptList(height, list)).toMatchObject({ code: "LIST_NOT_NEEDED" });
-      while (!running.isComplete) taken(handNext(running, snapshot));
-      goOn(await reopen(store));
+      while (!running.isComplete) unwrap(importNext(running, snapshot));
+      expectChainContinues(await reopen(store));
     });
 
-    test("T-12 an import begins in an empty store, and another one never goes on in its place", async () => {
+    test("T-12 an import needs an empty store, and cannot resume with a different root or height", async () => {
       const store = await open();
       const { head } = source.snapshot;
       beginImport(CHAIN, store, source.snapshot);
@@ -167,29 +167,29 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
       expect(SnapshotImport.begin(CHAIN, store, head)).toMatchObject({ code: "IMPORT_NOT_EMPTY" });
     });
 
-    test("T-12 under another root nothing is taken", async () => {
+    test("T-12 chunks for a different root are rejected", async () => {
       const store = await open();
       const { head } = source.snapshot;
       const root = toStateRoot(head.root.map((byte) => byte ^ 1));
-      const running = taken(SnapshotImport.begin(CHAIN, store, { ...head, root }));
-      expect(handNext(running, source.snapshot)).toMatchObject({ code: "CHUNK_ROOT" });
+      const running = unwrap(SnapshotImport.begin(CHAIN, store, { ...head, root }));
+      expect(importNext(running, source.snapshot)).toMatchObject({ code: "CHUNK_ROOT" });
       expect([...store.entries(1)]).toEqual([]);
     });
 
-    test("T-11 a store without a state, and one whose leaves aren't those of its root, give no copy", async () => {
+    test("T-11 copying fails for an empty store and for entries that do not match the root", async () => {
       const none = await open();
       const copied = (from: SnapshotStore) =>
-        new SnapshotTaken({ state: { store: from } }, new MemoryStore()).snapshot;
+        new SnapshotCopier({ state: { store: from } }, new MemoryStore()).snapshot;
       expect(() => copied(none)).toThrow("SNAPSHOT_NONE");
       const store = await open();
       importAll(CHAIN, store, source.snapshot);
       const [entry] = [...store.entries(1)];
-      store.write([{ key: must(entry, "a leaf").key, value: Uint8Array.of(1) }]);
+      store.write([{ key: must(entry, "an entry").key, value: Uint8Array.of(1) }]);
       expect(() => copied(store)).toThrow("SNAPSHOT_DAMAGED");
       expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_DAMAGED" });
     });
 
-    test("L-23 a store says what it has: nothing, a state, one with a list that isn't its leaf's", async () => {
+    test("L-23 opening a store distinguishes an empty store, a valid state and a corrupt state", async () => {
       const store = await open();
       expect(StateStore.open(CHAIN, store)).toMatchObject({ code: "STATE_NONE" });
       importAll(CHAIN, store, source.snapshot);
@@ -205,13 +205,13 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
   });
 }
 
-/** What somebody may hand in for a chunk, and what is said of it. */
+/** Invalid variants of a chunk, each with its expected rejection code. */
 function badChunks(good: Uint8Array | undefined): readonly (readonly [string, Uint8Array])[] {
   const bytes = must(good, "a chunk");
   const chunk = decode(snapshotChunk, bytes);
   if (isRejection(chunk)) throw new Error(chunk.code);
   const [first, second, ...rest] = chunk.leaves;
-  if (first === undefined || second === undefined) throw new Error("two leaves");
+  if (first === undefined || second === undefined) throw new Error("expected at least two entries");
   const changed = (change: Partial<SnapshotChunk>) => encode(snapshotChunk, { ...chunk, ...change });
   const { proof } = chunk;
   return [

@@ -10,14 +10,14 @@ import {
 } from "@touchmark/state";
 import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
 
-/** So that the lists of many blocks are needed still (L-4). */
+/** Short block intervals keep many blocks inside the replay window (L-4). */
 export const SHORT_STEP = Nanos.of(SECOND);
 
-/** Small chunks and steps, so that small states have many. */
+/** Small limits, so that a small state still has many chunks. */
 const OPTIONS = { limits: { leaves: 24, bytes: 3_000 }, stepLeaves: 16 };
 
-/** A snapshot of where a ledger is, copied step by step while it goes on. */
-export class SnapshotTaken {
+/** Copies a snapshot of a ledger step by step, while the ledger continues to execute blocks. */
+export class SnapshotCopier {
   private readonly steps: ReturnType<typeof copySnapshot>;
   private copy: Snapshot | undefined;
 
@@ -26,7 +26,7 @@ export class SnapshotTaken {
     into: SnapshotStore,
     options = OPTIONS,
   ) {
-    this.steps = copySnapshot(CHAIN, state.store.fix(), into, options);
+    this.steps = copySnapshot(CHAIN, state.store.pin(), into, options);
   }
 
   get isCopying(): boolean {
@@ -36,7 +36,7 @@ export class SnapshotTaken {
   step(): void {
     if (this.copy !== undefined) return;
     const { done, value } = this.steps.next();
-    if (done === true) this.copy = taken(value);
+    if (done === true) this.copy = unwrap(value);
   }
 
   get snapshot(): Snapshot {
@@ -44,24 +44,24 @@ export class SnapshotTaken {
     return this.copy;
   }
 
-  /** What is served, in hex. */
-  get pieces(): readonly string[] {
+  /** All chunks, in hex. */
+  get chunks(): readonly string[] {
     const { snapshot } = this;
     return [...snapshot.beginnings()].map((it) => bytesToHex(must(snapshot.chunk(it), "a chunk")));
   }
 }
 
-export function taken<T>(result: Result<T>): T {
+export function unwrap<T>(result: Result<T>): T {
   if (isRejection(result)) throw new Error(result.toString());
   return result;
 }
 
 export function beginImport(chain: Chain, store: Store, { head }: Pick<Snapshot, "head">): SnapshotImport {
-  return taken(SnapshotImport.begin(chain, store, head));
+  return unwrap(SnapshotImport.begin(chain, store, head));
 }
 
-/** The next piece that an import wants, as this snapshot has it. */
-export function handNext(to: SnapshotImport, from: Snapshot): Result<true> {
+/** Passes the next item that the import needs from the snapshot. */
+export function importNext(to: SnapshotImport, from: Snapshot): Result<true> {
   const { nextChunk } = to;
   if (nextChunk !== undefined) return to.acceptChunk(must(from.chunk(nextChunk), "a chunk"));
   const height = must(to.nextLists(1)[0], "a height");
@@ -74,19 +74,19 @@ export function listOf(from: Snapshot, height: Height): Uint8Array {
 
 export function importAll(chain: Chain, store: Store, from: Snapshot): void {
   const running = beginImport(chain, store, from);
-  while (!running.isComplete) taken(handNext(running, from));
+  while (!running.isComplete) unwrap(importNext(running, from));
 }
 
-/** A history of a few blocks, and the snapshot of its middle: the same in every process. */
-export function shortStory(): { readonly history: History; readonly snapshot: Snapshot } {
+/** A short, deterministic history and a snapshot at its midpoint. */
+export function shortHistory(): { readonly history: History; readonly snapshot: Snapshot } {
   const history = makeHistory(6, 16, SHORT_STEP);
-  const ledger = Ledger.begin(new MemoryStore(), 100);
+  const ledger = Ledger.create(new MemoryStore(), 100);
   for (const block of history.blocks.slice(0, 8)) ledger.apply(block);
-  return { history, snapshot: new SnapshotTaken(ledger, new MemoryStore()).snapshot };
+  return { history, snapshot: new SnapshotCopier(ledger, new MemoryStore()).snapshot };
 }
 
-/** The name of the piece that an import wants next. */
-export function nameOfNext(taking: SnapshotImport): string {
-  const { nextChunk } = taking;
-  return nextChunk === undefined ? `list ${taking.nextLists(1)[0]}` : `chunk ${bytesToHex(nextChunk)}`;
+/** The name of the next item that an import needs. */
+export function nameOfNext(running: SnapshotImport): string {
+  const { nextChunk } = running;
+  return nextChunk === undefined ? `list ${running.nextLists(1)[0]}` : `chunk ${bytesToHex(nextChunk)}`;
 }

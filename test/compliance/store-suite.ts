@@ -2,7 +2,7 @@ import { bytesToHex, compareBytes, concatBytes, Prng } from "@touchmark/core";
 import { KEYSPACE_NUMBERS, type SnapshotStore, type Store, type Write } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 
-/** What a store needs to be put through the suite. A store on disk is closed and opened again. */
+/** How the suite opens a store implementation. `reopen` closes and opens a store on disk. */
 export interface StoreUnderTest {
   readonly open: () => SnapshotStore | Promise<SnapshotStore>;
   readonly reopen: (store: SnapshotStore) => SnapshotStore | Promise<SnapshotStore>;
@@ -26,16 +26,16 @@ function hexEntries(store: Store, number: number): readonly string[] {
   return [...store.entries(number)].map((it) => `${bytesToHex(it.key)}=${bytesToHex(it.value)}`);
 }
 
-/** L-1: every implementation of the store's port behaves the same. */
+/** L-1: all implementations of the store interface behave the same. */
 export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void {
   describe(`L-1 the store in ${name}`, () => {
-    test("has nothing at first", async () => {
+    test("is empty when created", async () => {
       const store = await open();
       expect(store.get(key(FIRST, 1))).toBeUndefined();
       for (const number of Object.values(KEYSPACE_NUMBERS)) expect([...store.entries(number)]).toEqual([]);
     });
 
-    test("gives back what was written, also an empty value, and nothing for a key that only begins alike", async () => {
+    test("returns written values, including empty ones, and does not match key prefixes", async () => {
       const store = await open();
       store.write([put(key(FIRST, 1, 2), 7, 8), put(key(FIRST, 1))]);
       expect(store.get(key(FIRST, 1, 2))).toEqual(Uint8Array.of(7, 8));
@@ -43,14 +43,14 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
       expect(store.get(key(FIRST, 1, 2, 3))).toBeUndefined();
     });
 
-    test("writes again, removes, and doesn't mind removing what isn't there", async () => {
+    test("overwrites and removes keys, and ignores the removal of a missing key", async () => {
       const store = await open();
       store.write([put(key(FIRST, 1), 1), put(key(FIRST, 2), 2)]);
       store.write([put(key(FIRST, 1), 3), remove(key(FIRST, 2)), remove(key(FIRST, 9))]);
       expect(hexEntries(store, FIRST)).toEqual(["000101=03"]);
     });
 
-    test("lists one keyspace by ascending bytes, whatever order it was written in", async () => {
+    test("lists one keyspace in ascending key order", async () => {
       const store = await open();
       store.write([
         put(key(LAST, 1), 1),
@@ -63,21 +63,21 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
       expect(hexEntries(store, SECOND)).toEqual(["00ff00=06", "00ff02=04", "00ff0200=02", "00ffff=03"]);
     });
 
-    test("keeps what was written when it is opened again", async () => {
+    test("keeps its data when reopened", async () => {
       const store = await open();
       store.write([put(key(FIRST, 1), 1), put(key(FIRST, 2), 2)]);
       store.write([remove(key(FIRST, 1))]);
       expect(hexEntries(await reopen(store), FIRST)).toEqual(["000102=02"]);
     });
 
-    test("changes nothing where a batch is refused", async () => {
+    test("is unchanged after a rejected batch", async () => {
       const store = await open();
       store.write([put(key(FIRST, 1), 1)]);
       expect(() => store.write([put(key(FIRST, 1), 2), put(Uint8Array.of(0), 1)])).toThrow();
       expect(hexEntries(store, FIRST)).toEqual(["000101=01"]);
     });
 
-    test("is not changed by who changes a list that it gave", async () => {
+    test("allows a write between creating and consuming an iterator", async () => {
       const store = await open();
       store.write([put(key(FIRST, 1), 1), put(key(FIRST, 2), 2)]);
       const listed = store.entries(FIRST);
@@ -86,7 +86,7 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
       expect(hexEntries(store, FIRST)).toEqual(["000102=02"]);
     });
 
-    test("lists from a key on, that key included where it is there", async () => {
+    test("lists from a start key, inclusive", async () => {
       const store = await open();
       store.write([1, 2, 4, 5].map((it) => put(key(FIRST, it), it)));
       const from = (...at: readonly number[]) =>
@@ -94,20 +94,20 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
       expect([from(2), from(2, 0), from(3), from(6)]).toEqual([[2, 4, 5], [4, 5], [4, 5], []]);
     });
 
-    test("T-11 shows what was fixed, whatever is written after it, also two moments at once", async () => {
+    test("T-11 pinned views are unaffected by later writes and by each other", async () => {
       const store = await open();
       store.write([put(key(FIRST, 1), 1), put(key(FIRST, 2), 2)]);
-      const before = store.fix();
+      const before = store.pin();
       store.write([put(key(FIRST, 1), 7), remove(key(FIRST, 2)), put(key(FIRST, 3), 3)]);
-      const behind = store.fix();
+      const after = store.pin();
       store.write([remove(key(FIRST, 1)), remove(key(FIRST, 3))]);
       expect([...before.entries(FIRST)].map((it) => it.value[0])).toEqual([1, 2]);
-      expect([...behind.entries(FIRST)].map((it) => it.value[0])).toEqual([7, 3]);
-      expect([before.get(key(FIRST, 2)), behind.get(key(FIRST, 2))]).toEqual([Uint8Array.of(2), undefined]);
+      expect([...after.entries(FIRST)].map((it) => it.value[0])).toEqual([7, 3]);
+      expect([before.get(key(FIRST, 2)), after.get(key(FIRST, 2))]).toEqual([Uint8Array.of(2), undefined]);
       expect(hexEntries(store, FIRST)).toEqual([]);
       before.release();
-      expect(behind.get(key(FIRST, 1))).toEqual(Uint8Array.of(7));
-      behind.release();
+      expect(after.get(key(FIRST, 1))).toEqual(Uint8Array.of(7));
+      after.release();
     });
 
     test("agrees with a plain map over 300 random batches", async () => {

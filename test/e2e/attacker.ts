@@ -6,20 +6,19 @@ import { framed, makeHello, type RawStream, Stranger } from "../../packages/node
 
 const bundle = list(binary(1, 65_536), 0, 512);
 const PAUSE_MS = 5;
-const TRIES = 100;
-const AGAIN_MS = 100;
-const PATIENCE_MS = 60_000;
-/** A stream that takes nothing for so long is held back by its reader. */
+const ATTEMPTS_MAX = 100;
+const RETRY_DELAY_MS = 100;
+const DISCONNECT_TIMEOUT_MS = 60_000;
+/** A stream that accepts no data for this long is considered throttled by its reader. */
 const STUCK_MS = 500;
 
-/** Another chain's id. */
-export const ELSEWHERE = "elsewhere-0011223344556677";
+export const OTHER_CHAIN_ID = "elsewhere-0011223344556677";
 
 export interface AttackerOptions {
   readonly chainId: string;
-  /** Of the victim's port for peers. */
+  /** The victim's P2P port. */
   readonly port: number;
-  /** The key of a validator of the set. */
+  /** The key of an active validator. */
   readonly signer: Signer;
   readonly validators: Committee;
 }
@@ -28,16 +27,16 @@ type Connection = Awaited<ReturnType<Stranger["dial"]>>;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** A validator that was taken over: it has its key, and no manners. */
+/** A compromised validator: it has a valid key and ignores the protocol. */
 export class Attacker {
   private readonly options: AttackerOptions;
-  private readonly stranger: Stranger;
+  private readonly peer: Stranger;
   private readonly sockets: Socket[] = [];
   private session = 1_000n;
 
-  private constructor(options: AttackerOptions, stranger: Stranger) {
+  private constructor(options: AttackerOptions, peer: Stranger) {
     this.options = options;
-    this.stranger = stranger;
+    this.peer = peer;
   }
 
   static async open(options: AttackerOptions): Promise<Attacker> {
@@ -46,21 +45,21 @@ export class Attacker {
 
   async close(): Promise<void> {
     for (const socket of this.sockets) socket.destroy();
-    await this.stranger.close();
+    await this.peer.close();
   }
 
   private get address(): string {
     return `/ip4/127.0.0.1/tcp/${this.options.port}`;
   }
 
-  /** Its own flood may stand in its way. */
-  private async insist<T>(once: () => Promise<T>): Promise<T> {
+  /** Retries, because the attacker's own flood can exhaust the victim's connection limit. */
+  private async retry<T>(attempt: () => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries++) {
       try {
-        return await once();
+        return await attempt();
       } catch (error) {
-        if (tries === TRIES) throw error;
-        await pause(AGAIN_MS);
+        if (tries === ATTEMPTS_MAX) throw error;
+        await pause(RETRY_DELAY_MS);
       }
     }
   }
@@ -70,34 +69,36 @@ export class Attacker {
     readonly streams: Readonly<Record<string, RawStream>>;
   }> {
     const { signer, chainId } = this.options;
-    return this.insist(() => {
+    return this.retry(() => {
       this.session += 1n;
-      return this.stranger.join(this.address, signer, { chainId, session: this.session });
+      return this.peer.join(this.address, signer, { chainId, session: this.session });
     });
   }
 
-  /** What the victim says to this validator's greeting: "hello", or why it won't hear it. */
-  greet(chainId = this.options.chainId): Promise<string> {
+  /** Performs a handshake and returns the victim's response: success or a rejection code. */
+  handshake(chainId = this.options.chainId): Promise<string> {
     const { signer } = this.options;
-    return this.insist(async () => {
-      const connection = await this.stranger.dial(this.address);
+    return this.retry(async () => {
+      const connection = await this.peer.dial(this.address);
       this.session += 1n;
-      const said = { chainId, session: this.session };
-      const hello = makeHello(signer, this.stranger.id, connection.remotePeer.toString(), said);
-      const { answer } = await this.stranger.greet(connection, "consensus", hello);
-      await this.stranger.end(connection);
-      return must(answer, "an answer");
+      const fields = { chainId, session: this.session };
+      const hello = makeHello(signer, this.peer.id, connection.remotePeer.toString(), fields);
+      const { answer } = await this.peer.greet(connection, "consensus", hello);
+      await this.peer.end(connection);
+      return must(answer, "a handshake response");
     });
   }
 
-  /** Connections that never say anything, as long as this attacker is there. */
+  /** Opens connections that stay silent until the attacker closes. */
   flood(count: number): void {
     for (let i = 0; i < count; i++) {
       this.sockets.push(connect(this.options.port, "127.0.0.1").on("error", () => undefined));
     }
   }
 
-  /** The same good vote again and again; gives how many the victim took before it held the stream back. */
+  /**
+   * Sends the same valid vote repeatedly. Returns how many were sent before the victim throttled the stream.
+   */
   async replayVotes(count: number): Promise<number> {
     const { connection, streams } = await this.join();
     const sent = await send(
@@ -105,7 +106,7 @@ export class Attacker {
       count,
       framed(encode(message, this.vote())),
     );
-    await this.stranger.end(connection);
+    await this.peer.end(connection);
     return sent;
   }
 
@@ -121,52 +122,55 @@ export class Attacker {
     return {
       kind: "prepare",
       ...at,
-      validator: must(validators.indexOf(signer.publicKey), "a seat"),
+      validator: must(validators.indexOf(signer.publicKey), "a validator index"),
       signature,
     };
   }
 
-  /** Until the victim has had enough. */
+  /** Sends invalid transactions until the victim closes the connection. */
   async sendBundles(junk: readonly Uint8Array[]): Promise<void> {
     const { connection, streams } = await this.join();
     const content = must(streams["content"], "a channel");
     for (const transaction of junk) content.send(framed(encode(bundle, [transaction])));
-    await ended(connection);
+    await waitForDisconnect(connection);
   }
 
-  /** A frame that promises four gigabytes, and one that is no message; until the victim has had enough. */
-  async sendNonsense(): Promise<void> {
+  /**
+   * Sends a frame header that announces 4 GiB, then an undecodable frame. Waits for the victim to disconnect
+   * after each.
+   */
+  async sendMalformedFrames(): Promise<void> {
     for (const bytes of [Uint8Array.of(255, 255, 255, 255), framed(Uint8Array.of(1, 2, 3))]) {
       const { connection, streams } = await this.join();
       must(streams["consensus"], "a channel").send(bytes);
-      await ended(connection);
+      await waitForDisconnect(connection);
     }
   }
 
-  /** Half a frame on each channel, and nothing more; gives how it ends. */
+  /** Sends half a frame on each channel. Returns a function that closes the connection. */
   async stall(): Promise<() => Promise<void>> {
     const { connection, streams } = await this.join();
     for (const stream of Object.values(streams))
       stream.send(framed(new Uint8Array(2_000)).subarray(0, 1_000));
-    return () => this.stranger.end(connection);
+    return () => this.peer.end(connection);
   }
 }
 
-/** Until the victim has ended it. */
-async function ended(connection: Connection): Promise<void> {
-  const since = performance.now();
+async function waitForDisconnect(connection: Connection): Promise<void> {
+  const startedAt = performance.now();
   while (connection.status === "open") {
-    if (performance.now() - since > PATIENCE_MS) throw new Error("the victim still listens");
+    if (performance.now() - startedAt > DISCONNECT_TIMEOUT_MS)
+      throw new Error("the victim did not close the connection");
     await pause(PAUSE_MS);
   }
 }
 
-/** As fast as it is read; less where it isn't read any more for a while. */
+/** Sends as fast as the victim reads, and stops early if the stream stays blocked. */
 async function send({ stream }: RawStream, count: number, frame: Uint8Array): Promise<number> {
   for (let sent = 0; sent < count; sent++) {
-    const since = performance.now();
+    const startedAt = performance.now();
     while (stream.writableNeedsDrain) {
-      if (stream.status !== "open" || performance.now() - since > STUCK_MS) return sent;
+      if (stream.status !== "open" || performance.now() - startedAt > STUCK_MS) return sent;
       await pause(PAUSE_MS);
     }
     if (stream.writeStatus !== "writable") return sent;

@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { idToText } from "@touchmark/client";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { bundleClient } from "../../scripts/bundle-client.ts";
-import { Story } from "./story.ts";
+import { Cluster } from "./cluster.ts";
 
-afterEach(() => Story.endAll());
+afterEach(() => Cluster.stopAll());
 
-/** What the page does: it believes the genesis alone, pays with a key of its own, and reads what came of it, proven. */
+/** The page trusts only the genesis. It signs a payment and reads the recipient's record with a proof. */
 const SCRIPT = `
 (async () => {
   const { url, genesis, seed, to } = await (await fetch("/task")).json();
@@ -28,12 +28,12 @@ const SCRIPT = `
   fetch("/result", { method: "POST", body: JSON.stringify(result) }));
 `;
 
-/** Serves the page; what it finds out comes back by itself. */
+/** Serves the page and collects the result that the page posts back. */
 async function servePage(task: object) {
   const { code } = await bundleClient("iife");
-  let told: (text: string) => void = () => undefined;
+  let report: (text: string) => void = () => undefined;
   const result = new Promise<string>((resolve) => {
-    told = resolve;
+    report = resolve;
   });
   const page = `<!doctype html><meta charset="utf-8"><title>client</title><script src="/client.js"></script><script>${SCRIPT}</script>`;
   const server = createServer((request, response) => {
@@ -42,7 +42,7 @@ async function servePage(task: object) {
       request.on("data", (chunk: Buffer) => {
         text += chunk.toString("utf8");
       });
-      request.on("end", () => told(text));
+      request.on("end", () => report(text));
       response.end();
     } else if (request.url === "/client.js") response.setHeader("content-type", "text/javascript").end(code);
     else if (request.url === "/task") response.end(JSON.stringify(task));
@@ -54,10 +54,10 @@ async function servePage(task: object) {
   return { url: `http://127.0.0.1:${typeof address === "object" ? address?.port : 0}/`, result };
 }
 
-/** Debian's package chromium has it; elsewhere the variable says where it is. */
+/** Set CHROMIUM if the browser is not on the PATH. */
 const { CHROMIUM = "chromium" } = process.env;
 
-/** Without what it would ask of the world. */
+/** Opens the URL in headless Chromium with background networking disabled. */
 function browse(url: string): void {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-browser-"));
   const quiet = ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync"];
@@ -67,7 +67,7 @@ function browse(url: string): void {
     "--disable-component-update",
     `--user-data-dir=${directory}`,
   ];
-  // As root it doesn't start otherwise.
+  // Chromium does not start as root with its sandbox enabled.
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const browser = spawn(CHROMIUM, [...first, ...quiet, ...root, url], { stdio: "ignore" });
   onTestFinished(async () => {
@@ -77,13 +77,13 @@ function browse(url: string): void {
   });
 }
 
-test("N-87, N-129 a page in a real browser pays, and believes what the validators have signed alone", async () => {
-  const story = await Story.begin("--api-origins", "*");
-  await story.mint();
-  const { genesis } = story.network;
-  const to = idToText("acct", genesis.idOf(story.party(1)));
-  // The key of the first party, as the network has made it.
-  const page = await servePage({ url: story.network.urlOf(0), genesis: genesis.json, seed: 100, to });
+test("N-87, N-129 a page in a real browser pays and verifies state against the genesis", async () => {
+  const cluster = await Cluster.start("--api-cors-origins", "*");
+  await cluster.mint();
+  const { genesis } = cluster.network;
+  const to = idToText("acct", genesis.idOf(cluster.party(1)));
+  // Seed 100 is the key of the first party in TestNetwork.
+  const page = await servePage({ url: cluster.network.urlOf(0), genesis: genesis.json, seed: 100, to });
   browse(page.url);
   expect(JSON.parse(await page.result)).toEqual({ kind: "ok", name: "Party 1" });
 });

@@ -11,18 +11,18 @@ const TOUCHMARK = join(import.meta.dirname, "../../packages/cli/src/main.ts");
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-e2e-"));
 const home = join(directory, "net");
-/** In this process, where a start of the program would show nothing more. */
+/** Runs commands inside the test process, which is faster than spawning the CLI. */
 const user = new TestUser();
 let url = "";
 let network: Running;
 
 interface Running {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<Exit>;
   out(): string;
 }
 
-interface Ended {
+interface Exit {
   readonly code: number | null;
   readonly out: string;
 }
@@ -39,7 +39,7 @@ function start(...args: readonly string[]): Running {
   };
   child.stdout.setEncoding("utf8").on("data", take);
   child.stderr.setEncoding("utf8").on("data", take);
-  const ended = new Promise<Ended>((resolve, fail) => {
+  const ended = new Promise<Exit>((resolve, fail) => {
     child.once("error", fail);
     child.once("close", (code) => resolve({ code, out }));
   });
@@ -50,35 +50,35 @@ function inProcess(...argv: readonly string[]) {
   return user.runIn({ env: { TOUCHMARK_NODE: url, TOUCHMARK_HOME: home } }, ...argv);
 }
 
-/** The one network of all tests here. */
+/** All tests in this file share one devnet. */
 beforeAll(async () => {
   await user.start();
   const portBase = await claimPorts();
   network = start("devnet", "--port-base", String(portBase), "--demo");
   url = `http://127.0.0.1:${portBase + 2}`;
-  let isOver = false;
+  let hasExited = false;
   void network.ended.then(() => {
-    isOver = true;
+    hasExited = true;
   });
-  while (!isOver && !network.out().includes("Ctrl-C stops it"))
+  while (!hasExited && !network.out().includes("Ctrl-C stops it"))
     await new Promise((resolve) => setTimeout(resolve, 100));
 });
 
 afterAll(async () => {
-  // Asked, and not killed: its nodes would outlive it.
+  // SIGKILL would leave the devnet's node processes running.
   network.child.kill("SIGINT");
   await network.ended;
   await user.stop();
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("N-96 N-99 four real nodes order payments alike, and see a thing from its design to its buyer's hand", () => {
+test("N-96 N-99 the demo orders payments identically on four nodes and follows a product from design to delivery", () => {
   expect(network.out()).toContain("4 nodes agree: one order");
   expect(network.out()).toMatch(/verified: \d+ events, none left out/);
 });
 
-/** Of each noun one command, and what a person sees of it. */
-const SMOKES: readonly (readonly [command: string, want: string])[] = [
+/** One command per command group, and text that its output must contain. */
+const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] = [
   ["status", "finalHeight"],
   ["block", "stateRoot"],
   ["validators", "ACTIVE"],
@@ -112,23 +112,23 @@ const SMOKES: readonly (readonly [command: string, want: string])[] = [
   ["op --list", "pay.transfer"],
 ];
 
-test("N-126 every noun does something with a real network, by the real program", async () => {
+test("N-126 each command group works against a real network", async () => {
   const { accounts } = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
-  const waiting = [...SMOKES];
-  const seen: unknown[] = [];
+  const waiting = [...SMOKE_COMMANDS];
+  const failures: unknown[] = [];
   const work = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [command, want] = next;
-      const said = command.replace("GENESIS", join(home, "genesis.json")).replace("BOB", accounts.bob);
-      const { out } = await start(...said.split(" ")).ended;
-      if (!out.includes(want)) seen.push({ command, want, out });
+      const [command, expected] = next;
+      const line = command.replace("GENESIS", join(home, "genesis.json")).replace("BOB", accounts.bob);
+      const { out } = await start(...line.split(" ")).ended;
+      if (!out.includes(expected)) failures.push({ command, want: expected, out });
     }
   };
   await Promise.all([work(), work()]);
-  expect(seen).toEqual([]);
+  expect(failures).toEqual([]);
 });
 
-test("N-126 N-123 whatever is listed can be shown, proven by the genesis; and a unit's thread as a tree", async () => {
+test("N-126 N-123 every listed entity can be shown with a proof, and a digital thread prints as a tree", async () => {
   for (const noun of [
     "machine",
     "standard",
@@ -149,14 +149,14 @@ test("N-126 N-123 whatever is listed can be shown, proven by the genesis; and a 
   }
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--limit", "1", "--json");
   const { id } = JSON.parse(listed.out.split("\n")[0] ?? "");
-  const told = await inProcess("unit", "thread", id);
-  expect(told).toMatchObject({ code: 0, err: "" });
-  expect(told.out).toMatch(/├─ made\n│ {2}├─ by mia/);
-  expect(told.out).toContain("unit.paid  owner Cy");
+  const thread = await inProcess("unit", "thread", id);
+  expect(thread).toMatchObject({ code: 0, err: "" });
+  expect(thread.out).toMatch(/├─ made\n│ {2}├─ by mia/);
+  expect(thread.out).toContain("unit.paid  owner Cy");
   expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(8);
 });
 
-test("RP-1 the maker of the story is known for one order and one inspector, and for nothing as a buyer", async () => {
+test("RP-1 the demo's maker has one completed order, one passed inspection and no record as a buyer", async () => {
   const { out } = await inProcess("participant", "reputation", "mia", "--json");
   const none = { completed: 0, late: 0, disputed: 0, ruledAgainst: 0, passed: 0, failed: 0 };
   expect(
@@ -170,9 +170,9 @@ test("RP-1 the maker of the story is known for one order and one inspector, and 
   ]);
 });
 
-test("N-126 a unit that is built into another stands in its thread, with a story of its own", async () => {
+test("N-126 an installed part appears in the digital thread of its assembly, with its own events", async () => {
   const listed = await inProcess("unit", "list", "--status", "LIVE", "--json");
-  const [part, whole] = listed.out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it).id]));
+  const [part, assembly] = listed.out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it).id]));
   const keys = (await inProcess("key", "list", "--json")).out.split("\n");
   const cy = JSON.parse(keys.find((it) => it.includes('"cy-')) ?? "").name;
   const built = await inProcess(
@@ -183,19 +183,19 @@ test("N-126 a unit that is built into another stands in its thread, with a story
     "--unit",
     part,
     "--into",
-    whole,
+    assembly,
     "--slot",
     "arm",
   );
   expect(built).toMatchObject({ code: 0, err: "" });
-  const { out } = await inProcess("unit", "thread", whole);
+  const { out } = await inProcess("unit", "thread", assembly);
   expect(out).toMatch(new RegExp(`└─ parts\n   └─ arm: .*${part}  INSTALLED`));
   expect(out).toMatch(/^ {9}└─ .*unit\.installed/m);
-  const json = JSON.parse((await inProcess("unit", "thread", whole, "--json")).out);
+  const json = JSON.parse((await inProcess("unit", "thread", assembly, "--json")).out);
   expect(json.parts).toMatchObject([{ slot: "arm", unit: part, status: "INSTALLED" }]);
 });
 
-test("N-122 a proof needs no node, and one that is altered, or of another chain, is refused", async () => {
+test("N-122 a proof file verifies offline, and is rejected if it is altered or from another chain", async () => {
   const genesis = join(home, "genesis.json");
   const file = join(directory, "eur.proof");
   const { out } = await inProcess("proof", "get", "EUR");
@@ -210,7 +210,7 @@ test("N-122 a proof needs no node, and one that is altered, or of another chain,
   expect(await verify(genesis)).toMatchObject({ code: 9 });
 });
 
-test("N-124 a payment with a name is made once, however often the command is given", async () => {
+test("N-124 a payment with an idempotency key is made once, however often the command runs", async () => {
   const pay = [
     "pay",
     "transfer",
@@ -230,50 +230,50 @@ test("N-124 a payment with a name is made once, however often the command is giv
   expect((await inProcess(...pay, "--to", accounts.alice)).err).toContain("another deed");
 });
 
-test("N-128 a load makes real payments, and its exit code says whether the network bore them", async () => {
+test("N-128 the load command makes real payments, and its exit code reports missed targets", async () => {
   const load = "load --as alice,bob --currency EUR --seconds 1 --concurrency 4 --mix pay=3,read=1 --json";
-  const borne = await inProcess(...load.split(" "));
-  expect(borne.code).toBe(0);
-  const { succeeded, missed, latencies } = JSON.parse(borne.out);
+  const passing = await inProcess(...load.split(" "));
+  expect(passing.code).toBe(0);
+  const { succeeded, missed, latencies } = JSON.parse(passing.out);
   expect(missed).toEqual([]);
   expect(succeeded).toBe(latencies.pay.answers + latencies.read.answers);
   expect(latencies.pay.answers).toBeGreaterThan(0);
-  // Final within a millisecond: no network can do that.
+  // No network can finalize a payment within one millisecond.
   const tooSlow = await inProcess(...load.split(" "), "--p50", "1");
   expect(tooSlow.code).toBe(10);
   expect(JSON.parse(tooSlow.out).missed).toContain("pay: half of the answers took more than 1 ms");
 });
 
-/** What each program of the guide prints last. */
-const PRINTED = [
+/** The expected output of each example in the guide. */
+const EXAMPLE_OUTPUTS = [
   /^paid: ok$/m,
   /^proven at \d+: made by mia, \d+ events$/m,
   /^sold, seen at /m,
   /^\d+ final, \d+ a second$/m,
 ];
 
-test("N-82 N-83 N-84 N-123 the programs of the guide for clients do what it says", async () => {
+test("N-82 N-83 N-84 N-123 the examples in the client guide run and print the expected output", async () => {
   const guide = readFileSync(join(import.meta.dirname, "../../docs/guide/client.md"), "utf8");
   const programs = [...guide.matchAll(/^```ts\n([^`]*(?:`[^`]+`[^`]*)*?)^```$/gm)].map(
     ([, program = ""]) => program,
   );
-  expect(programs).toHaveLength(PRINTED.length);
-  // Beside the tests, so that they find the packages.
-  const beside = mkdtempSync(join(import.meta.dirname, "guide-"));
+  expect(programs).toHaveLength(EXAMPLE_OUTPUTS.length);
+  // The examples must be inside the workspace to resolve its packages.
+  const exampleDirectory = mkdtempSync(join(import.meta.dirname, "guide-"));
   try {
     for (const [at, program] of programs.entries()) {
-      const file = join(beside, `program-${at}.ts`);
+      const file = join(exampleDirectory, `program-${at}.ts`);
       writeFileSync(file, program);
       const env = { ...process.env, TOUCHMARK_HOME: home, TOUCHMARK_NODE: url };
       const { stdout, stderr } = await promisify(execFile)(process.execPath, [file], { env });
-      expect(`${stdout}${stderr}`).toMatch(PRINTED[at] ?? "");
+      expect(`${stdout}${stderr}`).toMatch(EXAMPLE_OUTPUTS[at] ?? "");
     }
   } finally {
-    rmSync(beside, { recursive: true, force: true });
+    rmSync(exampleDirectory, { recursive: true, force: true });
   }
 });
 
-test("N-95 the network stops cleanly when it is interrupted, and goes on from its folder", async () => {
+test("N-95 the devnet stops cleanly on SIGINT and resumes from its directory", async () => {
   network.child.kill("SIGINT");
   expect(await network.ended).toMatchObject({ code: 0, out: expect.stringContaining("stopped") });
   const again = await start("devnet", "--demo", "payments", "--exit").ended;

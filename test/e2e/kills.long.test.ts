@@ -1,8 +1,8 @@
 import { afterEach, test } from "vitest";
+import { Cluster } from "./cluster.ts";
 import { killAtRandom } from "./kills.ts";
-import { Story } from "./story.ts";
 
-afterEach(() => Story.endAll());
+afterEach(() => Cluster.stopAll());
 
-test("N-3, P-7 two hundred kills at random moments under load lose nothing that was acknowledged", () =>
+test("N-3, P-7 200 kills at random times under load lose no acknowledged payment", () =>
   killAtRandom(2, 200));

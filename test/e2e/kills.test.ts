@@ -1,8 +1,7 @@
 import { afterEach, test } from "vitest";
+import { Cluster } from "./cluster.ts";
 import { killAtRandom } from "./kills.ts";
-import { Story } from "./story.ts";
 
-afterEach(() => Story.endAll());
+afterEach(() => Cluster.stopAll());
 
-test("N-3, P-7 twenty kills at random moments under load lose nothing that was acknowledged", () =>
-  killAtRandom(1, 20));
+test("N-3, P-7 20 kills at random times under load lose no acknowledged payment", () => killAtRandom(1, 20));

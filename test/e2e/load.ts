@@ -1,22 +1,22 @@
 import { must } from "@touchmark/core";
-import { NODES, PARTIES, type Story } from "./story.ts";
+import { type Cluster, NODES, PARTIES } from "./cluster.ts";
 
-/** Clients that pay one another without a pause, each through whichever node answers. */
+/** Clients that make payments continuously and fail over between nodes. */
 export class Load {
-  /** How many payments ended how. */
-  readonly ends = new Map<string, number>();
-  private readonly story: Story;
+  /** The number of payments per outcome. */
+  readonly outcomes = new Map<string, number>();
+  private readonly cluster: Cluster;
   private readonly clients: readonly Promise<void>[];
-  private isOver = false;
+  private isStopped = false;
   private lastAt = Date.now();
   private longestMs = 0;
 
-  constructor(story: Story, clients: number) {
-    this.story = story;
+  constructor(cluster: Cluster, clients: number) {
+    this.cluster = cluster;
     this.clients = Array.from({ length: clients }, (_, i) => this.pay(i));
   }
 
-  /** The longest time without a payment that became final, since this was last asked. */
+  /** The longest interval without a finalized payment since the previous call. */
   takeGapMs(): number {
     const gap = Math.max(this.longestMs, Date.now() - this.lastAt);
     this.longestMs = 0;
@@ -24,19 +24,22 @@ export class Load {
   }
 
   get paid(): number {
-    return this.ends.get("ok") ?? 0;
+    return this.outcomes.get("ok") ?? 0;
   }
 
   async stop(): Promise<void> {
-    this.isOver = true;
+    this.isStopped = true;
     await Promise.all(this.clients);
   }
 
   private async pay(client: number): Promise<void> {
-    for (let i = 0; !this.isOver; i++) {
+    for (let i = 0; !this.isStopped; i++) {
       const [from, to] = [client % PARTIES, (client + 1 + (i % (PARTIES - 1))) % PARTIES];
-      const end = await this.story.endAnywhere(this.story.payment(from, to, 1), (client + i) % NODES);
-      this.ends.set(end, (this.ends.get(end) ?? 0) + 1);
+      const outcome = await this.cluster.submitWithFailover(
+        this.cluster.payment(from, to, 1),
+        (client + i) % NODES,
+      );
+      this.outcomes.set(outcome, (this.outcomes.get(outcome) ?? 0) + 1);
       const now = Date.now();
       this.longestMs = Math.max(this.longestMs, now - this.lastAt);
       this.lastAt = now;
@@ -44,8 +47,8 @@ export class Load {
   }
 }
 
-/** What was measured, as a line that says so. */
-export function tell(line: string): void {
+/** Prints a measurement. */
+export function report(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
@@ -53,6 +56,6 @@ export function seconds(ms: number): string {
   return `${(ms / 1_000).toFixed(1)} s`;
 }
 
-export function partOf<T>(list: readonly T[], at: number): T {
-  return must(list[at], "one of the list");
+export function itemAt<T>(list: readonly T[], at: number): T {
+  return must(list[at], "list item");
 }

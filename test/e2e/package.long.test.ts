@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const directory = mkdtempSync(join(tmpdir(), "touchmark-install-"));
 let nodes: readonly string[] = [];
 
-/** Made, and installed by npm into an empty folder: nothing of this workspace is near. */
+/** Builds the packages and installs them with npm into an empty directory outside the workspace. */
 beforeAll(async () => {
   await run(process.execPath, [join(ROOT, "scripts/package.ts")]);
   const archives = readdirSync(ARCHIVES).filter((it) => it.endsWith(".tgz"));
@@ -25,7 +25,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test("N-94 what npm installs runs a network on every Node that is supported", async () => {
+test("N-94 the installed packages run a network on every supported Node version", async () => {
   expect(nodes).toHaveLength(3);
   for (const [at, node] of nodes.entries()) {
     const touchmark = (...args: readonly string[]) =>
@@ -44,7 +44,7 @@ test("N-94 what npm installs runs a network on every Node that is supported", as
   }
 });
 
-test("N-81 what npm installs has types that a strict compiler takes", async () => {
+test("N-81 the installed type declarations compile in strict mode", async () => {
   writeFileSync(
     join(directory, "use.ts"),
     `import { Api, type StatusAnswer } from "@touchmark/client";

@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { expect, test } from "vitest";
 import { claimPorts } from "../support/ports.ts";
 
-test("ports that a test claims are its own, free, and none that an outgoing connection can have", async () => {
+test("claimed ports are exclusive, free and below the ephemeral range", async () => {
   const bases = [await claimPorts(), await claimPorts()];
   expect(new Set(bases).size).toBe(2);
   for (const base of bases) {

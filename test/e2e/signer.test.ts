@@ -2,13 +2,13 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { Story } from "./story.ts";
+import { Cluster } from "./cluster.ts";
 
 const NODE_MAIN = join(import.meta.dirname, "../../packages/node/src/main.ts");
 const signers: ChildProcess[] = [];
 
 afterEach(async () => {
-  await Story.endAll();
+  await Cluster.stopAll();
   for (const signer of signers.splice(0)) signer.kill("SIGKILL");
 });
 
@@ -20,11 +20,11 @@ function startSigner(home: string, ...flags: readonly string[]): ChildProcess {
   return signer;
 }
 
-test("N-102 a validator whose signer is killed under load halts, and goes on with it where it was", async () => {
-  const story = await Story.begin();
-  await story.mint();
-  // Its key moves out of the node, as an operator would do it.
-  const { network } = story;
+test("N-102 a validator stops signing when its remote signer is killed under load, and resumes when it returns", async () => {
+  const cluster = await Cluster.start();
+  await cluster.mint();
+  // Move the key out of the node's home, as an operator would.
+  const { network } = cluster;
   const home = join(network.directory, "signer");
   mkdirSync(home, { mode: 0o700 });
   await network.kill(3, "SIGTERM");
@@ -32,22 +32,22 @@ test("N-102 a validator whose signer is killed under load halts, and goes on wit
   let signer = startSigner(home, "--new");
   network.start(3, "--signer-socket", join(home, "signer.sock"));
   await network.healthy(3);
-  const ends: Promise<string>[] = [];
+  const outcomes: Promise<string>[] = [];
   for (let i = 0; i < 60; i++) {
-    ends.push(story.end(story.payment(i % 4, (i + 1) % 4, 1), i % 3));
+    outcomes.push(cluster.submit(cluster.payment(i % 4, (i + 1) % 4, 1), i % 3));
     if (i === 20) signer.kill("SIGKILL");
     if (i === 40) signer = startSigner(home);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
-  expect(new Set(await Promise.all(ends))).toEqual(new Set(["ok"]));
-  await story.until("the signer is back", () =>
+  expect(new Set(await Promise.all(outcomes))).toEqual(new Set(["ok"]));
+  await cluster.until("the signer is back", () =>
     Promise.resolve(network.outputOf(3).includes("the signer is back")),
   );
   await network.healthy(3);
-  // With one of the others away, nothing is final without the votes of this one.
+  // With another validator down, a quorum needs this validator's votes.
   await network.kill(0);
-  expect(await story.end(story.payment(1, 2, 1), 3)).toBe("ok");
+  expect(await cluster.submit(cluster.payment(1, 2, 1), 3)).toBe("ok");
   network.start(0);
   await network.healthy(0);
-  await story.expectOneChain();
+  await cluster.expectOneChain();
 });

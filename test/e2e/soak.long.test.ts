@@ -2,12 +2,14 @@ import { expect, test } from "vitest";
 import { runBench } from "./bench-figures.ts";
 
 const MINUTES = 60;
-/** Starting, stopping, and a machine that has other things to do. */
+/** Allows for start-up, shutdown and a busy host. */
 const TIMEOUT_MS = (MINUTES + 30) * 60_000;
-/** Of a transfer: its bytes, its receipt, four stamps and its share of a height come to 1.4 kB. */
-const KEPT_BYTES_MAX = 3_000;
+/**
+ * A transfer needs about 1.4 kB: the transaction, its receipt, four timestamps and its share of the block.
+ */
+const BYTES_PER_TRANSFER_MAX = 3_000;
 
-test("an hour of steady load leaves memory and handles where they were, and the disk grows by what is kept", {
+test("an hour of steady load keeps memory and handles flat, and disk use grows only with retained data", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const figures = await runBench("soak", "--minutes", `${MINUTES}`);
@@ -16,5 +18,5 @@ test("an hour of steady load leaves memory and handles where they were, and the 
   expect(flat).toEqual([expect.objectContaining({ met: true }), expect.objectContaining({ met: true })]);
   const disk = figures.find(({ bench }) => bench === "soak.disk-per-transfer");
   expect(disk?.value).toBeGreaterThan(0);
-  expect(disk?.value).toBeLessThan(KEPT_BYTES_MAX);
+  expect(disk?.value).toBeLessThan(BYTES_PER_TRANSFER_MAX);
 });

@@ -16,7 +16,7 @@ import { claimPorts } from "../support/ports.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const GUIDE = readFileSync(join(ROOT, "docs/guide/validator.md"), "utf8");
-/** What goes round. */
+/** The files that the organisations pass to each other. */
 const SHARED = ["genesis.json", "peers.txt"];
 
 const directory = mkdtempSync(join(tmpdir(), "touchmark-guide-"));
@@ -42,9 +42,9 @@ interface Organisation {
   readonly env: NodeJS.ProcessEnv;
 }
 
-const wordOf = (name: string) => `the word of ${name}`;
+const passphraseOf = (name: string) => `the passphrase of ${name}`;
 
-/** As four machines would have it: a home, a folder and ports for each, and the program on the path. */
+/** Simulates four hosts: each has its own home, working directory and ports, and `touchmark` on the PATH. */
 function organisations(portBase: number): readonly Organisation[] {
   const bin = join(directory, "bin");
   mkdirSync(bin);
@@ -55,12 +55,12 @@ function organisations(portBase: number): readonly Organisation[] {
     const [cwd, base] = [join(directory, name), portBase + 10 * i];
     mkdirSync(cwd);
     for (const file of ["register.pdf", "reserves.pdf"]) writeFileSync(join(cwd, file), `${file} of ${name}`);
-    writeFileSync(join(cwd, "passphrase.txt"), `${wordOf(name)}\n`);
+    writeFileSync(join(cwd, "passphrase.txt"), `${passphraseOf(name)}\n`);
     const env = {
       ...process.env,
       ...{ HOME: cwd, ORG: name, ROLES: roles, HOST: "127.0.0.1", PORT: `${base + 1}` },
       PATH: [bin, dirname(process.execPath), process.env["PATH"]].join(delimiter),
-      ...{ TOUCHMARK_PASSPHRASE: wordOf(name), TOUCHMARK_PORT_BASE: `${base}` },
+      ...{ TOUCHMARK_PASSPHRASE: passphraseOf(name), TOUCHMARK_PORT_BASE: `${base}` },
       TOUCHMARK_NODE: `http://127.0.0.1:${base + 2}`,
     };
     return { name, cwd, env };
@@ -84,34 +84,34 @@ function run({ cwd, env }: Organisation, script: string): Promise<string> {
   });
 }
 
-/** Until all four see one another: the guide's reader waits for that too. */
+/** Waits until every node is connected to the other three. */
 async function untilHealthy(all: readonly Organisation[]): Promise<void> {
   for (const { env } of all) {
     for (;;) {
-      const answer = await fetch(`${env["TOUCHMARK_NODE"]}/v1/status`).catch(() => undefined);
-      const status: unknown = await answer?.json();
+      const response = await fetch(`${env["TOUCHMARK_NODE"]}/v1/status`).catch(() => undefined);
+      const status: unknown = await response?.json();
       if (typeof status === "object" && status !== null && "peers" in status && status.peers === 3) break;
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   }
 }
 
-test("N-120 by the guide's own commands four organisations make a genesis, start, and their money is final", async () => {
+test("N-120 the commands in the validator guide create a genesis, start four nodes and finalize a payment", async () => {
   const all = organisations(await claimPorts());
   expect(all).toHaveLength(4);
-  const said: string[] = [];
+  const outputs: string[] = [];
   let holder = all[0];
-  /** The files that go round come from whoever had them last. */
+  /** Copies the shared files from the organisation that last had them. */
   const handTo = (next: Organisation) => {
     for (const file of SHARED)
       if (holder !== undefined && holder !== next && existsSync(join(holder.cwd, file)))
         copyFileSync(join(holder.cwd, file), join(next.cwd, file));
     holder = next;
   };
-  for (const [, who = "", script = ""] of GUIDE.matchAll(/^```sh (\w+)\n([^`]*)^```$/gm)) {
-    if (who === "start") {
+  for (const [, actor = "", script = ""] of GUIDE.matchAll(/^```sh (\w+)\n([^`]*)^```$/gm)) {
+    if (actor === "start") {
       for (const { cwd, env: own } of all) {
-        // What a user is asked for at a terminal, a node isn't.
+        // The node must read its passphrase from the file, not from the environment.
         const { TOUCHMARK_PASSPHRASE: _, ...env } = own;
         started.push(
           spawn("bash", ["-c", `${script} > node.log 2>&1`], { cwd, env, stdio: "ignore", detached: true }),
@@ -120,15 +120,15 @@ test("N-120 by the guide's own commands four organisations make a genesis, start
       await untilHealthy(all);
       continue;
     }
-    const those = all.filter((it) => who === "turn" || who === "each" || who === it.name);
-    for (const organisation of those) {
+    const actors = all.filter((it) => actor === "turn" || actor === "each" || actor === it.name);
+    for (const organisation of actors) {
       handTo(organisation);
-      if (who === "turn") await run(organisation, script);
+      if (actor === "turn") await run(organisation, script);
     }
-    if (who !== "turn") said.push(...(await Promise.all(those.map((it) => run(it, script)))));
+    if (actor !== "turn") outputs.push(...(await Promise.all(actors.map((it) => run(it, script)))));
   }
-  const ids = said.flatMap((it) => /it begins (mint-[0-9a-f]{16})/.exec(it)?.[1] ?? []);
+  const ids = outputs.flatMap((it) => /it begins (mint-[0-9a-f]{16})/.exec(it)?.[1] ?? []);
   expect({ count: ids.length, different: new Set(ids).size }).toEqual({ count: 4, different: 1 });
-  expect(said.at(-2)).toMatch(/status {2}ok/);
-  expect(said.at(-1)).toMatch(/EUR +5000000/);
+  expect(outputs.at(-2)).toMatch(/status {2}ok/);
+  expect(outputs.at(-1)).toMatch(/EUR +5000000/);
 });

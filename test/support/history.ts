@@ -1,4 +1,4 @@
-/** For benches: every story of the ledger as the blocks that it is told in. Together they have each operation. */
+/** The blocks of one story test, for benchmarks. Together, the stories use every operation. */
 import { assert } from "@touchmark/core";
 import type { BlockInput, Chain, Write } from "@touchmark/state";
 import { load, STORIES } from "../../packages/state/test/stories/files.ts";
@@ -7,7 +7,7 @@ import { Ledger } from "../../packages/state/test/support/ledger.ts";
 
 export interface LedgerHistory {
   readonly chain: Chain;
-  /** The leaves that it begins with. */
+  /** The initial state entries. */
   readonly begins: readonly Write[];
   readonly blocks: readonly BlockInput[];
 }
@@ -15,7 +15,7 @@ export interface LedgerHistory {
 function historyOf(file: string): LedgerHistory {
   const blocks: BlockInput[] = [];
   let ledger: Ledger | undefined;
-  const amiss = runStory(load(file), load, undefined, (options) => {
+  const failure = runStory(load(file), load, undefined, (options) => {
     ledger = new Ledger(options);
     const { engine } = ledger;
     const apply = engine.applyBlock.bind(engine);
@@ -25,7 +25,7 @@ function historyOf(file: string): LedgerHistory {
     };
     return ledger;
   });
-  assert(amiss === undefined && ledger !== undefined, `a story comes out as it is told: ${amiss}`);
+  assert(failure === undefined && ledger !== undefined, `story ${file} failed: ${failure}`);
   return { chain: ledger.chain, begins: ledger.begins, blocks };
 }
 

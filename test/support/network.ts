@@ -16,61 +16,63 @@ import {
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 
-/** What the seats of one test don't compile again for each start. */
-const COMPILED = join(import.meta.dirname, "../../node_modules/.cache/compiled");
+/** Node's compile cache, which shortens the start of each node process. */
+const COMPILE_CACHE = join(import.meta.dirname, "../../node_modules/.cache/compiled");
 const NODE_MAIN = join(import.meta.dirname, "../../packages/node/src/main.ts");
-/** No more than the tests themselves have: how fast a machine is decides nothing. */
+/** Generous, so that the speed of the host never decides a test. */
 const HEALTHY_WITHIN_MS = 240_000;
 
 function keyOf(seed: number): SecretKey {
   return secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed));
 }
 
-export interface Circumstances {
+export interface StartOptions {
   readonly env?: Readonly<Record<string, string>>;
-  /** A program and its arguments, behind which the node's own command stands. */
-  readonly by?: readonly string[];
+  /** A command and its arguments that the node command is appended to. */
+  readonly wrapper?: readonly string[];
 }
 
-/** Of a node's ports, counted from its first, the one for peers. */
-const LISTENS_AT = 1;
+/** The offset of the P2P port from a node's port base. */
+const P2P_PORT_OFFSET = 1;
 
-interface Neighbours {
+interface PeerOptions {
   readonly peers: readonly number[];
-  /** The port at which all are reached, counted the same: another one if somebody stands between them. */
-  readonly peersAt?: number;
+  /**
+   * The port offset at which peers are reached. It differs from the default when a proxy sits between nodes.
+   */
+  readonly peerPortOffset?: number;
 }
 
-interface Seat {
+interface NodeProcess {
   readonly home: string;
   readonly key: SecretKey;
   readonly portBase: number;
   process: ChildProcess | undefined;
-  /** Of its newest start, */
+  /** Output since the latest start. */
   output: string;
-  /** and of all of them. */
+  /** Output of all starts. */
   history: string;
 }
 
-/** A network of validators as real processes, with homes in a folder of their own. */
-export class Network {
+/** A network of validator processes, with their home directories in a temporary directory. */
+export class TestNetwork {
   readonly directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   readonly genesis: BuiltGenesis;
-  /** Those who pay one another, each with a key of its own; the first is the issuer. */
+  /** Accounts that pay each other. The first one is the currency issuer. */
   readonly parties: readonly Signer[];
-  /** Says what stands behind the currency. */
+  /** Attests the currency's reserves. */
   readonly attestor: Signer;
-  /** Those who stand behind the validators, and one more who could. */
+  /** The operator of each validator, plus one spare registrar. */
   readonly registrars: readonly Signer[];
-  private readonly seats: Seat[];
-  private readonly env = { NODE_COMPILE_CACHE: COMPILED, ...process.env };
+  private readonly nodes: NodeProcess[];
+  private readonly env = { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env };
 
   constructor(validators: number, parties: number, portBase: number) {
     const signers = Array.from({ length: parties }, (_, i) => nativeSigner(keyOf(100 + i)));
     this.parties = signers;
     const keys = Array.from({ length: validators }, (_, i) => keyOf(i + 1));
-    const stands = Array.from({ length: validators + 1 }, (_, i) => nativeSigner(keyOf(50 + i)));
-    this.registrars = stands;
+    const registrars = Array.from({ length: validators + 1 }, (_, i) => nativeSigner(keyOf(50 + i)));
+    this.registrars = registrars;
     const [issuer, attestor] = [must(signers[0], "issuer"), nativeSigner(keyOf(99))];
     const fund = nativeSigner(keyOf(98));
     this.attestor = attestor;
@@ -78,7 +80,7 @@ export class Network {
       name: "four-nodes",
       time: Nanos.of(BigInt(Date.now()) * 1_000_000n - SECOND),
       participants: [
-        ...stands.map((signer, i) => ({ signer, name: `Registrar ${i}`, roles: ["registrar" as const] })),
+        ...registrars.map((signer, i) => ({ signer, name: `Registrar ${i}`, roles: ["registrar" as const] })),
         { signer: attestor, name: "Attestor", roles: ["attestor" as const] },
         { signer: fund, name: "Fund", roles: [] },
         ...signers.map((signer, i) => ({
@@ -87,12 +89,15 @@ export class Network {
           roles: i === 0 ? (["issuer"] as const) : [],
         })),
       ],
-      validators: keys.map((key, i) => ({ signer: nativeSigner(key), participant: must(stands[i], "seat") })),
+      validators: keys.map((key, i) => ({
+        signer: nativeSigner(key),
+        participant: must(registrars[i], "node"),
+      })),
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
     });
     writeFileSync(join(this.directory, "genesis.json"), JSON.stringify(this.genesis.json));
-    this.seats = keys.map((key, i) => ({
+    this.nodes = keys.map((key, i) => ({
       home: join(this.directory, `node-${i}`),
       key,
       portBase: portBase + 10 * i,
@@ -102,54 +107,56 @@ export class Network {
     }));
   }
 
-  async init(peersAt = LISTENS_AT): Promise<void> {
-    for (const [i, seat] of this.seats.entries()) {
-      const peers = this.seats.filter((it) => it !== seat).map((it) => this.seats.indexOf(it));
-      await this.initAgain(i, { peers, peersAt });
+  async init(peerPortOffset = P2P_PORT_OFFSET): Promise<void> {
+    for (const [i, node] of this.nodes.entries()) {
+      const peers = this.nodes.filter((it) => it !== node).map((it) => this.nodes.indexOf(it));
+      await this.initNode(i, { peers, peerPortOffset });
     }
   }
 
   signerOf(i: number): Signer {
-    return nativeSigner(must(this.seats[i], "seat").key);
+    return nativeSigner(must(this.nodes[i], "node").key);
   }
 
   get validatorKeys(): readonly ValidatorKey[] {
-    return this.seats.map(({ key }) => nativeSigner(key).publicKey).filter(isValidatorKey);
+    return this.nodes.map(({ key }) => nativeSigner(key).publicKey).filter(isValidatorKey);
   }
 
-  /** Makes the home anew, with the key that the seat had from the beginning. */
-  async initAgain(i: number, { peers, peersAt = LISTENS_AT }: Neighbours): Promise<void> {
-    const seat = must(this.seats[i], "seat");
+  /** Initializes a node's home with its original validator key. */
+  async initNode(i: number, { peers, peerPortOffset = P2P_PORT_OFFSET }: PeerOptions): Promise<void> {
+    const node = must(this.nodes[i], "node");
     const keyFile = join(this.directory, `key-${i}.json`);
     rmSync(keyFile, { force: true });
-    await writeKeyFile(keyFile, seat.key, undefined);
-    this.command(i, "init", ...this.homeFlags(seat, { peers, peersAt }), "--validator-key", keyFile);
+    await writeKeyFile(keyFile, node.key, undefined);
+    this.command(i, "init", ...this.homeFlags(node, { peers, peerPortOffset }), "--validator-key", keyFile);
   }
 
-  /** One more node, with a key of its own that has no seat; its configuration names these peers alone. */
+  /** Adds a follower with a new key and the given peers. Returns its index. */
   add(peers: readonly number[], ...flags: readonly string[]): number {
-    const i = this.seats.length;
+    const i = this.nodes.length;
     this.addHome(join(this.directory, `node-${i}`));
-    const seat = must(this.seats[i], "seat");
-    this.command(i, "init", ...this.homeFlags(seat, { peers }), "--insecure-plain-keys", ...flags);
+    const node = must(this.nodes[i], "node");
+    this.command(i, "init", ...this.homeFlags(node, { peers }), "--insecure-plain-keys", ...flags);
     return i;
   }
 
-  /** A home that was made otherwise, on ports of its own: start it with `--port-base`. */
+  /** Registers an existing home directory and assigns it ports. Start it with `--port-base`. */
   addHome(home: string): number {
-    const i = this.seats.length;
+    const i = this.nodes.length;
     const portBase = this.portOf(0) + 10 * i;
-    this.seats.push({ home, key: keyOf(i + 1), portBase, process: undefined, output: "", history: "" });
+    this.nodes.push({ home, key: keyOf(i + 1), portBase, process: undefined, output: "", history: "" });
     return i;
   }
 
-  /** The key that the node has now, which may be another one than at first. */
-  presentSignerOf(i: number): Promise<Signer> {
+  /** The key currently in the node's home, which may differ from its original key. */
+  currentSignerOf(i: number): Promise<Signer> {
     const path = join(this.homeOf(i), "config", "validator_key.json");
-    return readKeyFile(path, () => Promise.reject(new Error("a plain key"))).then(nativeSigner);
+    return readKeyFile(path, () => Promise.reject(new Error("expected an unencrypted key file"))).then(
+      nativeSigner,
+    );
   }
 
-  /** A command of the node's program that ends by itself; gives what it prints. */
+  /** Runs a `touchmark-node` command for one node and returns its output. */
   command(i: number, verb: string, ...flags: readonly string[]): string {
     const args = [NODE_MAIN, verb, "--home", this.homeOf(i), ...flags];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8", env: this.env });
@@ -157,18 +164,23 @@ export class Network {
     return stdout;
   }
 
-  private homeFlags({ portBase }: Seat, { peers, peersAt = LISTENS_AT }: Neighbours): readonly string[] {
-    const reachedAt = (base: number) => `/ip4/127.0.0.1/tcp/${base + peersAt}`;
+  private homeFlags(
+    { portBase }: NodeProcess,
+    { peers, peerPortOffset = P2P_PORT_OFFSET }: PeerOptions,
+  ): readonly string[] {
+    const reachedAt = (base: number) => `/ip4/127.0.0.1/tcp/${base + peerPortOffset}`;
     const listed = peers.flatMap((i) => {
-      const { key, portBase: port } = must(this.seats[i], "seat");
+      const { key, portBase: port } = must(this.nodes[i], "node");
       return ["--peer", `${bytesToHex(nativeSigner(key).publicKey)}@${reachedAt(port)}`];
     });
-    const said = peersAt === LISTENS_AT ? [] : ["--p2p-announce", reachedAt(portBase)];
+    const text = peerPortOffset === P2P_PORT_OFFSET ? [] : ["--p2p-announce", reachedAt(portBase)];
     const genesis = join(this.directory, "genesis.json");
-    return ["--genesis", genesis, "--port-base", String(portBase), ...listed, ...said];
+    return ["--genesis", genesis, "--port-base", String(portBase), ...listed, ...text];
   }
 
-  /** What the node's program says to a command that ends by itself; fails where it doesn't end well. */
+  /**
+   * Runs a `touchmark-node` command asynchronously and returns its output. Rejects on a non-zero exit code.
+   */
   run(...args: readonly string[]): Promise<string> {
     const child = spawn(process.execPath, [NODE_MAIN, ...args], { stdio: "pipe", env: this.env });
     let [out, err] = ["", ""];
@@ -186,56 +198,56 @@ export class Network {
   }
 
   homeOf(i: number): string {
-    return must(this.seats[i], "seat").home;
+    return must(this.nodes[i], "node").home;
   }
 
-  /** Runs until it ends by itself, and gives its exit code. */
-  ends(i: number, ...flags: readonly string[]): Promise<number | null> {
+  /** Starts a node that is expected to exit, and returns its exit code. */
+  runUntilExit(i: number, ...flags: readonly string[]): Promise<number | null> {
     this.start(i, ...flags);
-    return this.ended(i);
+    return this.exitCodeOf(i);
   }
 
-  /** The exit code of one that was started. */
-  ended(i: number): Promise<number | null> {
-    const child = must(must(this.seats[i], "seat").process, "a process");
+  /** Waits for a started node to exit and returns its exit code. */
+  exitCodeOf(i: number): Promise<number | null> {
+    const child = must(must(this.nodes[i], "node").process, "a process");
     if (child.exitCode !== null) return Promise.resolve(child.exitCode);
     return new Promise((resolve) => child.once("exit", (code) => resolve(code)));
   }
 
   signal(i: number, signal: NodeJS.Signals): void {
-    must(this.seats[i], "seat").process?.kill(signal);
+    must(this.nodes[i], "node").process?.kill(signal);
   }
 
   start(i: number, ...flags: readonly string[]): void {
-    this.startIn(i, {}, ...flags);
+    this.startWith(i, {}, ...flags);
   }
 
-  /** In an environment of its own, or started by another program. */
-  startIn(i: number, { env = {}, by = [] }: Circumstances, ...flags: readonly string[]): void {
-    const seat = must(this.seats[i], "seat");
-    seat.output = "";
+  /** Starts a node with extra environment variables or a wrapper command. */
+  startWith(i: number, { env = {}, wrapper = [] }: StartOptions, ...flags: readonly string[]): void {
+    const node = must(this.nodes[i], "node");
+    node.output = "";
     const [program = "", ...args] = [
-      ...by,
+      ...wrapper,
       process.execPath,
       NODE_MAIN,
       "start",
       "--home",
-      seat.home,
+      node.home,
       ...flags,
     ];
     const child = spawn(program, args, { stdio: "pipe", env: { ...this.env, ...env } });
-    seat.process = child;
-    const note = (chunk: Buffer): void => {
-      const said = chunk.toString("utf8");
-      seat.output += said;
-      seat.history += said;
+    node.process = child;
+    const record = (chunk: Buffer): void => {
+      const text = chunk.toString("utf8");
+      node.output += text;
+      node.history += text;
     };
-    child.stdout.on("data", note);
-    child.stderr.on("data", note);
+    child.stdout.on("data", record);
+    child.stderr.on("data", record);
   }
 
   urlOf(i: number): string {
-    return `http://127.0.0.1:${must(this.seats[i], "seat").portBase + 2}`;
+    return `http://127.0.0.1:${must(this.nodes[i], "node").portBase + 2}`;
   }
 
   async metricsOf(i: number): Promise<string> {
@@ -243,45 +255,44 @@ export class Network {
   }
 
   portOf(i: number): number {
-    return must(this.seats[i], "seat").portBase;
+    return must(this.nodes[i], "node").portBase;
   }
 
   outputOf(i: number): string {
-    return must(this.seats[i], "seat").output;
+    return must(this.nodes[i], "node").output;
   }
 
   historyOf(i: number): string {
-    return must(this.seats[i], "seat").history;
+    return must(this.nodes[i], "node").history;
   }
 
-  /** What it has said that no node may say, whatever is done to it from outside. */
-  faultsOf(i: number): readonly string[] {
+  /** Log lines that indicate a bug, whatever faults the test injects. */
+  errorsOf(i: number): readonly string[] {
     return this.historyOf(i)
       .split("\n")
       .filter((line) => /two different batches|halted|"level":"error"/.test(line));
   }
 
   async healthy(i: number): Promise<void> {
-    const until = Date.now() + HEALTHY_WITHIN_MS;
+    const deadline = Date.now() + HEALTHY_WITHIN_MS;
     for (;;) {
-      const answer = await fetch(`${this.urlOf(i)}/v1/status`).catch(() => undefined);
-      if (answer?.ok === true) return;
-      const { process: child, output } = must(this.seats[i], "seat");
-      if (child?.exitCode !== null || Date.now() > until)
-        throw new Error(`node ${i} isn't healthy: ${output}`);
+      const response = await fetch(`${this.urlOf(i)}/v1/status`).catch(() => undefined);
+      if (response?.ok === true) return;
+      const { process: child, output } = must(this.nodes[i], "node");
+      if (child?.exitCode !== null || Date.now() > deadline)
+        throw new Error(`node ${i} did not become healthy: ${output}`);
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }
 
-  /** Of the process that runs there. */
   pidOf(i: number): number {
-    return must(must(this.seats[i], "seat").process?.pid, "a process");
+    return must(must(this.nodes[i], "node").process?.pid, "a process");
   }
 
-  /** As a power failure does it to a process. */
+  /** Sends a signal and waits for the process to exit. */
   kill(i: number, signal: NodeJS.Signals = "SIGKILL"): Promise<number | null> {
-    const seat = must(this.seats[i], "seat");
-    const child = seat.process;
+    const node = must(this.nodes[i], "node");
+    const child = node.process;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null)
       return Promise.resolve(child?.exitCode ?? null);
     const exited = new Promise<number | null>((resolve) => child.once("exit", (code) => resolve(code)));
@@ -290,7 +301,7 @@ export class Network {
   }
 
   async stop(): Promise<readonly (number | null)[]> {
-    const codes = await Promise.all(this.seats.map((_, i) => this.kill(i, "SIGTERM")));
+    const codes = await Promise.all(this.nodes.map((_, i) => this.kill(i, "SIGTERM")));
     rmSync(this.directory, { recursive: true, force: true });
     return codes;
   }

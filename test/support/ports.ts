@@ -1,10 +1,10 @@
 import { createServer, type Server } from "node:net";
 
-/** Below the ports that systems give to outgoing connections (Linux: from 32,768 on), any of which may be taken. */
+/** Stays below the ephemeral port range (32,768 and up on Linux), where any port may be in use. */
 const LOWEST = 12_000;
 const HIGHEST = 32_000;
 /** Enough for ten nodes. */
-const APART = 100;
+const RANGE_SIZE = 100;
 
 function listenOn(port: number): Promise<Server | undefined> {
   const server = createServer();
@@ -22,17 +22,17 @@ async function isFree(port: number): Promise<boolean> {
 }
 
 /**
- * A port base for real nodes, as `--port-base` takes it. Nobody listens on the hundred ports from it on, and no other
- * test gets them while this one's thread lives: it listens on the first, which no node uses.
+ * Reserves 100 free ports and returns the first, for use as `--port-base`. The reservation is a listener on
+ * the first port, which nodes do not use. It lasts until the calling thread exits.
  */
 export async function claimPorts(): Promise<number> {
-  for (let base = LOWEST; base < HIGHEST; base += APART) {
+  for (let base = LOWEST; base < HIGHEST; base += RANGE_SIZE) {
     const claim = await listenOn(base);
     if (claim === undefined) continue;
     claim.unref();
-    const others = Array.from({ length: APART - 1 }, (_, i) => isFree(base + 1 + i));
+    const others = Array.from({ length: RANGE_SIZE - 1 }, (_, i) => isFree(base + 1 + i));
     if ((await Promise.all(others)).every(Boolean)) return base;
     claim.close();
   }
-  throw new Error(`no hundred ports between ${LOWEST} and ${HIGHEST} are free`);
+  throw new Error(`no range of ${RANGE_SIZE} free ports between ${LOWEST} and ${HIGHEST}`);
 }

@@ -1,2 +1,2 @@
-/** For benches: seats of validators, and certificates that they sign. */
+/** Validator keys and signed certificates, for benchmarks. */
 export { CHAIN, certify, keysOf, seatsOf } from "../../packages/client/test/light/signed-chain.ts";

@@ -4,7 +4,7 @@ import { validForDer } from "./p256-edges.ts";
 import type { SignatureCase } from "./suite.ts";
 import { bytesToBig, ORDER } from "./weierstrass.ts";
 
-/** DER as it must be, and each way in which it is nearly so (W-25). */
+/** The valid DER encodings of a signature, and encodings that are almost valid (W-25). */
 function formsOf(item: SignedItem, index: number): SignatureCase[] {
   const r = bytesToBig(item.signature.subarray(0, 32));
   const s = bytesToBig(item.signature.subarray(32));
@@ -21,21 +21,21 @@ function formsOf(item: SignedItem, index: number): SignatureCase[] {
   const cutZero = (digits: readonly number[]) => (digits[0] === 0 ? digits.slice(1) : digits);
   const negative = [0xff, ...cutZero(R)];
   return [
-    make("as it must be", der, true),
+    make("canonical", der, true),
     make("with n - s", sequence(integer(R), integer(minimal(ORDER - s))), true),
-    bad("r with a zero too many", sequence(integer([0, ...R]), integer(S))),
-    bad("s with a zero too many", sequence(integer(R), integer([0, ...S]))),
-    bad("both with two zeros too many", sequence(integer([0, 0, ...R]), integer([0, 0, ...S]))),
+    bad("r with an extra leading zero", sequence(integer([0, ...R]), integer(S))),
+    bad("s with an extra leading zero", sequence(integer(R), integer([0, ...S]))),
+    bad("both with two extra leading zeros", sequence(integer([0, 0, ...R]), integer([0, 0, ...S]))),
     bad("r negative", sequence(integer(negative), integer(S))),
     bad("s negative", sequence(integer(R), integer([0x80, ...cutZero(S)]))),
     bad("r with its first bit set", sequence(integer([Number(R[0]) | 0x80, ...R.slice(1)]), integer(S))),
     bad("long form of the sequence's length", Uint8Array.of(0x30, 0x81, content.length, ...content)),
-    bad("longer form of it", Uint8Array.of(0x30, 0x82, 0, content.length, ...content)),
+    bad("two-byte form of the sequence's length", Uint8Array.of(0x30, 0x82, 0, content.length, ...content)),
     bad("long form of r's length", sequence([0x02, 0x81, R.length, ...R], integer(S))),
     bad("long form of s's length", sequence(integer(R), [0x02, 0x81, S.length, ...S])),
     bad("indefinite length", Uint8Array.of(0x30, 0x80, ...content, 0, 0)),
-    bad("a byte behind it", Uint8Array.of(...der, 0)),
-    bad("a null behind it, inside", sequence(integer(R), integer(S), [0x05, 0])),
+    bad("trailing byte", Uint8Array.of(...der, 0)),
+    bad("trailing null inside the sequence", sequence(integer(R), integer(S), [0x05, 0])),
     bad("a third integer", sequence(integer(R), integer(S), integer([1]))),
     bad("one integer only", sequence(integer(R))),
     bad("the length one too long", Uint8Array.of(0x30, content.length + 1, ...content)),
@@ -55,8 +55,8 @@ function formsOf(item: SignedItem, index: number): SignatureCase[] {
     bad("s + 2^256", sequence(integer(R), integer(minimal(s + (1n << 256n))))),
     bad("raw instead of DER", item.signature),
     bad("nothing", new Uint8Array(0)),
-    bad("a sequence of nothing", Uint8Array.of(0x30, 0)),
-    bad("its tag alone", Uint8Array.of(0x30)),
+    bad("empty sequence", Uint8Array.of(0x30, 0)),
+    bad("tag only", Uint8Array.of(0x30)),
   ];
 }
 

@@ -19,7 +19,7 @@ import {
 import { ed25519Challenge } from "./oracle.ts";
 import { rawCase, type SignatureCase } from "./suite.ts";
 
-/** The corners of Ed25519, made by point arithmetic; each says what the rule wants (W-21, W-22). */
+/** Ed25519 edge cases, built with point arithmetic. Each has the result that W-21 and W-22 require. */
 const SECRET = 0x07e1_64c2_19ab_5d3f_8830_e5c7_42f6_0b9d_51a8_7cee_36d4_f013_9ab2_4d65_c80e_71f3n;
 const NONCE = 0x0c39_d7f0_8e15_a2b4_6f61_03dc_975a_e84b_2c76_b10f_d3e9_5842_7a0c_e6b1_39f5_148dn;
 const LARGE_MESSAGE_BYTES = 1 << 20;
@@ -30,7 +30,7 @@ interface Recipe {
   readonly keyTorsion: EdwardsPoint;
   readonly nonce: bigint;
   readonly nonceTorsion: EdwardsPoint;
-  /** Where the encodings are not the canonical ones. */
+  /** Overrides the canonical encoding. */
   readonly publicKey?: Uint8Array;
   readonly encodedR?: Uint8Array;
 }
@@ -42,8 +42,8 @@ function withScalar(encodedR: Uint8Array, s: bigint): Uint8Array {
 }
 
 /**
- * S = nonce + h·secret always, so S·B - h·A = R holds as points exactly where -h·keyTorsion is
- * nonceTorsion. Messages are tried until it does, or until it does not, as is wanted.
+ * S is always nonce + h·secret, so S·B - h·A = R holds exactly when -h·keyTorsion equals nonceTorsion. Tries
+ * messages until the equation holds or fails, as `wantsEquation` requests.
  */
 function craft(recipe: Recipe, wantsEquation: boolean): SignedItem {
   const key = add(multiply(recipe.secret, BASE), recipe.keyTorsion);
@@ -61,7 +61,7 @@ function craft(recipe: Recipe, wantsEquation: boolean): SignedItem {
   throw new Error("no message was found for this recipe");
 }
 
-/** With a given message, for a key and an R without torsion. */
+/** Signs with a key and an R that have no torsion component. */
 function sign(message: Uint8Array): SignedItem {
   const publicKey = encode(multiply(SECRET, BASE));
   const encodedR = encode(multiply(NONCE, BASE));
@@ -81,9 +81,9 @@ function ordinaryCases(): SignatureCase[] {
     rawCase("valid", PLAIN, true),
     rawCase("valid, empty message", sign(new Uint8Array(0)), true),
     rawCase("valid, message of 1 MiB", sign(Buffer.alloc(LARGE_MESSAGE_BYTES, 7)), true),
-    rawCase("another's key", { ...PLAIN, publicKey: other }, false),
+    rawCase("wrong key", { ...PLAIN, publicKey: other }, false),
     rawCase("another message", { ...PLAIN, message: Buffer.from("another message") }, false),
-    rawCase("message with a zero behind it", { ...PLAIN, message: Buffer.from("a plain message\0") }, false),
+    rawCase("message with a trailing zero", { ...PLAIN, message: Buffer.from("a plain message\0") }, false),
   ];
 }
 
@@ -122,7 +122,9 @@ function mixedOrderCases(): SignatureCase[] {
   });
 }
 
-/** y from p to 2^255 - 1, on the curve or not; those of 0 and 1 are among the small orders too. */
+/**
+ * Encodings with y from p to 2^255 - 1, on or off the curve. y = p and y = p + 1 are also small-order cases.
+ */
 function nonCanonicalCases(): SignatureCase[] {
   const cases: SignatureCase[] = [];
   for (let y = FIELD; y < 1n << 255n; y++) {
@@ -143,8 +145,8 @@ function offCurveCases(): SignatureCase[] {
     const encoding = encodeParts(y, false);
     if (decode(encoding) !== undefined) continue;
     const signature = withScalar(encoding, scalarOf(PLAIN));
-    cases.push(rawCase(`key with y = ${y}, on no point`, { ...PLAIN, publicKey: encoding }, false));
-    cases.push(rawCase(`R with y = ${y}, on no point`, { ...PLAIN, signature }, false));
+    cases.push(rawCase(`key with y = ${y}, not on the curve`, { ...PLAIN, publicKey: encoding }, false));
+    cases.push(rawCase(`R with y = ${y}, not on the curve`, { ...PLAIN, signature }, false));
   }
   return cases;
 }
@@ -189,7 +191,7 @@ function formCases(): SignatureCase[] {
     ...keys,
     ...signatures,
     rawCase("key with its last byte cut", { ...PLAIN, publicKey: publicKey.slice(0, 31) }, false),
-    rawCase("key with a zero behind it", { ...PLAIN, publicKey: Uint8Array.of(...publicKey, 0) }, false),
+    rawCase("key with a trailing zero", { ...PLAIN, publicKey: Uint8Array.of(...publicKey, 0) }, false),
     rawCase("key with the other sign", { ...PLAIN, publicKey: flipTop(publicKey) }, false),
     rawCase("R with the other sign", { ...PLAIN, signature: flipTop(signature) }, false),
     rawCase("R and S exchanged", { ...PLAIN, signature: long.slice(32, 96) }, false),
@@ -198,7 +200,7 @@ function formCases(): SignatureCase[] {
     rawCase("key of zeros", { ...PLAIN, publicKey: fill(0).slice(0, 32) }, false),
     rawCase("key of ones", { ...PLAIN, publicKey: fill(0xff).slice(0, 32) }, false),
     rawCase(
-      "all of it empty",
+      "empty key and signature",
       { ...PLAIN, publicKey: fill(0).slice(0, 0), signature: fill(0).slice(0, 0) },
       false,
     ),
@@ -217,7 +219,7 @@ export function ed25519Edges(): readonly SignatureCase[] {
   ];
 }
 
-/** For tests of the registration check: a key of each small-order part, and what the check must say. */
+/** A key for each torsion component, and whether the registration check must accept it. */
 export function keysByTorsion(): readonly {
   readonly publicKey: Uint8Array;
   readonly isPrimeOrder: boolean;

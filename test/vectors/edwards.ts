@@ -1,6 +1,6 @@
 /**
- * The group of Ed25519 on big integers, written for the suite alone: slow, plain, and sharing nothing
- * with the implementations that it makes cases for and judges.
+ * The Ed25519 group on bigints. It is slow and simple, and shares no code with the implementations under
+ * test.
  */
 export const FIELD = 2n ** 255n - 19n;
 export const ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
@@ -28,7 +28,7 @@ export function power(base: bigint, exponent: bigint, modulus: bigint): bigint {
   return result;
 }
 
-/** Of a prime modulus. */
+/** The modular inverse. The modulus must be prime. */
 export function inverse(value: bigint, prime: bigint): bigint {
   return power(value, prime - 2n, prime);
 }
@@ -67,7 +67,9 @@ export function negate(p: EdwardsPoint): EdwardsPoint {
   return { x: modulo(-p.x, FIELD), y: p.y, z: p.z, t: modulo(-p.t, FIELD) };
 }
 
-/** The scalar is not reduced: a point's small-order part sees all of it. */
+/**
+ * The scalar is not reduced, because reduction would change the result for points with a torsion component.
+ */
 export function multiply(scalar: bigint, p: EdwardsPoint): EdwardsPoint {
   let result = IDENTITY;
   let doubled = p;
@@ -78,7 +80,7 @@ export function multiply(scalar: bigint, p: EdwardsPoint): EdwardsPoint {
   return result;
 }
 
-/** a·P + b·Q with one chain of doublings: the oracle's equation, at half its price. */
+/** Computes a·P + b·Q with one chain of doublings, which halves the oracle's running time. */
 export function multiplyBoth(a: bigint, p: EdwardsPoint, b: bigint, q: EdwardsPoint): EdwardsPoint {
   const both = add(p, q);
   let result = IDENTITY;
@@ -97,7 +99,7 @@ export function isSame(p: EdwardsPoint, q: EdwardsPoint): boolean {
   return (p.x * q.z - q.x * p.z) % FIELD === 0n && (p.y * q.z - q.y * p.z) % FIELD === 0n;
 }
 
-/** An encoding before it is bytes: the parts that a non-canonical one gets wrong. */
+/** Encodes y and the sign without checking them, so that tests can build non-canonical encodings. */
 export function encodeParts(y: bigint, sign: boolean): Uint8Array {
   return littleToBytes(y | (sign ? 1n << 255n : 0n), 32);
 }
@@ -112,7 +114,7 @@ export function encode(p: EdwardsPoint): Uint8Array {
   return encodeParts(y, (x & 1n) === 1n);
 }
 
-/** The root of u/v, by RFC 8032, 5.1.3: one power in place of an inverse and a root. */
+/** The square root of u/v, as in RFC 8032, section 5.1.3. */
 function rootOfQuotient(u: bigint, v: bigint): bigint | undefined {
   const candidate = (u * v ** 3n * power(u * v ** 7n, (FIELD - 5n) / 8n, FIELD)) % FIELD;
   for (const root of [candidate, (candidate * ROOT_OF_MINUS_ONE) % FIELD]) {
@@ -121,7 +123,7 @@ function rootOfQuotient(u: bigint, v: bigint): bigint | undefined {
   return undefined;
 }
 
-/** Takes any y below 2^255 and any sign; whether the encoding is the canonical one is another question. */
+/** Accepts any y below 2^255 and either sign, including non-canonical encodings. */
 export function decode(encoding: Uint8Array): EdwardsPoint | undefined {
   const value = bytesToLittle(encoding);
   const y = (value & ((1n << 255n) - 1n)) % FIELD;
@@ -136,11 +138,11 @@ export function decode(encoding: Uint8Array): EdwardsPoint | undefined {
 export const BASE: EdwardsPoint = must(decode(encodeParts((4n * inverse(5n, FIELD)) % FIELD, false)));
 
 function must(point: EdwardsPoint | undefined): EdwardsPoint {
-  if (point === undefined) throw new Error("this is no point");
+  if (point === undefined) throw new Error("not a point on the curve");
   return point;
 }
 
-/** L times a point leaves its small-order part; half of all points have one of order 8. */
+/** Multiplying by L leaves a point's torsion component. For half of all points, it has order 8. */
 function findTorsionGenerator(): EdwardsPoint {
   for (let y = 2n; ; y++) {
     const point = decode(encodeParts(y, false));
@@ -157,7 +159,7 @@ export const TORSION: readonly EdwardsPoint[] = Array.from({ length: 8 }, (_, k)
   multiply(BigInt(k), TORSION_GENERATOR),
 );
 
-/** Every way to write the point: y or y + p where that fits, and either sign where x is 0. */
+/** All encodings of a point: y, y + p if it fits, and both signs if x is 0. */
 export function allEncodings(p: EdwardsPoint): Uint8Array[] {
   const { x, y } = toAffine(p);
   const signs = x === 0n ? [false, true] : [(x & 1n) === 1n];

@@ -12,8 +12,8 @@ import { rawCase, type SignatureCase } from "./suite.ts";
 import { bigToBytes, bytesToBig, ORDER as N } from "./weierstrass.ts";
 
 /**
- * Valid signatures, damaged at random: the same seed makes the same cases. Noble signs them, so that
- * P-256's nonces are the same in every run too.
+ * Random mutations of valid signatures. Noble signs deterministically, also for P-256, so a seed always gives
+ * the same cases.
  */
 const SIGNERS = 16;
 const MESSAGE_BYTES_MAX = 300;
@@ -31,7 +31,7 @@ function isEqual(a: Uint8Array, b: Uint8Array): boolean {
   return Buffer.compare(a, b) === 0;
 }
 
-/** Nothing was changed where the bytes are equal: swapping two equal bytes, for example. */
+/** A mutation can leave the item unchanged, for example by swapping two equal bytes. It then stays valid. */
 function changed(name: string, before: SignedItem, change: Partial<SignedItem>): Mutation {
   const item = { ...before, ...change };
   return { name, item, expected: FIELDS.every((field) => isEqual(item[field], before[field])) };
@@ -71,7 +71,7 @@ function cutOrExtend(prng: Prng, item: SignedItem): Mutation {
   return changed(name, item, { [field]: prng.pick([kept, extended]) });
 }
 
-/** S, or s, moved by a number that a lax verifier would not notice, or by one. */
+/** Changes the scalar by one, or by an amount that a lax verifier would not notice. */
 function moveScalar(prng: Prng, item: SignedItem): Mutation {
   const first = item.signature.slice(0, 32);
   const second = item.signature.subarray(32);
@@ -83,7 +83,7 @@ function moveScalar(prng: Prng, item: SignedItem): Mutation {
   const s = bytesToBig(second);
   const moved = prng.pick([s + 1n, N - s, (s + N) % (1n << 256n)]);
   const signature = Uint8Array.of(...first, ...bigToBytes(moved, 32));
-  // W-24: n - s is good too.
+  // W-24: n - s is also valid.
   return { ...changed("s moved", item, { signature }), expected: moved === N - s };
 }
 
@@ -93,9 +93,9 @@ function addTorsion(encoding: Uint8Array, k: number): Uint8Array {
   return point === undefined || torsion === undefined ? encoding : encode(add(point, torsion));
 }
 
-/** The key or R moved by a point of small order: for P-256, which has none, to another's. */
+/** Adds a small-order point to the key or R. P-256 has no such points, so its key is replaced instead. */
 function movePoint(prng: Prng, item: SignedItem, other: SignedItem): Mutation {
-  if (item.algorithm === "p256") return changed("another's key", item, { publicKey: other.publicKey });
+  if (item.algorithm === "p256") return changed("wrong key", item, { publicKey: other.publicKey });
   const k = 1 + prng.below(7);
   if (prng.below(2) === 0) {
     return changed("key moved by torsion", item, { publicKey: addTorsion(item.publicKey, k) });
@@ -107,11 +107,11 @@ function movePoint(prng: Prng, item: SignedItem, other: SignedItem): Mutation {
 
 function exchange(prng: Prng, item: SignedItem, other: SignedItem): Mutation {
   const field = prng.pick(FIELDS);
-  return changed(`another's ${field}`, item, { [field]: other[field] });
+  return changed(`${field} of another item`, item, { [field]: other[field] });
 }
 
 const MUTATORS = [flipBit, swapBytes, replaceRun, cutOrExtend, moveScalar, movePoint, exchange] as const;
-/** One case in so many is left as it was. */
+/** Every nth case is left unchanged. */
 const UNTOUCHED_ONE_IN = 8;
 
 function signItem(prng: Prng, signer: Signer): SignedItem {

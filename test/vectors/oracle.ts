@@ -4,11 +4,10 @@ import * as edwards from "./edwards.ts";
 import * as weierstrass from "./weierstrass.ts";
 
 /**
- * The rule once more, from its text (docs/spec/wire.md, W-20 to W-25) and on integers: it shares neither
- * the byte tables nor the arithmetic of the implementations. Each mistake that a published library makes
- * can be switched on, one at a time, to show that the suite would notice it.
+ * An independent implementation of W-20 to W-25 (docs/spec/wire.md) on bigints. Each flag enables a deviation
+ * found in published libraries, to show that the suite detects it.
  */
-export interface Mistakes {
+export interface Deviations {
   readonly reducesS?: true;
   readonly acceptsSmallOrderKeys?: true;
   readonly acceptsSmallOrderR?: true;
@@ -40,40 +39,40 @@ function isSmallOrder(point: edwards.EdwardsPoint): boolean {
   return TORSION.some((torsion) => edwards.isSame(point, torsion));
 }
 
-function judgeKey(key: edwards.EdwardsPoint, encoding: Uint8Array, mistakes: Mistakes): boolean {
+function checkKey(key: edwards.EdwardsPoint, encoding: Uint8Array, deviations: Deviations): boolean {
   const isCanonical = isEqual(encoding, edwards.encode(key));
-  if (!isCanonical && mistakes.acceptsNonCanonicalKeys !== true) return false;
-  // A verifier with this mistake looks for small order in a list of the canonical encodings.
-  const isListed = isSmallOrder(key) && (isCanonical || mistakes.acceptsNonCanonicalKeys !== true);
-  return !isListed || mistakes.acceptsSmallOrderKeys === true;
+  if (!isCanonical && deviations.acceptsNonCanonicalKeys !== true) return false;
+  // A verifier with this deviation detects small-order keys with a list of canonical encodings.
+  const isListed = isSmallOrder(key) && (isCanonical || deviations.acceptsNonCanonicalKeys !== true);
+  return !isListed || deviations.acceptsSmallOrderKeys === true;
 }
 
-function judgeR(
-  got: edwards.EdwardsPoint,
-  want: edwards.EdwardsPoint,
+function checkR(
+  computed: edwards.EdwardsPoint,
+  claimed: edwards.EdwardsPoint,
   encoding: Uint8Array,
-  mistakes: Mistakes,
+  deviations: Deviations,
 ): boolean {
-  if (isSmallOrder(want) && mistakes.acceptsSmallOrderR !== true) return false;
-  if (mistakes.multipliesByCofactor === true) {
-    return isSmallOrder(edwards.add(got, edwards.negate(want)));
+  if (isSmallOrder(claimed) && deviations.acceptsSmallOrderR !== true) return false;
+  if (deviations.multipliesByCofactor === true) {
+    return isSmallOrder(edwards.add(computed, edwards.negate(claimed)));
   }
-  if (mistakes.comparesPointsNotBytes === true) return edwards.isSame(got, want);
-  return isEqual(encoding, edwards.encode(got));
+  if (deviations.comparesPointsNotBytes === true) return edwards.isSame(computed, claimed);
+  return isEqual(encoding, edwards.encode(computed));
 }
 
-function judgeEd25519(item: SignedItem, mistakes: Mistakes): boolean {
+function verifyEd25519(item: SignedItem, deviations: Deviations): boolean {
   const { publicKey, message, signature } = item;
   if (publicKey.length !== 32 || signature.length !== 64) return false;
   const encodedR = signature.subarray(0, 32);
   const key = edwards.decode(publicKey);
   const r = edwards.decode(encodedR);
   const s = edwards.bytesToLittle(signature.subarray(32));
-  if (key === undefined || r === undefined || !judgeKey(key, publicKey, mistakes)) return false;
-  if (s >= edwards.ORDER && mistakes.reducesS !== true) return false;
+  if (key === undefined || r === undefined || !checkKey(key, publicKey, deviations)) return false;
+  if (s >= edwards.ORDER && deviations.reducesS !== true) return false;
   const challenge = ed25519Challenge(encodedR, publicKey, message);
   const computed = edwards.multiplyBoth(s % edwards.ORDER, edwards.BASE, challenge, edwards.negate(key));
-  return judgeR(computed, r, encodedR, mistakes);
+  return checkR(computed, r, encodedR, deviations);
 }
 
 function readP256Key(publicKey: Uint8Array): weierstrass.WeierstrassPoint | undefined {
@@ -86,11 +85,11 @@ export function p256MessageScalar(message: Uint8Array): bigint {
   return weierstrass.bytesToBig(createHash("sha256").update(message).digest());
 }
 
-function judgeP256(item: SignedItem, mistakes: Mistakes): boolean {
+function verifyP256(item: SignedItem, deviations: Deviations): boolean {
   const { ORDER } = weierstrass;
   const key = readP256Key(item.publicKey);
   if (key === undefined || item.signature.length !== 64) return false;
-  const isLax = mistakes.reducesP256Scalars === true;
+  const isLax = deviations.reducesP256Scalars === true;
   const read = (bytes: Uint8Array) => {
     const value = weierstrass.bytesToBig(bytes);
     return isLax ? value % ORDER : value;
@@ -98,7 +97,7 @@ function judgeP256(item: SignedItem, mistakes: Mistakes): boolean {
   const r = read(item.signature.subarray(0, 32));
   const s = read(item.signature.subarray(32));
   if (r < 1n || r >= ORDER || s < 1n || s >= ORDER) return false;
-  if (mistakes.refusesHighS === true && 2n * s > ORDER) return false;
+  if (deviations.refusesHighS === true && 2n * s > ORDER) return false;
   const w = edwards.inverse(s, ORDER);
   const point = weierstrass.add(
     weierstrass.multiply(p256MessageScalar(item.message) * w, weierstrass.BASE),
@@ -107,10 +106,10 @@ function judgeP256(item: SignedItem, mistakes: Mistakes): boolean {
   return point.z !== 0n && weierstrass.toAffine(point).x % ORDER === r;
 }
 
-export function createOracle(mistakes: Mistakes = {}): SignatureVerifier {
+export function createOracle(deviations: Deviations = {}): SignatureVerifier {
   const verify = (item: SignedItem): boolean => {
-    if (mistakes.throwsOnLength === true && item.signature.length !== 64) throw new Error("bad length");
-    return item.algorithm === "ed25519" ? judgeEd25519(item, mistakes) : judgeP256(item, mistakes);
+    if (deviations.throwsOnLength === true && item.signature.length !== 64) throw new Error("bad length");
+    return item.algorithm === "ed25519" ? verifyEd25519(item, deviations) : verifyP256(item, deviations);
   };
   return { verify, verifyBatch: (items) => Uint8Array.from(items, (item) => Number(verify(item))) };
 }

@@ -16,7 +16,7 @@ import {
   type WeierstrassPoint,
 } from "./weierstrass.ts";
 
-/** The corners of P-256; each says what the rule wants (W-23). */
+/** P-256 edge cases. Each has the result that W-23 requires. */
 const SECRET = 0x51a4_0f2e_77b3_19c8_d6e5_8c02_f94b_6ad1_3e70_b5c9_28f6_41dd_97ea_035b_cc18_7f24n;
 const NONCE = 0xa3d8_160b_f57c_4e92_81c6_39ea_d04f_72b5_1b93_e86c_5f20_d7a1_460e_9bd3_f815_2c79n;
 const MESSAGE = Buffer.from("a plain message");
@@ -42,8 +42,8 @@ function sign(message: Uint8Array): Parts {
 }
 
 /**
- * Public key recovery: the key for which (x of the point, s) is good. So r can be as small as a point's
- * x, or the remainder of one past n, though nobody knows the nonce.
+ * Recovers the public key for which (x of the point, s) is a valid signature. This builds signatures with a
+ * tiny r, or with an x above n, without knowing the nonce.
  */
 function recoverKey(point: WeierstrassPoint, s: bigint, message: Uint8Array): Parts {
   const r = toAffine(point).x % ORDER;
@@ -60,10 +60,10 @@ function firstPointFrom(start: bigint): WeierstrassPoint {
     const point = liftX(x, false);
     if (point !== undefined) return point;
   }
-  throw new Error("there is no point from here on");
+  throw new Error("no point with an x at or above the start");
 }
 
-/** Valid, with r and s of few bytes, so that r + n and s + n still fit into 32. */
+/** A valid signature with small r and s, so that r + n and s + n still fit in 32 bytes. */
 function smallScalarSignature(): SignedItem {
   const { key, r, s } = recoverKey(firstPointFrom(5n), 3n, MESSAGE);
   return item(key, MESSAGE, r, s);
@@ -83,7 +83,7 @@ function ordinaryCases(): SignatureCase[] {
     rawCase("valid, empty message", item(ofEmpty.key, empty, ofEmpty.r, ofEmpty.s), true),
     rawCase("valid, message of 1 MiB", item(ofLarge.key, large, ofLarge.r, ofLarge.s), true),
     rawCase("another message", item(plain.key, Buffer.from("another"), plain.r, plain.s), false),
-    rawCase("another's key", { ...good, publicKey: another }, false),
+    rawCase("wrong key", { ...good, publicKey: another }, false),
     rawCase("the key's negative", item(multiply(ORDER - SECRET, BASE), MESSAGE, plain.r, plain.s), false),
     rawCase("r and s exchanged", item(plain.key, MESSAGE, plain.s, plain.r), false),
     rawCase("n - r", item(plain.key, MESSAGE, ORDER - plain.r, plain.s), false),
@@ -116,7 +116,7 @@ function smallScalarCases(): SignatureCase[] {
   ];
 }
 
-/** Where the two products of the equation meet: e·G and r·key are equal, or each other's negative. */
+/** Cases where the two products e·G and r·key are equal or opposite. */
 function meetingCases(): SignatureCase[] {
   const e = p256MessageScalar(MESSAGE);
   const r = toAffine(multiply(NONCE, BASE)).x % ORDER;
@@ -152,7 +152,7 @@ function keyCases(): SignatureCase[] {
     withKey("without its prefix", x),
     withKey("one byte short", good.publicKey.subarray(0, 32)),
     withKey("one byte long", Uint8Array.of(...good.publicKey, 0)),
-    withKey("x on no point", Uint8Array.of(2, ...bigToBytes(offCurve, 32))),
+    withKey("x not on the curve", Uint8Array.of(2, ...bigToBytes(offCurve, 32))),
     withKey("x = p", Uint8Array.of(2, ...bigToBytes(FIELD, 32))),
     withKey("x = p + the x of a point", Uint8Array.of(2, ...bigToBytes(FIELD + small, 32))),
     withKey("x = 2^256 - 1", Uint8Array.of(2, ...new Uint8Array(32).fill(0xff))),
@@ -187,7 +187,7 @@ export function p256Edges(): readonly SignatureCase[] {
   ];
 }
 
-/** Valid signatures whose r and s need each form of a DER integer: padded, full, and short. */
+/** Valid signatures that cover each form of DER integer: padded, full length and short. */
 export function validForDer(): readonly SignedItem[] {
   const { key, r, s } = sign(MESSAGE);
   const found = new Map<string, SignedItem>();

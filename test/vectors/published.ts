@@ -1,7 +1,7 @@
 import { hexToBytes, type SignatureAlgorithm } from "@touchmark/core";
 import { rawCase, type SignatureCase, type Source } from "./suite.ts";
 
-/** Vectors that the standards print, secret keys included, typed here as the facts that they are. */
+/** Test vectors from the RFCs, including their secret keys. */
 export interface PublishedVector {
   readonly name: string;
   readonly algorithm: SignatureAlgorithm;
@@ -13,7 +13,7 @@ export interface PublishedVector {
 
 export function fromHex(text: string): Uint8Array {
   const bytes = hexToBytes(text.toLowerCase());
-  if (bytes === undefined) throw new Error(`this is not hex: ${text}`);
+  if (bytes === undefined) throw new Error(`invalid hex: ${text}`);
   return bytes;
 }
 
@@ -99,7 +99,7 @@ export const RFC_8032: readonly PublishedVector[] = [
   ),
 ];
 
-/** RFC 6979 prints the full point; the compressed form has its x, and says here that y is odd. */
+/** RFC 6979 gives the uncompressed point. The prefix 03 of the compressed form means that y is odd. */
 function p256(message: string, r: string, s: string): PublishedVector {
   return {
     name: `RFC 6979 A.2.5 SHA-256 "${message}"`,

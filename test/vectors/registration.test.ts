@@ -3,7 +3,7 @@ import { nativeIsRegistrableKey } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import { keysByTorsion } from "./ed25519-edges.ts";
 
-test("W-26 a key of small order, in any encoding, or with such a part is not registered, natively or not", () => {
+test("W-26 both implementations refuse to register a key with a torsion component, in any encoding", () => {
   const keys = keysByTorsion();
   expect(keys).toHaveLength(22);
   expect(keys.filter(({ isPrimeOrder }) => isPrimeOrder)).toHaveLength(1);

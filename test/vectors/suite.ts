@@ -1,15 +1,15 @@
 import { p256SignatureFromDer, type SignatureVerifier, type SignedItem } from "@touchmark/core";
 
 /**
- * The compliance suite: every implementation judges every case, one by one and in batches, and each
- * verdict is compared with the other implementations' and with what the rule says.
+ * The signature compliance suite. Every implementation verifies every case, singly and in batches. Each
+ * result is compared with the other implementations and with the expected result.
  */
 export interface SignatureCase {
   readonly name: string;
   readonly item: SignedItem;
-  /** `der`: the item's signature is DER, and is converted by the implementation under test first. */
+  /** For `der`, the implementation under test first converts the signature from DER. */
   readonly form: "raw" | "der";
-  /** What the rule says; nothing where only agreement is asked for. */
+  /** Undefined if the implementations only have to agree with each other. */
   readonly expected: boolean | undefined;
 }
 
@@ -27,11 +27,13 @@ export interface Implementation {
 export interface SourceReport {
   readonly source: string;
   readonly cases: number;
-  /** Cases on which the implementations did not all say the same, in every way of asking. */
+  /**
+   * The number of cases on which the results differ between implementations or between single and batch mode.
+   */
   readonly disagreements: number;
-  /** Cases on which one of them said something else than the rule. */
+  /** The number of cases on which some result differs from the expected one. */
   readonly wrongExpected: number;
-  /** The first few of both, by name. */
+  /** Descriptions of the first few failures. */
   readonly details: readonly string[];
 }
 
@@ -47,93 +49,95 @@ export function rawCase(name: string, item: SignedItem, expected: boolean | unde
   return { name, item, form: "raw", expected };
 }
 
-/** As many as a worker gets at least (design 5). */
+/** A typical batch size for a verifier thread. */
 const BATCH_ITEMS = 64;
 const DETAILS_MAX = 12;
 
-const REFUSED = 0;
-const GOOD = 1;
-/** It threw, or its answer has not the shape that the port promises: never equal to a verdict. */
+const REJECTED = 0;
+const ACCEPTED = 1;
+/** The verifier threw or returned a malformed result. This always counts as a disagreement. */
 const BROKEN = 2;
 
-function readItem(judge: Implementation, one: SignatureCase): SignedItem | undefined {
-  if (one.form === "raw") return one.item;
-  const signature = judge.fromDer(one.item.signature);
-  return signature === undefined ? undefined : { ...one.item, signature };
+function readItem(subject: Implementation, testCase: SignatureCase): SignedItem | undefined {
+  if (testCase.form === "raw") return testCase.item;
+  const signature = subject.fromDer(testCase.item.signature);
+  return signature === undefined ? undefined : { ...testCase.item, signature };
 }
 
-function judgeSingle(judge: Implementation, item: SignedItem | undefined): number {
-  if (item === undefined) return REFUSED;
+function verifySingle(subject: Implementation, item: SignedItem | undefined): number {
+  if (item === undefined) return REJECTED;
   try {
-    return judge.verifier.verify(item) ? GOOD : REFUSED;
+    return subject.verifier.verify(item) ? ACCEPTED : REJECTED;
   } catch {
     return BROKEN;
   }
 }
 
-function judgeBatch(judge: Implementation, items: readonly SignedItem[]): readonly number[] {
+function verifyBatch(subject: Implementation, items: readonly SignedItem[]): readonly number[] {
   try {
-    const verdicts = Array.from(judge.verifier.verifyBatch(items));
-    if (verdicts.length === items.length) return verdicts;
+    const results = Array.from(subject.verifier.verifyBatch(items));
+    if (results.length === items.length) return results;
   } catch {
-    // Counted below.
+    // Reported as BROKEN below.
   }
   return items.map(() => BROKEN);
 }
 
-function judgeInBatches(judge: Implementation, items: readonly (SignedItem | undefined)[]): number[] {
+function verifyInBatches(subject: Implementation, items: readonly (SignedItem | undefined)[]): number[] {
   const present = items.filter((item) => item !== undefined);
-  const verdicts: number[] = [];
+  const results: number[] = [];
   for (let at = 0; at < present.length; at += BATCH_ITEMS) {
-    verdicts.push(...judgeBatch(judge, present.slice(at, at + BATCH_ITEMS)));
+    results.push(...verifyBatch(subject, present.slice(at, at + BATCH_ITEMS)));
   }
   let next = 0;
-  return items.map((item) => (item === undefined ? REFUSED : (verdicts[next++] ?? BROKEN)));
+  return items.map((item) => (item === undefined ? REJECTED : (results[next++] ?? BROKEN)));
 }
 
-interface Verdicts {
-  readonly who: string;
-  readonly of: readonly number[];
+interface ResultRow {
+  readonly label: string;
+  readonly values: readonly number[];
 }
 
-function judgeSource(judge: Implementation, source: Source): Verdicts[] {
-  const items = source.cases.map((one) => readItem(judge, one));
+function verifySource(subject: Implementation, source: Source): ResultRow[] {
+  const items = source.cases.map((testCase) => readItem(subject, testCase));
   return [
-    { who: judge.name, of: items.map((item) => judgeSingle(judge, item)) },
-    { who: `${judge.name} in batches`, of: judgeInBatches(judge, items) },
+    { label: subject.name, values: items.map((item) => verifySingle(subject, item)) },
+    { label: `${subject.name} in batches`, values: verifyInBatches(subject, items) },
   ];
 }
 
-export function runSource(judges: readonly Implementation[], source: Source): SourceReport {
-  const verdicts = judges.flatMap((judge) => judgeSource(judge, source));
+export function runSource(subjects: readonly Implementation[], source: Source): SourceReport {
+  const results = subjects.flatMap((subject) => verifySource(subject, source));
   const details: string[] = [];
   let disagreements = 0;
   let wrongExpected = 0;
-  source.cases.forEach((one, index) => {
-    const said = verdicts.map(({ of }) => of[index]);
-    const disagrees = said.some((verdict) => verdict === BROKEN || verdict !== said[0]);
-    const wanted = one.expected === undefined ? undefined : Number(one.expected);
-    const isWrong = wanted !== undefined && said.some((verdict) => verdict !== wanted);
+  source.cases.forEach((testCase, index) => {
+    const actual = results.map(({ values }) => values[index]);
+    const disagrees = actual.some((result) => result === BROKEN || result !== actual[0]);
+    const expected = testCase.expected === undefined ? undefined : Number(testCase.expected);
+    const isWrong = expected !== undefined && actual.some((result) => result !== expected);
     if (disagrees) disagreements += 1;
     if (isWrong) wrongExpected += 1;
     if ((disagrees || isWrong) && details.length < DETAILS_MAX) {
-      const answers = verdicts.map(({ who, of }) => `${who} ${of[index]}`).join(", ");
-      details.push(`${source.name}: ${one.name}: the rule says ${wanted ?? "nothing"}; ${answers}`);
+      const summary = results.map(({ label, values }) => `${label} ${values[index]}`).join(", ");
+      details.push(`${source.name}: ${testCase.name}: expected ${expected ?? "agreement"}; ${summary}`);
     }
   });
   return { source: source.name, cases: source.cases.length, disagreements, wrongExpected, details };
 }
 
-export function runSuite(judges: readonly Implementation[], sources: readonly Source[]): SourceReport[] {
-  return sources.map((source) => runSource(judges, source));
+export function runSuite(subjects: readonly Implementation[], sources: readonly Source[]): SourceReport[] {
+  return sources.map((source) => runSource(subjects, source));
 }
 
-export function formatReports(judges: readonly Implementation[], reports: readonly SourceReport[]): string {
+export function formatReports(subjects: readonly Implementation[], reports: readonly SourceReport[]): string {
   const width = Math.max(...reports.map(({ source }) => source.length));
   const row = (name: string, ...cells: readonly (string | number)[]) =>
     `  ${name.padEnd(width)}${cells.map((cell) => String(cell).padStart(15)).join("")}`;
-  const lines = reports.map((one) => row(one.source, one.cases, one.disagreements, one.wrongExpected));
-  const names = judges.map(({ name }) => name).join(", ");
-  const head = row("source", "cases ran", "disagreements", "wrong");
+  const lines = reports.map((report) =>
+    row(report.source, report.cases, report.disagreements, report.wrongExpected),
+  );
+  const names = subjects.map(({ name }) => name).join(", ");
+  const head = row("source", "cases", "disagreements", "wrong");
   return [`signature compliance: ${names}`, head, ...lines, ""].join("\n");
 }

@@ -1,6 +1,6 @@
 import { inverse, modulo, power } from "./edwards.ts";
 
-/** The group of P-256 on big integers, written for the suite alone, as edwards.ts is. */
+/** The P-256 group on bigints. Like edwards.ts, it is independent of the implementations under test. */
 export const FIELD = 2n ** 256n - 2n ** 224n + 2n ** 192n + 2n ** 96n - 1n;
 export const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 const B = 0x5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604bn;
@@ -73,7 +73,7 @@ export function bigToBytes(value: bigint, length: number): Uint8Array {
   );
 }
 
-/** The point with this x and the parity of y, or nothing where x is on no point. */
+/** The point with this x and this parity of y, or undefined if there is none. */
 export function liftX(x: bigint, isOdd: boolean): WeierstrassPoint | undefined {
   const square = mod(x * x * x - 3n * x + B);
   const y = power(square, (FIELD + 1n) / 4n, FIELD);

@@ -4,12 +4,15 @@ import { readDer } from "./der.ts";
 import { createOracle } from "./oracle.ts";
 import { type Implementation, implementation } from "./suite.ts";
 
-/** Everything that verifies signatures anywhere in the project. */
+/** Every signature verifier in the project. */
 export const IMPLEMENTATIONS: readonly Implementation[] = [
   implementation("native (libsodium, OpenSSL)", nativeVerifier),
   implementation("native (OpenSSL alone)", nodeEd25519Verifier),
   implementation("portable (noble)", portableVerifier),
 ];
 
-/** The rule on integers: too slow for thousands of cases, so it judges where cases are few and hard. */
+/**
+ * The reference implementation on bigints. It is too slow for thousands of cases, so it runs only on edge
+ * cases.
+ */
 export const ORACLE: Implementation = implementation("oracle", createOracle(), readDer);

@@ -4,70 +4,70 @@ import { describe, expect, test } from "vitest";
 import { readDer } from "./der.ts";
 import { derEdges } from "./der-edges.ts";
 import { ed25519Edges } from "./ed25519-edges.ts";
-import { createOracle, type Mistakes } from "./oracle.ts";
+import { createOracle, type Deviations } from "./oracle.ts";
 import { p256Edges } from "./p256-edges.ts";
 import { type Implementation, implementation, runSource, type Source } from "./suite.ts";
 
 /**
- * The suite is worth what it notices. Each verifier here has one mistake that published libraries make,
- * and must be caught by the edge cases alone: against the rule, and as a disagreement with a right one.
+ * Tests the suite itself. Each verifier here has a deviation found in published libraries. The edge cases
+ * alone must detect it, both as a wrong result and as a disagreement with a correct verifier.
  */
-const RIGHT = implementation("right", nativeVerifier);
-const ED25519: Source = { name: "edges of Ed25519", cases: ed25519Edges() };
-const P256: Source = { name: "edges of P-256", cases: p256Edges() };
-const DER: Source = { name: "edges of DER", cases: derEdges() };
+const REFERENCE = implementation("right", nativeVerifier);
+const ED25519: Source = { name: "Ed25519 edge cases", cases: ed25519Edges() };
+const P256: Source = { name: "P-256 edge cases", cases: p256Edges() };
+const DER: Source = { name: "DER edge cases", cases: derEdges() };
 
-function expectCaught(wrong: Implementation, source: Source, about: RegExp): void {
-  const report = runSource([RIGHT, wrong], source);
+function expectCaught(wrong: Implementation, source: Source, pattern: RegExp): void {
+  const report = runSource([REFERENCE, wrong], source);
   expect(report.disagreements).toBeGreaterThan(0);
   expect(report.wrongExpected).toBe(report.disagreements);
   expect(report.details.length).toBeGreaterThan(0);
-  // Caught by the cases that are about the mistake, and by no other.
-  for (const detail of report.details) expect(detail).toMatch(about);
+  // Only the cases that target this deviation may fail.
+  for (const detail of report.details) expect(detail).toMatch(pattern);
 }
 
-function oracleWith(mistakes: Mistakes): Implementation {
-  return implementation(Object.keys(mistakes).join(" "), createOracle(mistakes), readDer);
+function oracleWith(deviations: Deviations): Implementation {
+  return implementation(Object.keys(deviations).join(" "), createOracle(deviations), readDer);
 }
 
-interface Mistake {
+interface FaultyVerifier {
   readonly sentence: string;
-  readonly mistakes: Mistakes;
+  readonly deviations: Deviations;
   readonly source: Source;
-  readonly about: RegExp;
+  readonly pattern: RegExp;
 }
 
-function mistake(sentence: string, source: Source, mistakes: Mistakes, about: RegExp): Mistake {
-  return { sentence, mistakes, source, about };
+function faulty(sentence: string, source: Source, deviations: Deviations, pattern: RegExp): FaultyVerifier {
+  return { sentence, deviations, source, pattern };
 }
 
-const MISTAKES: readonly Mistake[] = [
-  mistake("W-21 a verifier that takes S modulo L", ED25519, { reducesS: true }, /: S [+=]/),
-  mistake(
+const FAULTY_VERIFIERS: readonly FaultyVerifier[] = [
+  faulty("W-21 a verifier that takes S modulo L", ED25519, { reducesS: true }, /: S [+=]/),
+  faulty(
     "W-21 a verifier that accepts keys of small order",
     ED25519,
     { acceptsSmallOrderKeys: true },
     /: key of small order/,
   ),
-  mistake(
+  faulty(
     "W-21 a verifier that accepts an R of small order",
     ED25519,
     { acceptsSmallOrderR: true },
     /: R of small order/,
   ),
-  mistake(
+  faulty(
     "W-21 a verifier that accepts non-canonical keys",
     ED25519,
     { acceptsNonCanonicalKeys: true },
     /: key of small order \d, form [123]/,
   ),
-  mistake(
+  faulty(
     "W-22 a verifier that multiplies by the cofactor",
     ED25519,
     { multipliesByCofactor: true },
     /with the cofactor only/,
   ),
-  mistake(
+  faulty(
     "W-22 a verifier of ZIP 215 (noble's default), with a cofactor and without checks of points",
     ED25519,
     {
@@ -78,37 +78,32 @@ const MISTAKES: readonly Mistake[] = [
     },
     /small order|with the cofactor only/,
   ),
-  mistake(
+  faulty(
     "W-22 a verifier that compares points and not bytes, and has no check of R",
     ED25519,
     { comparesPointsNotBytes: true, acceptsSmallOrderR: true },
     /: R of small order/,
   ),
-  // It takes the rest of its batch with it, so any case may be among the caught.
-  mistake("W-20 a verifier that throws on a wrong length", ED25519, { throwsOnLength: true }, /./),
-  mistake("W-23 a verifier that takes r and s modulo n", P256, { reducesP256Scalars: true }, /\+ n|past n/),
-  mistake(
-    "W-23 a verifier that refuses high s",
-    P256,
-    { refusesHighS: true },
-    /valid|n - s|one point|past n/,
-  ),
+  // An exception fails the whole batch, so any case may be reported.
+  faulty("W-20 a verifier that throws on a wrong length", ED25519, { throwsOnLength: true }, /./),
+  faulty("W-23 a verifier that takes r and s modulo n", P256, { reducesP256Scalars: true }, /\+ n|past n/),
+  faulty("W-23 a verifier that refuses high s", P256, { refusesHighS: true }, /valid|n - s|one point|past n/),
 ];
 
-describe("verifiers with one mistake make the suite fail", () => {
-  test.each(MISTAKES)("$sentence is caught", ({ mistakes, source, about }) => {
-    expectCaught(oracleWith(mistakes), source, about);
+describe("faulty verifiers fail the suite", () => {
+  test.each(FAULTY_VERIFIERS)("$sentence is caught", ({ deviations, source, pattern }) => {
+    expectCaught(oracleWith(deviations), source, pattern);
   });
 
-  test("W-29 the oracle without a mistake is not caught", () => {
+  test("W-29 the oracle without deviations passes", () => {
     for (const source of [ED25519, P256, DER]) {
-      const { disagreements, wrongExpected } = runSource([RIGHT, oracleWith({})], source);
+      const { disagreements, wrongExpected } = runSource([REFERENCE, oracleWith({})], source);
       expect([disagreements, wrongExpected]).toEqual([0, 0]);
     }
   });
 });
 
-/** Reads any tag-length-value of two integers, with the padding, lengths and trailing bytes of BER. */
+/** A lenient parser that accepts the padding, long lengths and trailing bytes of BER. */
 function readBer(der: Uint8Array): Uint8Array | undefined {
   const raw = new Uint8Array(64);
   let at = (der[1] ?? 0) >= 0x80 ? 2 + ((der[1] ?? 0) & 0x7f) : 2;
@@ -128,30 +123,30 @@ function withBatch(verifyBatch: (items: readonly SignedItem[]) => Uint8Array): S
   return { verify: (item) => nativeVerifier.verify(item), verifyBatch };
 }
 
-describe("wrong readers and wrong batches make the suite fail", () => {
-  test("W-25 a reader of BER is caught", () => {
+describe("faulty parsers and batch verifiers fail the suite", () => {
+  test("W-25 a BER parser is caught", () => {
     expectCaught(implementation("BER", nativeVerifier, readBer), DER, /./);
   });
 
-  test("W-27 a batch that answers one slot too late is caught", () => {
+  test("W-27 batch results shifted by one are caught", () => {
     const late = withBatch((items) => {
-      const right = nativeVerifier.verifyBatch(items);
-      return right.map((_, slot) => right[slot - 1] ?? 0);
+      const correct = nativeVerifier.verifyBatch(items);
+      return correct.map((_, slot) => correct[slot - 1] ?? 0);
     });
     expectCaught(implementation("late", late), ED25519, /in batches/);
   });
 
-  test("W-27 a batch that is good as soon as one of it is good is caught", () => {
+  test("W-27 a batch that passes when any item is valid is caught", () => {
     const any = withBatch((items) => {
-      const right = nativeVerifier.verifyBatch(items);
-      return right.fill(right.includes(1) ? 1 : 0);
+      const correct = nativeVerifier.verifyBatch(items);
+      return correct.fill(correct.includes(1) ? 1 : 0);
     });
     expectCaught(implementation("any", any), ED25519, /in batches/);
   });
 
-  test("W-27 a batch without an answer for its last item is caught", () => {
+  test("W-27 a batch with a missing last result is caught", () => {
     const short = withBatch((items) => nativeVerifier.verifyBatch(items).subarray(0, -1));
-    const report = runSource([RIGHT, implementation("short", short)], ED25519);
+    const report = runSource([REFERENCE, implementation("short", short)], ED25519);
     expect(report.disagreements).toBe(ED25519.cases.length);
   });
 
@@ -159,7 +154,7 @@ describe("wrong readers and wrong batches make the suite fail", () => {
     const throwing = withBatch(() => {
       throw new Error("a bad item");
     });
-    const report = runSource([RIGHT, implementation("throwing", throwing)], P256);
+    const report = runSource([REFERENCE, implementation("throwing", throwing)], P256);
     expect(report.disagreements).toBe(P256.cases.length);
   });
 });

@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { Api, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, Nanos, SECOND, toDigest } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Network } from "../support/network.ts";
+import { TestNetwork } from "../support/network.ts";
 import { claimPorts } from "../support/ports.ts";
 
-let network: Network;
+let network: TestNetwork;
 
 beforeEach(async () => {
-  network = new Network(1, 1, await claimPorts());
+  network = new TestNetwork(1, 1, await claimPorts());
   await network.init();
 });
 
@@ -19,16 +19,16 @@ afterEach(async () => {
 });
 
 async function heightOf(): Promise<number> {
-  const answer = await fetch(`${network.urlOf(0)}/v1/status`);
-  const status = (await answer.json()) as { readonly finalHeight: number };
+  const response = await fetch(`${network.urlOf(0)}/v1/status`);
+  const status = (await response.json()) as { readonly finalHeight: number };
   return status.finalHeight;
 }
 
-test("N-13 a port that somebody has is named, and the node goes on as soon as it is free", async () => {
-  for (const above of [1, 2]) {
+test("N-13 a port that is in use is reported, and the node starts once it is free", async () => {
+  for (const portOffset of [1, 2]) {
     const other = createServer();
-    await new Promise<void>((resolve) => other.listen(network.portOf(0) + above, "127.0.0.1", resolve));
-    expect(await network.ends(0)).toBe(5);
+    await new Promise<void>((resolve) => other.listen(network.portOf(0) + portOffset, "127.0.0.1", resolve));
+    expect(await network.runUntilExit(0)).toBe(5);
     expect(network.outputOf(0)).toMatch(/LISTEN: .*another program may have the port/);
     await new Promise((resolve) => other.close(resolve));
   }
@@ -37,60 +37,60 @@ test("N-13 a port that somebody has is named, and the node goes on as soon as it
   expect(await network.kill(0, "SIGTERM")).toBe(0);
 });
 
-test("N-13, N-40 another genesis in an old home, and data that isn't a node's, are refused and left as they are", async () => {
+test("N-13, N-40 a mismatched genesis and foreign data are rejected and left unchanged", async () => {
   network.start(0);
   await network.healthy(0);
   expect(await network.kill(0, "SIGTERM")).toBe(0);
   const genesis = join(network.homeOf(0), "config", "genesis.json");
-  const kept = join(network.directory, "kept.json");
-  cpSync(genesis, kept);
-  const other = new Network(1, 2, network.portOf(0));
+  const savedGenesis = join(network.directory, "kept.json");
+  cpSync(genesis, savedGenesis);
+  const other = new TestNetwork(1, 2, network.portOf(0));
   cpSync(join(other.directory, "genesis.json"), genesis);
-  expect(await network.ends(0)).toBe(3);
-  expect(network.outputOf(0)).toContain("CHAIN_FOREIGN");
+  expect(await network.runUntilExit(0)).toBe(3);
+  expect(network.outputOf(0)).toContain("GENESIS_MISMATCH");
   await other.stop();
-  cpSync(kept, genesis);
+  cpSync(savedGenesis, genesis);
   const chain = join(network.homeOf(0), "data", "chain");
-  const away = join(network.directory, "chain");
-  cpSync(chain, away, { recursive: true });
+  const savedChain = join(network.directory, "chain");
+  cpSync(chain, savedChain, { recursive: true });
   rmSync(chain, { recursive: true });
   writeFileSync(chain, "a file");
-  expect(await network.ends(0)).toBe(4);
-  expect(network.outputOf(0)).toContain("STORE_FOREIGN");
+  expect(await network.runUntilExit(0)).toBe(4);
+  expect(network.outputOf(0)).toContain("STORE_FORMAT_UNKNOWN");
   rmSync(chain);
-  cpSync(away, chain, { recursive: true });
+  cpSync(savedChain, chain, { recursive: true });
   network.start(0);
   await network.healthy(0);
   expect(await heightOf()).toBeGreaterThanOrEqual(0);
 });
 
-test("N-12, S-3 a validator that has signed and lost its log doesn't sign again", async () => {
+test("N-12, S-3 a validator that has signed and lost its WAL refuses to start", async () => {
   network.start(0);
   await network.healthy(0);
   await network.kill(0);
   const data = join(network.homeOf(0), "data");
-  // It has signed nothing yet: an empty log is a first start.
+  // The validator has not signed anything yet, so an empty WAL is a normal first start.
   rmSync(join(data, "wal"), { recursive: true });
   network.start(0);
   await network.healthy(0);
   await network.kill(0, "SIGTERM");
   writeFileSync(join(network.homeOf(0), "config", "validator_has_signed.json"), "{}");
   rmSync(join(data, "wal"), { recursive: true });
-  expect(await network.ends(0)).toBe(3);
-  expect(network.outputOf(0)).toContain("LOG_LOST");
+  expect(await network.runUntilExit(0)).toBe(3);
+  expect(network.outputOf(0)).toContain("WAL_LOST");
 });
 
-test("N-13 a wrong passphrase and a home that can't be read end with a message and an exit code", async () => {
-  expect(await network.ends(0, "--log-level", "loud")).toBe(3);
+test("N-13 an invalid flag and an unreadable configuration give an error message and an exit code", async () => {
+  expect(await network.runUntilExit(0, "--log-level", "loud")).toBe(3);
   expect(network.outputOf(0)).toContain("--log-level: it is one of");
   const config = join(network.homeOf(0), "config", "config.toml");
   rmSync(config);
   mkdirSync(config);
-  expect(await network.ends(0)).toBe(3);
+  expect(await network.runUntilExit(0)).toBe(3);
   expect(network.outputOf(0)).toContain("CONFIG_MISSING");
 });
 
-test("N-61, P-7 a transaction that expired in no block doesn't keep a node from starting again", async () => {
+test("N-61, P-7 a node restarts after a transaction expired without being included in a block", async () => {
   network.start(0);
   await network.healthy(0);
   const api = new Api({ url: network.urlOf(0) });
@@ -105,12 +105,12 @@ test("N-61, P-7 a transaction that expired in no block doesn't keep a node from 
     });
     return builder.build(op("currency.attest", { currency: "EUR", amount: Amount.of(1), until, digest }));
   };
-  // S-2: it is held, and there is too little time to share it.
+  // S-2: the node stores the transaction, but it expires too soon to be shared.
   await expect(api.submit(attest(SECOND), { wait: "received" })).rejects.toMatchObject({
     code: "OUTSIDE_WINDOW",
   });
   await new Promise((resolve) => setTimeout(resolve, 1_500));
-  // With the next blocks it is let go, and with the writes that follow its content.
+  // Later blocks release the transaction, and later WAL writes delete its body.
   for (let i = 0; i < 3; i++)
     expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
   await network.kill(0);

@@ -4,35 +4,40 @@ import { bytesToHex, must, Prng } from "@touchmark/core";
 import { NodeError, openState } from "@touchmark/node";
 import { MemoryStore } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { openLevelStore, temporaryDirectory } from "./folders.ts";
 import { CHAIN, Ledger, makeHistory } from "./history.ts";
-import { beginImport, handNext, SnapshotTaken, taken } from "./snapshots.ts";
+import { beginImport, importNext, SnapshotCopier, unwrap } from "./snapshots.ts";
+import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
-/** A closed store behind a history. LevelDB has it in its log; opened once more, in a table. Roots from genesis on. */
-async function directoryOf(roots: string[]): Promise<string> {
+/**
+ * Writes a history to a store, closes it and appends each root to `roots`. LevelDB keeps the data in its log
+ * file until the store is opened again, and in a table file after that.
+ */
+async function writeStore(roots: string[]): Promise<string> {
   const history = makeHistory(4, 120);
   const path = join(temporaryDirectory(), "chain");
   const store = await openLevelStore({ path });
-  const ledger = Ledger.begin(store, 100);
+  const ledger = Ledger.create(store, 100);
   for (const block of history.blocks) ledger.apply(block);
   await store.close();
-  roots.push(Ledger.begin(new MemoryStore(), 100).root, ...history.roots);
+  roots.push(Ledger.create(new MemoryStore(), 100).root, ...history.roots);
   return path;
 }
 
-/** Some bytes of the largest file of this kind are others. */
-function damage(path: string, ending: string, at: (size: number) => number, mask = 0xa5): void {
-  const files = readdirSync(path).filter((it) => it.endsWith(ending));
+/** Flips eight bytes in the largest file with the given extension. */
+function damage(path: string, extension: string, at: (size: number) => number, mask = 0xa5): void {
+  const files = readdirSync(path).filter((it) => it.endsWith(extension));
   const contents = files.map((it) => ({ name: join(path, it), bytes: readFileSync(join(path, it)) }));
-  const { name, bytes } = must(contents.sort((a, b) => b.bytes.length - a.bytes.length)[0], `a ${ending}`);
+  const { name, bytes } = must(contents.sort((a, b) => b.bytes.length - a.bytes.length)[0], `a ${extension}`);
   expect(bytes.length).toBeGreaterThan(10_000);
   const from = at(bytes.length);
   for (let i = from; i < Math.min(bytes.length, from + 8); i++) bytes[i] = (bytes[i] ?? 0) ^ mask;
   writeFileSync(name, bytes);
 }
 
-/** What comes of opening it: the height and root, or the error's code. */
-async function opened(path: string): Promise<{ readonly height: number; readonly root: string } | NodeError> {
+/** Opens the store and returns its height and root, or the error. */
+async function tryOpen(
+  path: string,
+): Promise<{ readonly height: number; readonly root: string } | NodeError> {
   try {
     const store = await openLevelStore({ path });
     try {
@@ -47,32 +52,33 @@ async function opened(path: string): Promise<{ readonly height: number; readonly
   }
 }
 
-test("L-23 a store whose log is damaged in its middle is refused, though LevelDB opens it", async () => {
-  const path = await directoryOf([]);
+test("L-23 a store with a corrupt log file is rejected even though LevelDB opens it", async () => {
+  const path = await writeStore([]);
   damage(path, ".log", (size) => size >> 2);
   const store = await openLevelStore({ path });
-  // Something is left: LevelDB has passed over the damage.
+  // LevelDB skipped the corrupt record and kept the rest.
   expect(store.entries(1)[Symbol.iterator]().next().done).toBe(false);
   await store.close();
-  const error = await opened(path);
+  const error = await tryOpen(path);
   expect(error).toMatchObject({ code: "STORE_CORRUPT", at: path });
   expect(String(error)).toMatch(/the store is damaged: .*: STATE_DAMAGED height=\d+$/);
 });
 
-// Where all that stands behind the damage is lost, what is left is an earlier block's state: consensus has the later ones.
+// If everything after the corruption is lost, the store holds an earlier block's state, and consensus replays
+// the rest.
 test.each([".log", ".ldb"])(
-  "L-23 wherever a %s is damaged, what opens is a state that was",
-  async (ending) => {
+  "L-23 a store with a corrupt %s file is rejected or opens at a valid earlier state",
+  async (extension) => {
     const roots: string[] = [];
-    const path = await directoryOf(roots);
-    if (ending === ".ldb") await opened(path);
+    const path = await writeStore(roots);
+    if (extension === ".ldb") await tryOpen(path);
     const prng = new Prng(8);
     let refused = 0;
     for (let i = 0; i < 10; i++) {
       const copy = join(temporaryDirectory(), "damaged");
       cpSync(path, copy, { recursive: true });
-      damage(copy, ending, (size) => prng.below(size), prng.between(1, 255));
-      const outcome = await opened(copy);
+      damage(copy, extension, (size) => prng.below(size), prng.between(1, 255));
+      const outcome = await tryOpen(copy);
       if (outcome instanceof NodeError) {
         expect(outcome).toMatchObject({ code: "STORE_CORRUPT", at: copy });
         refused++;
@@ -82,13 +88,13 @@ test.each([".log", ".ldb"])(
   },
 );
 
-test("L-23 a store without a state, and one whose import isn't over, are refused with other codes", async () => {
+test("L-23 an empty store and an unfinished import are rejected with distinct codes", async () => {
   const path = join(temporaryDirectory(), "chain");
-  expect(await opened(path)).toMatchObject({ code: "STORE_EMPTY", at: path });
-  const ledger = Ledger.begin(new MemoryStore(), 100);
-  const { snapshot } = new SnapshotTaken(ledger, new MemoryStore());
+  expect(await tryOpen(path)).toMatchObject({ code: "STORE_EMPTY", at: path });
+  const ledger = Ledger.create(new MemoryStore(), 100);
+  const { snapshot } = new SnapshotCopier(ledger, new MemoryStore());
   const store = await openLevelStore({ path });
-  taken(handNext(beginImport(CHAIN, store, snapshot), snapshot));
+  unwrap(importNext(beginImport(CHAIN, store, snapshot), snapshot));
   await store.close();
-  expect(await opened(path)).toMatchObject({ code: "STORE_UNFINISHED", at: path });
+  expect(await tryOpen(path)).toMatchObject({ code: "STORE_IMPORT_INCOMPLETE", at: path });
 });

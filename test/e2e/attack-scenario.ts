@@ -1,0 +1,90 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Committee } from "@touchmark/consensus";
+import { bytesToHex, compareBytes, Epoch, must } from "@touchmark/core";
+import { expect } from "vitest";
+import { Attacker } from "./attacker.ts";
+import { Cluster, PARTIES } from "./cluster.ts";
+
+/** The validator whose key the attacker holds. Its own node is stopped. */
+const COMPROMISED = 3;
+const VICTIM = 0;
+const HONEST = 3;
+
+/**
+ * A compromised fourth validator attacks the first. The three honest validators are all needed for a quorum.
+ */
+export class AttackScenario {
+  readonly cluster: Cluster;
+  readonly attacker: Attacker;
+  readonly key: string;
+
+  private constructor(cluster: Cluster, attacker: Attacker, key: string) {
+    this.cluster = cluster;
+    this.attacker = attacker;
+    this.key = key;
+  }
+
+  static async start(): Promise<AttackScenario> {
+    const cluster = await Cluster.start();
+    await cluster.mint();
+    const { network } = cluster;
+    await network.kill(COMPROMISED, "SIGTERM");
+    const signer = network.signerOf(COMPROMISED);
+    const keys = network.validatorKeys.toSorted(compareBytes);
+    const attacker = await Attacker.open({
+      chainId: network.genesis.chainId,
+      port: network.portOf(VICTIM) + 1,
+      signer,
+      validators: new Committee(Epoch.of(0), keys),
+    });
+    return new AttackScenario(cluster, attacker, bytesToHex(signer.publicKey));
+  }
+
+  async stop(): Promise<void> {
+    await this.attacker.close();
+  }
+
+  /** Makes payments one at a time through the honest nodes. Returns the latency of each in milliseconds. */
+  async pay(count: number): Promise<readonly number[]> {
+    const latencies: number[] = [];
+    for (let i = 0; i < count; i++) {
+      const startedAt = performance.now();
+      const payment = this.cluster.payment(i % PARTIES, (i + 1) % PARTIES, 1);
+      expect(await this.cluster.submit(payment, i % HONEST)).toBe("ok");
+      latencies.push(performance.now() - startedAt);
+    }
+    return latencies;
+  }
+
+  /** Payments whose last byte was changed after signing. */
+  forgedPayments(count: number): readonly Uint8Array[] {
+    return Array.from({ length: count }, (_, i) => {
+      const bytes = this.cluster.payment(0, 1, 1 + i).bytes.slice();
+      bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) ^ 1;
+      return bytes;
+    });
+  }
+
+  /** The peers that the victim has banned. */
+  async bans(): Promise<readonly string[]> {
+    const { bans } = await must(this.cluster.apis[VICTIM], "the victim").peers();
+    return bans.map(({ target }) => target);
+  }
+
+  /** Lifts the ban through the victim's operator interface. */
+  async unban(): Promise<void> {
+    const file = join(this.cluster.network.homeOf(VICTIM), "config/admin.json");
+    const { port, token } = JSON.parse(readFileSync(file, "utf8")) as { port: number; token: string };
+    await fetch(`http://127.0.0.1:${port}/`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify({ kind: "unban", who: this.key }),
+    });
+  }
+
+  async memoryOfVictim(): Promise<number> {
+    const text = await this.cluster.network.metricsOf(VICTIM);
+    return Number(must(/^touchmark_resident_memory_bytes (\d+)/m.exec(text)?.[1], "the memory metric"));
+  }
+}
