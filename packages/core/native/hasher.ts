@@ -1,32 +1,92 @@
 import { hash } from "node:crypto";
-import { DIGEST_BYTES, type Hasher, must, toDigest } from "@touchmark/core";
-import { sha256Pairs } from "./pairs.ts";
+import {
+  assert,
+  DIGEST_BYTES,
+  equalBytes,
+  type Hasher,
+  must,
+  pairOutputBuffer,
+  portableHasher,
+  toDigest,
+} from "@touchmark/core";
 import { sodium } from "./sodium.ts";
 
 /**
- * libsodium is quicker to call, and OpenSSL is quicker for each byte, having the processor's own instructions: from the
- * second block of SHA-256 on it is ahead.
+ * Hashes one Merkle tree level, producing one SHA-256 digest per 64-byte pair. Uses hashtree (SIMD) where it
+ * has a build for the platform. The OpenSSL fallback gives the same digests about 20 times more slowly.
+ */
+export type PairHash = Hasher["sha256Pairs"];
+
+/** The subset of @chainsafe/hashtree that we use. */
+export interface Hashtree {
+  hashInto(level: Uint8Array, digests: Uint8Array): void;
+}
+
+const PAIR_BYTES = 2 * DIGEST_BYTES;
+
+function opensslPairs(level: Uint8Array, output?: Uint8Array): Uint8Array {
+  const digests = pairOutputBuffer(level, output);
+  for (let at = 0; at < level.length; at += PAIR_BYTES) {
+    digests.set(hash("sha256", level.subarray(at, at + PAIR_BYTES), "buffer"), at / 2);
+  }
+  return digests;
+}
+
+function hashtreePairs({ hashInto }: Hashtree): PairHash {
+  return (level, output) => {
+    const digests = pairOutputBuffer(level, output);
+    // An empty array has no address to pass to native code.
+    if (level.length > 0) hashInto(level, digests);
+    return digests;
+  };
+}
+
+/** Sizes around the SIMD vector widths. */
+const SELF_TEST_SIZES = [1, 2, 3, 4, 7, 8, 9, 16, 31, 33, 65] as const;
+
+/** W-29: an implementation that disagrees with the portable one must never compute a state root. */
+function assertPairs(hashPairs: PairHash): void {
+  for (const pairs of SELF_TEST_SIZES) {
+    const level = Uint8Array.from({ length: pairs * PAIR_BYTES }, (_, at) => (at * 29 + pairs) & 0xff);
+    const isEqual = equalBytes(hashPairs(level), portableHasher.sha256Pairs(level));
+    assert(isEqual, `native self-test: hashtree returned wrong digests for ${pairs} pairs`);
+  }
+}
+
+/** Returns the hashtree implementation if it loads, or the OpenSSL one. Throws if the self-test fails. */
+export async function loadPairHash(load: () => Promise<Hashtree>): Promise<PairHash> {
+  const hashtree = await load().catch(() => undefined);
+  const hashPairs = hashtree === undefined ? opensslPairs : hashtreePairs(hashtree);
+  assertPairs(hashPairs);
+  return hashPairs;
+}
+
+export const sha256Pairs: PairHash = await loadPairHash(() => import("@chainsafe/hashtree"));
+
+/**
+ * libsodium has lower call overhead; OpenSSL uses the CPU's SHA instructions and is faster per byte. OpenSSL
+ * wins once the padded input exceeds one SHA-256 block.
  */
 const SODIUM_BYTES_MAX = 55;
 
 /**
- * V8 keeps arrays of up to 64 bytes in its own heap, and moves one out (200 ns) when native code first
- * asks for its address. Copying to and from arrays that live outside already costs a tenth of that.
+ * V8 stores typed arrays of up to 64 bytes on its heap and relocates them (about 200 ns) when native code
+ * first needs their address. Copying through preallocated off-heap buffers costs a tenth of that.
  */
 const IN_HEAP_BYTES_MAX = 64;
 const INPUT = Buffer.alloc(IN_HEAP_BYTES_MAX);
-const INPUT_OF_LENGTH: readonly Uint8Array[] = Array.from({ length: IN_HEAP_BYTES_MAX + 1 }, (_, length) =>
+const INPUT_VIEWS: readonly Uint8Array[] = Array.from({ length: IN_HEAP_BYTES_MAX + 1 }, (_, length) =>
   INPUT.subarray(0, length),
 );
 const OUTPUT = Buffer.alloc(DIGEST_BYTES);
 
-function nativeAddress(bytes: Uint8Array): Uint8Array {
+function offHeap(bytes: Uint8Array): Uint8Array {
   if (bytes.length > IN_HEAP_BYTES_MAX) return bytes;
   INPUT.set(bytes);
-  return must(INPUT_OF_LENGTH[bytes.length], "a view of this length");
+  return must(INPUT_VIEWS[bytes.length], "view of the input buffer");
 }
 
-/** As text, a character for each byte: a Buffer would be memory outside the heap, which costs more than the digest. */
+/** Reads the digest as a binary string, because allocating an off-heap Buffer costs more than hashing. */
 function opensslInto(digest: Uint8Array, bytes: Uint8Array): void {
   const text = hash("sha256", bytes, "binary");
   for (let i = 0; i < DIGEST_BYTES; i++) digest[i] = text.charCodeAt(i);
@@ -40,8 +100,8 @@ function sodiumInto(digest: Uint8Array, bytes: Uint8Array): void {
 export const nativeHasher: Hasher = {
   sha256(bytes) {
     const digest = new Uint8Array(DIGEST_BYTES);
-    if (bytes.length > SODIUM_BYTES_MAX) opensslInto(digest, nativeAddress(bytes));
-    else sodiumInto(digest, nativeAddress(bytes));
+    if (bytes.length > SODIUM_BYTES_MAX) opensslInto(digest, offHeap(bytes));
+    else sodiumInto(digest, offHeap(bytes));
     return toDigest(digest);
   },
   sha256Pairs,

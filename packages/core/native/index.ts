@@ -1,4 +1,4 @@
-/** Core's ports on native code: for nodes, benches and tests. Browsers use the portable ones of core. */
+/** Native implementations of core's crypto interfaces, for Node. Browsers use the portable ones. */
 export { nativeHasher } from "./hasher.ts";
 export { assertNativeCrypto, type CryptoUnderTest } from "./self-test.ts";
 export { nativeSigner } from "./signer.ts";

@@ -14,10 +14,10 @@ import {
 } from "@touchmark/core";
 import { sodium } from "./sodium.ts";
 
-/** libsodium keeps the seed and the public key together. */
+/** A libsodium secret key is the seed followed by the public key. */
 const SODIUM_SECRET_BYTES = 64;
 
-/** W-28: the same bytes as the portable signer: Ed25519 leaves nothing to choose. */
+/** W-28: Ed25519 is deterministic, so this produces the same bytes as the portable signer. */
 function ed25519Signer(secret: SecretKey): Signer {
   const publicKey = new Uint8Array(PUBLIC_KEY_BYTES.ed25519);
   const secretKey = new Uint8Array(SODIUM_SECRET_BYTES);
@@ -33,10 +33,10 @@ function ed25519Signer(secret: SecretKey): Signer {
   };
 }
 
-/** The PKCS #8 wrapping (RFC 5208, RFC 5915) of a P-256 scalar that names no public key. */
+/** PKCS #8 header (RFC 5208, RFC 5915) for a P-256 scalar without its public key. */
 const PRIVATE_KEY_PREFIX = must(
   hexToBytes("3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420"),
-  "a prefix in hex",
+  "hex constant",
 );
 
 function p256PrivateKey(scalar: Uint8Array): KeyObject {
@@ -51,16 +51,18 @@ function p256PublicKey(scalar: Uint8Array): Uint8Array {
   return copyBytes(Buffer.from(compressed), 0, PUBLIC_KEY_BYTES.p256);
 }
 
-/** W-28: OpenSSL draws the nonce, so two signatures of one message differ; W-24: s is made low. */
+/**
+ * W-28: OpenSSL uses a random nonce, so two signatures of one message differ. W-24: s is normalised to low.
+ */
 function p256Signer(secret: SecretKey): Signer {
   const key = p256PrivateKey(secret.bytes);
   return {
     algorithm: "p256",
     publicKey: p256PublicKey(secret.bytes),
     sign(message) {
-      // In DER, as OpenSSL has it: 64 plain bytes cost node:crypto more than the signature.
+      // Request DER: node:crypto's conversion to the raw form costs more than signing.
       const signature = p256SignatureFromDer(sign("sha256", message, key));
-      return must(signature && normalizeP256(signature), "a signature that OpenSSL made");
+      return must(signature && normalizeP256(signature), "signature from OpenSSL");
     },
   };
 }

@@ -1,9 +1,9 @@
 import native from "sodium-native";
 
 /**
- * What is used of libsodium, by the types that it really takes: any bytes, where the published types ask
- * for Node's Buffer. A verdict is `unknown` until it is compared with `true`: on Node 20 the answer for
- * shared memory is `undefined`.
+ * The subset of libsodium that we use. It accepts any Uint8Array, although the published types require
+ * Buffer. Results are `unknown` to force a comparison with `true`: Node 20 returns `undefined` for shared
+ * memory.
  */
 export interface Sodium {
   crypto_core_ed25519_is_valid_point(point: Uint8Array): unknown;

@@ -1,26 +1,72 @@
-import { verify } from "node:crypto";
+import { createPublicKey, type KeyObject, verify } from "node:crypto";
 import {
   createVerifier,
   isRegistrableKey,
   type KeyCheck,
   PUBLIC_KEY_BYTES,
   p256SignatureToDer,
+  type SignatureAlgorithm,
   type SignatureEquation,
 } from "@touchmark/core";
-import { ParsedKeys } from "./parsed-keys.ts";
 import { sodium } from "./sodium.ts";
 
-/** W-22: libsodium compares bytes and has no cofactor. W-29: anything but `true` is a refusal. */
+/**
+ * Size of the FIFO cache of parsed public keys. Parsing dominates verification in node:crypto (P-256 needs a
+ * square root). Long-lived key objects fragment OpenSSL's heap and slow every verification, and most chip
+ * keys are seen only once, so a key object is created only on a key's second use (ADR 21).
+ */
+export const PARSED_KEYS_MAX = 1_024;
+
+/** SubjectPublicKeyInfo templates (RFC 8410, RFC 5480). The key bytes go at the end. */
+const SPKI_TEMPLATES: Readonly<Record<SignatureAlgorithm, Buffer>> = {
+  ed25519: Buffer.from(`302a300506032b6570032100${"00".repeat(32)}`, "hex"),
+  p256: Buffer.from(`3039301306072a8648ce3d020106082a8648ce3d030107032200${"00".repeat(33)}`, "hex"),
+};
+
+export class ParsedKeys {
+  readonly #info: Buffer;
+  /** The value is undefined for a key that has been seen only once. */
+  readonly #keys = new Map<string, KeyObject | undefined>();
+
+  constructor(algorithm: SignatureAlgorithm) {
+    this.#info = SPKI_TEMPLATES[algorithm];
+  }
+
+  get size(): number {
+    return this.#keys.size;
+  }
+
+  /**
+   * Converts a well-formed key (W-21, W-23) for node:crypto. Parsing throws if the key is not on the curve.
+   */
+  get(publicKey: Uint8Array): KeyObject | string {
+    this.#info.set(publicKey, this.#info.length - publicKey.length);
+    const base64 = this.#info.toString("base64");
+    const cached = this.#keys.get(base64);
+    if (cached !== undefined) return cached;
+    // PEM is the format that node:crypto parses fastest.
+    const pem = `-----BEGIN PUBLIC KEY-----\n${base64}\n-----END PUBLIC KEY-----`;
+    const parsed = this.#keys.has(base64) ? createPublicKey(pem) : undefined;
+    this.#keys.set(base64, parsed);
+    if (this.#keys.size > PARSED_KEYS_MAX) {
+      const [oldest = base64] = this.#keys.keys();
+      this.#keys.delete(oldest);
+    }
+    return parsed ?? pem;
+  }
+}
+
+/** W-22: libsodium uses the cofactorless equation. W-29: only `true` means valid. */
 const sodiumEd25519: SignatureEquation = (publicKey, message, signature) =>
   sodium.crypto_sign_verify_detached(signature, message, publicKey) === true;
 
 function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
   return (publicKey, message, signature) => {
     try {
-      // A Buffer lies outside the heap already, where native code reads it: an array of ours would have to move.
+      // Pooled Buffers are already off-heap; a small Uint8Array would have to be relocated first.
       return verify(digest, Buffer.from(message), keys.get(publicKey), Buffer.from(signature));
     } catch (error) {
-      // OpenSSL throws where the key is no point of the curve. What else goes wrong is this machine's, and no verdict.
+      // OpenSSL throws if the key is not on the curve. Any other error is a local failure, not a result.
       if (error instanceof Error && "code" in error && String(error.code).startsWith("ERR_OSSL_"))
         return false;
       throw error;
@@ -31,17 +77,17 @@ function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
 const nodeEd25519 = openssl(null, new ParsedKeys("ed25519"));
 const nodeP256Der = openssl("sha256", new ParsedKeys("p256"));
 
-/** In DER, as OpenSSL has it: to be handed 64 plain bytes costs node:crypto nearly as much as the verification. */
+/** Passes DER: node:crypto's conversion from the raw form costs nearly as much as verifying. */
 const nodeP256: SignatureEquation = (publicKey, message, signature) =>
   nodeP256Der(publicKey, message, p256SignatureToDer(signature));
 
-/** The fast path of nodes: libsodium for Ed25519, OpenSSL for P-256. */
+/** The verifier that nodes use: libsodium for Ed25519, OpenSSL for P-256. */
 export const nativeVerifier = createVerifier({ ed25519: sodiumEd25519, p256: nodeP256 });
 
-/** W-29: a third opinion on Ed25519, OpenSSL's, at half the speed; its P-256 is `nativeVerifier`'s. */
+/** W-29: a third Ed25519 implementation (OpenSSL, half as fast), used for cross-checking. */
 export const nodeEd25519Verifier = createVerifier({ ed25519: nodeEd25519, p256: nodeP256 });
 
-/** W-26: `isRegistrableKey` with libsodium's test of the subgroup. */
+/** W-26: `isRegistrableKey` using libsodium's subgroup check. */
 export const nativeIsRegistrableKey: KeyCheck = (algorithm, publicKey) => {
   if (algorithm !== "ed25519") return isRegistrableKey(algorithm, publicKey);
   if (publicKey.length !== PUBLIC_KEY_BYTES.ed25519) return false;

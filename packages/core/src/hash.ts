@@ -1,34 +1,34 @@
 import { sha256 as portableSha256 } from "@noble/hashes/sha2.js";
-import { assert } from "./assert.ts";
-import type { Brand } from "./brand.ts";
-import { concatBytes, u64ToBytes, utf8Length, utf8ToBytes } from "./bytes.ts";
 import type { Epoch } from "./units.ts";
+import type { Brand } from "./util/brand.ts";
+import { concatBytes, u64ToBytes, utf8Length, utf8ToBytes } from "./util/bytes.ts";
+import { assert } from "./util/errors.ts";
 
 /**
- * SHA-256 with a domain: a digest of one type, of one chain, of one epoch is never a digest of another.
- * The function itself is a port: nodes use the machine's instructions, browsers the portable one.
+ * SHA-256 with domain separation by type, chain and epoch. The hash function is injected: nodes use the
+ * native `Hasher`, browsers the portable one.
  */
 export const DIGEST_BYTES = 32;
 
 export type Digest = Brand<Uint8Array, "Digest">;
 
 export interface Hasher {
-  /** SHA-256 of the bytes, which are the caller's: whoever keeps them keeps a copy. */
+  /** The caller may reuse `bytes` afterwards, so an implementation that retains them must copy them. */
   sha256(bytes: Uint8Array): Digest;
   /**
-   * SHA-256 of each 64-byte pair of a level, one 32-byte digest after another: into `digests` where room of
-   * half the level's length is given, so that a whole tree costs no garbage, and into a new array else.
+   * Hashes each 64-byte pair of a Merkle tree level and returns the concatenated digests. Pass `digests`,
+   * half as long as the level, to avoid an allocation.
    */
   sha256Pairs(level: Uint8Array, digests?: Uint8Array): Uint8Array;
 }
 
-/** Room for the digests of a level, of exactly their length. */
-export function roomForPairs(
+/** Checks the arguments of `sha256Pairs` and returns the output buffer, allocating it if necessary. */
+export function pairOutputBuffer(
   level: Uint8Array,
   digests: Uint8Array = new Uint8Array(level.length / 2),
 ): Uint8Array {
-  assert(level.length % (2 * DIGEST_BYTES) === 0, "a level is made of whole pairs");
-  assert(digests.length === level.length / 2, "a level's digests take half of its length");
+  assert(level.length % (2 * DIGEST_BYTES) === 0, "a tree level must consist of whole pairs");
+  assert(digests.length === level.length / 2, "the output must be half as long as the level");
   return digests;
 }
 
@@ -37,7 +37,7 @@ export function isDigest(bytes: Uint8Array): bytes is Digest {
 }
 
 export function toDigest(bytes: Uint8Array): Digest {
-  assert(isDigest(bytes), `a digest is ${DIGEST_BYTES} bytes`);
+  assert(isDigest(bytes), `a digest must be ${DIGEST_BYTES} bytes`);
   return bytes;
 }
 
@@ -45,8 +45,8 @@ export const ZERO_DIGEST: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
 
 export const portableHasher: Hasher = {
   sha256: (bytes) => toDigest(portableSha256(bytes)),
-  sha256Pairs(level, room) {
-    const digests = roomForPairs(level, room);
+  sha256Pairs(level, output) {
+    const digests = pairOutputBuffer(level, output);
     for (let at = 0; at < level.length; at += 2 * DIGEST_BYTES) {
       digests.set(portableSha256(level.subarray(at, at + 2 * DIGEST_BYTES)), at / 2);
     }
@@ -54,11 +54,11 @@ export const portableHasher: Hasher = {
   },
 };
 
-/** W-9: every domain starts with the project, and the version of its byte formats. */
+/** W-9: every domain tag starts with the project name and the wire format version. */
 export const DOMAIN_PREFIX = "touchmark/v1/";
 
 export interface Domain {
-  /** What kind of thing is hashed, for example `cut`. */
+  /** What is being hashed, for example `cut`. */
   readonly type: string;
   readonly chainId: string;
   readonly epoch: Epoch;
@@ -66,35 +66,35 @@ export interface Domain {
 
 const LENGTH_PREFIX_MAX = 255;
 
-/** Text behind its length in one byte, so that it can stand in a preimage without an ambiguous end. */
+/** Encodes a string after a one-byte length, so that its end is unambiguous in a hash preimage. */
 export function lengthPrefixed(text: string): Uint8Array {
   const length = utf8Length(text);
-  assert(length >= 0 && length <= LENGTH_PREFIX_MAX, "a domain's text is at most 255 bytes");
+  assert(length >= 0 && length <= LENGTH_PREFIX_MAX, "string must be at most 255 bytes of UTF-8");
   return concatBytes(Uint8Array.of(length), utf8ToBytes(text));
 }
 
-/** By type, the prefix of the chain and epoch that were asked for last: it begins every digest, and changes rarely. */
-const prefixes = new Map<string, Pick<Domain, "chainId" | "epoch"> & { readonly bytes: Uint8Array }>();
+/** Caches the most recent prefix per type. The chain id and epoch rarely change. */
+const prefixCache = new Map<string, Pick<Domain, "chainId" | "epoch"> & { readonly bytes: Uint8Array }>();
 
-/** W-9: tag and chain id with their lengths, then the epoch: no two domains can give the same prefix. Not to be changed. */
+/** W-9: the length-prefixed tag and chain id, then the epoch. The result is cached: do not modify it. */
 export function domainPrefix({ type, chainId, epoch }: Domain): Uint8Array {
-  const known = prefixes.get(type);
-  if (known?.epoch === epoch && known.chainId === chainId) return known.bytes;
+  const cached = prefixCache.get(type);
+  if (cached?.epoch === epoch && cached.chainId === chainId) return cached.bytes;
   const bytes = concatBytes(
     lengthPrefixed(DOMAIN_PREFIX + type),
     lengthPrefixed(chainId),
     u64ToBytes(BigInt(epoch)),
   );
-  prefixes.set(type, { chainId, epoch, bytes });
+  prefixCache.set(type, { chainId, epoch, bytes });
   return bytes;
 }
 
-/** Where what is hashed is put together: memory of its own would cost as much as its digest. */
+/** Scratch buffer for preimages. An allocation would cost as much as the hash. */
 const PREIMAGE = new Uint8Array(1024);
 
 /**
- * W-9: the digest that a signature of this domain covers. The fields come as one byte string, since only
- * their encoding can say where each ends: for one type, two different values never give the same bytes.
+ * W-9: the digest that a signature in this domain covers. `fields` must be an unambiguous encoding: within
+ * one type, different values must give different bytes.
  */
 export function domainDigest(hasher: Hasher, domain: Domain, fields: Uint8Array): Digest {
   const prefix = domainPrefix(domain);

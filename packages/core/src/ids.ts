@@ -1,4 +1,3 @@
-import { assert } from "./assert.ts";
 import {
   BECH32M_CHARACTERS_MAX,
   type Bech32mCode,
@@ -6,13 +5,13 @@ import {
   fromBech32m,
   toBech32m,
 } from "./bech32m.ts";
-import type { Brand } from "./brand.ts";
-import { concatBytes, copyBytes, u32ToBytes } from "./bytes.ts";
 import { binary, refine, type Schema, shaped } from "./codec/index.ts";
 import { DIGEST_BYTES, type Digest, type Hasher, isDigest, lengthPrefixed } from "./hash.ts";
-import { isRejection, type Result, reject } from "./reject.ts";
+import type { Brand } from "./util/brand.ts";
+import { concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
+import { assert, isRejection, type Result, reject } from "./util/errors.ts";
 
-/** Every kind of thing that the ledger names; the kind is the prefix of the id's text. */
+/** Every kind of entity that has an id. The kind is the id's bech32m prefix. */
 export const ID_KINDS = [
   "acct",
   "mach",
@@ -42,15 +41,15 @@ export const ID_KINDS = [
 
 export type IdKind = (typeof ID_KINDS)[number];
 
-/** W-10: long enough that nobody finds two things with one id. */
+/** W-10: long enough to make collisions infeasible. */
 export const ID_BYTES = 20;
 
 assert(
   ID_KINDS.every((kind) => bech32mLength(kind, ID_BYTES) <= BECH32M_CHARACTERS_MAX),
-  "an id of every kind has a text (W-11)",
+  "every id kind must fit in a bech32m string (W-11)",
 );
 
-/** An id of one kind; an id of another kind does not type-check in its place. */
+/** An entity id. Ids of different kinds are different types. */
 export type Id<Kind extends IdKind> = Brand<Uint8Array, `Id of ${Kind}`>;
 
 function isId<Kind extends IdKind>(bytes: Uint8Array): bytes is Id<Kind> {
@@ -58,7 +57,7 @@ function isId<Kind extends IdKind>(bytes: Uint8Array): bytes is Id<Kind> {
 }
 
 export function toId<Kind extends IdKind>(_kind: Kind, bytes: Uint8Array): Id<Kind> {
-  assert(isId<Kind>(bytes), `an id is ${ID_BYTES} bytes`);
+  assert(isId<Kind>(bytes), `an id must be ${ID_BYTES} bytes`);
   return bytes;
 }
 
@@ -66,12 +65,12 @@ export function idSchema<Kind extends IdKind>(kind: Kind): Schema<Id<Kind>> {
   return shaped(refine(binary(ID_BYTES), isId<Kind>), { kind: "id", of: kind, bytes: ID_BYTES });
 }
 
-/** W-10: no domain of W-9 begins so, whatever its type is called: there a slash follows the version. */
+/** W-10: cannot collide with a W-9 domain tag, which has a slash after the version. */
 const ID_TAG = lengthPrefixed("touchmark/v1-id");
 
 /**
- * W-10: the id of what an operation makes. The cause is a transaction or a timer, so nobody can choose an
- * id, and two things made by one operation differ in their item.
+ * W-10: derives the id of a new entity, so that no user can choose it. `cause` identifies the transaction or
+ * timer, and `item` distinguishes entities created by the same operation.
  */
 export function deriveId<Kind extends IdKind>(
   hasher: Hasher,
@@ -90,7 +89,7 @@ export function idToText<Kind extends IdKind>(kind: Kind, id: Id<Kind>): string 
 
 export type IdTextCode = Bech32mCode | "ID_KIND" | "ID_LENGTH";
 
-/** An id of the kind that is wanted here; text of another kind is refused by name. */
+/** Parses an id and rejects it if it is of a different kind. */
 export function idFromText<Kind extends IdKind>(kind: Kind, text: string): Result<Id<Kind>, IdTextCode> {
   const parsed = fromBech32m(text);
   if (isRejection(parsed)) return parsed;
@@ -99,7 +98,7 @@ export function idFromText<Kind extends IdKind>(kind: Kind, text: string): Resul
   return parsed.bytes;
 }
 
-/** The digest of a transaction's bytes as they were sent. */
+/** The digest of an encoded transaction. */
 export type Txid = Brand<Digest, "Txid">;
 
 function isTxid(bytes: Uint8Array): bytes is Txid {
@@ -107,7 +106,7 @@ function isTxid(bytes: Uint8Array): bytes is Txid {
 }
 
 export function toTxid(bytes: Uint8Array): Txid {
-  assert(isTxid(bytes), `a txid is ${DIGEST_BYTES} bytes`);
+  assert(isTxid(bytes), `a txid must be ${DIGEST_BYTES} bytes`);
   return bytes;
 }
 

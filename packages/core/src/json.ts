@@ -1,13 +1,12 @@
 import { fromBech32m, toBech32m } from "./bech32m.ts";
-import { bytesToHex, hexToBytes } from "./bytes.ts";
-import { type CodecCode, type Schema, type Shape, type ShapesOfFields, validate } from "./codec/index.ts";
-import { isRejection, type Rejection, type Result, reject } from "./reject.ts";
+import { type CodecCode, type FieldShapes, type Schema, type Shape, validate } from "./codec/index.ts";
+import { bytesToHex, hexToBytes } from "./util/bytes.ts";
+import { isRejection, type Rejection, type Result, reject } from "./util/errors.ts";
 
 /**
- * W-12: values as JSON, for people and for programs that don't speak the codec. What is signed and hashed is never
- * JSON. Whole numbers are numbers; what may be larger than JSON's numbers (u64: times) is decimal digits in a text;
- * bytes are hexadecimal, ids their text (W-11), a choice its name, what isn't there is left out, a variant says
- * its `kind`.
+ * W-12: the JSON form of values, which is never signed or hashed. Integers are numbers, u64 values are
+ * decimal strings, bytes are hex, ids are bech32m (W-11) and choices are names. Absent values are omitted and
+ * variants have a `kind` field.
  */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -16,15 +15,15 @@ export type JsonCode = CodecCode | "JSON_TYPE" | "JSON_UNKNOWN_FIELD" | "JSON_TE
 const U64_DIGITS_MAX = 20;
 
 export function toJson<T>(schema: Schema<T>, value: T): Json {
-  return jsonOf(schema.shape, value) ?? null;
+  return valueToJson(schema.shape, value) ?? null;
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Nothing for what isn't there. */
-function jsonOf(shape: Shape, value: unknown): Json | undefined {
+/** Returns undefined for an absent optional value. */
+function valueToJson(shape: Shape, value: unknown): Json | undefined {
   switch (shape.kind) {
     case "integer":
     case "boolean":
@@ -40,124 +39,122 @@ function jsonOf(shape: Shape, value: unknown): Json | undefined {
     case "id":
       return value instanceof Uint8Array ? toBech32m(shape.of, value) : null;
     case "list":
-      return Array.isArray(value) ? value.map((item) => jsonOf(shape.of, item) ?? null) : null;
+      return Array.isArray(value) ? value.map((item) => valueToJson(shape.of, item) ?? null) : null;
     case "optional":
-      return value === undefined ? undefined : jsonOf(shape.of, value);
+      return value === undefined ? undefined : valueToJson(shape.of, value);
     case "tuple":
-      return isObject(value) ? jsonOfFields(shape.fields, value) : null;
+      return isObject(value) ? fieldsToJson(shape.fields, value) : null;
     case "variant": {
       const kind = isObject(value) ? value["kind"] : undefined;
       if (!isObject(value) || typeof kind !== "string") return null;
-      return { kind, ...jsonOfFields(shape.kinds[kind] ?? {}, value) };
+      return { kind, ...fieldsToJson(shape.kinds[kind] ?? {}, value) };
     }
   }
 }
 
-function jsonOfFields(
-  fields: ShapesOfFields,
-  value: Readonly<Record<string, unknown>>,
-): Record<string, Json> {
+function fieldsToJson(fields: FieldShapes, value: Readonly<Record<string, unknown>>): Record<string, Json> {
   const entries = Object.entries(fields).flatMap(([name, shape]): (readonly [string, Json])[] => {
-    const json = jsonOf(shape, value[name]);
+    const json = valueToJson(shape, value[name]);
     return json === undefined ? [] : [[name, json]];
   });
   return Object.fromEntries(entries);
 }
 
-/** The value that the JSON says, judged by the schema; or what is wrong with it, and where. */
+/** Parses and validates JSON against a schema. A rejection includes the path of the invalid field. */
 export function fromJson<T>(schema: Schema<T>, json: unknown): Result<T, JsonCode> {
-  const value = read(schema.shape, json, "");
+  const value = parseValue(schema.shape, json, "");
   return isRejection<JsonCode>(value) ? value : validate(schema, value);
 }
 
-function wrong(code: JsonCode, path: string, want: string): Rejection<JsonCode> {
+function invalid(code: JsonCode, path: string, want: string): Rejection<JsonCode> {
   return reject(code, { path: path === "" ? "." : path, want });
 }
 
-function read(shape: Shape, json: unknown, path: string): unknown {
+function parseValue(shape: Shape, json: unknown, path: string): unknown {
   switch (shape.kind) {
     case "integer":
-      return typeof json === "number" ? json : wrong("JSON_TYPE", path, "a number");
+      return typeof json === "number" ? json : invalid("JSON_TYPE", path, "a number");
     case "boolean":
-      return typeof json === "boolean" ? json : wrong("JSON_TYPE", path, "true or false");
+      return typeof json === "boolean" ? json : invalid("JSON_TYPE", path, "true or false");
     case "text":
     case "choice":
-      return typeof json === "string" ? json : wrong("JSON_TYPE", path, "a text");
+      return typeof json === "string" ? json : invalid("JSON_TYPE", path, "a string");
     case "u64":
-      return u64Of(json, path);
+      return parseU64(json, path);
     case "binary":
-      return bytesOf(json, path);
+      return parseBytes(json, path);
     case "id":
-      return idOf(shape, json, path);
+      return parseId(shape, json, path);
     case "list":
-      return listOf(shape, json, path);
+      return parseList(shape, json, path);
     case "optional":
-      return json === undefined || json === null ? undefined : read(shape.of, json, path);
+      return json === undefined || json === null ? undefined : parseValue(shape.of, json, path);
     case "tuple":
-      return isObject(json) ? fieldsOf(shape.fields, json, path) : wrong("JSON_TYPE", path, "an object");
+      return isObject(json) ? parseFields(shape.fields, json, path) : invalid("JSON_TYPE", path, "an object");
     case "variant":
-      return variantOf(shape, json, path);
+      return parseVariant(shape, json, path);
   }
 }
 
-function u64Of(json: unknown, path: string): unknown {
+function parseU64(json: unknown, path: string): unknown {
   const isDigits = typeof json === "string" && json.length <= U64_DIGITS_MAX && /^(?:0|[1-9]\d*)$/.test(json);
-  return isDigits ? BigInt(json) : wrong("JSON_TYPE", path, "decimal digits in a text");
+  return isDigits ? BigInt(json) : invalid("JSON_TYPE", path, "decimal digits in a string");
 }
 
-function bytesOf(json: unknown, path: string): unknown {
+function parseBytes(json: unknown, path: string): unknown {
   const bytes = typeof json === "string" ? hexToBytes(json) : undefined;
   return (
-    bytes ?? wrong(typeof json === "string" ? "JSON_TEXT" : "JSON_TYPE", path, "hexadecimal digits in a text")
+    bytes ??
+    invalid(typeof json === "string" ? "JSON_TEXT" : "JSON_TYPE", path, "hexadecimal digits in a string")
   );
 }
 
-function idOf({ of }: Extract<Shape, { readonly kind: "id" }>, json: unknown, path: string): unknown {
+function parseId({ of }: Extract<Shape, { readonly kind: "id" }>, json: unknown, path: string): unknown {
   const want = `an id that begins with ${of}1`;
-  if (typeof json !== "string") return wrong("JSON_TYPE", path, want);
+  if (typeof json !== "string") return invalid("JSON_TYPE", path, want);
   const parsed = fromBech32m(json);
-  return isRejection(parsed) || parsed.prefix !== of ? wrong("JSON_TEXT", path, want) : parsed.bytes;
+  return isRejection(parsed) || parsed.prefix !== of ? invalid("JSON_TEXT", path, want) : parsed.bytes;
 }
 
-function listOf(shape: Extract<Shape, { readonly kind: "list" }>, json: unknown, path: string): unknown {
-  if (!Array.isArray(json)) return wrong("JSON_TYPE", path, "a list");
-  // Before its items are looked at: what is too long isn't worth it.
-  if (json.length > shape.most) return wrong("CODEC_LENGTH", path, `at most ${shape.most} items`);
+function parseList(shape: Extract<Shape, { readonly kind: "list" }>, json: unknown, path: string): unknown {
+  if (!Array.isArray(json)) return invalid("JSON_TYPE", path, "a list");
+  // Check the length first, to avoid parsing the items of an oversized list.
+  if (json.length > shape.max) return invalid("CODEC_LENGTH", path, `at most ${shape.max} items`);
   const items: unknown[] = [];
   for (const [at, item] of json.entries()) {
-    const value = read(shape.of, item, `${path}[${at}]`);
+    const value = parseValue(shape.of, item, `${path}[${at}]`);
     if (isRejection(value)) return value;
     items.push(value);
   }
   return items;
 }
 
-function variantOf(
+function parseVariant(
   shape: Extract<Shape, { readonly kind: "variant" }>,
   json: unknown,
   path: string,
 ): unknown {
-  if (!isObject(json)) return wrong("JSON_TYPE", path, "an object");
+  if (!isObject(json)) return invalid("JSON_TYPE", path, "an object");
   const { kind, ...rest } = json;
   const fields = typeof kind === "string" && Object.hasOwn(shape.kinds, kind) ? shape.kinds[kind] : undefined;
-  if (fields === undefined) return wrong("CODEC_UNKNOWN_KIND", `${path}.kind`, "a known kind");
-  const value = fieldsOf(fields, rest, path);
+  if (fields === undefined) return invalid("CODEC_UNKNOWN_KIND", `${path}.kind`, "a known kind");
+  const value = parseFields(fields, rest, path);
   return isRejection(value) ? value : { kind, ...value };
 }
 
-function fieldsOf(
-  fields: ShapesOfFields,
+function parseFields(
+  fields: FieldShapes,
   json: Readonly<Record<string, unknown>>,
   path: string,
 ): Readonly<Record<string, unknown>> | Rejection<JsonCode> {
   const unknown = Object.keys(json).find((name) => !Object.hasOwn(fields, name));
   if (unknown !== undefined)
-    return wrong("JSON_UNKNOWN_FIELD", `${path}.${unknown}`, Object.keys(fields).join(", "));
+    return invalid("JSON_UNKNOWN_FIELD", `${path}.${unknown}`, Object.keys(fields).join(", "));
   const value: Record<string, unknown> = {};
   for (const [name, shape] of Object.entries(fields)) {
-    const it = read(shape, Object.hasOwn(json, name) ? json[name] : undefined, `${path}.${name}`);
-    if (isRejection<JsonCode>(it)) return it;
-    value[name] = it;
+    const field = parseValue(shape, Object.hasOwn(json, name) ? json[name] : undefined, `${path}.${name}`);
+    if (isRejection<JsonCode>(field)) return field;
+    value[name] = field;
   }
   return value;
 }

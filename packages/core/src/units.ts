@@ -1,85 +1,81 @@
-import { AssertionFailed } from "./assert.ts";
-import type { Brand } from "./brand.ts";
 import { integer, refine, type Schema, u64 } from "./codec/index.ts";
+import type { Brand } from "./util/brand.ts";
+import { AssertionFailed } from "./util/errors.ts";
 
 /**
- * The project's numbers, each with its range and its own type. `Height.of(7)` checks a number of our own,
- * `Height.is` judges one from outside, `Height.schema` is how it stands in bytes.
+ * A numeric type with a range. `Height.of(7)` asserts a trusted number, `Height.is` tests an untrusted one,
+ * and `Height.schema` encodes it.
  */
 export interface Unit<T> {
   readonly name: string;
-  readonly least: T;
-  readonly most: T;
+  readonly min: T;
+  readonly max: T;
   is(value: unknown): value is T;
   of(value: T extends bigint ? bigint : number): T;
   readonly schema: Schema<T>;
 }
 
-function wholeNumber<Name extends string>(
-  name: Name,
-  least: number,
-  most: number,
-): Unit<Brand<number, Name>> {
+function integerUnit<Name extends string>(name: Name, min: number, max: number): Unit<Brand<number, Name>> {
   type T = Brand<number, Name>;
   const is = (value: unknown): value is T =>
-    typeof value === "number" && Number.isSafeInteger(value) && value >= least && value <= most;
+    typeof value === "number" && Number.isSafeInteger(value) && value >= min && value <= max;
   const of = (value: number): T => {
-    // The text is only made where it is needed: this runs for every number of the hot path.
+    // Not `assert`: this is a hot path, so the message is built only on failure.
     if (!is(value))
-      throw new AssertionFailed(`${name} is a whole number from ${least} to ${most}, not ${value}`);
+      throw new AssertionFailed(`${name} must be an integer from ${min} to ${max}, got ${value}`);
     return value;
   };
-  return { name, least: of(least), most: of(most), is, of, schema: refine(integer(least, most), is) };
+  return { name, min: of(min), max: of(max), is, of, schema: refine(integer(min, max), is) };
 }
 
-/** How many blocks the chain has. Genesis has height 0. */
+/** Block height. Genesis has height 0. */
 export type Height = Brand<number, "Height">;
-export const Height: Unit<Height> = wholeNumber("Height", 0, Number.MAX_SAFE_INTEGER);
+export const Height: Unit<Height> = integerUnit("Height", 0, Number.MAX_SAFE_INTEGER);
 
-/** Which try at the open heights this is, and so who leads; from 0 in each epoch. */
+/** The consensus view, which determines the leader. It restarts at 0 in each epoch. */
 export type View = Brand<number, "View">;
-export const View: Unit<View> = wholeNumber("View", 0, Number.MAX_SAFE_INTEGER);
+export const View: Unit<View> = integerUnit("View", 0, Number.MAX_SAFE_INTEGER);
 
-/** A run of heights under one set of validators. */
+/** A range of heights with one validator set. */
 export type Epoch = Brand<number, "Epoch">;
-export const Epoch: Unit<Epoch> = wholeNumber("Epoch", 0, Number.MAX_SAFE_INTEGER);
+export const Epoch: Unit<Epoch> = integerUnit("Epoch", 0, Number.MAX_SAFE_INTEGER);
 
-/** The number of a batch in a lane; the first is 1. */
+/** The sequence number of a batch in its lane, starting at 1. */
 export type Seq = Brand<number, "Seq">;
-export const Seq: Unit<Seq> = wholeNumber("Seq", 0, Number.MAX_SAFE_INTEGER);
+export const Seq: Unit<Seq> = integerUnit("Seq", 0, Number.MAX_SAFE_INTEGER);
 
-/** Money in minor units of its currency. Never negative: what could fall below zero is refused before. */
+/** Money in minor units of its currency. Never negative. */
 export type Amount = Brand<number, "Amount">;
-export const Amount: Unit<Amount> = wholeNumber("Amount", 0, Number.MAX_SAFE_INTEGER);
+export const Amount: Unit<Amount> = integerUnit("Amount", 0, Number.MAX_SAFE_INTEGER);
 
-/** Pieces, milligrams, millilitres: what a class of things is counted in. */
+/** A count in the base unit of an item, such as pieces, milligrams or millilitres. */
 export type Quantity = Brand<number, "Quantity">;
-export const Quantity: Unit<Quantity> = wholeNumber("Quantity", 0, Number.MAX_SAFE_INTEGER);
+export const Quantity: Unit<Quantity> = integerUnit("Quantity", 0, Number.MAX_SAFE_INTEGER);
 
 export const BASIS_POINTS_WHOLE = 10_000;
 
-/** Hundredths of a percent, up to the whole. */
+/** Hundredths of a percent, from 0 to 10,000. */
 export type BasisPoints = Brand<number, "BasisPoints">;
-export const BasisPoints: Unit<BasisPoints> = wholeNumber("BasisPoints", 0, BASIS_POINTS_WHOLE);
+export const BasisPoints: Unit<BasisPoints> = integerUnit("BasisPoints", 0, BASIS_POINTS_WHOLE);
 
-const U64_MOST = 0xffff_ffff_ffff_ffffn;
+const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
-/** Nanoseconds: of a moment, since the Unix epoch; of a duration, its length. */
+/** A duration in nanoseconds, or a time in nanoseconds since the Unix epoch. */
 export type Nanos = Brand<bigint, "Nanos">;
 
 function isNanos(value: unknown): value is Nanos {
-  return typeof value === "bigint" && value >= 0n && value <= U64_MOST;
+  return typeof value === "bigint" && value >= 0n && value <= U64_MAX;
 }
 
 function toNanos(value: bigint): Nanos {
-  if (!isNanos(value)) throw new AssertionFailed(`Nanos is a whole number from 0 to 2^64 - 1, not ${value}`);
+  if (!isNanos(value)) throw new AssertionFailed(`Nanos must be an integer from 0 to 2^64 - 1, got ${value}`);
   return value;
 }
 
 export const Nanos: Unit<Nanos> = {
   name: "Nanos",
-  least: toNanos(0n),
-  most: toNanos(U64_MOST),
+  min: toNanos(0n),
+  max: toNanos(U64_MAX),
   is: isNanos,
   of: toNanos,
   schema: refine(u64, isNanos),
@@ -92,13 +88,13 @@ export const MINUTE: Nanos = toNanos(60_000_000_000n);
 export const HOUR: Nanos = toNanos(3_600_000_000_000n);
 export const DAY: Nanos = toNanos(86_400_000_000_000n);
 
-/** `a + b`, or the largest moment where the sum would be past it. */
+/** `a + b`, saturating at the maximum. */
 export function addNanos(a: Nanos, b: Nanos): Nanos {
   const sum = a + b;
-  return toNanos(sum > U64_MOST ? U64_MOST : sum);
+  return toNanos(sum > U64_MAX ? U64_MAX : sum);
 }
 
-/** `a - b`, or 0 where b is the later: horizons near the genesis time must not wrap around. */
+/** `a - b`, saturating at 0, so that horizons near the genesis time do not underflow. */
 export function subtractNanos(a: Nanos, b: Nanos): Nanos {
   return toNanos(a > b ? a - b : 0n);
 }

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { Brand, Txid } from "../src/index.ts";
 
-/** Whether nothing is of this type. The compiler decides it; a wrong answer doesn't type-check. */
+/** Evaluated by the compiler: a wrong expectation below is a type error. */
 type IsNever<T> = [T] extends [never] ? true : false;
 
-test("a brand of a brand is a type that values have, and each of both", () => {
+test("nested brands are not never, and are assignable to the inner brand", () => {
   type Outer = Brand<Brand<number, "Inner">, "Outer">;
   const [outer, txid]: [IsNever<Outer>, IsNever<Txid>] = [false, false];
   const isInner: Outer extends Brand<number, "Inner"> ? true : false = true;

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 describe("bytes", () => {
-  test("hex is lower case, whole bytes, and goes both ways", () => {
+  test("hex round-trips, and uppercase or odd-length input is rejected", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const text = core.bytesToHex(bytes);
@@ -11,12 +11,12 @@ describe("bytes", () => {
         expect(core.hexToBytes(text)).toEqual(bytes);
       }),
     );
-    for (const wrong of ["0", "AB", "0g", "g0", "0x00", " 00", "é0"]) {
-      expect(core.hexToBytes(wrong)).toBeUndefined();
+    for (const invalid of ["0", "AB", "0g", "g0", "0x00", " 00", "é0"]) {
+      expect(core.hexToBytes(invalid)).toBeUndefined();
     }
   });
 
-  test("UTF-8 agrees with the platform's strict coder on every text and on random bytes", () => {
+  test("UTF-8 conversion matches TextEncoder and a strict TextDecoder", () => {
     const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
     const platform = (bytes: Uint8Array): string | undefined => {
       try {
@@ -48,7 +48,7 @@ describe("bytes", () => {
     }
   });
 
-  test("bytes compare as their hex does, and are equal only when all of them are", () => {
+  test("compareBytes and equalBytes agree with comparing hex strings", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 5 }), fc.uint8Array({ maxLength: 5 }), (a, b) => {
         const [x, y] = [core.bytesToHex(a), core.bytesToHex(b)];
@@ -58,7 +58,7 @@ describe("bytes", () => {
     );
   });
 
-  test("a key has one character for each byte, and differs where the bytes do", () => {
+  test("bytesToKey produces one character per byte and round-trips", () => {
     const twenty = fc.uint8Array({ minLength: 20, maxLength: 20 });
     const thirtyTwo = fc.uint8Array({ minLength: 32, maxLength: 32 });
     fc.assert(
@@ -70,7 +70,7 @@ describe("bytes", () => {
     );
   });
 
-  test("short and long copies are the same bytes, joined ones stand in order", () => {
+  test("copyBytes copies short and long ranges, and concatBytes preserves order", () => {
     const bytes = Uint8Array.from({ length: 500 }, (_, i) => i & 255);
     for (const [start, end] of [
       [0, 0],
@@ -93,13 +93,14 @@ describe("bytes", () => {
     );
   });
 
-  test("numbers in digests are big-endian and within their range", () => {
+  test("u32 and u64 are encoded big-endian and range-checked", () => {
     expect(core.bytesToHex(core.u64ToBytes(0x0102_0304_0506_0708n))).toBe("0102030405060708");
     expect(core.bytesToHex(core.u32ToBytes(0xf102_0304))).toBe("f1020304");
-    for (const wrong of [-1n, 1n << 64n]) expect(() => core.u64ToBytes(wrong)).toThrow(core.AssertionFailed);
-    // A value that the types rule out, as a bug elsewhere might let through.
+    for (const invalid of [-1n, 1n << 64n])
+      expect(() => core.u64ToBytes(invalid)).toThrow(core.AssertionFailed);
+    // The type system forbids this value, but a bug elsewhere could produce it.
     expect(() => core.u64ToBytes(JSON.parse("7") as bigint)).toThrow(core.AssertionFailed);
-    for (const wrong of [-1, 2 ** 32, 0.5])
-      expect(() => core.u32ToBytes(wrong)).toThrow(core.AssertionFailed);
+    for (const invalid of [-1, 2 ** 32, 0.5])
+      expect(() => core.u32ToBytes(invalid)).toThrow(core.AssertionFailed);
   });
 });

@@ -6,23 +6,23 @@ function code(result: unknown): string | undefined {
   return core.isRejection(result) ? result.code : undefined;
 }
 
-/** Fives with a right checksum, whatever they are: written apart from the code that it tests. */
-function spell(prefix: string, fives: readonly number[]): string {
+/** An independent bech32m encoder that adds a valid checksum to arbitrary 5-bit words. */
+function encodeWords(prefix: string, words: readonly number[]): string {
   const terms = [0x3b6a57b2n, 0x26508e6dn, 0x1ea119fan, 0x3d4233ddn, 0x2a1462b3n];
   const codes = [...prefix].map((letter) => letter.charCodeAt(0));
-  const all = [...codes.map((it) => it >> 5), 0, ...codes.map((it) => it & 31), ...fives, 0, 0, 0, 0, 0, 0];
-  const sum = all.reduce((held, value) => {
-    const shifted = ((held & 0x1ffffffn) << 5n) ^ BigInt(value);
-    return terms.reduce((it, term, bit) => ((held >> BigInt(25 + bit)) & 1n ? it ^ term : it), shifted);
+  const all = [...codes.map((it) => it >> 5), 0, ...codes.map((it) => it & 31), ...words, 0, 0, 0, 0, 0, 0];
+  const sum = all.reduce((state, value) => {
+    const shifted = ((state & 0x1ffffffn) << 5n) ^ BigInt(value);
+    return terms.reduce((it, term, bit) => ((state >> BigInt(25 + bit)) & 1n ? it ^ term : it), shifted);
   }, 1n);
   const checks = [5, 4, 3, 2, 1, 0].map((at) => Number(((sum ^ 0x2bc830a3n) >> BigInt(5 * at)) & 31n));
-  const letters = [...fives, ...checks].map((five) => "qpzry9x8gf2tvdw0s3jn54khce6mua7l".charAt(five));
+  const letters = [...words, ...checks].map((word) => "qpzry9x8gf2tvdw0s3jn54khce6mua7l".charAt(word));
   return `${prefix}1${letters.join("")}`;
 }
 
-describe("W-11 ids as text", () => {
-  // BIP-350's own vectors that are lower case and whole bytes, and its invalid ones.
-  test("W-11 the published valid strings are accepted and read back", () => {
+describe("W-11 id strings", () => {
+  // The BIP-350 test vectors that are lowercase and byte-aligned, followed by its invalid ones.
+  test("W-11 the valid BIP-350 strings round-trip", () => {
     const valid = [
       "a1lqfn3a",
       "an83characterlonghumanreadablepartthatcontainsthetheexcludedcharactersbioandnumber11sg7hg6",
@@ -51,17 +51,17 @@ describe("W-11 ids as text", () => {
     ["16plkw9", "TEXT_PREFIX"],
     ["A1LQFN3A", "TEXT_CASE"],
     ["a1lqfn3q", "TEXT_CHECKSUM"],
-  ])("W-11 %s is refused as %s", (text, why) => {
-    expect(code(core.fromBech32m(text))).toBe(why);
+  ])("W-11 %s is rejected with %s", (text, expected) => {
+    expect(code(core.fromBech32m(text))).toBe(expected);
   });
 
-  test("W-11 spare bits behind the last byte must be zero, so that one value has one text", () => {
-    expect(code(core.fromBech32m(spell("lot", [0])))).toBe("TEXT_PADDING");
-    expect(code(core.fromBech32m(spell("lot", [0, 1])))).toBe("TEXT_PADDING");
-    expect(core.fromBech32m(spell("lot", [0, 4]))).toEqual({ prefix: "lot", bytes: Uint8Array.of(1) });
+  test("W-11 padding bits must be zero, so that each value has one spelling", () => {
+    expect(code(core.fromBech32m(encodeWords("lot", [0])))).toBe("TEXT_PADDING");
+    expect(code(core.fromBech32m(encodeWords("lot", [0, 1])))).toBe("TEXT_PADDING");
+    expect(core.fromBech32m(encodeWords("lot", [0, 4]))).toEqual({ prefix: "lot", bytes: Uint8Array.of(1) });
   });
 
-  test("W-11 every id survives its text, and text of another kind is refused by name", () => {
+  test("W-11 every id round-trips, and an id of another kind is rejected", () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...core.ID_KINDS),
@@ -77,7 +77,7 @@ describe("W-11 ids as text", () => {
     );
   });
 
-  test("W-11 text that could not be read back is never written: its prefix and its length are asserted", () => {
+  test("W-11 encoding with an invalid prefix or length fails an assertion", () => {
     for (const prefix of ["", "Lot", "lot lot", "\u00e9", "a".repeat(60)]) {
       expect(() => core.toBech32m(prefix, new Uint8Array(20))).toThrow(core.AssertionFailed);
     }
@@ -85,7 +85,7 @@ describe("W-11 ids as text", () => {
     expect(() => core.toBech32m("lot", new Uint8Array(51))).toThrow(core.AssertionFailed);
   });
 
-  test("W-11 an id of another length is refused, in text and in bytes", () => {
+  test("W-11 an id of the wrong length is rejected as a string and as bytes", () => {
     expect(code(core.idFromText("lot", core.toBech32m("lot", new Uint8Array(19))))).toBe("ID_LENGTH");
     expect(code(core.idFromText("lot", "nonsense"))).toBe("TEXT_PREFIX");
     expect(() => core.toId("lot", new Uint8Array(21))).toThrow(core.AssertionFailed);
@@ -95,7 +95,7 @@ describe("W-11 ids as text", () => {
     );
   });
 
-  test("W-11 up to four wrong characters are always found", () => {
+  test("W-11 up to four wrong characters are always detected", () => {
     const prng = new core.Prng(4);
     const alphabet = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
     for (let i = 0; i < 2_000; i++) {
@@ -104,23 +104,23 @@ describe("W-11 ids as text", () => {
       for (let wrong = prng.between(1, 4); wrong > 0; wrong--) {
         characters[prng.between(5, text.length - 1)] = alphabet.charAt(prng.below(32));
       }
-      const spoiled = characters.join("");
-      if (spoiled !== text) expect(core.isRejection(core.idFromText("seal", spoiled))).toBe(true);
+      const corrupted = characters.join("");
+      if (corrupted !== text) expect(core.isRejection(core.idFromText("seal", corrupted))).toBe(true);
     }
   });
 });
 
-describe("W-10 ids follow from their cause", () => {
+describe("W-10 id derivation", () => {
   const cause = core.portableHasher.sha256(core.utf8ToBytes("cause"));
   const derive = (kind: core.IdKind, opIndex: number, item: number) =>
     core.bytesToHex(core.deriveId(core.portableHasher, kind, cause, opIndex, item));
 
-  test("W-10 the id is pinned by its kind, cause, operation and item", () => {
-    // Computed apart from the code, with Python's hashlib.
+  test("W-10 a derived id matches a known value", () => {
+    // Computed independently with Python's hashlib.
     expect(derive("lot", 0, 0)).toBe("8f50876fe010d63ae12b34e4888d3a60177e7812");
   });
 
-  test("W-10 no domain gives the digest that an id is cut from", () => {
+  test("W-10 an id's preimage cannot be the preimage of a domain digest", () => {
     const preimages: Uint8Array[] = [];
     const recording: core.Hasher = {
       ...core.portableHasher,
@@ -131,12 +131,12 @@ describe("W-10 ids follow from their cause", () => {
     };
     core.deriveId(recording, "lot", cause, 0, 0);
     const [preimage] = preimages;
-    // A domain's preimage begins with its type, behind this prefix, whatever the type is.
+    // Every domain preimage starts with this prefix, after the length byte.
     const tag = core.must(preimage, "the preimage of an id").subarray(1, 1 + core.DOMAIN_PREFIX.length);
     expect(core.bytesToUtf8(tag)).not.toBe(core.DOMAIN_PREFIX);
   });
 
-  test("W-10 no two of kind, operation and item share an id", () => {
+  test("W-10 different kinds, operations and items give different ids", () => {
     const ids = new Set<string>();
     for (const kind of core.ID_KINDS) {
       for (let op = 0; op < 5; op++) for (let item = 0; item < 5; item++) ids.add(derive(kind, op, item));

@@ -30,7 +30,7 @@ const lot = tuple({
   isOpen: boolean,
   parts: list(integer(1, 9), 0, 3),
 });
-const deed = variant({ split: [1, { of: lot, into: list(u64, 1, 2) }], close: [2, {}] });
+const action = variant({ split: [1, { of: lot, into: list(u64, 1, 2) }], close: [2, {}] });
 
 const ID = toId("lot", new Uint8Array(20).fill(7));
 const LOT: ValueOf<typeof lot> = {
@@ -51,26 +51,26 @@ const LOT_JSON = {
   parts: [1, 2],
 };
 
-function refusal<T>(schema: Schema<T>, json: unknown): string {
+function rejectionText<T>(schema: Schema<T>, json: unknown): string {
   const value = fromJson(schema, json);
   return isRejection(value) ? `${value}` : "taken";
 }
 
 describe("JSON", () => {
-  test("W-12 says numbers as numbers, times as digits, bytes as hex, ids as their text, and leaves out what isn't there", () => {
+  test("W-12 toJson writes u64 as digits, bytes as hex and ids as bech32m, and omits absent values", () => {
     expect(toJson(lot, LOT)).toEqual(LOT_JSON);
-    expect(toJson(deed, { kind: "split", of: LOT, into: [3n] })).toEqual({
+    expect(toJson(action, { kind: "split", of: LOT, into: [3n] })).toEqual({
       kind: "split",
       of: LOT_JSON,
       into: ["3"],
     });
-    expect(toJson(deed, { kind: "close" })).toEqual({ kind: "close" });
+    expect(toJson(action, { kind: "close" })).toEqual({ kind: "close" });
   });
 
-  test("W-12 comes back as the same value; null is as good as nothing", () => {
+  test("W-12 fromJson restores the value and treats null as absent", () => {
     expect(fromJson(lot, LOT_JSON)).toEqual(LOT);
     expect(fromJson(lot, { ...LOT_JSON, note: null })).toEqual(LOT);
-    expect(fromJson(deed, { kind: "split", of: LOT_JSON, into: ["3"] })).toEqual({
+    expect(fromJson(action, { kind: "split", of: LOT_JSON, into: ["3"] })).toEqual({
       kind: "split",
       of: LOT,
       into: [3n],
@@ -98,20 +98,20 @@ describe("JSON", () => {
     [[], "JSON_TYPE path=. want=an object"],
     [null, "JSON_TYPE path=. want=an object"],
     [JSON.parse('{"__proto__": {"left": 1}}'), "JSON_UNKNOWN_FIELD path=.__proto__"],
-  ])("W-12 %j is refused: %s", (json, message) => {
-    expect(refusal(lot, json)).toContain(message);
+  ])("W-12 %j is rejected: %s", (json, message) => {
+    expect(rejectionText(lot, json)).toContain(message);
   });
 
-  test("W-12 a kind that is none, or only inherited, is refused", () => {
+  test("W-12 an unknown or inherited kind is rejected", () => {
     for (const kind of ["merge", "constructor", 1, undefined]) {
-      expect(refusal(deed, { kind })).toContain("CODEC_UNKNOWN_KIND path=.kind");
+      expect(rejectionText(action, { kind })).toContain("CODEC_UNKNOWN_KIND path=.kind");
     }
-    expect(refusal(deed, { kind: "split", of: { ...LOT_JSON, left: null }, into: ["1"] })).toContain(
+    expect(rejectionText(action, { kind: "split", of: { ...LOT_JSON, left: null }, into: ["1"] })).toContain(
       "path=.of.left",
     );
   });
 
-  test("W-12 whatever the schema takes comes back from its JSON, through text too", () => {
+  test("W-12 every valid value round-trips through JSON text", () => {
     const anyLot = fc.record({
       id: fc.uint8Array({ minLength: 20, maxLength: 20 }).map((bytes) => toId("lot", bytes)),
       left: fc.integer({ min: 0, max: 1_000 }),

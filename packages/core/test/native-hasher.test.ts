@@ -3,12 +3,12 @@ import { bytesToHex, DIGEST_BYTES, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { loadPairHash } from "../native/pairs.ts";
+import { loadPairHash } from "../native/hasher.ts";
 
 const PAIR_BYTES = 2 * DIGEST_BYTES;
 
 describe("the native hasher", () => {
-  test("W-9 every length from 0 to 300 bytes has the digest that the portable one gives", () => {
+  test("W-9 matches the portable hasher for every length from 0 to 300 bytes", () => {
     for (let length = 0; length <= 300; length++) {
       const bytes = Uint8Array.from({ length }, (_, index) => (index * 7 + length) & 0xff);
       const digest = nativeHasher.sha256(bytes);
@@ -17,7 +17,7 @@ describe("the native hasher", () => {
     }
   });
 
-  test("W-9 random bytes at any offset of a larger buffer have the portable digest", () => {
+  test("W-9 matches the portable hasher for views at any offset", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2_000 }), fc.nat(40), (bytes, offset) => {
         const larger = new Uint8Array(bytes.length + offset + 3).fill(0xaa);
@@ -28,7 +28,7 @@ describe("the native hasher", () => {
     );
   });
 
-  test("W-9 each digest is an array of its own, of its length and no more", () => {
+  test("W-9 returns each digest in a new 32-byte array", () => {
     for (const length of [0, 40, 100, 1_000]) {
       const first = nativeHasher.sha256(new Uint8Array(length));
       const before = bytesToHex(first);
@@ -39,7 +39,7 @@ describe("the native hasher", () => {
     }
   });
 
-  test("W-9 a level of any number of pairs has the portable digests", () => {
+  test("W-9 matches the portable hasher for levels of any size", () => {
     const pairs = fc
       .nat(70)
       .chain((count) => fc.uint8Array({ minLength: count * PAIR_BYTES, maxLength: count * PAIR_BYTES }));
@@ -50,29 +50,29 @@ describe("the native hasher", () => {
     );
   });
 
-  test("W-9 half a pair is a mistake of the caller, in both", () => {
+  test("W-9 both hashers throw on an incomplete pair", () => {
     for (const hasher of [nativeHasher, portableHasher]) {
       expect(() => hasher.sha256Pairs(new Uint8Array(DIGEST_BYTES))).toThrow("whole pairs");
     }
   });
 
-  test("W-9 the digests of a level go where room is given, and nowhere else", () => {
+  test("W-9 sha256Pairs writes only to the given output buffer", () => {
     const level = Uint8Array.from({ length: 5 * PAIR_BYTES }, (_, index) => index & 0xff);
     for (const hasher of [nativeHasher, portableHasher]) {
       const larger = new Uint8Array(7 * DIGEST_BYTES).fill(0xaa);
-      const room = larger.subarray(DIGEST_BYTES, 6 * DIGEST_BYTES);
-      expect(hasher.sha256Pairs(level, room)).toBe(room);
-      expect(room).toEqual(portableHasher.sha256Pairs(level));
+      const output = larger.subarray(DIGEST_BYTES, 6 * DIGEST_BYTES);
+      expect(hasher.sha256Pairs(level, output)).toBe(output);
+      expect(output).toEqual(portableHasher.sha256Pairs(level));
       expect(larger.subarray(0, DIGEST_BYTES)).toEqual(new Uint8Array(DIGEST_BYTES).fill(0xaa));
       expect(larger.subarray(6 * DIGEST_BYTES)).toEqual(new Uint8Array(DIGEST_BYTES).fill(0xaa));
       const short = new Uint8Array(DIGEST_BYTES);
-      expect(() => hasher.sha256Pairs(level, short)).toThrow("half of its length");
+      expect(() => hasher.sha256Pairs(level, short)).toThrow("half as long");
     }
   });
 });
 
-describe("where hashtree has no build", () => {
-  test("W-29 OpenSSL hashes the levels, to the same digests", async () => {
+describe("loading hashtree", () => {
+  test("W-29 falls back to OpenSSL, with the same digests, if hashtree has no build", async () => {
     const hashPairs = await loadPairHash(() => Promise.reject(new Error("Cannot find native binding")));
     for (const pairs of [0, 1, 2, 65]) {
       const level = Uint8Array.from({ length: pairs * PAIR_BYTES }, (_, index) => (index * 3) & 0xff);
@@ -81,13 +81,13 @@ describe("where hashtree has no build", () => {
     expect(() => hashPairs(new Uint8Array(DIGEST_BYTES))).toThrow("whole pairs");
   });
 
-  test("W-29 a build that hashes one width wrongly doesn't start", async () => {
-    const wrong = {
+  test("W-29 fails if the build hashes one level size incorrectly", async () => {
+    const faulty = {
       hashInto(level: Uint8Array, digests: Uint8Array) {
         digests.set(portableHasher.sha256Pairs(level));
         if (level.length === 16 * PAIR_BYTES) digests[15 * DIGEST_BYTES] = 0;
       },
     };
-    await expect(loadPairHash(() => Promise.resolve(wrong))).rejects.toThrow("a level of 16 pairs wrongly");
+    await expect(loadPairHash(() => Promise.resolve(faulty))).rejects.toThrow("wrong digests for 16 pairs");
   });
 });

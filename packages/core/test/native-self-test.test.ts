@@ -10,47 +10,47 @@ import {
 import { assertNativeCrypto, type CryptoUnderTest } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 
-const RIGHT: CryptoUnderTest = {
+const CORRECT: CryptoUnderTest = {
   verifier: portableVerifier,
   hasher: portableHasher,
   createSigner: portableSigner,
   isRegistrableKey,
 };
 
-function verifierSaying(verdict: boolean): SignatureVerifier {
+function constantVerifier(result: boolean): SignatureVerifier {
   return {
-    verify: () => verdict,
-    verifyBatch: (items) => new Uint8Array(items.length).fill(Number(verdict)),
+    verify: () => result,
+    verifyBatch: (items) => new Uint8Array(items.length).fill(Number(result)),
   };
 }
 
-const lateBatch: SignatureVerifier = {
+const reversingVerifier: SignatureVerifier = {
   verify: (item) => portableVerifier.verify(item),
   verifyBatch: (items) => portableVerifier.verifyBatch(items).reverse(),
 };
 
-const hasherOfZeros: Hasher = {
+const constantHasher: Hasher = {
   sha256: () => portableHasher.sha256(new Uint8Array(1)),
   sha256Pairs: (level) => new Uint8Array(level.length / 2),
 };
 
-const hasherOfWrongLevels: Hasher = {
+const wrongLevelHasher: Hasher = {
   sha256: (bytes) => portableHasher.sha256(bytes),
   sha256Pairs: (level) => portableHasher.sha256Pairs(level).fill(0, 0, Math.min(level.length, DIGEST_BYTES)),
 };
 
 describe("the native self-test", () => {
-  test("W-29 passes on this machine, and for the portable implementation too", () => {
+  test("W-29 passes for the native and portable implementations", () => {
     assertNativeCrypto();
-    assertNativeCrypto(RIGHT);
+    assertNativeCrypto(CORRECT);
   });
 
   test.each([
-    ["accepts everything", { verifier: verifierSaying(true) }, "was judged wrongly"],
-    ["refuses everything", { verifier: verifierSaying(false) }, "was judged wrongly"],
-    ["mixes up a batch", { verifier: lateBatch }, "a batch says something else"],
-    ["hashes wrongly", { hasher: hasherOfZeros }, "SHA-256 of abc"],
-    ["hashes levels wrongly", { hasher: hasherOfWrongLevels }, "a level of 1 pairs"],
+    ["accepts everything", { verifier: constantVerifier(true) }, "wrong verification result"],
+    ["rejects everything", { verifier: constantVerifier(false) }, "wrong verification result"],
+    ["reorders a batch", { verifier: reversingVerifier }, "batch and single verification disagree"],
+    ["returns wrong digests", { hasher: constantHasher }, "SHA-256 of abc"],
+    ["returns wrong digests for levels", { hasher: wrongLevelHasher }, "a level of 1 pairs"],
     [
       "signs with another key",
       {
@@ -59,23 +59,23 @@ describe("the native self-test", () => {
           return portableSigner({ ...secret, bytes });
         },
       },
-      "the public key of ed25519",
+      "wrong public key for ed25519",
     ],
     [
-      "signs wrongly",
+      "signs the wrong message",
       {
         createSigner: (secret) => {
           const signer = portableSigner(secret);
           return { ...signer, sign: () => signer.sign(new Uint8Array(0)) };
         },
       },
-      "a signature of ed25519",
+      "ed25519 signature does not verify",
     ],
-    ["registers every key", { isRegistrableKey: () => true }, "the key b9e2"],
+    ["registers every key", { isRegistrableKey: () => true }, "for key b9e2"],
   ] satisfies readonly (readonly [string, Partial<CryptoUnderTest>, string])[])(
-    "W-29 fails where native code %s",
-    (_, wrong, message) => {
-      expect(() => assertNativeCrypto({ ...RIGHT, ...wrong })).toThrow(message);
+    "W-29 fails if the native code %s",
+    (_, overrides, message) => {
+      expect(() => assertNativeCrypto({ ...CORRECT, ...overrides })).toThrow(message);
     },
   );
 });

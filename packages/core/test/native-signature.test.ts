@@ -16,14 +16,14 @@ import {
 } from "@touchmark/core/native";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { PARSED_KEYS_MAX, ParsedKeys } from "../native/parsed-keys.ts";
+import { PARSED_KEYS_MAX, ParsedKeys } from "../native/verifier.ts";
 
 const VERIFIERS = [nativeVerifier, nodeEd25519Verifier, portableVerifier];
 const SIGNERS = [nativeSigner, portableSigner];
 const seeds = fc.uint8Array({ minLength: 32, maxLength: 32 });
 
 describe("the native signers", () => {
-  test("W-28 what any signer signs, every verifier accepts, and refuses when one bit is changed", () => {
+  test("W-28 every verifier accepts every signer's signatures and rejects them after a bit flip", () => {
     const property = fc.property(
       fc.constantFrom(...SIGNATURE_ALGORITHMS),
       seeds,
@@ -45,7 +45,7 @@ describe("the native signers", () => {
     fc.assert(property, { numRuns: 25 });
   });
 
-  test("W-28 the native Ed25519 signer makes the portable one's bytes", () => {
+  test("W-28 native and portable Ed25519 signatures are identical", () => {
     fc.assert(
       fc.property(seeds, fc.uint8Array({ maxLength: 300 }), (seed, message) => {
         const secret = secretKeyFromSeed("ed25519", seed);
@@ -57,7 +57,7 @@ describe("the native signers", () => {
     );
   });
 
-  test("W-28 the native P-256 signer has the portable one's key, a nonce by chance, and a low s", () => {
+  test("W-28 the native P-256 signer has the same public key, a random nonce and a low s", () => {
     const secret = secretKeyFromSeed("p256", new Uint8Array(32).fill(3));
     const signer = nativeSigner(secret);
     expect(signer.publicKey).toEqual(portableSigner(secret).publicKey);
@@ -94,7 +94,7 @@ describe("the native verifiers", () => {
     }
   });
 
-  test("W-29 shared memory gives the same verdicts, or a refusal", () => {
+  test("W-29 inputs in shared memory give the same results", () => {
     const shared = (bytes: Uint8Array) => {
       const copy = new Uint8Array(new SharedArrayBuffer(bytes.length));
       copy.set(bytes);
@@ -115,7 +115,7 @@ describe("the native verifiers", () => {
     }
   });
 
-  test("W-26 the native key check says of random keys what the portable one says", () => {
+  test("W-26 the native and portable key checks agree on random keys", () => {
     const keys = fc.uint8Array({ minLength: 31, maxLength: 34 });
     fc.assert(
       fc.property(fc.constantFrom(...SIGNATURE_ALGORITHMS), keys, (algorithm, key) => {
@@ -125,8 +125,8 @@ describe("the native verifiers", () => {
   });
 });
 
-describe("parsed keys", () => {
-  test("W-29 a key is kept once it comes again, no more than the limit are, and the oldest leaves first", () => {
+describe("the parsed key cache", () => {
+  test("W-29 caches a key on its second use and evicts the oldest at the limit", () => {
     const keys = new ParsedKeys("ed25519");
     const key = (index: number) =>
       Uint8Array.from({ length: 32 }, (_, at) => (at === 0 ? index & 0xff : at === 1 ? index >> 8 : 9));
@@ -141,12 +141,12 @@ describe("parsed keys", () => {
     expect(keys.get(key(0))).toBeTypeOf("string");
   });
 
-  test("W-29 a verdict is the same however often a key has come, also of one that is no point", () => {
+  test("W-29 gives the same result on every use of a key, including an off-curve key", () => {
     const { publicKey, sign } = nativeSigner(secretKeyFromSeed("p256", new Uint8Array(32).fill(77)));
     const message = Uint8Array.of(1, 2, 3);
     const good = { algorithm: "p256", publicKey, message, signature: sign(message) } as const;
-    const noPoint = { ...good, publicKey: Uint8Array.of(2, ...new Uint8Array(31), 1) };
-    const verdicts = nativeVerifier.verifyBatch([good, noPoint, good, noPoint, good, noPoint]);
-    expect([...verdicts]).toEqual([1, 0, 1, 0, 1, 0]);
+    const offCurve = { ...good, publicKey: Uint8Array.of(2, ...new Uint8Array(31), 1) };
+    const results = nativeVerifier.verifyBatch([good, offCurve, good, offCurve, good, offCurve]);
+    expect([...results]).toEqual([1, 0, 1, 0, 1, 0]);
   });
 });

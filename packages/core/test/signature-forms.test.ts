@@ -34,7 +34,7 @@ function raw(r: bigint, s: bigint): Uint8Array {
 }
 
 const scalar = fc.bigInt({ min: 1n, max: ORDER - 1n });
-/** Of every length, so that padding and shortening happen. */
+/** Includes short scalars, to exercise DER padding and trimming. */
 const anyScalar = fc.oneof(
   scalar,
   fc.bigInt({ min: 1n, max: 2n ** 16n }),
@@ -42,8 +42,8 @@ const anyScalar = fc.oneof(
   fc.constant(ORDER - 1n),
 );
 
-describe("the low form of P-256", () => {
-  test("W-24 s and n - s have one form, which is the lower of the two", () => {
+describe("P-256 low-s normalisation", () => {
+  test("W-24 s and n - s both normalise to the lower of the two", () => {
     fc.assert(
       fc.property(anyScalar, anyScalar, (r, s) => {
         const isLow = 2n * s < ORDER;
@@ -54,13 +54,13 @@ describe("the low form of P-256", () => {
     );
   });
 
-  test("W-24 the highest low s stays, the lowest high s moves, and a low signature is not copied", () => {
+  test("W-24 the boundary between low and high s is exact, and a low signature is not copied", () => {
     const highestLow = raw(5n, (ORDER - 1n) / 2n);
     expect(normalizeP256(highestLow)).toBe(highestLow);
     expect(normalizeP256(raw(5n, (ORDER + 1n) / 2n))).toEqual(highestLow);
   });
 
-  test("W-24 what is no signature has no low form", () => {
+  test("W-24 a malformed signature gives undefined", () => {
     for (const bad of [raw(0n, 1n), raw(1n, 0n), raw(ORDER, 1n), raw(1n, ORDER), raw(1n, 1n).subarray(1)]) {
       expect(normalizeP256(bad)).toBeUndefined();
     }
@@ -70,7 +70,7 @@ describe("the low form of P-256", () => {
 });
 
 describe("DER", () => {
-  test("W-25 every raw signature survives the way to DER and back", () => {
+  test("W-25 raw signatures round-trip through DER", () => {
     fc.assert(
       fc.property(anyScalar, anyScalar, (r, s) => {
         expect(p256SignatureFromDer(p256SignatureToDer(raw(r, s)))).toEqual(raw(r, s));
@@ -78,7 +78,7 @@ describe("DER", () => {
     );
   });
 
-  test("W-25 what is read is written back byte for byte, so one value has one encoding", () => {
+  test("W-25 any accepted DER re-encodes to the same bytes", () => {
     const near = fc.tuple(anyScalar, anyScalar, fc.nat(71), fc.integer({ min: 1, max: 255 }));
     fc.assert(
       fc.property(near, ([r, s, at, change]) => {
@@ -91,7 +91,7 @@ describe("DER", () => {
     );
   });
 
-  test("W-25 random bytes are refused or are canonical, and never throw", () => {
+  test("W-25 random bytes are rejected or canonical, and never throw", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 90 }), (bytes) => {
         const read = p256SignatureFromDer(bytes);
@@ -100,7 +100,7 @@ describe("DER", () => {
     );
   });
 
-  test("W-25 noble writes the same DER", () => {
+  test("W-25 the DER output matches noble's", () => {
     const signer = portableSigner(secretKeyFromSeed("p256", new Uint8Array(32).fill(9)));
     for (let i = 0; i < 32; i++) {
       const signature = signer.sign(Uint8Array.of(i));
@@ -110,8 +110,8 @@ describe("DER", () => {
   });
 });
 
-describe("keys at registration", () => {
-  test("W-26 every key that a signer has may be registered, and of no other length", () => {
+describe("key registration", () => {
+  test("W-26 a signer's public key is registrable, and other lengths are not", () => {
     for (const algorithm of SIGNATURE_ALGORITHMS) {
       const { publicKey } = portableSigner(secretKeyFromSeed(algorithm, new Uint8Array(32).fill(5)));
       expect(isRegistrableKey(algorithm, publicKey)).toBe(true);
@@ -121,18 +121,18 @@ describe("keys at registration", () => {
     }
   });
 
-  test("W-26 a P-256 key past p, or on no point, is not registered", () => {
+  test("W-26 a P-256 key with x >= p or off the curve is not registrable", () => {
     const { ORDER: FIELD } = p256.Point.Fp;
     const isRegistered = (x: bigint) => isRegistrableKey("p256", Uint8Array.of(2, ...toBytes(x)));
     const small = Array.from({ length: 32 }, (_, x) => BigInt(x));
     const onCurve = small.filter(isRegistered);
-    // Of any field's elements about half are the x of a point.
+    // About half of all field elements are the x coordinate of a point.
     expect(onCurve.length).toBeGreaterThan(4);
     expect(onCurve.length).toBeLessThan(28);
     expect(small.filter((x) => isRegistered(FIELD + x))).toEqual([]);
   });
 
-  test("W-20 a 65-byte key is stored compressed, and only where it is a point", () => {
+  test("W-20 a 65-byte key is compressed only if it is on the curve", () => {
     for (let i = 1; i < 8; i++) {
       const secret = secretKeyFromSeed("p256", new Uint8Array(32).fill(i));
       const full = p256.getPublicKey(secret.bytes, false);
@@ -150,7 +150,7 @@ describe("keys at registration", () => {
 });
 
 describe("secret keys", () => {
-  test("W-28 any seed gives a key of either algorithm, and always the same one", () => {
+  test("W-28 any seed gives a deterministic key for both algorithms", () => {
     const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
     fc.assert(
       fc.property(seed, fc.constantFrom(...SIGNATURE_ALGORITHMS), (bytes, algorithm) => {
@@ -162,29 +162,29 @@ describe("secret keys", () => {
     );
   });
 
-  test("W-28 the P-256 key of a seed is pinned: it may never change", () => {
+  test("W-28 the P-256 key derived from a seed matches a known value", () => {
     const { bytes } = secretKeyFromSeed("p256", new Uint8Array(32));
     expect(bytesToHex(bytes)).toBe("d377bc97c2b9ff87ad776276a536708aa72d3faf6578940a8e71e9328d931097");
   });
 
-  test("W-28 a P-256 secret is from 1 to n - 1, and any 32 bytes are one of Ed25519", () => {
+  test("W-28 a P-256 secret must be from 1 to n - 1, and any 32 bytes are an Ed25519 secret", () => {
     expect(isSecretKey("p256", toBytes(1n))).toBe(true);
     expect(isSecretKey("p256", toBytes(ORDER - 1n))).toBe(true);
     expect(isSecretKey("p256", toBytes(0n))).toBe(false);
     expect(isSecretKey("p256", toBytes(ORDER))).toBe(false);
     expect(isSecretKey("ed25519", toBytes(0n))).toBe(true);
     expect(isSecretKey("ed25519", new Uint8Array(31))).toBe(false);
-    expect(() => toSecretKey("p256", toBytes(ORDER))).toThrow("no secret key");
+    expect(() => toSecretKey("p256", toBytes(ORDER))).toThrow("invalid p256 secret key");
   });
 
-  test("W-28 a secret is a copy: clearing the bytes it came from does not change it", () => {
+  test("W-28 a secret key does not alias its seed", () => {
     const seed = new Uint8Array(32).fill(7);
     const secret = secretKeyFromSeed("ed25519", seed);
     seed.fill(0);
     expect(secret.bytes).toEqual(new Uint8Array(32).fill(7));
   });
 
-  test("W-28 what the portable signer signs, it signs the same again, with a low s, and it verifies", () => {
+  test("W-28 portable signatures are deterministic, have a low s and verify", () => {
     const property = fc.property(
       fc.constantFrom(...SIGNATURE_ALGORITHMS),
       fc.uint8Array({ minLength: 32, maxLength: 32 }),

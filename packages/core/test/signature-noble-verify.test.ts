@@ -7,23 +7,22 @@ import { nativeVerifier, nodeEd25519Verifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 
 /**
- * Why core uses noble's points and not its `verify`: noble multiplies the equation by the cofactor, in
- * both of its modes, and so accepts what libsodium and OpenSSL refuse. If a later noble does not, this
- * says so.
+ * Shows why core uses noble's point arithmetic but not its `verify`. Both of its modes are cofactored, so it
+ * accepts signatures that libsodium and OpenSSL reject. These tests fail if a later version changes that.
  */
 const { Point } = ed25519;
-const OURS = [portableVerifier, nativeVerifier, nodeEd25519Verifier];
+const VERIFIERS = [portableVerifier, nativeVerifier, nodeEd25519Verifier];
 const SECRET = 0x1234_5678_9abc_def0n;
 const NONCE = 0x0fed_cba9_8765_4321n;
 
-/** y of a point of order 8. */
+/** A point of order 8. */
 const TORSION = Point.fromHex("c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a");
 
 function torsion(k: number): EdwardsPoint {
   return TORSION.multiplyUnsafe(BigInt(k));
 }
 
-/** S = nonce + h·secret, so what is left of the equation is the points' small-order parts. */
+/** With S = nonce + h·secret, only the small-order components remain in the verification equation. */
 function sign(message: Uint8Array, keyTorsion: EdwardsPoint, nonceTorsion: EdwardsPoint): SignedItem {
   const publicKey = Point.BASE.multiply(SECRET).add(keyTorsion).toBytes();
   const r = Point.BASE.multiply(NONCE).add(nonceTorsion).toBytes();
@@ -38,26 +37,26 @@ function nobleAccepts({ signature, message, publicKey }: SignedItem): readonly b
 }
 
 describe("noble's own verify", () => {
-  test("W-22 is no implementation of the rule: it accepts an R with a part of small order", () => {
+  test("W-22 accepts an R with a small-order component, which our verifiers reject", () => {
     for (let k = 0; k < 8; k++) {
       const item = sign(Uint8Array.of(k), Point.ZERO, torsion(k));
       expect(nobleAccepts(item)).toEqual([true, true]);
-      for (const verifier of OURS) expect(verifier.verify(item)).toBe(k === 0);
+      for (const verifier of VERIFIERS) expect(verifier.verify(item)).toBe(k === 0);
     }
   });
 
-  test("W-22 accepts every signature of a key of mixed order, where we accept one in eight, and all the same ones", () => {
+  test("W-22 accepts every signature by a mixed-order key, while our verifiers agree on about one in eight", () => {
     const messages = Array.from({ length: 48 }, (_, index) => Uint8Array.of(index));
     const items = messages.map((message) => sign(message, TORSION, Point.ZERO));
     expect(items.flatMap(nobleAccepts)).not.toContain(false);
-    const [first, ...others] = OURS.map((verifier) => verifier.verifyBatch(items));
-    for (const verdicts of others) expect(verdicts).toEqual(first);
-    const accepted = Array.from(first ?? []).filter((verdict) => verdict === 1).length;
+    const [first, ...others] = VERIFIERS.map((verifier) => verifier.verifyBatch(items));
+    for (const results of others) expect(results).toEqual(first);
+    const accepted = Array.from(first ?? []).filter((result) => result === 1).length;
     expect(accepted).toBeGreaterThan(0);
     expect(accepted).toBeLessThan(messages.length / 2);
   });
 
-  test("W-26 such a key is not registered", () => {
+  test("W-26 a mixed-order key is not registrable", () => {
     expect(isPrimeOrderKey(sign(new Uint8Array(0), TORSION, Point.ZERO).publicKey)).toBe(false);
     expect(isPrimeOrderKey(sign(new Uint8Array(0), Point.ZERO, TORSION).publicKey)).toBe(true);
   });

@@ -16,14 +16,14 @@ import { nativeVerifier, nodeEd25519Verifier } from "@touchmark/core/native";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
-/** The rule as single statements; the compliance suite in test/vectors asks it of thousands of cases. */
+/** One test per signature rule. The compliance suite in test/vectors covers thousands of further cases. */
 const VERIFIERS = [
   ["native", nativeVerifier],
   ["node", nodeEd25519Verifier],
   ["portable", portableVerifier],
 ] as const;
 
-const MESSAGE = utf8ToBytes("the order of things");
+const MESSAGE = utf8ToBytes("a sample message");
 
 function signedBy(algorithm: SignatureAlgorithm, seedByte: number, message = MESSAGE): SignedItem {
   const signer = portableSigner(secretKeyFromSeed(algorithm, new Uint8Array(32).fill(seedByte)));
@@ -63,14 +63,14 @@ function withP256Scalars(change: (r: bigint, s: bigint) => readonly [bigint, big
 }
 
 describe.each(VERIFIERS)("the %s verifier", (_, verifier) => {
-  test("W-20 a good signature of either algorithm is accepted, of an empty message too", () => {
+  test("W-20 accepts valid signatures of both algorithms, including over an empty message", () => {
     for (const algorithm of SIGNATURE_ALGORITHMS) {
       expect(verifier.verify(signedBy(algorithm, 2))).toBe(true);
       expect(verifier.verify(signedBy(algorithm, 2, new Uint8Array(0)))).toBe(true);
     }
   });
 
-  test("W-20 a key or signature of any other length is refused and does not throw", () => {
+  test("W-20 rejects a key or signature of the wrong length without throwing", () => {
     for (const good of [ED25519, P256]) {
       for (let length = 0; length <= 2 * SIGNATURE_BYTES; length++) {
         const padded = (bytes: Uint8Array) => Uint8Array.from({ length }, (__, at) => bytes[at] ?? 0);
@@ -82,19 +82,19 @@ describe.each(VERIFIERS)("the %s verifier", (_, verifier) => {
     }
   });
 
-  test("W-20 a signature of one algorithm is not one of the other", () => {
+  test("W-20 rejects a signature labelled with the other algorithm", () => {
     expect(verifier.verify({ ...ED25519, algorithm: "p256" })).toBe(false);
     expect(verifier.verify({ ...P256, algorithm: "ed25519" })).toBe(false);
   });
 
-  test("W-21 a signature whose S is not below L is refused", () => {
+  test("W-21 rejects S >= L", () => {
     expect(verifier.verify(withEd25519Scalar((s) => s))).toBe(true);
     expect(verifier.verify(withEd25519Scalar((s) => s + ED25519_ORDER))).toBe(false);
     expect(verifier.verify(withEd25519Scalar(() => ED25519_ORDER))).toBe(false);
     expect(verifier.verify(withEd25519Scalar((s) => s | (1n << 255n)))).toBe(false);
   });
 
-  test("W-21 the identity as key is refused, with which R = S·B is good for any message", () => {
+  test("W-21 rejects the identity as a key, for which R = S·B verifies any message", () => {
     const base = must(hexToBytes(`58${"66".repeat(31)}`), "the base point");
     const signature = Uint8Array.of(...base, 1, ...new Uint8Array(31));
     for (const encoding of ["01".padEnd(64, "0"), `ee${"ff".repeat(30)}7f`]) {
@@ -103,15 +103,15 @@ describe.each(VERIFIERS)("the %s verifier", (_, verifier) => {
     }
   });
 
-  test("W-22 a changed message, key or R is refused", () => {
+  test("W-22 rejects a changed message, key or R", () => {
     const other = signedBy("ed25519", 3);
     const mixed = Uint8Array.of(...other.signature.subarray(0, 32), ...ED25519.signature.subarray(32));
-    expect(verifier.verify({ ...ED25519, message: utf8ToBytes("the order of thing") })).toBe(false);
+    expect(verifier.verify({ ...ED25519, message: utf8ToBytes("a different message") })).toBe(false);
     expect(verifier.verify({ ...ED25519, publicKey: other.publicKey })).toBe(false);
     expect(verifier.verify({ ...ED25519, signature: mixed })).toBe(false);
   });
 
-  test("W-23 r and s from 1 to n - 1 are asked for, and both s and n - s are good", () => {
+  test("W-23 requires r and s from 1 to n - 1, and accepts both s and n - s", () => {
     expect(verifier.verify(withP256Scalars((r, s) => [r, s]))).toBe(true);
     expect(verifier.verify(withP256Scalars((r, s) => [r, P256_ORDER - s]))).toBe(true);
     for (const bad of [0n, P256_ORDER, 2n ** 256n - 1n]) {
@@ -120,14 +120,14 @@ describe.each(VERIFIERS)("the %s verifier", (_, verifier) => {
     }
   });
 
-  test("W-23 a key on no point of the curve is refused", () => {
+  test("W-23 rejects a key that is not on the curve", () => {
     for (let x = 0; x < 16; x++) {
       const publicKey = Uint8Array.of(2, ...toBytes(BigInt(x)));
       expect(verifier.verify({ ...P256, publicKey })).toBe(false);
     }
   });
 
-  test("W-27 a batch says what single calls say, slot by slot", () => {
+  test("W-27 gives the same results in a batch as in single calls", () => {
     const good = [ED25519, P256, signedBy("ed25519", 4), signedBy("p256", 4)];
     const bad = good.map((item) => ({ ...item, message: utf8ToBytes("another") }));
     const short = good.map((item) => ({ ...item, signature: item.signature.subarray(1) }));

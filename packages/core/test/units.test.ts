@@ -3,24 +3,24 @@ import { describe, expect, test } from "vitest";
 
 describe("units", () => {
   test.each([core.Height, core.View, core.Epoch, core.Seq, core.Amount, core.Quantity, core.BasisPoints])(
-    "$name takes its own range and nothing else",
+    "$name accepts only integers in its range",
     (unit) => {
       expect(unit.of(0)).toBe(0);
-      expect(unit.of(unit.most)).toBe(unit.most);
-      for (const wrong of [-1, 0.5, Number.NaN, Number(unit.most) + 1, 2 ** 53]) {
-        expect(unit.is(wrong)).toBe(false);
-        expect(() => unit.of(wrong)).toThrow(unit.name);
-        expect(core.isRejection(core.validate<number>(unit.schema, wrong))).toBe(true);
+      expect(unit.of(unit.max)).toBe(unit.max);
+      for (const invalid of [-1, 0.5, Number.NaN, Number(unit.max) + 1, 2 ** 53]) {
+        expect(unit.is(invalid)).toBe(false);
+        expect(() => unit.of(invalid)).toThrow(unit.name);
+        expect(core.isRejection(core.validate<number>(unit.schema, invalid))).toBe(true);
       }
-      expect(core.decode<number>(unit.schema, core.encode<unknown>(unit.schema, unit.most))).toBe(unit.most);
+      expect(core.decode<number>(unit.schema, core.encode<unknown>(unit.schema, unit.max))).toBe(unit.max);
     },
   );
 
-  test("nanoseconds are a u64, and saturate where they would wrap around", () => {
+  test("Nanos is a u64 with saturating arithmetic", () => {
     expect(() => core.Nanos.of(-1n)).toThrow("Nanos");
     expect(() => core.Nanos.of(1n << 64n)).toThrow("Nanos");
     expect(core.Nanos.is(5)).toBe(false);
-    expect(core.addNanos(core.Nanos.most, core.SECOND)).toBe(core.Nanos.most);
+    expect(core.addNanos(core.Nanos.max, core.SECOND)).toBe(core.Nanos.max);
     expect(core.addNanos(core.SECOND, core.MILLISECOND)).toBe(1_001_000_000n);
     expect(core.subtractNanos(core.SECOND, core.MINUTE)).toBe(0n);
     expect(core.subtractNanos(core.DAY, core.HOUR)).toBe(23n * core.HOUR);
@@ -28,19 +28,19 @@ describe("units", () => {
   });
 });
 
-describe("the three failures", () => {
-  test("a rejection is a value with a code and facts, and says both", () => {
+describe("rejections and assertions", () => {
+  test("a rejection prints its code and details", () => {
     const rejection = core.reject("STALE_VIEW", { got: 3, current: 5n });
     expect(core.isRejection(rejection)).toBe(true);
     expect(String(rejection)).toBe("STALE_VIEW got=3 current=5");
     expect(core.isRejection({ code: "STALE_VIEW" })).toBe(false);
   });
 
-  test("an assertion stops at our own bug and names it", () => {
+  test("a failed assertion throws AssertionFailed with its message", () => {
     expect(() => core.assert(false, "why")).toThrow(new core.AssertionFailed("why"));
     expect(() => core.must(undefined, "a tip")).toThrow("a tip is missing");
     expect(core.must(0, "zero")).toBe(0);
-    // A value that the types rule out, as a bug elsewhere might let through.
+    // The type system forbids these values, but a bug elsewhere could produce them.
     for (const [odd, named] of [
       ['"odd"', "unhandled case: odd"],
       ['{"kind":"odd"}', "unhandled case: kind odd"],

@@ -1,6 +1,8 @@
-import { type Rejection, reject } from "../reject.ts";
+import { type Rejection, reject } from "../util/errors.ts";
 
-/** Why bytes or a value are not of a schema. Each code has a test that provokes it. */
+/**
+ * Reasons why bytes or a value do not match a schema. `CODEC_REFUSED` means that a `refine` predicate failed.
+ */
 export type CodecCode =
   | "CODEC_TRUNCATED"
   | "CODEC_TRAILING"
@@ -14,27 +16,30 @@ export type CodecCode =
   | "CODEC_REFUSED";
 
 /**
- * What the schemas throw among themselves. It is no Error, since junk from the network must not cost a
- * stack trace, and it never leaves this folder: `decode` and `validate` turn it into a rejection.
+ * Thrown inside the codec only; `decode` and `validate` convert it to a rejection. It does not extend Error,
+ * so that malformed network input does not pay for a stack trace.
  */
 export class Failure {
   readonly code: CodecCode;
-  /** Where in the value, innermost first; each tuple, list and variant on the way out adds its step. */
+  /** Path to the failing field, innermost first. Each enclosing tuple, list or variant appends a segment. */
   readonly path: string[] = [];
 
-  constructor(code: CodecCode, step?: string) {
+  constructor(code: CodecCode, segment?: string) {
     this.code = code;
-    if (step !== undefined) this.path.push(step);
+    if (segment !== undefined) this.path.push(segment);
   }
 }
 
-export function fail(code: CodecCode, step?: string): never {
-  throw new Failure(code, step);
+export function fail(code: CodecCode, segment?: string): never {
+  throw new Failure(code, segment);
 }
 
-/** Notes the step of the path at which a failure passed. Anything else that was thrown is our own bug. */
-export function failAt(thrown: unknown, step: string): never {
-  if (thrown instanceof Failure) thrown.path.push(step);
+/**
+ * Appends a path segment to a `Failure` and rethrows it. Other exceptions are bugs and pass through
+ * unchanged.
+ */
+export function failAt(thrown: unknown, segment: string): never {
+  if (thrown instanceof Failure) thrown.path.push(segment);
   throw thrown;
 }
 

@@ -1,9 +1,9 @@
 /**
- * Schemas, and the three ways through them. What they give is plain MessagePack (W-8): any reader of it shows
- * the content, while this one accepts exactly one form of each value.
+ * The schema-driven codec: `encode` for trusted values, `decode` for untrusted bytes and `validate` for
+ * untrusted values. The output is plain MessagePack (W-8), but the decoder accepts only the canonical form of
+ * each value.
  */
-import { AssertionFailed } from "../assert.ts";
-import type { Result } from "../reject.ts";
+import { AssertionFailed, type Result } from "../util/errors.ts";
 import { type CodecCode, Failure, fail, failureToRejection } from "./failure.ts";
 import { Reader } from "./reader.ts";
 import type { Schema } from "./schema.ts";
@@ -14,18 +14,19 @@ export {
   binary,
   boolean,
   ENCODED_BYTES_MAX,
+  type FieldShapes,
   integer,
   list,
   optional,
   refine,
   type Schema,
+  type Shape,
   shaped,
   text,
   u64,
   type ValueOf,
   where,
 } from "./schema.ts";
-export type { Shape, ShapesOfFields } from "./shape.ts";
 export {
   type Fields,
   KIND_NUMBER_MAX,
@@ -37,36 +38,39 @@ export {
 } from "./tuple.ts";
 export { Writer } from "./writer.ts";
 
-/** One writer serves every call, since a fresh buffer for each costs more than the encoding. */
-let idle: Writer | undefined;
+/** Reused across calls, because allocating a buffer costs more than a typical encoding. */
+let idleWriter: Writer | undefined;
 
 function withWriter<R>(use: (writer: Writer) => R): R {
-  // A guard that encodes in its turn, inside an encoding, gets a writer of its own.
-  const writer = idle ?? new Writer();
-  idle = undefined;
+  // A nested call (a predicate that itself encodes) gets a new writer.
+  const writer = idleWriter ?? new Writer();
+  idleWriter = undefined;
   try {
     return use(writer);
   } finally {
     writer.reset();
-    idle = writer;
+    idleWriter = writer;
   }
 }
 
-/** The canonical bytes of a value of our own. One that doesn't fit its schema is our bug. */
+/**
+ * Returns the canonical encoding of a trusted value. A value that does not match the schema fails an
+ * assertion.
+ */
 export function encode<T>(schema: Schema<T>, value: T): Uint8Array {
   return encodeWith((writer) => schema.write(writer, value));
 }
 
-/** The same behind what a writer of the caller's has: for keys that are only looked up, where a copy would cost more. */
+/** Like `encode`, but appends to the caller's writer. Avoids a copy for keys that are only looked up. */
 export function encodeTo<T>(writer: Writer, schema: Schema<T>, value: T): void {
   try {
     schema.write(writer, value);
   } catch (thrown) {
-    throw ownFault(thrown, writer);
+    throw toAssertion(thrown, writer);
   }
 }
 
-/** The same, lent for the time of one call: memory of their own would cost more than most uses of them. */
+/** Like `encode`, but passes a temporary view to `use`. The bytes are valid only during that call. */
 export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint8Array) => R): R {
   return withWriter((writer) => {
     encodeTo(writer, schema, value);
@@ -80,19 +84,19 @@ function encodeWith(write: (writer: Writer) => void): Uint8Array {
       write(writer);
       return writer.finish();
     } catch (thrown) {
-      throw ownFault(thrown, writer);
+      throw toAssertion(thrown, writer);
     }
   });
 }
 
-function ownFault(thrown: unknown, { offset }: Writer): unknown {
+function toAssertion(thrown: unknown, { offset }: Writer): unknown {
   if (!(thrown instanceof Failure)) return thrown;
   return new AssertionFailed(`encode: ${failureToRejection(thrown, offset)}`, { cause: thrown });
 }
 
 /**
- * The bytes of each item, all in one piece of memory: a piece for each costs more than encoding it, where there are
- * thousands. Whoever keeps one of them keeps them all. An item for which nothing is written has no bytes.
+ * Encodes many items into one allocation and returns a view per item. Retaining any view retains the whole
+ * buffer. An item for which `write` writes nothing gets an empty view.
  */
 export function encodeEach<T>(
   items: readonly T[],
@@ -108,12 +112,14 @@ export function encodeEach<T>(
   return ends.map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
 }
 
-/** W-1: one value and nothing behind it, or a rejection that names what is wrong and where. */
+/**
+ * W-1: decodes exactly one value with no trailing bytes, or returns a rejection with the code and position.
+ */
 export function decode<T>(schema: Schema<T>, bytes: Uint8Array): Result<T, CodecCode> {
-  return decodeCounting(schema, bytes).value;
+  return decodeWithSteps(schema, bytes).value;
 }
 
-/** The value with which these bytes begin. What follows it isn't looked at: it may be anything. */
+/** Decodes the value at the start of `bytes` and ignores the rest. */
 export function decodeFirst<T>(schema: Pick<Schema<T>, "read">, bytes: Uint8Array): Result<T, CodecCode> {
   const reader = new Reader(bytes);
   try {
@@ -123,8 +129,8 @@ export function decodeFirst<T>(schema: Pick<Schema<T>, "read">, bytes: Uint8Arra
   }
 }
 
-/** As `decode`, and how many steps it took (W-6). */
-export function decodeCounting<T>(
+/** Like `decode`, and also returns the number of decoding steps (W-6). */
+export function decodeWithSteps<T>(
   schema: Schema<T>,
   bytes: Uint8Array,
 ): { readonly value: Result<T, CodecCode>; readonly steps: number } {
@@ -139,17 +145,17 @@ export function decodeCounting<T>(
 }
 
 /**
- * A value from outside (a file, a form, a program) as one of the schema: a copy of its own, or a rejection.
- * Only plain objects and arrays will do (W-7), and each part is looked at once, while it is written: what
- * the value does when it is asked, throwing included, decides about itself alone.
+ * Checks an untrusted value against a schema and returns a deep copy or a rejection. Only plain objects and
+ * arrays are accepted (W-7). Each property is read once, so getters and proxies cannot change a value after
+ * it is checked.
  */
 export function validate<T>(schema: Schema<T>, value: unknown): Result<T, CodecCode> {
   return withWriter((writer) => {
-    writer.exact = true;
+    writer.isUntrusted = true;
     try {
       schema.write(writer, value);
     } catch (thrown) {
-      // No guard and no code but the value's own runs in this pass, so what else was thrown is the value's.
+      // Predicates do not run in this pass, so any other exception came from a getter or proxy in the value.
       return failureToRejection(
         thrown instanceof Failure ? thrown : new Failure("CODEC_TYPE"),
         writer.offset,

@@ -1,54 +1,54 @@
-import { byteAt, bytesToUtf8, copyBytes } from "../bytes.ts";
+import { byteAt, bytesToUtf8, copyBytes } from "../util/bytes.ts";
 import { fail } from "./failure.ts";
-import * as mark from "./mark.ts";
+import * as mark from "./markers.ts";
 
 const U32 = 0x1_0000_0000;
-/** The upper half of the largest safe integer. */
+/** The upper 32 bits of the largest safe integer. */
 const SAFE_HIGH = Math.floor(Number.MAX_SAFE_INTEGER / U32);
 
-/** An unsigned number as the signed one of the same bits; `half` is its highest bit. */
+/** Reinterprets an unsigned number as two's complement. `half` is the value of the sign bit. */
 function signed(value: number, half: number): number {
   return value < half ? value : value - 2 * half;
 }
 
 /**
- * Reads canonical MessagePack from one buffer. Each method takes one value or fails; what it returns is
- * copied, so that it neither changes with the buffer nor keeps it alive.
+ * Reads canonical MessagePack. Each method consumes one value or throws a `Failure`. Results are copies, so
+ * they neither alias the input buffer nor keep it alive.
  */
 export class Reader {
   readonly bytes: Uint8Array;
   offset = 0;
-  /** W-6: one for each value, one for each byte copied: work stays proportional to the input. */
+  /** W-6: counts one step per value and one per byte copied, to show that work is linear in the input. */
   steps = 0;
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes;
   }
 
-  private lead(): number {
+  private marker(): number {
     if (this.offset >= this.bytes.length) fail("CODEC_TRUNCATED");
     this.steps++;
     return byteAt(this.bytes, this.offset++);
   }
 
-  private need(count: number): void {
+  private requireBytes(count: number): void {
     if (this.bytes.length - this.offset < count) fail("CODEC_TRUNCATED");
   }
 
   private u8(): number {
-    this.need(1);
+    this.requireBytes(1);
     return byteAt(this.bytes, this.offset++);
   }
 
   private u16(): number {
-    this.need(2);
+    this.requireBytes(2);
     const at = this.offset;
     this.offset = at + 2;
     return byteAt(this.bytes, at) * 256 + byteAt(this.bytes, at + 1);
   }
 
   private u32(): number {
-    this.need(4);
+    this.requireBytes(4);
     const at = this.offset;
     this.offset = at + 4;
     const { bytes } = this;
@@ -58,18 +58,18 @@ export class Reader {
     );
   }
 
-  /** A length or number in the form that `least` demands: a shorter form would have done below it. */
-  private atLeast(value: number, least: number): number {
-    if (value < least) fail("CODEC_NON_CANONICAL");
+  /** Fails if the value is below `min`, which means that a shorter encoding exists. */
+  private atLeast(value: number, min: number): number {
+    if (value < min) fail("CODEC_NON_CANONICAL");
     return value;
   }
 
-  /** W-2: a whole number from -(2^53 - 1) to 2^53 - 1, in the shortest form. */
+  /** W-2: reads a safe integer in its shortest form. */
   integer(): number {
-    const lead = this.lead();
-    if (lead < 0x80) return lead;
-    if (lead >= 0xe0) return lead - 256;
-    switch (lead) {
+    const marker = this.marker();
+    if (marker < 0x80) return marker;
+    if (marker >= 0xe0) return marker - 256;
+    switch (marker) {
       case mark.U8:
         return this.atLeast(this.u8(), 0x80);
       case mark.U16:
@@ -82,13 +82,13 @@ export class Reader {
         return high * U32 + this.u32();
       }
       default:
-        return this.negative(lead);
+        return this.negative(marker);
     }
   }
 
-  /** Signed forms are for what is below zero, and only where the next shorter one doesn't reach. */
-  private negative(lead: number): number {
-    switch (lead) {
+  /** Signed forms are canonical only for negative numbers that do not fit a shorter form. */
+  private negative(marker: number): number {
+    switch (marker) {
       case mark.I8:
         return this.below(-0x20, signed(this.u8(), 0x80));
       case mark.I16:
@@ -106,12 +106,12 @@ export class Reader {
     }
   }
 
-  private below(least: number, value: number): number {
-    if (value >= least) fail("CODEC_NON_CANONICAL");
+  private below(min: number, value: number): number {
+    if (value >= min) fail("CODEC_NON_CANONICAL");
     return value;
   }
 
-  /** W-2: a whole number from 0 to 2^64 - 1. */
+  /** W-2: reads an integer from 0 to 2^64 - 1. */
   u64(): bigint {
     if (this.bytes[this.offset] !== mark.U64) {
       const value = this.integer();
@@ -125,12 +125,12 @@ export class Reader {
   }
 
   boolean(): boolean {
-    const lead = this.lead();
-    if (lead !== mark.TRUE && lead !== mark.FALSE) fail("CODEC_TYPE");
-    return lead === mark.TRUE;
+    const marker = this.marker();
+    if (marker !== mark.TRUE && marker !== mark.FALSE) fail("CODEC_TYPE");
+    return marker === mark.TRUE;
   }
 
-  /** Takes a nil if one stands here. */
+  /** Consumes a nil if one is next. */
   nil(): boolean {
     if (this.bytes[this.offset] !== mark.NIL) return false;
     this.steps++;
@@ -138,46 +138,46 @@ export class Reader {
     return true;
   }
 
-  /** W-3: how many values follow, in the shortest form. */
+  /** W-3: reads a list header in its shortest form. */
   listLength(): number {
-    const lead = this.lead();
-    if (lead >= mark.SHORT_LIST && lead < mark.SHORT_LIST + 16) return lead - mark.SHORT_LIST;
-    if (lead === mark.LIST16) return this.atLeast(this.u16(), 16);
-    if (lead === mark.LIST32) return this.atLeast(this.u32(), 0x1_0000);
+    const marker = this.marker();
+    if (marker >= mark.SHORT_LIST && marker < mark.SHORT_LIST + 16) return marker - mark.SHORT_LIST;
+    if (marker === mark.LIST16) return this.atLeast(this.u16(), 16);
+    if (marker === mark.LIST32) return this.atLeast(this.u32(), 0x1_0000);
     return fail("CODEC_TYPE");
   }
 
-  private take(length: number, least: number, most: number): number {
-    if (length < least || length > most) fail("CODEC_LENGTH");
-    this.need(length);
+  private take(length: number, min: number, max: number): number {
+    if (length < min || length > max) fail("CODEC_LENGTH");
+    this.requireBytes(length);
     this.steps += length;
     const start = this.offset;
     this.offset = start + length;
     return start;
   }
 
-  /** W-4: bytes within the schema's bounds; the bound is judged before anything is copied. */
-  binary(least: number, most: number): Uint8Array {
-    const lead = this.lead();
+  /** W-4: reads a byte string. The length is checked before anything is copied. */
+  binary(min: number, max: number): Uint8Array {
+    const marker = this.marker();
     let length: number;
-    if (lead === mark.BIN8) length = this.u8();
-    else if (lead === mark.BIN16) length = this.atLeast(this.u16(), 0x100);
-    else if (lead === mark.BIN32) length = this.atLeast(this.u32(), 0x1_0000);
+    if (marker === mark.BIN8) length = this.u8();
+    else if (marker === mark.BIN16) length = this.atLeast(this.u16(), 0x100);
+    else if (marker === mark.BIN32) length = this.atLeast(this.u32(), 0x1_0000);
     else return fail("CODEC_TYPE");
-    const start = this.take(length, least, most);
+    const start = this.take(length, min, max);
     return copyBytes(this.bytes, start, this.offset);
   }
 
-  /** W-5: well-formed UTF-8 within the schema's bounds, counted in bytes. */
-  text(least: number, most: number): string {
-    const lead = this.lead();
+  /** W-5: reads well-formed UTF-8. The bounds are in bytes. */
+  text(min: number, max: number): string {
+    const marker = this.marker();
     let length: number;
-    if (lead >= mark.SHORT_TEXT && lead < mark.SHORT_TEXT + 32) length = lead - mark.SHORT_TEXT;
-    else if (lead === mark.TEXT8) length = this.atLeast(this.u8(), 32);
-    else if (lead === mark.TEXT16) length = this.atLeast(this.u16(), 0x100);
-    else if (lead === mark.TEXT32) length = this.atLeast(this.u32(), 0x1_0000);
+    if (marker >= mark.SHORT_TEXT && marker < mark.SHORT_TEXT + 32) length = marker - mark.SHORT_TEXT;
+    else if (marker === mark.TEXT8) length = this.atLeast(this.u8(), 32);
+    else if (marker === mark.TEXT16) length = this.atLeast(this.u16(), 0x100);
+    else if (marker === mark.TEXT32) length = this.atLeast(this.u32(), 0x1_0000);
     else return fail("CODEC_TYPE");
-    const start = this.take(length, least, most);
+    const start = this.take(length, min, max);
     return bytesToUtf8(this.bytes, start, this.offset) ?? fail("CODEC_TEXT");
   }
 }

@@ -1,38 +1,52 @@
-import { assert } from "../assert.ts";
+import { assert } from "../util/errors.ts";
 import { fail, failAt } from "./failure.ts";
-import * as mark from "./mark.ts";
-import { hasOtherItems, outsideBytes } from "./outside.ts";
+import * as mark from "./markers.ts";
 import type { Reader } from "./reader.ts";
-import type { Shape } from "./shape.ts";
+import { copyUntrustedBytes, hasExtraProperties } from "./untrusted.ts";
 import type { Writer } from "./writer.ts";
 
+/** A schema described as data. Used for JSON conversion, the OpenAPI document and command-line parsing. */
+export type Shape =
+  | { readonly kind: "integer"; readonly min: number; readonly max: number }
+  | { readonly kind: "u64" }
+  | { readonly kind: "boolean" }
+  | { readonly kind: "binary"; readonly min: number; readonly max: number }
+  | { readonly kind: "text"; readonly min: number; readonly max: number }
+  /** An entity id. `of` is its kind, which is also its bech32m prefix. */
+  | { readonly kind: "id"; readonly of: string; readonly bytes: number }
+  | { readonly kind: "choice"; readonly names: readonly string[] }
+  | { readonly kind: "list"; readonly of: Shape; readonly min: number; readonly max: number }
+  | { readonly kind: "optional"; readonly of: Shape }
+  | { readonly kind: "tuple"; readonly fields: FieldShapes }
+  | { readonly kind: "variant"; readonly kinds: Readonly<Record<string, FieldShapes>> };
+
+export type FieldShapes = Readonly<Record<string, Shape>>;
+
 /**
- * One definition gives the bytes, the checks and the TypeScript type of a value. Schemas are built from
- * the functions below and hold no state. There is no recursion among them, so depth is bounded by the
- * definition, and every text, byte string and list names its bounds.
+ * Defines the encoding, validation and TypeScript type of a value. Schemas are stateless and never recursive,
+ * and every string, byte string and list has explicit bounds, so depth and size are always limited.
  */
 export interface Schema<T> {
-  /** The most bytes that a value can take, so that limits can be asserted against one another. */
+  /** Upper bound on the encoded size, used to check size limits against each other. */
   readonly maxBytes: number;
-  /** What it allows, but for conditions that only code can judge. */
+  /** A description of the schema as data. It does not include `refine` predicates. */
   readonly shape: Shape;
-  /** Takes one value from the reader, or fails. */
+  /** Reads one value or throws a `Failure`. */
   read(reader: Reader): T;
-  /** Writes one value, or fails on what is not of this schema. */
+  /** Writes one value, or throws a `Failure` if it does not match. */
   write(writer: Writer, value: unknown): void;
 }
 
-/** The type that a schema describes. */
 export type ValueOf<S> = S extends Schema<infer T> ? T : never;
 
-/** W-1: the longest thing that is ever encoded; every schema must fit. */
+/** W-1: the maximum size of any encoding. */
 export const ENCODED_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The longest header of a list, of bytes or of text. */
+/** The longest header of a list, byte string or string. */
 export const HEADER_BYTES_MAX = 5;
 
 export function bounded<T>(schema: Schema<T>): Schema<T> {
-  assert(schema.maxBytes <= ENCODED_BYTES_MAX, "a schema allows more bytes than are ever encoded");
+  assert(schema.maxBytes <= ENCODED_BYTES_MAX, "schema exceeds the maximum encoded size");
   return schema;
 }
 
@@ -42,26 +56,26 @@ export function integerBytes(value: number): number {
   return value >= -0x20 ? 1 : value >= -0x80 ? 2 : value >= -0x8000 ? 3 : value >= -0x8000_0000 ? 5 : 9;
 }
 
-/** A whole number between two safe integers, both included. */
-export function integer(least: number, most: number): Schema<number> {
-  assert(Number.isSafeInteger(least) && Number.isSafeInteger(most) && least <= most, "bounds of an integer");
+/** A safe integer within inclusive bounds. */
+export function integer(min: number, max: number): Schema<number> {
+  assert(Number.isSafeInteger(min) && Number.isSafeInteger(max) && min <= max, "invalid integer bounds");
   return {
-    maxBytes: Math.max(integerBytes(least), integerBytes(most)),
-    shape: { kind: "integer", least, most },
+    maxBytes: Math.max(integerBytes(min), integerBytes(max)),
+    shape: { kind: "integer", min, max },
     read(reader) {
       const value = reader.integer();
-      if (value < least || value > most) fail("CODEC_RANGE");
+      if (value < min || value > max) fail("CODEC_RANGE");
       return value;
     },
     write(writer, value) {
       if (typeof value !== "number") return fail("CODEC_TYPE");
-      if (value < least || value > most) fail("CODEC_RANGE");
+      if (value < min || value > max) fail("CODEC_RANGE");
       writer.integer(value);
     },
   };
 }
 
-/** A whole number from 0 to 2^64 - 1. It is always a bigint, however small. */
+/** An integer from 0 to 2^64 - 1, always represented as a bigint. */
 export const u64: Schema<bigint> = {
   maxBytes: 9,
   shape: { kind: "u64" },
@@ -82,44 +96,44 @@ export const boolean: Schema<boolean> = {
   },
 };
 
-/** Bytes of a length between two bounds, both included; with one bound, of exactly that length. */
-export function binary(least: number, most: number = least): Schema<Uint8Array> {
-  assert(least >= 0 && least <= most, "bounds of bytes");
+/** A byte string with inclusive length bounds. With one argument, the length is exact. */
+export function binary(min: number, max: number = min): Schema<Uint8Array> {
+  assert(min >= 0 && min <= max, "invalid byte string bounds");
   return bounded({
-    maxBytes: HEADER_BYTES_MAX + most,
-    shape: { kind: "binary", least, most },
-    read: (reader) => reader.binary(least, most),
+    maxBytes: HEADER_BYTES_MAX + max,
+    shape: { kind: "binary", min, max },
+    read: (reader) => reader.binary(min, max),
     write(writer, value) {
-      const bytes = writer.exact ? outsideBytes(value) : value;
+      const bytes = writer.isUntrusted ? copyUntrustedBytes(value) : value;
       if (!(bytes instanceof Uint8Array)) return fail("CODEC_TYPE");
-      if (bytes.length < least || bytes.length > most) fail("CODEC_LENGTH");
+      if (bytes.length < min || bytes.length > max) fail("CODEC_LENGTH");
       writer.binary(bytes);
     },
   });
 }
 
-/** Text whose UTF-8 form has a length between two bounds, both included. */
-export function text(least: number, most: number): Schema<string> {
-  assert(least >= 0 && least <= most, "bounds of text");
+/** A string with inclusive bounds on its UTF-8 length. */
+export function text(min: number, max: number): Schema<string> {
+  assert(min >= 0 && min <= max, "invalid string bounds");
   return bounded({
-    maxBytes: HEADER_BYTES_MAX + most,
-    shape: { kind: "text", least, most },
-    read: (reader) => reader.text(least, most),
+    maxBytes: HEADER_BYTES_MAX + max,
+    shape: { kind: "text", min, max },
+    read: (reader) => reader.text(min, max),
     write(writer, value) {
       if (typeof value !== "string") return fail("CODEC_TYPE");
-      writer.text(value, least, most);
+      writer.text(value, min, max);
     },
   });
 }
 
-export function list<T>(item: Schema<T>, least: number, most: number): Schema<readonly T[]> {
-  assert(least >= 0 && least <= most, "bounds of a list");
+export function list<T>(item: Schema<T>, min: number, max: number): Schema<readonly T[]> {
+  assert(min >= 0 && min <= max, "invalid list bounds");
   return bounded({
-    maxBytes: HEADER_BYTES_MAX + most * item.maxBytes,
-    shape: { kind: "list", of: item.shape, least, most },
+    maxBytes: HEADER_BYTES_MAX + max * item.maxBytes,
+    shape: { kind: "list", of: item.shape, min, max },
     read(reader) {
       const length = reader.listLength();
-      if (length < least || length > most) fail("CODEC_LENGTH");
+      if (length < min || length > max) fail("CODEC_LENGTH");
       const items: T[] = [];
       try {
         for (let i = 0; i < length; i++) items.push(item.read(reader));
@@ -130,16 +144,16 @@ export function list<T>(item: Schema<T>, least: number, most: number): Schema<re
     },
     write(writer, value) {
       if (!Array.isArray(value)) return fail("CODEC_TYPE");
-      // Read once: a proxy may answer otherwise the next time.
+      // Read once: a proxy could return a different length next time.
       const { length } = value;
       if (!Number.isSafeInteger(length)) fail("CODEC_TYPE");
-      if (length < least || length > most) fail("CODEC_LENGTH");
-      if (writer.exact && hasOtherItems(value, length)) fail("CODEC_UNKNOWN_FIELD");
+      if (length < min || length > max) fail("CODEC_LENGTH");
+      if (writer.isUntrusted && hasExtraProperties(value, length)) fail("CODEC_UNKNOWN_FIELD");
       writer.listLength(length);
       let at = 0;
       try {
         for (; at < length; at++) {
-          if (writer.exact && !Object.hasOwn(value, at)) fail("CODEC_TYPE");
+          if (writer.isUntrusted && !Object.hasOwn(value, at)) fail("CODEC_TYPE");
           item.write(writer, value[at]);
         }
       } catch (thrown) {
@@ -149,7 +163,7 @@ export function list<T>(item: Schema<T>, least: number, most: number): Schema<re
   });
 }
 
-/** A value or none; none is a nil. */
+/** An optional value. Absence is encoded as nil. */
 export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return {
     maxBytes: Math.max(1, schema.maxBytes),
@@ -162,7 +176,7 @@ export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   };
 }
 
-/** The same bytes under a narrower type: only values that the guard accepts. */
+/** Narrows a schema with a type guard. The encoding is unchanged. */
 export function refine<T, Narrow extends T>(
   schema: Schema<T>,
   accepts: (value: T) => value is Narrow,
@@ -176,20 +190,20 @@ export function refine<T, Narrow extends T>(
     },
     write(writer, value) {
       schema.write(writer, value);
-      // A value from outside may be another at the next look: its guard is asked of the copy, in `read`.
-      if (writer.exact) return;
-      // biome-ignore lint/nursery/noUnsafeTypeAssertion: what the schema wrote without failing is of its type
+      // An untrusted value could change between reads, so `validate` runs the guard on the copy, in `read`.
+      if (writer.isUntrusted) return;
+      // biome-ignore lint/nursery/noUnsafeTypeAssertion: the inner schema has just accepted the value
       if (!accepts(value as T)) fail("CODEC_REFUSED");
     },
   };
 }
 
-/** The same bytes, of which more is known than the schema's functions say. */
+/** Overrides a schema's shape with a more specific one, such as an id instead of plain bytes. */
 export function shaped<T>(schema: Schema<T>, shape: Shape): Schema<T> {
   return { ...schema, shape };
 }
 
-/** The same type, with a condition over the whole value, such as two fields that must be in order. */
-export function where<T>(schema: Schema<T>, holds: (value: T) => boolean): Schema<T> {
-  return refine(schema, (value): value is T => holds(value));
+/** Adds a predicate over the whole value, such as `from <= to`, without changing its type. */
+export function where<T>(schema: Schema<T>, predicate: (value: T) => boolean): Schema<T> {
+  return refine(schema, (value): value is T => predicate(value));
 }

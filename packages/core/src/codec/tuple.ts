@@ -1,49 +1,55 @@
-import { assert } from "../assert.ts";
+import { assert } from "../util/errors.ts";
 import { fail, failAt } from "./failure.ts";
-import { isPlain, ownField, refuseOthers } from "./outside.ts";
 import type { Reader } from "./reader.ts";
-import { bounded, HEADER_BYTES_MAX, integerBytes, type Schema, type ValueOf } from "./schema.ts";
-import type { ShapesOfFields } from "./shape.ts";
+import {
+  bounded,
+  type FieldShapes,
+  HEADER_BYTES_MAX,
+  integerBytes,
+  type Schema,
+  type ValueOf,
+} from "./schema.ts";
+import { isPlain, ownField, rejectUnknownFields } from "./untrusted.ts";
 import type { Writer } from "./writer.ts";
 
 export type Fields = Readonly<Record<string, Schema<unknown>>>;
 
 export type TupleOf<F extends Fields> = { readonly [Name in keyof F]: ValueOf<F[Name]> };
 
-/** An object while its fields are still being read, or not yet judged. */
-type Loose = Record<string, unknown>;
+/** An object whose fields are incomplete or not yet validated. */
+type RawObject = Record<string, unknown>;
 
-function isObject(value: unknown): value is Loose {
+function isObject(value: unknown): value is RawObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The object that is to be written; one from outside must be plain. */
-function toLoose(writer: Writer, value: unknown): Loose {
-  return isObject(value) && (!writer.exact || isPlain(value)) ? value : fail("CODEC_TYPE");
+/** Checks that the value is an object. An untrusted one must also be plain. */
+function requireObject(writer: Writer, value: unknown): RawObject {
+  return isObject(value) && (!writer.isUntrusted || isPlain(value)) ? value : fail("CODEC_TYPE");
 }
 
 /**
- * V8 keeps an object that got more fields than this one by one, under names it doesn't know beforehand, as a table
- * of hashes: six times as large, and slow to read for as long as it lives.
+ * V8 switches an object to dictionary mode when more fields than this are added one by one under computed
+ * names. Such an object is six times as large and permanently slower to read.
  */
-const FIELDS_ONE_BY_ONE_MAX = 12;
+const FAST_PROPERTIES_MAX = 12;
 
-/** The fields of a tuple, or of one kind of a variant, in the order in which they were written down. */
+/** The fields of a tuple or of one variant kind, in declaration order. */
 class FieldList {
   private readonly fields: readonly { readonly name: string; readonly schema: Schema<unknown> }[];
   readonly maxBytes: number;
-  readonly shapes: ShapesOfFields;
-  /** An object with all the fields: copies of it aren't kept as tables. */
-  private readonly blank: Loose;
+  readonly shapes: FieldShapes;
+  /** A template with every field present. Copies of it stay out of dictionary mode. */
+  private readonly template: RawObject;
 
   constructor(fields: Fields) {
-    this.blank = Object.fromEntries(Object.keys(fields).map((name) => [name, undefined]));
+    this.template = Object.fromEntries(Object.keys(fields).map((name) => [name, undefined]));
     this.fields = Object.entries(fields).map(([name, schema]) => ({ name, schema }));
     this.shapes = Object.fromEntries(this.fields.map(({ name, schema }) => [name, schema.shape]));
-    // An engine moves names that look like numbers to the front, and the order is the format.
+    // Field order defines the encoding, and JavaScript moves integer-like keys to the front.
     assert(
       this.fields.every((field) => /^[a-z]/i.test(field.name)),
-      "a field's name starts with a letter",
+      "field names must start with a letter",
     );
     this.maxBytes = this.fields.reduce((sum, field) => sum + field.schema.maxBytes, 0);
   }
@@ -52,32 +58,32 @@ class FieldList {
     return this.fields.length;
   }
 
-  /** What the fields are read into. */
-  start(): Loose {
-    return this.length > FIELDS_ONE_BY_ONE_MAX ? { ...this.blank } : {};
+  /** Creates the object that `read` fills. */
+  createTarget(): RawObject {
+    return this.length > FAST_PROPERTIES_MAX ? { ...this.template } : {};
   }
 
-  read(reader: Reader, into: Loose): void {
-    let step = "";
+  read(reader: Reader, target: RawObject): void {
+    let currentField = "";
     try {
       for (const { name, schema } of this.fields) {
-        step = name;
-        into[name] = schema.read(reader);
+        currentField = name;
+        target[name] = schema.read(reader);
       }
     } catch (thrown) {
-      failAt(thrown, `.${step}`);
+      failAt(thrown, `.${currentField}`);
     }
   }
 
-  write(writer: Writer, value: Loose): void {
-    let step = "";
+  write(writer: Writer, value: RawObject): void {
+    let currentField = "";
     try {
       for (const { name, schema } of this.fields) {
-        step = name;
-        schema.write(writer, writer.exact ? ownField(value, name) : value[name]);
+        currentField = name;
+        schema.write(writer, writer.isUntrusted ? ownField(value, name) : value[name]);
       }
     } catch (thrown) {
-      failAt(thrown, `.${step}`);
+      failAt(thrown, `.${currentField}`);
     }
   }
 
@@ -86,7 +92,7 @@ class FieldList {
   }
 }
 
-/** An object with named fields; its bytes are a list of their values in the order written here. */
+/** An object with named fields, encoded as a list of their values in declaration order. */
 export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
   const list = new FieldList(fields);
   return bounded({
@@ -94,39 +100,42 @@ export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
     shape: { kind: "tuple", fields: list.shapes },
     read(reader) {
       if (reader.listLength() !== list.length) fail("CODEC_LENGTH");
-      const value = list.start();
+      const value = list.createTarget();
       list.read(reader, value);
-      // biome-ignore lint/nursery/noUnsafeTypeAssertion: each name holds what its own schema read, which is TupleOf
+      // biome-ignore lint/nursery/noUnsafeTypeAssertion: each field was read by its own schema
       return value as TupleOf<F>;
     },
     write(writer, value) {
-      const object = toLoose(writer, value);
-      if (writer.exact) refuseOthers(object, (name) => list.has(name));
+      const object = requireObject(writer, value);
+      if (writer.isUntrusted) rejectUnknownFields(object, (name) => list.has(name));
       writer.listLength(list.length);
       list.write(writer, object);
     },
   });
 }
 
-/** Kinds by name, each with the number that stands for it in the bytes and the fields that follow it. */
+/** Maps each kind's name to its wire number and its fields. */
 export type Kinds = Readonly<Record<string, readonly [number: number, fields: Fields]>>;
 
 export type VariantOf<K extends Kinds> = {
   [Kind in keyof K & string]: { readonly kind: Kind } & TupleOf<K[Kind][1]>;
 }[keyof K & string];
 
-/** W-7: kinds are numbered up to here, so that a table by number stays small. */
+/** W-7: bounds kind numbers so that the lookup table stays small. */
 export const KIND_NUMBER_MAX = 65_535;
 
-/** One of several kinds of object, told apart by `kind`; its bytes are the kind's number, then its fields. */
+/** A union discriminated by `kind`, encoded as a list of the kind's number followed by its fields. */
 export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
   const byName = new Map<string, { number: number; list: FieldList }>();
   const byNumber: ({ name: string; list: FieldList } | undefined)[] = [];
   let maxBytes = 0;
   for (const [name, [number, fields]] of Object.entries(kinds)) {
-    assert(Number.isInteger(number) && number >= 0 && number <= KIND_NUMBER_MAX, "a kind's number");
-    assert(byNumber[number] === undefined, `kind number ${number} stands twice`);
-    assert(!("kind" in fields), "a field can't be called kind");
+    assert(
+      Number.isInteger(number) && number >= 0 && number <= KIND_NUMBER_MAX,
+      "kind number is out of range",
+    );
+    assert(byNumber[number] === undefined, `duplicate kind number ${number}`);
+    assert(!("kind" in fields), "the field name kind is reserved");
     const list = new FieldList(fields);
     byName.set(name, { number, list });
     byNumber[number] = { name, list };
@@ -144,17 +153,18 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
       const kind = byNumber[reader.integer()];
       if (kind === undefined) return fail("CODEC_UNKNOWN_KIND");
       if (length !== kind.list.length + 1) fail("CODEC_LENGTH");
-      const value: Loose = { kind: kind.name };
+      const value: RawObject = { kind: kind.name };
       kind.list.read(reader, value);
-      // biome-ignore lint/nursery/noUnsafeTypeAssertion: as for a tuple, with the kind's name beside its fields
+      // biome-ignore lint/nursery/noUnsafeTypeAssertion: each field was read by this kind's schema
       return value as VariantOf<K>;
     },
     write(writer, value) {
-      const object = toLoose(writer, value);
-      const name = writer.exact ? ownField(object, "kind") : object["kind"];
+      const object = requireObject(writer, value);
+      const name = writer.isUntrusted ? ownField(object, "kind") : object["kind"];
       const kind = typeof name === "string" ? byName.get(name) : undefined;
       if (kind === undefined) return fail("CODEC_UNKNOWN_KIND");
-      if (writer.exact) refuseOthers(object, (other) => other === "kind" || kind.list.has(other));
+      if (writer.isUntrusted)
+        rejectUnknownFields(object, (other) => other === "kind" || kind.list.has(other));
       writer.listLength(kind.list.length + 1);
       writer.integer(kind.number);
       kind.list.write(writer, object);

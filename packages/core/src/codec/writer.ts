@@ -1,37 +1,37 @@
-import { utf8Length, writeUtf8 } from "../bytes.ts";
+import { utf8Length, writeUtf8 } from "../util/bytes.ts";
 import { fail } from "./failure.ts";
-import * as mark from "./mark.ts";
+import * as mark from "./markers.ts";
 
 const INITIAL_BYTES = 1024;
-/** The largest buffer that a writer keeps between two values. */
-const KEPT_BYTES_MAX = 1024 * 1024;
+/** The largest buffer that a writer retains after a reset. */
+const RETAINED_BYTES_MAX = 1024 * 1024;
 const U32 = 0x1_0000_0000;
-/** Takes a u64 apart: each step of arithmetic would make another bigint. */
+/** Splits a u64 into halves without allocating intermediate bigints. */
 const HALVES = new DataView(new ArrayBuffer(8));
 
-/** Writes canonical MessagePack: each value has one form, the shortest. Fails on a value that has none. */
+/** Writes canonical MessagePack, in which each value takes its shortest form. */
 export class Writer {
-  /** What is written is up to the offset; it is other memory where more room was needed. */
+  /** The output is `bytes[0..offset)`. The array is replaced when it grows. */
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(INITIAL_BYTES);
   offset = 0;
-  /** Whether what is written comes from outside: then `outside.ts` judges it, and nothing may be lost. */
-  exact = false;
+  /** Set by `validate`: the value is untrusted, so schemas apply the stricter checks in `untrusted.ts`. */
+  isUntrusted = false;
 
-  /** The bytes written so far, copied; the writer can be used again. */
+  /** Returns a copy of the output and resets the writer. */
   finish(): Uint8Array {
     const written = this.bytes.slice(0, this.offset);
     this.reset();
     return written;
   }
 
-  /** Ready for the next value; a buffer that one huge value grew is let go. */
+  /** Prepares for the next value and releases an oversized buffer. */
   reset(): void {
     this.offset = 0;
-    this.exact = false;
-    if (this.bytes.length > KEPT_BYTES_MAX) this.bytes = new Uint8Array(INITIAL_BYTES);
+    this.isUntrusted = false;
+    if (this.bytes.length > RETAINED_BYTES_MAX) this.bytes = new Uint8Array(INITIAL_BYTES);
   }
 
-  private room(count: number): void {
+  private reserve(count: number): void {
     if (this.offset + count > this.bytes.length) this.grow(count);
   }
 
@@ -41,21 +41,21 @@ export class Writer {
     this.bytes = grown;
   }
 
-  private u8(lead: number, value: number): void {
-    this.room(2);
-    this.bytes[this.offset++] = lead;
+  private u8(marker: number, value: number): void {
+    this.reserve(2);
+    this.bytes[this.offset++] = marker;
     this.bytes[this.offset++] = value;
   }
 
-  private u16(lead: number, value: number): void {
-    this.u8(lead, value >>> 8);
-    this.room(1);
+  private u16(marker: number, value: number): void {
+    this.u8(marker, value >>> 8);
+    this.reserve(1);
     this.bytes[this.offset++] = value & 255;
   }
 
-  private u32(lead: number, value: number): void {
-    this.room(5);
-    this.bytes[this.offset++] = lead;
+  private u32(marker: number, value: number): void {
+    this.reserve(5);
+    this.bytes[this.offset++] = marker;
     this.low32(value);
   }
 
@@ -66,21 +66,21 @@ export class Writer {
     this.bytes[this.offset++] = value & 255;
   }
 
-  private high64(lead: number, high: number, low: number): void {
-    this.room(9);
-    this.bytes[this.offset++] = lead;
+  private high64(marker: number, high: number, low: number): void {
+    this.reserve(9);
+    this.bytes[this.offset++] = marker;
     this.low32(high);
     this.low32(low);
   }
 
   single(byte: number): void {
-    this.room(1);
+    this.reserve(1);
     this.bytes[this.offset++] = byte;
   }
 
   integer(value: number): void {
     if (!Number.isSafeInteger(value)) fail("CODEC_TYPE");
-    if (value >= 0) this.natural(value);
+    if (value >= 0) this.unsigned(value);
     else if (value >= -0x20) this.single(value + 256);
     else if (value >= -0x80) this.u8(mark.I8, value + 0x100);
     else if (value >= -0x8000) this.u16(mark.I16, value + 0x1_0000);
@@ -88,7 +88,7 @@ export class Writer {
     else this.high64(mark.I64, Math.floor(value / U32), value | 0);
   }
 
-  private natural(value: number): void {
+  private unsigned(value: number): void {
     if (value < 0x80) this.single(value);
     else if (value < 0x100) this.u8(mark.U8, value);
     else if (value < 0x1_0000) this.u16(mark.U16, value);
@@ -100,7 +100,7 @@ export class Writer {
     if (value < 0n || value > 0xffff_ffff_ffff_ffffn) fail("CODEC_RANGE");
     HALVES.setBigUint64(0, value);
     const high = HALVES.getUint32(0);
-    if (high === 0) this.natural(HALVES.getUint32(4));
+    if (high === 0) this.unsigned(HALVES.getUint32(4));
     else this.high64(mark.U64, high, HALVES.getUint32(4));
   }
 
@@ -110,10 +110,10 @@ export class Writer {
     else this.u32(mark.LIST32, length);
   }
 
-  /** Bytes that are encoded already: as they are, without a header. */
+  /** Appends already encoded bytes without a header. */
   raw(from: Uint8Array, start: number, end: number): void {
     const length = end - start;
-    this.room(length);
+    this.reserve(length);
     const { bytes, offset } = this;
     for (let i = 0; i < length; i++) bytes[offset + i] = from[start + i] ?? 0;
     this.offset = offset + length;
@@ -124,20 +124,20 @@ export class Writer {
     if (length < 0x100) this.u8(mark.BIN8, length);
     else if (length < 0x1_0000) this.u16(mark.BIN16, length);
     else this.u32(mark.BIN32, length);
-    this.room(length);
+    this.reserve(length);
     this.bytes.set(value, this.offset);
     this.offset += length;
   }
 
-  text(value: string, least: number, most: number): void {
+  text(value: string, min: number, max: number): void {
     const length = utf8Length(value);
     if (length < 0) fail("CODEC_TEXT");
-    if (length < least || length > most) fail("CODEC_LENGTH");
+    if (length < min || length > max) fail("CODEC_LENGTH");
     if (length < 32) this.single(mark.SHORT_TEXT + length);
     else if (length < 0x100) this.u8(mark.TEXT8, length);
     else if (length < 0x1_0000) this.u16(mark.TEXT16, length);
     else this.u32(mark.TEXT32, length);
-    this.room(length);
+    this.reserve(length);
     this.offset = writeUtf8(this.bytes, this.offset, value);
   }
 }

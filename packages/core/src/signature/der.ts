@@ -1,21 +1,23 @@
-import { assert } from "../assert.ts";
-import { byteAt } from "../bytes.ts";
+import { byteAt } from "../util/bytes.ts";
+import { assert } from "../util/errors.ts";
 import { SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
 
 /**
- * W-25: phones and security modules hand out P-256 signatures as DER: a sequence (0x30) of two integers
- * (0x02). One value has one encoding here: short lengths, no negative integer, no padding, no trailing
- * byte. Whether r and s are in range is the verifier's question (W-23).
+ * W-25: phones and hardware security modules produce P-256 signatures in DER, as a sequence of two integers.
+ * Only the canonical encoding is accepted: short-form lengths, no negative integers, no extra padding and no
+ * trailing bytes. The verifier checks the range of r and s (W-23).
  */
 const SEQUENCE = 0x30;
 const INTEGER = 0x02;
 const SIGN_BIT = 0x80;
-/** The least integer is one byte long behind its tag and length. */
+/** The sequence header plus two one-byte integers. */
 const DER_BYTES_MIN = 8;
-/** Both integers with a leading zero; below 128, so every length is one byte. */
+/** Both integers have a leading zero. This is below 128, so every length fits in one byte. */
 const DER_BYTES_MAX = 72;
 
-/** Reads the integer at the offset into 32 bytes of the target; returns the offset behind it, or -1. */
+/**
+ * Reads an integer into the 32 bytes before `targetEnd`. Returns the offset after it, or -1 if it is invalid.
+ */
 function readInteger(der: Uint8Array, offset: number, target: Uint8Array, targetEnd: number): number {
   if (der[offset] !== INTEGER) return -1;
   const length = byteAt(der, offset + 1);
@@ -32,7 +34,7 @@ function readInteger(der: Uint8Array, offset: number, target: Uint8Array, target
   return end;
 }
 
-/** W-25: the raw form of a DER signature, or nothing where the encoding is not the one of its value. */
+/** W-25: converts DER to the raw 64-byte form. Returns undefined unless the encoding is canonical. */
 export function p256SignatureFromDer(der: Uint8Array): Uint8Array | undefined {
   if (der.length < DER_BYTES_MIN || der.length > DER_BYTES_MAX) return undefined;
   if (der[0] !== SEQUENCE || der[1] !== der.length - 2) return undefined;
@@ -51,9 +53,9 @@ function writeInteger(out: number[], raw: Uint8Array, start: number): void {
   for (let i = first; i < start + SCALAR_BYTES; i++) out.push(byteAt(raw, i));
 }
 
-/** W-25: the DER form of a raw signature, for those who read nothing else. */
+/** W-25: converts a raw signature to DER. */
 export function p256SignatureToDer(raw: Uint8Array): Uint8Array {
-  assert(raw.length === SIGNATURE_BYTES, `a raw signature is ${SIGNATURE_BYTES} bytes`);
+  assert(raw.length === SIGNATURE_BYTES, `a raw signature must be ${SIGNATURE_BYTES} bytes`);
   const integers: number[] = [];
   writeInteger(integers, raw, 0);
   writeInteger(integers, raw, SCALAR_BYTES);

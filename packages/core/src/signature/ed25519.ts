@@ -1,9 +1,9 @@
-import { byteAt } from "../bytes.ts";
+import { byteAt } from "../util/bytes.ts";
 import { curveConstant, ED25519_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
 
 /**
- * What can be said about an Ed25519 key and signature from their bytes alone. Nothing here allocates: it
- * runs before every verification.
+ * Checks on Ed25519 keys and signatures that need no curve arithmetic. They run before every verification and
+ * do not allocate.
  */
 const TOP = SCALAR_BYTES - 1;
 
@@ -13,9 +13,8 @@ const GROUP_ORDER = curveConstant("edd3f55c1a631258d69cf7a2def9de140000000000000
 const FIELD_PRIME = curveConstant("edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f");
 
 /**
- * Every y that a point of order 1, 2, 4 or 8 can be written with, sign bit cleared: 0, 1, the two of
- * order 8, -1, and the non-canonical p and p + 1. Their first bytes differ, so a search compares one
- * byte each.
+ * Every encoding of y for a point of order 1, 2, 4 or 8, with the sign bit cleared: 0, 1, the two of order 8,
+ * -1, and the non-canonical p and p + 1. The first bytes differ, so a mismatch usually costs one comparison.
  */
 const SMALL_ORDER_Y: readonly Uint8Array[] = [
   curveConstant("0000000000000000000000000000000000000000000000000000000000000000"),
@@ -46,17 +45,17 @@ function hasY(bytes: Uint8Array, y: Uint8Array): boolean {
   return (byteAt(bytes, TOP) & WITHOUT_SIGN) === y[TOP];
 }
 
-/** Looks at the first 32 bytes: a key, or the R that a signature starts with. */
+/** Checks the first 32 bytes, which are a public key or a signature's R. */
 function startsWithSmallOrder(bytes: Uint8Array): boolean {
   for (const y of SMALL_ORDER_Y) if (hasY(bytes, y)) return true;
   return false;
 }
 
 /**
- * W-21: y is below p. That x = 0 has no sign needs no check of its own: both points with x = 0 are of
- * small order, and their encodings are refused with either sign.
+ * W-21: requires y < p. A sign bit on x = 0 needs no separate check, because both such points have small
+ * order and are rejected with either sign.
  */
-export function isEd25519KeyAdmissible(publicKey: Uint8Array): boolean {
+export function isEd25519KeyWellFormed(publicKey: Uint8Array): boolean {
   return (
     publicKey.length === ED25519_KEY_BYTES &&
     isBelow(publicKey, 0, FIELD_PRIME, WITHOUT_SIGN) &&
@@ -65,14 +64,14 @@ export function isEd25519KeyAdmissible(publicKey: Uint8Array): boolean {
 }
 
 /**
- * W-21: lengths, S < L, a canonical key, and neither the key nor R of small order. A non-canonical R is
- * left to the equation (W-22), which compares bytes and so can never meet it.
+ * W-21: requires correct lengths, S < L, a canonical key, and that neither the key nor R has small order. A
+ * non-canonical R always fails the byte comparison in W-22.
  */
-export function isEd25519Admissible(publicKey: Uint8Array, signature: Uint8Array): boolean {
+export function isEd25519WellFormed(publicKey: Uint8Array, signature: Uint8Array): boolean {
   return (
     signature.length === SIGNATURE_BYTES &&
     isBelow(signature, SCALAR_BYTES, GROUP_ORDER, WHOLE_BYTE) &&
-    isEd25519KeyAdmissible(publicKey) &&
+    isEd25519KeyWellFormed(publicKey) &&
     !startsWithSmallOrder(signature)
   );
 }

@@ -1,15 +1,15 @@
-import { byteAt } from "../bytes.ts";
+import { byteAt } from "../util/bytes.ts";
 import { curveConstant, P256_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
 
-/** What can be said about a P-256 key and signature from their bytes alone, and the form that is stored. */
+/** Checks on P-256 keys and signatures that need no curve arithmetic, and low-s normalisation. */
 const COMPRESSED_EVEN = 2;
 const COMPRESSED_ODD = 3;
 
-/** p, the field's prime, big-endian. */
+/** p, the field prime, big-endian. */
 const FIELD_PRIME = curveConstant("ffffffff00000001000000000000000000000000ffffffffffffffffffffffff");
 /** n, the order of the group, big-endian. */
 const GROUP_ORDER = curveConstant("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551");
-/** (n + 1) / 2: the smallest scalar that is high. */
+/** (n + 1) / 2, the smallest high s. */
 const FIRST_HIGH = curveConstant("7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a9");
 
 /** Whether the big-endian number of 32 bytes at the offset is below the bound. */
@@ -26,13 +26,16 @@ function isZero(bytes: Uint8Array, offset: number): boolean {
   return true;
 }
 
-/** From 1 to n - 1: what r, s and a secret key are. */
+/** Whether the scalar is from 1 to n - 1, the valid range for r, s and secret keys. */
 export function isP256Scalar(bytes: Uint8Array, offset: number): boolean {
   return isBelow(bytes, offset, GROUP_ORDER) && !isZero(bytes, offset);
 }
 
-/** W-23: compressed, and x below p. Infinity has no such encoding; the curve itself is the equation's. */
-export function isP256KeyAdmissible(publicKey: Uint8Array): boolean {
+/**
+ * W-23: requires a compressed point with x < p, which excludes infinity. The equation checks that it is on
+ * the curve.
+ */
+export function isP256KeyWellFormed(publicKey: Uint8Array): boolean {
   if (publicKey.length !== P256_KEY_BYTES) return false;
   const prefix = publicKey[0];
   return (prefix === COMPRESSED_EVEN || prefix === COMPRESSED_ODD) && isBelow(publicKey, 1, FIELD_PRIME);
@@ -46,12 +49,15 @@ function isSignature(signature: Uint8Array): boolean {
   );
 }
 
-/** W-23: lengths, and r and s from 1 to n - 1, high s included: hardware signs so. */
-export function isP256Admissible(publicKey: Uint8Array, signature: Uint8Array): boolean {
-  return isSignature(signature) && isP256KeyAdmissible(publicKey);
+/**
+ * W-23: requires correct lengths, and r and s from 1 to n - 1. High s is allowed because hardware produces
+ * it.
+ */
+export function isP256WellFormed(publicKey: Uint8Array, signature: Uint8Array): boolean {
+  return isSignature(signature) && isP256KeyWellFormed(publicKey);
 }
 
-/** Replaces the scalar at the offset, which is from 1 to n - 1, by n minus itself. */
+/** Replaces the scalar s at the offset with n - s. */
 function negateScalar(bytes: Uint8Array, offset: number): void {
   let borrow = 0;
   for (let i = SCALAR_BYTES - 1; i >= 0; i--) {
@@ -62,9 +68,8 @@ function negateScalar(bytes: Uint8Array, offset: number): void {
 }
 
 /**
- * W-24: of s and n - s, which both verify, the low one is stored and hashed; so nobody can change a
- * transaction's bytes without its signer. Returns the same array where s is low already, and nothing
- * where the bytes are no signature.
+ * W-24: both s and n - s verify, so only the lower is stored and hashed. This prevents a third party from
+ * changing a txid. Returns the same array if s is already low, or undefined if the signature is malformed.
  */
 export function normalizeP256(signature: Uint8Array): Uint8Array | undefined {
   if (!isSignature(signature)) return undefined;

@@ -2,13 +2,15 @@ import { ed25519 } from "@noble/curves/ed25519.js";
 import { p256 } from "@noble/curves/nist.js";
 import { bytesToNumberLE } from "@noble/curves/utils.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { assertNever } from "../assert.ts";
-import { byteAt } from "../bytes.ts";
+import { byteAt } from "../util/bytes.ts";
+import { assertNever } from "../util/errors.ts";
 import { SCALAR_BYTES } from "./algorithm.ts";
 import { decodeEd25519Point, type SecretKey } from "./keys.ts";
-import { createVerifier, type SignatureEquation, type Signer } from "./port.ts";
+import { createVerifier, type SignatureEquation, type Signer } from "./verifier.ts";
 
-/** The rule in plain TypeScript, for browsers and phones, and as the second opinion of every node. */
+/**
+ * Signing and verification in pure TypeScript, for browsers and as the reference for the native self-test.
+ */
 const { Point } = ed25519;
 
 function challenge(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): bigint {
@@ -27,8 +29,8 @@ function startsWith(bytes: Uint8Array, start: Uint8Array): boolean {
 }
 
 /**
- * W-22: encode(S·B - h·A) is R, byte for byte. Noble's own `verify` multiplies both sides by the
- * cofactor, and so accepts signatures that libsodium refuses: hence its points and not its verdict.
+ * W-22: checks that encode(S·B - h·A) equals R byte for byte. Noble's own `verify` is cofactored and accepts
+ * signatures that libsodium rejects, so only its point arithmetic is used.
  */
 const ed25519Equation: SignatureEquation = (publicKey, message, signature) => {
   const key = decodeEd25519Point(publicKey);
@@ -38,7 +40,9 @@ const ed25519Equation: SignatureEquation = (publicKey, message, signature) => {
   return startsWith(signature, left.add(right).toBytes());
 };
 
-/** W-23: SHA-256 of the message, and high s is good: signatures are normalised where they are stored. */
+/**
+ * W-23: hashes the message with SHA-256 and accepts high s. Signatures are normalised before they are stored.
+ */
 const P256_VERIFY = { prehash: true, lowS: false, format: "compact" } as const;
 const P256_SIGN = { prehash: true, lowS: true, format: "compact" } as const;
 
@@ -47,7 +51,7 @@ const p256Equation: SignatureEquation = (publicKey, message, signature) =>
 
 export const portableVerifier = createVerifier({ ed25519: ed25519Equation, p256: p256Equation });
 
-/** W-28: Ed25519 of RFC 8032; P-256 with the nonce of RFC 6979 and a low s. One message, one signature. */
+/** W-28: deterministic signing: RFC 8032 for Ed25519, and RFC 6979 with low s for P-256. */
 export function portableSigner(secret: SecretKey): Signer {
   const { algorithm, bytes } = secret;
   switch (algorithm) {

@@ -1,14 +1,14 @@
 import * as core from "@touchmark/core";
 import { expect, test } from "vitest";
-import { drawEnvelope, drawShape, zoo } from "./zoo.ts";
+import { drawEnvelope, drawShape, sampleSchemas } from "./sample-schemas.ts";
 
-/** W-6: what decoding may cost, in steps for each byte of input. */
+/** W-6: the limit on decoding steps per input byte. */
 const STEPS_PER_BYTE_MAX = 8;
 const INPUTS = 1_000_000;
-/** Another seed makes other inputs: TOUCHMARK_SEED=7. */
+/** Set TOUCHMARK_SEED to generate different inputs. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
 
-const SEEDS_KEPT = 2_000;
+const CORPUS_SIZE = 2_000;
 
 function mutate(prng: core.Prng, original: Uint8Array, other: Uint8Array): Uint8Array {
   const bytes = original.slice();
@@ -29,7 +29,7 @@ function mutate(prng: core.Prng, original: Uint8Array, other: Uint8Array): Uint8
     case 5:
       return core.concatBytes(bytes.subarray(0, at), other.subarray(prng.below(other.length)));
     case 6:
-      // A leading byte of MessagePack in place of whatever stood there.
+      // Overwrite a byte with a MessagePack marker.
       bytes[at] = prng.between(0xc0, 0xdf);
       return bytes;
     default:
@@ -37,33 +37,35 @@ function mutate(prng: core.Prng, original: Uint8Array, other: Uint8Array): Uint8
   }
 }
 
-test(`W-1, W-6 a million random and mutated inputs decode to what encodes to the same bytes, or are refused (TOUCHMARK_SEED=${SEED})`, () => {
+test(`W-1, W-6 a million random and mutated inputs either re-encode to the same bytes or are rejected (TOUCHMARK_SEED=${SEED})`, () => {
   const prng = new core.Prng(SEED);
-  const schemas = [zoo.envelope, zoo.shape, zoo.point] as const;
-  const originals = Array.from({ length: SEEDS_KEPT }, (_, i) =>
-    i % 2 === 0 ? core.encode(zoo.envelope, drawEnvelope(prng)) : core.encode(zoo.shape, drawShape(prng)),
+  const schemas = [sampleSchemas.envelope, sampleSchemas.shape, sampleSchemas.point] as const;
+  const originals = Array.from({ length: CORPUS_SIZE }, (_, i) =>
+    i % 2 === 0
+      ? core.encode(sampleSchemas.envelope, drawEnvelope(prng))
+      : core.encode(sampleSchemas.shape, drawShape(prng)),
   );
-  const refused = new Map<string, number>();
+  const rejected = new Map<string, number>();
   let decoded = 0;
   let slowest = 0;
   let slowestBytes = 0;
-  let mostSteps = 0;
+  let maxSteps = 0;
   for (let i = 0; i < INPUTS; i++) {
-    const index = prng.below(SEEDS_KEPT);
+    const index = prng.below(CORPUS_SIZE);
     const original = core.must(originals[index], "original");
-    const input = mutate(prng, original, core.must(originals[(index + 1) % SEEDS_KEPT], "other"));
+    const input = mutate(prng, original, core.must(originals[(index + 1) % CORPUS_SIZE], "other"));
     const schema: core.Schema<unknown> = prng.chance(0.9)
       ? schemas[index % 2 === 0 ? 0 : 1]
       : prng.pick<core.Schema<unknown>>(schemas);
     const start = performance.now();
-    const { value, steps } = core.decodeCounting(schema, input);
-    const took = performance.now() - start;
-    if (took > slowest) [slowest, slowestBytes] = [took, input.length];
+    const { value, steps } = core.decodeWithSteps(schema, input);
+    const elapsed = performance.now() - start;
+    if (elapsed > slowest) [slowest, slowestBytes] = [elapsed, input.length];
     if (steps > STEPS_PER_BYTE_MAX * input.length)
       throw new Error(`${steps} steps for ${input.length} bytes`);
-    if (input.length > 0) mostSteps = Math.max(mostSteps, steps / input.length);
+    if (input.length > 0) maxSteps = Math.max(maxSteps, steps / input.length);
     if (core.isRejection(value)) {
-      refused.set(value.code, (refused.get(value.code) ?? 0) + 1);
+      rejected.set(value.code, (rejected.get(value.code) ?? 0) + 1);
       continue;
     }
     decoded++;
@@ -71,14 +73,14 @@ test(`W-1, W-6 a million random and mutated inputs decode to what encodes to the
       throw new Error(`not canonical: ${core.bytesToHex(input)}`);
     }
   }
-  const codes = [...refused].sort().map(([name, count]) => `${name} ${count}`);
+  const codes = [...rejected].sort().map(([name, count]) => `${name} ${count}`);
   process.stdout.write(
     `codec: ${INPUTS} inputs, TOUCHMARK_SEED=${SEED}: ${decoded} decoded, ${codes.join(", ")}; ` +
-      `most steps per byte ${mostSteps.toFixed(2)}; slowest ${slowest.toFixed(2)} ms (${slowestBytes} bytes)\n`,
+      `max steps per byte ${maxSteps.toFixed(2)}; slowest ${slowest.toFixed(2)} ms (${slowestBytes} bytes)\n`,
   );
   expect(decoded).toBeGreaterThan(INPUTS / 20);
-  // Every code but those of refinement and of unknown fields, which bytes alone can't provoke here.
-  expect([...refused.keys()].sort()).toEqual([
+  // All codes except CODEC_REFUSED and CODEC_UNKNOWN_FIELD, which these schemas cannot produce from bytes.
+  expect([...rejected.keys()].sort()).toEqual([
     "CODEC_LENGTH",
     "CODEC_NON_CANONICAL",
     "CODEC_RANGE",

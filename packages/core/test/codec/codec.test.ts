@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import { Unpackr } from "msgpackr";
 import { describe, expect, test } from "vitest";
-import { drawEnvelope, zoo } from "./zoo.ts";
+import { drawEnvelope, sampleSchemas } from "./sample-schemas.ts";
 
 const { integer, u64, boolean, binary, text, list, optional, tuple, variant, where } = core;
 
@@ -17,9 +17,9 @@ function code(result: unknown): string | undefined {
   return core.isRejection(result) ? result.code : undefined;
 }
 
-const whole = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+const safeInteger = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
-describe("W-2 a number has one form, the shortest", () => {
+describe("W-2 integers use the shortest form", () => {
   test.each([
     [0, "00"],
     [127, "7f"],
@@ -41,9 +41,9 @@ describe("W-2 a number has one form, the shortest", () => {
     [-2_147_483_648, "d280000000"],
     [-2_147_483_649, "d3ffffffff7fffffff"],
     [-Number.MAX_SAFE_INTEGER, "d3ffe0000000000001"],
-  ])("W-2 %d is %s", (value, bytes) => {
-    expect(hex(whole, value)).toBe(bytes);
-    expect(decodeHex(whole, bytes)).toBe(value);
+  ])("W-2 %d encodes as %s", (value, bytes) => {
+    expect(hex(safeInteger, value)).toBe(bytes);
+    expect(decodeHex(safeInteger, bytes)).toBe(value);
   });
 
   test.each([
@@ -58,19 +58,19 @@ describe("W-2 a number has one form, the shortest", () => {
     "d2ffff8000",
     "d3ffffffff80000000",
     "d30000000000000001",
-  ])("W-2 the longer form %s is refused", (bytes) => {
-    expect(code(decodeHex(whole, bytes))).toBe("CODEC_NON_CANONICAL");
+  ])("W-2 the overlong form %s is rejected", (bytes) => {
+    expect(code(decodeHex(safeInteger, bytes))).toBe("CODEC_NON_CANONICAL");
   });
 
   test.each(["cf0020000000000000", "d3ffe0000000000000", "d3ffdfffffffffffff", "cfffffffffffffffff"])(
-    "W-2 %s lies outside the safe integers and is refused",
+    "W-2 %s is outside the safe integer range and is rejected",
     (bytes) => {
-      expect(code(decodeHex(whole, bytes))).toBe("CODEC_RANGE");
+      expect(code(decodeHex(safeInteger, bytes))).toBe("CODEC_RANGE");
     },
   );
 
-  test("W-2 a float is never a number here, even a whole one", () => {
-    expect(code(decodeHex(whole, "cb3ff0000000000000"))).toBe("CODEC_TYPE");
+  test("W-2 floats are rejected even if they are integral", () => {
+    expect(code(decodeHex(safeInteger, "cb3ff0000000000000"))).toBe("CODEC_TYPE");
     expect(code(decodeHex(u64, "ca3f800000"))).toBe("CODEC_TYPE");
   });
 
@@ -81,19 +81,19 @@ describe("W-2 a number has one form, the shortest", () => {
     [0xffff_ffffn, "ceffffffff"],
     [1n << 32n, "cf0000000100000000"],
     [(1n << 64n) - 1n, "cfffffffffffffffff"],
-  ])("W-2 the u64 %d is %s and stays a bigint", (value, bytes) => {
+  ])("W-2 the u64 %d encodes as %s and decodes as a bigint", (value, bytes) => {
     expect(hex(u64, value)).toBe(bytes);
     expect(decodeHex(u64, bytes)).toBe(value);
   });
 
-  test("W-2 a u64 below zero or in a longer form is refused", () => {
+  test("W-2 a negative or overlong u64 is rejected", () => {
     expect(code(decodeHex(u64, "ff"))).toBe("CODEC_RANGE");
     expect(code(decodeHex(u64, "cf00000000ffffffff"))).toBe("CODEC_NON_CANONICAL");
     expect(code(core.validate(u64, -1n))).toBe("CODEC_RANGE");
     expect(code(core.validate(u64, 1n << 64n))).toBe("CODEC_RANGE");
   });
 
-  test("W-2 the schema's own range is kept", () => {
+  test("W-2 the schema's bounds are enforced", () => {
     expect(code(decodeHex(integer(5, 9), "04"))).toBe("CODEC_RANGE");
     expect(code(decodeHex(integer(5, 9), "0a"))).toBe("CODEC_RANGE");
     expect(code(core.validate(integer(5, 9), 10))).toBe("CODEC_RANGE");
@@ -103,8 +103,8 @@ describe("W-2 a number has one form, the shortest", () => {
   });
 });
 
-describe("W-3, W-4, W-5 lists, bytes and text keep their bounds and their shortest headers", () => {
-  test("W-3 a list says its length in the shortest form", () => {
+describe("W-3, W-4, W-5 lists, bytes and strings are bounded and use the shortest header", () => {
+  test("W-3 a list length uses the shortest form", () => {
     const numbers = list(integer(0, 1), 0, 70_000);
     const zeros = (count: number) => hex(numbers, new Array<number>(count).fill(0)).slice(0, 10);
     expect(zeros(2)).toBe("920000");
@@ -117,13 +117,16 @@ describe("W-3, W-4, W-5 lists, bytes and text keep their bounds and their shorte
     expect(code(decodeHex(list(integer(0, 1), 1, 2), "93000000"))).toBe("CODEC_LENGTH");
   });
 
-  test("W-3 a list that promises more than the schema allows is refused before any of it is read", () => {
-    const read = core.decodeCounting(list(integer(0, 1), 0, 10), Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff));
+  test("W-3 an oversized list is rejected before any item is read", () => {
+    const read = core.decodeWithSteps(
+      list(integer(0, 1), 0, 10),
+      Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff),
+    );
     expect(code(read.value)).toBe("CODEC_LENGTH");
     expect(read.steps).toBe(1);
   });
 
-  test("W-4 bytes say their length in the shortest form and stay within bounds", () => {
+  test("W-4 a byte string uses the shortest header and must be within bounds", () => {
     const blob = binary(1, 70_000);
     const filled = (length: number) => hex(blob, new Uint8Array(length));
     expect(filled(1)).toBe("c40100");
@@ -137,7 +140,7 @@ describe("W-3, W-4, W-5 lists, bytes and text keep their bounds and their shorte
     expect(code(core.validate(binary(2), [1, 2]))).toBe("CODEC_TYPE");
   });
 
-  test("W-4 what is decoded neither changes with the buffer nor keeps it", () => {
+  test("W-4 decoded bytes do not alias or retain the input buffer", () => {
     const bytes = Uint8Array.of(0xc4, 2, 7, 8);
     const value = core.decode(binary(2), bytes);
     bytes.fill(0);
@@ -145,7 +148,7 @@ describe("W-3, W-4, W-5 lists, bytes and text keep their bounds and their shorte
     expect(value instanceof Uint8Array && value.buffer.byteLength).toBe(2);
   });
 
-  test("W-5 text says its length in the shortest form and is well-formed UTF-8", () => {
+  test("W-5 a string uses the shortest header and must be well-formed UTF-8", () => {
     const words = text(0, 70_000);
     expect(hex(words, "a")).toBe("a161");
     expect(hex(words, "x".repeat(32)).slice(0, 4)).toBe("d920");
@@ -154,7 +157,7 @@ describe("W-3, W-4, W-5 lists, bytes and text keep their bounds and their shorte
     for (const bytes of ["d90161", "da000161", "db0000000161"]) {
       expect(code(decodeHex(words, bytes))).toBe("CODEC_NON_CANONICAL");
     }
-    // Overlong slash, a surrogate, past U+10FFFF, a lone continuation, a cut sequence.
+    // An overlong slash, a surrogate, above U+10FFFF, a lone continuation byte, a truncated sequence.
     for (const bytes of ["a2c0af", "a3eda080", "a4f4908080", "a180", "a2e282"]) {
       expect(code(decodeHex(words, bytes))).toBe("CODEC_TEXT");
     }
@@ -164,10 +167,10 @@ describe("W-3, W-4, W-5 lists, bytes and text keep their bounds and their shorte
   });
 });
 
-describe("W-7 tuples and kinds", () => {
+describe("W-7 tuples and variants", () => {
   const op = variant({ mint: [3, { amount: integer(0, 9) }], burn: [200, {}] });
 
-  test("W-7 a tuple is the list of its fields in the order of the schema", () => {
+  test("W-7 a tuple encodes as a list of its fields in schema order", () => {
     expect(hex(tuple({ b: integer(0, 9), a: boolean }), { a: true, b: 4 })).toBe("9204c3");
     expect(code(decodeHex(tuple({ a: boolean }), "92c3c3"))).toBe("CODEC_LENGTH");
     expect(code(decodeHex(tuple({ a: boolean }), "90"))).toBe("CODEC_LENGTH");
@@ -175,7 +178,7 @@ describe("W-7 tuples and kinds", () => {
     expect(code(core.validate(tuple({ a: boolean }), null))).toBe("CODEC_TYPE");
   });
 
-  test("W-7 a kind is a number and its fields; an unknown one is refused", () => {
+  test("W-7 a variant encodes as its kind number and fields, and an unknown kind is rejected", () => {
     expect(hex(op, { kind: "mint", amount: 4 })).toBe("920304");
     expect(hex(op, { kind: "burn" })).toBe("91ccc8");
     expect(decodeHex(op, "91ccc8")).toEqual({ kind: "burn" });
@@ -186,34 +189,34 @@ describe("W-7 tuples and kinds", () => {
     expect(code(core.validate(op, { kind: "toString" }))).toBe("CODEC_UNKNOWN_KIND");
   });
 
-  test("W-7 a value from outside may not carry a field that the schema doesn't have", () => {
-    const got = core.validate(op, { kind: "mint", amount: 4, memo: "lost" });
-    expect(String(got)).toBe("CODEC_UNKNOWN_FIELD offset=0 path=.memo");
+  test("W-7 validate rejects fields that are not in the schema", () => {
+    const result = core.validate(op, { kind: "mint", amount: 4, memo: "lost" });
+    expect(String(result)).toBe("CODEC_UNKNOWN_FIELD offset=0 path=.memo");
     expect(code(core.validate(tuple({ a: boolean }), { a: true, b: 1 }))).toBe("CODEC_UNKNOWN_FIELD");
   });
 
-  test("W-7 a rejection says where in the value it stood", () => {
+  test("W-7 a rejection includes the path of the invalid field", () => {
     const lines = tuple({ ops: list(op, 0, 9) });
     expect(String(decodeHex(lines, "91929203049203cc80"))).toContain("path=.ops[1].amount");
     expect(String(core.validate(lines, { ops: [{ kind: "mint", amount: 10 }] }))).toContain(".ops[0].amount");
   });
 
-  test("W-7 two kinds with one number, or a field named kind, are a bug of ours", () => {
-    expect(() => variant({ a: [1, {}], b: [1, {}] })).toThrow("stands twice");
-    expect(() => variant({ a: [1, { kind: boolean }] })).toThrow("called kind");
-    expect(() => tuple({ "1": boolean })).toThrow("starts with a letter");
+  test("W-7 a duplicate kind number or an invalid field name fails an assertion", () => {
+    expect(() => variant({ a: [1, {}], b: [1, {}] })).toThrow("duplicate kind number");
+    expect(() => variant({ a: [1, { kind: boolean }] })).toThrow("kind is reserved");
+    expect(() => tuple({ "1": boolean })).toThrow("start with a letter");
   });
 });
 
-describe("W-1 one value, canonical, and nothing behind it", () => {
-  test("W-1 bytes behind the value, or too few of them, are refused", () => {
+describe("W-1 an encoding is exactly one canonical value", () => {
+  test("W-1 trailing bytes and truncated input are rejected", () => {
     expect(code(decodeHex(boolean, "c3c3"))).toBe("CODEC_TRAILING");
     expect(code(decodeHex(boolean, ""))).toBe("CODEC_TRUNCATED");
     expect(code(decodeHex(binary(4), "c40401"))).toBe("CODEC_TRUNCATED");
-    expect(code(decodeHex(whole, "cd01"))).toBe("CODEC_TRUNCATED");
+    expect(code(decodeHex(safeInteger, "cd01"))).toBe("CODEC_TRUNCATED");
   });
 
-  test("W-1 no value is a nil, and only where the schema has it optional", () => {
+  test("W-1 nil is accepted only for optional values", () => {
     const maybe = optional(integer(0, 9));
     expect(hex(maybe, undefined)).toBe("c0");
     expect(decodeHex(maybe, "c0")).toBeUndefined();
@@ -222,60 +225,64 @@ describe("W-1 one value, canonical, and nothing behind it", () => {
     expect(code(decodeHex(boolean, "c0"))).toBe("CODEC_TYPE");
   });
 
-  test("W-1 a condition over the whole value is kept on both ways", () => {
+  test("W-1 predicates apply to both decode and validate", () => {
     const range = where(tuple({ from: integer(0, 9), to: integer(0, 9) }), (it) => it.from <= it.to);
     expect(decodeHex(range, "920102")).toEqual({ from: 1, to: 2 });
     expect(code(decodeHex(range, "920201"))).toBe("CODEC_REFUSED");
     expect(code(core.validate(range, { from: 2, to: 1 }))).toBe("CODEC_REFUSED");
   });
 
-  test("W-1 a value of our own that doesn't fit its schema is a bug, not a rejection", () => {
+  test("W-1 encoding a value that does not match its schema fails an assertion", () => {
     expect(() => core.encode(integer(0, 9), 10)).toThrow(core.AssertionFailed);
     expect(() => core.encode(list(integer(0, 9), 0, 1), [1, 2])).toThrow("CODEC_LENGTH");
   });
 
-  test("W-1 no schema allows more bytes than are ever encoded, and each knows its own most", () => {
-    expect(() => list(binary(0, 65_536), 0, 65_536)).toThrow("more bytes than are ever encoded");
+  test("W-1 maxBytes bounds every encoding and cannot exceed the global limit", () => {
+    expect(() => list(binary(0, 65_536), 0, 65_536)).toThrow("exceeds the maximum encoded size");
     const prng = new core.Prng(5);
     for (let i = 0; i < 500; i++) {
-      expect(core.encode(zoo.envelope, drawEnvelope(prng)).length).toBeLessThanOrEqual(zoo.envelope.maxBytes);
+      expect(core.encode(sampleSchemas.envelope, drawEnvelope(prng)).length).toBeLessThanOrEqual(
+        sampleSchemas.envelope.maxBytes,
+      );
     }
     expect(core.encode(integer(-5, 300), 300).length).toBe(integer(-5, 300).maxBytes);
   });
 
-  test("W-1 a guard that encodes while its own value is being encoded does no harm", () => {
+  test("W-1 a predicate can call encode during an encoding", () => {
     const inner = list(integer(0, 9), 0, 9);
     const outer = where(inner, (items) => core.encode(inner, items).length < 5);
     expect(hex(tuple({ a: outer, b: outer }), { a: [1, 2], b: [3] })).toBe("929201029103");
   });
 });
 
-describe("W-1 many at once", () => {
+describe("W-1 encodeEach and encodeTo", () => {
   const number = integer(0, 1_000);
 
-  test("each item has the bytes that it has alone, and one for which nothing is written has none", () => {
+  test("encodeEach matches encode for each item, and a skipped item is empty", () => {
     const items = Array.from({ length: 2_000 }, (_, i) => (i % 7 === 0 ? undefined : i % 1_001));
     const encoded = core.encodeEach(items, (writer, item) => {
       if (item !== undefined) number.write(writer, item);
     });
-    const alone = items.map((item) => (item === undefined ? new Uint8Array() : core.encode(number, item)));
-    expect(encoded).toEqual(alone);
+    const individually = items.map((item) =>
+      item === undefined ? new Uint8Array() : core.encode(number, item),
+    );
+    expect(encoded).toEqual(individually);
     expect(core.encodeEach([], () => undefined)).toEqual([]);
   });
 
-  test("one that doesn't fit its schema is our bug", () => {
+  test("an item that does not match its schema fails an assertion", () => {
     expect(() => core.encodeEach([1, 1_001], (writer, item) => number.write(writer, item))).toThrow(
       core.AssertionFailed,
     );
   });
 
-  test("bytes that are encoded already are written as they are", () => {
+  test("raw bytes are written unchanged", () => {
     const [first, second] = [new Uint8Array(0), core.utf8ToBytes("\u00ff".repeat(300))];
     const encoded = core.encodeEach([first, second], (writer, bytes) => writer.raw(bytes, 0, bytes.length));
     expect(encoded).toEqual([first, second]);
   });
 
-  test("a writer of one's own gets the same bytes, behind what it has", () => {
+  test("encodeTo appends to the caller's writer", () => {
     const writer = new core.Writer();
     writer.single(7);
     core.encodeTo(writer, number, 300);
@@ -285,7 +292,9 @@ describe("W-1 many at once", () => {
 });
 
 describe("W-8 the bytes are plain MessagePack", () => {
-  /** Our objects as the lists that they are in bytes; whole numbers compare by value. */
+  /**
+   * Converts objects to the lists they are encoded as, and numbers to strings so that bigints compare equal.
+   */
   const KIND_NUMBERS: Readonly<Record<string, number>> = { circle: 1, line: 2, label: 300, none: 7 };
 
   function plain(value: unknown): unknown {
@@ -299,13 +308,13 @@ describe("W-8 the bytes are plain MessagePack", () => {
     );
   }
 
-  test("W-8 msgpackr reads all that we encode to the same values", () => {
+  test("W-8 msgpackr decodes our encodings to the same values", () => {
     const msgpackr = new Unpackr({ useRecords: false });
     const prng = new core.Prng(8);
     for (let i = 0; i < 3_000; i++) {
       const value = drawEnvelope(prng);
-      const theirs: unknown = msgpackr.unpack(core.encode(zoo.envelope, value));
-      expect(plain(theirs ?? undefined)).toEqual(plain(value));
+      const unpacked: unknown = msgpackr.unpack(core.encode(sampleSchemas.envelope, value));
+      expect(plain(unpacked ?? undefined)).toEqual(plain(value));
     }
   });
 });

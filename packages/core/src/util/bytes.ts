@@ -1,8 +1,8 @@
-import { assert } from "./assert.ts";
+import { assert } from "./errors.ts";
 
 /**
- * Bytes as the pure packages use them: no Buffer, no TextEncoder, so the same code runs in Node, in a
- * worker and in a browser.
+ * Byte, hex and UTF-8 helpers. They avoid Buffer and TextEncoder so that the same code runs in Node, workers
+ * and browsers.
  */
 const HEX_DIGITS = "0123456789abcdef";
 const HEX_PAIRS: readonly string[] = Array.from(
@@ -10,10 +10,10 @@ const HEX_PAIRS: readonly string[] = Array.from(
   (_, byte) => HEX_DIGITS.charAt(byte >> 4) + HEX_DIGITS.charAt(byte & 15),
 );
 
-/** Up to here a loop copies faster than the engine's own call. */
+/** Up to this length, a loop is faster than `TypedArray.set`. */
 const LOOP_BYTES_MAX = 128;
 
-/** The byte at an index that the caller has checked; 0 stands for none, so it never decides anything. */
+/** Reads a byte at an index that the caller has checked. The fallback only satisfies the type checker. */
 export function byteAt(bytes: Uint8Array, index: number): number {
   return bytes[index] ?? 0;
 }
@@ -30,10 +30,10 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   return joined;
 }
 
-/** A copy that keeps nothing of the (often much larger) buffer that it was cut from. */
+/** Copies a range into new memory, so that the source buffer can be garbage collected. */
 export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const isRange = Number.isInteger(start) && Number.isInteger(end) && start >= 0 && start <= end;
-  assert(isRange && end <= bytes.length, "a copy lies within its bytes");
+  assert(isRange && end <= bytes.length, "copy range is out of bounds");
   const copy = new Uint8Array(end - start);
   if (copy.length > LOOP_BYTES_MAX) {
     copy.set(bytes.subarray(start, end));
@@ -49,7 +49,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** Lexicographic, shorter first where one is a prefix of the other: the order of ids and keys. */
+/** Lexicographic order, with a prefix sorting first. Ids and keys are ordered this way. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);
   for (let i = 0; i < shared; i++) {
@@ -71,7 +71,7 @@ function hexDigit(code: number): number {
   return -1;
 }
 
-/** Lower-case hex of an even length, or nothing: one text for one value. */
+/** Returns undefined unless the string is lowercase hex of even length, so each value has one spelling. */
 export function hexToBytes(text: string): Uint8Array | undefined {
   if (text.length % 2 !== 0) return undefined;
   const bytes = new Uint8Array(text.length / 2);
@@ -85,23 +85,29 @@ export function hexToBytes(text: string): Uint8Array | undefined {
 }
 
 const U64_END = 1n << 64n;
-/** One for all: a view costs ten times as much as what is written through it. */
+/** Shared, because creating a DataView costs ten times as much as writing through it. */
 const U64 = new DataView(new ArrayBuffer(8));
 const U64_BYTES = new Uint8Array(U64.buffer);
 
-/** Eight bytes, big-endian: how every digest in this project writes a number. */
+/** Encodes eight big-endian bytes, the form that numbers take in digests. */
 export function u64ToBytes(value: bigint): Uint8Array {
-  assert(typeof value === "bigint" && value >= 0n && value < U64_END, "a u64 is from 0 to 2^64 - 1");
+  assert(
+    typeof value === "bigint" && value >= 0n && value < U64_END,
+    "value must be a bigint from 0 to 2^64 - 1",
+  );
   U64.setBigUint64(0, value);
   return copyBytes(U64_BYTES, 0, U64_BYTES.length);
 }
 
 export function u32ToBytes(value: number): Uint8Array {
-  assert(Number.isInteger(value) && value >= 0 && value <= 0xffff_ffff, "a u32 is from 0 to 2^32 - 1");
+  assert(
+    Number.isInteger(value) && value >= 0 && value <= 0xffff_ffff,
+    "value must be an integer from 0 to 2^32 - 1",
+  );
   return Uint8Array.of(value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255);
 }
 
-/** How many bytes the text takes in UTF-8, or -1 where a lone surrogate has no encoding. */
+/** Returns the UTF-8 length in bytes, or -1 if the string contains a lone surrogate. */
 export function utf8Length(text: string): number {
   let length = 0;
   for (let i = 0; i < text.length; i++) {
@@ -119,7 +125,7 @@ export function utf8Length(text: string): number {
   return length;
 }
 
-/** Writes text that `utf8Length` accepted; returns the offset behind it. */
+/** Writes a string that `utf8Length` accepted and returns the offset after it. */
 export function writeUtf8(target: Uint8Array, offset: number, text: string): number {
   let at = offset;
   for (let i = 0; i < text.length; i++) {
@@ -145,14 +151,14 @@ export function writeUtf8(target: Uint8Array, offset: number, text: string): num
 
 export function utf8ToBytes(text: string): Uint8Array {
   const length = utf8Length(text);
-  assert(length >= 0, "text holds a lone surrogate");
+  assert(length >= 0, "string contains a lone surrogate");
   const bytes = new Uint8Array(length);
   writeUtf8(bytes, 0, text);
   return bytes;
 }
 
-/** The smallest code point that a sequence of 1, 2, 3 or 4 bytes may carry; less is overlong. */
-const UTF8_LEAST = [0, 0, 0x80, 0x800, 0x10000] as const;
+/** The smallest code point for a sequence of 1, 2, 3 or 4 bytes. Anything smaller is overlong. */
+const UTF8_MIN_CODE_POINT = [0, 0, 0x80, 0x800, 0x10000] as const;
 
 function utf8SequenceLength(lead: number): number {
   if (lead < 0x80) return 1;
@@ -161,7 +167,7 @@ function utf8SequenceLength(lead: number): number {
   return lead >= 0xf0 && lead <= 0xf4 ? 4 : 0;
 }
 
-/** The point of the sequence of this length at the offset, or -1 where it is overlong, no scalar, or broken. */
+/** Decodes one multi-byte sequence. Returns -1 if it is malformed, overlong or not a Unicode scalar value. */
 function utf8Point(bytes: Uint8Array, at: number, length: number): number {
   let point = byteAt(bytes, at) & (0xff >> (length + 1));
   for (let i = 1; i < length; i++) {
@@ -170,13 +176,13 @@ function utf8Point(bytes: Uint8Array, at: number, length: number): number {
     point = (point << 6) | (next & 63);
   }
   const isScalar = point <= 0x10ffff && (point < 0xd800 || point > 0xdfff);
-  return isScalar && point >= (UTF8_LEAST[length] ?? 0) ? point : -1;
+  return isScalar && point >= (UTF8_MIN_CODE_POINT[length] ?? 0) ? point : -1;
 }
 
-/** How many code units become text at once: joined one by one, each would cost an object of 32 bytes. */
-const UNITS_JOINED = 1024;
+/** Code units are converted in chunks, because each string concatenation allocates a 32-byte rope node. */
+const DECODE_CHUNK_UNITS = 1024;
 
-/** Strict: refuses overlong forms, surrogates, and points past U+10FFFF, so that text has one encoding. */
+/** Strict decoding: returns undefined for overlong forms, surrogates and code points above U+10FFFF. */
 export function bytesToUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string | undefined {
   let text = "";
   const units: number[] = [];
@@ -190,20 +196,20 @@ export function bytesToUtf8(bytes: Uint8Array, start = 0, end = bytes.length): s
     if (point < 0x1_0000) units.push(point);
     else units.push(0xd7c0 + (point >> 10), 0xdc00 | (point & 0x3ff));
     at += length;
-    if (units.length < UNITS_JOINED) continue;
+    if (units.length < DECODE_CHUNK_UNITS) continue;
     text += String.fromCharCode(...units);
     units.length = 0;
   }
   return text + String.fromCharCode(...units);
 }
 
-/** The bytes as a text of as many characters, one for each byte: the fastest key for a Map. Not for people. */
+/** Converts bytes to a string with one character per byte, for use as a fast Map key. Not printable. */
 export function bytesToKey(bytes: Uint8Array): string {
-  if (bytes.length === ID_NAME_BYTES) return idToKey(bytes);
-  if (bytes.length === NAME_BYTES) return nameToKey(bytes);
+  if (bytes.length === ID_KEY_BYTES) return idToKey(bytes);
+  if (bytes.length === DIGEST_KEY_BYTES) return digestToKey(bytes);
   let key = "";
   let at = 0;
-  // Eight at a time: a spread of the whole array costs ten times as much.
+  // Eight bytes per call: spreading the whole array is ten times slower.
   for (; at + 8 <= bytes.length; at += 8) {
     key += String.fromCharCode(
       byteAt(bytes, at),
@@ -220,16 +226,16 @@ export function bytesToKey(bytes: Uint8Array): string {
   return key;
 }
 
-/** The bytes that `bytesToKey` made this text of. */
+/** The inverse of `bytesToKey`. */
 export function keyToBytes(key: string): Uint8Array {
   const bytes = new Uint8Array(key.length);
   for (let i = 0; i < bytes.length; i++) bytes[i] = key.charCodeAt(i);
   return bytes;
 }
 
-/** Ids, and digests, keys and transactions' ids, are what Maps go by; all at once, nothing has to be joined. */
-const ID_NAME_BYTES = 20;
-const NAME_BYTES = 32;
+/** Most Map keys are ids (20 bytes) or digests and public keys (32 bytes). Unrolling avoids concatenation. */
+const ID_KEY_BYTES = 20;
+const DIGEST_KEY_BYTES = 32;
 
 function idToKey(bytes: Uint8Array): string {
   return String.fromCharCode(
@@ -256,7 +262,7 @@ function idToKey(bytes: Uint8Array): string {
   );
 }
 
-function nameToKey(bytes: Uint8Array): string {
+function digestToKey(bytes: Uint8Array): string {
   return String.fromCharCode(
     byteAt(bytes, 0),
     byteAt(bytes, 1),
@@ -291,4 +297,39 @@ function nameToKey(bytes: Uint8Array): string {
     byteAt(bytes, 30),
     byteAt(bytes, 31),
   );
+}
+
+const LENGTH_BYTES = 4;
+
+/**
+ * Packs byte strings, each after a 4-byte length, into one buffer that can be transferred between threads.
+ */
+export function packList(items: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const size = items.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
+  const packed = new Uint8Array(size);
+  let at = 0;
+  for (const item of items) {
+    packed.set(u32ToBytes(item.length), at);
+    packed.set(item, at + LENGTH_BYTES);
+    at += LENGTH_BYTES + item.length;
+  }
+  return packed;
+}
+
+/**
+ * The inverse of `packList`. Returns undefined for malformed input. The items are views, so retaining one
+ * retains the whole buffer.
+ */
+export function unpackList(packed: Uint8Array): readonly Uint8Array[] | undefined {
+  const lengths = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
+  const items: Uint8Array[] = [];
+  let at = 0;
+  while (at < packed.length) {
+    const from = at + LENGTH_BYTES;
+    if (from > packed.length) return undefined;
+    at = from + lengths.getUint32(at);
+    if (at > packed.length) return undefined;
+    items.push(packed.subarray(from, at));
+  }
+  return items;
 }

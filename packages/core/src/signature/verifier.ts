@@ -1,7 +1,7 @@
-import { assertNever } from "../assert.ts";
+import { assertNever } from "../util/errors.ts";
 import type { SignatureAlgorithm } from "./algorithm.ts";
-import { isEd25519Admissible } from "./ed25519.ts";
-import { isP256Admissible } from "./p256.ts";
+import { isEd25519WellFormed } from "./ed25519.ts";
+import { isP256WellFormed } from "./p256.ts";
 
 export interface SignedItem {
   readonly algorithm: SignatureAlgorithm;
@@ -10,10 +10,10 @@ export interface SignedItem {
   readonly signature: Uint8Array;
 }
 
-/** Judges bytes from outside on the hot path: a refusal is `false`, and malformed bytes never throw. */
+/** Verifies untrusted input. Malformed bytes give `false` and never throw. */
 export interface SignatureVerifier {
   verify(item: SignedItem): boolean;
-  /** W-27: one slot per item, in the order given: 1 is good, 0 is refused. */
+  /** W-27: returns one byte per item, in order: 1 for valid, 0 for invalid. */
   verifyBatch(items: readonly SignedItem[]): Uint8Array;
 }
 
@@ -23,7 +23,7 @@ export interface Signer {
   sign(message: Uint8Array): Uint8Array;
 }
 
-/** The curve arithmetic alone. It is only ever asked about bytes that are admissible (W-21, W-23). */
+/** The curve arithmetic only. It is called only with well-formed input (W-21, W-23). */
 export type SignatureEquation = (
   publicKey: Uint8Array,
   message: Uint8Array,
@@ -36,30 +36,29 @@ function verifyWith(equations: SignatureEquations, item: SignedItem): boolean {
   const { algorithm, publicKey, message, signature } = item;
   switch (algorithm) {
     case "ed25519":
-      return isEd25519Admissible(publicKey, signature) && equations.ed25519(publicKey, message, signature);
+      return isEd25519WellFormed(publicKey, signature) && equations.ed25519(publicKey, message, signature);
     case "p256":
-      return isP256Admissible(publicKey, signature) && equations.p256(publicKey, message, signature);
+      return isP256WellFormed(publicKey, signature) && equations.p256(publicKey, message, signature);
     default:
       return assertNever(algorithm);
   }
 }
 
 /**
- * Every verifier is made here, so that what libraries disagree about is decided once, before any library
- * is asked: an implementation supplies two equations and nothing else.
+ * Builds a verifier from two equations. All verifiers are built here, so they share the same encoding checks.
  */
 export function createVerifier(equations: SignatureEquations): SignatureVerifier {
   return {
     verify: (item) => verifyWith(equations, item),
     verifyBatch(items) {
-      // W-27: a bad item costs its own slot and nothing else, so a batch says what single calls say.
-      const verdicts = new Uint8Array(items.length);
-      let slot = 0;
+      // W-27: items are verified independently, so a batch gives the same results as single calls.
+      const results = new Uint8Array(items.length);
+      let index = 0;
       for (const item of items) {
-        if (verifyWith(equations, item)) verdicts[slot] = 1;
-        slot += 1;
+        if (verifyWith(equations, item)) results[index] = 1;
+        index += 1;
       }
-      return verdicts;
+      return results;
     },
   };
 }

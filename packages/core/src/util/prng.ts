@@ -1,12 +1,12 @@
-import { assert } from "./assert.ts";
+import { assert } from "./errors.ts";
 
 /**
- * A seeded generator (xoshiro128**, its state filled by splitmix32): the same seed gives the same run on
- * every machine. For simulations, tests and load; never for keys.
+ * A deterministic random number generator (xoshiro128**, seeded by splitmix32) for simulations, tests and
+ * load generation. It is not cryptographically secure: never use it for keys.
  */
 const GOLDEN = 0x9e37_79b9;
 
-/** One step of splitmix32: each 32-bit number becomes another one, and no two become the same. */
+/** One step of splitmix32, a bijection on 32-bit integers. */
 function mix(value: number): number {
   const moved = (value + GOLDEN) | 0;
   let mixed = Math.imul(moved ^ (moved >>> 16), 0x21f0_aaad);
@@ -18,7 +18,7 @@ function rotateLeft(value: number, bits: number): number {
   return (value << bits) | (value >>> (32 - bits));
 }
 
-/** FNV-1a over the label's code units: labels are few and short, and only need to differ. */
+/** FNV-1a over the label's code units. Labels are few and short, so a weak hash is enough. */
 function labelToNumber(label: string): number {
   let hash = 0x811c_9dc5;
   for (let i = 0; i < label.length; i++) hash = Math.imul(hash ^ label.charCodeAt(i), 0x0100_0193);
@@ -26,7 +26,7 @@ function labelToNumber(label: string): number {
 }
 
 function itemAt<T>(items: readonly T[], index: number): T {
-  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the index is in range, so a T stands there, undefined or not
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the caller has checked the index
   return items[index] as T;
 }
 
@@ -39,13 +39,13 @@ export class Prng {
   private d = 0;
 
   constructor(seed: number) {
-    assert(Number.isSafeInteger(seed) && seed >= 0, "a seed is a whole number from 0");
+    assert(Number.isSafeInteger(seed) && seed >= 0, "seed must be a non-negative integer");
     this.start(seed % U32_END, Math.floor(seed / U32_END), 0);
   }
 
   /**
-   * Each number is mixed into what came before it, so that its place counts: two different triples never
-   * give one state. Nor is the state ever all zeros, where it would stay: where c is 0, d is not.
+   * Chains the inputs so that different triples give different states. The state is never all zeros, which
+   * xoshiro cannot leave: if c is 0, d is not.
    */
   private start(first: number, second: number, third: number): void {
     this.a = mix(first);
@@ -72,21 +72,21 @@ export class Prng {
     return (BigInt(this.u32()) << 32n) | BigInt(this.u32());
   }
 
-  /** From 0 to `end` - 1, each as likely as the other. */
+  /** A uniform integer from 0 to `end` - 1. */
   below(end: number): number {
-    assert(Number.isInteger(end) && end > 0 && end <= U32_END, "the end is from 1 to 2^32");
+    assert(Number.isInteger(end) && end > 0 && end <= U32_END, "end must be an integer from 1 to 2^32");
     const unbiased = U32_END - (U32_END % end);
     let drawn = this.u32();
     while (drawn >= unbiased) drawn = this.u32();
     return drawn % end;
   }
 
-  /** Both included. */
-  between(least: number, most: number): number {
-    return least + this.below(most - least + 1);
+  /** A uniform integer within inclusive bounds. */
+  between(min: number, max: number): number {
+    return min + this.below(max - min + 1);
   }
 
-  /** From 0 up to, and without, 1. */
+  /** A uniform number in [0, 1). */
   fraction(): number {
     return this.u32() / U32_END;
   }
@@ -97,7 +97,7 @@ export class Prng {
   }
 
   pick<T>(items: readonly T[]): T {
-    assert(items.length > 0, "nothing to pick from");
+    assert(items.length > 0, "cannot pick from an empty list");
     return itemAt(items, this.below(items.length));
   }
 
@@ -118,8 +118,8 @@ export class Prng {
   }
 
   /**
-   * A generator of its own for one part of a run: draws in one part don't move the others. The fork itself
-   * takes two draws of its parent, so the order in which forks are made counts.
+   * Creates an independent generator, so that draws in one part of a run do not affect another. Forking
+   * consumes two draws from the parent, so the order of forks matters.
    */
   fork(label: string): Prng {
     const fork = new Prng(0);

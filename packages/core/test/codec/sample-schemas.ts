@@ -1,6 +1,6 @@
 import * as core from "@touchmark/core";
 
-/** One schema of every form, nested as the project's own are; tests draw their values from here. */
+/** Sample schemas that use every schema type, and random value generators for them. */
 const point = core.tuple({ x: core.integer(-1_000_000, 1_000_000), y: core.integer(0, 255) });
 
 const shape = core.variant({
@@ -22,19 +22,19 @@ const envelope = core.tuple({
   note: core.text(0, 70_000),
 });
 
-export const zoo = { point, shape, envelope };
+export const sampleSchemas = { point, shape, envelope };
 
 export type Envelope = core.ValueOf<typeof envelope>;
 type Point = core.ValueOf<typeof point>;
 type Shape = core.ValueOf<typeof shape>;
 
-/** Numbers near the edges of MessagePack's forms turn up far more often than chance would have them. */
+/** Boundaries between MessagePack forms. The generators favour these values. */
 const EDGES = [0, 1, 31, 32, 127, 128, 255, 256, 65_535, 65_536, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1];
 
-function natural(prng: core.Prng, most: number): number {
+function natural(prng: core.Prng, max: number): number {
   const edge = prng.pick(EDGES) + prng.between(-1, 1);
-  if (edge >= 0 && edge <= most && prng.chance(0.7)) return edge;
-  return Math.min(most, Math.floor(prng.fraction() * most));
+  if (edge >= 0 && edge <= max && prng.chance(0.7)) return edge;
+  return Math.min(max, Math.floor(prng.fraction() * max));
 }
 
 function drawPoint(prng: core.Prng): Point {

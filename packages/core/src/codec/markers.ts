@@ -1,4 +1,4 @@
-/** MessagePack's leading bytes, as its specification numbers them. */
+/** MessagePack format markers (the first byte of each value). */
 export const SHORT_LIST = 0x90;
 export const SHORT_TEXT = 0xa0;
 export const NIL = 0xc0;
