@@ -1,6 +1,7 @@
 /**
- * D-1: claims. Whoever registers content has first said a digest of it that nobody else can read or use: so what is
- * seen on its way into a block can't be registered by another, who would have to claim it too, and wait.
+ * D-1: claims prevent front-running. A designer publishes a salted digest of the content before registering
+ * it. An attacker who sees the registration in the mempool would need its own claim, and would have to wait
+ * for that claim to mature.
  */
 import {
   addNanos,
@@ -15,34 +16,32 @@ import {
 } from "@touchmark/core";
 import { type Chain, type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { closeObject, needRole, openObject } from "../identity/guards.ts";
+import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
 import { claimed, claimLapsed } from "./events.ts";
-import { CLAIM_AGE, claims, contentDigests, designVersions } from "./records.ts";
+import { CLAIM_AGE_MIN, claims, contentDigests, designVersions } from "./records.ts";
 
-const NO_EPOCH = Epoch.of(0);
-
-export interface Claimed {
+export interface ClaimedContent {
   readonly contentDigest: Digest;
-  /** Nobody else knows it before the content is registered. */
+  /** Secret until the content is registered. */
   readonly salt: Digest;
 }
 
-/** What `design.claim` says of the content that this participant will register. */
+/** The digest that a designer submits with `design.claim`. */
 export function claimDigest(
   chain: Pick<Chain, "chainId" | "hasher">,
   designer: Id<"acct">,
-  { contentDigest, salt }: Claimed,
+  { contentDigest, salt }: ClaimedContent,
 ): Digest {
   const fields = concatBytes(contentDigest, designer, salt);
-  return domainDigest(chain.hasher, { type: "claim", chainId: chain.chainId, epoch: NO_EPOCH }, fields);
+  return domainDigest(chain.hasher, { type: "claim", chainId: chain.chainId, epoch: Epoch.of(0) }, fields);
 }
 
 export const claimLapses = timer({
   name: "design.claimLapses",
   number: 400,
   fields: { by: acct, claim: digestSchema },
-  guard: "not used by then → gone",
+  guard: "Delete a claim that was not used within claimTerm.",
   codes: [],
   events: [claimLapsed],
   run(ctx, { by, claim: digest }) {
@@ -57,14 +56,15 @@ export const claim = operation({
   name: "design.claim",
   number: 400,
   fields: { claim: digestSchema },
-  who: "designer",
-  guard: "role designer; not claimed by the same already → held for claimTerm; ⏱ lapses",
+  who: "A designer",
+  guard:
+    "Claim content before registering it, so that nobody can register it first. The claim expires after claimTerm and cannot be submitted twice.",
   codes: [],
   events: [claimed],
   since: 1,
   run(ctx, { claim: digest }) {
     const by = ctx.acting;
-    needRole(ctx, by, "designer");
+    requireRole(ctx, by, "designer");
     const key = { by, claim: digest };
     check(ctx.get(claims, key) === undefined, "DUPLICATE");
     openObject(ctx, by);
@@ -75,14 +75,17 @@ export const claim = operation({
   },
 });
 
-/** The content is this version's from here on, and the claim is used up. Gives when it was made. */
-export function takeContent(ctx: Context, version: Id<"vers">, content: Claimed): Nanos {
+/**
+ * Consumes the acting participant's claim and assigns the content to the version. Returns the time of the
+ * claim.
+ */
+export function consumeClaim(ctx: Context, version: Id<"vers">, content: ClaimedContent): Nanos {
   const by = ctx.acting;
   const key = { by, claim: claimDigest(ctx.chain, by, content) };
-  const { at, until } = ctx.need(claims, key);
+  const { at, until } = ctx.require(claims, key);
   check(ctx.now <= until, "DEADLINE_PASSED");
-  check(ctx.now > addNanos(at, CLAIM_AGE), "CLAIM_TOO_YOUNG");
-  check(isFree(ctx, content.contentDigest), "DUPLICATE");
+  check(ctx.now > addNanos(at, CLAIM_AGE_MIN), "CLAIM_TOO_RECENT");
+  check(isContentAvailable(ctx, content.contentDigest), "DUPLICATE");
   ctx.put(contentDigests, content.contentDigest, version);
   ctx.remove(claims, key);
   ctx.cancelTimer(claimLapses, until, key);
@@ -90,10 +93,13 @@ export function takeContent(ctx: Context, version: Id<"vers">, content: Claimed)
   return at;
 }
 
-/** Content names one version. Only who got it back from another by a contest may register it anew. */
-function isFree(ctx: Context, contentDigest: Digest): boolean {
-  const taken = ctx.get(contentDigests, contentDigest);
-  if (taken === undefined) return true;
-  const { wrongful, authors } = ctx.need(designVersions, taken);
+/**
+ * Content belongs to one version. It can be registered again only by the winner of a contest over that
+ * version.
+ */
+function isContentAvailable(ctx: Context, contentDigest: Digest): boolean {
+  const existing = ctx.get(contentDigests, contentDigest);
+  if (existing === undefined) return true;
+  const { wrongful, authors } = ctx.require(designVersions, existing);
   return wrongful && authors.every((it) => equalBytes(it.payee, ctx.acting));
 }

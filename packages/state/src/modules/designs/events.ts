@@ -22,7 +22,7 @@ export const claimed = event("design.claimed", 400, {
   until: Nanos.schema,
 });
 export const claimLapsed = event("design.claimLapsed", 401, { by: acct, claim: digestSchema });
-/** A new version, also of a design that is there already. */
+/** Emitted for the first version of a design and for each revision. */
 export const registered = event("design.registered", 402, {
   design: designId,
   version: versionId,
@@ -35,7 +35,10 @@ export const registered = event("design.registered", 402, {
   ...price,
 });
 export const repriced = event("design.repriced", 403, { version: versionId, ...price, priceSeq: count });
-export const represented = event("design.represented", 404, { version: versionId, digest: digestSchema });
+export const representationAdded = event("design.representationAdded", 404, {
+  version: versionId,
+  digest: digestSchema,
+});
 export const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct });
 export const shareAssigned = event("design.shareAssigned", 406, {
   version: versionId,
@@ -45,14 +48,14 @@ export const shareAssigned = event("design.shareAssigned", 406, {
 });
 export const retired = event("design.retired", 407, { version: versionId });
 
-const earned = { version: versionId, hold: idSchema("hold"), currency: currencyCode } as const;
+const royaltyFields = { version: versionId, hold: idSchema("hold"), currency: currencyCode } as const;
 export const royaltiesPaid = event("design.royaltiesPaid", 410, {
-  ...earned,
+  ...royaltyFields,
   payees: list(tuple({ payee: acct, amount: Amount.schema }), 1, AUTHORS_MAX),
 });
-/** The version is contested: the money waits in `into`. */
+/** The version is contested, so its royalties were moved to the hold `into`. */
 export const royaltiesWithheld = event("design.royaltiesWithheld", 411, {
-  ...earned,
+  ...royaltyFields,
   amount: Amount.schema,
   into: idSchema("hold"),
 });
@@ -66,7 +69,7 @@ export const contested = event("design.contested", 412, {
   reason: digestSchema,
   until: Nanos.schema,
 });
-/** The version is the contester's, and with it the bond and what waited. */
+/** `amount` is the returned bond plus the withheld royalties. */
 export const contestUpheld = event("design.contestUpheld", 413, {
   version: versionId,
   contester: acct,
@@ -74,7 +77,7 @@ export const contestUpheld = event("design.contestUpheld", 413, {
   amount: Amount.schema,
   reason: digestSchema,
 });
-/** By nobody, where the arbiter let the time pass. The bond goes to `to`. */
+/** `by` is absent if the contest timed out. The bond goes to the fund. */
 export const contestDismissed = event("design.contestDismissed", 414, {
   version: versionId,
   by: optional(acct),

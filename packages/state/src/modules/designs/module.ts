@@ -1,21 +1,19 @@
-import type { Machine } from "../../engine/module.ts";
+import type { Module } from "../../engine/module.ts";
 import { claim, claimLapses } from "./claims.ts";
 import { contest, contestLapses, resolve } from "./contests.ts";
-import { offerExpires } from "./design.ts";
-import { accept, offer, rescind } from "./handover.ts";
-import { register, revise } from "./register.ts";
-import { assign } from "./shares.ts";
-import { approveRemix, represent, reprice, retire } from "./upkeep.ts";
+import { offerExpires } from "./lifecycle.ts";
+import { accept, assign, offer, rescind } from "./transfers.ts";
+import { addRepresentation, approveRemix, register, reprice, retire, revise } from "./versions.ts";
 
-/** Designs, their versions, and who earns by them (2b §4). */
-export const designing = {
+/** Designs, their versions, authorship and royalties. See docs/spec/modules/designs.md. */
+export const designsModule = {
   name: "designs",
   operations: {
     "design.claim": claim,
     "design.register": register,
     "design.revise": revise,
     "design.reprice": reprice,
-    "design.represent": represent,
+    "design.addRepresentation": addRepresentation,
     "design.approveRemix": approveRemix,
     "design.assign": assign,
     "design.offer": offer,
@@ -26,4 +24,4 @@ export const designing = {
     "design.resolve": resolve,
   },
   timers: [claimLapses, offerExpires, contestLapses],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,19 +1,311 @@
-/** Versions as other machines ask for them. */
-import type { Id } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+/**
+ * Registration and maintenance of design versions (D-2, D-3, D-5). Changes to a version never affect existing
+ * orders.
+ *
+ *   claim → register or revise → LIVE → retire → RETIRED
+ */
+import {
+  Amount,
+  bytesToKey,
+  compareBytes,
+  digestSchema,
+  equalBytes,
+  type Id,
+  list,
+  optional,
+  type TupleOf,
+  text,
+  tuple,
+} from "@touchmark/core";
+import type { RefusalCode } from "../../engine/codes.ts";
+import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { contests, designVersions, type Version } from "./records.ts";
+import { addDependent, requireRole } from "../identity/guards.ts";
+import { acct, participants } from "../identity/records.ts";
+import { currencyCode } from "../payments/currency-code.ts";
+import { addAmounts } from "../payments/money.ts";
+import { currencies } from "../payments/records.ts";
+import { consumeClaim } from "./claims.ts";
+import { offerLapsed, registered, remixApproved, representationAdded, repriced, retired } from "./events.ts";
+import { adjustAvailableVersions, requireOwnDesign, requireOwnVersion } from "./lifecycle.ts";
+import {
+  AUTHORS_MAX,
+  author,
+  BPS,
+  bps,
+  CHARACTERISTICS_MAX,
+  characteristic,
+  designId,
+  designs,
+  designVersions,
+  policySchema,
+  REPRESENTATIONS_MAX,
+  REQUIRED_STEPS_MAX,
+  remixApprovals,
+  remixSchema,
+  VERSION_MATERIALS_MAX,
+  VERSION_PARENTS_MAX,
+  type Version,
+  versionId,
+  versionMaterial,
+} from "./records.ts";
+import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
-/** Whether it can be ordered and made. A contest stops neither, but brings nothing back that was RETIRED. */
-export function isWorkable(state: StateView, id: Id<"vers">, { status }: Version): boolean {
-  if (status === "CONTESTED") return state.get(contests, id)?.wasLive === true;
-  return status === "LIVE";
+const versionFields = {
+  contentDigest: digestSchema,
+  salt: digestSchema,
+  mediaType: text(1, 64),
+  metaDigest: digestSchema,
+  processDigest: optional(digestSchema),
+  requiredSteps: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
+  policy: policySchema,
+  termsCode: text(1, 32),
+  termsDigest: digestSchema,
+  authors: list(author, 1, AUTHORS_MAX),
+  parents: list(tuple({ version: versionId, bps }), 0, VERSION_PARENTS_MAX),
+  remix: remixSchema,
+  remixBps: bps,
+  remixFloor: Amount.schema,
+  currency: currencyCode,
+  price: Amount.schema,
+  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
+  characteristics: list(characteristic, 0, CHARACTERISTICS_MAX),
+} as const;
+type VersionFields = TupleOf<typeof versionFields>;
+
+const VERSION_PRECONDITIONS =
+  "Requires the designer role and a claim of the content older than one second. Author shares must total 10,000 basis points, and the price must cover the parents' terms.";
+const VERSION_CODES: readonly RefusalCode[] = [
+  "CLAIM_TOO_RECENT",
+  "INVALID_SHARES",
+  "INVALID_BOUNDS",
+  "REMIX_REFUSED",
+  "CURRENCY_MISMATCH",
+  "PARENT_TERMS_UNMET",
+  "LINEAGE_TOO_LARGE",
+];
+
+export const register = operation({
+  name: "design.register",
+  number: 401,
+  fields: versionFields,
+  who: "The designer that claimed the content",
+  guard: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
+  codes: VERSION_CODES,
+  events: [registered],
+  objects: ({ parents }) => parents.map((it) => it.version),
+  since: 1,
+  run(ctx, fields) {
+    const design = ctx.newId("dsgn");
+    const version = ctx.newId("vers");
+    const emptyDesign = { owner: ctx.acting, head: version, seq: 0, current: 0, offer: undefined };
+    ctx.put(designs, design, emptyDesign);
+    addVersion(ctx, { design, version, previous: undefined }, fields);
+  },
+});
+
+export const revise = operation({
+  name: "design.revise",
+  number: 402,
+  fields: { design: designId, ...versionFields },
+  who: "The design's owner",
+  guard: `Add a version to a design that is not on offer. ${VERSION_PRECONDITIONS}`,
+  codes: VERSION_CODES,
+  events: [registered, offerLapsed],
+  objects: ({ design, parents }) => [design, ...parents.map((it) => it.version)],
+  since: 1,
+  run(ctx, { design, ...fields }) {
+    const { head } = requireOwnDesign(ctx, design);
+    addVersion(ctx, { design, version: ctx.newId("vers"), previous: head }, fields);
+  },
+});
+
+interface VersionIds {
+  readonly design: Id<"dsgn">;
+  readonly version: Id<"vers">;
+  readonly previous: Id<"vers"> | undefined;
 }
 
-/** The version, which can be ordered and made; else WRONG_STATUS. */
-export function needWorkable(ctx: Context, id: Id<"vers">): Version {
-  const version = ctx.need(designVersions, id);
-  check(isWorkable(ctx, id, version), "WRONG_STATUS");
-  return version;
+function addVersion(
+  ctx: Context,
+  { design, version: id, previous }: VersionIds,
+  fields: VersionFields,
+): void {
+  const owner = ctx.acting;
+  requireRole(ctx, owner, "designer");
+  checkSpecification(fields);
+  const { salt, contentDigest, price, currency, remixFloor } = fields;
+  ctx.require(currencies, currency);
+  const claimedAt = consumeClaim(ctx, id, { contentDigest, salt });
+  const authors = registerAuthors(ctx, fields);
+  const { parents, depth, parentsMinIn } = resolveParents(ctx, fields);
+  const table = computePayoutTable(ctx, id, { parents, depth }, price);
+  const record = ctx.require(designs, design);
+  const seq = record.seq + 1;
+  ctx.put(designs, design, { ...record, head: id, seq });
+  adjustAvailableVersions(ctx, design, 1);
+  ctx.put(designVersions, id, {
+    ...submittedFields(fields),
+    ...{ design, seq, previous, claimedAt, authors, parents, depth, table },
+    representations: [],
+    minIn: Amount.of(Math.max(remixFloor, parentsMinIn)),
+    priceSeq: 1,
+    dismissals: 0,
+    wrongful: false,
+    status: "LIVE",
+  });
+  const ids = parents.map((it) => it.version);
+  const event = { design, version: id, seq, owner, contentDigest, policy: fields.policy, authors };
+  ctx.emit(registered, { ...event, parents: ids, currency, price });
 }
+
+/** The fields that are stored exactly as submitted. */
+function submittedFields(fields: VersionFields) {
+  const { contentDigest, mediaType, metaDigest, processDigest, requiredSteps } = fields;
+  const { policy, termsCode, termsDigest, remix, remixBps, remixFloor } = fields;
+  const { currency, price, materials, characteristics } = fields;
+  const content = { contentDigest, mediaType, metaDigest, processDigest, requiredSteps };
+  const terms = { policy, termsCode, termsDigest, remix, remixBps, remixFloor, currency, price };
+  return { ...content, ...terms, materials, characteristics };
+}
+
+/** Refuses duplicate names and inverted bounds. */
+function checkSpecification({ requiredSteps, materials, characteristics }: VersionFields): void {
+  for (const names of [requiredSteps, materials.map((it) => it.class), characteristics.map((it) => it.code)])
+    check(new Set(names).size === names.length, "DUPLICATE");
+  const isBounded = materials.every((it) => it.min <= it.max && it.max > 0);
+  const isMeasurable = characteristics.every((it) => it.lower <= it.nominal && it.nominal <= it.upper);
+  check(isBounded && isMeasurable, "INVALID_BOUNDS");
+}
+
+/**
+ * Validates the shares and sorts the authors by id. Each author is tied, so its account stays open to receive
+ * royalties.
+ */
+function registerAuthors(ctx: Context, { authors }: VersionFields): Version["authors"] {
+  const isComplete = authors.reduce((sum, it) => sum + it.bps, 0) === BPS;
+  check(isComplete && authors.every((it) => it.bps > 0), "INVALID_SHARES");
+  check(new Set(authors.map((it) => bytesToKey(it.payee))).size === authors.length, "DUPLICATE");
+  for (const { payee } of authors) addDependent(ctx, payee);
+  return [...authors].sort((a, b) => compareBytes(a.payee, b.payee));
+}
+
+interface Parentage {
+  readonly parents: Version["parents"];
+  readonly depth: number;
+  /** The sum of the parents' per-unit minimums. */
+  readonly parentsMinIn: Amount;
+}
+
+function resolveParents(ctx: Context, { parents, currency }: VersionFields): Parentage {
+  check(new Set(parents.map((it) => bytesToKey(it.version))).size === parents.length, "DUPLICATE");
+  const given = parents.reduce((sum, it) => sum + it.bps, 0);
+  check(given <= BPS, "INVALID_SHARES", { given });
+  const found = parents.map((it) => ({ ...it, parent: requireRemixable(ctx, it.version) }));
+  for (const { parent, bps: share } of found) {
+    check(share >= parent.remixBps, "PARENT_TERMS_UNMET", { bps: share, least: parent.remixBps });
+    // There is no currency conversion. A parent priced in another currency must have no share and no minimum.
+    check(parent.currency === currency || (share === 0 && parent.minIn === 0), "CURRENCY_MISMATCH");
+  }
+  return {
+    parents: found
+      .map(({ version, bps: share, parent }) => ({ version, bps: share, minIn: parent.minIn }))
+      .sort((a, b) => compareBytes(a.version, b.version)),
+    depth: depthOf(found.map((it) => it.parent)),
+    parentsMinIn: found.reduce((sum, it) => addAmounts(sum, it.parent.minIn), Amount.of(0)),
+  };
+}
+
+/** D-3: requires a LIVE parent whose remix policy allows the acting participant to derive from it. */
+function requireRemixable(ctx: Context, id: Id<"vers">): Version {
+  const parent = ctx.require(designVersions, id);
+  check(parent.status === "LIVE", "WRONG_STATUS");
+  if (parent.remix === "open") return parent;
+  const isOwn = equalBytes(ctx.require(designs, parent.design).owner, ctx.acting);
+  const approval = { version: id, designer: ctx.acting };
+  const isApproved = parent.remix === "approval" && ctx.get(remixApprovals, approval) !== undefined;
+  check(isOwn || isApproved, "REMIX_REFUSED");
+  return parent;
+}
+
+export const reprice = operation({
+  name: "design.reprice",
+  number: 403,
+  fields: { version: versionId, price: Amount.schema },
+  who: "The design's owner",
+  guard:
+    "Change the price of a live version and recompute its payout table. The price must cover the ancestors' terms. Existing orders keep their price.",
+  codes: ["PARENT_TERMS_UNMET"],
+  events: [repriced, offerLapsed],
+  objects: (fields) => [fields.version],
+  since: 1,
+  run(ctx, { version: id, price }) {
+    const version = requireOwnVersion(ctx, id);
+    const priceSeq = version.priceSeq + 1;
+    const table = computePayoutTable(ctx, id, version, price);
+    ctx.put(designVersions, id, { ...version, price, priceSeq, table });
+    ctx.emit(repriced, { version: id, currency: version.currency, price, priceSeq });
+  },
+});
+
+export const addRepresentation = operation({
+  name: "design.addRepresentation",
+  number: 404,
+  fields: { version: versionId, digest: digestSchema, salt: digestSchema },
+  who: "The design's owner",
+  guard:
+    "Add another file format of a live version's content, up to 8 in total. Requires a claim of the new digest older than one second.",
+  codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
+  events: [representationAdded, offerLapsed],
+  objects: (fields) => [fields.version],
+  since: 1,
+  run(ctx, { version: id, digest, salt }) {
+    const version = requireOwnVersion(ctx, id);
+    const { representations } = version;
+    check(representations.length < REPRESENTATIONS_MAX, "LIST_FULL");
+    // Without a claim, an attacker could front-run any registration by adding its digest as a representation.
+    consumeClaim(ctx, id, { contentDigest: digest, salt });
+    ctx.put(designVersions, id, { ...version, representations: [...representations, digest] });
+    ctx.emit(representationAdded, { version: id, digest });
+  },
+});
+
+export const approveRemix = operation({
+  name: "design.approveRemix",
+  number: 405,
+  fields: { version: versionId, designer: acct },
+  who: "The design's owner",
+  guard: "Allow a designer to derive from a live version whose remix policy is approval.",
+  codes: [],
+  events: [remixApproved, offerLapsed],
+  objects: (fields) => [fields.version],
+  since: 1,
+  run(ctx, { version: id, designer }) {
+    const version = requireOwnVersion(ctx, id);
+    check(version.remix === "approval", "WRONG_STATUS");
+    ctx.require(participants, designer);
+    const approval = { version: id, designer };
+    check(ctx.get(remixApprovals, approval) === undefined, "DUPLICATE");
+    ctx.put(remixApprovals, approval, { at: ctx.now });
+    ctx.emit(remixApproved, approval);
+  },
+});
+
+export const retire = operation({
+  name: "design.retire",
+  number: 410,
+  fields: { version: versionId },
+  who: "The design's owner",
+  guard:
+    "Retire a live version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
+  codes: [],
+  events: [retired, offerLapsed],
+  objects: (fields) => [fields.version],
+  since: 1,
+  run(ctx, { version: id }) {
+    const version = requireOwnVersion(ctx, id);
+    ctx.put(designVersions, id, { ...version, status: "RETIRED" });
+    adjustAvailableVersions(ctx, version.design, -1);
+    ctx.emit(retired, { version: id });
+  },
+});

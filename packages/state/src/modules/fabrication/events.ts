@@ -1,4 +1,7 @@
-/** Events of jobs: each extends the job's own thread, and one that has a field `unit` that unit's too (J-2, U-1). */
+/**
+ * Each job event extends the job's digital thread (J-2). An event with a `unit` field also extends that
+ * unit's (U-1).
+ */
 import {
   digestSchema,
   idSchema,
@@ -10,15 +13,15 @@ import {
   text,
   tuple,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
 import { event } from "../../engine/module.ts";
+import { choice } from "../../records/choice.ts";
 import { verdict } from "../certification/records.ts";
 import { versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
-import { released as lotReleased } from "../materials/events.ts";
 import { lotId } from "../materials/records.ts";
+import { stockReleased as lotReleased } from "../materials/stock.ts";
 import { retired as sealRetired } from "../seals/events.ts";
-import { removed, stripped, scrapped as unitScrapped } from "../units/events.ts";
+import { partRemoved, removed, scrapped as unitScrapped } from "../units/events.ts";
 import { JOB_LOTS_MAX, JOB_TYPES, jobId } from "./records.ts";
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -35,13 +38,13 @@ export const opened = event("job.opened", 700, {
   settingsDigest: digestSchema,
   dueBy: Nanos.schema,
 });
-/** What the machine says that it prints from. */
+/** `content` is the digest of the file that the machine reports fabricating from. */
 export const started = event("job.started", 701, {
   job: jobId,
   machine: idSchema("mach"),
   content: digestSchema,
 });
-export const stepped = event("job.stepped", 702, {
+export const stepRecorded = event("job.stepRecorded", 702, {
   job: jobId,
   machine: idSchema("mach"),
   step: text(1, 32),
@@ -56,7 +59,7 @@ export const produced = event("job.produced", 703, {
   scrap: count,
   consumed: list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX),
 });
-/** The digest is of all values; the verdict was computed from them. */
+/** `digest` identifies the full inspection report. The ledger computed `verdict` from the measurements. */
 export const inspected = event("job.inspected", 704, {
   job: jobId,
   unit: idSchema("unit"),
@@ -69,7 +72,7 @@ const ended = { job: jobId, made: count, scrapped: count } as const;
 export const aborted = event("job.aborted", 705, ended);
 export const completed = event("job.completed", 706, ended);
 
-/** What the end of a job tells, of whatever machine: whoever calls `abortJobs` declares `ABORT_EVENTS`. */
-const ENDING_EVENTS = [lotReleased, unitScrapped, removed, stripped, sealRetired] as const;
+/** Events from other modules that ending a job can emit. */
+const ENDING_EVENTS = [lotReleased, unitScrapped, removed, partRemoved, sealRetired] as const;
 export const ABORT_EVENTS = [aborted, ...ENDING_EVENTS] as const;
 export const END_EVENTS = [aborted, completed, ...ENDING_EVENTS] as const;

@@ -1,6 +1,6 @@
 /**
- * Measurements on a unit (J-5): whoever measures says the values, and the verdict follows from the design's tolerances.
- * A FAIL stays until the unit was reworked, or until those whom it concerns have conceded the deviation.
+ * J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
+ * FAIL stands until the unit is reworked or granted a concession.
  */
 import {
   digestSchema,
@@ -16,21 +16,21 @@ import {
 } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { needAccredited } from "../certification/standing.ts";
+import { requireAccredited } from "../certification/standing.ts";
 import { CHARACTERISTICS_MAX, type Characteristic, designVersions } from "../designs/records.ts";
-import { needIndependent } from "../identity/guards.ts";
+import { requireIndependent } from "../identity/guards.ts";
 import { machines } from "../identity/records.ts";
-import { PROGRESS_EVENTS } from "../orders/events.ts";
-import { isInTheMaking, isOrderOpen, unitsInspected } from "../orders/progress.ts";
+import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
+import { isInProduction, isOrderOpen, unitsInspected } from "../orders/hooks.ts";
 import { orders } from "../orders/records.ts";
-import { inspected as countVerdict } from "../reputation/counters.ts";
+import { recordVerdict } from "../reputation/counters.ts";
+import { changeUnit, emitUnitEvent } from "../units/digital-thread.ts";
 import { type Unit, unitId, units } from "../units/records.ts";
-import { changeUnit, extendThread } from "../units/thread.ts";
 import { inspected } from "./events.ts";
+import { changeJob, extendJobThread } from "./lifecycle.ts";
 import { jobs } from "./records.ts";
-import { changeJob, extendJob } from "./thread.ts";
 
-const measured = list(
+const measurements = list(
   tuple({ code: text(1, 32), value: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER) }),
   0,
   CHARACTERISTICS_MAX,
@@ -42,76 +42,76 @@ export const inspect = operation({
   fields: {
     unit: unitId,
     instrument: idSchema("mach"),
-    values: measured,
-    /** Of the report that says more than the values do. */
+    values: measurements,
+    /** Digest of the full inspection report. */
     digest: digestSchema,
-    /** For which standard an independent laboratory is accredited. */
+    /** The standard for which an independent laboratory is accredited. */
     standard: optional(idSchema("stnd")),
   },
-  who: "the order's named inspector; where none is named the maker, or an accredited laboratory",
+  who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
   guard:
-    "still the maker's unit, of an open order only in MAKING or READY; neither FAIL nor conceded; with an own instrument, ACTIVE and calibrated; one value for each characteristic; a laboratory is independent of the maker → PASS where all values are within their bounds, else FAIL",
-  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "VALUES_DIFFER"],
-  events: [inspected, ...PROGRESS_EVENTS],
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance. It must still be the maker's and not shipped.",
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
+  events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, instrument, values, digest, standard }) {
-    const unit = ctx.need(units, id);
+    const unit = ctx.require(units, id);
     const inspector = ctx.acting;
-    needInspectable(ctx, unit);
-    needInspector(ctx, unit, standard);
-    needCalibrated(ctx, instrument);
-    const { characteristics } = ctx.need(designVersions, unit.version);
+    requireInspectable(ctx, unit);
+    requireInspector(ctx, unit, standard);
+    requireCalibrated(ctx, instrument);
+    const { characteristics } = ctx.require(designVersions, unit.version);
     const verdict = verdictOf(characteristics, values);
     changeUnit(ctx, id, { quality: verdict });
-    const job = ctx.need(jobs, unit.job);
+    const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
-    const said = { job: unit.job, unit: id, inspector, instrument, verdict, digest };
-    extendThread(ctx, inspected, said);
-    extendJob(ctx, inspected, said);
-    if (!equalBytes(inspector, unit.maker)) countVerdict(ctx, unit.maker, inspector, verdict);
+    const eventFields = { job: unit.job, unit: id, inspector, instrument, verdict, digest };
+    emitUnitEvent(ctx, inspected, eventFields);
+    extendJobThread(ctx, inspected, eventFields);
+    if (!equalBytes(inspector, unit.maker)) recordVerdict(ctx, unit.maker, inspector, verdict);
     unitsInspected(ctx, unit.order, inspector);
   },
 });
 
-function needInspectable(ctx: Context, { status, owner, maker, quality, order }: Unit): void {
-  const isMakers = owner !== undefined && equalBytes(owner, maker);
-  check(isMakers && (status === "MADE" || status === "LIVE"), "WRONG_STATUS");
+function requireInspectable(ctx: Context, { status, owner, maker, quality, order }: Unit): void {
+  const isOwnedByMaker = owner !== undefined && equalBytes(owner, maker);
+  check(isOwnedByMaker && (status === "MADE" || status === "LIVE"), "WRONG_STATUS");
   check(quality === "NONE" || quality === "PASS", "WRONG_STATUS");
-  // What has left can't fail behind its buyer's back, nor pass.
-  check(!isOrderOpen(ctx, order) || isInTheMaking(ctx, order), "WRONG_STATUS");
+  // The verdict cannot change while the unit is being delivered.
+  check(!isOrderOpen(ctx, order) || isInProduction(ctx, order), "WRONG_STATUS");
 }
 
-/** Independence of a named inspector was asked when the order was placed, and isn't again. */
-function needInspector(ctx: Context, { order, maker }: Unit, standard: Id<"stnd"> | undefined): void {
-  const named = order === undefined ? undefined : ctx.need(orders, order).terms.inspector;
+/** A named inspector's independence was checked at placement and is not checked again. */
+function requireInspector(ctx: Context, { order, maker }: Unit, standard: Id<"stnd"> | undefined): void {
+  const named = order === undefined ? undefined : ctx.require(orders, order).terms.inspector;
   if (named !== undefined) {
     check(equalBytes(named, ctx.acting), "NOT_YOURS");
     return;
   }
   if (equalBytes(maker, ctx.acting)) return;
   if (standard === undefined) return refuse("NOT_ACCREDITED");
-  needAccredited(ctx, standard, "lab");
-  needIndependent(ctx, maker, ctx.acting);
+  requireAccredited(ctx, standard, "lab");
+  requireIndependent(ctx, maker, ctx.acting);
 }
 
-function needCalibrated(ctx: Context, id: Id<"mach">): void {
-  const { owner, kind, status, calibratedUntil } = ctx.need(machines, id);
+function requireCalibrated(ctx: Context, id: Id<"mach">): void {
+  const { owner, kind, status, calibratedUntil } = ctx.require(machines, id);
   check(equalBytes(owner, ctx.acting), "NOT_YOURS");
-  const isFit = kind === "instrument" && status === "ACTIVE";
-  check(isFit && calibratedUntil !== undefined && ctx.now <= calibratedUntil, "NOT_CALIBRATED");
+  const isUsable = kind === "instrument" && status === "ACTIVE";
+  check(isUsable && calibratedUntil !== undefined && ctx.now <= calibratedUntil, "NOT_CALIBRATED");
 }
 
 function verdictOf(
   characteristics: readonly Characteristic[],
-  values: ValueOf<typeof measured>,
+  values: ValueOf<typeof measurements>,
 ): "PASS" | "FAIL" {
   const byCode = new Map(values.map((it) => [it.code, it.value]));
-  check(byCode.size === values.length && byCode.size === characteristics.length, "VALUES_DIFFER");
+  check(byCode.size === values.length && byCode.size === characteristics.length, "MEASUREMENTS_MISMATCH");
   const isWithin = characteristics.map(({ code, lower, upper }) => {
     const value = byCode.get(code);
     return value === undefined
-      ? refuse("VALUES_DIFFER", { missing: code })
+      ? refuse("MEASUREMENTS_MISMATCH", { missing: code })
       : lower <= value && value <= upper;
   });
   return isWithin.every((it) => it) ? "PASS" : "FAIL";

@@ -1,18 +1,15 @@
-/** What must hold of jobs in every state (J-1, J-4). For tests and random walks: they read the whole store. */
+/** State invariants of jobs (J-1, J-4). These checks scan the whole store and are meant for tests. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
-import { type Reader, readAll, viewOf } from "../../store/reader.ts";
-import { tableCost } from "../designs/royalties.ts";
+import { type Reader, readAll, viewOf } from "../../store/store.ts";
+import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { machines } from "../identity/records.ts";
 import { licences } from "../licences/records.ts";
 import { lots } from "../materials/records.ts";
 import { orders } from "../orders/records.ts";
 import { holds } from "../payments/records.ts";
 import { units } from "../units/records.ts";
-import { isOpen } from "./abort.ts";
+import { isJobOpen } from "./lifecycle.ts";
 import { type Job, jobs } from "./records.ts";
-
-/** A name for what is wrong, and where. */
-type Violation = string;
 
 class Sums {
   private readonly sums = new Map<string, bigint>();
@@ -27,39 +24,48 @@ class Sums {
   }
 }
 
-/** What lots, licences and machines say is reserved or busy is what the jobs say, and what is made is there. */
-export function fabricationViolations(reader: Reader): readonly Violation[] {
-  const [lotted, licensed, busy, made] = [new Sums(), new Sums(), new Sums(), new Sums()];
-  const violations: Violation[] = [];
-  for (const [, { job }] of readAll(reader, units)) made.add(job, 1);
+/**
+ * The counters on lots, licences and machines must equal the totals over jobs, and every unit made must
+ * exist.
+ */
+export function fabricationViolations(reader: Reader): readonly string[] {
+  const [lotTotals, licenceTotals, machineTotals, unitTotals] = [
+    new Sums(),
+    new Sums(),
+    new Sums(),
+    new Sums(),
+  ];
+  const violations: string[] = [];
+  for (const [, { job }] of readAll(reader, units)) unitTotals.add(job, 1);
   for (const [, { licence, quota }] of readAll(reader, orders))
-    if (licence !== undefined) licensed.add(licence, quota);
+    if (licence !== undefined) licenceTotals.add(licence, quota);
   for (const [id, job] of readAll(reader, jobs)) {
     const faults = [...jobFaults(reader, job)];
-    if (made.of(id) !== BigInt(job.made)) faults.push(`${job.made} made, and ${made.of(id)} units are there`);
+    if (unitTotals.of(id) !== BigInt(job.made))
+      faults.push(`made is ${job.made} but ${unitTotals.of(id)} units exist`);
     violations.push(...faults.map((it) => `job ${bytesToHex(id)}: ${it}`));
-    for (const { lot, reserved } of job.lots) lotted.add(lot, reserved);
-    if (!isOpen(job)) continue;
-    busy.add(job.machine, 1);
-    if (job.licence !== undefined && job.type !== "test") licensed.add(job.licence, job.qty - job.made);
+    for (const { lot, reserved } of job.lots) lotTotals.add(lot, reserved);
+    if (!isJobOpen(job)) continue;
+    machineTotals.add(job.machine, 1);
+    if (job.licence !== undefined && job.type !== "test") licenceTotals.add(job.licence, job.qty - job.made);
   }
-  const compare = (what: string, id: Uint8Array, says: number, sums: Sums) => {
-    if (BigInt(says) !== sums.of(id))
-      violations.push(`${what} ${bytesToHex(id)}: counts ${says}, and jobs have ${sums.of(id)}`);
+  const compare = (kind: string, id: Uint8Array, recorded: number, sums: Sums) => {
+    if (BigInt(recorded) !== sums.of(id))
+      violations.push(`${kind} ${bytesToHex(id)}: records ${recorded} but the jobs total ${sums.of(id)}`);
   };
-  for (const [id, { reserved }] of readAll(reader, lots)) compare("lot", id, reserved, lotted);
-  for (const [id, { reserved }] of readAll(reader, licences)) compare("licence", id, reserved, licensed);
-  for (const [id, { openJobs }] of readAll(reader, machines)) compare("machine", id, openJobs, busy);
+  for (const [id, { reserved }] of readAll(reader, lots)) compare("lot", id, reserved, lotTotals);
+  for (const [id, { reserved }] of readAll(reader, licences)) compare("licence", id, reserved, licenceTotals);
+  for (const [id, { openJobs }] of readAll(reader, machines)) compare("machine", id, openJobs, machineTotals);
   return violations;
 }
 
-function* jobFaults(reader: Reader, job: Job): Iterable<Violation> {
-  if (job.made > job.qty) yield `${job.made} made of ${job.qty}`;
-  const owed = (job.qty - job.made) * (tableCost(job.table) + job.fee);
-  const held = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
-  const wanted = isOpen(job) && job.type === "stock" ? owed : 0;
-  if (held !== wanted) yield `${held} held, and ${wanted} may be owed`;
-  if (isOpen(job)) return;
-  const isRid = job.lots.every((it) => it.reserved === 0) && job.tested.length === 0;
-  if (!isRid) yield `${job.status}, and has something still`;
+function* jobFaults(reader: Reader, job: Job): Iterable<string> {
+  if (job.made > job.qty) yield `made ${job.made} units, more than the planned ${job.qty}`;
+  const owed = (job.qty - job.made) * (royaltyPerUnit(job.table) + job.fee);
+  const balance = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
+  const expected = isJobOpen(job) && job.type === "stock" ? owed : 0;
+  if (balance !== expected) yield `royalty hold has ${balance}, expected ${expected}`;
+  if (isJobOpen(job)) return;
+  const isReleased = job.lots.every((it) => it.reserved === 0) && job.tested.length === 0;
+  if (!isReleased) yield `${job.status} but still has reserved material or test units`;
 }

@@ -1,12 +1,13 @@
-import type { Machine } from "../../engine/module.ts";
-import { abort, close, overdue } from "./closing.ts";
+import type { Module } from "../../engine/module.ts";
 import { inspect } from "./inspection.ts";
-import { open } from "./opening.ts";
-import { produce } from "./production.ts";
-import { start, step } from "./steps.ts";
+import { abort, close, open, overdue } from "./jobs.ts";
+import { produce, start, step } from "./production.ts";
 
-/** Jobs: what is made of which lots, on which machine, under which licence (2b §8). */
-export const fabrication = {
+/**
+ * Fabrication jobs, which turn material lots and licence quota into units. See
+ * docs/spec/modules/fabrication.md.
+ */
+export const fabricationModule = {
   name: "fabrication",
   operations: {
     "job.open": open,
@@ -18,4 +19,4 @@ export const fabrication = {
     "job.abort": abort,
   },
   timers: [overdue],
-} as const satisfies Machine;
+} as const satisfies Module;

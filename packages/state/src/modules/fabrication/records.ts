@@ -1,4 +1,3 @@
-/** Jobs: what a maker makes of which lots, on which machine, under which licence. */
 import {
   Amount,
   digestSchema,
@@ -12,7 +11,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { payoutTable, REQUIRED_STEPS_MAX, versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
@@ -30,7 +29,7 @@ const job = tuple({
   type: choice(JOB_TYPES),
   order: optional(idSchema("ordr")),
   version: versionId,
-  /** What a unit owes when it is made, pinned when the job was opened; an order's stand in its terms. */
+  /** Per-unit royalties and kit fee, pinned when the job is opened or copied from its order. */
   priceSeq: count,
   currency: currencyCode,
   table: payoutTable,
@@ -38,22 +37,22 @@ const job = tuple({
   fee: Amount.schema,
   licence: optional(idSchema("licn")),
   machine: idSchema("mach"),
-  /** What is still reserved of each. */
+  /** The quantity still reserved in each lot. */
   lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
   qty: integer(1, JOB_UNITS_MAX),
   made: integer(0, JOB_UNITS_MAX),
   scrapped: count,
-  /** Stock jobs pay when they make: qty · (price + fee). */
+  /** Stock jobs only: the royalties and kit fees of the units not yet made. */
   royaltyHold: optional(idSchema("hold")),
   settingsDigest: digestSchema,
-  /** J-2: its own thread: each of its events extends it. */
+  /** J-2: the running hash and count of the job's events. */
   head: digestSchema,
   seq: count,
-  /** Which of the version's required steps are done. */
+  /** The version's required steps that have been recorded. */
   stepsDone: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
-  /** Of a test job: what it made, which ends with it. */
+  /** Test jobs only: the units made, which are scrapped when the job ends. */
   tested: list(idSchema("unit"), 0, JOB_UNITS_MAX),
-  /** Inspections with this verdict (test jobs: what a kit needs). */
+  /** Inspection counts. Publishing a kit depends on them. */
   passed: count,
   failed: count,
   dueBy: Nanos.schema,

@@ -1,25 +1,37 @@
-/** A kit's fee: who tested how a version is made on a machine earns with each unit that is made so. */
-import { type Amount, type Digest, type Id, must } from "@touchmark/core";
+/** Payment of kit fees. A kit's author earns a fee for each unit made with the kit's settings. */
+import { Amount, type Digest, type Id, idSchema, integer, must } from "@touchmark/core";
 import { chainSpace } from "../../engine/genesis.ts";
-import type { Context } from "../../engine/module.ts";
-import { ONLY_KEY } from "../../engine/versions.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { participants } from "../identity/records.ts";
-import { postHold, timesAmount } from "../payments/money.ts";
+import { type Context, event } from "../../engine/module.ts";
+import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
+import { acct, participants } from "../identity/records.ts";
+import { currencyCode } from "../payments/currency-code.ts";
+import { multiplyAmount, postHold } from "../payments/money.ts";
 import { holds } from "../payments/records.ts";
-import { feePaid } from "./events.ts";
-import { kitSettings, kits } from "./records.ts";
+import { kitId, kitSettings, kits } from "./records.ts";
 
-/** What `postKitFee` emits; it refuses nothing that the escrow has money for. */
+export const feePaid = event("kit.feePaid", 433, {
+  kit: kitId,
+  hold: idSchema("hold"),
+  payee: acct,
+  currency: currencyCode,
+  amount: Amount.schema,
+  units: integer(1, Number.MAX_SAFE_INTEGER),
+});
+
+/** Events that callers of `postKitFee` must declare. */
 export const KIT_FEE_EVENTS = [feePaid] as const;
 
-/** The live kit with these settings of this version: who makes by them must name it. */
-export function kitFor(state: StateView, version: Id<"vers">, settingsDigest: Digest): Id<"kit"> | undefined {
+/** The live kit with these settings, if any. A maker who uses the settings must name that kit. */
+export function findLiveKit(
+  state: StateView,
+  version: Id<"vers">,
+  settingsDigest: Digest,
+): Id<"kit"> | undefined {
   const id = state.get(kitSettings, { version, settingsDigest });
   return id !== undefined && state.get(kits, id)?.status === "LIVE" ? id : undefined;
 }
 
-/** Out of the hold, the fee as it was pinned, for so many units. There need be no hold where there is no fee. */
+/** Pays the pinned fee for `units` units from the hold. The hold may be absent if the fee is zero. */
 export function postKitFee(
   ctx: Context,
   hold: Id<"hold"> | undefined,
@@ -28,18 +40,20 @@ export function postKitFee(
   units: number,
 ): void {
   if (units === 0) return;
-  const kit = ctx.need(kits, id);
+  const kit = ctx.require(kits, id);
   ctx.put(kits, id, { ...kit, used: kit.used + units });
-  const amount = timesAmount(fee, units);
+  const amount = multiplyAmount(fee, units);
   if (amount === 0) return;
-  const from = must(hold, "a hold that a fee is paid from");
-  const { currency } = ctx.need(holds, from);
+  const from = must(hold, "the hold that pays the kit fee");
+  const { currency } = ctx.require(holds, from);
   const payee = payeeOf(ctx, kit.author);
   postHold(ctx, from, payee, amount);
   ctx.emit(feePaid, { kit: id, hold: from, payee, currency, amount, units });
 }
 
-/** An order outlives a retired kit, whose author may have left: what nobody can take goes to the fund. */
+/** An order can outlive both its kit and the author's account. The fee then goes to the fund. */
 function payeeOf(ctx: Context, author: Id<"acct">): Id<"acct"> {
-  return ctx.need(participants, author).status === "CLOSED" ? ctx.need(chainSpace, ONLY_KEY).fund : author;
+  return ctx.require(participants, author).status === "CLOSED"
+    ? ctx.require(chainSpace, SINGLETON_KEY).fund
+    : author;
 }

@@ -1,8 +1,120 @@
-import type { Machine } from "../../engine/module.ts";
-import { publish, reprice, retire } from "./kits.ts";
+/**
+ * Kits (D-9): tested settings for making a version on one machine model. The author earns a fee per unit made
+ * with them.
+ *
+ *   publish → LIVE → retire → RETIRED
+ */
+import { Amount, digestSchema, equalBytes, type Id, idSchema, integer, text } from "@touchmark/core";
+import { type Context, event, type Module, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { requireAvailableVersion } from "../designs/lifecycle.ts";
+import { type Job, jobs } from "../fabrication/records.ts";
+import { closeObject, openObject, requireRole } from "../identity/guards.ts";
+import { acct, machines } from "../identity/records.ts";
+import { currencyCode } from "../payments/currency-code.ts";
+import { type Kit, kitId, kitSettings, kits } from "./records.ts";
 
-/** Kits: tested ways to make a version on a machine (2b §4). */
-export const kitting = {
+const price = { currency: currencyCode, fee: Amount.schema } as const;
+
+export const published = event("kit.published", 430, {
+  kit: kitId,
+  author: acct,
+  version: idSchema("vers"),
+  machineModel: text(1, 64),
+  settingsDigest: digestSchema,
+  ...price,
+});
+export const kitRepriced = event("kit.repriced", 431, {
+  kit: kitId,
+  ...price,
+  feeSeq: integer(1, Number.MAX_SAFE_INTEGER),
+});
+export const kitRetired = event("kit.retired", 432, { kit: kitId });
+
+export const publish = operation({
+  name: "kit.publish",
+  number: 430,
+  fields: { job: idSchema("job"), reportDigest: digestSchema, fee: Amount.schema },
+  who: "A maker",
+  guard:
+    "Publish the settings of a completed test job as a kit with a per-unit fee. The job needs a passed inspection and no failed one, and the settings must be new.",
+  codes: ["TEST_NOT_PASSED"],
+  events: [published],
+  objects: (fields) => [fields.job],
+  since: 1,
+  run(ctx, { job: testJob, reportDigest, fee }) {
+    const author = ctx.acting;
+    requireRole(ctx, author, "maker");
+    const job = requirePassedTestJob(ctx, testJob);
+    const { version, settingsDigest } = job;
+    const { currency } = requireAvailableVersion(ctx, version);
+    const settings = { version, settingsDigest };
+    // Retired kits count too. Otherwise a maker could charge for settings that their author made free.
+    check(ctx.get(kitSettings, settings) === undefined, "DUPLICATE");
+    openObject(ctx, author);
+    const kit = ctx.newId("kit");
+    const { model: machineModel } = ctx.require(machines, job.machine);
+    const summary = { author, version, machineModel, settingsDigest, currency, fee };
+    const initial = { feeSeq: 1, publishedAt: ctx.now, used: 0, status: "LIVE" } as const;
+    ctx.put(kits, kit, { ...summary, reportDigest, testJob, ...initial });
+    ctx.put(kitSettings, settings, kit);
+    ctx.emit(published, { kit, ...summary });
+  },
+});
+
+function requirePassedTestJob(ctx: Context, id: Id<"job">): Job {
+  const job = ctx.require(jobs, id);
+  check(equalBytes(job.maker, ctx.acting), "NOT_YOURS");
+  const isTest = job.type === "test" && job.status === "COMPLETED";
+  check(isTest && job.passed > 0 && job.failed === 0, "TEST_NOT_PASSED");
+  return job;
+}
+
+function requireOwnKit(ctx: Context, id: Id<"kit">): Kit {
+  const kit = ctx.require(kits, id);
+  check(equalBytes(kit.author, ctx.acting), "NOT_YOURS");
+  check(kit.status === "LIVE", "WRONG_STATUS");
+  return kit;
+}
+
+export const reprice = operation({
+  name: "kit.reprice",
+  number: 431,
+  fields: { kit: kitId, fee: Amount.schema },
+  who: "The kit's author",
+  guard: "Change the fee of a live kit. Existing orders keep their fee.",
+  codes: [],
+  events: [kitRepriced],
+  objects: (fields) => [fields.kit],
+  since: 1,
+  run(ctx, { kit: id, fee }) {
+    const kit = requireOwnKit(ctx, id);
+    const feeSeq = kit.feeSeq + 1;
+    ctx.put(kits, id, { ...kit, fee, feeSeq });
+    ctx.emit(kitRepriced, { kit: id, currency: kit.currency, fee, feeSeq });
+  },
+});
+
+export const retire = operation({
+  name: "kit.retire",
+  number: 432,
+  fields: { kit: kitId },
+  who: "The kit's author",
+  guard:
+    "Retire a live kit, which makes its settings free to use. Existing orders that name the kit still pay its fee.",
+  codes: [],
+  events: [kitRetired],
+  objects: (fields) => [fields.kit],
+  since: 1,
+  run(ctx, { kit: id }) {
+    const kit = requireOwnKit(ctx, id);
+    ctx.put(kits, id, { ...kit, status: "RETIRED" });
+    closeObject(ctx, kit.author);
+    ctx.emit(kitRetired, { kit: id });
+  },
+});
+
+export const kitsModule = {
   name: "kits",
   operations: {
     "kit.publish": publish,
@@ -10,4 +122,4 @@ export const kitting = {
     "kit.retire": retire,
   },
   timers: [],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,6 +1,5 @@
-/** Kits: how a version is made on a model of machine, tested by whoever published it, who earns a fee a unit. */
 import { Amount, digestSchema, idSchema, integer, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
@@ -19,16 +18,16 @@ const kit = tuple({
   currency: currencyCode,
   fee: Amount.schema,
   feeSeq: count,
-  /** An order that is older than the kit owes it nothing. */
+  /** Orders placed before this time owe no fee for the settings. */
   publishedAt: Nanos.schema,
-  /** Units that paid the fee. */
+  /** Number of units that paid the fee. */
   used: count,
   status: choice(["LIVE", "RETIRED"]),
 });
 export type Kit = ValueOf<typeof kit>;
 export const kits = keyspace("kits", kitId, kit);
 
-/** Settings of a version name one kit. */
+/** Maps a version's settings to the one kit that published them. */
 export const kitSettings = keyspace(
   "kitSettings",
   tuple({ version: versionId, settingsDigest: digestSchema }),

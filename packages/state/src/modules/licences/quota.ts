@@ -1,6 +1,6 @@
 /**
- * How much of a version somebody may still make. A job or an order first reserves, then uses what it reserved or gives
- * it back; so two jobs never make the same licensed unit. What is reserved survives the licence's end.
+ * Licence quota accounting. A job or order reserves quota first and later uses or releases it, so two jobs
+ * never consume the same licensed unit. Reservations outlive the licence.
  */
 import { equalBytes, type Id } from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
@@ -9,92 +9,89 @@ import { check, refuse } from "../../engine/refusal.ts";
 import type { Version } from "../designs/records.ts";
 import { type Licence, licences } from "./records.ts";
 
-/** What `reserveQuota` refuses with, beside the common ones. */
-export const RESERVE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_DIFFERS", "LICENCE_USED_UP"];
-/** What `useQuota` refuses with: scrap may need more than was reserved. */
-export const USE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_USED_UP"];
+export const RESERVE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_MISMATCH", "LICENCE_EXHAUSTED"];
+/** Scrap can need more quota than was reserved. */
+export const USE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_EXHAUSTED"];
 
-/** Who wants to make what. An order reserves before anybody knows on which machine. */
-export interface Maker {
+/** `machine` is absent when an order reserves quota, because no job exists yet. */
+export interface QuotaRequest {
   readonly maker: Id<"acct">;
   readonly version: Id<"vers">;
   readonly machine?: Id<"mach"> | undefined;
   readonly order?: Id<"ordr"> | undefined;
-  /** Of what test jobs may make, which is counted apart. */
+  /** Test jobs draw on a separate allowance. */
   readonly test: boolean;
-  /** R-4: its licence was judged with the bid that has won: whoever ended it since has taken nothing back. */
+  /** R-4: the licence was validated with the winning bid, so a later revocation or expiry is ignored. */
   readonly isAward?: true | undefined;
 }
 
-/** Whether anybody may make it without a licence. */
-export function isOpenToAll({ policy }: Pick<Version, "policy">): boolean {
+export function isLicenceFree({ policy }: Pick<Version, "policy">): boolean {
   return policy === "open";
 }
 
-/** Units that are neither used nor reserved. */
 function quotaLeft({ quota, used, reserved }: Licence): number {
   return quota - used - reserved;
 }
 
-export function reserveQuota(ctx: Context, id: Id<"licn">, who: Maker, units: number): void {
-  const licence = ctx.need(licences, id);
-  check(equalBytes(licence.grantee, who.maker), "NOT_YOURS");
-  if (who.isAward !== true) {
+export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest, units: number): void {
+  const licence = ctx.require(licences, id);
+  check(equalBytes(licence.grantee, request.maker), "NOT_YOURS");
+  if (request.isAward !== true) {
     check(licence.status === "ACTIVE", "WRONG_STATUS");
     check(ctx.now <= licence.until, "DEADLINE_PASSED");
   }
-  check(isCovered(licence, who), "LICENCE_DIFFERS");
-  const left = who.test ? licence.testLeft : quotaLeft(licence);
-  if (units > left) refuse("LICENCE_USED_UP", { left, units });
-  if (who.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
+  check(licenceCovers(licence, request), "LICENCE_MISMATCH");
+  const left = request.test ? licence.testLeft : quotaLeft(licence);
+  if (units > left) refuse("LICENCE_EXHAUSTED", { left, units });
+  if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
 }
 
 /**
- * Whether the licence is for this: a job of an order whose quota was reserved before asks this for its machine. A
- * kit's licence carries the key to its settings, and gives no right to make the version.
+ * Whether the licence applies to this version, machine and order. A kit licence only carries a key and never
+ * applies.
  */
-export function isCovered({ subject, version, machine, order }: Licence, who: Maker): boolean {
+export function licenceCovers({ subject, version, machine, order }: Licence, request: QuotaRequest): boolean {
   return (
     subject.kind === "version" &&
-    equalBytes(version, who.version) &&
-    (machine === undefined || who.machine === undefined || equalBytes(machine, who.machine)) &&
-    (order === undefined || (who.order !== undefined && equalBytes(order, who.order)))
+    equalBytes(version, request.version) &&
+    (machine === undefined || request.machine === undefined || equalBytes(machine, request.machine)) &&
+    (order === undefined || (request.order !== undefined && equalBytes(order, request.order)))
   );
 }
 
-interface Given {
+interface QuotaRelease {
   readonly units: number;
   readonly test: boolean;
 }
 
-/** What was reserved and isn't needed: also of a licence that is over, and also in a timer. */
-export function releaseQuota(ctx: Context, id: Id<"licn">, { units, test }: Given): void {
-  const licence = ctx.need(licences, id);
+/** Returns unused reserved quota. Never refuses, so it is safe in timers and for ended licences. */
+export function releaseQuota(ctx: Context, id: Id<"licn">, { units, test }: QuotaRelease): void {
+  const licence = ctx.require(licences, id);
   if (test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft + units });
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved - units });
 }
 
-interface Made {
+interface QuotaUsage {
   readonly made: number;
   readonly scrapped: number;
   readonly test: boolean;
 }
 
 /**
- * Of what was reserved, so many were made. Scrap costs nothing up to scrapLeft; beyond that each piece is a copy like
- * any other, and takes of what nobody has reserved.
+ * Converts reserved quota to used quota. Scrap is free up to `scrapLeft`. Further scrap is charged to
+ * unreserved quota.
  */
-export function useQuota(ctx: Context, id: Id<"licn">, { made, scrapped, test }: Made): void {
-  const licence = ctx.need(licences, id);
-  const free = Math.min(scrapped, licence.scrapLeft);
-  const beyond = scrapped - free;
+export function useQuota(ctx: Context, id: Id<"licn">, { made, scrapped, test }: QuotaUsage): void {
+  const licence = ctx.require(licences, id);
+  const freeScrap = Math.min(scrapped, licence.scrapLeft);
+  const excessScrap = scrapped - freeScrap;
   const left = test ? licence.testLeft : quotaLeft(licence);
-  if (beyond > left) refuse("LICENCE_USED_UP", { left, units: beyond });
-  const scrapLeft = licence.scrapLeft - free;
-  if (test) ctx.put(licences, id, { ...licence, scrapLeft, testLeft: licence.testLeft - beyond });
+  if (excessScrap > left) refuse("LICENCE_EXHAUSTED", { left, units: excessScrap });
+  const scrapLeft = licence.scrapLeft - freeScrap;
+  if (test) ctx.put(licences, id, { ...licence, scrapLeft, testLeft: licence.testLeft - excessScrap });
   else {
-    const used = licence.used + made + beyond;
+    const used = licence.used + made + excessScrap;
     ctx.put(licences, id, { ...licence, scrapLeft, used, reserved: licence.reserved - made });
   }
 }

@@ -1,4 +1,3 @@
-/** Licences: how many units of a version somebody may make, and the wrapped key to its content. */
 import {
   binary,
   boolean,
@@ -10,7 +9,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
@@ -26,21 +25,21 @@ export const licenceSubject = variant({
 
 const licence = tuple({
   subject: licenceSubject,
-  /** The version that may be made, also where the subject is a kit. */
+  /** For a kit licence, the kit's version. */
   version: versionId,
   grantor: acct,
   grantee: acct,
-  /** Whether the grantee took it by the version's standing terms: it is then the grantee's to keep open. */
+  /** Set by `licence.take`. The licence then counts against the grantee's open objects. */
   taken: boolean,
-  /** Only on this machine. */
+  /** Restricts the licence to one machine. */
   machine: optional(idSchema("mach")),
-  /** Only for this order. */
+  /** Restricts the licence to one order. */
   order: optional(idSchema("ordr")),
-  /** used + reserved ≤ quota. */
+  /** Invariant: used + reserved ≤ quota. */
   quota: count,
   used: count,
   reserved: count,
-  /** Scrap up to here costs no quota; units of test jobs neither. */
+  /** Remaining allowances for scrap and for test units. Neither counts against the quota. */
   scrapLeft: count,
   testLeft: count,
   wrappedKey: optional(binary(1, WRAPPED_KEY_BYTES_MAX)),

@@ -1,4 +1,8 @@
-/** An order's three holds: what the buyer pays (E), its part of an arbiter's fee, and the maker's bond. */
+/**
+ * Helpers for an order's three holds: the escrow, the buyer's reserve for the arbiter's fee, and the maker's
+ * bond. A hold with no money does not exist, so each helper accepts an absent hold.
+ */
+
 import { Amount, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
@@ -7,19 +11,18 @@ import { paid } from "./events.ts";
 import { changeOrder } from "./lifecycle.ts";
 import { type Order, orders } from "./records.ts";
 
-interface NewMoney {
+interface OrderHold {
   readonly payer: Id<"acct">;
   readonly currency: string;
   readonly amount: Amount;
-  /** A hold that has it already, of the same payer; else it comes from free money. */
+  /** An existing hold of the same payer to draw from. If absent, the payer's free balance is debited. */
   readonly from: Id<"hold"> | undefined;
 }
 
-/** Money held for the order; no hold where it is nothing. */
-export function holdFor(
+export function holdForOrder(
   ctx: Context,
   id: Id<"ordr">,
-  { payer, currency, amount, from }: NewMoney,
+  { payer, currency, amount, from }: OrderHold,
 ): Id<"hold"> | undefined {
   if (amount === 0) return undefined;
   const owner = { kind: "object", id } as const;
@@ -28,19 +31,22 @@ export function holdFor(
     : moveHold(ctx, from, amount, { payer, owner });
 }
 
-/** What is left in a hold; nothing in none. */
-export function leftIn(ctx: Context, hold: Id<"hold"> | undefined): Amount {
+export function holdBalance(ctx: Context, hold: Id<"hold"> | undefined): Amount {
   return (hold === undefined ? undefined : ctx.get(holds, hold)?.left) ?? Amount.of(0);
 }
 
-/** So much of it to somebody. Nothing happens for an amount of 0. */
-export function post(ctx: Context, hold: Id<"hold"> | undefined, to: Id<"acct">, amount: Amount): void {
-  if (amount > 0) postHold(ctx, must(hold, "a hold where there is money"), to, amount);
+export function payFromHold(
+  ctx: Context,
+  hold: Id<"hold"> | undefined,
+  to: Id<"acct">,
+  amount: Amount,
+): void {
+  if (amount > 0) postHold(ctx, must(hold, "the hold for a non-zero payment"), to, amount);
 }
 
-/** What is left of it goes back to its payer. */
-export function giveBack(ctx: Context, hold: Id<"hold"> | undefined): void {
-  if (hold !== undefined && leftIn(ctx, hold) > 0) releaseHold(ctx, hold);
+/** Returns the remaining balance to the hold's payer. */
+export function refundHold(ctx: Context, hold: Id<"hold"> | undefined): void {
+  if (hold !== undefined && holdBalance(ctx, hold) > 0) releaseHold(ctx, hold);
 }
 
 interface Payment {
@@ -49,12 +55,12 @@ interface Payment {
   readonly what: "inspection" | "line";
 }
 
-/** While the order runs: out of its escrow to a third party. */
-export function payOut(ctx: Context, id: Id<"ordr">, { payee, amount, what }: Payment): Order {
-  const order = ctx.need(orders, id);
+/** Pays a third party from the escrow of an open order. */
+export function payThirdParty(ctx: Context, id: Id<"ordr">, { payee, amount, what }: Payment): Order {
+  const order = ctx.require(orders, id);
   if (amount === 0) return order;
   const { escrow, terms } = order;
-  post(ctx, escrow, payee, amount);
+  payFromHold(ctx, escrow, payee, amount);
   ctx.emit(paid, { order: id, payee, currency: terms.currency, amount, what });
-  return leftIn(ctx, escrow) > 0 ? order : changeOrder(ctx, id, { escrow: undefined });
+  return holdBalance(ctx, escrow) > 0 ? order : changeOrder(ctx, id, { escrow: undefined });
 }

@@ -1,11 +1,11 @@
 import { Amount, boolean, digestSchema, integer, Nanos, optional } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
 import { event } from "../../engine/module.ts";
+import { choice } from "../../records/choice.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
 import { bps, versionId } from "../designs/records.ts";
 import { ABORT_EVENTS } from "../fabrication/events.ts";
 import { acct } from "../identity/records.ts";
-import { feePaid } from "../kits/events.ts";
+import { feePaid } from "../kits/fees.ts";
 import { currencyCode } from "../payments/currency-code.ts";
 import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../units/events.ts";
 import { ORDER_STATUSES, offerId, orderId } from "./records.ts";
@@ -26,24 +26,24 @@ export const published = event("offer.published", 600, {
   firm: boolean,
   until: Nanos.schema,
 });
-/** `left` is what nobody took. */
+/** `left` is the quantity that was not taken. */
 export const offerClosed = event("offer.closed", 601, { offer: offerId, maker: acct, left: count });
 
 export const placed = event("order.placed", 610, {
   ...parties,
   ...deal,
-  /** E (A-3), without the arbiter's reserve. */
+  /** The escrow total (A-3), excluding the reserve for the arbiter's fee. */
   escrow: Amount.schema,
   dueAt: Nanos.schema,
   offer: optional(offerId),
 });
-/** Another status, and when it ends by itself. What else there is to say, other events say. */
-export const moved = event("order.moved", 611, {
+/** `until` is the deadline of the new status. */
+export const statusChanged = event("order.statusChanged", 611, {
   ...parties,
   status: choice(ORDER_STATUSES),
   until: optional(Nanos.schema),
 });
-/** To a third party, out of escrow or reserve or bond. */
+/** A payment to a third party from the escrow, reserve or bond. */
 export const paid = event("order.paid", 612, {
   order: orderId,
   payee: acct,
@@ -53,11 +53,11 @@ export const paid = event("order.paid", 612, {
 });
 export const disputed = event("order.disputed", 613, {
   order: orderId,
-  /** Nobody, where a seal or a deadline brought it there. */
+  /** Absent if a seal or a deadline triggered the dispute. */
   by: optional(acct),
   digest: optional(digestSchema),
 });
-/** Which units are void says the order; here is how many. */
+/** `voided` is a count. The order record lists the void units. */
 export const ruled = event("order.ruled", 614, {
   order: orderId,
   by: acct,
@@ -69,36 +69,36 @@ export const proposed = event("order.proposed", 615, { order: orderId, by: acct,
 export const amended = event("order.amended", 616, {
   order: orderId,
   ...deal,
-  /** E, as it is now. */
+  /** The new escrow total. */
   escrow: Amount.schema,
   dueAt: Nanos.schema,
 });
 export const noted = event("order.noted", 617, { order: orderId, by: acct, digest: digestSchema });
-/** A-9: who got what of the units' price. The rest of the escrow went back to the buyer. */
+/** A-9: how the price of the units was divided. The rest of the escrow was refunded to the buyer. */
 export const settled = event("order.settled", 618, {
   ...parties,
   currency: currencyCode,
-  /** How many were paid for, and how many were void: each has an event of its own. */
+  /** Counts of paid and void units. */
   units: count,
   voided: count,
   gross: Amount.schema,
   fund: Amount.schema,
   royalties: Amount.schema,
   kitFee: Amount.schema,
-  /** For lateness, to the buyer. */
+  /** The late-delivery penalty, refunded to the buyer. */
   penalty: Amount.schema,
-  /** What the maker got for its work. */
+  /** The maker's share. */
   earned: Amount.schema,
-  /** Of the maker's bond, to the buyer. */
+  /** The part of the maker's bond paid to the buyer. */
   forfeited: Amount.schema,
 });
 
 /**
- * What a settlement tells, and what a cancellation: of whatever machine. Whoever calls a function of `progress.ts` declares
- * `PROGRESS_EVENTS`.
+ * Events from all modules that a settlement or cancellation can emit. Callers of hooks.ts must declare
+ * `ORDER_HOOK_EVENTS`.
  */
 export const SETTLEMENT_EVENTS = [
-  moved,
+  statusChanged,
   paid,
   settled,
   royaltiesPaid,
@@ -107,5 +107,5 @@ export const SETTLEMENT_EVENTS = [
   ...PAY_UNITS_EVENTS,
   ...VOID_UNIT_EVENTS,
 ] as const;
-export const CANCELLATION_EVENTS = [moved, ...ABORT_EVENTS] as const;
-export const PROGRESS_EVENTS = [...SETTLEMENT_EVENTS, disputed] as const;
+export const CANCELLATION_EVENTS = [statusChanged, ...ABORT_EVENTS] as const;
+export const ORDER_HOOK_EVENTS = [...SETTLEMENT_EVENTS, disputed] as const;

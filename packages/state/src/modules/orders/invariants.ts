@@ -1,20 +1,18 @@
 /**
- * What must hold of offers and orders in every state (A-3, A-4). For tests and random walks: they read the whole store.
+ * State invariants of offers and orders (A-3, A-4). These checks scan the whole store and are meant for
+ * tests.
  */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../store/reader.ts";
+import { type Reader, readAll, viewOf } from "../../store/store.ts";
 import { jobs } from "../fabrication/records.ts";
 import { holds } from "../payments/records.ts";
 import { units } from "../units/records.ts";
 import { type Order, offers, orders } from "./records.ts";
 
-/** A name for what is wrong, and where. */
-type Violation = string;
-
-export function orderViolations(reader: Reader): readonly Violation[] {
+export function orderViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
-  const violations: Violation[] = [];
+  const violations: string[] = [];
   const owned = new Map<string, number>();
   for (const [, { owner }] of readAll(reader, holds)) {
     if (owner.kind !== "object") continue;
@@ -22,16 +20,17 @@ export function orderViolations(reader: Reader): readonly Violation[] {
     owned.set(name, (owned.get(name) ?? 0) + 1);
   }
   for (const [id, order] of readAll(reader, orders)) {
-    const holdsOfIt = owned.get(bytesToKey(id)) ?? 0;
+    const holdCount = owned.get(bytesToKey(id)) ?? 0;
     const faults = [
-      ...moneyFaults(view, order, holdsOfIt),
+      ...moneyFaults(view, order, holdCount),
       ...unitFaults(view, id, order),
       ...statusFaults(order),
     ];
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
   }
   for (const [id, { status, qtyLeft }] of readAll(reader, offers))
-    if (status === "OPEN" && qtyLeft === 0) violations.push(`offer ${bytesToHex(id)}: OPEN for nothing`);
+    if (status === "OPEN" && qtyLeft === 0)
+      violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
   return violations;
 }
 
@@ -39,10 +38,10 @@ function isFinal({ status }: Order): boolean {
   return status === "SETTLED" || status === "CANCELLED";
 }
 
-/** A-3: each hold has what is still owed out of it, and none is left behind. */
-function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<Violation> {
+/** A-3: each hold contains exactly the amount still owed from it, and no hold is orphaned. */
+function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<string> {
   const { terms, status, escrow, reserve, bond, isInspectionPaid, shippedAt, deliveredAt } = order;
-  const isBound = !isFinal(order) && status !== "PLACED";
+  const isBonded = !isFinal(order) && status !== "PLACED";
   const owed = terms.lines
     .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
     .reduce(
@@ -52,42 +51,48 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<Vi
   const expected = [
     ["escrow", escrow, isFinal(order) ? 0n : owed],
     ["reserve", reserve, isFinal(order) ? 0n : BigInt(terms.arbiterFee)],
-    ["bond", bond, isBound ? BigInt(terms.bond) : 0n],
+    ["bond", bond, isBonded ? BigInt(terms.bond) : 0n],
   ] as const;
   for (const [name, hold, amount] of expected) {
     const left = hold === undefined ? 0n : BigInt(view.get(holds, hold)?.left ?? -1);
-    if (left !== amount) yield `its ${name} has ${left} and should have ${amount}`;
+    if (left !== amount) yield `${name} holds ${left}, expected ${amount}`;
   }
-  const named = [escrow, reserve, bond].filter((it) => it !== undefined).length;
-  if (named !== owned) yield `${owned} holds are its own, and it knows of ${named}`;
+  const referenced = [escrow, reserve, bond].filter((it) => it !== undefined).length;
+  if (referenced !== owned) yield `owns ${owned} holds but references ${referenced}`;
 }
 
-/** A-4: what is made for it is no more than was ordered, and nobody's yet. */
-function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<Violation> {
+/**
+ * A-4: made and planned units never exceed the ordered quantity, and their royalties stay due until
+ * settlement.
+ */
+function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<string> {
   if (isFinal(order)) return;
   const { terms, units: made, received, jobs: open, status } = order;
   const names = new Set(made.map(bytesToKey));
-  if (names.size !== made.length) yield "a unit counts twice";
-  if (!received.every((unit) => names.has(bytesToKey(unit)))) yield "received what wasn't made for it";
+  if (names.size !== made.length) yield "a unit is listed twice";
+  if (!received.every((unit) => names.has(bytesToKey(unit))))
+    yield "a received unit was not made for this order";
   for (const unit of made.map((it) => view.get(units, it))) {
-    if (unit?.order === undefined || bytesToKey(unit.order) !== bytesToKey(id)) yield "a unit isn't its own";
+    if (unit?.order === undefined || bytesToKey(unit.order) !== bytesToKey(id))
+      yield "a unit belongs to another order";
     else if (unit.royalty !== "DUE" || unit.status !== "MADE")
-      yield `a unit is ${unit.royalty} and ${unit.status}`;
+      yield `a unit is ${unit.royalty} and ${unit.status}, expected DUE and MADE`;
   }
-  const coming = open
+  const planned = open
     .map((it) => view.get(jobs, it))
     .reduce((sum, job) => sum + (job ? job.qty - job.made : 0), 0);
-  if (made.length + coming > terms.qty) yield `${made.length} made, ${coming} coming, ${terms.qty} ordered`;
-  const isWhole = made.length === terms.qty;
+  if (made.length + planned > terms.qty)
+    yield `${made.length} made and ${planned} planned exceed the ${terms.qty} ordered`;
+  const isComplete = made.length === terms.qty;
   const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
-  if (isMaking === isWhole) yield `${made.length} of ${terms.qty} made, and ${status}`;
+  if (isMaking === isComplete) yield `status ${status} with ${made.length} of ${terms.qty} units made`;
 }
 
-function* statusFaults(order: Order): Iterable<Violation> {
+function* statusFaults(order: Order): Iterable<string> {
   const { status, until, dispute, ruling, quota, licence, jobs: open } = order;
-  if ((until === undefined) !== isFinal(order)) yield `${status}, and its end says otherwise`;
-  if (status === "DISPUTED" && dispute === undefined) yield "disputed without a dispute";
-  if (status === "RULED" && ruling === undefined) yield "ruled without a ruling";
-  if (isFinal(order) && (quota > 0 || open.length > 0)) yield "over, and still has jobs or quota";
-  if (licence === undefined && quota > 0) yield "quota of no licence";
+  if ((until === undefined) !== isFinal(order)) yield `status ${status} does not match the deadline`;
+  if (status === "DISPUTED" && dispute === undefined) yield "DISPUTED without a dispute record";
+  if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
+  if (isFinal(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";
+  if (licence === undefined && quota > 0) yield "has quota but no licence";
 }

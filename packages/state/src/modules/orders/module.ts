@@ -1,15 +1,12 @@
-import type { Machine } from "../../engine/module.ts";
-import { accept, acceptanceEnds, decline, useLicence, withdraw } from "./acceptance.ts";
-import { approve, note, propose } from "./agreement.ts";
-import { dispute, rulingTermEnds } from "./disputes.ts";
-import { productionEnds } from "./failing.ts";
-import { offerEnds, publish, take, withdraw as withdrawOffer } from "./offers.ts";
-import { place } from "./placement.ts";
-import { rule, rulingTakesEffect } from "./rulings.ts";
+import type { Module } from "../../engine/module.ts";
+import { dispute, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./disputes.ts";
+import { offerEnds, publish, take, withdrawOffer } from "./offers.ts";
+import { accept, acceptanceEnds, decline, place, useLicence, withdraw } from "./placement.ts";
+import { approve, note, propose } from "./proposals.ts";
 import { confirm, deliver, ship, windowEnds } from "./shipping.ts";
 
-/** Offers and orders, their money from escrow to settlement, and who decides when they disagree (2b §6). */
-export const ordering = {
+/** Offers, orders, escrow, settlement and disputes. See docs/spec/modules/orders.md. */
+export const ordersModule = {
   name: "orders",
   operations: {
     "offer.publish": publish,
@@ -30,4 +27,4 @@ export const ordering = {
     "order.useLicence": useLicence,
   },
   timers: [offerEnds, acceptanceEnds, productionEnds, windowEnds, rulingTermEnds, rulingTakesEffect],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,9 +1,11 @@
 /**
- * A-1: offers of makers to everybody. A firm one binds the maker: who takes it has an order that is accepted, with the maker's
- * bond. So what an offer costs the maker must not change behind its back: it is good for the prices that it was made at.
+ * A-1: public offers by makers. Taking a firm offer creates an accepted order and holds the maker's bond
+ * without further consent. An offer is therefore valid only at the version price and kit fee that applied
+ * when it was published.
  *
- *   publish → OPEN → withdraw · ⏱until · all taken → CLOSED*
+ *   publish → OPEN → withdrawn, expired or sold out → CLOSED
  */
+
 import {
   Amount,
   addNanos,
@@ -16,20 +18,27 @@ import {
   optional,
   text,
 } from "@touchmark/core";
+import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { closeObject, needOwnKey, needRole, openObject } from "../identity/guards.ts";
+import { closeObject, openObject, requireOwnKey, requireRole } from "../identity/guards.ts";
 import { kitId } from "../kits/records.ts";
 import { licenceId } from "../licences/records.ts";
-import { PLACEMENT_CODES, PRICE_CODES, TAKING_CODES } from "./codes.ts";
 import { offerClosed, placed, published } from "./events.ts";
-import { checkPlacement, checkTerms, openOrder, priceOf } from "./placement.ts";
-import { type Offer, ORDER_UNITS_MAX, offerId, offers, standingSchema, type Terms } from "./records.ts";
+import {
+  checkPlacement,
+  checkTerms,
+  OPEN_ORDER_CODES,
+  openOrder,
+  PLACEMENT_CODES,
+  PRICE_CODES,
+  priceOf,
+} from "./placement.ts";
+import { type Offer, ORDER_UNITS_MAX, offerId, offers, offerTermsSchema, type Terms } from "./records.ts";
 
-const QTY_MAX = 1_000_000;
+const OFFER_QTY_MAX = 1_000_000;
 
-/** Closed for good: nobody takes what is left. */
-function close(ctx: Context, id: Id<"offr">, offer: Offer): void {
+function closeOffer(ctx: Context, id: Id<"offr">, offer: Offer): void {
   ctx.put(offers, id, { ...offer, status: "CLOSED" });
   closeObject(ctx, offer.maker);
   ctx.emit(offerClosed, { offer: id, maker: offer.maker, left: offer.qtyLeft });
@@ -39,24 +48,25 @@ export const offerEnds = timer({
   name: "offer.ends",
   number: 600,
   fields: { offer: offerId },
-  guard: "OPEN → CLOSED",
+  guard: "Close an offer when it expires.",
   codes: [],
   events: [offerClosed],
   run(ctx, { offer: id }) {
-    close(ctx, id, ctx.need(offers, id));
+    closeOffer(ctx, id, ctx.require(offers, id));
   },
 });
 
-/** What an order of one unit on it would say, for whoever is the buyer. */
+/** The terms of an order placed on this offer now. */
 function termsOf(
   ctx: Context,
   { maker, agreement, kit, unitPrice, leadTime, firm, until }: Omit<Offer, "priceSeq" | "feeSeq">,
   order: Pick<Terms, "buyer" | "qty" | "configDigest">,
 ): Terms {
   const dueAt = addNanos(ctx.now, leadTime);
-  // A firm order needs no word of the maker any more; for another the maker has as long as the offer stands.
-  const last = until < dueAt ? until : dueAt;
-  const acceptBy = firm ? ctx.now : last;
+  // A firm offer is accepted immediately. Otherwise the maker has until the offer expires or the order is
+  // due.
+  const deadline = until < dueAt ? until : dueAt;
+  const acceptBy = firm ? ctx.now : deadline;
   const price = priceOf(ctx, { ...agreement, kit });
   return { ...agreement, ...price, ...order, maker, unitPrice, acceptBy, dueAt };
 }
@@ -65,31 +75,31 @@ export const publish = operation({
   name: "offer.publish",
   number: 600,
   fields: {
-    agreement: standingSchema,
+    agreement: offerTermsSchema,
     kit: optional(kitId),
     licence: optional(licenceId),
     machineModel: text(1, 64),
     region: text(0, 32),
     unitPrice: Amount.schema,
     leadTime: Nanos.schema,
-    qty: integer(1, QTY_MAX),
+    qty: integer(1, OFFER_QTY_MAX),
     firm: boolean,
     until: Nanos.schema,
   },
-  who: "maker",
+  who: "A maker",
   guard:
-    "terms that an order could have; a firm one with a bond by the maker's own key only; now < until ≤ now + deadlineMax → OPEN at the version's price and the kit's fee of now; ⏱until",
+    "Publish an offer to make units at a fixed price until a deadline. Its terms must be valid order terms. A firm offer with a bond requires the maker's own key.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES],
   events: [published],
   since: 1,
   run(ctx, fields) {
     const maker = ctx.acting;
-    needRole(ctx, maker, "maker");
+    requireRole(ctx, maker, "maker");
     const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
-    // Whoever takes it has the bond taken from the maker's free money.
-    if (firm && agreement.bond > 0) needOwnKey(ctx);
-    const said = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
-    const offer = { ...said, maker, qtyLeft: qty, status: "OPEN" } as const;
+    // Each taker causes the bond to be debited from the maker, which would bypass a session's spending limit.
+    if (firm && agreement.bond > 0) requireOwnKey(ctx);
+    const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
+    const offer = { ...submitted, maker, qtyLeft: qty, status: "OPEN" } as const;
     const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
     checkTerms(ctx, terms);
     const { version, currency } = agreement;
@@ -102,44 +112,57 @@ export const publish = operation({
   },
 });
 
-export const withdraw = operation({
+export const withdrawOffer = operation({
   name: "offer.withdraw",
   number: 601,
   fields: { offer: offerId },
-  who: "its maker",
-  guard: "OPEN → CLOSED; orders on it run on",
+  who: "The offer's maker",
+  guard: "Close an open offer. Existing orders are not affected.",
   codes: [],
   events: [offerClosed],
   objects: (fields) => [fields.offer],
   since: 1,
   run(ctx, { offer: id }) {
-    const offer = needOffer(ctx, id);
+    const offer = requireOpenOffer(ctx, id);
     check(equalBytes(offer.maker, ctx.acting), "NOT_YOURS");
     ctx.cancelTimer(offerEnds, offer.until, { offer: id });
-    close(ctx, id, offer);
+    closeOffer(ctx, id, offer);
   },
 });
 
-function needOffer(ctx: Context, id: Id<"offr">): Offer {
-  const offer = ctx.need(offers, id);
+function requireOpenOffer(ctx: Context, id: Id<"offr">): Offer {
+  const offer = ctx.require(offers, id);
   check(offer.status === "OPEN", "WRONG_STATUS");
   check(ctx.now <= offer.until, "DEADLINE_PASSED");
   return offer;
 }
 
+/**
+ * Price and penalty checks can fail although the offer was valid, because governance may have changed the
+ * parameters.
+ */
+const TAKE_OFFER_CODES: readonly RefusalCode[] = [
+  "TERMS_CHANGED",
+  "QUANTITY_EXCEEDED",
+  "CURRENCY_MISMATCH",
+  "PRICE_TOO_LOW",
+  "PENALTY_TOO_HIGH",
+  ...OPEN_ORDER_CODES,
+];
+
 export const take = operation({
   name: "offer.take",
   number: 602,
   fields: { offer: offerId, qty: integer(1, ORDER_UNITS_MAX), configDigest: optional(digestSchema) },
-  who: "buyer",
+  who: "Any verified participant, as the buyer",
   guard:
-    "OPEN, now ≤ until, qty ≤ what is left; prices are those that it was made at; the placement guard → an order by its terms, dueAt = now + leadTime: ACCEPTED with the maker's bond and quota where it is firm, else PLACED, and nothing less is left",
-  codes: TAKING_CODES,
+    "Place an order on an open offer. A firm offer is accepted at once. Refused if the version's price or the kit's fee has changed since the offer was published.",
+  codes: TAKE_OFFER_CODES,
   events: [placed, offerClosed],
   objects: (fields) => [fields.offer],
   since: 1,
   run(ctx, { offer: id, qty, configDigest }) {
-    const offer = needOffer(ctx, id);
+    const offer = requireOpenOffer(ctx, id);
     check(qty <= offer.qtyLeft, "QUANTITY_EXCEEDED", { left: offer.qtyLeft });
     const terms = termsOf(ctx, offer, { buyer: ctx.acting, qty, configDigest });
     const isAsOffered = terms.priceSeq === offer.priceSeq && terms.feeSeq === offer.feeSeq;
@@ -150,13 +173,14 @@ export const take = operation({
       offer: id,
       accepted: offer.firm,
     });
-    // Where the maker has the last word nobody can take away what is left, and give it up for nothing.
+    // Only firm offers lose quantity. Otherwise a rival could take everything and then withdraw its orders at
+    // no cost.
     const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };
     if (after.qtyLeft > 0) {
       ctx.put(offers, id, after);
       return;
     }
     ctx.cancelTimer(offerEnds, offer.until, { offer: id });
-    close(ctx, id, after);
+    closeOffer(ctx, id, after);
   },
 });

@@ -1,49 +1,67 @@
 /**
- * A-2: how an order begins. Everything that could make it go wrong for somebody who didn't agree to that is asked here, once:
- * an order that was placed can always be settled.
+ * Placing and accepting orders (A-2). All terms are validated here, once, so that settlement can never be
+ * refused later.
  */
 import { Amount, addNanos, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
-import { type Context, operation } from "../../engine/module.ts";
+import type { RefusalCode } from "../../engine/codes.ts";
+import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { ONLY_KEY } from "../../engine/versions.ts";
-import { needWorkable } from "../designs/versions.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { requireAvailableVersion } from "../designs/lifecycle.ts";
 import { arbiterRoster } from "../governance/records.ts";
-import { needIndependent, needRole, needVerified } from "../identity/guards.ts";
+import { requireIndependent, requireRole, requireVerified } from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
 import { kitId, kits } from "../kits/records.ts";
-import { reserveQuota } from "../licences/quota.ts";
-import { HOLDING_CODES, PLACEMENT_CODES, PRICE_CODES } from "./codes.ts";
-import { holdFor } from "./escrow.ts";
-import { placed } from "./events.ts";
-import { addOrder } from "./lifecycle.ts";
-import { agreementSchema, type Order, type Terms } from "./records.ts";
-import { escrowOf, failBy, leastPriceMet } from "./terms.ts";
+import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/quota.ts";
+import { licenceId } from "../licences/records.ts";
+import { HOLDING_CODES } from "../payments/money.ts";
+import { holdForOrder, refundHold } from "./escrow.ts";
+import { CANCELLATION_EVENTS, placed, statusChanged } from "./events.ts";
+import { addOrder, changeOrder, endOrder, requireOrder, TIMERS, unplannedUnits } from "./lifecycle.ts";
+import { agreementSchema, type Order, orderId, type Terms } from "./records.ts";
+import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
+
+/** Refusal codes of `priceOf`. */
+export const PRICE_CODES: readonly RefusalCode[] = ["CURRENCY_MISMATCH", "KIT_MISMATCH"];
+
+/** Refusal codes of `checkPlacement`. */
+export const PLACEMENT_CODES: readonly RefusalCode[] = [
+  "PRICE_TOO_LOW",
+  "BOND_TOO_LOW",
+  "PENALTY_TOO_HIGH",
+  "TERMS_INCOMPLETE",
+];
+
+/** Refusal codes of `openOrder`. */
+export const OPEN_ORDER_CODES: readonly RefusalCode[] = [...HOLDING_CODES, ...RESERVE_QUOTA_CODES];
 
 const ZERO = Amount.of(0);
 
-type Priced = Pick<Terms, "version" | "kit" | "currency">;
+type PriceQuery = Pick<Terms, "version" | "kit" | "currency">;
 type Fee = Pick<Terms, "kit" | "feeSeq" | "fee">;
 type Price = Fee & Pick<Terms, "priceSeq" | "table" | "fundBps">;
 
-/** What each unit owes, as it is now: an order keeps to it, whatever becomes of the prices. */
-export function priceOf(ctx: Context, asked: Priced): Price {
-  const version = needWorkable(ctx, asked.version);
-  check(version.price === 0 || version.currency === asked.currency, "CURRENCY_DIFFERS");
+/** The current royalties, kit fee and fund share per unit. An order pins these values. */
+export function priceOf(ctx: Context, query: PriceQuery): Price {
+  const version = requireAvailableVersion(ctx, query.version);
+  check(version.price === 0 || version.currency === query.currency, "CURRENCY_MISMATCH");
   const { priceSeq, table } = version;
-  return { priceSeq, table, fundBps: ctx.parameter("fundBps"), ...feeOf(ctx, asked) };
+  return { priceSeq, table, fundBps: ctx.parameter("fundBps"), ...feeOf(ctx, query) };
 }
 
-/** The part of it that the maker's choice of a kit decides. */
-export function feeOf(ctx: Context, { version, kit: id, currency }: Priced): Fee {
+export function feeOf(ctx: Context, { version, kit: id, currency }: PriceQuery): Fee {
   if (id === undefined) return { kit: undefined, feeSeq: undefined, fee: ZERO };
-  const kit = ctx.need(kits, id);
-  check(equalBytes(kit.version, version), "KIT_DIFFERS");
+  const kit = ctx.require(kits, id);
+  check(equalBytes(kit.version, version), "KIT_MISMATCH");
   check(kit.status === "LIVE", "WRONG_STATUS");
-  check(kit.fee === 0 || kit.currency === currency, "CURRENCY_DIFFERS");
+  check(kit.fee === 0 || kit.currency === currency, "CURRENCY_MISMATCH");
   return { kit: id, feeSeq: kit.feeSeq, fee: kit.fee };
 }
 
-/** The whole placement guard: who takes part, the money, the times. `priceOf` has asked whether the version can be made. */
+/**
+ * Validates the amounts, deadlines and parties of a new order. `priceOf` has already checked that the version
+ * is available.
+ */
 export function checkPlacement(ctx: Context, terms: Terms): void {
   checkTerms(ctx, terms);
   if (ctx.now > terms.acceptBy) refuse("DEADLINE_PASSED");
@@ -52,41 +70,41 @@ export function checkPlacement(ctx: Context, terms: Terms): void {
   checkIndependence(ctx, terms);
 }
 
-/** What must hold of terms by themselves, also when they are amended. */
+/** Validates the amounts and deadlines. Amendments and RFQs use this too. */
 export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
   const { inspector, lotStandards, unitStandards, releaseCertificates } = terms;
-  check(leastPriceMet(terms), "PRICE_TOO_LOW");
-  // Refuses what no hold could have.
-  escrowOf(terms);
-  // Else nobody pays the arbiter for a ruling against the maker.
+  check(priceCoversDues(terms), "PRICE_TOO_LOW");
+  // Called only to refuse a total that overflows.
+  escrowTotal(terms);
+  // The bond must cover the arbiter's fee in case the ruling charges it to the maker.
   check(terms.bond >= terms.arbiterFee, "BOND_TOO_LOW");
-  const mostLate = ctx.parameter("lateBpsMost");
-  check(terms.lateCapBps <= mostLate && terms.lateBpsPerDay <= mostLate, "PENALTY_TOO_HIGH");
+  const maxLateBps = ctx.parameter("lateBpsMost");
+  check(terms.lateCapBps <= maxLateBps && terms.lateBpsPerDay <= maxLateBps, "PENALTY_TOO_HIGH");
   const isInspected = terms.releaseInspection || terms.inspectionFee > 0 || terms.activation === "inspector";
   check(!isInspected || inspector !== undefined, "TERMS_INCOMPLETE", { missing: "inspector" });
-  const asksPapers = lotStandards.length + unitStandards.length > 0;
-  check(asksPapers === releaseCertificates, "TERMS_INCOMPLETE", { missing: "standards" });
-  const [least, most] = [ctx.parameter("windowLeast"), ctx.parameter("windowMost")];
-  check(least <= terms.window && terms.window <= most, "DEADLINE_OUT_OF_BOUNDS");
-  const fails = failBy(terms);
-  if (ctx.now >= fails) refuse("DEADLINE_PASSED");
-  check(fails <= addNanos(ctx.now, ctx.parameter("deadlineMax")), "DEADLINE_OUT_OF_BOUNDS");
+  const hasStandards = lotStandards.length + unitStandards.length > 0;
+  check(hasStandards === releaseCertificates, "TERMS_INCOMPLETE", { missing: "standards" });
+  const [minWindow, maxWindow] = [ctx.parameter("windowLeast"), ctx.parameter("windowMost")];
+  check(minWindow <= terms.window && terms.window <= maxWindow, "DEADLINE_OUT_OF_BOUNDS");
+  const deadline = finalDeadline(terms);
+  if (ctx.now >= deadline) refuse("DEADLINE_PASSED");
+  check(deadline <= addNanos(ctx.now, ctx.parameter("deadlineMax")), "DEADLINE_OUT_OF_BOUNDS");
 }
 
-/** Of a request for quotes there is no maker yet. */
+/** An RFQ has no maker yet. */
 type Parties = Pick<Terms, "buyer" | "inspector" | "carrier" | "arbiter" | "backupArbiter"> & {
   readonly maker?: Id<"acct">;
 };
 
 export function checkRoles(ctx: Context, parties: Parties): void {
   const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = parties;
-  needVerified(ctx, buyer);
-  if (maker !== undefined) needRole(ctx, maker, "maker");
-  if (inspector !== undefined) needVerified(ctx, inspector);
-  if (carrier !== undefined) needRole(ctx, carrier, "carrier");
-  const roster = ctx.get(arbiterRoster, ONLY_KEY) ?? [];
+  requireVerified(ctx, buyer);
+  if (maker !== undefined) requireRole(ctx, maker, "maker");
+  if (inspector !== undefined) requireVerified(ctx, inspector);
+  if (carrier !== undefined) requireRole(ctx, carrier, "carrier");
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   for (const id of [arbiter, backupArbiter]) {
-    needRole(ctx, id, "arbiter");
+    requireRole(ctx, id, "arbiter");
     check(
       roster.some((it) => equalBytes(it, id)),
       "ROLE_MISSING",
@@ -95,27 +113,26 @@ export function checkRoles(ctx: Context, parties: Parties): void {
   }
 }
 
-/** Who says or does something between buyer and maker. */
-function namedIn({ inspector, carrier, arbiter, backupArbiter }: Parties): readonly Id<"acct">[] {
+function thirdParties({ inspector, carrier, arbiter, backupArbiter }: Parties): readonly Id<"acct">[] {
   return [arbiter, backupArbiter, inspector, carrier].filter((it) => it !== undefined);
 }
 
-/** Asked where somebody binds itself, and never again: what two become to one another later stops no order. */
+/** Checked only when a party commits. Later affiliations never block an order. */
 export function checkIndependence(ctx: Context, parties: Parties): void {
   const { buyer, maker } = parties;
-  const all = [buyer, maker, ...namedIn(parties)].filter((it) => it !== undefined);
-  for (const [i, a] of all.entries()) for (const b of all.slice(i + 1)) needIndependent(ctx, a, b);
+  const all = [buyer, maker, ...thirdParties(parties)].filter((it) => it !== undefined);
+  for (const [i, a] of all.entries()) for (const b of all.slice(i + 1)) requireIndependent(ctx, a, b);
 }
 
 /**
- * The same where a maker binds itself to what a buyer has said before. Whom that names may have tied themselves to one
- * another since: that is no reason to refuse any maker. But none is bound to an inspector or a judge who is the buyer's own
- * by now.
+ * The independence check for a maker that commits to terms published earlier. Buyer and maker must be
+ * independent of each other and of the third parties. Ties between third parties are ignored, because they
+ * could use them to block every maker.
  */
-export function checkSides(ctx: Context, maker: Id<"acct">, parties: Parties): void {
-  needIndependent(ctx, maker, parties.buyer);
+export function checkIndependenceOnAccept(ctx: Context, maker: Id<"acct">, parties: Parties): void {
+  requireIndependent(ctx, maker, parties.buyer);
   for (const side of [maker, parties.buyer])
-    for (const party of namedIn(parties)) needIndependent(ctx, side, party);
+    for (const party of thirdParties(parties)) requireIndependent(ctx, side, party);
 }
 
 const NEW_ORDER = {
@@ -134,58 +151,58 @@ const NEW_ORDER = {
   proposal: undefined,
 } as const satisfies Partial<Order>;
 
-/** Where the money comes from that isn't free money, and whose licence is used. */
-interface Means {
-  /** The buyer's: of it E and the arbiter's reserve are taken. */
+/** Optional sources of funds and quota for a new order. */
+interface OrderSources {
+  /** The buyer's hold that funds the escrow and the reserve. */
   readonly budget?: Id<"hold"> | undefined;
-  /** The maker's: of it the bond is taken. */
+  /** The maker's hold that funds the bond. */
   readonly deposit?: Id<"hold"> | undefined;
   readonly licence?: Id<"licn"> | undefined;
   readonly offer?: Id<"offr"> | undefined;
-  /** Of a bid, with which its licence was judged. */
+  /** Set for a winning bid, whose licence was validated when the bid was made. */
   readonly isAward?: true;
 }
 
-/** An order: ACCEPTED, or PLACED where the maker has still to accept it. The caller has checked its terms. Declare event `placed`. */
+/** Creates an ACCEPTED or PLACED order. The caller must validate the terms and declare the event `placed`. */
 export function openOrder(
   ctx: Context,
   terms: Terms,
-  { budget, offer, accepted, ...makers }: Means & { readonly accepted: boolean },
+  { budget, offer, accepted, ...makerSources }: OrderSources & { readonly accepted: boolean },
 ): Id<"ordr"> {
   const id = ctx.newId("ordr");
   const { buyer, maker, currency, qty } = terms;
-  const escrow = escrowOf(terms);
+  const escrow = escrowTotal(terms);
   const order: Order = {
     ...NEW_ORDER,
     terms,
-    escrow: holdFor(ctx, id, { payer: buyer, currency, amount: escrow, from: budget }),
-    reserve: holdFor(ctx, id, { payer: buyer, currency, amount: terms.arbiterFee, from: budget }),
+    escrow: holdForOrder(ctx, id, { payer: buyer, currency, amount: escrow, from: budget }),
+    reserve: holdForOrder(ctx, id, { payer: buyer, currency, amount: terms.arbiterFee, from: budget }),
     placedAt: ctx.now,
     until: terms.acceptBy,
     status: "PLACED",
   };
-  const agreed = accepted ? acceptance(ctx, id, order, makers) : {};
-  addOrder(ctx, id, { ...order, ...agreed });
+  const acceptedFields = accepted ? commitMaker(ctx, id, order, makerSources) : {};
+  addOrder(ctx, id, { ...order, ...acceptedFields });
   const { version, unitPrice, dueAt } = terms;
   ctx.emit(placed, { order: id, buyer, maker, version, currency, unitPrice, qty, escrow, dueAt, offer });
   return id;
 }
 
-/** What changes when the maker is bound: its bond is held, and its licence's quota reserved. */
-export function acceptance(
+/** Holds the maker's bond, reserves licence quota, and returns the order fields that change on acceptance. */
+export function commitMaker(
   ctx: Context,
   id: Id<"ordr">,
   { terms }: Pick<Order, "terms">,
-  { deposit, licence, isAward }: Pick<Means, "deposit" | "licence" | "isAward">,
+  { deposit, licence, isAward }: Pick<OrderSources, "deposit" | "licence" | "isAward">,
 ): Pick<Order, "bond" | "licence" | "quota" | "until" | "status"> {
   const { maker, version, currency, qty } = terms;
-  const who = { maker, version, order: id, test: false, isAward };
-  if (licence !== undefined) reserveQuota(ctx, licence, who, qty);
+  const request = { maker, version, order: id, test: false, isAward };
+  if (licence !== undefined) reserveQuota(ctx, licence, request, qty);
   return {
-    bond: holdFor(ctx, id, { payer: maker, currency, amount: terms.bond, from: deposit }),
+    bond: holdForOrder(ctx, id, { payer: maker, currency, amount: terms.bond, from: deposit }),
     licence,
     quota: licence === undefined ? 0 : qty,
-    until: failBy(terms),
+    until: finalDeadline(terms),
     status: "ACCEPTED",
   };
 }
@@ -201,9 +218,9 @@ export const place = operation({
     acceptBy: Nanos.schema,
     dueAt: Nanos.schema,
   },
-  who: "buyer",
+  who: "Any verified participant, as the buyer",
   guard:
-    "the placement guard: unitPrice ≥ what a unit owes; all parties independent; every time within its bounds → E and the arbiter's reserve held; PLACED; ⏱acceptBy",
+    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by acceptBy. All parties must be independent, and the price must cover royalties and fees.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES],
   events: [placed],
   since: 1,
@@ -212,5 +229,102 @@ export const place = operation({
     const terms = { ...agreement, ...price, buyer: ctx.acting, maker, unitPrice, acceptBy, dueAt };
     checkPlacement(ctx, terms);
     openOrder(ctx, terms, { accepted: false });
+  },
+});
+
+export const accept = operation({
+  name: "order.accept",
+  number: 611,
+  fields: { order: orderId, licence: optional(licenceId) },
+  who: "The order's maker",
+  guard:
+    "Accept a placed order by acceptBy. The maker's bond is held and quota is reserved on the given licence. Buyer and maker must still be independent of the other parties.",
+  codes: OPEN_ORDER_CODES,
+  events: [statusChanged],
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, licence }) {
+    const order = requireOrder(ctx, id, "PLACED");
+    check(equalBytes(order.terms.maker, ctx.acting), "NOT_YOURS");
+    requireRole(ctx, ctx.acting, "maker");
+    checkIndependenceOnAccept(ctx, ctx.acting, order.terms);
+    changeOrder(ctx, id, commitMaker(ctx, id, order, { licence }));
+  },
+});
+
+export const useLicence = operation({
+  name: "order.useLicence",
+  number: 622,
+  fields: { order: orderId, licence: licenceId },
+  who: "The order's maker",
+  guard:
+    "Attach a licence to an accepted order and reserve quota for the units that no job covers. The order must hold no quota from an earlier licence.",
+  codes: RESERVE_QUOTA_CODES,
+  events: [],
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, licence }) {
+    const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
+    const { maker, version } = order.terms;
+    check(equalBytes(maker, ctx.acting), "NOT_YOURS");
+    // Switching licences lets the maker replace a scrapped unit after the first licence is exhausted or has
+    // ended.
+    check(order.quota === 0, "WRONG_STATUS");
+    const quota = unplannedUnits(ctx, order);
+    reserveQuota(ctx, licence, { maker, version, order: id, test: false }, quota);
+    changeOrder(ctx, id, { licence, quota });
+  },
+});
+
+function cancelUnaccepted(ctx: Context, id: Id<"ordr">): void {
+  const { escrow, reserve } = endOrder(ctx, id, "CANCELLED");
+  refundHold(ctx, escrow);
+  refundHold(ctx, reserve);
+}
+
+export const decline = operation({
+  name: "order.decline",
+  number: 612,
+  fields: { order: orderId },
+  who: "The order's maker",
+  guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
+  codes: [],
+  events: CANCELLATION_EVENTS,
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id }) {
+    const { terms } = requireOrder(ctx, id, "PLACED");
+    check(equalBytes(terms.maker, ctx.acting), "NOT_YOURS");
+    cancelUnaccepted(ctx, id);
+  },
+});
+
+export const withdraw = operation({
+  name: "order.withdraw",
+  number: 613,
+  fields: { order: orderId },
+  who: "The order's buyer",
+  guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
+  codes: [],
+  events: CANCELLATION_EVENTS,
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id }) {
+    const { terms } = requireOrder(ctx, id, "PLACED");
+    check(equalBytes(terms.buyer, ctx.acting), "NOT_YOURS");
+    cancelUnaccepted(ctx, id);
+  },
+});
+
+export const acceptanceEnds = timer({
+  ...TIMERS.acceptanceEnds,
+  number: 610,
+  guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
+  codes: [],
+  events: CANCELLATION_EVENTS,
+  run(ctx, { order: id }) {
+    cancelUnaccepted(ctx, id);
   },
 });

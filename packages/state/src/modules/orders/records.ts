@@ -1,4 +1,3 @@
-/** Offers of makers, and orders with all that was agreed. */
 import {
   Amount,
   boolean,
@@ -12,7 +11,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { standardId } from "../certification/records.ts";
 import { bps, payoutTable, versionId } from "../designs/records.ts";
@@ -28,24 +27,24 @@ export const ORDER_JOBS_MAX = 8;
 export const LINES_MAX = 4;
 const REQUIRED_STANDARDS_MAX = 8;
 
-/** Posted to a third party when the order gets there: freight, insurance. */
+/** A payment to a third party, such as freight or insurance, made on shipping or on delivery. */
 export const line = tuple({ payee: acct, amount: Amount.schema, when: choice(["shipped", "delivered"]) });
 
-/** What an offer says to everybody who may take it. */
-const standingFields = {
+/** The terms shared by offers, RFQs and orders. */
+const offerTermsFields = {
   version: versionId,
   currency: currencyCode,
   inspectionFee: Amount.schema,
   inspector: optional(acct),
   lines: list(line, 0, LINES_MAX),
   carrier: optional(acct),
-  /** How long after dueAt the order fails. */
+  /** The grace period after `dueAt`. The order fails when it ends. */
   lateMax: Nanos.schema,
   lateBpsPerDay: bps,
   lateCapBps: bps,
-  /** How long the buyer may look at what was delivered. */
+  /** The buyer's review window after delivery. */
   window: Nanos.schema,
-  /** What must be there before the money goes without the buyer's word. */
+  /** Release conditions: the evidence that settles the order without the buyer's confirmation (A-6). */
   releaseSeal: boolean,
   releaseInspection: boolean,
   releaseCertificates: boolean,
@@ -61,25 +60,25 @@ const standingFields = {
   market: text(0, 32),
 } as const;
 
-/** What whoever orders may choose freely; a request for quotes has them before there is a maker. */
+/** The terms that the buyer chooses. An RFQ fixes them before there is a maker. */
 const agreementFields = {
-  ...standingFields,
+  ...offerTermsFields,
   qty: integer(1, ORDER_UNITS_MAX),
   configDigest: optional(digestSchema),
 } as const;
-export const standingSchema = tuple(standingFields);
+export const offerTermsSchema = tuple(offerTermsFields);
 export const agreementSchema = tuple(agreementFields);
 
 const terms = tuple({
   ...agreementFields,
   buyer: acct,
   maker: acct,
-  /** What the version cost when this was agreed, and who gets it. */
+  /** The version's price and payout table, pinned at placement. */
   priceSeq: integer(0, Number.MAX_SAFE_INTEGER),
   table: payoutTable,
   kit: optional(idSchema("kit")),
   feeSeq: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-  /** The kit's, for each unit. */
+  /** The kit fee per unit. */
   fee: Amount.schema,
   unitPrice: Amount.schema,
   acceptBy: Nanos.schema,
@@ -101,7 +100,7 @@ export const ORDER_STATUSES = [
   "CANCELLED",
 ] as const;
 
-/** What an arbiter decides, and what buyer and maker may settle on (A-9). */
+/** A settlement outcome, decided by an arbiter or agreed by buyer and maker (A-9). */
 export const ruling = tuple({
   voidUnits: list(unitId, 0, ORDER_UNITS_MAX),
   buyerBps: bps,
@@ -110,32 +109,36 @@ export const ruling = tuple({
 });
 export type Ruling = ValueOf<typeof ruling>;
 
-/** A status that ends by itself ends at `until`; then its timer runs (A-3). */
 const order = tuple({
   terms,
-  /** What is left of E; gone with its last unit of money. */
+  /** Absent once it is empty. */
   escrow: optional(idSchema("hold")),
   reserve: optional(idSchema("hold")),
   bond: optional(idSchema("hold")),
   licence: optional(idSchema("licn")),
-  /** Units of the licence that are reserved for this order and not given to a job yet. */
+  /** Licence quota reserved for the order and not yet assigned to a job. */
   quota: integer(0, ORDER_UNITS_MAX),
   placedAt: Nanos.schema,
-  /** The jobs that are open for it. */
+  /** Open jobs. */
   jobs: list(idSchema("job"), 0, ORDER_JOBS_MAX),
-  /** What was made for it and isn't SCRAPPED. */
+  /** Units made for the order, excluding scrapped ones. */
   units: list(unitId, 0, ORDER_UNITS_MAX),
-  /** Those of them that the buyer has accepted, and not given back to the maker. */
+  /** Units that the buyer has accepted and not returned to the maker. */
   received: list(unitId, 0, ORDER_UNITS_MAX),
   isInspectionPaid: boolean,
   shippedAt: optional(Nanos.schema),
-  /** A-5: since when the buyer has had each, or was offered it by whoever is to bring it; from the shipping on. */
+  /**
+   * A-5: when each unit was first handed or offered to the buyer, counted from shipping. Determines lateness.
+   */
   tendered: list(tuple({ unit: unitId, at: Nanos.schema }), 0, ORDER_UNITS_MAX),
   deliveredAt: optional(Nanos.schema),
-  /** Nobody disputes where a seal is in doubt. The second term is the backup arbiter's. */
+  /**
+   * `by` is absent if a seal or a deadline triggered the dispute. `isBackup` is set during the backup
+   * arbiter's term.
+   */
   dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
-  /** The digest of what one of them proposes now, and who; it lapses with every transition. */
+  /** The pending proposal. It is discarded on every status change. */
   proposal: optional(tuple({ by: acct, digest: digestSchema })),
   until: optional(Nanos.schema),
   status: choice(ORDER_STATUSES),
@@ -143,22 +146,22 @@ const order = tuple({
 export type Order = ValueOf<typeof order>;
 export const orders = keyspace("orders", orderId, order);
 
-/** Never changed but for `qtyLeft`: who takes it knows what for. */
+/** An offer's terms never change. Only `qtyLeft` and `status` do. */
 const offer = tuple({
   maker: acct,
-  agreement: standingSchema,
+  agreement: offerTermsSchema,
   kit: optional(idSchema("kit")),
-  /** The version's price and the kit's fee, as they were: the offer is good for these only. */
+  /** The offer is valid only while the version's price and the kit's fee have these sequence numbers. */
   priceSeq: integer(0, Number.MAX_SAFE_INTEGER),
   feeSeq: optional(integer(0, Number.MAX_SAFE_INTEGER)),
-  /** Whose quota a firm order reserves. */
+  /** The licence on which orders from a firm offer reserve quota. */
   licence: optional(idSchema("licn")),
   machineModel: text(1, 64),
   region: text(0, 32),
   unitPrice: Amount.schema,
   leadTime: Nanos.schema,
   qtyLeft: integer(0, Number.MAX_SAFE_INTEGER),
-  /** A firm offer is accepted by taking it; of another the maker accepts each order. */
+  /** Orders from a firm offer are accepted automatically. */
   firm: boolean,
   until: Nanos.schema,
   status: choice(["OPEN", "CLOSED"]),

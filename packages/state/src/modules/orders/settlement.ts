@@ -1,106 +1,114 @@
 /**
- * A-9: an order is paid, in one step, through the whole chain of those who made it possible. Out of the escrow go
- * the fund's share, the royalties of the design and of all that it is derived from, the kit's fee, and what the maker has
- * earned; whatever is left is the buyer's. So nothing is paid twice and nothing is left over, whichever way it ends.
+ * A-9: settlement pays everyone in one step. The escrow pays the fund's share, the royalties, the kit fee and
+ * the maker. The remainder is refunded to the buyer, so the holds always end empty.
  */
 import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
 import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
-import { ONLY_KEY } from "../../engine/versions.ts";
-import { postRoyalties } from "../designs/royalties.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { postRoyalties } from "../designs/royalty-split.ts";
 import { postKitFee } from "../kits/fees.ts";
-import { orderEnded } from "../reputation/counters.ts";
+import { recordOrderOutcome } from "../reputation/counters.ts";
 import type { Side } from "../reputation/records.ts";
-import { payUnits, voidUnit } from "../units/ownership.ts";
-import { giveBack, leftIn, post } from "./escrow.ts";
+import { payUnits, voidUnit } from "../units/transitions.ts";
+import { holdBalance, payFromHold, refundHold } from "./escrow.ts";
 import { paid, settled } from "./events.ts";
 import { endOrder, includesId } from "./lifecycle.ts";
 import type { Order, Ruling } from "./records.ts";
-import { type Division, divide, partOf } from "./terms.ts";
+import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
-/** All units are paid for, and the maker gets all that is left of their price. */
-export const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
+/** The default outcome: every unit is paid for and the maker receives its full share. */
+export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
-/** A-10: somebody else kept it from leaving: no days are counted, and what is the maker's fault the arbiter says. */
-function isHeldUp({ dispute, shippedAt }: Order): boolean {
+/**
+ * A-10: a third party blocked shipping. No late penalty applies, and the arbiter decides what the maker owes.
+ */
+function wasShippingBlocked({ dispute, shippedAt }: Order): boolean {
   return dispute !== undefined && shippedAt === undefined;
 }
 
-/** When the buyer could have had all of these units; none where it still couldn't. */
-function tenderOf({ tendered }: Order, units: Order["units"]): Nanos | undefined {
+/** When the last of these units was tendered, or undefined if any has not been. */
+function lastTenderTime({ tendered }: Order, units: Order["units"]): Nanos | undefined {
   const wanted = new Set(units.map(bytesToKey));
-  // In the order of their times.
-  const there = tendered.filter(({ unit }) => wanted.has(bytesToKey(unit)));
-  return there.length < units.length ? undefined : there.at(-1)?.at;
+  // `tendered` is in chronological order.
+  const matching = tendered.filter(({ unit }) => wanted.has(bytesToKey(unit)));
+  return matching.length < units.length ? undefined : matching.at(-1)?.at;
 }
 
-/** Nobody refuses here: what could go wrong was asked when the order was placed. */
+/** Never refuses, because the terms were validated at placement. */
 export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const order = endOrder(ctx, id, "SETTLED");
   const { terms, units } = order;
   const { voidUnits } = ruling;
-  const kept = units.filter((unit) => !includesId(voidUnits, unit));
-  // What is lost or void makes nothing else late; where all of it is, it still came when it came.
-  const judged = kept.length === 0 ? units : kept;
-  const tenderedAt = tenderOf(order, judged) ?? (isHeldUp(order) ? terms.dueAt : ctx.now);
-  const division = divide(terms, { units: kept.length, tenderedAt }, ruling);
-  payEscrow(ctx, order, division, kept.length);
+  const payable = units.filter((unit) => !includesId(voidUnits, unit));
+  // Void units do not make the others late. If all units are void, lateness is measured on all of them.
+  const measured = payable.length === 0 ? units : payable;
+  const tenderedAt = lastTenderTime(order, measured) ?? (wasShippingBlocked(order) ? terms.dueAt : ctx.now);
+  const division = dividePayment(terms, { units: payable.length, tenderedAt }, ruling);
+  payEscrow(ctx, order, division, payable.length);
   const forfeited = payBond(ctx, id, order, ruling);
-  payUnits(ctx, kept, terms.buyer);
-  // What the buyer has is worth nothing to anybody now; the rest stays the maker's, who may pay for it and sell it.
+  payUnits(ctx, payable, terms.buyer);
+  // Void units that the buyer received are scrapped. The maker keeps the others and can regularise and sell
+  // them.
   for (const unit of voidUnits) if (includesId(order.received, unit)) voidUnit(ctx, unit);
-  noteEnd(ctx, order, { tenderedAt, isPaid: kept.length > 0 });
+  updateReputation(ctx, order, { tenderedAt, isPaid: payable.length > 0 });
   const { buyer, maker, currency } = terms;
-  const counts = { units: kept.length, voided: voidUnits.length };
+  const counts = { units: payable.length, voided: voidUnits.length };
   ctx.emit(settled, { order: id, buyer, maker, currency, ...counts, ...division, forfeited });
 }
 
 function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, units: number): void {
   const { table, kit, fee, maker } = terms;
   if (escrow === undefined) return;
-  post(ctx, escrow, ctx.need(chainSpace, ONLY_KEY).fund, division.fund);
+  payFromHold(ctx, escrow, ctx.require(chainSpace, SINGLETON_KEY).fund, division.fund);
   postRoyalties(ctx, escrow, table, units);
   if (kit !== undefined) postKitFee(ctx, escrow, kit, fee, units);
-  post(ctx, escrow, maker, division.earned);
-  giveBack(ctx, escrow);
+  payFromHold(ctx, escrow, maker, division.earned);
+  refundHold(ctx, escrow);
 }
 
-/** The arbiter who ruled is paid, whoever settles afterwards. Gives what the buyer gets of the bond. */
+/**
+ * Pays the arbiter if there was a ruling, even if the parties then agreed otherwise. Returns the forfeited
+ * part of the bond.
+ */
 function payBond(ctx: Context, id: Id<"ordr">, order: Order, { feeOnBuyerBps, bondBps }: Ruling): Amount {
   const { terms, reserve, bond, ruling } = order;
   if (ruling !== undefined) {
     const { arbiterFee: amount, currency } = terms;
-    const ofBuyer = partOf(amount, feeOnBuyerBps);
-    post(ctx, reserve, ruling.by, ofBuyer);
-    post(ctx, bond, ruling.by, Amount.of(amount - ofBuyer));
+    const buyerPart = bpsOf(amount, feeOnBuyerBps);
+    payFromHold(ctx, reserve, ruling.by, buyerPart);
+    payFromHold(ctx, bond, ruling.by, Amount.of(amount - buyerPart));
     if (amount > 0) ctx.emit(paid, { order: id, payee: ruling.by, currency, amount, what: "arbiter" });
   }
-  const forfeited = partOf(leftIn(ctx, bond), bondBps);
-  post(ctx, bond, terms.buyer, forfeited);
-  giveBack(ctx, reserve);
-  giveBack(ctx, bond);
+  const forfeited = bpsOf(holdBalance(ctx, bond), bondBps);
+  payFromHold(ctx, bond, terms.buyer, forfeited);
+  refundHold(ctx, reserve);
+  refundHold(ctx, bond);
   return forfeited;
 }
 
-/** What the arbiter said, whatever both agree on afterwards. Of a dispute that a seal began, the buyer loses nothing. */
+/**
+ * The side that lost the ruling, regardless of later agreements. A buyer cannot lose a dispute that it did
+ * not open.
+ */
 function loserOf(order: Order): Side | "nobody" | undefined {
   const { dispute, ruling } = order;
   if (ruling === undefined) return undefined;
   const { voidUnits, buyerBps, bondBps } = ruling.ruling;
-  const isVoid = voidUnits.length > 0 && !isHeldUp(order);
+  const isVoid = voidUnits.length > 0 && !wasShippingBlocked(order);
   if (isVoid || buyerBps > 0 || bondBps > 0) return "maker";
   return dispute?.by === undefined ? "nobody" : "buyer";
 }
 
-interface End {
+interface Outcome {
   readonly tenderedAt: bigint;
-  /** Whether any unit was: who agree that there is nothing to pay for have completed nothing. */
+  /** Whether any unit was paid for. If not, the order does not count as completed. */
   readonly isPaid: boolean;
 }
 
-function noteEnd(ctx: Context, order: Order, { tenderedAt, isPaid }: End): void {
+function updateReputation(ctx: Context, order: Order, { tenderedAt, isPaid }: Outcome): void {
   const { terms, dispute } = order;
-  orderEnded(ctx, {
+  recordOrderOutcome(ctx, {
     maker: terms.maker,
     buyer: terms.buyer,
     value: terms.qty * terms.unitPrice,

@@ -1,58 +1,61 @@
 /**
- * A-5: from the maker's hands into the buyer's. Who delays it bears it: the maker is late until the buyer could have had the
- * units, and the buyer who doesn't look at them in time has taken them.
+ * A-5: shipping and delivery. The maker is late until the units are tendered, meaning handed or offered to
+ * the buyer. A buyer that does not dispute within its review window has accepted them.
  */
 import { addNanos, bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { CUSTODY_EVENTS } from "../units/events.ts";
-import { offerCustody } from "../units/ownership.ts";
+import { isHeldBy } from "../units/lifecycle.ts";
 import { units } from "../units/records.ts";
-import { isHeldBy } from "../units/unit.ts";
+import { offerCustody } from "../units/transitions.ts";
 import { openDispute } from "./disputes.ts";
-import { payOut } from "./escrow.ts";
-import { disputed, moved, paid, SETTLEMENT_EVENTS } from "./events.ts";
-import { changeOrder, includesId, needOrder, TIMERS } from "./lifecycle.ts";
+import { payThirdParty } from "./escrow.ts";
+import { disputed, paid, SETTLEMENT_EVENTS, statusChanged } from "./events.ts";
+import { changeOrder, includesId, requireOrder, TIMERS } from "./lifecycle.ts";
 import { type Order, orderId, orders, type Terms } from "./records.ts";
-import { isEvidenceComplete, obstaclesOf } from "./release.ts";
-import { AS_AGREED, settle } from "./settlement.ts";
+import { isEvidenceComplete, shippingObstacles } from "./release-conditions.ts";
+import { PAY_IN_FULL, settle } from "./settlement.ts";
 
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {
   for (const { payee, amount, when: due } of lines)
-    if (due === when) payOut(ctx, id, { payee, amount, what: "line" });
+    if (due === when) payThirdParty(ctx, id, { payee, amount, what: "line" });
 }
 
 export const ship = operation({
   name: "order.ship",
   number: 614,
   fields: { order: orderId },
-  who: "its maker",
+  who: "The order's maker",
   guard:
-    "READY, now ≤ dueAt + lateMax; inspections and certificates that `release` asks for are there, seals ACTIVE (BOUND where the buyer activates them) → SHIPPED; custody offered to the carrier, or to the buyer; lines of `shipped` paid",
+    "Ship a ready order by offering custody of its units to the carrier or the buyer. Required inspections, certificates and seals must be in place. Lines due on shipping are paid.",
   codes: ["RELEASE_UNMET"],
   events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS],
   objects: (fields) => [fields.order],
   since: 1,
   run(ctx, { order: id }) {
-    const order = needOrder(ctx, id, "READY");
+    const order = requireOrder(ctx, id, "READY");
     const { terms } = order;
     check(equalBytes(terms.maker, ctx.acting), "NOT_YOURS");
-    const [obstacle] = obstaclesOf(ctx, order);
+    const [obstacle] = shippingObstacles(ctx, order);
     check(obstacle === undefined, "RELEASE_UNMET", { missing: obstacle ?? "" });
     changeOrder(ctx, id, { shippedAt: ctx.now, status: "SHIPPED" });
-    tender(ctx, id, terms.carrier === undefined ? order.units : order.received);
+    recordTender(ctx, id, terms.carrier === undefined ? order.units : order.received);
     const until = addNanos(ctx.now, ctx.parameter("deadlineMax"));
     const receiver = terms.carrier ?? terms.buyer;
     for (const unit of order.units)
       if (!includesId(order.received, unit)) offerCustody(ctx, unit, receiver, until);
     payLines(ctx, id, terms, "shipped");
-    arriveWhole(ctx, id);
+    advanceDelivery(ctx, id);
   },
 });
 
-/** The buyer has these units, or could: the maker isn't getting later for them. What it had before the shipping is no delivery. */
-export function tender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<"unit">[]): void {
-  const { tendered, shippedAt } = ctx.need(orders, id);
+/**
+ * Records the tender time of these units, which stops their lateness clock. Handovers before shipping do not
+ * count.
+ */
+export function recordTender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<"unit">[]): void {
+  const { tendered, shippedAt } = ctx.require(orders, id);
   if (shippedAt === undefined) return;
   const known = new Set(tendered.map(({ unit }) => bytesToKey(unit)));
   const added = arrived.filter((unit) => !known.has(bytesToKey(unit)));
@@ -61,58 +64,61 @@ export function tender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<"unit"
 }
 
 /**
- * The buyer has them all, or could have: the window begins in which it may look at them. Where a dispute came first it goes
- * on; but nobody is later for it than he was, and who brought them is paid.
+ * Starts the buyer's review window. A disputed order stays DISPUTED, but its lateness clock stops and its
+ * delivery lines are paid.
  */
-function arrive(ctx: Context, id: Id<"ordr">): void {
-  const { terms, units: made, status } = ctx.need(orders, id);
+function markDelivered(ctx: Context, id: Id<"ordr">): void {
+  const { terms, units: made, status } = ctx.require(orders, id);
   const { now } = ctx;
   const window = { until: addNanos(now, terms.window), status: "DELIVERED" } as const;
   changeOrder(ctx, id, {
     deliveredAt: now,
     ...(status === "SHIPPED" && window),
   });
-  // The carrier's word that the units are there is as good as its offer to hand them over.
-  tender(ctx, id, made);
+  // A carrier's delivery report counts as tender.
+  recordTender(ctx, id, made);
   payLines(ctx, id, terms, "delivered");
 }
 
-function isOnItsWay({ shippedAt, deliveredAt }: Order): boolean {
+function isInTransit({ shippedAt, deliveredAt }: Order): boolean {
   return shippedAt !== undefined && deliveredAt === undefined;
 }
 
-/** After whatever could complete it: the buyer has the last unit, or the last proof. */
-export function arriveWhole(ctx: Context, id: Id<"ordr">): void {
-  const before = ctx.need(orders, id);
-  if (isOnItsWay(before) && before.received.length === before.units.length) arrive(ctx, id);
-  const order = ctx.need(orders, id);
-  if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order)) settle(ctx, id, AS_AGREED);
+/**
+ * Marks the order delivered once the buyer has every unit, and settles it once the release conditions are
+ * met.
+ */
+export function advanceDelivery(ctx: Context, id: Id<"ordr">): void {
+  const before = ctx.require(orders, id);
+  if (isInTransit(before) && before.received.length === before.units.length) markDelivered(ctx, id);
+  const order = ctx.require(orders, id);
+  if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order)) settle(ctx, id, PAY_IN_FULL);
 }
 
 export const deliver = operation({
   name: "order.deliver",
   number: 615,
   fields: { order: orderId },
-  who: "its carrier, who has the units",
+  who: "The order's carrier",
   guard:
-    "SHIPPED; what the buyer hasn't accepted is in the carrier's custody → DELIVERED; ⏱window; DISPUTED on its way: the same but for status and ⏱",
+    "Report a shipped order as delivered, which starts the buyer's review window. The carrier must have custody of every unit that the buyer has not accepted.",
   codes: [],
-  events: [moved, paid],
-  exitSet: true,
+  events: [statusChanged, paid],
+  alwaysAllowed: true,
   objects: (fields) => [fields.order],
   since: 1,
   run(ctx, { order: id }) {
-    const order = needOrder(ctx, id, "SHIPPED", "DISPUTED");
-    check(isOnItsWay(order), "WRONG_STATUS");
+    const order = requireOrder(ctx, id, "SHIPPED", "DISPUTED");
+    check(isInTransit(order), "WRONG_STATUS");
     const { carrier } = order.terms;
     check(carrier !== undefined && equalBytes(carrier, ctx.acting), "NOT_YOURS");
     check(
       order.units.every(
-        (unit) => includesId(order.received, unit) || isHeldBy(ctx.need(units, unit), carrier),
+        (unit) => includesId(order.received, unit) || isHeldBy(ctx.require(units, unit), carrier),
       ),
       "NOT_YOURS",
     );
-    arrive(ctx, id);
+    markDelivered(ctx, id);
   },
 });
 
@@ -120,31 +126,32 @@ export const confirm = operation({
   name: "order.confirm",
   number: 616,
   fields: { order: orderId },
-  who: "its buyer",
-  guard: "DELIVERED, now ≤ settleBy → SETTLED: all units are paid for",
+  who: "The order's buyer",
+  guard: "Confirm a delivered order within its review window. The order settles and all units are paid for.",
   codes: [],
   events: SETTLEMENT_EVENTS,
-  exitSet: true,
+  alwaysAllowed: true,
   objects: (fields) => [fields.order],
   since: 1,
   run(ctx, { order: id }) {
-    const { terms } = needOrder(ctx, id, "DELIVERED");
+    const { terms } = requireOrder(ctx, id, "DELIVERED");
     check(equalBytes(terms.buyer, ctx.acting), "NOT_YOURS");
-    settle(ctx, id, AS_AGREED);
+    settle(ctx, id, PAY_IN_FULL);
   },
 });
 
 export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
-  guard: "DELIVERED → SETTLED: all units are paid for; where the maker has one of them back → DISPUTED",
+  guard:
+    "Settle a delivered order in full when its review window ends. If a unit is back with the maker, open a dispute instead.",
   codes: [],
   events: [...SETTLEMENT_EVENTS, disputed],
   run(ctx, { order: id }) {
-    const { units: made, terms } = ctx.need(orders, id);
-    // Back for good, or to be mended: the one is not to be paid for, the other is.
-    const isBack = made.some((unit) => isHeldBy(ctx.need(units, unit), terms.maker));
-    if (isBack) openDispute(ctx, id, { by: undefined, digest: undefined });
-    else settle(ctx, id, AS_AGREED);
+    const { units: made, terms } = ctx.require(orders, id);
+    // The ledger cannot distinguish a rejected unit from one sent back for repair, so an arbiter must decide.
+    const hasReturnedUnit = made.some((unit) => isHeldBy(ctx.require(units, unit), terms.maker));
+    if (hasReturnedUnit) openDispute(ctx, id, { by: undefined, digest: undefined });
+    else settle(ctx, id, PAY_IN_FULL);
   },
 });

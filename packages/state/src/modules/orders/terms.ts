@@ -1,10 +1,10 @@
-/** What terms come to in money and time: arithmetic over an agreement, without the state. */
+/** Amounts and deadlines computed from an order's terms. Nothing here reads state. */
 import { Amount, addNanos, DAY, type Nanos, type ValueOf } from "@touchmark/core";
 import { refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
 import { BPS } from "../designs/records.ts";
-import { tableCost } from "../designs/royalties.ts";
-import { addAmounts, timesAmount } from "../payments/money.ts";
+import { royaltyPerUnit } from "../designs/royalty-split.ts";
+import { addAmounts, multiplyAmount } from "../payments/money.ts";
 import type { line, Ruling, Terms } from "./records.ts";
 
 type Line = ValueOf<typeof line>;
@@ -13,35 +13,36 @@ function linesCost(lines: readonly Line[]): Amount {
   return lines.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));
 }
 
-/** A-3: E: what the buyer's escrow has when the order is placed. */
-export function escrowOf({
+/** A-3: the amount held in escrow at placement. */
+export function escrowTotal({
   qty,
   unitPrice,
   inspectionFee,
   lines,
 }: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
-  return addAmounts(timesAmount(unitPrice, qty), addAmounts(inspectionFee, linesCost(lines)));
+  return addAmounts(multiplyAmount(unitPrice, qty), addAmounts(inspectionFee, linesCost(lines)));
 }
 
-/** When an order fails that isn't shipped, and comes before the arbiter when it isn't delivered. */
-export function failBy({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax">): Nanos {
+/** The deadline at which an unshipped order fails and an undelivered order goes to the arbiter. */
+export function finalDeadline({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax">): Nanos {
   return addNanos(dueAt, lateMax);
 }
 
-/** The least price at which a unit pays all that it owes; what is above it is the maker's. */
-export function leastPriceMet({
+/** Whether the unit price covers the royalties, the kit fee and the fund's share. */
+export function priceCoversDues({
   unitPrice,
   table,
   fee,
   fundBps,
 }: Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">): boolean {
-  // Rounded up for each unit, so that it holds for any number of them, whichever way the fund's share is rounded.
+  // Rounding up per unit makes the result hold for any quantity, however the fund's share is rounded at
+  // settlement.
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);
-  return BigInt(tableCost(table)) + BigInt(fee) + fund <= BigInt(unitPrice);
+  return BigInt(royaltyPerUnit(table)) + BigInt(fee) + fund <= BigInt(unitPrice);
 }
 
-/** How much of an amount so many basis points are; a tie goes to the part. */
-export function partOf(amount: Amount, bps: number): Amount {
+/** `bps` basis points of the amount. A rounding tie favours the part. */
+export function bpsOf(amount: Amount, bps: number): Amount {
   const [part] = split(amount, [
     { name: "part", weight: bps },
     { name: "rest", weight: BPS - bps },
@@ -49,7 +50,7 @@ export function partOf(amount: Amount, bps: number): Amount {
   return part?.amount ?? refuse("OVERFLOW");
 }
 
-/** What the units' price comes to. The buyer gets back whatever of the escrow isn't in here. */
+/** The division of the units' price. The rest of the escrow is refunded to the buyer. */
 export interface Division {
   readonly gross: Amount;
   readonly fund: Amount;
@@ -59,34 +60,33 @@ export interface Division {
   readonly earned: Amount;
 }
 
-interface Delivered {
-  /** Units that are paid for: those that are there, and not void. */
+interface Delivery {
+  /** The number of units that are paid for. */
   readonly units: number;
-  /** When the buyer could have had them. */
   readonly tenderedAt: Nanos;
 }
 
 /**
- * A-9. Fund, royalties and the kit's fee come first, whatever an arbiter says: rulings and penalties touch only
- * what is left, which would be the maker's.
+ * A-9: the fund, the royalties and the kit fee are paid first. Penalties and rulings only reduce the maker's
+ * share.
  */
-export function divide(
+export function dividePayment(
   terms: Terms,
-  { units, tenderedAt }: Delivered,
+  { units, tenderedAt }: Delivery,
   { buyerBps }: Pick<Ruling, "buyerBps">,
 ): Division {
-  const gross = timesAmount(terms.unitPrice, units);
-  const fund = partOf(gross, terms.fundBps);
-  const royalties = timesAmount(tableCost(terms.table), units);
-  const kitFee = timesAmount(terms.fee, units);
+  const gross = multiplyAmount(terms.unitPrice, units);
+  const fund = bpsOf(gross, terms.fundBps);
+  const royalties = multiplyAmount(royaltyPerUnit(terms.table), units);
+  const kitFee = multiplyAmount(terms.fee, units);
   const residual = Amount.of(gross - fund - royalties - kitFee);
-  const late = partOf(gross, lateBps(terms, tenderedAt));
+  const late = bpsOf(gross, lateBps(terms, tenderedAt));
   const penalty = late < residual ? late : residual;
   const rest = Amount.of(residual - penalty);
-  return { gross, fund, royalties, kitFee, penalty, earned: Amount.of(rest - partOf(rest, buyerBps)) };
+  return { gross, fund, royalties, kitFee, penalty, earned: Amount.of(rest - bpsOf(rest, buyerBps)) };
 }
 
-/** Each day that has begun after `dueAt` costs, up to the cap. */
+/** The penalty rate: `lateBpsPerDay` for each started day after `dueAt`, up to the cap. */
 function lateBps({ dueAt, lateBpsPerDay, lateCapBps }: Terms, tenderedAt: Nanos): number {
   if (tenderedAt <= dueAt) return 0;
   const days = (tenderedAt - dueAt + DAY - 1n) / DAY;

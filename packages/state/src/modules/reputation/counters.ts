@@ -1,17 +1,22 @@
 /**
- * RP-1: how reputation is counted: by the machines that see how things end, and by nobody's word.
+ * RP-1: reputation is derived from the outcomes of orders and inspections. No operation writes it directly.
  *
- * What it is worth to somebody to have a good name, it is worth to forge one: with companies of one's own, with one
- * friend and a thousand orders, with orders over nothing. So each fact counts once for each legal person on the other
- * side, who must be VERIFIED and independent, and an order only from `reputationLeastValue` on. What speaks against
- * somebody counts once too, and no later good order with the same party takes it away.
+ * To resist self-dealing, each outcome counts once per counterparty legal entity, which must be VERIFIED and
+ * independent. Orders below a minimum value are ignored. Later good orders never erase a negative outcome.
  */
 import type { Digest, Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { isIndependent } from "../identity/guards.ts";
 import { participants } from "../identity/records.ts";
-import { type Fact, type Pair, type Reputation, reputationPairs, reputations, type Side } from "./records.ts";
+import {
+  type CountedOutcomes,
+  type Reputation,
+  type ReputationCounter,
+  reputationPairs,
+  reputations,
+  type Side,
+} from "./records.ts";
 
 export const NO_REPUTATION: Reputation = {
   completed: 0,
@@ -22,7 +27,7 @@ export const NO_REPUTATION: Reputation = {
   failed: 0,
 };
 
-const NOTHING_YET: Pair = {
+const NOTHING_COUNTED: CountedOutcomes = {
   completed: false,
   late: false,
   disputed: false,
@@ -38,71 +43,84 @@ export function reputationOf(state: StateView, who: Id<"acct">, side: Side): Rep
 export interface EndedOrder {
   readonly maker: Id<"acct">;
   readonly buyer: Id<"acct">;
-  /** What was ordered, in minor units: qty · unitPrice. */
+  /** qty × unitPrice, in minor units. */
   readonly value: number;
-  /** Units were paid for; else it is completed for nobody. */
+  /** Whether any unit was paid for. */
   readonly isSettled: boolean;
   readonly onTime: boolean;
   readonly disputed: boolean;
-  /** By an arbiter; nobody, where a seal was in doubt for nothing. */
+  /** The side that lost the ruling. "nobody" if the maker won a dispute that the buyer did not open. */
   readonly ruledAgainst?: Side | "nobody" | undefined;
 }
 
-/** Called once for each order that is settled, or that failed because its maker didn't deliver. */
-export function orderEnded(ctx: Context, order: EndedOrder): void {
+/** Called once for each order that settles or that fails because the maker did not deliver. */
+export function recordOrderOutcome(ctx: Context, order: EndedOrder): void {
   const { maker, buyer, value } = order;
   if (value < ctx.parameter("reputationLeastValue")) return;
-  count(ctx, { who: maker, side: "maker", other: buyer }, factsOf("maker", order));
-  count(ctx, { who: buyer, side: "buyer", other: maker }, factsOf("buyer", order));
+  countOutcomes(ctx, { who: maker, side: "maker", other: buyer }, outcomesOf("maker", order));
+  countOutcomes(ctx, { who: buyer, side: "buyer", other: maker }, outcomesOf("buyer", order));
 }
 
-function factsOf(side: Side, { isSettled, onTime, disputed, ruledAgainst }: EndedOrder): readonly Fact[] {
-  const isGuilty = ruledAgainst === side;
-  // A dispute that was decided, and not against this side, is no stain on it.
-  const isStained = disputed && (ruledAgainst === undefined || isGuilty);
-  const facts: readonly (Fact | false)[] = [
-    isSettled && !isGuilty && "completed",
+function outcomesOf(
+  side: Side,
+  { isSettled, onTime, disputed, ruledAgainst }: EndedOrder,
+): readonly ReputationCounter[] {
+  const lostRuling = ruledAgainst === side;
+  // A dispute counts against a side unless an arbiter ruled and that side did not lose.
+  const countsAsDisputed = disputed && (ruledAgainst === undefined || lostRuling);
+  const outcomes: readonly (ReputationCounter | false)[] = [
+    isSettled && !lostRuling && "completed",
     side === "maker" && !onTime && "late",
-    isStained && "disputed",
-    isGuilty && "ruledAgainst",
+    countsAsDisputed && "disputed",
+    lostRuling && "ruledAgainst",
   ];
-  return facts.filter((it) => it !== false);
+  return outcomes.filter((it) => it !== false);
 }
 
-/** An inspector's verdict on work of this maker. */
-export function inspected(
+export function recordVerdict(
   ctx: Context,
   maker: Id<"acct">,
   inspector: Id<"acct">,
   verdict: "PASS" | "FAIL",
 ): void {
-  count(ctx, { who: maker, side: "maker", other: inspector }, [verdict === "PASS" ? "passed" : "failed"]);
+  countOutcomes(ctx, { who: maker, side: "maker", other: inspector }, [
+    verdict === "PASS" ? "passed" : "failed",
+  ]);
 }
 
-interface Meeting {
+interface Relationship {
   readonly who: Id<"acct">;
   readonly side: Side;
   readonly other: Id<"acct">;
 }
 
-function count(ctx: Context, { who, side, other }: Meeting, facts: readonly Fact[]): void {
+function countOutcomes(
+  ctx: Context,
+  { who, side, other }: Relationship,
+  outcomes: readonly ReputationCounter[],
+): void {
   if (ctx.get(participants, other)?.status !== "VERIFIED") return;
   if (!isIndependent(ctx, who, other, ctx.now)) return;
-  const key = { who, side, other: knownAs(ctx, { who, side, other }) };
-  const pair = ctx.get(reputationPairs, key) ?? NOTHING_YET;
-  const fresh = facts.filter((fact) => !pair[fact]);
+  const key = { who, side, other: counterpartyKey(ctx, { who, side, other }) };
+  const pair = ctx.get(reputationPairs, key) ?? NOTHING_COUNTED;
+  const fresh = outcomes.filter((outcome) => !pair[outcome]);
   if (fresh.length === 0) return;
   const reputation = reputationOf(ctx, who, side);
-  ctx.put(reputationPairs, key, { ...pair, ...Object.fromEntries(fresh.map((fact) => [fact, true])) });
-  const risen = Object.fromEntries(fresh.map((fact) => [fact, reputation[fact] + 1]));
-  ctx.put(reputations, { who, side }, { ...reputation, ...risen });
+  ctx.put(reputationPairs, key, { ...pair, ...Object.fromEntries(fresh.map((outcome) => [outcome, true])) });
+  const incremented = Object.fromEntries(fresh.map((outcome) => [outcome, reputation[outcome] + 1]));
+  ctx.put(reputations, { who, side }, { ...reputation, ...incremented });
 }
 
-/** Affiliates count as one: as the first of them that was met. */
-function knownAs(ctx: Context, { who, side, other }: Meeting): Digest {
-  const { legalDigest, affiliates } = ctx.need(participants, other);
-  const theirs = affiliates.map((it) => ctx.need(participants, it).legalDigest);
-  const known = theirs.find((it) => ctx.get(reputationPairs, { who, side, other: it }) !== undefined);
+/**
+ * The legal entity under which a counterparty is counted. Affiliates count as the first of them that was
+ * recorded.
+ */
+function counterpartyKey(ctx: Context, { who, side, other }: Relationship): Digest {
+  const { legalDigest, affiliates } = ctx.require(participants, other);
+  const affiliateDigests = affiliates.map((it) => ctx.require(participants, it).legalDigest);
+  const known = affiliateDigests.find(
+    (it) => ctx.get(reputationPairs, { who, side, other: it }) !== undefined,
+  );
   const isKnown = ctx.get(reputationPairs, { who, side, other: legalDigest }) !== undefined;
   return isKnown ? legalDigest : (known ?? legalDigest);
 }

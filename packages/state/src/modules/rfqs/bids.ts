@@ -1,27 +1,65 @@
-/** What open and sealed bids share: whose they are, what they bring along, and that an order could come of them now. */
-import { equalBytes, type Id, type Nanos } from "@touchmark/core";
+/**
+ * Bidding on an RFQ (R-3). Open bids are public and can be improved. Sealed bids use commit and reveal.
+ *
+ * A sealed bid hides only its price and date. Everything a rival could change before the reveal (a kit fee, a
+ * role, a programme) is validated and pinned with the commitment, so nobody can invalidate another's bid (ADR
+ * 17).
+ */
+import {
+  addNanos,
+  binary,
+  type Digest,
+  digestSchema,
+  domainDigest,
+  Epoch,
+  encode,
+  equalBytes,
+  type Id,
+  must,
+  type Nanos,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
-import type { Context } from "../../engine/module.ts";
+import { type Chain, type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { isIndependent, openObject } from "../identity/guards.ts";
+import { acct } from "../identity/records.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/quota.ts";
 import { licences } from "../licences/records.ts";
-import { HOLDING_CODES, PRICE_CODES } from "../orders/codes.ts";
-import { checkRoles, checkSides, checkTerms, feeOf } from "../orders/placement.ts";
-import { takeHold } from "../payments/money.ts";
-import { placeFor, termsOf } from "./award.ts";
-import { checkEligible, needLasting } from "./eligibility.ts";
-import { changeRfq } from "./lifecycle.ts";
-import { BIDS_MAX, type Bid, type BidMeans, bids, type Quote, type Rfq, rfqs } from "./records.ts";
+import {
+  checkIndependenceOnAccept,
+  checkRoles,
+  checkTerms,
+  feeOf,
+  PRICE_CODES,
+} from "../orders/placement.ts";
+import { priceCoversDues } from "../orders/terms.ts";
+import { HOLDING_CODES, takeHold } from "../payments/money.ts";
+import { decide, placeOrderForBid, termsOfBid } from "./award.ts";
+import { checkEligible, requireRoleUntil } from "./eligibility.ts";
+import { changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
+import {
+  BIDS_MAX,
+  type Bid,
+  type BidResources,
+  bidId,
+  bids,
+  type Quote,
+  quoteFields,
+  type Rfq,
+  resourceFields,
+  rfqId,
+  rfqs,
+} from "./records.ts";
 
-/** What any bid may be refused with. */
 export const BID_CODES: readonly RefusalCode[] = [
   ...PRICE_CODES,
   ...HOLDING_CODES,
   ...RESERVE_QUOTA_CODES,
   "PRICE_TOO_LOW",
   "PENALTY_TOO_HIGH",
-  "BIDDING_DIFFERS",
+  "BIDDING_MISMATCH",
   "NOT_ELIGIBLE",
   "LIST_FULL",
 ];
@@ -32,17 +70,17 @@ export type OpenRfq<Kind> = Rfq & {
   readonly until: Nanos;
 };
 
-/** The request, which takes bids of this kind now. */
-export function needOpen<Kind extends Bidding["kind"]>(
+/** Requires an RFQ that currently accepts bids of this kind. */
+export function requireOpenRfq<Kind extends Bidding["kind"]>(
   ctx: Context,
   id: Id<"rfq">,
   kind: Kind,
 ): OpenRfq<Kind> {
-  const rfq = ctx.need(rfqs, id);
+  const rfq = ctx.require(rfqs, id);
   const { bidding, until, status } = rfq;
-  if (!isOfKind(bidding, kind)) return refuse("BIDDING_DIFFERS", { bidding: bidding.kind });
+  if (!isOfKind(bidding, kind)) return refuse("BIDDING_MISMATCH", { bidding: bidding.kind });
   if (status !== "OPEN" || until === undefined) return refuse("WRONG_STATUS", { status });
-  // R-3: a nanosecond late is late, also where the timer still waits.
+  // R-3: a late bid is refused even if the closing timer is still queued.
   check(ctx.now <= until, "DEADLINE_PASSED");
   return { ...rfq, bidding, until };
 }
@@ -54,12 +92,12 @@ function isOfKind<Kind extends Bidding["kind"]>(
   return bidding.kind === kind;
 }
 
-/** The acting participant's own bid. Another one of its group has none: a group bids once. */
-export function ownBid(
+/** The acting participant's existing bid, if any. Refuses if an affiliate has already bid. */
+export function findOwnBid(
   ctx: Context,
   { bids: ids }: Pick<Rfq, "bids">,
 ): (Bid & { readonly id: Id<"bid"> }) | undefined {
-  const all = ids.map((id) => ({ ...ctx.need(bids, id), id }));
+  const all = ids.map((id) => ({ ...ctx.require(bids, id), id }));
   const own = all.find((it) => equalBytes(it.bidder, ctx.acting));
   const isFirst = all.every((it) => isIndependent(ctx, it.bidder, ctx.acting, ctx.now));
   check(own !== undefined || isFirst, "NOT_INDEPENDENT");
@@ -67,57 +105,172 @@ export function ownBid(
 }
 
 /**
- * What the bidder brings along, with the kit's fee as it is now: nobody can raise it under the bid any more. `before` is its
- * own bid that this one betters.
+ * Validates the bidder's eligibility and resources, and pins the kit fee. `before` is the bid being improved,
+ * if any.
  */
-export function needMeans(
+export function checkResources(
   ctx: Context,
   rfq: Rfq,
-  means: BidMeans,
+  resources: BidResources,
   before?: Bid,
-): Pick<Bid, "means" | "feeSeq" | "fee"> {
-  checkEligible(ctx, rfq.eligibility, means);
-  needLasting(ctx, ctx.acting, "maker", rfq.decidedBy);
-  const [{ licence }, judged] = [means, before?.means.licence];
-  // A rival who owns the design would else keep it from bettering its bid.
-  const isJudged = licence !== undefined && judged !== undefined && equalBytes(licence, judged);
-  if (licence !== undefined && !isJudged) needLicence(ctx, licence, rfq.decidedBy);
-  // The version's own price was pinned with the request: who retires it now shuts nobody out.
-  const { feeSeq, fee } = feeOf(ctx, { ...rfq.agreement, kit: means.kit });
-  return { means, feeSeq, fee };
+): Pick<Bid, "resources" | "feeSeq" | "fee"> {
+  checkEligible(ctx, rfq.eligibility, resources);
+  requireRoleUntil(ctx, ctx.acting, "maker", rfq.decidedBy);
+  const [{ licence }, previousLicence] = [resources, before?.resources.licence];
+  // An unchanged licence is not checked again. Otherwise a rival that owns the design could revoke it to
+  // block improvements.
+  const isUnchanged =
+    licence !== undefined && previousLicence !== undefined && equalBytes(licence, previousLicence);
+  if (licence !== undefined && !isUnchanged) requireLicenceUntil(ctx, licence, rfq.decidedBy);
+  // The version's price was pinned at publication, so retiring the version does not block bids.
+  const { feeSeq, fee } = feeOf(ctx, { ...rfq.agreement, kit: resources.kit });
+  return { resources, feeSeq, fee };
 }
 
-/** One that is good up to the award. */
-function needLicence(ctx: Context, id: Id<"licn">, until: Nanos): void {
-  const licence = ctx.need(licences, id);
+function requireLicenceUntil(ctx: Context, id: Id<"licn">, until: Nanos): void {
+  const licence = ctx.require(licences, id);
   check(licence.status === "ACTIVE", "WRONG_STATUS");
   check(until < licence.until, "DEADLINE_OUT_OF_BOUNDS");
 }
 
-/** Refused with whatever the order would be refused with that came of the bid now: at the award most of it isn't asked again. */
-export function needPlaceable(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): void {
-  const terms = termsOf(rfq, bid, quote);
+/** Dry-runs the order that the bid would create, because most checks are skipped at the award. */
+export function requirePlaceable(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): void {
+  const terms = termsOfBid(rfq, bid, quote);
   checkTerms(ctx, terms);
   checkRoles(ctx, terms);
-  const refusal = ctx.attempt(() => placeFor(ctx, rfq, bid, quote), "rehearse");
+  const refusal = ctx.attempt(() => placeOrderForBid(ctx, rfq, bid, quote), "dryRun");
   if (refusal !== undefined) refuse(refusal.code, refusal.data);
 }
 
 type NewBid = Omit<Bid, "rfq" | "bidder" | "priorityAt" | "deposit">;
 
-/** A first bid, with its deposit. */
-export function addBid(ctx: Context, id: Id<"rfq">, rfq: Rfq, bid: NewBid, dearest: Quote): Id<"bid"> {
+/** Stores a bidder's first bid and holds its deposit. */
+export function addBid(ctx: Context, id: Id<"rfq">, rfq: Rfq, bid: NewBid, maxQuote: Quote): Id<"bid"> {
   check(rfq.bids.length < BIDS_MAX, "LIST_FULL");
   const { currency, bond: amount } = rfq.agreement;
   const bidder = ctx.acting;
-  checkSides(ctx, bidder, { ...rfq.agreement, buyer: rfq.buyer });
+  checkIndependenceOnAccept(ctx, bidder, { ...rfq.agreement, buyer: rfq.buyer });
   openObject(ctx, bidder);
-  const bidId = ctx.newId("bid");
-  const owner = { kind: "object", id: bidId } as const;
+  const newBidId = ctx.newId("bid");
+  const owner = { kind: "object", id: newBidId } as const;
   const deposit = takeHold(ctx, { payer: bidder, currency, amount, owner });
   const added = { ...bid, rfq: id, bidder, priorityAt: ctx.now, deposit };
-  ctx.put(bids, bidId, added);
-  changeRfq(ctx, id, { bids: [...rfq.bids, bidId] });
-  needPlaceable(ctx, rfq, added, dearest);
-  return bidId;
+  ctx.put(bids, newBidId, added);
+  changeRfq(ctx, id, { bids: [...rfq.bids, newBidId] });
+  requirePlaceable(ctx, rfq, added, maxQuote);
+  return newBidId;
 }
+
+export function isQuoteAllowed({ maxUnitPrice, decidedBy, dueAt }: Rfq, quote: Quote): boolean {
+  return quote.unitPrice <= maxUnitPrice && decidedBy < quote.dueAt && quote.dueAt <= dueAt;
+}
+
+export const bid = operation({
+  name: "rfq.bid",
+  number: 661,
+  fields: { rfq: rfqId, ...quoteFields, ...resourceFields },
+  who: "Any eligible maker that is independent of the buyer and of the other bidders",
+  guard:
+    "Place or improve an open bid before bidding closes. A first bid holds a deposit equal to the bond. An improvement must lower the price by at least the tick.",
+  codes: [...BID_CODES, "QUOTE_OUT_OF_BOUNDS", "BID_NOT_IMPROVED"],
+  events: [quoted, statusChanged],
+  objects: (fields) => [fields.rfq],
+  since: 1,
+  run(ctx, { rfq: id, unitPrice, dueAt, kit, licence, machine, qualifications }) {
+    const rfq = requireOpenRfq(ctx, id, "open");
+    const quote = { unitPrice, dueAt };
+    check(isQuoteAllowed(rfq, quote), "QUOTE_OUT_OF_BOUNDS");
+    const own = findOwnBid(ctx, rfq);
+    const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications }, own);
+    const update = { ...pinned, quote, commitment: undefined, status: "STANDING" } as const;
+    const placedId = own === undefined ? addBid(ctx, id, rfq, update, quote) : own.id;
+    if (own !== undefined) {
+      const { tick } = rfq.bidding;
+      // An unchanged price is refused even with a tick of zero, so it cannot extend the deadline.
+      const isBetter = own.quote !== undefined && unitPrice < own.quote.unitPrice;
+      check(isBetter && unitPrice + tick <= own.quote.unitPrice, "BID_NOT_IMPROVED");
+      const { id: _, ...before } = own;
+      const after = { ...before, ...update, priorityAt: ctx.now };
+      requirePlaceable(ctx, rfq, after, quote);
+      ctx.put(bids, own.id, after);
+    }
+    extendDeadline(ctx, id, rfq);
+    ctx.emit(quoted, { rfq: id, bid: placedId, bidder: ctx.acting, ...quote });
+  },
+});
+
+/** Anti-sniping: a bid near the deadline extends it, up to `closesBy`. */
+function extendDeadline(ctx: Context, id: Id<"rfq">, { bidding, until }: OpenRfq<"open">): void {
+  if (bidding.softClose === undefined) return;
+  const { window, closesBy } = bidding.softClose;
+  const extended = addNanos(ctx.now, window);
+  const end = extended < closesBy ? extended : closesBy;
+  if (end > until) changeRfq(ctx, id, { until: end });
+}
+
+const saltSchema = binary(32);
+const sealedQuote = tuple({ rfq: rfqId, bidder: acct, ...quoteFields, salt: saltSchema });
+
+/** The digest of a sealed bid. It includes the bidder, so a copied commitment cannot be revealed. */
+export function bidCommitment(
+  { chainId, hasher }: Pick<Chain, "chainId" | "hasher">,
+  quote: ValueOf<typeof sealedQuote>,
+): Digest {
+  return domainDigest(hasher, { type: "bid", chainId, epoch: Epoch.of(0) }, encode(sealedQuote, quote));
+}
+
+export const commit = operation({
+  name: "rfq.commit",
+  number: 662,
+  fields: { rfq: rfqId, commitment: digestSchema, ...resourceFields },
+  who: "Any eligible maker that is independent of the buyer and of the other bidders",
+  guard:
+    "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once.",
+  codes: BID_CODES,
+  events: [committed],
+  objects: (fields) => [fields.rfq],
+  since: 1,
+  run(ctx, { rfq: id, commitment, kit, licence, machine, qualifications }) {
+    const rfq = requireOpenRfq(ctx, id, "sealed");
+    check(findOwnBid(ctx, rfq) === undefined, "DUPLICATE");
+    const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications });
+    const sealed = { ...pinned, commitment, quote: undefined, status: "SEALED" } as const;
+    const maxQuote = { unitPrice: rfq.maxUnitPrice, dueAt: rfq.dueAt };
+    const placedId = addBid(ctx, id, rfq, sealed, maxQuote);
+    ctx.emit(committed, { rfq: id, bid: placedId, bidder: ctx.acting, commitment });
+  },
+});
+
+export const reveal = operation({
+  name: "rfq.reveal",
+  number: 663,
+  fields: { bid: bidId, ...quoteFields, salt: saltSchema },
+  who: "The bidder",
+  guard:
+    "Reveal a sealed bid after bidding closes and by revealsBy. A price or date that the RFQ does not allow forfeits the deposit. The last reveal ends the reveal period.",
+  codes: ["REVEAL_MISMATCH", "TOO_EARLY"],
+  events: [quoted, ...DECISION_EVENTS],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.bid],
+  since: 1,
+  run(ctx, { bid: id, unitPrice, dueAt, salt }) {
+    const quote = { unitPrice, dueAt };
+    const bid = ctx.require(bids, id);
+    const { rfq: parentId, bidder } = bid;
+    check(equalBytes(bidder, ctx.acting), "NOT_YOURS");
+    const rfq = ctx.require(rfqs, parentId);
+    const { bidding, until, status } = rfq;
+    check(bid.status === "SEALED" && bidding.kind === "sealed", "WRONG_STATUS");
+    // A price revealed while others can still commit could be undercut.
+    check(status === "REVEALING" || ctx.now > must(until, "the deadline of an open RFQ"), "TOO_EARLY");
+    check(ctx.now <= bidding.revealsBy, "DEADLINE_PASSED");
+    const commitment = bidCommitment(ctx.chain, { rfq: parentId, bidder, ...quote, salt });
+    check(bid.commitment !== undefined && equalBytes(commitment, bid.commitment), "REVEAL_MISMATCH");
+    ctx.put(bids, id, { ...bid, quote, status: "STANDING" });
+    ctx.emit(quoted, { rfq: parentId, bid: id, bidder, ...quote });
+    if (!isQuoteAllowed(rfq, quote) || !priceCoversDues(termsOfBid(rfq, bid, quote)))
+      endBid(ctx, id, "FORFEITED");
+    const isLast = rfq.bids.every((it) => ctx.require(bids, it).status !== "SEALED");
+    if (isLast) decide(ctx, parentId);
+  },
+});

@@ -1,43 +1,42 @@
-/** R-2: who may bid. It is asked with the bid, and never again: what somebody becomes later takes no bid away. */
+/** R-2: bidder eligibility. It is checked once, at bid time, so later changes never invalidate a bid. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { certificates, programmes } from "../certification/records.ts";
-import { programmeStatus, readCertificate } from "../certification/standing.ts";
+import { certificateStatus, programmeStatus } from "../certification/standing.ts";
 import { BPS } from "../designs/records.ts";
-import { hasRole, needRole } from "../identity/guards.ts";
+import { hasRole, requireRole } from "../identity/guards.ts";
 import { machines, participants, type Role } from "../identity/records.ts";
 import { reputationOf } from "../reputation/counters.ts";
-import type { BidMeans, Eligibility } from "./records.ts";
+import type { BidResources, Eligibility } from "./records.ts";
 
-/** R-4: a role that is over before the award would be a way out, for a bidder and for a buyer with a friend. */
-export function needLasting(ctx: Context, id: Id<"acct"> | undefined, role: Role, until: Nanos): void {
-  if (id !== undefined) check(hasRole(ctx.need(participants, id), role, until), "ROLE_MISSING", { role });
+/** R-4: a role that expired before the award would let a bidder or the buyer back out at no cost. */
+export function requireRoleUntil(ctx: Context, id: Id<"acct"> | undefined, role: Role, until: Nanos): void {
+  if (id !== undefined) check(hasRole(ctx.require(participants, id), role, until), "ROLE_MISSING", { role });
 }
 
-/** Refused with NOT_ELIGIBLE, and `what` is missing. */
-export function checkEligible(ctx: Context, asked: Eligibility, means: BidMeans): void {
-  const { role, invited, standards } = asked;
-  if (role !== undefined) needRole(ctx, ctx.acting, role);
+export function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResources): void {
+  const { role, invited, standards } = criteria;
+  if (role !== undefined) requireRole(ctx, ctx.acting, role);
   const isInvited = invited.length === 0 || invited.some((it) => equalBytes(it, ctx.acting));
   check(isInvited, "NOT_ELIGIBLE", { what: "invitation" });
-  check(isOfRepute(ctx, asked), "NOT_ELIGIBLE", { what: "reputation" });
-  check(isEquipped(ctx, asked, means), "NOT_ELIGIBLE", { what: "machine" });
-  const isCertified = standards.every((standard) => hasPaper(ctx, standard, means));
+  check(hasReputation(ctx, criteria), "NOT_ELIGIBLE", { what: "reputation" });
+  check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { what: "machine" });
+  const isCertified = standards.every((standard) => meetsStandard(ctx, standard, resources));
   check(isCertified, "NOT_ELIGIBLE", { what: "standards" });
 }
 
-function isOfRepute(ctx: Context, { minCompleted, maxDisputedBps }: Eligibility): boolean {
+function hasReputation(ctx: Context, { minCompleted, maxDisputedBps }: Eligibility): boolean {
   const { completed, disputed, ruledAgainst } = reputationOf(ctx, ctx.acting, "maker");
-  const most = BigInt(completed + ruledAgainst) * BigInt(maxDisputedBps);
-  return completed >= minCompleted && BigInt(disputed) * BigInt(BPS) <= most;
+  const limit = BigInt(completed + ruledAgainst) * BigInt(maxDisputedBps);
+  return completed >= minCompleted && BigInt(disputed) * BigInt(BPS) <= limit;
 }
 
-function isEquipped(ctx: Context, asked: Eligibility, { machine: id }: BidMeans): boolean {
-  const { tags, model, regions } = asked;
-  const isAsked = tags.length > 0 || model !== undefined || regions.length > 0;
-  if (id === undefined) return !isAsked;
-  const machine = ctx.need(machines, id);
+function hasMatchingMachine(ctx: Context, criteria: Eligibility, { machine: id }: BidResources): boolean {
+  const { tags, model, regions } = criteria;
+  const isRequired = tags.length > 0 || model !== undefined || regions.length > 0;
+  if (id === undefined) return !isRequired;
+  const machine = ctx.require(machines, id);
   return (
     equalBytes(machine.owner, ctx.acting) &&
     machine.status === "ACTIVE" &&
@@ -47,20 +46,27 @@ function isEquipped(ctx: Context, asked: Eligibility, { machine: id }: BidMeans)
   );
 }
 
-/** A programme of its own that runs, or a certificate that its machine has passed. */
-function hasPaper(ctx: Context, standard: Id<"stnd">, { papers, machine }: BidMeans): boolean {
-  return papers.some((paper) => {
-    if (paper.kind === "programme") {
-      const programme = ctx.need(programmes, paper.id);
+/**
+ * Whether the bidder has an active programme for the standard, or its machine has a valid passing
+ * certificate.
+ */
+function meetsStandard(
+  ctx: Context,
+  standard: Id<"stnd">,
+  { qualifications, machine }: BidResources,
+): boolean {
+  return qualifications.some((qualification) => {
+    if (qualification.kind === "programme") {
+      const programme = ctx.require(programmes, qualification.id);
       const isOwn = equalBytes(programme.producer, ctx.acting);
       return (
         isOwn && equalBytes(programme.standard, standard) && programmeStatus(programme, ctx.now) === "ACTIVE"
       );
     }
-    const { subject, standard: of, verdict } = ctx.need(certificates, paper.id);
-    const isOfMachine =
+    const { subject, standard: certifiedStandard, verdict } = ctx.require(certificates, qualification.id);
+    const coversMachine =
       subject.kind === "machine" && machine !== undefined && equalBytes(subject.id, machine);
-    const isGood = verdict === "PASS" && readCertificate(ctx, paper.id, ctx.now) === "VALID";
-    return isOfMachine && isGood && equalBytes(of, standard);
+    const isValid = verdict === "PASS" && certificateStatus(ctx, qualification.id, ctx.now) === "VALID";
+    return coversMachine && isValid && equalBytes(certifiedStandard, standard);
   });
 }

@@ -1,12 +1,10 @@
-import type { Machine } from "../../engine/module.ts";
-import { choose } from "./award.ts";
-import { biddingEnds, choosingEnds, revealingEnds } from "./ends.ts";
-import { bid } from "./open.ts";
+import type { Module } from "../../engine/module.ts";
+import { biddingEnds, choose, choosingEnds, revealingEnds } from "./award.ts";
+import { bid, commit, reveal } from "./bids.ts";
 import { cancel, publish } from "./publish.ts";
-import { commit, reveal } from "./sealed.ts";
 
-/** Requests for quotes: who makes it, for how much (2b §7). */
-export const quoting = {
+/** Requests for quotes (RFQs): reverse auctions that end in an order. See docs/spec/modules/rfqs.md. */
+export const rfqsModule = {
   name: "rfqs",
   operations: {
     "rfq.publish": publish,
@@ -17,4 +15,4 @@ export const quoting = {
     "rfq.cancel": cancel,
   },
   timers: [biddingEnds, revealingEnds, choosingEnds],
-} as const satisfies Machine;
+} as const satisfies Module;

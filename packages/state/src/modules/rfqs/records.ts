@@ -1,4 +1,3 @@
-/** Requests for quotes: everything that will hold is agreed before anybody names a price. */
 import {
   Amount,
   digestSchema,
@@ -12,7 +11,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { certificateId, programmeId, standardId } from "../certification/records.ts";
 import { bps, payoutTable } from "../designs/records.ts";
@@ -26,75 +25,80 @@ export const bidId = idSchema("bid");
 
 export const BIDS_MAX = 64;
 const INVITED_MAX = 32;
-const PLACES_MAX = 16;
-const PAPERS_MAX = 8;
+const MACHINE_CRITERIA_MAX = 16;
+const QUALIFICATIONS_MAX = 8;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-/** Who may bid. What is left open asks for nothing. */
+/** Criteria that bidders must meet. Empty criteria do not restrict. */
 export const eligibilitySchema = tuple({
   role: optional(roleSchema),
-  /** For each the bidder shows a programme of its own, or a certificate of the machine that it names. */
-  standards: list(standardId, 0, PAPERS_MAX),
-  /** The machine that the bidder names has all of these, is of this model, and stands in one of these regions. */
-  tags: list(text(1, 32), 0, PLACES_MAX),
+  /** Each needs a programme of the bidder or a certificate of the bidder's machine. */
+  standards: list(standardId, 0, QUALIFICATIONS_MAX),
+  /** The bidder's machine must have all the tags, be of the model, and be in one of the regions. */
+  tags: list(text(1, 32), 0, MACHINE_CRITERIA_MAX),
   model: optional(text(1, 64)),
-  regions: list(text(1, 32), 0, PLACES_MAX),
-  /** Its reputation as a maker: settled orders, and how many of a hundred hundredths were disputed. */
+  regions: list(text(1, 32), 0, MACHINE_CRITERIA_MAX),
+  /** Maker reputation: the minimum completed count and the maximum dispute rate in basis points. */
   minCompleted: count,
   maxDisputedBps: bps,
-  /** Where there are any, nobody else. */
+  /** If not empty, only these participants may bid. */
   invited: list(acct, 0, INVITED_MAX),
 });
 export type Eligibility = ValueOf<typeof eligibilitySchema>;
 
-/** How prices come in. */
 export const biddingSchema = variant({
-  /** Everybody sees them. A better one is better by `tick`; one at the very end moves the end, up to `closesBy`. */
+  /**
+   * Public bids. An improvement must be at least `tick`. A bid near the deadline extends it, up to
+   * `closesBy`.
+   */
   open: [
     1,
     { tick: Amount.schema, softClose: optional(tuple({ window: Nanos.schema, closesBy: Nanos.schema })) },
   ],
-  /** Nobody sees them before all are in: a digest first, the price behind it up to then. */
+  /** Bidders commit to a digest and reveal the price after bidding closes, by `revealsBy`. */
   sealed: [2, { revealsBy: Nanos.schema }],
 });
 
-/** What a bidder shows of itself and brings along: open from the beginning, also where the price is sealed. */
-export const meansFields = {
+/** The resources and qualifications that a bidder names. They are public even in a sealed bid. */
+export const resourceFields = {
   kit: optional(kitId),
   licence: optional(licenceId),
   machine: optional(idSchema("mach")),
-  papers: list(
+  qualifications: list(
     variant({ programme: [1, { id: programmeId }], certificate: [2, { id: certificateId }] }),
     0,
-    PAPERS_MAX,
+    QUALIFICATIONS_MAX,
   ),
 } as const;
-const means = tuple(meansFields);
-export type BidMeans = ValueOf<typeof means>;
+const resources = tuple(resourceFields);
+export type BidResources = ValueOf<typeof resources>;
 
 export const RFQ_STATUSES = ["OPEN", "REVEALING", "CHOOSING", "AWARDED", "CANCELLED", "FAILED"] as const;
 
 const rfq = tuple({
   buyer: acct,
   agreement: agreementSchema,
-  /** What each unit owes, as it was when the request was published. */
+  /** The version's price, payout table and fund share, pinned at publication. */
   priceSeq: count,
   table: payoutTable,
   fundBps: bps,
   maxUnitPrice: Amount.schema,
-  /** No bid may deliver later. */
+  /** The latest delivery date that a bid may quote. */
   dueAt: Nanos.schema,
   eligibility: eligibilitySchema,
   bidding: biddingSchema,
-  /** Where the buyer chooses itself, up to then; else the best bid wins. */
+  /** If set, the buyer picks the winner by this time. Otherwise the best bid wins. */
   chooseBy: optional(Nanos.schema),
-  /** When all is decided at the latest: every bid delivers later. */
+  /** The latest time of the award. Every quoted delivery date must be later. */
   decidedBy: Nanos.schema,
-  /** The buyer's: for the dearest order that may come of it, and for its word. */
+  /**
+   * The buyer's holds: funds for the most expensive possible order, and a deposit that it loses if it backs
+   * out.
+   */
   budget: optional(idSchema("hold")),
   deposit: optional(idSchema("hold")),
   bids: list(bidId, 0, BIDS_MAX),
-  /** When the status ends by itself. */
+  /** The deadline of the current status. */
   until: optional(Nanos.schema),
   status: choice(RFQ_STATUSES),
 });
@@ -110,14 +114,14 @@ const BID_STATUSES = ["SEALED", "STANDING", "AWARDED", "RETURNED", "FORFEITED"] 
 const bid = tuple({
   rfq: rfqId,
   bidder: acct,
-  means,
-  /** The kit's fee, as it was with the bid. */
+  resources,
+  /** The kit fee, pinned at bid time. */
   feeSeq: optional(count),
   fee: Amount.schema,
-  /** Of what is sealed. */
+  /** Sealed bids only. */
   commitment: optional(digestSchema),
   quote: optional(quote),
-  /** R-3: consensus time of the commitment, or of the last better price. */
+  /** R-3: consensus time of the commitment, or of the latest price improvement. */
   priorityAt: Nanos.schema,
   deposit: optional(idSchema("hold")),
   status: choice(BID_STATUSES),

@@ -1,6 +1,6 @@
 /**
- * SE-6: seals in doubt. Two answers of one chip with one number show by themselves that there are two chips. Anything else
- * is somebody's word, and costs a bond: who has the goods of others looked at for nothing pays them.
+ * SE-6: suspect seals. Two signatures with the same counter prove a clone by themselves. Any other report
+ * opens a case and requires a bond, which the reporter loses if the seal turns out to be genuine.
  */
 import {
   Amount,
@@ -15,49 +15,56 @@ import {
 import { chainSpace } from "../../engine/genesis.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { ONLY_KEY } from "../../engine/versions.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { arbiterRoster } from "../governance/records.ts";
-import { closeObject, isIndependent, needIndependent, needRole, openObject } from "../identity/guards.ts";
-import { HOLDING_CODES } from "../orders/codes.ts";
-import { giveBack, post } from "../orders/escrow.ts";
-import { PROGRESS_EVENTS } from "../orders/events.ts";
+import {
+  closeObject,
+  isIndependent,
+  openObject,
+  requireIndependent,
+  requireRole,
+} from "../identity/guards.ts";
+import { payFromHold, refundHold } from "../orders/escrow.ts";
+import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { orders } from "../orders/records.ts";
 import { currencyCode } from "../payments/currency-code.ts";
-import { takeHold } from "../payments/money.ts";
+import { HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { holds } from "../payments/records.ts";
+import { emitUnitEvent } from "../units/digital-thread.ts";
+import { holdersOf } from "../units/lifecycle.ts";
 import { type Unit, units } from "../units/records.ts";
-import { extendThread } from "../units/thread.ts";
-import { holdersOf } from "../units/unit.ts";
-import { answerSchema, countedDigest, hear } from "./chip.ts";
-import { caseEnded, cleared, doubted, retired } from "./events.ts";
-import { doubt } from "./proofs.ts";
+import { chipResponseSchema, counterDigest, verifyChipResponse } from "./chip.ts";
+import { caseEnded, cleared, retired, suspected } from "./events.ts";
+import { markSuspect } from "./proofs.ts";
 import { type Seal, sealCases, sealId, seals } from "./records.ts";
-import { endSeal } from "./standing.ts";
+import { retireSeal } from "./unit-seals.ts";
 
-/** Who gets the bond of a case that is over: whoever was wronged by it. */
-type Outcome = "genuine" | "false" | "open";
+type CaseOutcome = "genuine" | "counterfeit" | "undecided";
 
-/** The case is over, and the bond is the owner's where the seal was genuine; else it goes back. Declare event `caseEnded`. */
-function endCase(ctx: Context, id: Id<"seal">, outcome: Outcome): void {
-  const found = ctx.get(sealCases, id);
-  if (found === undefined) return;
-  const { by, bond, until } = found;
+/** Closes the case. The reporter loses the bond if the seal was genuine and gets it back otherwise. */
+function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
+  const record = ctx.get(sealCases, id);
+  if (record === undefined) return;
+  const { by, bond, until } = record;
   ctx.cancelTimer(caseEnds, until, { seal: id });
   ctx.remove(sealCases, id);
   closeObject(ctx, by);
   if (bond === undefined) return;
-  const { currency, left: amount } = ctx.need(holds, bond);
-  const payee = outcome === "genuine" ? wronged(ctx, id, by) : by;
-  if (outcome === "genuine") post(ctx, bond, payee, amount);
-  else giveBack(ctx, bond);
+  const { currency, left: amount } = ctx.require(holds, bond);
+  const payee = outcome === "genuine" ? bondRecipient(ctx, id, by) : by;
+  if (outcome === "genuine") payFromHold(ctx, bond, payee, amount);
+  else refundHold(ctx, bond);
   ctx.emit(caseEnded, { seal: id, by, payee, currency, amount });
 }
 
-/** Who reports what is its own, to hold up a buyer, pays too: then the fund gets it. */
-function wronged(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
-  const { unit } = ctx.need(seals, id);
-  const { owner } = holdersOf(ctx, ctx.need(units, unit ?? refuse("WRONG_STATUS")));
-  return isIndependent(ctx, owner, by, ctx.now) ? owner : ctx.need(chainSpace, ONLY_KEY).fund;
+/**
+ * The owner receives a forfeited bond. If the reporter is tied to the owner, the fund does, so that stalling
+ * a buyer is not free.
+ */
+function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
+  const { unit } = ctx.require(seals, id);
+  const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
+  return isIndependent(ctx, owner, by, ctx.now) ? owner : ctx.require(chainSpace, SINGLETON_KEY).fund;
 }
 
 export const caseEnds = timer({
@@ -65,14 +72,14 @@ export const caseEnds = timer({
   number: 901,
   fields: { seal: sealId },
   guard:
-    "no arbiter has said otherwise → ACTIVE, the bond to the owner; the seal gone with its unit → the bond back",
+    "Close a case that no arbiter decided within caseTerm. The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
   codes: [],
   events: [cleared, caseEnded],
   run(ctx, { seal: id }) {
-    const seal = ctx.need(seals, id);
-    const isOver = seal.status === "RETIRED";
-    endCase(ctx, id, isOver ? "open" : "genuine");
-    if (!isOver) restore(ctx, id, seal, undefined);
+    const seal = ctx.require(seals, id);
+    const isRetired = seal.status === "RETIRED";
+    endCase(ctx, id, isRetired ? "undecided" : "genuine");
+    if (!isRetired) restore(ctx, id, seal, undefined);
   },
 });
 
@@ -80,69 +87,69 @@ function restore(ctx: Context, id: Id<"seal">, seal: Seal, by: Id<"acct"> | unde
   const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS");
   ctx.put(seals, id, { ...seal, status: "ACTIVE" });
-  extendThread(ctx, cleared, { seal: id, unit, by });
+  emitUnitEvent(ctx, cleared, { seal: id, unit, by });
 }
 
-const saidSchema = tuple({ digest: digestSchema, answer: answerSchema });
-type Said = ValueOf<typeof saidSchema>;
+const evidenceSchema = tuple({ digest: digestSchema, response: chipResponseSchema });
+type Evidence = ValueOf<typeof evidenceSchema>;
 
-/** What the chip signed, by its own signature. */
-function signedIn(ctx: Context, { chip }: Seal, { digest, answer }: Said) {
-  const reading = hear(ctx, chip, digest, answer).reading ?? refuse("PROFILE_DIFFERS");
-  return { counter: reading.counter, message: countedDigest(ctx.chain, digest, reading) };
+/** Verifies one piece of clone evidence. Returns its counter and the signed message. */
+function verifyEvidence(ctx: Context, { chip }: Seal, { digest, response }: Evidence) {
+  const reading = verifyChipResponse(ctx, chip, digest, response).reading ?? refuse("PROFILE_MISMATCH");
+  return { counter: reading.counter, message: counterDigest(ctx.chain, digest, reading) };
 }
 
-export const accuse = operation({
-  name: "seal.accuse",
+export const reportClone = operation({
+  name: "seal.reportClone",
   number: 904,
-  fields: { seal: sealId, first: saidSchema, second: saidSchema },
-  who: "anyone",
+  fields: { seal: sealId, first: evidenceSchema, second: evidenceSchema },
+  who: "Any participant",
   guard:
-    "on a unit, and neither opened nor gone; a chip with a counter has signed two things with one number, above the last for which it was accused → SUSPECT, for an arbiter to look at; of a case the bond goes back",
-  codes: ["PROFILE_DIFFERS", "PROOF_INVALID", "EVIDENCE_INVALID"],
-  events: [doubted, caseEnded, ...PROGRESS_EVENTS],
-  exitSet: true,
+    "Prove that a bound chip was cloned by submitting two different signed messages with the same counter. The seal becomes suspect. The counter must exceed that of any earlier clone report.",
+  codes: ["PROFILE_MISMATCH", "PROOF_INVALID", "EVIDENCE_INVALID"],
+  events: [suspected, caseEnded, ...ORDER_HOOK_EVENTS],
+  alwaysAllowed: true,
   objects: (fields) => [fields.seal],
   since: 1,
-  hearsChip: true,
+  verifiesChip: true,
   run(ctx, { seal: id, first, second }) {
-    const seal = ctx.need(seals, id);
-    const isKnown = seal.status === "SUSPECT" && ctx.get(sealCases, id) === undefined;
-    const isThere = seal.unit !== undefined && seal.status !== "TAMPERED" && seal.status !== "RETIRED";
-    check(isThere && !isKnown, "WRONG_STATUS");
-    const [a, b] = [signedIn(ctx, seal, first), signedIn(ctx, seal, second)];
+    const seal = ctx.require(seals, id);
+    const isKnownClone = seal.status === "SUSPECT" && ctx.get(sealCases, id) === undefined;
+    const isAttached = seal.unit !== undefined && seal.status !== "TAMPERED" && seal.status !== "RETIRED";
+    check(isAttached && !isKnownClone, "WRONG_STATUS");
+    const [a, b] = [verifyEvidence(ctx, seal, first), verifyEvidence(ctx, seal, second)];
     check(a.counter === b.counter && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
-    // An arbiter has seen what was shown before.
-    check(seal.accused === undefined || a.counter > seal.accused, "DUPLICATE");
-    ctx.put(seals, id, { ...seal, accused: a.counter });
-    endCase(ctx, id, "false");
-    doubt(ctx, id, ctx.acting, true);
+    // Evidence that was already reviewed cannot be reused to stall an order.
+    check(seal.cloneCounter === undefined || a.counter > seal.cloneCounter, "DUPLICATE");
+    ctx.put(seals, id, { ...seal, cloneCounter: a.counter });
+    endCase(ctx, id, "counterfeit");
+    markSuspect(ctx, id, ctx.acting, true);
   },
 });
 
-/** Whose business it is: owner, custodian, issuer; and the buyer's, once the unit is on its way. */
 function mayReport(ctx: Context, { issuer }: Seal, unit: Unit): boolean {
   const { owner, custodian } = holdersOf(ctx, unit);
   if ([owner, custodian, issuer].some((it) => equalBytes(it, ctx.acting))) return true;
-  const order = unit.order === undefined ? undefined : ctx.need(orders, unit.order);
-  const isOnItsWay = order?.status === "SHIPPED" || order?.status === "DELIVERED";
-  return isOnItsWay && equalBytes(order.terms.buyer, ctx.acting);
+  const order = unit.order === undefined ? undefined : ctx.require(orders, unit.order);
+  const isInDelivery = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  return isInDelivery && equalBytes(order.terms.buyer, ctx.acting);
 }
 
 export const report = operation({
   name: "seal.report",
   number: 905,
   fields: { seal: sealId, currency: currencyCode, digest: digestSchema },
-  who: "owner or custodian of the unit, the seal's issuer; its buyer while the order is SHIPPED or DELIVERED",
-  guard: "ACTIVE → SUSPECT; reportBond held; ⏱caseTerm",
+  who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
+  guard:
+    "Report an active seal as suspect. The reportBond is held, and an arbiter has caseTerm to decide the case.",
   codes: HOLDING_CODES,
-  events: [doubted, ...PROGRESS_EVENTS],
+  events: [suspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.seal],
   since: 1,
   run(ctx, { seal: id, currency, digest }) {
-    const seal = ctx.need(seals, id);
+    const seal = ctx.require(seals, id);
     check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS");
-    check(mayReport(ctx, seal, ctx.need(units, seal.unit)), "NOT_YOURS");
+    check(mayReport(ctx, seal, ctx.require(units, seal.unit)), "NOT_YOURS");
     const by = ctx.acting;
     const amount = Amount.of(ctx.parameter("reportBond"));
     const until = addNanos(ctx.now, ctx.parameter("caseTerm"));
@@ -151,7 +158,7 @@ export const report = operation({
     const bond = amount === 0 ? undefined : takeHold(ctx, { payer: by, currency, amount, owner });
     ctx.put(sealCases, id, { by, bond, digest, until });
     ctx.setTimer(caseEnds, until, { seal: id });
-    doubt(ctx, id, by, false);
+    markSuspect(ctx, id, by, false);
   },
 });
 
@@ -159,31 +166,31 @@ export const clear = operation({
   name: "seal.clear",
   number: 906,
   fields: { seal: sealId, isGenuine: boolean, digest: digestSchema },
-  who: "an arbiter of the roster",
+  who: "An arbiter on the roster",
   guard:
-    "SUSPECT; independent of the unit's owner, and of whoever reported it → genuine: ACTIVE, the bond to the owner; else RETIRED, the bond back",
+    "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of owner and reporter.",
   codes: [],
   events: [cleared, retired, caseEnded],
-  exitSet: true,
+  alwaysAllowed: true,
   objects: (fields) => [fields.seal],
   since: 1,
   run(ctx, { seal: id, isGenuine }) {
-    const seal = ctx.need(seals, id);
+    const seal = ctx.require(seals, id);
     const { unit, status } = seal;
     if (status !== "SUSPECT" || unit === undefined) return refuse("WRONG_STATUS", { status });
-    needArbiter(ctx);
-    const { owner } = holdersOf(ctx, ctx.need(units, unit));
+    requireRosterArbiter(ctx);
+    const { owner } = holdersOf(ctx, ctx.require(units, unit));
     const reporter = ctx.get(sealCases, id)?.by;
-    for (const party of [owner, reporter ?? owner]) needIndependent(ctx, ctx.acting, party);
-    endCase(ctx, id, isGenuine ? "genuine" : "false");
+    for (const party of [owner, reporter ?? owner]) requireIndependent(ctx, ctx.acting, party);
+    endCase(ctx, id, isGenuine ? "genuine" : "counterfeit");
     if (isGenuine) restore(ctx, id, seal, ctx.acting);
-    else endSeal(ctx, id);
+    else retireSeal(ctx, id);
   },
 });
 
-function needArbiter(ctx: Context): void {
-  needRole(ctx, ctx.acting, "arbiter");
-  const roster = ctx.get(arbiterRoster, ONLY_KEY) ?? [];
-  const isOnIt = roster.some((it) => equalBytes(it, ctx.acting));
-  check(isOnIt, "ROLE_MISSING", { role: "arbiter" });
+function requireRosterArbiter(ctx: Context): void {
+  requireRole(ctx, ctx.acting, "arbiter");
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  const isOnRoster = roster.some((it) => equalBytes(it, ctx.acting));
+  check(isOnRoster, "ROLE_MISSING", { role: "arbiter" });
 }

@@ -1,7 +1,7 @@
 /**
- * What a chip says, and whether it was that chip (SE-2). One rule for whatever it signs: a chip with a counter never signs
- * a digest alone, but always with its counter and its tamper bit. If it did both, whoever had it in hand for a moment
- * could have it sign tomorrow's counter as a plain digest.
+ * Verification of chip responses (SE-2). A counter chip always signs the digest together with its counter and
+ * tamper bit. If it also signed plain digests, anyone with brief access could have it sign a message for a
+ * future counter.
  */
 import {
   binary,
@@ -22,69 +22,71 @@ import type { Chain, Context } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
 import type { Chip } from "./records.ts";
 
-/** P-256 also as DER, as most chips give it. */
+/** Raw, or DER as most P-256 chips return it. */
 const signatureSchema = binary(SIGNATURE_BYTES, 72);
-const count = integer(0, Number.MAX_SAFE_INTEGER);
+const counterSchema = integer(0, Number.MAX_SAFE_INTEGER);
 
-/** What a chip answers, by its profile. */
-export const answerSchema = variant({
+export const chipResponseSchema = variant({
   challenge: [1, { signature: signatureSchema }],
-  counter: [2, { signature: signatureSchema, counter: count, tampered: boolean }],
+  counter: [2, { signature: signatureSchema, counter: counterSchema, tampered: boolean }],
 });
-export type Answer = ValueOf<typeof answerSchema>;
+export type ChipResponse = ValueOf<typeof chipResponseSchema>;
 
-/** What a chip shows beside its signature. */
-export interface Reading {
+/** The values that a counter chip reports with its signature. */
+export interface ChipReading {
   readonly counter: number;
   readonly tampered: boolean;
 }
 
-const NO_EPOCH = Epoch.of(0);
-
-/** What a chip with a counter signs: the digest, together with what it shows. */
-export function countedDigest(
+/** The message that a counter chip signs. */
+export function counterDigest(
   { hasher, chainId }: Pick<Chain, "hasher" | "chainId">,
   digest: Uint8Array,
-  { counter, tampered }: Reading,
+  { counter, tampered }: ChipReading,
 ): Digest {
   const fields = concatBytes(digest, u64ToBytes(BigInt(counter)), Uint8Array.of(tampered ? 1 : 0));
-  return domainDigest(hasher, { type: "seal-counter", chainId, epoch: NO_EPOCH }, fields);
+  return domainDigest(hasher, { type: "seal-counter", chainId, epoch: Epoch.of(0) }, fields);
 }
 
-/** What was said, by a chip or by those who speak for it. */
-export interface Heard {
-  /** Of a chip with a counter. */
-  readonly reading: Reading | undefined;
-  /** As it came, but raw. None where verifiers speak. */
+/** A response authenticated by the chip's signature or by its verifiers. */
+export interface VerifiedResponse {
+  /** Counter chips only. */
+  readonly reading: ChipReading | undefined;
+  /** In raw form, with s not normalised. Absent for attested chips. */
   readonly signature: Uint8Array | undefined;
 }
 
-type Hearing = Pick<Context, "chain">;
+type ChainContext = Pick<Context, "chain">;
 
-/** What the chip answered to this digest, signed by its key; else PROOF_INVALID. */
-export function hear(ctx: Hearing, chip: Chip, digest: Uint8Array, answer: Answer | undefined): Heard {
-  return listen(ctx, chip, digest, answer) ?? refuse("PROOF_INVALID");
-}
-
-/** The same, and nothing where its key didn't sign that. */
-export function listen(
-  ctx: Hearing,
+/** Refuses with PROOF_INVALID unless the chip signed this digest. */
+export function verifyChipResponse(
+  ctx: ChainContext,
   chip: Chip,
   digest: Uint8Array,
-  answer: Answer | undefined,
-): Heard | undefined {
-  if (chip.kind === "attested" || answer?.kind !== chip.kind) return refuse("PROFILE_DIFFERS");
-  const { algorithm, key: publicKey } = chip;
-  const reading = answer.kind === "counter" ? answer : undefined;
-  const message = reading === undefined ? digest : countedDigest(ctx.chain, digest, reading);
-  const signature = rawSignature(algorithm, answer.signature);
-  if (signature === undefined) return undefined;
-  const isIts = ctx.chain.verifier.verify({ algorithm, publicKey, message, signature });
-  return isIts ? { reading, signature } : undefined;
+  response: ChipResponse | undefined,
+): VerifiedResponse {
+  return tryVerifyChipResponse(ctx, chip, digest, response) ?? refuse("PROOF_INVALID");
 }
 
-/** W-23, W-25: DER or raw, high s or low. */
-function rawSignature(algorithm: SignatureAlgorithm, given: Uint8Array): Uint8Array | undefined {
-  const isRaw = algorithm === "ed25519" || given.length === SIGNATURE_BYTES;
-  return isRaw ? given : p256SignatureFromDer(given);
+/** Returns undefined unless the chip signed this digest. */
+export function tryVerifyChipResponse(
+  ctx: ChainContext,
+  chip: Chip,
+  digest: Uint8Array,
+  response: ChipResponse | undefined,
+): VerifiedResponse | undefined {
+  if (chip.kind === "attested" || response?.kind !== chip.kind) return refuse("PROFILE_MISMATCH");
+  const { algorithm, key: publicKey } = chip;
+  const reading = response.kind === "counter" ? response : undefined;
+  const message = reading === undefined ? digest : counterDigest(ctx.chain, digest, reading);
+  const signature = rawSignature(algorithm, response.signature);
+  if (signature === undefined) return undefined;
+  const isValid = ctx.chain.verifier.verify({ algorithm, publicKey, message, signature });
+  return isValid ? { reading, signature } : undefined;
+}
+
+/** W-23, W-25: accepts DER or raw signatures, with high or low s. */
+function rawSignature(algorithm: SignatureAlgorithm, signature: Uint8Array): Uint8Array | undefined {
+  const isRaw = algorithm === "ed25519" || signature.length === SIGNATURE_BYTES;
+  return isRaw ? signature : p256SignatureFromDer(signature);
 }

@@ -1,20 +1,17 @@
-import type { Machine } from "../../engine/module.ts";
-import { attest, attestationEnds } from "./attest.ts";
-import { bind } from "./binding.ts";
-import { accuse, caseEnds, clear, report } from "./cases.ts";
-import { resume, retire, suspend } from "./keeping.ts";
-import { prove } from "./proofs.ts";
-import { provision } from "./provision.ts";
+import type { Module } from "../../engine/module.ts";
+import { caseEnds, clear, report, reportClone } from "./cases.ts";
+import { bind, provision, resume, retire, suspend } from "./lifecycle.ts";
+import { attest, attestationEnds, prove } from "./proofs.ts";
 
-/** Seals: chips on things, and what they prove (2b §10). */
-export const sealing = {
+/** Seals: secure chips that link a physical unit to its record. See docs/spec/modules/seals.md. */
+export const sealsModule = {
   name: "seals",
   operations: {
     "seal.provision": provision,
     "seal.bind": bind,
     "seal.prove": prove,
     "seal.attest": attest,
-    "seal.accuse": accuse,
+    "seal.reportClone": reportClone,
     "seal.report": report,
     "seal.clear": clear,
     "seal.suspend": suspend,
@@ -22,4 +19,4 @@ export const sealing = {
     "seal.retire": retire,
   },
   timers: [attestationEnds, caseEnds],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,15 +1,17 @@
 /**
- * SE-4: a seal proves that it is there, now. What its chip signs names a block that nobody could know before, who asks,
- * and what for: so no answer can be made in advance, be used by another, or for something else.
+ * SE-4: challenge-response proofs. The challenge covers a recent block hash, the requester and the purpose,
+ * so a response cannot be precomputed, stolen or used for something else.
  *
- * Is it used twice? A chip with a counter never shows the same number twice. Of one without, each answer must be to a
- * newer block than the one before. So nothing has to be remembered but a number in the seal.
+ * Replay protection needs no list of past challenges (ADR 18). A counter chip must report a higher counter
+ * each time, and any other chip must respond to a newer block each time.
  *
- * Is there a second chip with the same key? A number that goes back can be an old answer that comes late. But an answer
- * to a block that came after the last number was taken in was given later than that one: then there are two chips.
+ * SE-5: attested chips share a secret with their verifiers instead of having a key. A threshold of matching
+ * attestations counts as a signature.
  */
 import {
+  addNanos,
   binary,
+  boolean,
   type Digest,
   digestSchema,
   domainDigest,
@@ -17,6 +19,7 @@ import {
   equalBytes,
   Height,
   type Id,
+  integer,
   SIGNATURE_BYTES,
   subtractNanos,
   tuple,
@@ -24,209 +27,338 @@ import {
   variant,
   withEncoded,
 } from "@touchmark/core";
-import { blocks } from "../../engine/blocks.ts";
+import { blocks } from "../../engine/block-ring.ts";
 import type { RefusalCode } from "../../engine/codes.ts";
-import { type Chain, type Context, operation } from "../../engine/module.ts";
+import { type Chain, type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import {
+  closeObject,
+  openObject,
+  requireIndependent,
+  requireRole,
+  requireVerified,
+} from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
-import { PROGRESS_EVENTS } from "../orders/events.ts";
-import { sealDoubted, sealProven } from "../orders/progress.ts";
+import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
+import { isOrderOpen, sealProven, sealSuspected } from "../orders/hooks.ts";
 import { orderId, orders } from "../orders/records.ts";
+import { emitUnitEvent } from "../units/digital-thread.ts";
+import { holdersOf } from "../units/lifecycle.ts";
 import { units } from "../units/records.ts";
-import { extendThread } from "../units/thread.ts";
-import { holdersOf } from "../units/unit.ts";
-import { needActivator } from "./activation.ts";
-import { type Answer, answerSchema, type Heard, listen } from "./chip.ts";
-import { activated, doubted, proven, tampered } from "./events.ts";
-import { type Seal, sealId, seals } from "./records.ts";
+import {
+  type ChipResponse,
+  chipResponseSchema,
+  counterDigest,
+  tryVerifyChipResponse,
+  type VerifiedResponse,
+} from "./chip.ts";
+import { activated, proven, suspected, tampered } from "./events.ts";
+import { attestations, type Seal, sealId, seals } from "./records.ts";
 
-/** What for. */
 const purposeSchema = variant({
-  /** To see whether it is there. */
+  /** Check that the chip is present. */
   check: [1, {}],
-  /** The second party's word that it is on the right thing. */
+  /** Confirm that the seal is on the right unit. */
   activate: [2, {}],
-  /** By the buyer, with the unit in hand. */
+  /** The buyer's proof of receipt. Requires custody. */
   receive: [3, { order: orderId }],
 });
-export type Purpose = ValueOf<typeof purposeSchema>;
+export type ProofPurpose = ValueOf<typeof purposeSchema>;
 
-/** The question: to the answer of a chip, and to what verifiers say of it. */
-export const questionFields = {
+/** The parameters of a challenge, shared by `seal.prove` and `seal.attest`. */
+export const challengeFields = {
   seal: sealId,
   height: Height.schema,
   salt: binary(16),
   purpose: purposeSchema,
 } as const;
-export type Question = ValueOf<ReturnType<typeof tuple<typeof questionFields>>>;
+export type ChallengeRequest = ValueOf<ReturnType<typeof tuple<typeof challengeFields>>>;
 
-const asked = tuple({ ...questionFields, block: digestSchema, by: acct });
+const challengeSchema = tuple({ ...challengeFields, block: digestSchema, by: acct });
 
-/** What the chip signs: m of 2b §10. */
-export function challengeOf(
+/** The digest that the chip signs in a proof. */
+export function challengeDigest(
   { hasher, chainId }: Pick<Chain, "hasher" | "chainId">,
-  question: ValueOf<typeof asked>,
+  request: ValueOf<typeof challengeSchema>,
 ): Digest {
   const domain = { type: "seal-proof", chainId, epoch: Epoch.of(0) };
-  return withEncoded(asked, question, (fields) => domainDigest(hasher, domain, fields));
+  return withEncoded(challengeSchema, request, (fields) => domainDigest(hasher, domain, fields));
 }
 
-/** The challenge of a question that is fresh still; else CHALLENGE_EXPIRED. */
+/** Refuses with CHALLENGE_EXPIRED if the block is unknown or older than `proofAge`. */
 export function freshChallenge(
   ctx: Context,
-  { seal, height, salt, purpose }: Question,
+  { seal, height, salt, purpose }: ChallengeRequest,
   by: Id<"acct">,
 ): Digest {
   const block = ctx.get(blocks, height);
   const isFresh = block !== undefined && subtractNanos(ctx.now, block.time) <= ctx.parameter("proofAge");
   if (!isFresh) return refuse("CHALLENGE_EXPIRED");
-  return challengeOf(ctx.chain, { seal, height, salt, purpose, block: block.hash, by });
+  return challengeDigest(ctx.chain, { seal, height, salt, purpose, block: block.hash, by });
 }
 
 export const PROOF_CODES: readonly RefusalCode[] = ["CHALLENGE_EXPIRED", "COUNTER_STALE", "NOT_RECEIVED"];
-export const PROOF_EVENTS = [proven, activated, tampered, doubted, ...PROGRESS_EVENTS] as const;
+export const PROOF_EVENTS = [proven, activated, tampered, suspected, ...ORDER_HOOK_EVENTS] as const;
 
-/** A seal on a unit, whose chip may be asked: it isn't in doubt, broken, suspended or gone. */
+/** A BOUND or ACTIVE seal, which is the only kind that accepts proofs. */
 type LiveSeal = Seal & { readonly unit: Id<"unit"> };
 
 function isLive(seal: Seal): seal is LiveSeal {
   return seal.unit !== undefined && (seal.status === "BOUND" || seal.status === "ACTIVE");
 }
 
-export function needLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
-  const seal = ctx.need(seals, id);
+export function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
+  const seal = ctx.require(seals, id);
   return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
 }
 
-/** Every signature begins with a number drawn for it alone, which it shares with its twin (W-24) and no other. */
-function needUnused({ signature: last }: Seal, signature: Uint8Array): void {
+/**
+ * The first half of a signature is unique to it and to its malleated form (W-24), so comparing that half
+ * detects both.
+ */
+function requireUnusedSignature({ signature: last }: Seal, signature: Uint8Array): void {
   const half = SIGNATURE_BYTES / 2;
   if (last === undefined || !equalBytes(last.slice(0, half), signature.slice(0, half))) return;
-  refuse(equalBytes(last, signature) ? "ANSWER_USED" : "ANSWER_ALTERED");
+  refuse(equalBytes(last, signature) ? "RESPONSE_REPLAYED" : "RESPONSE_MALLEATED");
 }
 
-/** Whether the answer shows that two chips have the key; refused where it may just be old. */
-function needNewer(seal: Seal, height: Height, { reading, signature }: Heard): "newer" | "cloned" {
-  if (signature !== undefined) needUnused(seal, signature);
-  if (reading === undefined) check(height > seal.answeredTo, "CHALLENGE_USED");
+/**
+ * Refuses a replayed or late response. A lower counter proves a clone only if the challenge's block is newer
+ * than the block that recorded the last counter. Otherwise it may be an old response that arrived late.
+ */
+function checkFreshness(
+  seal: Seal,
+  height: Height,
+  { reading, signature }: VerifiedResponse,
+): "newer" | "cloned" {
+  if (signature !== undefined) requireUnusedSignature(seal, signature);
+  if (reading === undefined) check(height > seal.challengeHeight, "CHALLENGE_USED");
   if (reading === undefined || reading.counter > seal.counter) return "newer";
-  // Two signatures with one number are two chips', whenever they were made.
-  const isSecond = signature !== undefined && reading.counter === seal.counter;
-  if (!isSecond && height <= seal.shownAt) refuse("COUNTER_STALE", { counter: seal.counter });
+  // Two different signatures with the same counter always prove a clone.
+  const isDuplicateCounter = signature !== undefined && reading.counter === seal.counter;
+  if (!isDuplicateCounter && height <= seal.counterHeight) refuse("COUNTER_STALE", { counter: seal.counter });
   return "cloned";
 }
 
-/** What a true answer comes to. The question was fresh, and the chip or enough verifiers stand for what was heard. */
-export function takeProof(ctx: Context, question: Question, by: Id<"acct">, heard: Heard): void {
-  const { seal: id, height } = question;
-  const seal = needLiveSeal(ctx, id);
-  if (needNewer(seal, height, heard) === "cloned") {
-    doubt(ctx, id, by, true);
+/** Applies an authenticated response to a fresh challenge. */
+export function applyProof(
+  ctx: Context,
+  request: ChallengeRequest,
+  by: Id<"acct">,
+  verified: VerifiedResponse,
+): void {
+  const { seal: id, height } = request;
+  const seal = requireLiveSeal(ctx, id);
+  if (checkFreshness(seal, height, verified) === "cloned") {
+    markSuspect(ctx, id, by, true);
     return;
   }
-  const { reading, signature } = heard;
+  const { reading, signature } = verified;
   const { unit } = seal;
   const counter = reading?.counter ?? seal.counter;
-  const answeredTo = height > seal.answeredTo ? height : seal.answeredTo;
-  const shown = {
+  const challengeHeight = height > seal.challengeHeight ? height : seal.challengeHeight;
+  const updated = {
     ...seal,
     counter,
-    answeredTo,
-    shownAt: ctx.height,
+    challengeHeight,
+    counterHeight: ctx.height,
     signature,
     lastProof: { at: ctx.now, by },
   };
   if (reading?.tampered === true) {
-    ctx.put(seals, id, { ...shown, status: "TAMPERED" });
-    extendThread(ctx, tampered, { seal: id, unit, by });
-    sealDoubted(ctx, ctx.need(units, unit).order, unit, "TAMPERED");
+    ctx.put(seals, id, { ...updated, status: "TAMPERED" });
+    emitUnitEvent(ctx, tampered, { seal: id, unit, by });
+    sealSuspected(ctx, ctx.require(units, unit).order, unit, "TAMPERED");
     return;
   }
-  ctx.put(seals, id, shown);
-  follow(ctx, question, by);
+  ctx.put(seals, id, updated);
+  applyPurpose(ctx, request, by);
 }
 
-/** The seal is SUSPECT: of a clone, for good; else until an arbiter has looked. Declare events `PROOF_EVENTS`. */
-export function doubt(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
-  const seal = ctx.need(seals, id);
+/**
+ * Marks the seal SUSPECT and notifies the unit's order. The caller must declare `suspected` and
+ * `ORDER_HOOK_EVENTS`.
+ */
+export function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
+  const seal = ctx.require(seals, id);
   const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS");
   ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "SUSPECT" });
-  extendThread(ctx, doubted, { seal: id, unit, by, isCloned });
-  sealDoubted(ctx, ctx.need(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
+  emitUnitEvent(ctx, suspected, { seal: id, unit, by, isCloned });
+  sealSuspected(ctx, ctx.require(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
 }
 
-/** What the proof was for. */
-function follow(ctx: Context, { seal: id, height, purpose }: Question, by: Id<"acct">): void {
-  const seal = needLiveSeal(ctx, id);
+function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequest, by: Id<"acct">): void {
+  const seal = requireLiveSeal(ctx, id);
   const { unit } = seal;
   if (purpose.kind === "activate") {
     check(seal.status === "BOUND", "WRONG_STATUS");
-    needActivator(ctx, seal, by);
+    requireActivator(ctx, seal, by);
     ctx.put(seals, id, { ...seal, status: "ACTIVE" });
-    extendThread(ctx, activated, { seal: id, unit, by });
+    emitUnitEvent(ctx, activated, { seal: id, unit, by });
     return;
   }
   check(seal.status === "ACTIVE", "WRONG_STATUS");
   const order = purpose.kind === "receive" ? purpose.order : undefined;
-  if (order !== undefined) needReceiver(ctx, unit, order, by);
+  if (order !== undefined) requireReceiver(ctx, unit, order, by);
   if (order !== undefined) ctx.put(seals, id, { ...seal, receivedFor: order });
-  extendThread(ctx, proven, { seal: id, unit, by, height, order });
+  emitUnitEvent(ctx, proven, { seal: id, unit, by, height, order });
   if (order !== undefined) sealProven(ctx, order);
 }
 
-/** Money waits for this proof: it is the buyer's alone, who must have the unit. */
-function needReceiver(ctx: Context, id: Id<"unit">, order: Id<"ordr">, by: Id<"acct">): void {
-  const unit = ctx.need(units, id);
-  const isBuyer = equalBytes(ctx.need(orders, order).terms.buyer, by);
-  const isOfOrder = unit.order !== undefined && equalBytes(unit.order, order);
-  check(isBuyer && isOfOrder && equalBytes(holdersOf(ctx, unit).custodian, by), "NOT_RECEIVED");
+/** A receipt proof can release payment, so only the buyer can give it, and only with custody of the unit. */
+function requireReceiver(ctx: Context, id: Id<"unit">, order: Id<"ordr">, by: Id<"acct">): void {
+  const unit = ctx.require(units, id);
+  const isBuyer = equalBytes(ctx.require(orders, order).terms.buyer, by);
+  const belongsToOrder = unit.order !== undefined && equalBytes(unit.order, order);
+  check(isBuyer && belongsToOrder && equalBytes(holdersOf(ctx, unit).custodian, by), "NOT_RECEIVED");
 }
 
-/** Why it isn't the answer that was asked for: what else the chip may have been asked is tried, twice at the most. */
-function refuseAnswer(ctx: Context, question: Question, answer: Answer): never {
-  const { chip, unit } = needLiveSeal(ctx, question.seal);
-  const { order } = ctx.need(units, unit);
-  const purposes: readonly Purpose[] = [
+/**
+ * Refuses an invalid response. Tries the other purposes first (at most two verifications) to give a more
+ * helpful code.
+ */
+function refuseResponse(ctx: Context, request: ChallengeRequest, response: ChipResponse): never {
+  const { chip, unit } = requireLiveSeal(ctx, request.seal);
+  const { order } = ctx.require(units, unit);
+  const purposes: readonly ProofPurpose[] = [
     { kind: "check" },
     { kind: "activate" },
     ...(order === undefined ? [] : [{ kind: "receive", order } as const]),
   ];
-  const isAnother = purposes.some((purpose) => {
-    if (purpose.kind === question.purpose.kind) return false;
-    const challenge = freshChallenge(ctx, { ...question, purpose }, ctx.acting);
-    return listen(ctx, chip, challenge, answer) !== undefined;
+  const matchesOtherPurpose = purposes.some((purpose) => {
+    if (purpose.kind === request.purpose.kind) return false;
+    const challenge = freshChallenge(ctx, { ...request, purpose }, ctx.acting);
+    return tryVerifyChipResponse(ctx, chip, challenge, response) !== undefined;
   });
-  return refuse(isAnother ? "PURPOSE_DIFFERS" : "PROOF_INVALID");
+  return refuse(matchesOtherPurpose ? "PURPOSE_MISMATCH" : "PROOF_INVALID");
 }
 
 export const prove = operation({
   name: "seal.prove",
   number: 902,
-  fields: { ...questionFields, answer: answerSchema },
-  who: "anyone",
+  fields: { ...challengeFields, response: chipResponseSchema },
+  who: "Any participant",
   guard:
-    "BOUND or ACTIVE; the block is in the ring and no older than proofAge; signed by the chip for this seal, block, participant and purpose; counter > last, or without one: a newer block than before → proven; to activate: by whom the terms name, else independent of who bound it → ACTIVE; to receive: by the order's buyer with the unit in hand; the chip says that it was opened → TAMPERED; a counter that goes back in answer to a later block, or comes twice → SUSPECT",
+    "Submit a chip's response to a challenge from a recent block, to check a seal, activate it or prove receipt. A response that shows tampering or a clone marks the seal accordingly.",
   codes: [
     ...PROOF_CODES,
     "CHALLENGE_USED",
-    "ANSWER_USED",
-    "ANSWER_ALTERED",
-    "PROFILE_DIFFERS",
-    "PURPOSE_DIFFERS",
+    "RESPONSE_REPLAYED",
+    "RESPONSE_MALLEATED",
+    "PROFILE_MISMATCH",
+    "PURPOSE_MISMATCH",
     "PROOF_INVALID",
   ],
   events: PROOF_EVENTS,
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.seal],
   since: 1,
-  hearsChip: true,
-  run(ctx, { seal, height, salt, purpose, answer }) {
-    const question = { seal, height, salt, purpose };
-    const { chip } = needLiveSeal(ctx, seal);
+  verifiesChip: true,
+  run(ctx, { seal, height, salt, purpose, response }) {
+    const request = { seal, height, salt, purpose };
+    const { chip } = requireLiveSeal(ctx, seal);
     const by = ctx.acting;
-    const challenge = freshChallenge(ctx, question, by);
-    const heard = listen(ctx, chip, challenge, answer) ?? refuseAnswer(ctx, question, answer);
-    takeProof(ctx, question, by, heard);
+    const challenge = freshChallenge(ctx, request, by);
+    const verified =
+      tryVerifyChipResponse(ctx, chip, challenge, response) ?? refuseResponse(ctx, request, response);
+    applyProof(ctx, request, by, verified);
+  },
+});
+
+/**
+ * SE-3: during an order, its terms name the activator. Otherwise the activator must be independent of the
+ * binder. If the binder is not the maker, it must also be a certifier, because any holder of a unit could
+ * attach a new seal.
+ */
+export function requireActivator(
+  ctx: Context,
+  { boundBy, unit: id }: Pick<Seal, "boundBy"> & { readonly unit: Id<"unit"> },
+  by: Id<"acct">,
+): void {
+  const { order, maker } = ctx.require(units, id);
+  if (order !== undefined && isOrderOpen(ctx, order)) {
+    const { activation, inspector, buyer } = ctx.require(orders, order).terms;
+    const activator = { inspector, buyer, maker }[activation];
+    check(activator !== undefined && equalBytes(activator, by), "NOT_YOURS");
+    return;
+  }
+  if (boundBy === undefined) return;
+  if (equalBytes(boundBy, maker)) requireVerified(ctx, by);
+  else requireRole(ctx, by, "certifier");
+  requireIndependent(ctx, by, boundBy);
+}
+
+interface AttestationKey {
+  readonly seal: Id<"seal">;
+  readonly statement: Digest;
+}
+
+export const attestationEnds = timer({
+  name: "seal.attestationEnds",
+  number: 900,
+  fields: { seal: sealId, statement: digestSchema },
+  guard: "Discard an attestation that did not reach the seal's threshold within proofAge.",
+  codes: [],
+  events: [],
+  run(ctx, key) {
+    removeAttestation(ctx, key);
+  },
+});
+
+function removeAttestation(ctx: Context, key: AttestationKey): void {
+  const { verifiers, until } = ctx.require(attestations, key);
+  ctx.cancelTimer(attestationEnds, until, key);
+  ctx.remove(attestations, key);
+  const [first] = verifiers;
+  if (first !== undefined) closeObject(ctx, first);
+}
+
+/** Adds the acting verifier to the statement. Returns the number of verifiers that have made it. */
+function addAttestation(ctx: Context, key: AttestationKey): number {
+  const before = ctx.get(attestations, key);
+  const verifier = ctx.acting;
+  if (before !== undefined) {
+    check(!before.verifiers.some((it) => equalBytes(it, verifier)), "DUPLICATE");
+    ctx.put(attestations, key, { ...before, verifiers: [...before.verifiers, verifier] });
+    return before.verifiers.length + 1;
+  }
+  // The challenge expires within `proofAge`, so later attestations could not count.
+  const until = addNanos(ctx.now, ctx.parameter("proofAge"));
+  openObject(ctx, verifier);
+  ctx.put(attestations, key, { verifiers: [verifier], until });
+  ctx.setTimer(attestationEnds, until, key);
+  return 1;
+}
+
+export const attest = operation({
+  name: "seal.attest",
+  number: 903,
+  fields: {
+    ...challengeFields,
+    by: acct,
+    counter: integer(0, Number.MAX_SAFE_INTEGER),
+    tampered: boolean,
+  },
+  who: "One of the seal's verifiers",
+  guard:
+    "Attest what a chip without its own key returned for a challenge. When enough verifiers attest the same reading within proofAge, it counts as a proof.",
+  codes: [...PROOF_CODES, "PROFILE_MISMATCH"],
+  events: PROOF_EVENTS,
+  objects: (fields) => [fields.seal],
+  since: 1,
+  run(ctx, { seal, height, salt, purpose, by, counter, tampered }) {
+    const request = { seal, height, salt, purpose };
+    const { chip } = requireLiveSeal(ctx, seal);
+    check(chip.kind === "attested", "PROFILE_MISMATCH");
+    const isVerifier = chip.verifiers.some((it) => equalBytes(it, ctx.acting));
+    check(isVerifier, "NOT_YOURS");
+    requireRole(ctx, ctx.acting, "sealVerifier");
+    const challenge = freshChallenge(ctx, request, by);
+    const reading = { counter, tampered };
+    const key = { seal, statement: counterDigest(ctx.chain, challenge, reading) };
+    if (addAttestation(ctx, key) < chip.threshold) return;
+    removeAttestation(ctx, key);
+    applyProof(ctx, request, by, { reading, signature: undefined });
   },
 });

@@ -1,4 +1,3 @@
-/** Seals: chips on units that prove that they are there. */
 import {
   binary,
   digestSchema,
@@ -13,7 +12,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { acct } from "../identity/records.ts";
 import { slotName, unitId } from "../units/records.ts";
@@ -23,21 +22,21 @@ const VERIFIERS_MAX = 16;
 export const UNIT_SEALS_MAX = 8;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-/** As the chip's maker burned it in: 4, 7 or 10 bytes with NFC, up to 16 elsewhere. */
+/** The factory-assigned UID: 4, 7 or 10 bytes for NFC chips, and up to 16 for others. */
 export const uidSchema = binary(4, 16);
 
 const chipAlgorithm = choice(["ed25519", "p256"]);
 const chipKey = { algorithm: chipAlgorithm, key: binary(32, 33) } as const;
 
-/** How a chip proves itself: its profile. */
+/** The chip's profile, which determines how it authenticates. */
 export const chipSchema = variant({
-  /** It signs a digest. */
+  /** Signs a digest. */
   challenge: [1, chipKey],
-  /** It signs a digest together with its counter and its tamper bit. */
+  /** Signs a digest together with its counter and tamper bit. */
   counter: [2, chipKey],
   /**
-   * It has a secret that it shares with verifiers: so many of these must agree on what it said. Nobody else hears it when it
-   * comes onto a unit, so it is said beforehand who may do that.
+   * Shares a secret with its verifiers, `threshold` of whom must agree on each response. It cannot sign a
+   * binding, so the only participant allowed to bind it is named in advance.
    */
   attested: [
     3,
@@ -63,41 +62,44 @@ const seal = tuple({
   unit: optional(unitId),
   slot: optional(slotName),
   boundBy: optional(acct),
-  /** The last that it showed, and the height at which that was taken in. */
+  /** The last accepted counter, and the height at which it was accepted. */
   counter: count,
-  shownAt: Height.schema,
-  /** The last of its signatures that was taken, as it came: so the same one again, or its twin (W-24), is told apart. */
+  counterHeight: Height.schema,
+  /**
+   * The last accepted signature, not normalised, so that a replay can be distinguished from a malleated copy
+   * (W-24).
+   */
   signature: optional(binary(SIGNATURE_BYTES)),
-  /** The newest block to which it has answered. */
-  answeredTo: Height.schema,
+  /** The newest block used in an accepted challenge. */
+  challengeHeight: Height.schema,
   lastProof: optional(tuple({ at: Nanos.schema, by: acct })),
-  /** The order for which its buyer proved the seal on receiving the unit. */
+  /** The order whose buyer gave a receipt proof for this seal. */
   receivedFor: optional(idSchema("ordr")),
-  /** The highest number of which somebody has shown that two chips gave it: the same answers prove it once. */
-  accused: optional(count),
-  /** Only who suspended it resumes it. */
+  /** The highest counter used as clone evidence. Prevents the same evidence from being submitted twice. */
+  cloneCounter: optional(count),
+  /** Determines who may resume the seal. */
   suspendedBy: optional(acct),
   status: choice(SEAL_STATUSES),
 });
 export type Seal = ValueOf<typeof seal>;
 export const seals = keyspace("seals", sealId, seal);
 
-/** Every UID that a seal ever had. */
+/** Every UID ever provisioned. */
 export const sealUids = keyspace("sealUids", uidSchema, sealId);
 
-/** The live seals of a unit, one a slot. */
+/** The seals bound to a unit, one per slot. */
 const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);
 export type SealSlots = ValueOf<typeof slots>;
 export const sealSlots = keyspace("sealSlots", unitId, slots);
 
-/** What verifiers have said alike of one answer of an attested chip, until there are enough of them. */
+/** Matching verifier statements that have not reached the threshold yet. */
 export const attestations = keyspace(
   "attestations",
   tuple({ seal: sealId, statement: digestSchema }),
   tuple({ verifiers: list(acct, 1, VERIFIERS_MAX), until: Nanos.schema }),
 );
 
-/** Somebody says that a seal isn't what it seems, with money of its own. */
+/** An open report against a seal, backed by the reporter's bond. */
 const sealCase = tuple({
   by: acct,
   bond: optional(idSchema("hold")),

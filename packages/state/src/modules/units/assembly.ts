@@ -1,13 +1,15 @@
 /**
- * Things made of things (U-3). Only what is in nothing can be built in or added to, so an assembly is built from within,
- * no circle can arise, and a part goes with the whole at no cost, however many there are.
+ * U-3: assemblies. Only top-level units can be installed or receive parts, so cycles are impossible. A part
+ * has no owner or custodian of its own, so an assembly of any size is transferred in constant time.
  */
+
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { isInTheMaking, isOrderOpen } from "../orders/progress.ts";
-import { fitted, installed, offerLapsed, removed, stripped } from "./events.ts";
-import { freePart, heightOf } from "./parts.ts";
+import { isInProduction, isOrderOpen } from "../orders/hooks.ts";
+import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
+import { installed, offerLapsed, partInstalled, partRemoved, removed } from "./events.ts";
+import { isSameId, requireOwnUnit, requireSellable, SELLABLE_CODES } from "./lifecycle.ts";
 import {
   ASSEMBLY_DEPTH_MAX,
   CHILDREN_MAX,
@@ -17,81 +19,83 @@ import {
   unitId,
   units,
 } from "./records.ts";
-import { changeUnit, extendThread } from "./thread.ts";
-import { needOwnUnit, needSellable, SELLABLE_CODES } from "./unit.ts";
+import { heightOf, releasePart } from "./transitions.ts";
 
 /**
- * The unit that something is built into or taken out of. What is offered stays as its receiver saw it, and what has left
- * for an order's buyer as it was inspected.
+ * Requires an assembly that may be modified. An offered or shipped unit must stay as its receiver expects it.
  */
-function needOpenWhole(ctx: Context, id: Id<"unit">): Unit {
-  const whole = needOwnUnit(ctx, id);
-  check(whole.offer === undefined, "WRONG_STATUS");
-  // Else a lien would be on what is left of it, or on what was built in since.
-  check(whole.lien === undefined, "UNIT_PLEDGED");
-  check(!isOrderOpen(ctx, whole.order) || isInTheMaking(ctx, whole.order), "WRONG_STATUS");
-  return whole;
+function requireModifiableAssembly(ctx: Context, id: Id<"unit">): Unit {
+  const assembly = requireOwnUnit(ctx, id);
+  check(assembly.offer === undefined, "WRONG_STATUS");
+  // Modifying a pledged unit would change the collateral.
+  check(assembly.lien === undefined, "UNIT_PLEDGED");
+  check(!isOrderOpen(ctx, assembly.order) || isInProduction(ctx, assembly.order), "WRONG_STATUS");
+  return assembly;
 }
 
-/** What was inspected before it was sold isn't that any more. A FAIL stays. */
-function qualityOf({ status, quality, owner, maker }: Unit): Unit["quality"] {
-  return (status === "MADE" || isSame(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
+/** Modifying a unit before it is sold resets its inspection result, unless that result is FAIL. */
+function qualityAfterChange({ status, quality, owner, maker }: Unit): Unit["quality"] {
+  return (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
 }
 
 export const install = operation({
   name: "unit.install",
   number: 803,
   fields: { unit: unitId, into: unitId, slot: slotName },
-  who: "owner of both",
+  who: "The owner of both units",
   guard:
-    "the part LIVE, not flagged, not pledged; the whole MADE or LIVE, in nothing, of an open order only in MAKING or READY; neither offered, nor the whole pledged; one custodian has both; the slot free; at most 64 parts, 16 while it is MADE, and 8 generations below the whole → INSTALLED: it goes with the whole; a whole that its maker has has to be inspected anew",
-  codes: [...SELLABLE_CODES, "CUSTODY_DIFFERS", "SLOT_TAKEN", "LIST_FULL", "ASSEMBLY_TOO_DEEP"],
-  events: [installed, fitted, offerLapsed],
+    "Install a live unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. An unsold assembly must then be inspected again.",
+  codes: [...SELLABLE_CODES, "CUSTODY_MISMATCH", "SLOT_TAKEN", "LIST_FULL", "ASSEMBLY_TOO_DEEP"],
+  events: [installed, partInstalled, offerLapsed],
   objects: ({ unit, into }) => [unit, into],
   since: 1,
   run(ctx, { unit: id, into, slot }) {
     check(!equalBytes(id, into), "DUPLICATE");
-    const part = needOwnUnit(ctx, id);
-    needSellable(part);
+    const part = requireOwnUnit(ctx, id);
+    requireSellable(part);
     check(part.offer === undefined, "WRONG_STATUS");
-    const whole = needOpenWhole(ctx, into);
-    // Else whoever has the part would lose it without a word.
-    check(isSame(part.custodian, whole.custodian), "CUSTODY_DIFFERS");
-    const { children } = whole;
+    const assembly = requireModifiableAssembly(ctx, into);
+    // Otherwise the part's custodian would lose custody without consent.
+    check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
+    const { children } = assembly;
     check(!children.some((it) => it.slot === slot), "SLOT_TAKEN");
-    const most = whole.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
+    const most = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
     check(children.length < most, "LIST_FULL", { most });
-    const height = Math.max(whole.height, part.height + 1);
+    const height = Math.max(assembly.height, part.height + 1);
     check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
-    changeUnit(ctx, into, { children: [...children, { unit: id, slot }], height, quality: qualityOf(whole) });
-    const nobody = { owner: undefined, custodian: undefined };
-    changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...nobody });
-    extendThread(ctx, installed, { unit: id, into, slot });
-    extendThread(ctx, fitted, { unit: into, part: id, slot });
+    changeUnit(ctx, into, {
+      children: [...children, { unit: id, slot }],
+      height,
+      quality: qualityAfterChange(assembly),
+    });
+    const noHolders = { owner: undefined, custodian: undefined };
+    changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
+    emitUnitEvent(ctx, installed, { unit: id, into, slot });
+    emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
   },
 });
-
-function isSame(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
-  return a !== undefined && b !== undefined && equalBytes(a, b);
-}
 
 export const remove = operation({
   name: "unit.remove",
   number: 804,
   fields: { unit: unitId },
-  who: "owner",
+  who: "The unit's owner",
   guard:
-    "INSTALLED; what it is in is itself in nothing, not offered, not pledged, of an open order only in MAKING or READY → LIVE, the owner's and custodian's of the whole; a whole that its maker has has to be inspected anew",
+    "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
   codes: ["UNIT_PLEDGED"],
-  events: [removed, stripped, offerLapsed],
+  events: [removed, partRemoved, offerLapsed],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id }) {
-    const { parent } = ctx.need(units, id);
+    const { parent } = ctx.require(units, id);
     if (parent === undefined) return refuse("WRONG_STATUS");
-    const whole = needOpenWhole(ctx, parent);
-    const children = whole.children.filter((it) => !equalBytes(it.unit, id));
-    changeUnit(ctx, parent, { children, height: heightOf(ctx, children), quality: qualityOf(whole) });
-    freePart(ctx, parent, id);
+    const assembly = requireModifiableAssembly(ctx, parent);
+    const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
+    changeUnit(ctx, parent, {
+      children,
+      height: heightOf(ctx, children),
+      quality: qualityAfterChange(assembly),
+    });
+    releasePart(ctx, parent, id);
   },
 });

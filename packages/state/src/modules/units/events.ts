@@ -1,7 +1,10 @@
-/** Events of units. Whatever has a field `unit` is told by `extendThread`, and stands in the thread of that unit (U-1). */
+/**
+ * Every event with a `unit` field must be emitted through `emitUnitEvent`, which adds it to the unit's
+ * digital thread (U-1).
+ */
 import { digestSchema, idSchema, integer, Nanos, optional, text } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
 import { event } from "../../engine/module.ts";
+import { choice } from "../../records/choice.ts";
 import { versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
 import { priceSchema } from "../materials/records.ts";
@@ -31,15 +34,14 @@ export const accepted = event("unit.accepted", 802, {
   to: acct,
   price: priceSchema,
 });
-/** By whoever offered or was offered it. */
 export const rescinded = event("unit.rescinded", 803, { unit: unitId, by: acct });
 export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId });
-/** Its royalties are paid: it is LIVE, and this one's. */
+/** The unit's royalties were paid and it is now LIVE. */
 export const paid = event("unit.paid", 805, { unit: unitId, owner: acct });
-/** One for the part, and one `unit.fitted` for what it is in. */
+/** Emitted for the part. The assembly gets `unit.partInstalled`. */
 export const installed = event("unit.installed", 806, { unit: unitId, into: unitId, slot: slotName });
-export const fitted = event("unit.fitted", 807, { unit: unitId, part: unitId, slot: slotName });
-/** One for the part, and one `unit.stripped` for what it was in. */
+export const partInstalled = event("unit.partInstalled", 807, { unit: unitId, part: unitId, slot: slotName });
+/** Emitted for the part. The assembly gets `unit.partRemoved`. */
 export const removed = event("unit.removed", 808, {
   unit: unitId,
   from: unitId,
@@ -47,15 +49,15 @@ export const removed = event("unit.removed", 808, {
   owner: acct,
   custodian: acct,
 });
-export const stripped = event("unit.stripped", 809, { unit: unitId, part: unitId, slot: slotName });
+export const partRemoved = event("unit.partRemoved", 809, { unit: unitId, part: unitId, slot: slotName });
 const DISPOSALS = ["destroyed", "recycled", "core"] as const;
 export type Disposal = (typeof DISPOSALS)[number];
 export const disposal = choice(DISPOSALS);
-/** Nobody's word where an order or a job ended it. */
+/** `how` is absent if the unit was scrapped by a settlement or by the end of a test job. */
 export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
 export const retired = event("unit.retired", 811, { unit: unitId, how: disposal });
 export const reworked = event("unit.reworked", 812, { unit: unitId, by: acct, digest: digestSchema });
-/** Agreed to by one of the two; with the other's word the unit is a CONCESSION. */
+/** One side's approval of a deviation. The concession needs both the designer and the buyer. */
 export const conceded = event("unit.conceded", 813, {
   unit: unitId,
   by: acct,
@@ -93,7 +95,7 @@ export const certified = event("unit.certified", 820, {
   verdict: choice(["PASS", "FAIL"]),
 });
 
-/** What the functions of ownership.ts tell: `offerCustody`, `payUnits`, `voidUnit`. */
+/** Events that callers of `offerCustody`, `payUnits` and `voidUnit` must declare, in that order. */
 export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
 export const PAY_UNITS_EVENTS = [paid] as const;
-export const VOID_UNIT_EVENTS = [scrapped, removed, stripped, sealRetired] as const;
+export const VOID_UNIT_EVENTS = [scrapped, removed, partRemoved, sealRetired] as const;

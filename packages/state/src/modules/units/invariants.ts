@@ -1,57 +1,52 @@
-/** What must hold of units in every state (U-2, U-3, U-5). For tests and random walks: they read the whole store. */
-import { bytesToHex, equalBytes } from "@touchmark/core";
+/** State invariants of units (U-2, U-3, U-5). These checks scan the whole store and are meant for tests. */
+import { bytesToHex } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
-import { type Reader, readAll, viewOf } from "../../store/reader.ts";
-import { isOrderOpen } from "../orders/progress.ts";
+import { type Reader, readAll, viewOf } from "../../store/store.ts";
+import { isOrderOpen } from "../orders/hooks.ts";
+import { isEndOfLife, isSameId } from "./lifecycle.ts";
 import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "./records.ts";
-import { isOver } from "./unit.ts";
 
-/** A name for what is wrong, and where. */
-type Violation = string;
-
-export function unitViolations(reader: Reader): readonly Violation[] {
+export function unitViolations(reader: Reader): readonly string[] {
   const view = viewOf(reader);
-  const violations: Violation[] = [];
+  const violations: string[] = [];
   for (const [id, unit] of readAll(reader, units)) {
-    const faults = [...debtFaults(view, unit), ...placeFaults(view, id, unit)];
+    const faults = [...statusFaults(view, unit), ...assemblyFaults(view, id, unit)];
     const { maker, serial } = unit;
-    if (!isSame(view.get(unitSerials, { maker, serial }), id)) faults.push("its serial is another's");
+    if (!isSameId(view.get(unitSerials, { maker, serial }), id))
+      faults.push("the serial index points to another unit");
     violations.push(...faults.map((it) => `unit ${bytesToHex(id)}: ${it}`));
   }
   return violations;
 }
 
-function* debtFaults(
+function* statusFaults(
   view: StateView,
   { status, royalty, order, offer, lien, seq }: Unit,
-): Iterable<Violation> {
+): Iterable<string> {
   const isUsed = status === "LIVE" || status === "INSTALLED" || status === "RETIRED";
-  if (isUsed && royalty !== "PAID") yield `${status}, and ${royalty}`;
-  if (isUsed && isOrderOpen(view, order)) yield `${status}, and its order waits for it`;
-  if (royalty === "DUE" && status !== "MADE") yield `owes, and is ${status}`;
-  if (status === "MADE" && royalty === "PAID") yield "paid, and can't be used";
-  if (offer !== undefined && status !== "MADE" && status !== "LIVE") yield `offered, and ${status}`;
-  if (lien !== undefined && status !== "LIVE") yield `pledged, and ${status}`;
-  if (seq === 0) yield "nothing was told of it";
+  if (isUsed && royalty !== "PAID") yield `${status} with royalty ${royalty}`;
+  if (isUsed && isOrderOpen(view, order)) yield `${status} while its order is open`;
+  if (royalty === "DUE" && status !== "MADE") yield `${status} with royalty DUE`;
+  if (status === "MADE" && royalty === "PAID") yield "MADE with royalty PAID";
+  if (offer !== undefined && status !== "MADE" && status !== "LIVE") yield `${status} with a pending offer`;
+  if (lien !== undefined && status !== "LIVE") yield `${status} with a lien`;
+  if (seq === 0) yield "empty digital thread";
 }
 
-function* placeFaults(view: StateView, id: Uint8Array, unit: Unit): Iterable<Violation> {
+function* assemblyFaults(view: StateView, id: Uint8Array, unit: Unit): Iterable<string> {
   const { status, parent, slot, owner, custodian, children, height } = unit;
   const isPart = status === "INSTALLED";
-  const whole = parent === undefined ? undefined : view.get(units, parent);
-  const place = whole?.children.find((it) => it.slot === slot);
-  if (isPart !== (place !== undefined && isSame(place.unit, id)))
-    yield `${status}, and what it is in says otherwise`;
+  const assembly = parent === undefined ? undefined : view.get(units, parent);
+  const entry = assembly?.children.find((it) => it.slot === slot);
+  if (isPart !== (entry !== undefined && isSameId(entry.unit, id)))
+    yield `status ${status} does not match the parent's slots`;
   if (isPart !== (owner === undefined) || isPart !== (custodian === undefined))
-    yield `${status}, and its holders say otherwise`;
+    yield `status ${status} does not match the owner and custodian`;
   const parts = children.map((it) => view.get(units, it.unit));
-  if (!parts.every((it) => isSame(it?.parent, id))) yield "a part of it is elsewhere";
-  if (new Set(children.map((it) => it.slot)).size < children.length) yield "two parts are in one slot";
-  const below = Math.max(0, ...parts.map((it) => (it?.height ?? 0) + 1));
-  if (height !== below || height > ASSEMBLY_DEPTH_MAX) yield `${height} generations, and ${below} are there`;
-  if (isOver(unit) && children.length > 0) yield `${status}, and has parts`;
-}
-
-function isSame(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
-  return a !== undefined && b !== undefined && equalBytes(a, b);
+  if (!parts.every((it) => isSameId(it?.parent, id))) yield "a part has a different parent";
+  if (new Set(children.map((it) => it.slot)).size < children.length) yield "two parts share a slot";
+  const expectedHeight = Math.max(0, ...parts.map((it) => (it?.height ?? 0) + 1));
+  if (height !== expectedHeight || height > ASSEMBLY_DEPTH_MAX)
+    yield `height is ${height}, expected ${expectedHeight} and within the limit`;
+  if (isEndOfLife(unit) && children.length > 0) yield `${status} but still has parts`;
 }

@@ -1,13 +1,14 @@
-import type { Machine } from "../../engine/module.ts";
+import type { Module } from "../../engine/module.ts";
+import { condition, fingerprint, flag, note, pledge, release, unflag } from "./annotations.ts";
 import { install, remove } from "./assembly.ts";
-import { regularise, retire, scrap } from "./endings.ts";
-import { accept, offer, rescind } from "./offers.ts";
-import { concede, rework } from "./quality.ts";
-import { condition, fingerprint, flag, note, pledge, release, unflag } from "./remarks.ts";
-import { offerExpires } from "./unit.ts";
+import { concede, regularise, retire, rework, scrap } from "./disposition.ts";
+import { offerExpires } from "./lifecycle.ts";
+import { accept, offer, rescind } from "./transfers.ts";
 
-/** Things with a serial: whose they are, who has them, what they are part of, and all that happened to them (2b §9). */
-export const tracing = {
+/**
+ * Serialised units: ownership, custody, assemblies and the digital thread. See docs/spec/modules/units.md.
+ */
+export const unitsModule = {
   name: "units",
   operations: {
     "unit.offer": offer,
@@ -29,4 +30,4 @@ export const tracing = {
     "unit.note": note,
   },
   timers: [offerExpires],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,4 +1,3 @@
-/** Units: things with a serial, who owns and who has them, and the hash of all that happened to them. */
 import {
   digestSchema,
   idSchema,
@@ -10,7 +9,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
@@ -18,7 +17,10 @@ import { priceSchema } from "../materials/records.ts";
 
 export const unitId = idSchema("unit");
 export const CHILDREN_MAX = 64;
-/** While it is MADE: an order or a test may end with all of its units void, in one step, whose events are bounded (L-15). */
+/**
+ * The limit while a unit is MADE. A settlement may scrap all of an order's units at once, and a receipt's
+ * events are bounded (L-15).
+ */
 export const MADE_CHILDREN_MAX = 16;
 export const ASSEMBLY_DEPTH_MAX = 8;
 export const FINGERPRINTS_MAX = 4;
@@ -34,28 +36,28 @@ const unit = tuple({
   kit: optional(idSchema("kit")),
   maker: acct,
   serial: serialText,
-  /** Digests of what tells it from its twins: a scan, a material's signature. */
+  /** Digests of features that identify this physical unit, such as a surface scan. */
   fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
-  /** Whose it is, and who has it. None while INSTALLED: then these are those of what it is in (`holdersOf`). */
+  /** Absent while INSTALLED. `holdersOf` then resolves them through the assembly. */
   owner: optional(acct),
   custodian: optional(acct),
-  /** Born DUE; exactly one path makes it PAID or VOID. */
+  /** DUE changes exactly once, to PAID or VOID. */
   royalty: choice(["DUE", "PAID", "VOID"]),
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
-  /** The digest of a deviation that one of the two who must agree to it has agreed to. */
+  /** A deviation that one side has approved so far. */
   concession: optional(tuple({ digest: digestSchema, by: choice(["designer", "buyer"]) })),
   parent: optional(unitId),
   slot: optional(slotName),
   children: list(tuple({ unit: unitId, slot: slotName }), 0, CHILDREN_MAX),
-  /** Generations below it. */
+  /** Levels of parts below this unit. */
   height: integer(0, ASSEMBLY_DEPTH_MAX),
   market: text(0, 32),
   bestBefore: optional(Nanos.schema),
   flag: choice(["none", "stolen", "lost"]),
-  /** To whom it is pledged: it isn't sold before that one has released it. */
+  /** The financier to whom the unit is pledged. The unit cannot be sold until the lien is released. */
   lien: optional(acct),
   offer: optional(tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema })),
-  /** The digital thread: each event extends it. */
+  /** U-1: the running hash and count of the unit's events. */
   head: digestSchema,
   seq: integer(0, Number.MAX_SAFE_INTEGER),
   status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
@@ -63,5 +65,5 @@ const unit = tuple({
 export type Unit = ValueOf<typeof unit>;
 export const units = keyspace("units", unitId, unit);
 
-/** A maker's serials name one unit each, for ever. */
+/** A maker can never reuse a serial. */
 export const unitSerials = keyspace("unitSerials", tuple({ maker: acct, serial: serialText }), unitId);

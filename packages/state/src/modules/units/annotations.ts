@@ -1,10 +1,14 @@
-/** What is said of a unit (U-6): by its owner, by whoever has it, by those who know it; nothing of it is taken back. */
+/**
+ * U-6: flags, liens, condition reports, fingerprints and notes. Each is recorded permanently in the unit's
+ * digital thread.
+ */
 import { addNanos, digestSchema, equalBytes, type Id, integer, Nanos, optional, text } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { hasRole, needRole } from "../identity/guards.ts";
+import { choice } from "../../records/choice.ts";
+import { hasRole, requireRole } from "../identity/guards.ts";
 import { acct, machines, participants } from "../identity/records.ts";
+import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import {
   conditionReported,
   fingerprinted,
@@ -14,12 +18,11 @@ import {
   pledged,
   released,
 } from "./events.ts";
+import { holdersOf, isEndOfLife, requireOwnUnit, requireSellable, SELLABLE_CODES } from "./lifecycle.ts";
 import { FINGERPRINTS_MAX, type Unit, unitId, units } from "./records.ts";
-import { changeUnit, extendThread } from "./thread.ts";
-import { holdersOf, isOver, needOwnUnit, needSellable, SELLABLE_CODES } from "./unit.ts";
 
-function needOwner(ctx: Context, id: Id<"unit">): Unit {
-  const unit = ctx.need(units, id);
+function requireOwner(ctx: Context, id: Id<"unit">): Unit {
+  const unit = ctx.require(units, id);
   check(equalBytes(holdersOf(ctx, unit).owner, ctx.acting), "NOT_YOURS");
   return unit;
 }
@@ -28,16 +31,16 @@ export const flag = operation({
   name: "unit.flag",
   number: 810,
   fields: { unit: unitId, flag: choice(["stolen", "lost"]) },
-  who: "owner",
-  guard: "not flagged so → flagged: it isn't sold, nor built in",
+  who: "The unit's owner",
+  guard: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
   codes: [],
   events: [flagged],
   objects: (fields) => [fields.unit],
   since: 1,
-  run(ctx, { unit: id, flag: as }) {
-    check(needOwner(ctx, id).flag !== as, "WRONG_STATUS");
-    changeUnit(ctx, id, { flag: as });
-    extendThread(ctx, flagged, { unit: id, flag: as });
+  run(ctx, { unit: id, flag: value }) {
+    check(requireOwner(ctx, id).flag !== value, "WRONG_STATUS");
+    changeUnit(ctx, id, { flag: value });
+    emitUnitEvent(ctx, flagged, { unit: id, flag: value });
   },
 });
 
@@ -45,16 +48,16 @@ export const unflag = operation({
   name: "unit.unflag",
   number: 811,
   fields: { unit: unitId },
-  who: "owner",
-  guard: "flagged → not flagged",
+  who: "The unit's owner",
+  guard: "Clear a unit's stolen or lost flag.",
   codes: [],
   events: [flagged],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id }) {
-    check(needOwner(ctx, id).flag !== "none", "WRONG_STATUS");
+    check(requireOwner(ctx, id).flag !== "none", "WRONG_STATUS");
     changeUnit(ctx, id, { flag: "none" });
-    extendThread(ctx, flagged, { unit: id, flag: "none" });
+    emitUnitEvent(ctx, flagged, { unit: id, flag: "none" });
   },
 });
 
@@ -62,19 +65,19 @@ export const pledge = operation({
   name: "unit.pledge",
   number: 812,
   fields: { unit: unitId, to: acct },
-  who: "owner",
+  who: "The unit's owner",
   guard:
-    "LIVE, in nothing, not flagged, not pledged; to another with role financier → pledged: it is neither sold nor built in nor scrapped",
+    "Pledge a live, unflagged unit to a financier. A pledged unit cannot be sold, installed or scrapped.",
   codes: [...SELLABLE_CODES, "SAME_PARTY"],
   events: [pledged, offerLapsed],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, to }) {
-    needSellable(needOwnUnit(ctx, id));
+    requireSellable(requireOwnUnit(ctx, id));
     check(!equalBytes(to, ctx.acting), "SAME_PARTY");
-    needRole(ctx, to, "financier");
+    requireRole(ctx, to, "financier");
     changeUnit(ctx, id, { lien: to });
-    extendThread(ctx, pledged, { unit: id, to });
+    emitUnitEvent(ctx, pledged, { unit: id, to });
   },
 });
 
@@ -82,24 +85,24 @@ export const release = operation({
   name: "unit.release",
   number: 813,
   fields: { unit: unitId },
-  who: "the one to whom it is pledged; its owner once that one is CLOSED",
-  guard: "pledged → not pledged",
+  who: "The lien holder, or the unit's owner if the holder's account is closed",
+  guard: "Release the lien on a pledged unit.",
   codes: [],
   events: [released],
-  exitSet: true,
+  alwaysAllowed: true,
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id }) {
-    const unit = ctx.need(units, id);
+    const unit = ctx.require(units, id);
     const { lien } = unit;
     check(lien !== undefined, "WRONG_STATUS");
     const by = ctx.acting;
     if (!equalBytes(lien, by)) {
-      check(ctx.need(participants, lien).status === "CLOSED", "NOT_YOURS");
+      check(ctx.require(participants, lien).status === "CLOSED", "NOT_YOURS");
       check(equalBytes(holdersOf(ctx, unit).owner, by), "NOT_YOURS");
     }
     changeUnit(ctx, id, { lien: undefined });
-    extendThread(ctx, released, { unit: id, by });
+    emitUnitEvent(ctx, released, { unit: id, by });
   },
 });
 
@@ -110,62 +113,63 @@ export const condition = operation({
   number: 814,
   fields: {
     unit: unitId,
-    /** Such as `temperature`, in `mC`: whole units. */
+    /** The quantity and its unit, such as `temperature` in `mC`. Values are integers. */
     measured: text(1, 32),
     in: text(0, 16),
     min: measure,
     max: measure,
     from: Nanos.schema,
     to: Nanos.schema,
-    /** Of all single measurements. */
+    /** Digest of the individual readings. */
     digest: digestSchema,
   },
-  who: "a reader machine of the custodian",
-  guard: "not at its end; min ≤ max; from ≤ to ≤ now + skew → on record",
-  codes: ["BOUNDS_CROSSED", "MACHINE_UNFIT"],
+  who: "A reader machine that belongs to the unit's custodian",
+  guard:
+    "Record the minimum and maximum of a condition, such as temperature, over a past period. The unit must not be retired or scrapped.",
+  codes: ["INVALID_BOUNDS", "MACHINE_UNSUITABLE"],
   events: [conditionReported],
   by: ["machine"],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, measured, in: measuredIn, min, max, from, to, digest }) {
-    const unit = ctx.need(units, id);
+    const unit = ctx.require(units, id);
     check(equalBytes(holdersOf(ctx, unit).custodian, ctx.acting), "NOT_YOURS");
-    check(!isOver(unit), "WRONG_STATUS");
+    check(!isEndOfLife(unit), "WRONG_STATUS");
     const { machine } = ctx;
-    check(machine !== undefined && ctx.need(machines, machine).kind === "reader", "MACHINE_UNFIT");
-    check(min <= max, "BOUNDS_CROSSED");
-    const isInTime = from <= to && to <= addNanos(ctx.now, ctx.parameter("skew"));
-    check(isInTime, "DEADLINE_OUT_OF_BOUNDS");
-    const said = { measured, in: measuredIn, min, max, from, to, digest };
-    extendThread(ctx, conditionReported, { unit: id, machine, ...said });
+    check(machine !== undefined && ctx.require(machines, machine).kind === "reader", "MACHINE_UNSUITABLE");
+    check(min <= max, "INVALID_BOUNDS");
+    const isValidPeriod = from <= to && to <= addNanos(ctx.now, ctx.parameter("skew"));
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    const report = { measured, in: measuredIn, min, max, from, to, digest };
+    emitUnitEvent(ctx, conditionReported, { unit: id, machine, ...report });
   },
 });
 
-/** Custodian and maker, and a certifier, whom members have voted in. */
-function needWitness(ctx: Context, unit: Unit): void {
+function requireWitness(ctx: Context, unit: Unit): void {
   const by = ctx.acting;
-  const isNear = equalBytes(unit.maker, by) || equalBytes(holdersOf(ctx, unit).custodian, by);
-  check(isNear || hasRole(ctx.need(participants, by), "certifier", ctx.now), "NOT_YOURS");
+  const isMakerOrCustodian = equalBytes(unit.maker, by) || equalBytes(holdersOf(ctx, unit).custodian, by);
+  check(isMakerOrCustodian || hasRole(ctx.require(participants, by), "certifier", ctx.now), "NOT_YOURS");
 }
 
 export const fingerprint = operation({
   name: "unit.fingerprint",
   number: 815,
   fields: { unit: unitId, fingerprint: digestSchema },
-  who: "custodian, maker, or a certifier",
-  guard: "not at its end; a new one, at most 4 → among its fingerprints",
+  who: "The unit's custodian or maker, or a certifier",
+  guard:
+    "Add a new physical fingerprint to a unit, up to 4 in total. The unit must not be retired or scrapped.",
   codes: ["LIST_FULL"],
   events: [fingerprinted],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, fingerprint: added }) {
-    const unit = ctx.need(units, id);
-    needWitness(ctx, unit);
-    check(!isOver(unit), "WRONG_STATUS");
+    const unit = ctx.require(units, id);
+    requireWitness(ctx, unit);
+    check(!isEndOfLife(unit), "WRONG_STATUS");
     check(!unit.fingerprints.some((it) => equalBytes(it, added)), "DUPLICATE");
     check(unit.fingerprints.length < FINGERPRINTS_MAX, "LIST_FULL", { most: FINGERPRINTS_MAX });
     changeUnit(ctx, id, { fingerprints: [...unit.fingerprints, added] });
-    extendThread(ctx, fingerprinted, { unit: id, by: ctx.acting, fingerprint: added });
+    emitUnitEvent(ctx, fingerprinted, { unit: id, by: ctx.acting, fingerprint: added });
   },
 });
 
@@ -173,16 +177,17 @@ export const note = operation({
   name: "unit.note",
   number: 816,
   fields: { unit: unitId, digest: digestSchema, corrects: optional(integer(0, Number.MAX_SAFE_INTEGER)) },
-  who: "custodian, maker, or a certifier",
-  guard: "what it corrects is an earlier event of the thread, by its place → on record",
+  who: "The unit's custodian or maker, or a certifier",
+  guard:
+    "Add a note to a unit's digital thread. The note can correct an earlier event, identified by its index.",
   codes: [],
   events: [noted],
   objects: (fields) => [fields.unit],
   since: 1,
   run(ctx, { unit: id, digest, corrects }) {
-    const unit = ctx.need(units, id);
-    needWitness(ctx, unit);
+    const unit = ctx.require(units, id);
+    requireWitness(ctx, unit);
     check(corrects === undefined || corrects < unit.seq, "NOT_FOUND", { what: "event" });
-    extendThread(ctx, noted, { unit: id, by: ctx.acting, digest, corrects });
+    emitUnitEvent(ctx, noted, { unit: id, by: ctx.acting, digest, corrects });
   },
 });

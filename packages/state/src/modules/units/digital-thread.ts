@@ -1,15 +1,15 @@
 /**
- * The only way in which a unit's leaf changes, and in which its events are told. So its thread (U-1) has every event with
- * a field `unit` that names it, of whatever machine, in the order of the receipts.
+ * All writes to a unit go through this file. That guarantees that its digital thread (U-1) covers every event
+ * that names the unit, from any module, in receipt order.
  */
 import { type Fields, type Id, type TupleOf, withEncoded } from "@touchmark/core";
+import { appendToThread, eventDigest } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
-import { eventDigest, threadAfter } from "../../engine/thread.ts";
-import { tie, untie } from "../identity/guards.ts";
+import { addDependent, removeDependent } from "../identity/guards.ts";
 import { type Unit, units } from "./records.ts";
 
-/** Emits the event, which the caller declares, and hashes it into the thread of the unit that it names. */
-export function extendThread<const F extends Fields>(
+/** Emits the event and hashes it into the unit's digital thread. */
+export function emitUnitEvent<const F extends Fields>(
   ctx: Context,
   event: EventDefinition<F>,
   fields: TupleOf<F> & { readonly unit: Id<"unit"> },
@@ -18,17 +18,18 @@ export function extendThread<const F extends Fields>(
   const digest = withEncoded(event.schema, { kind: event.name, ...fields }, (it) =>
     eventDigest(ctx.chain, it),
   );
-  const unit = ctx.need(units, fields.unit);
-  const { head, seq } = threadAfter(ctx.chain, unit, { cause: ctx.cause, event: digest });
+  const unit = ctx.require(units, fields.unit);
+  const { head, seq } = appendToThread(ctx.chain, unit, { cause: ctx.cause, event: digest });
   ctx.put(units, fields.unit, { ...unit, head, seq });
 }
 
-/** What a caller may change: the thread grows by `extendThread` alone. */
 type Change = Partial<Omit<Unit, "head" | "seq">>;
 
-/** Changes these fields of the unit as it is now: a copy that a caller read before never takes an event back. */
+/**
+ * Applies a change to the stored record, so that a caller's stale copy cannot roll back the digital thread.
+ */
 export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
-  const before = ctx.need(units, id);
+  const before = ctx.require(units, id);
   const after = { ...before, ...change };
   ctx.put(units, id, after);
   tieHolders(ctx, before, after);
@@ -36,10 +37,13 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
 
 export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {
   ctx.put(units, id, unit);
-  for (const party of partiesOf(unit)) tie(ctx, party);
+  for (const party of partiesOf(unit)) addDependent(ctx, party);
 }
 
-/** I-12: who owns or has a thing can't leave before it is another's, or is gone. */
+/**
+ * I-12: a unit's owner and custodian cannot close their accounts until it is transferred, retired or
+ * scrapped.
+ */
 function partiesOf({ status, owner, custodian }: Unit): readonly Id<"acct">[] {
   const isOver = status === "RETIRED" || status === "SCRAPPED";
   return isOver ? [] : [owner, custodian].filter((it) => it !== undefined);
@@ -48,6 +52,6 @@ function partiesOf({ status, owner, custodian }: Unit): readonly Id<"acct">[] {
 function tieHolders(ctx: Context, before: Unit, after: Unit): void {
   const { owner, custodian, status } = before;
   if (owner === after.owner && custodian === after.custodian && status === after.status) return;
-  for (const party of partiesOf(after)) tie(ctx, party);
-  for (const party of partiesOf(before)) untie(ctx, party);
+  for (const party of partiesOf(after)) addDependent(ctx, party);
+  for (const party of partiesOf(before)) removeDependent(ctx, party);
 }

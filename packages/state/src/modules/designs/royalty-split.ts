@@ -1,0 +1,144 @@
+/**
+ * The royalty split (D-4). When a version is priced, its price is divided among the version and its ancestors
+ * and stored as a per-unit payout table. Payments only multiply that table, so no rounding between versions
+ * occurs later.
+ */
+import { Amount, bytesToKey, compareBytes, type Id, must } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { split } from "../../engine/split.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
+import { holds } from "../payments/records.ts";
+import { royaltiesPaid, royaltiesWithheld } from "./events.ts";
+import {
+  ANCESTORS_MAX,
+  BPS,
+  contests,
+  DEPTH_MAX,
+  designVersions,
+  type Payout,
+  type Version,
+} from "./records.ts";
+
+/** The fields that place a version in its lineage. */
+export type Derivation = Pick<Version, "parents" | "depth">;
+
+interface Ancestor extends Derivation {
+  readonly version: Id<"vers">;
+}
+
+export function depthOf(parents: readonly Pick<Version, "depth">[]): number {
+  const depth = parents.reduce((max, it) => Math.max(max, it.depth + 1), 0);
+  if (depth > DEPTH_MAX) refuse("LINEAGE_TOO_LARGE", { depth });
+  return depth;
+}
+
+/**
+ * Splits the price among the version and its ancestors. Descendants are processed before their parents, so
+ * each version is visited once, after all of its income is known (ADR 19). Refuses with PARENT_TERMS_UNMET if
+ * the price does not cover the ancestors' minimums.
+ */
+export function computePayoutTable(
+  state: StateView,
+  version: Id<"vers">,
+  derivation: Derivation,
+  price: Amount,
+): readonly Payout[] {
+  const incoming = new Map([[bytesToKey(version), price]]);
+  return lineageOf(state, { version, ...derivation }).map((it) => {
+    const amount = must(incoming.get(bytesToKey(it.version)), "the income of a version in the lineage");
+    return { version: it.version, amount: creditParents(incoming, it.parents, amount) };
+  });
+}
+
+/** The version and its ancestors, with every version listed before its parents. */
+function lineageOf(state: StateView, first: Ancestor): readonly Ancestor[] {
+  const visited = new Map([[bytesToKey(first.version), first]]);
+  for (const { parents } of visited.values()) {
+    for (const { version } of parents) {
+      const name = bytesToKey(version);
+      if (visited.has(name)) continue;
+      if (visited.size > ANCESTORS_MAX) refuse("LINEAGE_TOO_LARGE", { ancestors: visited.size });
+      const { parents: grandparents, depth } = must(state.get(designVersions, version), "the parent version");
+      visited.set(name, { version, parents: grandparents, depth });
+    }
+  }
+  return [...visited.values()].sort((a, b) => b.depth - a.depth || compareBytes(a.version, b.version));
+}
+
+/**
+ * Credits each parent with its share or its minimum, whichever is larger. Returns the remainder for the
+ * version's own authors.
+ */
+function creditParents(incoming: Map<string, Amount>, parents: Version["parents"], amount: Amount): Amount {
+  const parentBps = parents.reduce((sum, { bps }) => sum + bps, 0);
+  const shares = split(amount, [
+    { name: undefined, weight: BPS - parentBps },
+    ...parents.map((it) => ({ name: it, weight: it.bps })),
+  ]);
+  let own: number = amount;
+  for (const { name: parent, amount: quota } of shares) {
+    if (parent === undefined) continue;
+    const passed = Amount.of(Math.max(quota, parent.minIn));
+    const name = bytesToKey(parent.version);
+    incoming.set(name, addAmounts(incoming.get(name) ?? 0, passed));
+    own -= passed;
+  }
+  check(own >= 0, "PARENT_TERMS_UNMET", { amount, missing: -own });
+  return Amount.of(own);
+}
+
+/** Events that callers of `postRoyalties` must declare. */
+export const ROYALTY_EVENTS = [royaltiesPaid, royaltiesWithheld] as const;
+
+/** The total royalties for one unit. */
+export function royaltyPerUnit(table: readonly Payout[]): Amount {
+  return table.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));
+}
+
+/**
+ * Pays the authors of each version in the table from the hold. Never refuses if the hold covers the total.
+ */
+export function postRoyalties(ctx: Context, from: Id<"hold">, table: readonly Payout[], units: number): void {
+  for (const { version, amount } of table) {
+    const due = multiplyAmount(amount, units);
+    if (due > 0) payVersion(ctx, from, version, due);
+  }
+}
+
+function payVersion(ctx: Context, from: Id<"hold">, id: Id<"vers">, amount: Amount): void {
+  const version = ctx.require(designVersions, id);
+  const { currency } = ctx.require(holds, from);
+  if (version.status === "CONTESTED") {
+    const into = withhold(ctx, from, id, amount);
+    ctx.emit(royaltiesWithheld, { version: id, hold: from, currency, amount, into });
+    return;
+  }
+  const payees = splitAmongAuthors(version, amount);
+  for (const { payee, amount: share } of payees) postHold(ctx, from, payee, share);
+  ctx.emit(royaltiesPaid, { version: id, hold: from, currency, payees });
+}
+
+/** Moves a contested version's royalties to a hold in the contester's name until the contest ends. */
+function withhold(ctx: Context, from: Id<"hold">, id: Id<"vers">, amount: Amount): Id<"hold"> {
+  const contest = ctx.require(contests, id);
+  const newHold = { payer: contest.contester, owner: { kind: "object", id } } as const;
+  const royalties = moveHold(ctx, from, amount, contest.royalties ?? newHold);
+  ctx.put(contests, id, { ...contest, royalties });
+  return royalties;
+}
+
+/**
+ * Splits an amount among a version's authors. Authors are sorted by id, which is the tie-break order (L-21).
+ */
+export function splitAmongAuthors(
+  { authors }: Pick<Version, "authors">,
+  amount: Amount,
+): readonly { readonly payee: Id<"acct">; readonly amount: Amount }[] {
+  const shares = split(
+    amount,
+    authors.map((it) => ({ name: it.payee, weight: it.bps })),
+  );
+  return shares.filter((it) => it.amount > 0).map((it) => ({ payee: it.name, amount: it.amount }));
+}

@@ -1,0 +1,129 @@
+/**
+ * Transfers of a design's ownership (D-7) and of an author's share (D-6). The two are independent: the owner
+ * revises, prices, licenses and retires versions, while the authors receive the royalties.
+ */
+import { compareBytes, equalBytes, type Id, integer, Nanos } from "@touchmark/core";
+import { operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import { acct } from "../identity/records.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../materials/offers.ts";
+import { priceSchema } from "../materials/records.ts";
+import { HOLDING_CODES } from "../payments/money.ts";
+import { transferred } from "../payments/transfers.ts";
+import { accepted, offered, offerLapsed, rescinded, shareAssigned } from "./events.ts";
+import { offerExpires, requireDesign, requireOwnDesign } from "./lifecycle.ts";
+import { designId, designs, designVersions, type Version, versionId } from "./records.ts";
+
+export const offer = operation({
+  name: "design.offer",
+  number: 407,
+  fields: { design: designId, to: acct, price: priceSchema, until: Nanos.schema },
+  who: "The design's owner",
+  guard:
+    "Offer a design to another participant, for a price or for free. The design cannot be changed until the offer is accepted, rescinded or expires.",
+  codes: ["SAME_PARTY", "AMOUNT_ZERO"],
+  events: [offered, offerLapsed],
+  objects: (fields) => [fields.design],
+  since: 1,
+  run(ctx, { design: id, to, price, until }) {
+    const design = requireOwnDesign(ctx, id);
+    checkTransferOffer(ctx, to, price, until);
+    ctx.setTimer(offerExpires, until, { design: id });
+    ctx.put(designs, id, { ...design, offer: { to, price, until } });
+    ctx.emit(offered, { design: id, owner: design.owner, to, price, until });
+  },
+});
+
+export const accept = operation({
+  name: "design.accept",
+  number: 408,
+  fields: {
+    design: designId,
+    head: versionId,
+    current: integer(0, Number.MAX_SAFE_INTEGER),
+    price: priceSchema,
+  },
+  who: "The offer's receiver",
+  guard:
+    "Accept an offered design and pay for it in one step. The given head version, number of available versions and price must match the design and the offer.",
+  // `design.offer` has already refused a price of zero.
+  codes: ["TERMS_CHANGED", ...HOLDING_CODES],
+  events: [accepted, transferred, offerLapsed],
+  objects: (fields) => [fields.design],
+  since: 1,
+  run(ctx, { design: id, head, current, price }) {
+    const design = requireDesign(ctx, id);
+    const { offer: terms, owner: from } = design;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    const to = ctx.acting;
+    check(equalBytes(terms.to, to), "NOT_YOURS");
+    const isSame = equalBytes(head, design.head) && current === design.current;
+    check(isSame && isSamePrice(price, terms.price), "TERMS_CHANGED");
+    payPrice(ctx, from, price);
+    if (design.current > 0) {
+      closeObject(ctx, from);
+      openObject(ctx, to);
+    }
+    ctx.cancelTimer(offerExpires, terms.until, { design: id });
+    ctx.put(designs, id, { ...design, owner: to, offer: undefined });
+    ctx.emit(accepted, { design: id, from, to, price });
+  },
+});
+
+export const rescind = operation({
+  name: "design.rescind",
+  number: 409,
+  fields: { design: designId },
+  who: "The design's owner or the offer's receiver",
+  guard: "Cancel a pending offer of a design. The owner keeps the design.",
+  codes: [],
+  events: [rescinded, offerLapsed],
+  objects: (fields) => [fields.design],
+  since: 1,
+  run(ctx, { design: id }) {
+    const design = requireDesign(ctx, id);
+    const { offer: terms, owner } = design;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    const by = ctx.acting;
+    check(equalBytes(owner, by) || equalBytes(terms.to, by), "NOT_YOURS");
+    ctx.cancelTimer(offerExpires, terms.until, { design: id });
+    ctx.put(designs, id, { ...design, offer: undefined });
+    ctx.emit(rescinded, { design: id, by });
+  },
+});
+
+type Authors = Version["authors"];
+
+export const assign = operation({
+  name: "design.assign",
+  number: 406,
+  fields: { version: versionId, to: acct },
+  who: "An author of the version",
+  guard:
+    "Assign the author's whole share of a version to another participant, who receives its future royalties. Allowed in any version status.",
+  codes: ["SAME_PARTY"],
+  events: [shareAssigned],
+  objects: (fields) => [fields.version],
+  since: 1,
+  run(ctx, { version: id, to }) {
+    const from = ctx.acting;
+    const version = ctx.require(designVersions, id);
+    const share = version.authors.find((it) => equalBytes(it.payee, from));
+    if (share === undefined) return refuse("NOT_YOURS");
+    check(!equalBytes(from, to), "SAME_PARTY");
+    const others = version.authors.filter((it) => it !== share);
+    const authors = withShare(others, to, share.bps);
+    // An existing author is already tied.
+    if (authors.length > others.length) addDependent(ctx, to);
+    removeDependent(ctx, from);
+    ctx.put(designVersions, id, { ...version, authors });
+    ctx.emit(shareAssigned, { version: id, from, to, bps: share.bps });
+  },
+});
+
+function withShare(authors: Authors, payee: Id<"acct">, bps: number): Authors {
+  const existing = authors.find((it) => equalBytes(it.payee, payee));
+  const rest = authors.filter((it) => it !== existing);
+  return [...rest, { payee, bps: bps + (existing?.bps ?? 0) }].sort((a, b) => compareBytes(a.payee, b.payee));
+}

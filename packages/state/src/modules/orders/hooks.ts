@@ -1,0 +1,179 @@
+/**
+ * Hooks through which the fabrication, units and seals modules update an order. A hook may advance the
+ * order's status, as far as settlement. Hooks that take an optional order do nothing if it is absent or has
+ * ended.
+ */
+
+import { equalBytes, type Id } from "@touchmark/core";
+import type { RefusalCode } from "../../engine/codes.ts";
+import type { Context } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { jobs } from "../fabrication/records.ts";
+import { clearReceiptProofs } from "../seals/unit-seals.ts";
+import { units } from "../units/records.ts";
+import { openDispute } from "./disputes.ts";
+import { payThirdParty } from "./escrow.ts";
+import {
+  changeOrder,
+  includesId,
+  isOrderEnded,
+  requireOrder,
+  unplannedUnits,
+  withoutId,
+} from "./lifecycle.ts";
+import { ORDER_JOBS_MAX, orders } from "./records.ts";
+import { advanceDelivery, recordTender } from "./shipping.ts";
+
+type OptionalOrderId = Id<"ordr"> | undefined;
+
+export function isOrderOpen(state: StateView, id: OptionalOrderId): boolean {
+  const order = id === undefined ? undefined : state.get(orders, id);
+  return order !== undefined && !isOrderEnded(order);
+}
+
+/** Whether the order's units can still be inspected, reworked or scrapped. */
+export function isInProduction(state: StateView, id: OptionalOrderId): boolean {
+  const status = id === undefined ? undefined : state.get(orders, id)?.status;
+  return status === "MAKING" || status === "READY";
+}
+
+function openOrderId(ctx: Context, id: OptionalOrderId): Id<"ordr"> | undefined {
+  return isOrderOpen(ctx, id) ? id : undefined;
+}
+
+/**
+ * Adds a job to the order. Returns the quota that moves from the order to the job. The job must reserve the
+ * rest.
+ */
+export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
+  const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
+  check(equalBytes(order.terms.maker, ctx.acting), "NOT_YOURS");
+  const missing = unplannedUnits(ctx, order);
+  if (qty > missing) refuse("QUANTITY_EXCEEDED", { missing, qty });
+  check(order.jobs.length < ORDER_JOBS_MAX, "TOO_MANY_OPEN");
+  const covered = Math.min(order.quota, qty);
+  changeOrder(ctx, id, { jobs: [...order.jobs, job], quota: order.quota - covered, status: "MAKING" });
+  return covered;
+}
+
+/**
+ * Removes a job from the order. Returns the unused quota that moves back to the order. The caller must
+ * release the rest. Nothing moves back if the order has switched to another licence.
+ */
+export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): number {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return 0;
+  const { jobs: open, licence, quota, terms } = ctx.require(orders, openId);
+  const { licence: used, qty, made } = ctx.require(jobs, job);
+  const isSameLicence = licence !== undefined && used !== undefined && equalBytes(licence, used);
+  const returned = isSameLicence ? Math.min(qty - made, terms.qty - quota) : 0;
+  changeOrder(ctx, openId, { jobs: withoutId(open, job), quota: quota + returned });
+  return returned;
+}
+
+export function unitsMade(ctx: Context, id: OptionalOrderId, made: readonly Id<"unit">[]): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  const order = requireOrder(ctx, openId, "MAKING");
+  changeOrder(ctx, openId, { units: [...order.units, ...made] });
+  updateProductionStatus(ctx, openId);
+}
+
+/** A scrapped unit has to be made again. */
+export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  const order = requireOrder(ctx, openId, "MAKING", "READY");
+  const [left, received] = [withoutId(order.units, unit), withoutId(order.received, unit)];
+  changeOrder(ctx, openId, { units: left, received });
+  updateProductionStatus(ctx, openId);
+}
+
+/** Sets the status to READY if all units exist, and to MAKING otherwise. */
+export function updateProductionStatus(ctx: Context, id: Id<"ordr">): void {
+  const { terms, units: made } = ctx.require(orders, id);
+  changeOrder(ctx, id, { status: made.length === terms.qty ? "READY" : "MAKING" });
+  payInspection(ctx, id);
+}
+
+/** Pays the named inspector once every unit has a verdict, regardless of the verdicts. */
+function payInspection(ctx: Context, id: Id<"ordr">): void {
+  const { terms, units: made, isInspectionPaid, status } = ctx.require(orders, id);
+  const { inspector: payee, inspectionFee: amount } = terms;
+  if (status !== "READY" || isInspectionPaid || payee === undefined) return;
+  if (made.some((unit) => ctx.require(units, unit).quality === "NONE")) return;
+  changeOrder(ctx, id, { isInspectionPaid: true });
+  payThirdParty(ctx, id, { payee, amount, what: "inspection" });
+}
+
+export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<"acct">): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  const named = requireOrder(ctx, openId, "MAKING", "READY").terms.inspector;
+  if (named !== undefined && equalBytes(named, inspector)) payInspection(ctx, openId);
+}
+
+/**
+ * A custody offer to the buyer counts as tender if it comes from the carrier, or from the maker when there is
+ * no carrier.
+ */
+export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  const { terms } = ctx.require(orders, openId);
+  const isDeliverer = equalBytes(ctx.acting, terms.carrier ?? terms.maker);
+  if (isDeliverer && equalBytes(to, terms.buyer)) recordTender(ctx, openId, [unit]);
+}
+
+/** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
+export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, by: Id<"acct">): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  const { status, terms, received, ruling } = ctx.require(orders, openId);
+  requireOrder(ctx, openId, status);
+  // A void unit that was not received stays with the maker. Accepting it now would get it scrapped at
+  // settlement.
+  const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
+  const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
+  check(!(isVoid && isNewReceipt), "WRONG_STATUS");
+  // A unit stays received wherever the buyer sends it, unless it returns to the maker (ADR 16).
+  if (equalBytes(by, terms.maker)) {
+    changeOrder(ctx, openId, { received: withoutId(received, unit) });
+    clearReceiptProofs(ctx, unit);
+  }
+  if (!equalBytes(by, terms.buyer) || includesId(received, unit)) return;
+  changeOrder(ctx, openId, { received: [...received, unit] });
+  recordTender(ctx, openId, [unit]);
+  advanceDelivery(ctx, openId);
+}
+
+/** Called for the buyer's receipt proof of a seal. The last proof may settle the order. */
+export function sealProven(ctx: Context, id: OptionalOrderId): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  requireOrder(ctx, openId, ctx.require(orders, openId).status);
+  advanceDelivery(ctx, openId);
+}
+
+/**
+ * A-7: a suspect seal opens a dispute. Once the buyer has the unit it could copy or open the chip itself, so
+ * only a bonded report counts (ADR 30).
+ */
+export function sealSuspected(
+  ctx: Context,
+  id: OptionalOrderId,
+  unit: Id<"unit">,
+  reason: "REPORTED" | "CLONED" | "TAMPERED",
+): void {
+  const openId = openOrderId(ctx, id);
+  if (openId === undefined) return;
+  const order = ctx.require(orders, openId);
+  if (order.status !== "SHIPPED" && order.status !== "DELIVERED") return;
+  requireOrder(ctx, openId, order.status);
+  if (reason !== "REPORTED" && includesId(order.received, unit)) return;
+  openDispute(ctx, openId, { by: undefined, digest: undefined });
+}
+
+/** Refusal codes of `jobOpened`. */
+export const JOB_OPENED_CODES: readonly RefusalCode[] = ["QUANTITY_EXCEEDED"];

@@ -1,0 +1,242 @@
+/**
+ * A-8: buyer and maker can agree to settle, cancel or amend an order. One proposes and the other approves the
+ * identical proposal before the order changes status.
+ *
+ * Any two of buyer, maker and arbiter decide, so either party can make a ruling final by approving it.
+ */
+import {
+  Amount,
+  concatBytes,
+  type Digest,
+  digestSchema,
+  domainDigest,
+  Epoch,
+  encode,
+  equalBytes,
+  type Id,
+  integer,
+  list,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import type { RefusalCode } from "../../engine/codes.ts";
+import { type Chain, type Context, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { requireOwnKey, requireVerified } from "../identity/guards.ts";
+import { releaseQuota, reserveQuota } from "../licences/quota.ts";
+import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
+import { checkVoidUnits } from "./disputes.ts";
+import { holdBalance, holdForOrder, refundHold } from "./escrow.ts";
+import { amended, CANCELLATION_EVENTS, noted, proposed, SETTLEMENT_EVENTS } from "./events.ts";
+import { updateProductionStatus } from "./hooks.ts";
+import { endOrder, replaceOrder, requireOrder, retie, unplannedUnits } from "./lifecycle.ts";
+import { checkTerms } from "./placement.ts";
+import {
+  LINES_MAX,
+  line,
+  ORDER_UNITS_MAX,
+  type Order,
+  orderId,
+  orders,
+  ruling,
+  type Terms,
+} from "./records.ts";
+import { settle } from "./settlement.ts";
+import { escrowTotal, finalDeadline } from "./terms.ts";
+
+export const AMENDMENT_CODES: readonly RefusalCode[] = [
+  "ALREADY_PAID",
+  "QUANTITY_EXCEEDED",
+  "PRICE_TOO_LOW",
+  "PENALTY_TOO_HIGH",
+  "TERMS_INCOMPLETE",
+  "LICENCE_EXHAUSTED",
+  ...HOLDING_CODES,
+];
+
+/** The new value of every amendable term. */
+export const amendment = tuple({
+  qty: integer(1, ORDER_UNITS_MAX),
+  unitPrice: Amount.schema,
+  dueAt: Nanos.schema,
+  lateMax: Nanos.schema,
+  inspectionFee: Amount.schema,
+  lines: list(line, 0, LINES_MAX),
+  configDigest: optional(digestSchema),
+});
+export type Amendment = ValueOf<typeof amendment>;
+
+/** Applies an approved amendment. The escrow and the licence reservation are adjusted in the same step. */
+export function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
+  const order = ctx.require(orders, id);
+  const { terms: before } = order;
+  // Suspended participants may approve in order to exit an order, but not to amend it.
+  for (const party of [before.buyer, before.maker]) requireVerified(ctx, party);
+  const terms: Terms = { ...before, ...change };
+  // Lines need no such check: they are first paid on shipping, when amendments are no longer allowed.
+  const changesFee = change.inspectionFee !== before.inspectionFee;
+  check(!(order.isInspectionPaid && changesFee), "ALREADY_PAID");
+  checkTerms(ctx, terms);
+  const missing = unplannedUnits(ctx, { ...order, terms });
+  if (missing < 0) refuse("QUANTITY_EXCEEDED", { missing });
+  retie(ctx, before, terms);
+  const escrow = adjustEscrow(ctx, id, order, terms);
+  const quota = adjustQuota(ctx, id, order, terms);
+  replaceOrder(ctx, id, { ...order, terms, escrow, quota, until: finalDeadline(terms) });
+  const { version, currency, unitPrice, qty, dueAt } = terms;
+  ctx.emit(amended, { order: id, version, currency, unitPrice, qty, escrow: escrowTotal(terms), dueAt });
+  if (order.status === "MAKING") updateProductionStatus(ctx, id);
+}
+
+function adjustEscrow(ctx: Context, id: Id<"ordr">, { terms, escrow }: Order, after: Terms): Order["escrow"] {
+  const [oldTotal, newTotal] = [escrowTotal(terms), escrowTotal(after)];
+  const { buyer: payer, currency } = terms;
+  if (escrow === undefined) {
+    return holdForOrder(ctx, id, {
+      payer,
+      currency,
+      amount: Amount.of(Math.max(0, newTotal - oldTotal)),
+      from: undefined,
+    });
+  }
+  if (newTotal > oldTotal) addToHold(ctx, escrow, Amount.of(newTotal - oldTotal));
+  if (newTotal < oldTotal) releaseHold(ctx, escrow, Amount.of(oldTotal - newTotal));
+  return holdBalance(ctx, escrow) === 0 ? undefined : escrow;
+}
+
+/** Reserves or releases licence quota to match the new quantity. */
+function adjustQuota(ctx: Context, id: Id<"ordr">, { terms, licence, quota }: Order, after: Terms): number {
+  if (licence === undefined) return 0;
+  const added = after.qty - terms.qty;
+  const { maker, version } = terms;
+  if (added > 0) reserveQuota(ctx, licence, { maker, version, order: id, test: false }, added);
+  const released = Math.min(quota, Math.max(0, -added));
+  if (released > 0) releaseQuota(ctx, licence, { units: released, test: false });
+  return quota + Math.max(0, added) - released;
+}
+
+const proposalSchema = variant({
+  settle: [1, { ruling }],
+  cancel: [2, {}],
+  amend: [3, { terms: amendment }],
+});
+export type Proposal = ValueOf<typeof proposalSchema>;
+
+/** Shipped orders can be settled but not cancelled. */
+const ALLOWED_IN = {
+  settle: ["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"],
+  cancel: ["ACCEPTED", "MAKING", "READY"],
+  amend: ["ACCEPTED", "MAKING"],
+} as const satisfies Readonly<Record<Proposal["kind"], readonly Order["status"][]>>;
+
+/** Only the digest is stored. The approver resubmits the full proposal. */
+export function proposalDigest(
+  chain: Pick<Chain, "chainId" | "hasher">,
+  id: Id<"ordr">,
+  proposal: Proposal,
+): Digest {
+  const domain = { type: "order-proposal", chainId: chain.chainId, epoch: Epoch.of(0) };
+  return domainDigest(chain.hasher, domain, concatBytes(id, encode(proposalSchema, proposal)));
+}
+
+function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: Proposal): Order {
+  const order = requireOrder(ctx, id, ...ALLOWED_IN[proposal.kind]);
+  const { buyer, maker } = order.terms;
+  check(equalBytes(buyer, ctx.acting) || equalBytes(maker, ctx.acting), "NOT_YOURS");
+  return order;
+}
+
+export const propose = operation({
+  name: "order.propose",
+  number: 619,
+  fields: { order: orderId, proposal: proposalSchema },
+  who: "The order's buyer or maker",
+  guard:
+    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the status changes. A buyer must use its own key to raise the total.",
+  codes: [],
+  events: [proposed],
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, proposal }) {
+    const order = requireBuyerOrMaker(ctx, id, proposal);
+    const { terms } = order;
+    const raisesTotal =
+      proposal.kind === "amend" && escrowTotal({ ...terms, ...proposal.terms }) > escrowTotal(terms);
+    if (raisesTotal && equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
+    const digest = proposalDigest(ctx.chain, id, proposal);
+    replaceOrder(ctx, id, { ...order, proposal: { by: ctx.acting, digest } });
+    ctx.emit(proposed, { order: id, by: ctx.acting, digest });
+  },
+});
+
+export const approve = operation({
+  name: "order.approve",
+  number: 620,
+  fields: { order: orderId, proposal: proposalSchema },
+  who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
+  guard:
+    "Approve the pending proposal or the arbiter's ruling, which takes effect at once. An amendment is validated like a new order and adjusts the escrow.",
+  codes: ["TERMS_CHANGED", "INVALID_VOID_UNITS", ...AMENDMENT_CODES],
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, proposal }) {
+    const order = requireBuyerOrMaker(ctx, id, proposal);
+    requireApprovable(ctx, id, order, proposal);
+    replaceOrder(ctx, id, { ...order, proposal: undefined });
+    applyProposal(ctx, id, order, proposal);
+  },
+});
+
+function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal: Proposal): void {
+  const digest = proposalDigest(ctx.chain, id, proposal);
+  const { ruling: issued, proposal: pending } = order;
+  const isRuling =
+    issued !== undefined &&
+    equalBytes(digest, proposalDigest(ctx.chain, id, { kind: "settle", ruling: issued.ruling }));
+  if (isRuling) return;
+  if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");
+  check(!equalBytes(pending.by, ctx.acting), "NOT_YOURS");
+}
+
+function applyProposal(ctx: Context, id: Id<"ordr">, order: Order, proposal: Proposal): void {
+  switch (proposal.kind) {
+    case "settle":
+      checkVoidUnits(order, proposal.ruling);
+      settle(ctx, id, proposal.ruling);
+      return;
+    case "cancel": {
+      const { escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
+      for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
+      return;
+    }
+    case "amend":
+      amend(ctx, id, proposal.terms);
+      return;
+  }
+}
+
+export const note = operation({
+  name: "order.note",
+  number: 621,
+  fields: { order: orderId, digest: digestSchema },
+  who: "Any party named in the order",
+  guard: "Record the digest of a document about the order.",
+  codes: [],
+  events: [noted],
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, digest }) {
+    const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
+    const parties = [buyer, maker, inspector, carrier, arbiter, backupArbiter];
+    check(
+      parties.some((it) => it !== undefined && equalBytes(it, ctx.acting)),
+      "NOT_YOURS",
+    );
+    ctx.emit(noted, { order: id, by: ctx.acting, digest });
+  },
+});

@@ -1,0 +1,270 @@
+/** The life cycle of a seal: provisioning (SE-1), binding (SE-3), suspension and retirement (SE-7). */
+import {
+  concatBytes,
+  type Digest,
+  domainDigest,
+  Epoch,
+  encode,
+  equalBytes,
+  type Id,
+  optional,
+  tuple,
+} from "@touchmark/core";
+import { type Chain, type Context, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { requireIndependent, requireRole } from "../identity/guards.ts";
+import { addKey, possessionDigest } from "../identity/key-registry.ts";
+import { acct } from "../identity/records.ts";
+import { isInProduction, isOrderOpen } from "../orders/hooks.ts";
+import { emitUnitEvent } from "../units/digital-thread.ts";
+import { holdersOf } from "../units/lifecycle.ts";
+import { slotName, type Unit, unitId, units } from "../units/records.ts";
+import { type ChipResponse, chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
+import { attached, discarded, provisioned, resumed, retired, suspended } from "./events.ts";
+import {
+  type Chip,
+  chipSchema,
+  type Seal,
+  sealCases,
+  sealId,
+  sealSlots,
+  seals,
+  sealUids,
+  UNIT_SEALS_MAX,
+  uidSchema,
+} from "./records.ts";
+import { retireSeal } from "./unit-seals.ts";
+
+/** The context that a chip signs in its device attestation: the issuer and the UID. */
+export function deviceAttestationContext(issuer: Id<"acct">, uid: Uint8Array): Uint8Array {
+  return concatBytes(encode(acct, issuer), encode(uidSchema, uid));
+}
+
+type AttestedChip = Extract<Chip, { kind: "attested" }>;
+
+/** A threshold is meaningful only if the verifiers are independent of each other and of the binder. */
+function checkVerifiers(ctx: Context, { verifiers, threshold, binder }: AttestedChip): void {
+  check(threshold <= verifiers.length, "THRESHOLD_TOO_HIGH");
+  for (const [i, verifier] of verifiers.entries()) {
+    requireRole(ctx, verifier, "sealVerifier");
+    for (const other of [binder, ...verifiers.slice(i + 1)]) requireIndependent(ctx, verifier, other);
+  }
+}
+
+interface DeviceAttestation {
+  readonly seal: Id<"seal">;
+  readonly uid: Uint8Array;
+  readonly response: ChipResponse | undefined;
+}
+
+/** Registers the chip's key like any other key (I-2). The device attestation is its proof of possession. */
+function registerChip(
+  ctx: Context,
+  chip: Chip,
+  { seal, uid, response }: DeviceAttestation,
+): VerifiedResponse | undefined {
+  if (chip.kind === "attested") {
+    check(response === undefined, "PROFILE_MISMATCH");
+    checkVerifiers(ctx, chip);
+    return undefined;
+  }
+  const { algorithm, key } = chip;
+  addKey(ctx, { algorithm, key, record: { kind: "seal", id: seal } });
+  const digest = possessionDigest(ctx.chain, "seal", key, deviceAttestationContext(ctx.acting, uid));
+  return verifyChipResponse(ctx, chip, digest, response);
+}
+
+export const provision = operation({
+  name: "seal.provision",
+  number: 900,
+  fields: { uid: uidSchema, chip: chipSchema, response: optional(chipResponseSchema) },
+  who: "A seal issuer",
+  guard:
+    "Register a chip with an unused UID and key, and its signed device attestation. A chip without a key instead names verifiers that are independent of each other and of its binder.",
+  codes: ["UID_USED", "PROFILE_MISMATCH", "PROOF_INVALID", "CHIP_TAMPERED", "THRESHOLD_TOO_HIGH"],
+  events: [provisioned],
+  since: 1,
+  run(ctx, { uid, chip, response }) {
+    const issuer = ctx.acting;
+    requireRole(ctx, issuer, "sealIssuer");
+    check(ctx.get(sealUids, uid) === undefined, "UID_USED");
+    const id = ctx.newId("seal");
+    const verified = registerChip(ctx, chip, { seal: id, uid, response });
+    const reading = verified?.reading;
+    if (reading?.tampered === true) refuse("CHIP_TAMPERED");
+    ctx.put(sealUids, uid, id);
+    ctx.put(seals, id, {
+      chip,
+      uid,
+      issuer,
+      unit: undefined,
+      slot: undefined,
+      boundBy: undefined,
+      counter: reading?.counter ?? 0,
+      counterHeight: ctx.height,
+      signature: verified?.signature,
+      challengeHeight: ctx.height,
+      lastProof: undefined,
+      receivedFor: undefined,
+      cloneCounter: undefined,
+      suspendedBy: undefined,
+      status: "PROVISIONED",
+    });
+    ctx.emit(provisioned, { seal: id, issuer, uid });
+  },
+});
+
+const bindingSchema = tuple({ seal: sealId, unit: unitId, slot: slotName });
+
+/** The digest that a chip signs when it is bound to a unit. */
+export function bindingDigest(
+  { hasher, chainId }: Pick<Chain, "hasher" | "chainId">,
+  fields: { readonly seal: Id<"seal">; readonly unit: Id<"unit">; readonly slot: string },
+): Digest {
+  const domain = { type: "seal-binding", chainId, epoch: Epoch.of(0) };
+  return domainDigest(hasher, domain, encode(bindingSchema, fields));
+}
+
+/** A unit's seals are frozen from shipping until its order ends, because the buyer relies on them. */
+export function requireNotInDelivery(ctx: Context, { order }: Unit): void {
+  check(!isOrderOpen(ctx, order) || isInProduction(ctx, order), "UNIT_IN_DELIVERY");
+}
+
+export const bind = operation({
+  name: "seal.bind",
+  number: 901,
+  fields: { seal: sealId, unit: unitId, slot: slotName, response: optional(chipResponseSchema) },
+  who: "The unit's owner, who must also have custody",
+  guard:
+    "Bind a provisioned seal to a free slot on a unit that is not in delivery. The chip signs the unit and slot. The seal must then be activated.",
+  codes: [
+    "SLOT_TAKEN",
+    "LIST_FULL",
+    "PROFILE_MISMATCH",
+    "PROOF_INVALID",
+    "COUNTER_STALE",
+    "CHIP_TAMPERED",
+    "UNIT_IN_DELIVERY",
+  ],
+  events: [attached],
+  objects: (fields) => [fields.seal, fields.unit],
+  since: 1,
+  verifiesChip: true,
+  run(ctx, { seal: id, unit: targetId, slot, response }) {
+    const seal = ctx.require(seals, id);
+    check(seal.status === "PROVISIONED", "WRONG_STATUS");
+    const unit = ctx.require(units, targetId);
+    const { owner, custodian } = holdersOf(ctx, unit);
+    const by = ctx.acting;
+    check(equalBytes(owner, by) && equalBytes(custodian, by), "NOT_YOURS");
+    check(seal.chip.kind !== "attested" || equalBytes(seal.chip.binder, by), "NOT_YOURS");
+    check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS");
+    requireNotInDelivery(ctx, unit);
+    const slots = ctx.get(sealSlots, targetId) ?? [];
+    check(!slots.some((it) => it.slot === slot), "SLOT_TAKEN");
+    check(slots.length < UNIT_SEALS_MAX, "LIST_FULL");
+    const digest = bindingDigest(ctx.chain, { seal: id, unit: targetId, slot });
+    const verified =
+      seal.chip.kind === "attested" && response === undefined
+        ? undefined
+        : verifyChipResponse(ctx, seal.chip, digest, response);
+    const reading = verified?.reading;
+    if (reading !== undefined && reading.counter <= seal.counter)
+      refuse("COUNTER_STALE", { counter: seal.counter });
+    if (reading?.tampered === true) refuse("CHIP_TAMPERED");
+    ctx.put(sealSlots, targetId, [...slots, { slot, seal: id }]);
+    const { counter } = reading ?? seal;
+    const counterState = { counter, counterHeight: ctx.height, signature: verified?.signature };
+    ctx.put(seals, id, { ...seal, ...counterState, unit: targetId, slot, boundBy: by, status: "BOUND" });
+    emitUnitEvent(ctx, attached, { seal: id, unit: targetId, slot, by });
+  },
+});
+
+interface OwnSeal {
+  readonly seal: Seal;
+  readonly unit: Id<"unit">;
+  readonly owner: Id<"acct">;
+  readonly order: Id<"ordr"> | undefined;
+}
+
+/**
+ * Requires a bound seal that the acting participant issued or whose unit it owns. The unit must not be in
+ * delivery.
+ */
+function requireOwnSeal(ctx: Context, id: Id<"seal">): OwnSeal {
+  const seal = ctx.require(seals, id);
+  const { unit, issuer } = seal;
+  if (unit === undefined) return refuse("WRONG_STATUS", { status: seal.status });
+  const record = ctx.require(units, unit);
+  const { owner } = holdersOf(ctx, record);
+  check(equalBytes(owner, ctx.acting) || equalBytes(issuer, ctx.acting), "NOT_YOURS");
+  requireNotInDelivery(ctx, record);
+  return { seal, unit, owner, order: record.order };
+}
+
+export const suspend = operation({
+  name: "seal.suspend",
+  number: 907,
+  fields: { seal: sealId },
+  who: "The unit's owner or the seal's issuer",
+  guard: "Suspend an active seal. Not allowed while its unit is in delivery.",
+  codes: ["UNIT_IN_DELIVERY"],
+  events: [suspended],
+  objects: (fields) => [fields.seal],
+  since: 1,
+  run(ctx, { seal: id }) {
+    const { seal, unit } = requireOwnSeal(ctx, id);
+    check(seal.status === "ACTIVE", "WRONG_STATUS");
+    const by = ctx.acting;
+    ctx.put(seals, id, { ...seal, suspendedBy: by, status: "SUSPENDED" });
+    emitUnitEvent(ctx, suspended, { seal: id, unit, by });
+  },
+});
+
+export const resume = operation({
+  name: "seal.resume",
+  number: 908,
+  fields: { seal: sealId },
+  who: "The seal's issuer if it suspended the seal, and otherwise the unit's owner",
+  guard: "Reactivate a suspended seal. Not allowed while its unit is in delivery.",
+  codes: ["UNIT_IN_DELIVERY"],
+  events: [resumed],
+  objects: (fields) => [fields.seal],
+  since: 1,
+  run(ctx, { seal: id }) {
+    const { seal, unit } = requireOwnSeal(ctx, id);
+    const { suspendedBy, issuer } = seal;
+    if (suspendedBy === undefined) return refuse("WRONG_STATUS");
+    const by = ctx.acting;
+    const isRecalled = equalBytes(suspendedBy, issuer);
+    check(isRecalled === equalBytes(by, issuer), "NOT_YOURS");
+    ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "ACTIVE" });
+    emitUnitEvent(ctx, resumed, { seal: id, unit, by });
+  },
+});
+
+export const retire = operation({
+  name: "seal.retire",
+  number: 909,
+  fields: { seal: sealId },
+  who: "The unit's owner or the seal's issuer",
+  guard:
+    "Retire a seal and free its slot. Not allowed during a case or a delivery. An issuer cannot retire the seal of a unit with an open order.",
+  codes: ["UNIT_IN_DELIVERY"],
+  events: [retired, discarded],
+  objects: (fields) => [fields.seal],
+  since: 1,
+  run(ctx, { seal: id }) {
+    const seal = ctx.require(seals, id);
+    check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS");
+    if (seal.unit === undefined) {
+      check(equalBytes(seal.issuer, ctx.acting), "NOT_YOURS");
+      ctx.emit(discarded, { seal: id, by: ctx.acting });
+    } else {
+      const { owner, order } = requireOwnSeal(ctx, id);
+      // Otherwise an issuer colluding with the buyer could stop the maker from shipping and cost it the bond.
+      check(equalBytes(owner, ctx.acting) || !isOrderOpen(ctx, order), "UNIT_IN_DELIVERY");
+    }
+    retireSeal(ctx, id);
+  },
+});
