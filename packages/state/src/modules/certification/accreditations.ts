@@ -1,23 +1,15 @@
 /**
- * Who may certify, audit or test under a standard (Q-2).
+ * Q-2: accreditations record who may certify, audit or test under a standard.
  *
- *   grant → ACTIVE ⇄ SUSPENDED; ACTIVE, SUSPENDED → ⏱until → EXPIRED; ACTIVE, SUSPENDED, EXPIRED → REVOKED*
- *
- * What was found by somebody suspended or revoked counts no more, though nothing of it is rewritten. An end by time
- * changes nothing about that: a suspension outlives it, and the body may still lift it, or revoke.
+ * Findings made under a suspended or revoked accreditation stop counting, although their records do not
+ * change. A suspension therefore outlasts expiry, and the standards body can still reinstate or revoke an
+ * expired accreditation.
  */
 import { addNanos, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { type Context, operation, timer } from "../../engine/module.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { closeObject, needIndependent, needVerified, openObject } from "../identity/guards.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
-import {
-  accreditationReinstated,
-  accreditationRevoked,
-  accreditationSuspended,
-  expired,
-  granted,
-} from "./events.ts";
 import {
   type Accreditation,
   accreditationHolders,
@@ -27,66 +19,89 @@ import {
   standardId,
   standards,
 } from "./records.ts";
-import { accreditationStatus, isFitFor, needBody } from "./standing.ts";
+import { accreditationStatus, isEligibleFor, requireStandardsBody } from "./standing.ts";
+
+const grantFields = {
+  standard: standardId,
+  holder: acct,
+  office: officeSchema,
+  until: Nanos.schema,
+} as const;
+const accreditationGranted = event("accreditation.granted", 210, {
+  accreditation: accreditationId,
+  ...grantFields,
+});
+const accreditationSuspended = event("accreditation.suspended", 211, {
+  accreditation: accreditationId,
+  reason: digestSchema,
+});
+const accreditationReinstated = event("accreditation.reinstated", 212, {
+  accreditation: accreditationId,
+});
+const accreditationRevoked = event("accreditation.revoked", 213, {
+  accreditation: accreditationId,
+  reason: digestSchema,
+});
+const accreditationExpired = event("accreditation.expired", 214, { accreditation: accreditationId });
 
 export const accreditationExpires = timer({
   name: "accreditation.expires",
   number: 200,
   fields: { accreditation: accreditationId },
-  guard: "ACTIVE or SUSPENDED → EXPIRED; a suspension stays on record",
+  guard: "Mark an active or suspended accreditation as expired. A suspension stays on record.",
   codes: [],
-  events: [expired],
+  events: [accreditationExpired],
   run(ctx, { accreditation: id }) {
-    expire(ctx, id, ctx.need(accreditations, id));
+    expire(ctx, id, ctx.require(accreditations, id));
   },
 });
 
 function expire(ctx: Context, id: Id<"accr">, record: Accreditation): void {
   ctx.put(accreditations, id, { ...record, status: "EXPIRED" });
-  closeObject(ctx, ctx.need(standards, record.standard).body);
-  ctx.emit(expired, { accreditation: id });
+  closeObject(ctx, ctx.require(standards, record.standard).body);
+  ctx.emit(accreditationExpired, { accreditation: id });
 }
 
 export const grant = operation({
   name: "accreditation.grant",
   number: 210,
-  fields: { standard: standardId, who: acct, office: officeSchema, until: Nanos.schema },
-  who: "the standard's body",
+  fields: grantFields,
+  who: "The standard's body",
   guard:
-    "role standards; the standard isn't WITHDRAWN; `who` VERIFIED, with role certifier or auditor where it is to be one; independent of the body; no other for the office that holds or is suspended; now < until ≤ now + accreditationMax → ACTIVE; ⏱until",
+    "Accredit a certifier, auditor or laboratory for at most accreditationMax. The holder must be verified, independent of you, have the matching role and not already hold this accreditation.",
   codes: ["STANDARD_NOT_CURRENT"],
-  events: [granted, expired],
+  events: [accreditationGranted, accreditationExpired],
   objects: (fields) => [fields.standard],
   since: 1,
-  run(ctx, { standard: id, who, office, until }) {
-    const standard = needBody(ctx, id);
-    // Programmes run on under a superseded standard, and need auditors.
+  run(ctx, { standard: id, holder, office, until }) {
+    const standard = requireStandardsBody(ctx, id);
+    // Superseded standards are allowed, because their programmes keep running and need auditors.
     check(standard.status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
-    needVerified(ctx, who);
-    check(isFitFor(ctx, who, office, ctx.now), "ROLE_MISSING");
-    needIndependent(ctx, ctx.acting, who);
-    check(!isTaken(ctx, { standard: id, who, office }), "DUPLICATE");
+    requireVerified(ctx, holder);
+    check(isEligibleFor(ctx, holder, office, ctx.now), "ROLE_MISSING");
+    requireIndependent(ctx, ctx.acting, holder);
+    check(!isAlreadyAccredited(ctx, { standard: id, holder, office }), "DUPLICATE");
     check(until <= addNanos(ctx.now, ctx.parameter("accreditationMax")), "DEADLINE_OUT_OF_BOUNDS");
     openObject(ctx, ctx.acting);
     const accreditation = ctx.newId("accr");
-    const record = { standard: id, who, office, until, suspendedAt: undefined, status: "ACTIVE" } as const;
+    const record = { standard: id, holder, office, until, suspendedAt: undefined, status: "ACTIVE" } as const;
     ctx.put(accreditations, accreditation, record);
-    ctx.put(accreditationHolders, { standard: id, who, office }, accreditation);
+    ctx.put(accreditationHolders, { standard: id, holder, office }, accreditation);
     ctx.setTimer(accreditationExpires, until, { accreditation });
-    ctx.emit(granted, { accreditation, standard: id, who, office, until });
+    ctx.emit(accreditationGranted, { accreditation, standard: id, holder, office, until });
   },
 });
 
-type Holder = Pick<Accreditation, "standard" | "who" | "office">;
+type HolderKey = Pick<Accreditation, "standard" | "holder" | "office">;
 
-/** One that is suspended is in the way too: a second one would get round the suspension. */
-function isTaken(ctx: Context, holder: Holder): boolean {
-  const id = ctx.get(accreditationHolders, holder);
+/** A suspended accreditation counts too, since granting a second one would bypass the suspension. */
+function isAlreadyAccredited(ctx: Context, key: HolderKey): boolean {
+  const id = ctx.get(accreditationHolders, key);
   if (id === undefined) return false;
-  const record = ctx.need(accreditations, id);
+  const record = ctx.require(accreditations, id);
   if (!isLive(record)) return false;
   if (ctx.now <= record.until) return true;
-  // Its timer waits for the next block (L-11), and would find another in its place.
+  // It has expired, but its timer is deferred to a later block (L-11). Expire it now, before it is replaced.
   ctx.cancelTimer(accreditationExpires, record.until, { accreditation: id });
   expire(ctx, id, record);
   return false;
@@ -96,10 +111,10 @@ function isLive({ status }: Accreditation): boolean {
   return status === "ACTIVE" || status === "SUSPENDED";
 }
 
-/** The accreditation, of whose standard the acting participant must be the body. */
-function needGranted(ctx: Context, id: Id<"accr">): Accreditation {
-  const record = ctx.need(accreditations, id);
-  needBody(ctx, record.standard);
+/** Returns the accreditation if the acting participant is the body of its standard. */
+function requireGrantedAccreditation(ctx: Context, id: Id<"accr">): Accreditation {
+  const record = ctx.require(accreditations, id);
+  requireStandardsBody(ctx, record.standard);
   return record;
 }
 
@@ -107,14 +122,14 @@ export const suspend = operation({
   name: "accreditation.suspend",
   number: 211,
   fields: { accreditation: accreditationId, reason: digestSchema },
-  who: "the standard's body",
-  guard: "role standards; ACTIVE → SUSPENDED: its certificates read FLAGGED",
+  who: "The standard's body",
+  guard: "Suspend an active accreditation. Certificates issued under it are flagged.",
   codes: [],
   events: [accreditationSuspended],
   objects: (fields) => [fields.accreditation],
   since: 1,
   run(ctx, { accreditation: id, reason }) {
-    const record = needGranted(ctx, id);
+    const record = requireGrantedAccreditation(ctx, id);
     check(accreditationStatus(record, ctx.now) === "ACTIVE", "WRONG_STATUS");
     ctx.put(accreditations, id, { ...record, suspendedAt: ctx.now, status: "SUSPENDED" });
     ctx.emit(accreditationSuspended, { accreditation: id, reason });
@@ -125,16 +140,17 @@ export const reinstate = operation({
   name: "accreditation.reinstate",
   number: 212,
   fields: { accreditation: accreditationId },
-  who: "the standard's body",
-  guard: "role standards; SUSPENDED → ACTIVE; EXPIRED under suspension → EXPIRED in peace",
+  who: "The standard's body",
+  guard:
+    "Lift the suspension of an accreditation. If it has expired in the meantime, it stays expired but its certificates are no longer flagged.",
   codes: [],
   events: [accreditationReinstated],
   objects: (fields) => [fields.accreditation],
   since: 1,
   run(ctx, { accreditation: id }) {
-    const record = needGranted(ctx, id);
+    const record = requireGrantedAccreditation(ctx, id);
     check(record.status !== "REVOKED" && record.suspendedAt !== undefined, "WRONG_STATUS");
-    // Where its time is over and the timer still waits, that timer finds it ACTIVE and ends it.
+    // If it has expired and the timer is still pending, the timer will mark it EXPIRED.
     const status = record.status === "SUSPENDED" ? "ACTIVE" : record.status;
     ctx.put(accreditations, id, { ...record, suspendedAt: undefined, status });
     ctx.emit(accreditationReinstated, { accreditation: id });
@@ -145,14 +161,15 @@ export const revoke = operation({
   name: "accreditation.revoke",
   number: 213,
   fields: { accreditation: accreditationId, reason: digestSchema },
-  who: "the standard's body",
-  guard: "role standards; not REVOKED → REVOKED: its certificates read FLAGGED",
+  who: "The standard's body",
+  guard:
+    "Revoke an accreditation permanently, even if it has expired. Certificates issued under it are flagged.",
   codes: [],
   events: [accreditationRevoked],
   objects: (fields) => [fields.accreditation],
   since: 1,
   run(ctx, { accreditation: id, reason }) {
-    const record = needGranted(ctx, id);
+    const record = requireGrantedAccreditation(ctx, id);
     check(record.status !== "REVOKED", "WRONG_STATUS");
     if (isLive(record)) {
       ctx.cancelTimer(accreditationExpires, record.until, { accreditation: id });

@@ -1,27 +1,48 @@
 /**
- * Certificates: what an accredited certifier or laboratory says of one thing (Q-4).
- *
- *   issue → on record → revoke*
- *
- * How it reads at a time (VALID, FLAGGED, EXPIRED, REVOKED) is `readCertificate` of standing.ts: nothing is rewritten.
+ * Q-4: a certificate is a pass or fail verdict on one entity by an accredited certifier or laboratory. Its
+ * status (VALID, FLAGGED, EXPIRED or REVOKED) is not stored: `certificateStatus` derives it.
  */
-import { digestSchema, equalBytes, Nanos, optional } from "@touchmark/core";
-import { operation } from "../../engine/module.ts";
+import { digestSchema, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
+import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { needIndependent } from "../identity/guards.ts";
+import { designs, designVersions } from "../designs/records.ts";
+import { requireIndependent } from "../identity/guards.ts";
+import { acct, machines } from "../identity/records.ts";
+import { kits } from "../kits/records.ts";
+import { CERTIFICATES_MAX, lots } from "../materials/records.ts";
+import { emitUnitEvent } from "../units/digital-thread.ts";
 import { certified } from "../units/events.ts";
-import { certificateRevoked, issued } from "./events.ts";
+import { holdersOf } from "../units/lifecycle.ts";
+import { units } from "../units/records.ts";
 import {
+  type Certificate,
+  type CertificateSubject,
   certificateId,
   certificateSubject,
   certificates,
   certificateValues,
   standardId,
   standards,
+  unitCertificates,
   verdict,
 } from "./records.ts";
-import { needAccredited, needBody } from "./standing.ts";
-import { attach, partiesOf } from "./subjects.ts";
+import { requireAccredited, requireStandardsBody } from "./standing.ts";
+
+const certificateIssued = event("certificate.issued", 230, {
+  certificate: certificateId,
+  subject: certificateSubject,
+  standard: standardId,
+  issuer: acct,
+  verdict,
+  digest: digestSchema,
+  until: optional(Nanos.schema),
+});
+const certificateRevoked = event("certificate.revoked", 231, {
+  certificate: certificateId,
+  subject: certificateSubject,
+  by: acct,
+  reason: digestSchema,
+});
 
 export const issue = operation({
   name: "certificate.issue",
@@ -34,26 +55,26 @@ export const issue = operation({
     digest: digestSchema,
     until: optional(Nanos.schema),
   },
-  who: "an accredited certifier or laboratory",
+  who: "An accredited certifier or laboratory",
   guard:
-    "the standard isn't WITHDRAWN; independent of the thing's owner, makers and authors; no value twice; now < until → on record; a lot keeps it among its certificates, a FAIL among its findings",
+    "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn.",
   codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL"],
-  events: [issued, certified],
+  events: [certificateIssued, certified],
   objects: (fields) => [fields.subject.id],
   since: 1,
-  run(ctx, { subject, standard, verdict: found, values, digest, until }) {
-    check(ctx.need(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
-    const accreditation = needAccredited(ctx, standard, "certifier", "lab");
+  run(ctx, { subject, standard, verdict: result, values, digest, until }) {
+    check(ctx.require(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
+    const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
     const issuer = ctx.acting;
-    for (const party of partiesOf(ctx, subject)) needIndependent(ctx, issuer, party);
+    for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
     check(new Set(values.map((it) => it.code)).size === values.length, "DUPLICATE");
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
     const certificate = ctx.newId("cert");
-    const said = { subject, standard, issuer, verdict: found, values, digest, until };
+    const statement = { subject, standard, issuer, verdict: result, values, digest, until };
     const issuedAt = ctx.now;
-    ctx.put(certificates, certificate, { ...said, accreditation, issuedAt, revokedBy: undefined });
-    attach(ctx, said, certificate);
-    ctx.emit(issued, { certificate, subject, standard, issuer, verdict: found, digest, until });
+    ctx.put(certificates, certificate, { ...statement, accreditation, issuedAt, revokedBy: undefined });
+    attachCertificate(ctx, statement, certificate);
+    ctx.emit(certificateIssued, { certificate, subject, standard, issuer, verdict: result, digest, until });
   },
 });
 
@@ -61,18 +82,69 @@ export const revoke = operation({
   name: "certificate.revoke",
   number: 231,
   fields: { certificate: certificateId, reason: digestSchema },
-  who: "its issuer, or the standard's body",
-  guard: "not revoked → REVOKED",
+  who: "The certificate's issuer or the standard's body",
+  guard: "Revoke a certificate permanently.",
   codes: [],
   events: [certificateRevoked],
   objects: (fields) => [fields.certificate],
   since: 1,
   run(ctx, { certificate: id, reason }) {
-    const record = ctx.need(certificates, id);
-    // An issuer whose accreditation has ended may still take back what it said.
-    if (!equalBytes(record.issuer, ctx.acting)) needBody(ctx, record.standard);
+    const record = ctx.require(certificates, id);
+    // The issuer can revoke even after its accreditation has ended.
+    if (!equalBytes(record.issuer, ctx.acting)) requireStandardsBody(ctx, record.standard);
     check(record.revokedBy === undefined, "WRONG_STATUS");
     ctx.put(certificates, id, { ...record, revokedBy: ctx.acting });
     ctx.emit(certificateRevoked, { certificate: id, subject: record.subject, by: ctx.acting, reason });
   },
 });
+
+/** The subject's owner, makers and authors. The issuer must be independent of all of them. */
+function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct">[] {
+  switch (subject.kind) {
+    case "lot": {
+      const { owner, producers } = ctx.require(lots, subject.id);
+      return [owner, ...producers];
+    }
+    case "machine":
+      return [ctx.require(machines, subject.id).owner];
+    case "version": {
+      const { design, authors } = ctx.require(designVersions, subject.id);
+      return [ctx.require(designs, design).owner, ...authors.map((it) => it.payee)];
+    }
+    case "kit":
+      return [ctx.require(kits, subject.id).author];
+    case "unit": {
+      const unit = ctx.require(units, subject.id);
+      const { owner, custodian } = holdersOf(ctx, unit);
+      return [unit.maker, owner, custodian, ...partiesOf(ctx, { kind: "version", id: unit.version })];
+    }
+  }
+}
+
+/** Links the certificate to its lot (for splits and merges) or unit (for the check before shipping). */
+function attachCertificate(
+  ctx: Context,
+  { subject, verdict: result }: Pick<Certificate, "subject" | "verdict">,
+  id: Id<"cert">,
+): void {
+  if (subject.kind === "unit") {
+    emitUnitEvent(ctx, certified, { unit: subject.id, certificate: id, verdict: result });
+    const existing = ctx.get(unitCertificates, subject.id) ?? [];
+    if (result === "PASS") ctx.put(unitCertificates, subject.id, withCertificate(ctx, existing, id));
+  }
+  if (subject.kind !== "lot") return;
+  const lot = ctx.require(lots, subject.id);
+  check(lot.status !== "WITHDRAWN", "WRONG_STATUS");
+  const existing = result === "PASS" ? lot.certificates : lot.findings;
+  const added = withCertificate(ctx, existing, id);
+  const lists = result === "PASS" ? { certificates: added } : { findings: added };
+  ctx.put(lots, subject.id, { ...lot, ...lists });
+}
+
+/** A full list evicts revoked certificates, so a colluding issuer cannot fill it to block new ones. */
+function withCertificate(ctx: Context, ids: readonly Id<"cert">[], id: Id<"cert">): readonly Id<"cert">[] {
+  const isFull = ids.length === CERTIFICATES_MAX;
+  const retained = isFull ? ids.filter((it) => ctx.require(certificates, it).revokedBy === undefined) : ids;
+  check(retained.length < CERTIFICATES_MAX, "LIST_FULL");
+  return [...retained, id];
+}

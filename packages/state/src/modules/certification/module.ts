@@ -1,12 +1,12 @@
-import type { Machine } from "../../engine/module.ts";
+import type { Module } from "../../engine/module.ts";
 import * as accreditations from "./accreditations.ts";
-import { recordAudit } from "./audits.ts";
 import * as certificates from "./certificates.ts";
 import * as programmes from "./programmes.ts";
+import { recordAudit } from "./programmes.ts";
 import * as standards from "./standards.ts";
 
-/** Standards, accreditations, audits, programmes, certificates (2b §2). */
-export const certification = {
+/** Standards, accreditations, audits, programmes and certificates. */
+export const certificationModule = {
   name: "certification",
   operations: {
     "standard.publish": standards.publish,
@@ -27,4 +27,4 @@ export const certification = {
     "certificate.revoke": certificates.revoke,
   },
   timers: [accreditations.accreditationExpires, programmes.programmeLapses, programmes.programmeEnds],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,28 +1,15 @@
 /**
- * Programmes: a producer certified for a class, up to a capacity, over a period (Q-3).
+ * Q-3: a programme certifies a producer for one class of material, up to a capacity, over a period.
  *
- *   apply → APPLIED → certify → ACTIVE ⇄ SUSPENDED
- *           APPLIED → ⏱lapsesAt → LAPSED*
- *           ACTIVE, SUSPENDED → ⏱to → ENDED* · revoke → REVOKED*
- *
- * Every step up (certify, more capacity) rests on an audit of its own, which passed, is young, was not failed since,
- * and whose auditor is still in good standing; who decides, who audited and who produces are then pairwise
- * independent. Steps down need only the one who decides.
+ * Certifying a programme or raising its capacity requires a new, recent, passed audit, and the decider,
+ * auditor and producer must be pairwise independent. Lowering, suspending and revoking need no audit.
  */
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import { type Context, operation, timer } from "../../engine/module.ts";
+import type { RefusalCode } from "../../engine/codes.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { closeObject, needIndependent, needVerified, openObject } from "../identity/guards.ts";
-import {
-  amended,
-  applied,
-  certified,
-  ended,
-  lapsed,
-  programmeReinstated,
-  programmeRevoked,
-  programmeSuspended,
-} from "./events.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
+import { acct } from "../identity/records.ts";
 import {
   accreditationHolders,
   auditId,
@@ -34,21 +21,54 @@ import {
   standardId,
   standards,
   unitName,
+  verdict,
 } from "./records.ts";
-import { isInGoodStanding, needAccredited, needOverseer, programmeStatus } from "./standing.ts";
+import { isInGoodStanding, programmeStatus, requireAccredited, requireOverseer } from "./standing.ts";
 
-const AUDIT_CODES = ["AUDIT_OF_ANOTHER", "AUDIT_FAILED", "AUDIT_TOO_OLD", "NOT_ACCREDITED"] as const;
+const applicationFields = {
+  standard: standardId,
+  class: className,
+  unit: unitName,
+  capacity: Quantity.schema,
+  from: Nanos.schema,
+  to: Nanos.schema,
+} as const;
+const programmeApplied = event("programme.applied", 220, {
+  programme: programmeId,
+  producer: acct,
+  ...applicationFields,
+  lapsesAt: Nanos.schema,
+});
+const programmeCertified = event("programme.certified", 222, {
+  programme: programmeId,
+  certifier: acct,
+  audit: auditId,
+});
+const programmeAmended = event("programme.amended", 223, {
+  programme: programmeId,
+  by: acct,
+  capacity: Quantity.schema,
+  audit: optional(auditId),
+});
+const sanctionFields = { programme: programmeId, by: acct, reason: digestSchema } as const;
+const programmeSuspended = event("programme.suspended", 224, sanctionFields);
+const programmeReinstated = event("programme.reinstated", 225, { programme: programmeId, by: acct });
+const programmeRevoked = event("programme.revoked", 226, sanctionFields);
+const programmeLapsed = event("programme.lapsed", 227, { programme: programmeId });
+const programmeEnded = event("programme.ended", 228, { programme: programmeId });
+
+const AUDIT_CODES = ["AUDIT_PROGRAMME_MISMATCH", "AUDIT_FAILED", "AUDIT_TOO_OLD", "NOT_ACCREDITED"] as const;
 
 export const programmeLapses = timer({
   name: "programme.lapses",
   number: 201,
   fields: { programme: programmeId },
-  guard: "APPLIED → LAPSED",
+  guard: "Mark an application that was not certified in time as lapsed.",
   codes: [],
-  events: [lapsed],
+  events: [programmeLapsed],
   run(ctx, { programme: id }) {
-    endAs(ctx, id, "LAPSED");
-    ctx.emit(lapsed, { programme: id });
+    endProgramme(ctx, id, "LAPSED");
+    ctx.emit(programmeLapsed, { programme: id });
   },
 });
 
@@ -56,17 +76,17 @@ export const programmeEnds = timer({
   name: "programme.ends",
   number: 202,
   fields: { programme: programmeId },
-  guard: "ACTIVE or SUSPENDED → ENDED",
+  guard: "End an active or suspended programme at the end of its period.",
   codes: [],
-  events: [ended],
+  events: [programmeEnded],
   run(ctx, { programme: id }) {
-    endAs(ctx, id, "ENDED");
-    ctx.emit(ended, { programme: id });
+    endProgramme(ctx, id, "ENDED");
+    ctx.emit(programmeEnded, { programme: id });
   },
 });
 
-function endAs(ctx: Context, id: Id<"prog">, status: "LAPSED" | "ENDED" | "REVOKED"): void {
-  const record = ctx.need(programmes, id);
+function endProgramme(ctx: Context, id: Id<"prog">, status: "LAPSED" | "ENDED" | "REVOKED"): void {
+  const record = ctx.require(programmes, id);
   ctx.put(programmes, id, { ...record, status });
   closeObject(ctx, record.producer);
 }
@@ -74,37 +94,31 @@ function endAs(ctx: Context, id: Id<"prog">, status: "LAPSED" | "ENDED" | "REVOK
 export const apply = operation({
   name: "programme.apply",
   number: 220,
-  fields: {
-    standard: standardId,
-    class: className,
-    unit: unitName,
-    capacity: Quantity.schema,
-    from: Nanos.schema,
-    to: Nanos.schema,
-  },
-  who: "producer",
+  fields: applicationFields,
+  who: "A verified producer",
   guard:
-    "VERIFIED; the standard is CURRENT; capacity > 0; from < to ≤ from + programmeMax; from ≤ now + programmeMax; now < to → APPLIED; ⏱ at the earlier of now + applicationTerm and `to`",
+    "Apply for certification to produce a class of material under a current standard. The period lasts at most programmeMax and starts within programmeMax. The application lapses after applicationTerm.",
   codes: ["STANDARD_NOT_CURRENT", "QUANTITY_ZERO"],
-  events: [applied],
+  events: [programmeApplied],
   objects: (fields) => [fields.standard],
   since: 1,
   run(ctx, fields) {
-    const { standard, class: name, unit, capacity, from, to } = fields;
+    const { standard, class: materialClass, unit, capacity, from, to } = fields;
     const producer = ctx.acting;
-    needVerified(ctx, producer);
-    check(ctx.need(standards, standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
+    requireVerified(ctx, producer);
+    check(ctx.require(standards, standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
     check(capacity > 0, "QUANTITY_ZERO");
-    const longest = ctx.parameter("programmeMax");
-    const isPeriod = from < to && to <= addNanos(from, longest) && from <= addNanos(ctx.now, longest);
-    check(isPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    const maxPeriod = ctx.parameter("programmeMax");
+    const isValidPeriod =
+      from < to && to <= addNanos(from, maxPeriod) && from <= addNanos(ctx.now, maxPeriod);
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
     const term = addNanos(ctx.now, ctx.parameter("applicationTerm"));
     const lapsesAt = term < to ? term : to;
     openObject(ctx, producer);
     const programme = ctx.newId("prog");
-    const asked = { producer, standard, class: name, unit, capacity, from, to, lapsesAt };
+    const application = { producer, standard, class: materialClass, unit, capacity, from, to, lapsesAt };
     ctx.put(programmes, programme, {
-      ...asked,
+      ...application,
       used: Quantity.of(0),
       certifier: undefined,
       audit: undefined,
@@ -114,60 +128,60 @@ export const apply = operation({
       status: "APPLIED",
     });
     ctx.setTimer(programmeLapses, lapsesAt, { programme });
-    ctx.emit(applied, { programme, ...asked });
+    ctx.emit(programmeApplied, { programme, ...application });
   },
 });
 
 /**
- * One whose time is over decides still about what it has certified. One that the body has suspended or dismissed only
- * suspends, which the body can undo: else it would take all its programmes along.
+ * A certifier whose accreditation merely expired still manages its programmes. One that was suspended or
+ * revoked can only suspend them, which the body can undo. Otherwise it could revoke them all in retaliation.
  */
-function needStanding(ctx: Context, standard: Id<"stnd">): void {
-  const holder = { standard, who: ctx.acting, office: "certifier" } as const;
-  const id = ctx.get(accreditationHolders, holder);
+function requireGoodStanding(ctx: Context, standard: Id<"stnd">): void {
+  const key = { standard, holder: ctx.acting, office: "certifier" } as const;
+  const id = ctx.get(accreditationHolders, key);
   check(id !== undefined && isInGoodStanding(ctx, id), "NOT_ACCREDITED");
 }
 
-/** An audit on which the acting participant may decide now. */
-function needAudit(ctx: Context, id: Id<"prog">, programme: Programme, auditOf: Id<"audt">): void {
-  const audit = ctx.need(audits, auditOf);
-  check(equalBytes(audit.programme, id), "AUDIT_OF_ANOTHER");
+/** Requires an audit on which the acting participant can base a decision now. */
+function requireUsableAudit(ctx: Context, id: Id<"prog">, programme: Programme, auditRef: Id<"audt">): void {
+  const audit = ctx.require(audits, auditRef);
+  check(equalBytes(audit.programme, id), "AUDIT_PROGRAMME_MISMATCH");
   check(audit.verdict === "PASS", "AUDIT_FAILED");
-  // Whoever asks auditors until one passes it has an older failure to answer for, not a younger one.
+  // The pass must be later than the last failure, so an earlier pass cannot override a failed audit.
   check(programme.failedAt === undefined || audit.at > programme.failedAt, "AUDIT_FAILED");
-  // What a decision was based on, or lay before it, doesn't carry the next one.
+  // Each decision needs an audit recorded after the previous decision.
   check(programme.decidedAt === undefined || audit.at > programme.decidedAt, "AUDIT_NOT_NEW");
-  const { auditMaxAge } = ctx.need(standards, programme.standard);
+  const { auditMaxAge } = ctx.require(standards, programme.standard);
   check(ctx.now <= addNanos(audit.at, auditMaxAge), "AUDIT_TOO_OLD");
   check(isInGoodStanding(ctx, audit.accreditation), "NOT_ACCREDITED");
-  needIndependent(ctx, ctx.acting, programme.producer);
-  needIndependent(ctx, ctx.acting, audit.auditor);
-  needIndependent(ctx, audit.auditor, programme.producer);
+  requireIndependent(ctx, ctx.acting, programme.producer);
+  requireIndependent(ctx, ctx.acting, audit.auditor);
+  requireIndependent(ctx, audit.auditor, programme.producer);
 }
 
 export const certify = operation({
   name: "programme.certify",
   number: 222,
   fields: { programme: programmeId, audit: auditId },
-  who: "an accredited certifier",
+  who: "An accredited certifier",
   guard:
-    "APPLIED, now ≤ lapsesAt, now < to; the standard is CURRENT; the producer VERIFIED; the audit of it, passed, not failed since, now ≤ its time + auditMaxAge, its auditor in good standing; certifier, auditor, producer pairwise independent → ACTIVE; ⏱to",
+    "Certify a programme application under a current standard. Requires a passed audit within auditMaxAge and no later failure. Certifier, auditor and producer must be independent of each other.",
   codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT"],
-  events: [certified],
+  events: [programmeCertified],
   objects: (fields) => [fields.programme],
   since: 1,
   run(ctx, { programme: id, audit }) {
-    const programme = ctx.need(programmes, id);
+    const programme = ctx.require(programmes, id);
     check(programmeStatus(programme, ctx.now) === "APPLIED", "WRONG_STATUS");
-    needAccredited(ctx, programme.standard, "certifier");
-    check(ctx.need(standards, programme.standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
-    needVerified(ctx, programme.producer);
-    needAudit(ctx, id, programme, audit);
+    requireAccredited(ctx, programme.standard, "certifier");
+    check(ctx.require(standards, programme.standard).status === "CURRENT", "STANDARD_NOT_CURRENT");
+    requireVerified(ctx, programme.producer);
+    requireUsableAudit(ctx, id, programme, audit);
     ctx.cancelTimer(programmeLapses, programme.lapsesAt, { programme: id });
     ctx.setTimer(programmeEnds, programme.to, { programme: id });
     const certifier = ctx.acting;
     ctx.put(programmes, id, { ...programme, certifier, audit, decidedAt: ctx.now, status: "ACTIVE" });
-    ctx.emit(certified, { programme: id, certifier, audit });
+    ctx.emit(programmeCertified, { programme: id, certifier, audit });
   },
 });
 
@@ -180,29 +194,34 @@ export const amend = operation({
   name: "programme.amend",
   number: 223,
   fields: { programme: programmeId, capacity: Quantity.schema, audit: optional(auditId) },
-  who: "its certifier, or the standard's body",
+  who: "The programme's certifier or the standard's body",
   guard:
-    "ACTIVE or SUSPENDED; capacity ≥ used; more of it as for certify, by a certifier that is accredited still and with an audit after the last decision → capacity",
+    "Change the capacity of an active or suspended programme, never below the amount used. An increase requires a passed audit recorded after the last decision.",
   codes: [...AUDIT_CODES, "AUDIT_NOT_NEW", "AUDIT_MISSING", "CAPACITY_BELOW_USED"],
-  events: [amended],
+  events: [programmeAmended],
   objects: (fields) => [fields.programme],
   since: 1,
   run(ctx, { programme: id, capacity, audit }) {
-    const programme = ctx.need(programmes, id);
-    const role = needOverseer(ctx, programme);
+    const programme = ctx.require(programmes, id);
+    const role = requireOverseer(ctx, programme);
     check(isRunning(programme, ctx.now), "WRONG_STATUS");
     if (capacity < programme.used) refuse("CAPACITY_BELOW_USED", { used: programme.used });
-    const isMore = capacity > programme.capacity;
-    if (isMore) {
+    const isIncrease = capacity > programme.capacity;
+    if (isIncrease) {
       if (audit === undefined) return refuse("AUDIT_MISSING");
-      if (role === "certifier") needAccredited(ctx, programme.standard, "certifier");
-      needAudit(ctx, id, programme, audit);
+      if (role === "certifier") requireAccredited(ctx, programme.standard, "certifier");
+      requireUsableAudit(ctx, id, programme, audit);
       ctx.put(programmes, id, { ...programme, capacity, audit, decidedAt: ctx.now });
     } else {
-      if (role === "certifier") needStanding(ctx, programme.standard);
+      if (role === "certifier") requireGoodStanding(ctx, programme.standard);
       ctx.put(programmes, id, { ...programme, capacity });
     }
-    ctx.emit(amended, { programme: id, by: ctx.acting, capacity, audit: isMore ? audit : undefined });
+    ctx.emit(programmeAmended, {
+      programme: id,
+      by: ctx.acting,
+      capacity,
+      audit: isIncrease ? audit : undefined,
+    });
   },
 });
 
@@ -210,19 +229,23 @@ export const suspend = operation({
   name: "programme.suspend",
   number: 224,
   fields: { programme: programmeId, reason: digestSchema },
-  who: "its certifier, or the standard's body",
-  guard: "ACTIVE → SUSPENDED: no lots are registered; the body also takes over a suspension of the certifier",
+  who: "The programme's certifier or the standard's body",
+  guard:
+    "Suspend an active programme, so that no lots can be registered against it. The standard's body can also take over a certifier's suspension.",
   codes: [],
   events: [programmeSuspended],
   objects: (fields) => [fields.programme],
   since: 1,
   run(ctx, { programme: id, reason }) {
-    const programme = ctx.need(programmes, id);
-    const role = needOverseer(ctx, programme);
+    const programme = ctx.require(programmes, id);
+    const role = requireOverseer(ctx, programme);
     const status = programmeStatus(programme, ctx.now);
     const { suspendedBy } = programme;
-    const isTaken = suspendedBy !== undefined && equalBytes(suspendedBy, ctx.acting);
-    check(status === "ACTIVE" || (status === "SUSPENDED" && role === "body" && !isTaken), "WRONG_STATUS");
+    const isOwnSuspension = suspendedBy !== undefined && equalBytes(suspendedBy, ctx.acting);
+    check(
+      status === "ACTIVE" || (status === "SUSPENDED" && role === "body" && !isOwnSuspension),
+      "WRONG_STATUS",
+    );
     ctx.put(programmes, id, { ...programme, suspendedBy: ctx.acting, status: "SUSPENDED" });
     ctx.emit(programmeSuspended, { programme: id, by: ctx.acting, reason });
   },
@@ -232,21 +255,21 @@ export const reinstate = operation({
   name: "programme.reinstate",
   number: 225,
   fields: { programme: programmeId },
-  who: "who suspended it, or the standard's body",
-  guard: "SUSPENDED; a certifier is accredited still → ACTIVE",
+  who: "The certifier that suspended the programme, or the standard's body",
+  guard: "Reactivate a suspended programme. A certifier must still be accredited.",
   codes: ["NOT_ACCREDITED"],
   events: [programmeReinstated],
   objects: (fields) => [fields.programme],
   since: 1,
   run(ctx, { programme: id }) {
-    const programme = ctx.need(programmes, id);
-    const role = needOverseer(ctx, programme);
+    const programme = ctx.require(programmes, id);
+    const role = requireOverseer(ctx, programme);
     check(programmeStatus(programme, ctx.now) === "SUSPENDED", "WRONG_STATUS");
     const { suspendedBy, standard } = programme;
     if (role === "certifier") {
-      const isOwn = suspendedBy !== undefined && equalBytes(suspendedBy, ctx.acting);
-      check(isOwn, "NOT_YOURS");
-      needAccredited(ctx, standard, "certifier");
+      const isOwnSuspension = suspendedBy !== undefined && equalBytes(suspendedBy, ctx.acting);
+      check(isOwnSuspension, "NOT_YOURS");
+      requireAccredited(ctx, standard, "certifier");
     }
     ctx.put(programmes, id, { ...programme, suspendedBy: undefined, status: "ACTIVE" });
     ctx.emit(programmeReinstated, { programme: id, by: ctx.acting });
@@ -257,19 +280,89 @@ export const revoke = operation({
   name: "programme.revoke",
   number: 226,
   fields: { programme: programmeId, reason: digestSchema },
-  who: "its certifier, or the standard's body",
-  guard: "ACTIVE or SUSPENDED; a certifier not suspended or dismissed by the body → REVOKED",
+  who: "The programme's certifier or the standard's body",
+  guard:
+    "Revoke an active or suspended programme permanently. A certifier whose accreditation is suspended or revoked cannot do this.",
   codes: ["NOT_ACCREDITED"],
   events: [programmeRevoked],
   objects: (fields) => [fields.programme],
   since: 1,
   run(ctx, { programme: id, reason }) {
-    const programme = ctx.need(programmes, id);
-    const role = needOverseer(ctx, programme);
+    const programme = ctx.require(programmes, id);
+    const role = requireOverseer(ctx, programme);
     check(isRunning(programme, ctx.now), "WRONG_STATUS");
-    if (role === "certifier") needStanding(ctx, programme.standard);
+    if (role === "certifier") requireGoodStanding(ctx, programme.standard);
     ctx.cancelTimer(programmeEnds, programme.to, { programme: id });
-    endAs(ctx, id, "REVOKED");
+    endProgramme(ctx, id, "REVOKED");
     ctx.emit(programmeRevoked, { programme: id, by: ctx.acting, reason });
   },
 });
+
+// Audits are never removed. A failed audit invalidates all earlier passes for later decisions.
+
+const auditRecorded = event("audit.recorded", 221, {
+  audit: auditId,
+  programme: programmeId,
+  auditor: acct,
+  verdict,
+  digest: digestSchema,
+});
+
+export const recordAudit = operation({
+  name: "audit.record",
+  number: 221,
+  fields: { programme: programmeId, verdict, digest: digestSchema },
+  who: "An accredited auditor",
+  guard:
+    "Record the result of auditing a programme that is applied for, active or suspended. You must be independent of the producer.",
+  codes: ["NOT_ACCREDITED"],
+  events: [auditRecorded],
+  objects: (fields) => [fields.programme],
+  since: 1,
+  run(ctx, { programme: id, verdict: result, digest }) {
+    const programme = ctx.require(programmes, id);
+    const status = programmeStatus(programme, ctx.now);
+    check(status === "APPLIED" || status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS");
+    const accreditation = requireAccredited(ctx, programme.standard, "auditor");
+    const auditor = ctx.acting;
+    requireIndependent(ctx, auditor, programme.producer);
+    const audit = ctx.newId("audt");
+    ctx.put(audits, audit, { programme: id, auditor, accreditation, verdict: result, digest, at: ctx.now });
+    if (result === "FAIL") ctx.put(programmes, id, { ...programme, failedAt: ctx.now });
+    ctx.emit(auditRecorded, { audit, programme: id, auditor, verdict: result, digest });
+  },
+});
+
+// Capacity accounting for the materials module. No other code changes a programme's `used`.
+
+export const CAPACITY_CODES: readonly RefusalCode[] = [
+  "PROGRAMME_MISMATCH",
+  "NOT_IN_PERIOD",
+  "CAPACITY_EXCEEDED",
+];
+
+/** Q-3: uses up capacity of the acting participant's active programme for this class and unit. */
+export function drawCapacity(
+  ctx: Context,
+  id: Id<"prog">,
+  goods: Pick<Programme, "class" | "unit"> & { readonly quantity: Quantity },
+): void {
+  const programme = ctx.require(programmes, id);
+  const { producer, from, to, capacity, used } = programme;
+  check(equalBytes(producer, ctx.acting), "NOT_YOURS");
+  check(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
+  const status = programmeStatus(programme, ctx.now);
+  if (status === "ENDED") refuse("NOT_IN_PERIOD", { to });
+  check(status === "ACTIVE", "WRONG_STATUS");
+  if (ctx.now < from) refuse("NOT_IN_PERIOD", { from });
+  // Subtract, because the sum could exceed the safe integer range.
+  const left = capacity - used;
+  if (goods.quantity > left) refuse("CAPACITY_EXCEEDED", { left, quantity: goods.quantity });
+  ctx.put(programmes, id, { ...programme, used: Quantity.of(used + goods.quantity) });
+}
+
+/** Returns the capacity of a withdrawn lot, regardless of the programme's current status. */
+export function returnCapacity(ctx: Context, id: Id<"prog">, quantity: Quantity): void {
+  const programme = ctx.require(programmes, id);
+  ctx.put(programmes, id, { ...programme, used: Quantity.of(programme.used - quantity) });
+}

@@ -1,4 +1,4 @@
-/** Standards, who is accredited for them, who is certified by them, and what was found. */
+/** Certification records: standards, accreditations, programmes, audits and certificates. */
 import {
   digestSchema,
   type Id,
@@ -13,7 +13,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { acct } from "../identity/records.ts";
 
@@ -23,11 +23,11 @@ export const programmeId = idSchema("prog");
 export const auditId = idSchema("audt");
 export const certificateId = idSchema("cert");
 
-/** What a standard is called, whichever its version: `ISO 9001`. */
+/** A standard's name without its version, such as `ISO 9001`. */
 export const standardCode = text(1, 32);
-/** Of one code, versions rise: `2015`, `2026`. */
+/** Increases with each version of a code, such as 2015 then 2026. */
 export const standardVersion = integer(1, Number.MAX_SAFE_INTEGER);
-/** What a lot is of, and what it is counted in: `PA12`, `mg`. */
+/** A material class such as `PA12`, and its unit of measure such as `mg`. */
 export const className = text(1, 32);
 export const unitName = text(1, 16);
 
@@ -36,14 +36,14 @@ const standard = tuple({
   code: standardCode,
   version: standardVersion,
   digest: digestSchema,
-  /** How old an audit may be when somebody is certified by it. */
+  /** The maximum age of an audit used to certify a programme. */
   auditMaxAge: Nanos.schema,
   status: choice(["CURRENT", "SUPERSEDED", "WITHDRAWN"]),
 });
 export type Standard = ValueOf<typeof standard>;
 export const standards = keyspace("standards", standardId, standard);
 
-/** The newest version of a code. A code belongs for ever to the body that used it first. */
+/** The latest version of each code. A code belongs permanently to the body that first published it. */
 export const standardCodes = keyspace("standardCodes", standardCode, standardId);
 
 export const OFFICES = ["certifier", "auditor", "lab"] as const;
@@ -52,20 +52,20 @@ export type Office = (typeof OFFICES)[number];
 
 const accreditation = tuple({
   standard: standardId,
-  who: acct,
+  holder: acct,
   office: officeSchema,
   until: Nanos.schema,
-  /** Outlives `until`: who is suspended doesn't come clean by waiting. */
+  /** Kept after `until`, so that expiry does not clear a suspension. */
   suspendedAt: optional(Nanos.schema),
   status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
 });
 export type Accreditation = ValueOf<typeof accreditation>;
 export const accreditations = keyspace("accreditations", accreditationId, accreditation);
 
-/** The newest accreditation of somebody for something: at most one holds. */
+/** The latest accreditation per standard, holder and office. At most one is in force. */
 export const accreditationHolders = keyspace(
   "accreditationHolders",
-  tuple({ standard: standardId, who: acct, office: officeSchema }),
+  tuple({ standard: standardId, holder: acct, office: officeSchema }),
   accreditationId,
 );
 
@@ -75,19 +75,19 @@ const programme = tuple({
   class: className,
   unit: unitName,
   capacity: Quantity.schema,
-  /** What was registered against it: never more than the capacity. */
+  /** The total quantity of lots registered against the programme. Never exceeds `capacity`. */
   used: Quantity.schema,
   from: Nanos.schema,
   to: Nanos.schema,
-  /** An application holds up to here. */
+  /** The application lapses after this time unless it is certified. */
   lapsesAt: Nanos.schema,
   certifier: optional(acct),
-  /** The audit of the last decision, and when that was: a capacity goes up by a later audit only. */
+  /** The audit and time of the last certification or capacity increase. */
   audit: optional(auditId),
   decidedAt: optional(Nanos.schema),
-  /** When it last failed an audit. */
+  /** The time of the last failed audit. */
   failedAt: optional(Nanos.schema),
-  /** Who suspended it: what the body suspended, the certifier doesn't reinstate. */
+  /** A certifier cannot lift a suspension imposed by the standard's body. */
   suspendedBy: optional(acct),
   status: choice(["APPLIED", "ACTIVE", "SUSPENDED", "ENDED", "LAPSED", "REVOKED"]),
 });
@@ -141,13 +141,13 @@ const certificate = tuple({
 export type Certificate = ValueOf<typeof certificate>;
 export const certificates = keyspace("certificates", certificateId, certificate);
 
-/** Papers that one thing keeps. */
-const PAPERS_MAX = 16;
-/** What a unit was certified for. */
+/** The maximum number of certificates stored per unit. */
+const UNIT_CERTIFICATES_MAX = 16;
+/** The passed certificates of each unit. */
 export const unitCertificates = keyspace(
   "unitCertificates",
   idSchema("unit"),
-  list(certificateId, 1, PAPERS_MAX),
+  list(certificateId, 1, UNIT_CERTIFICATES_MAX),
 );
 
 export type CertificateIds = readonly Id<"cert">[];

@@ -1,16 +1,12 @@
 /**
- * Standards, each the work of one body (Q-1).
- *
- *   publish → CURRENT → supersede → SUPERSEDED → withdraw → WITHDRAWN*
- *             CURRENT → withdraw → WITHDRAWN*
- *
- * Nothing new begins on what isn't current; what runs, runs on.
+ * Q-1: each standard belongs to the body that published it. New programmes need the current version. Existing
+ * programmes continue after it is superseded or withdrawn.
  */
 import { digestSchema, type Id, Nanos } from "@touchmark/core";
-import { type Context, operation } from "../../engine/module.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { needRole } from "../identity/guards.ts";
-import { published, superseded, withdrawn } from "./events.ts";
+import { requireRole } from "../identity/guards.ts";
+import { acct } from "../identity/records.ts";
 import {
   type Standard,
   standardCode,
@@ -19,33 +15,40 @@ import {
   standards,
   standardVersion,
 } from "./records.ts";
-import { needBody } from "./standing.ts";
+import { requireStandardsBody } from "./standing.ts";
 
-const content = { version: standardVersion, digest: digestSchema, auditMaxAge: Nanos.schema } as const;
+const versionFields = { version: standardVersion, digest: digestSchema, auditMaxAge: Nanos.schema } as const;
+
+const standardPublished = event("standard.published", 200, {
+  standard: standardId,
+  body: acct,
+  code: standardCode,
+  ...versionFields,
+});
+const standardSuperseded = event("standard.superseded", 201, { standard: standardId, by: standardId });
+const standardWithdrawn = event("standard.withdrawn", 202, { standard: standardId });
 
 function addStandard(ctx: Context, fields: Omit<Standard, "body" | "status">): Id<"stnd"> {
   const standard = ctx.newId("stnd");
   const body = ctx.acting;
   ctx.put(standards, standard, { ...fields, body, status: "CURRENT" });
   ctx.put(standardCodes, fields.code, standard);
-  const { code, version, digest, auditMaxAge } = fields;
-  ctx.emit(published, { standard, body, code, version, digest, auditMaxAge });
+  ctx.emit(standardPublished, { standard, body, ...fields });
   return standard;
 }
 
 export const publish = operation({
   name: "standard.publish",
   number: 200,
-  fields: { code: standardCode, ...content },
-  who: "a standards body",
-  guard: "role standards; the code is new → CURRENT, and the code is this body's for ever",
+  fields: { code: standardCode, ...versionFields },
+  who: "A standards body",
+  guard: "Publish a standard under an unused code. The code belongs to you permanently.",
   codes: [],
-  events: [published],
+  events: [standardPublished],
   since: 1,
-  run(ctx, fields) {
-    needRole(ctx, ctx.acting, "standards");
-    check(ctx.get(standardCodes, fields.code) === undefined, "DUPLICATE");
-    const { code, version, digest, auditMaxAge } = fields;
+  run(ctx, { code, version, digest, auditMaxAge }) {
+    requireRole(ctx, ctx.acting, "standards");
+    check(ctx.get(standardCodes, code) === undefined, "DUPLICATE");
     addStandard(ctx, { code, version, digest, auditMaxAge });
   },
 });
@@ -53,20 +56,21 @@ export const publish = operation({
 export const supersede = operation({
   name: "standard.supersede",
   number: 201,
-  fields: { standard: standardId, ...content },
-  who: "its body",
-  guard: "role standards; CURRENT; the version rises → SUPERSEDED, and a new standard of the code is CURRENT",
-  codes: ["VERSION_NOT_RISING"],
-  events: [published, superseded],
+  fields: { standard: standardId, ...versionFields },
+  who: "The standard's body",
+  guard:
+    "Replace the current version of a standard with a higher version. Existing programmes continue under the old one.",
+  codes: ["VERSION_NOT_HIGHER"],
+  events: [standardPublished, standardSuperseded],
   objects: (fields) => [fields.standard],
   since: 1,
   run(ctx, { standard: id, version, digest, auditMaxAge }) {
-    const standard = needBody(ctx, id);
+    const standard = requireStandardsBody(ctx, id);
     check(standard.status === "CURRENT", "WRONG_STATUS");
-    if (version <= standard.version) refuse("VERSION_NOT_RISING", { version: standard.version });
+    if (version <= standard.version) refuse("VERSION_NOT_HIGHER", { version: standard.version });
     ctx.put(standards, id, { ...standard, status: "SUPERSEDED" });
     const by = addStandard(ctx, { code: standard.code, version, digest, auditMaxAge });
-    ctx.emit(superseded, { standard: id, by });
+    ctx.emit(standardSuperseded, { standard: id, by });
   },
 });
 
@@ -74,16 +78,17 @@ export const withdraw = operation({
   name: "standard.withdraw",
   number: 202,
   fields: { standard: standardId },
-  who: "its body",
-  guard: "role standards; CURRENT or SUPERSEDED → WITHDRAWN",
+  who: "The standard's body",
+  guard:
+    "Withdraw a current or superseded version of a standard. No new accreditations, programmes or certificates can use it.",
   codes: [],
-  events: [withdrawn],
+  events: [standardWithdrawn],
   objects: (fields) => [fields.standard],
   since: 1,
   run(ctx, { standard: id }) {
-    const standard = needBody(ctx, id);
+    const standard = requireStandardsBody(ctx, id);
     check(standard.status !== "WITHDRAWN", "WRONG_STATUS");
     ctx.put(standards, id, { ...standard, status: "WITHDRAWN" });
-    ctx.emit(withdrawn, { standard: id });
+    ctx.emit(standardWithdrawn, { standard: id });
   },
 });

@@ -1,4 +1,7 @@
-/** What can be proposed, and what each kind needs (G-2, G-5). Numbers are the format: never changed, never used again. */
+/**
+ * G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
+ * are part of the wire format: never change or reuse one.
+ */
 import {
   Amount,
   binary,
@@ -15,7 +18,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type ParameterName, parameterValueSchema } from "../../engine/parameters.ts";
+import { type ParameterName, parameterValueSchema } from "../../records/parameters.ts";
 import { acct, publicKey, roleSchema } from "../identity/records.ts";
 import { currencyCode } from "../payments/currency-code.ts";
 
@@ -24,9 +27,9 @@ const currency = { currency: currencyCode } as const;
 const operation = { operation: integer(1, 65_535) } as const;
 
 export const ACTION_KINDS = {
-  /** The proof: that the key's holder wants it to stand for this participant. */
+  /** `proof` is the key holder's proof of possession for this participant. */
   "validator.add": [1, { ...participant, key: publicKey, proof: binary(SIGNATURE_BYTES) }],
-  /** A seat and not a key, so that no rotation saves its holder. */
+  /** Names the participant rather than the key, so that rotating the key does not avoid removal. */
   "validator.remove": [2, participant],
   "params.set": [3, { parameter: integer(1, 65_535), value: parameterValueSchema }],
   "role.grant": [4, { ...participant, role: roleSchema, until: optional(Nanos.schema) }],
@@ -40,7 +43,7 @@ export const ACTION_KINDS = {
   "version.activate": [12, { version: integer(2, 65_535), height: Height.schema }],
   "kind.withdraw": [13, operation],
   "kind.restore": [14, operation],
-  /** The digest is that of the reasons, kept outside. */
+  /** `digest` identifies an off-chain document that justifies the payment. */
   "fund.spend": [15, { ...currency, to: acct, amount: Amount.schema, digest: digestSchema }],
   fundBps: [16, { bps: integer(0, 10_000) }],
   "arbiter.add": [17, participant],
@@ -52,22 +55,22 @@ export type Action = ValueOf<typeof actionSchema>;
 export type ActionKind = Action["kind"];
 
 export interface ActionRule {
-  /** Of the validators of the current set: a quorum, or more than half. */
+  /** The approvals needed from the current validator set. */
   readonly threshold: "quorum" | "majority";
-  /** From passing to taking effect; at once where there is none. */
+  /** The parameter holding the delay from passing to execution. Without one, execution is immediate. */
   readonly delay: (ParameterName & `${string}Delay`) | undefined;
-  /** Whether a majority of the members' votes stops it. */
+  /** Whether members can veto the action. */
   readonly veto: boolean;
 }
 
-const SET_RULE: ActionRule = { threshold: "quorum", delay: undefined, veto: false };
+const QUORUM_RULE: ActionRule = { threshold: "quorum", delay: undefined, veto: false };
 const RIGHTS_RULE: ActionRule = { threshold: "majority", delay: "roleDelay", veto: false };
 const URGENT_RULE: ActionRule = { threshold: "majority", delay: undefined, veto: false };
 const FUND_RULE: ActionRule = { threshold: "majority", delay: "fundDelay", veto: true };
 
 export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
-  "validator.add": SET_RULE,
-  "validator.remove": SET_RULE,
+  "validator.add": QUORUM_RULE,
+  "validator.remove": QUORUM_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
   "role.grant": RIGHTS_RULE,
   "role.withdraw": RIGHTS_RULE,
@@ -78,17 +81,17 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "participant.reinstate": URGENT_RULE,
   "recovery.stop": URGENT_RULE,
   "version.activate": { threshold: "quorum", delay: "versionDelay", veto: false },
-  "kind.withdraw": SET_RULE,
-  "kind.restore": SET_RULE,
+  "kind.withdraw": QUORUM_RULE,
+  "kind.restore": QUORUM_RULE,
   "fund.spend": FUND_RULE,
   fundBps: FUND_RULE,
   "arbiter.add": FUND_RULE,
   "arbiter.remove": FUND_RULE,
 };
 
-const NOTHING = new Uint8Array(0);
+const NO_TARGET = new Uint8Array(0);
 
-/** What it is about: of one kind only one proposal at a time is about the same. */
+/** Identifies what the action applies to. Only one proposal per kind and target can be open at a time. */
 function targetOf(action: Action): Uint8Array {
   switch (action.kind) {
     case "params.set":
@@ -107,13 +110,13 @@ function targetOf(action: Action): Uint8Array {
       return encode(operation.operation, action.operation);
     case "version.activate":
     case "fundBps":
-      return NOTHING;
+      return NO_TARGET;
     default:
       return action.participant;
   }
 }
 
-/** Its place in `openProposals`. */
-export function slotOf(action: Action): { readonly action: number; readonly target: Uint8Array } {
+/** The action's key in `openProposals`. */
+export function openProposalKey(action: Action): { readonly action: number; readonly target: Uint8Array } {
   return { action: ACTION_KINDS[action.kind][0], target: targetOf(action) };
 }

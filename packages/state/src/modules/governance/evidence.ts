@@ -1,42 +1,56 @@
 /**
- * G-6: evidence. Anybody brings it, and the state checks it to the last byte: two signed batches of one lane and one
- * number, one that breaks S-1 by itself, or two votes of one phase, view and height. What a correct validator never
- * signs, nobody can make up; so it suspends at once, without a vote.
+ * G-6: evidence of validator misbehaviour. Any participant can submit it. Signatures cannot be forged, so
+ * valid evidence suspends the validator without a vote.
  *
- * Attacks. Two batches so large that no transaction takes both: the first is left as a deposit, its digest for an
- * hour, and the other brought against it; each submitter has deposits of its own, so nobody can push out another's.
- * Evidence once more, or from another chain, or against a key that is out of the set (a key rotated away because it
- * was stolen must not harm its owner): refused.
+ * Two full batches do not fit in one transaction. The submitter deposits the first, whose digest is kept for
+ * an hour, and then submits the second. Deposits are stored per submitter, so one cannot evict another's.
+ *
+ * Evidence against a key that has left the set is refused: a stolen key that was rotated out must not harm
+ * its owner.
  */
-import { addNanos, equalBytes, HOUR, type Nanos, type SignedItem, variant } from "@touchmark/core";
-import { type Context, operation, timer, VIA_DEFAULT } from "../../engine/module.ts";
+import { addNanos, Epoch, equalBytes, Height, HOUR, Nanos, type SignedItem, variant } from "@touchmark/core";
+import { type Context, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { setOf, suspendValidator, validators } from "../../engine/validators.ts";
+import { readValidatorSet, suspendValidator, validators } from "../../engine/validators.ts";
+import { choice } from "../../records/choice.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { acct, publicKey } from "../identity/records.ts";
-import { deposited, dropped, type OFFENCES, suspended } from "./events.ts";
-import { deposits } from "./records.ts";
 import {
   batchDigest,
-  breaksPromise,
   type DoubleVote,
   doubleVote,
-  isSameDigest,
+  hasInvalidTimestamps,
   type SignedBatch,
   signedBatch,
   voteDigest,
-} from "./statements.ts";
+} from "./consensus-messages.ts";
+import { deposits } from "./records.ts";
+import { validatorDropped, validatorFields } from "./validators.ts";
+
+const OFFENCES = ["doubleBatch", "invalidBatch", "doubleVote"] as const;
+const validatorSuspended = event("validator.suspended", 1014, {
+  ...validatorFields,
+  offence: choice(OFFENCES),
+  height: Height.schema,
+});
+
+const evidenceDeposited = event("evidence.deposited", 1030, {
+  lane: publicKey,
+  by: acct,
+  epoch: Epoch.schema,
+  until: Nanos.schema,
+});
 
 export const DEPOSIT_TERM: Nanos = HOUR;
 
 type Offence = (typeof OFFENCES)[number];
 
-/** Before any signature is looked at. */
-function needAccusable(ctx: Context, key: Uint8Array): void {
-  check(ctx.need(validators, key).suspendedAt === undefined, "DUPLICATE");
+/** Runs before signature verification, which is more expensive. */
+function requireUnsuspendedValidator(ctx: Context, key: Uint8Array): void {
+  check(ctx.require(validators, key).suspendedAt === undefined, "DUPLICATE");
 }
 
-function needSigned(ctx: Context, items: readonly SignedItem[]): void {
+function requireSignatures(ctx: Context, items: readonly SignedItem[]): void {
   for (const item of items) check(ctx.chain.verifier.verify(item), "EVIDENCE_UNSIGNED");
 }
 
@@ -45,125 +59,127 @@ function signedItem(ctx: Context, batch: SignedBatch): SignedItem {
   return { algorithm: "ed25519", publicKey: batch.lane, message, signature: batch.signature };
 }
 
-function suspend(ctx: Context, key: Uint8Array, offence: Offence): void {
-  const { participant } = ctx.need(validators, key);
-  const before = setOf(ctx).members;
+function suspendOffender(ctx: Context, key: Uint8Array, offence: Offence): void {
+  const { participant } = ctx.require(validators, key);
+  const before = readValidatorSet(ctx).members;
   const { height } = ctx;
   suspendValidator(ctx, key, height);
-  ctx.emit(suspended, { key, participant, offence, height });
-  // What was to replace it went with it.
-  const after = setOf(ctx).members;
-  const gone = before.find((it) => !equalBytes(it, key) && !after.some((other) => equalBytes(it, other)));
-  if (gone !== undefined) ctx.emit(dropped, { key: gone, participant });
+  ctx.emit(validatorSuspended, { key, participant, offence, height });
+  // Suspension also drops any key that was joining to replace this one.
+  const after = readValidatorSet(ctx).members;
+  const replacement = before.find(
+    (it) => !equalBytes(it, key) && !after.some((other) => equalBytes(it, other)),
+  );
+  if (replacement !== undefined) ctx.emit(validatorDropped, { key: replacement, participant });
 }
 
 export const depositEnds = timer({
   name: "evidence.depositEnds",
   number: 1003,
   fields: { lane: publicKey, by: acct },
-  guard: "nothing was brought against it → gone",
+  guard: "Remove a deposited batch that was not used as evidence within an hour.",
   codes: [],
   events: [],
-  run(ctx, place) {
-    ctx.remove(deposits, place);
-    closeObject(ctx, place.by);
+  run(ctx, depositKey) {
+    ctx.remove(deposits, depositKey);
+    closeObject(ctx, depositKey.by);
   },
 });
 
-export const deposit = operation({
+export const depositEvidence = operation({
   name: "evidence.deposit",
   number: 1020,
   fields: { batch: signedBatch },
-  who: "anyone",
+  who: "Any participant",
   guard:
-    "signed by a validator or joiner that isn't suspended → its epoch, number and digest are kept for an hour, instead of what the same submitter has deposited of the lane; ⏱",
+    "Deposit a validator's signed batch for an hour, so that a conflicting batch can be submitted in a second transaction. Replaces your earlier deposit for that lane.",
   codes: ["EVIDENCE_UNSIGNED"],
-  events: [deposited],
-  by: [...VIA_DEFAULT, "validator"],
+  events: [evidenceDeposited],
+  by: [...DEFAULT_VIA, "validator"],
   since: 1,
   run(ctx, { batch }) {
     const { lane, epoch, seq } = batch;
-    needAccusable(ctx, lane);
-    needSigned(ctx, [signedItem(ctx, batch)]);
-    const place = { lane, by: ctx.acting };
-    const before = ctx.get(deposits, place);
+    requireUnsuspendedValidator(ctx, lane);
+    requireSignatures(ctx, [signedItem(ctx, batch)]);
+    const depositKey = { lane, by: ctx.acting };
+    const before = ctx.get(deposits, depositKey);
     if (before === undefined) openObject(ctx, ctx.acting);
-    else ctx.cancelTimer(depositEnds, before.until, place);
+    else ctx.cancelTimer(depositEnds, before.until, depositKey);
     const until = addNanos(ctx.now, DEPOSIT_TERM);
-    ctx.put(deposits, place, { epoch, seq, digest: batchDigest(ctx.chain, batch), until });
-    ctx.setTimer(depositEnds, until, place);
-    ctx.emit(deposited, { ...place, epoch, until });
+    ctx.put(deposits, depositKey, { epoch, seq, digest: batchDigest(ctx.chain, batch), until });
+    ctx.setTimer(depositEnds, until, depositKey);
+    ctx.emit(evidenceDeposited, { ...depositKey, epoch, until });
   },
 });
 
-export const proofSchema = variant({
-  /** Two batches of one lane and number, whatever their epochs. */
+export const evidenceSchema = variant({
+  /** Two different batches with the same lane and sequence number, from any epochs. */
   batches: [1, { first: signedBatch, second: signedBatch }],
-  /** One that breaks S-1 by itself, or contradicts what the submitter has deposited. */
+  /** One batch that violates S-1 or conflicts with the submitter's deposit. */
   batch: [2, { batch: signedBatch }],
   votes: [3, { votes: doubleVote }],
 });
 
-function judgeBatches(ctx: Context, first: SignedBatch, second: SignedBatch): void {
-  needAccusable(ctx, first.lane);
+function applyDoubleBatch(ctx: Context, first: SignedBatch, second: SignedBatch): void {
+  requireUnsuspendedValidator(ctx, first.lane);
   const [a, b] = [signedItem(ctx, first), signedItem(ctx, second)];
-  const isDouble = equalBytes(first.lane, second.lane) && first.seq === second.seq;
-  check(isDouble && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
-  needSigned(ctx, [a, b]);
-  suspend(ctx, first.lane, "doubleBatch");
+  const conflicts = equalBytes(first.lane, second.lane) && first.seq === second.seq;
+  check(conflicts && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
+  requireSignatures(ctx, [a, b]);
+  suspendOffender(ctx, first.lane, "doubleBatch");
 }
 
-function judgeBatch(ctx: Context, batch: SignedBatch): void {
-  needAccusable(ctx, batch.lane);
+function applySingleBatch(ctx: Context, batch: SignedBatch): void {
+  requireUnsuspendedValidator(ctx, batch.lane);
   const item = signedItem(ctx, batch);
-  const offence = breaksPromise(batch) ? "brokenBatch" : offenceAgainstDeposit(ctx, batch);
-  needSigned(ctx, [item]);
-  suspend(ctx, batch.lane, offence);
+  const offence = hasInvalidTimestamps(batch) ? "invalidBatch" : offenceAgainstDeposit(ctx, batch);
+  requireSignatures(ctx, [item]);
+  suspendOffender(ctx, batch.lane, offence);
 }
 
 function offenceAgainstDeposit(ctx: Context, batch: SignedBatch): Offence {
-  const place = { lane: batch.lane, by: ctx.acting };
-  const known = ctx.get(deposits, place);
-  if (known === undefined) return refuse("EVIDENCE_INVALID");
-  const isDouble = known.seq === batch.seq && !isSameDigest(known.digest, batchDigest(ctx.chain, batch));
-  check(isDouble && ctx.now <= known.until, "EVIDENCE_INVALID");
-  ctx.remove(deposits, place);
-  ctx.cancelTimer(depositEnds, known.until, place);
+  const depositKey = { lane: batch.lane, by: ctx.acting };
+  const stored = ctx.get(deposits, depositKey);
+  if (stored === undefined) return refuse("EVIDENCE_INVALID");
+  const conflicts = stored.seq === batch.seq && !equalBytes(stored.digest, batchDigest(ctx.chain, batch));
+  check(conflicts && ctx.now <= stored.until, "EVIDENCE_INVALID");
+  ctx.remove(deposits, depositKey);
+  ctx.cancelTimer(depositEnds, stored.until, depositKey);
   closeObject(ctx, ctx.acting);
   return "doubleBatch";
 }
 
-function judgeVotes(ctx: Context, votes: DoubleVote): void {
+function applyDoubleVote(ctx: Context, votes: DoubleVote): void {
   const { key, first, second } = votes;
-  needAccusable(ctx, key);
-  check(!isSameDigest(first.digest, second.digest), "EVIDENCE_INVALID");
-  const sides = [first, second].map(({ digest, signature }) => {
+  requireUnsuspendedValidator(ctx, key);
+  check(!equalBytes(first.digest, second.digest), "EVIDENCE_INVALID");
+  const signedVotes = [first, second].map(({ digest, signature }) => {
     const message = voteDigest(ctx.chain, votes, digest);
     return { algorithm: "ed25519", publicKey: key, message, signature } as const;
   });
-  needSigned(ctx, sides);
-  suspend(ctx, key, "doubleVote");
+  requireSignatures(ctx, signedVotes);
+  suspendOffender(ctx, key, "doubleVote");
 }
 
-export const submit = operation({
+export const submitEvidence = operation({
   name: "evidence.submit",
   number: 1021,
-  fields: { proof: proofSchema },
-  who: "anyone",
+  fields: { proof: evidenceSchema },
+  who: "Any participant",
   guard:
-    "against a validator or joiner that isn't suspended; both signatures good; two batches of one lane and number, or two votes of one phase, epoch, view and height, that differ; or a batch that breaks S-1 by itself, or contradicts the submitter's deposit → suspended from the next epoch on, and what was to replace it dropped; a joiner is dropped at once",
+    "Submit signed proof of misbehaviour: two conflicting batches, two conflicting votes, or one invalid batch. A validator is suspended and a joining validator is dropped.",
   codes: ["EVIDENCE_INVALID", "EVIDENCE_UNSIGNED"],
-  events: [suspended, dropped],
-  by: [...VIA_DEFAULT, "validator"],
+  events: [validatorSuspended, validatorDropped],
+  by: [...DEFAULT_VIA, "validator"],
   since: 1,
-  run(ctx, { proof: given }) {
-    switch (given.kind) {
+  run(ctx, { proof: evidence }) {
+    switch (evidence.kind) {
       case "batches":
-        return judgeBatches(ctx, given.first, given.second);
+        return applyDoubleBatch(ctx, evidence.first, evidence.second);
       case "batch":
-        return judgeBatch(ctx, given.batch);
+        return applySingleBatch(ctx, evidence.batch);
       case "votes":
-        return judgeVotes(ctx, given.votes);
+        return applyDoubleVote(ctx, evidence.votes);
     }
   },
 });

@@ -1,57 +1,210 @@
-/** What a passed proposal does: the payload is judged again here, by the state as it is then. */
-import type { RefusalCode } from "../../engine/codes.ts";
-import type { Context, EventDefinition } from "../../engine/module.ts";
-import { granted, recoveryStopped, reinstated, suspended, withdrawn } from "../identity/events.ts";
-import { stopRecovery } from "../identity/recovery.ts";
-import { grantRole, withdrawRole } from "../identity/roles.ts";
-import { confirmSuspension, endSuspension } from "../identity/suspension.ts";
-import { licenseCurrency, pauseCurrency, resumeCurrency } from "../payments/currency.ts";
-import { licensed, paused, resumed } from "../payments/events.ts";
-import { DEBIT_CODES } from "../payments/money.ts";
-import type { Action } from "./actions.ts";
-import * as events from "./events.ts";
-import { addSeat, removeSeat } from "./seats.ts";
+/** G-5: executes the action of a passed proposal, validating it against the state at execution time. */
 import {
-  activateVersion,
-  addArbiter,
-  removeArbiter,
-  restoreKind,
-  setFundShare,
-  setParameter,
-  spendFund,
-  withdrawKind,
-} from "./switches.ts";
+  Amount,
+  compareBytes,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  Height,
+  type Id,
+  integer,
+  must,
+} from "@touchmark/core";
+import type { RefusalCode } from "../../engine/codes.ts";
+import { chainSpace } from "../../engine/genesis.ts";
+import { type Context, type EventDefinition, event } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { ACTIVATIONS_MAX, isWithdrawn, versionAt, versions, withdrawn } from "../../engine/versions.ts";
+import {
+  findParameterConflict,
+  isParameterValue,
+  PARAMETER_NAMES,
+  PARAMETERS,
+  type ParameterName,
+  parameterOf,
+  parameters,
+  parameterValueSchema,
+  type StoredParameter,
+} from "../../records/parameters.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { addDependent, removeDependent, requireRole } from "../identity/guards.ts";
+import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";
+import {
+  confirmSuspension,
+  endSuspension,
+  executeRoleGrant,
+  executeRoleWithdraw,
+  participantReinstated,
+  participantSuspended,
+  roleGranted,
+  roleWithdrawn,
+} from "../identity/participants.ts";
+import { acct } from "../identity/records.ts";
+import {
+  currencyLicensed,
+  currencyPaused,
+  currencyResumed,
+  licenseCurrency,
+  pauseCurrency,
+  resumeCurrency,
+} from "../payments/currency.ts";
+import { currencyCode } from "../payments/currency-code.ts";
+import { DEBIT_CODES, transfer } from "../payments/money.ts";
+import type { Action } from "./actions.ts";
+import { ARBITERS_MAX, arbiterRoster } from "./records.ts";
+import {
+  executeValidatorAdd,
+  executeValidatorRemove,
+  validatorAdmitted,
+  validatorDropped,
+  validatorLeaving,
+} from "./validators.ts";
+
+const parameterSet = event("parameter.set", 1020, {
+  parameter: integer(1, 65_535),
+  value: parameterValueSchema,
+});
+const versionActivated = event("version.activated", 1021, {
+  version: integer(1, 65_535),
+  height: Height.schema,
+});
+const kindWithdrawn = event("kind.withdrawn", 1022, { operation: integer(1, 65_535) });
+const kindRestored = event("kind.restored", 1023, { operation: integer(1, 65_535) });
+const fundSpent = event("fund.spent", 1024, {
+  currency: currencyCode,
+  amount: Amount.schema,
+  to: acct,
+  digest: digestSchema,
+});
+const arbiterAdded = event("arbiter.added", 1025, { participant: acct });
+const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct });
+
+function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
+  check(isParameterValue(name, value), "PARAMETER_OUT_OF_BOUNDS");
+  const { number, defaultValue: standard } = parameterOf(name);
+  // L-17: a parameter at its default value has no state entry.
+  if (value.value === standard) ctx.remove(parameters, number);
+  else ctx.put(parameters, number, value);
+  const conflict = findParameterConflict((it) => ctx.parameter(it));
+  if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { relation: conflict });
+  ctx.emit(parameterSet, { parameter: number, value });
+}
+
+/** Executes `params.set`. Refuses parameters that are fixed at genesis or have their own kind of proposal. */
+export function setParameter(ctx: Context, number: number, value: StoredParameter): void {
+  const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number) ?? refuse("NOT_FOUND");
+  check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
+  putParameter(ctx, name, value);
+}
+
+export function setFundShare(ctx: Context, bps: number): void {
+  check(bps <= PARAMETERS.fundBps.max, "PARAMETER_OUT_OF_BOUNDS");
+  putParameter(ctx, "fundBps", { kind: "number", value: bps });
+}
+
+/**
+ * L-18: each activation needs a higher version and a later height. This deliberately does not check that the
+ * running binary supports the version, because old and new binaries must reach the same result.
+ */
+export function activateVersion(ctx: Context, version: number, height: Height): void {
+  const activations = ctx.get(versions, SINGLETON_KEY) ?? [];
+  const last = activations.at(-1) ?? { version: 1, from: 0 };
+  check(version > last.version && height > last.from, "VERSION_ORDER");
+  check(height > ctx.height, "HEIGHT_PASSED");
+  // Prune superseded activations so that the list never fills up.
+  const inForce = activations.findLastIndex((it) => it.from <= ctx.height);
+  const retained = activations.slice(Math.max(inForce, 0));
+  check(retained.length < ACTIVATIONS_MAX, "TOO_MANY_OPEN");
+  ctx.put(versions, SINGLETON_KEY, [...retained, { version, from: height }]);
+  ctx.emit(versionActivated, { version, height });
+}
+
+export function withdrawKind(ctx: Context, number: number): void {
+  const operation = ctx.operationOf(number);
+  // Binaries know different operations, but all know those of the active version.
+  if (operation === undefined || operation.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
+  check(operation.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
+  check(!isWithdrawn(ctx, number), "WRONG_STATUS");
+  const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);
+  ctx.put(withdrawn, SINGLETON_KEY, numbers);
+  ctx.emit(kindWithdrawn, { operation: number });
+}
+
+export function restoreKind(ctx: Context, number: number): void {
+  check(isWithdrawn(ctx, number), "WRONG_STATUS");
+  const numbers = must(ctx.get(withdrawn, SINGLETON_KEY), "the list of withdrawn operations").filter(
+    (it) => it !== number,
+  );
+  if (numbers.length === 0) ctx.remove(withdrawn, SINGLETON_KEY);
+  else ctx.put(withdrawn, SINGLETON_KEY, numbers);
+  ctx.emit(kindRestored, { operation: number });
+}
+
+interface FundPayment {
+  readonly to: Id<"acct">;
+  readonly currency: string;
+  readonly amount: Amount;
+  readonly digest: Digest;
+}
+
+export function spendFund(ctx: Context, { to, currency, amount, digest }: FundPayment): void {
+  const { fund } = ctx.require(chainSpace, SINGLETON_KEY);
+  check(!equalBytes(fund, to), "SAME_PARTY");
+  transfer(ctx, { from: fund, to, currency, amount });
+  ctx.emit(fundSpent, { to, currency, amount, digest });
+}
+
+export function addArbiter(ctx: Context, participant: Id<"acct">): void {
+  requireRole(ctx, participant, "arbiter");
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  check(!roster.some((it) => equalBytes(it, participant)), "DUPLICATE");
+  check(roster.length < ARBITERS_MAX, "TOO_MANY_OPEN");
+  ctx.put(arbiterRoster, SINGLETON_KEY, [...roster, participant].sort(compareBytes));
+  // I-12: orders rely on the arbiter's account staying open.
+  addDependent(ctx, participant);
+  ctx.emit(arbiterAdded, { participant });
+}
+
+export function removeArbiter(ctx: Context, participant: Id<"acct">): void {
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  const remaining = roster.filter((it) => !equalBytes(it, participant));
+  check(remaining.length < roster.length, "NOT_FOUND");
+  if (remaining.length === 0) ctx.remove(arbiterRoster, SINGLETON_KEY);
+  else ctx.put(arbiterRoster, SINGLETON_KEY, remaining);
+  removeDependent(ctx, participant);
+  ctx.emit(arbiterRemoved, { participant });
+}
 
 export const EXECUTION_EVENTS: readonly EventDefinition[] = [
-  events.admitted,
-  events.leaving,
-  events.dropped,
-  events.parameterSet,
-  events.versionActivated,
-  events.kindWithdrawn,
-  events.kindRestored,
-  events.fundSpent,
-  events.arbiterAdded,
-  events.arbiterRemoved,
-  granted,
-  withdrawn,
-  suspended,
-  reinstated,
+  validatorAdmitted,
+  validatorLeaving,
+  validatorDropped,
+  parameterSet,
+  versionActivated,
+  kindWithdrawn,
+  kindRestored,
+  fundSpent,
+  arbiterAdded,
+  arbiterRemoved,
+  roleGranted,
+  roleWithdrawn,
+  participantSuspended,
+  participantReinstated,
   recoveryStopped,
-  licensed,
-  paused,
-  resumed,
+  currencyLicensed,
+  currencyPaused,
+  currencyResumed,
 ];
 
 export const EXECUTION_CODES: readonly RefusalCode[] = [
   ...DEBIT_CODES,
   "SAME_PARTY",
   "ROLE_NOT_GRANTABLE",
-  "SEAT_TAKEN",
+  "ALREADY_VALIDATOR",
   "LAST_VALIDATOR",
   "PARAMETER_OUT_OF_BOUNDS",
   "PARAMETERS_CONFLICT",
-  "NOT_BY_THIS_KIND",
+  "PARAMETER_NOT_SETTABLE",
   "VERSION_ORDER",
   "HEIGHT_PASSED",
   "NOT_WITHDRAWABLE",
@@ -60,15 +213,15 @@ export const EXECUTION_CODES: readonly RefusalCode[] = [
 export function execute(ctx: Context, action: Action): void {
   switch (action.kind) {
     case "validator.add":
-      return addSeat(ctx, action);
+      return executeValidatorAdd(ctx, action);
     case "validator.remove":
-      return removeSeat(ctx, action.participant);
+      return executeValidatorRemove(ctx, action.participant);
     case "params.set":
       return setParameter(ctx, action.parameter, action.value);
     case "role.grant":
-      return grantRole(ctx, action);
+      return executeRoleGrant(ctx, action);
     case "role.withdraw":
-      return withdrawRole(ctx, action.participant, action.role);
+      return executeRoleWithdraw(ctx, action.participant, action.role);
     case "currency.license":
       return licenseCurrency(ctx, { ...action, code: action.currency });
     case "currency.pause":

@@ -1,33 +1,33 @@
-/** What must hold of governance in every state. For tests and random walks: they read the whole store. */
+/** Governance invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
 import {
-  changesMax,
   joinersOf,
-  membersOf,
-  setOf,
+  maxChangesPerEpoch,
+  nextValidatorSet,
+  readMembers,
+  readValidatorSet,
   VALIDATORS_MAX,
-  wantedValidators,
 } from "../../engine/validators.ts";
-import { type Reader, readAll, viewOf } from "../../store/reader.ts";
+import { type Reader, readAll, viewOf } from "../../store/store.ts";
 import { keys, participants } from "../identity/records.ts";
-import { slotOf } from "./actions.ts";
+import { openProposalKey } from "./actions.ts";
+import { isVetoed } from "./proposals.ts";
 import { memberVotes, openProposals, proposals } from "./records.ts";
-import { isVetoed } from "./thresholds.ts";
 
 type Violation = string;
 
-function duplicates(names: readonly string[]): boolean {
+function hasDuplicates(names: readonly string[]): boolean {
   return new Set(names).size < names.length;
 }
 
-/** G-1: what is open has its slot, and every slot is of something open. */
+/** G-1: `openProposals` indexes exactly the open and passed proposals. */
 function proposalViolations(reader: Reader): readonly Violation[] {
   const violations: Violation[] = [];
   const view = viewOf(reader);
-  const members = new Map<string, number>();
+  const memberVoteCounts = new Map<string, number>();
   for (const [{ proposal }] of readAll(reader, memberVotes)) {
     const name = bytesToKey(proposal);
-    members.set(name, (members.get(name) ?? 0) + 1);
+    memberVoteCounts.set(name, (memberVoteCounts.get(name) ?? 0) + 1);
   }
   let open = 0;
   for (const [id, proposal] of readAll(reader, proposals)) {
@@ -35,61 +35,67 @@ function proposalViolations(reader: Reader): readonly Violation[] {
     const name = `proposal ${bytesToHex(id)}`;
     const isOpen = status === "OPEN" || status === "PASSED";
     if (isOpen) open++;
-    const holder = view.get(openProposals, slotOf(action));
-    const holdsSlot = holder !== undefined && bytesToKey(holder) === bytesToKey(id);
-    if (holdsSlot !== isOpen) violations.push(`${name}: ${status}, and its slot says otherwise`);
-    if (status === "PASSED" && executesAt === undefined) violations.push(`${name}: passed, for no time`);
-    if (duplicates(votes.map((it) => bytesToKey(it.participant))))
-      violations.push(`${name}: somebody votes twice`);
-    // G-3: neither against the members nor without them.
+    const indexedId = view.get(openProposals, openProposalKey(action));
+    const isIndexed = indexedId !== undefined && bytesToKey(indexedId) === bytesToKey(id);
+    if (isIndexed !== isOpen)
+      violations.push(`${name}: status ${status} does not match the open proposal index`);
+    if (status === "PASSED" && executesAt === undefined)
+      violations.push(`${name}: is PASSED but has no executesAt`);
+    if (hasDuplicates(votes.map((it) => bytesToKey(it.participant))))
+      violations.push(`${name}: has duplicate votes`);
+    // G-3: a finished proposal is VETOED exactly when the members' votes say so.
     const isStopped = status === "VETOED";
     const isDone = isStopped || status === "EXECUTED" || status === "FAILED";
     if (isDone && isStopped !== isVetoed(proposal))
-      violations.push(`${name}: ${status}, and its members say otherwise`);
-    if (proposal.membersFor + proposal.membersAgainst !== (members.get(bytesToKey(id)) ?? 0))
-      violations.push(`${name}: counts other votes than those of its members`);
+      violations.push(`${name}: status ${status} does not match the member votes`);
+    if (proposal.membersFor + proposal.membersAgainst !== (memberVoteCounts.get(bytesToKey(id)) ?? 0))
+      violations.push(`${name}: member vote counts do not match the stored votes`);
   }
-  const slots = [...readAll(reader, openProposals)].length;
-  if (slots !== open) violations.push(`${open} proposals are open in ${slots} slots`);
+  const indexed = [...readAll(reader, openProposals)].length;
+  if (indexed !== open) violations.push(`${open} proposals are open but ${indexed} are indexed`);
   return violations;
 }
 
-/** L-19, G-4: the set, and who comes and goes. */
-function seatViolations(reader: Reader): readonly Violation[] {
+/** L-19, G-4: the validator set, and the validators joining and leaving it. */
+function validatorViolations(reader: Reader): readonly Violation[] {
   const violations: Violation[] = [];
   const view = viewOf(reader);
-  const { current } = setOf(view);
-  const members = membersOf(view);
+  const { current } = readValidatorSet(view);
+  const members = readMembers(view);
   const currentNames = new Set(current.map(bytesToKey));
-  const wanted = wantedValidators(view);
-  const most = changesMax(current.length);
-  const coming = wanted.filter((key) => !currentNames.has(bytesToKey(key))).length;
-  const staying = wanted.length - coming;
-  if (coming > most || current.length - staying > most) violations.push("too many change with one epoch");
-  if (wanted.length < 1 || wanted.length > VALIDATORS_MAX) violations.push(`${wanted.length} would validate`);
-  if (joinersOf(view).length > most) violations.push("too many lanes of joiners run");
-  const legal = members
+  const nextSet = nextValidatorSet(view);
+  const maxChanges = maxChangesPerEpoch(current.length);
+  const joining = nextSet.filter((key) => !currentNames.has(bytesToKey(key))).length;
+  const staying = nextSet.length - joining;
+  if (joining > maxChanges || current.length - staying > maxChanges)
+    violations.push("too many validators change in one epoch");
+  if (nextSet.length < 1 || nextSet.length > VALIDATORS_MAX)
+    violations.push(`the next validator set has an invalid size of ${nextSet.length}`);
+  if (joinersOf(view).length > maxChanges) violations.push("too many validators are joining");
+  const legalDigests = members
     .filter((it) => it.replaces === undefined)
     .map((it) => view.get(participants, it.participant)?.legalDigest);
-  if (duplicates(legal.map((it) => (it === undefined ? "nobody" : bytesToKey(it)))))
-    violations.push("a legal person has two seats");
+  if (hasDuplicates(legalDigests.map((it) => (it === undefined ? "nobody" : bytesToKey(it)))))
+    violations.push("a legal entity has two validator slots");
   for (const { key, replaces, participant, status } of members) {
     const name = `validator ${bytesToHex(key)}`;
     const record = view.get(keys, key);
     if (record?.kind !== "validator" || bytesToKey(record.id) !== bytesToKey(participant))
-      violations.push(`${name}: its key is somebody else's`);
+      violations.push(`${name}: key is not registered to its participant`);
     const isCurrent = currentNames.has(bytesToKey(key));
-    const isComing = status === "WAITING" || status === "JOINING" || status === "READY";
-    if (isCurrent === isComing) violations.push(`${name}: ${status} is none of its states`);
+    const isJoining = status === "WAITING" || status === "JOINING" || status === "READY";
+    if (isCurrent === isJoining)
+      violations.push(`${name}: status ${status} does not match its membership of the current set`);
     const target = replaces === undefined ? undefined : bytesToKey(replaces);
     const replaced = members.find((it) => bytesToKey(it.key) === target);
     if (replaces !== undefined && replaced?.status === "LEAVING")
-      violations.push(`${name}: would replace one that was voted out`);
-    if (replaces !== undefined && replaced === undefined) violations.push(`${name}: replaces nobody`);
+      violations.push(`${name}: replaces a validator that is leaving`);
+    if (replaces !== undefined && replaced === undefined)
+      violations.push(`${name}: replaces a validator that does not exist`);
   }
   return violations;
 }
 
 export function governanceViolations(reader: Reader): readonly Violation[] {
-  return [...proposalViolations(reader), ...seatViolations(reader)];
+  return [...proposalViolations(reader), ...validatorViolations(reader)];
 }

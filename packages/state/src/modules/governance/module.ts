@@ -1,19 +1,19 @@
-import type { Machine } from "../../engine/module.ts";
-import { deposit, depositEnds, submit } from "./evidence.ts";
-import { memberVote, open, proposalCloses, proposalExecutes, vote } from "./proposals.ts";
-import { declare, joiningEnds, rotate } from "./seats.ts";
+import type { Module } from "../../engine/module.ts";
+import { depositEnds, depositEvidence, submitEvidence } from "./evidence.ts";
+import { memberVote, openProposal, proposalCloses, proposalExecutes, vote } from "./proposals.ts";
+import { declareValidatorReady, joiningEnds, rotateValidatorKey } from "./validators.ts";
 
-/** Who validates and by which rules: proposals, votes, seats, evidence (2b §11). */
-export const governance = {
+/** Proposals and votes, changes to the validator set, and evidence of misbehaviour. */
+export const governanceModule = {
   name: "governance",
   operations: {
-    "proposal.open": open,
+    "proposal.open": openProposal,
     "proposal.vote": vote,
     "proposal.memberVote": memberVote,
-    "validator.ready": declare,
-    "validator.rotate": rotate,
-    "evidence.deposit": deposit,
-    "evidence.submit": submit,
+    "validator.ready": declareValidatorReady,
+    "validator.rotate": rotateValidatorKey,
+    "evidence.deposit": depositEvidence,
+    "evidence.submit": submitEvidence,
   },
   timers: [proposalCloses, proposalExecutes, joiningEnds, depositEnds],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,128 +1,161 @@
 /**
- * G-1: proposals of validators, one open for each kind and target.
+ * G-1: proposals and voting. Votes belong to participants, not keys, and are counted against the current
+ * validator set at each vote, at `closesAt` and again at `executesAt`. Validators can change their votes
+ * until execution.
  *
- *   open → OPEN → (enough for it) PASSED → ⏱executesAt → EXECUTED | VETOED | FAILED
- *   OPEN → (can't pass any more) REJECTED; OPEN → ⏱closesAt → PASSED | REJECTED
- *
- * It is counted by the set of now: at each vote, at closesAt, and again at executesAt. So a proposal that has waited
- * under one set takes effect under another only if that one is for it too. A validator may change its vote as long
- * as nothing has come of it: that is what the delay is for.
- *
- * Attacks. One that opens nonsense to keep a place from others: a rejecting vote and the right proposal fit one
- * transaction. Votes by key: there are none, votes are participants'. A payload that was good once: it is judged when
- * the proposal is opened, and when it takes effect; what is refused then changes nothing.
+ * The action is validated when the proposal opens and again at execution. A junk proposal cannot block its
+ * kind and target for long: the vote that rejects it and the right proposal fit in one transaction.
  */
-import { addNanos, boolean, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, operation, timer } from "../../engine/module.ts";
+import {
+  addNanos,
+  boolean,
+  bytesToKey,
+  equalBytes,
+  type Id,
+  idSchema,
+  must,
+  Nanos,
+  text,
+} from "@touchmark/core";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
+import type { StateView } from "../../store/keyspace.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
-import { participants } from "../identity/records.ts";
-import { ACTION_RULES, actionSchema, slotOf } from "./actions.ts";
-import { executed, failed, memberVoted, opened, passed, rejected, vetoed, voted } from "./events.ts";
+import { acct, participants } from "../identity/records.ts";
+import { ACTION_RULES, actionSchema, openProposalKey } from "./actions.ts";
 import { EXECUTION_CODES, EXECUTION_EVENTS, execute } from "./execution.ts";
 import { memberVotes, openProposals, type Proposal, proposals, type Vote } from "./records.ts";
-import { countedVotes, isVetoed, isVoter, tallyOf } from "./thresholds.ts";
+
+const proposalId = idSchema("prop");
+
+const proposalOpened = event("proposal.opened", 1000, {
+  proposal: proposalId,
+  action: actionSchema,
+  proposer: acct,
+  closesAt: Nanos.schema,
+});
+const proposalVoted = event("proposal.voted", 1001, {
+  proposal: proposalId,
+  by: acct,
+  approves: boolean,
+});
+const memberVoted = event("proposal.memberVoted", 1002, {
+  proposal: proposalId,
+  by: acct,
+  approves: boolean,
+});
+const proposalPassed = event("proposal.passed", 1003, {
+  proposal: proposalId,
+  executesAt: Nanos.schema,
+});
+const proposalRejected = event("proposal.rejected", 1004, { proposal: proposalId });
+const proposalVetoed = event("proposal.vetoed", 1005, { proposal: proposalId });
+const proposalExecuted = event("proposal.executed", 1006, { proposal: proposalId });
+/** The proposal passed but its action was refused. `code` is the name of the refusal code. */
+const proposalFailed = event("proposal.failed", 1007, { proposal: proposalId, code: text(1, 64) });
 
 type ProposalId = Id<"prop">;
 
-/** What takes effect at once runs a nanosecond later all the same: always as a timer, with nobody acting. */
-const AT_ONCE = Nanos.of(1n);
+/** Actions without a delay still run from a timer, one nanosecond later, so that no participant is acting. */
+const MIN_DELAY = Nanos.of(1n);
 
-function needVoter(ctx: Context): void {
+function requireVoter(ctx: Context): void {
   check(isVoter(ctx, ctx.acting), "NOT_A_VALIDATOR");
 }
 
-function closeAs(ctx: Context, id: ProposalId, proposal: Proposal, status: Proposal["status"]): void {
+function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status: Proposal["status"]): void {
   ctx.put(proposals, id, { ...proposal, status });
-  ctx.remove(openProposals, slotOf(proposal.action));
+  ctx.remove(openProposals, openProposalKey(proposal.action));
   closeObject(ctx, proposal.proposer);
 }
 
-/** After a vote, or at closesAt: what has come of an open one. */
-function settle(ctx: Context, id: ProposalId, proposal: Proposal, isOver: boolean): void {
-  const { isPassed, isLost } = tallyOf(ctx, proposal);
+/** Stores the proposal after a vote or at `closesAt`, passing or rejecting it once that is decided. */
+function settle(ctx: Context, id: ProposalId, proposal: Proposal, isClosing: boolean): void {
+  const { isPassed, cannotPass: isLost } = tallyOf(ctx, proposal);
   if (isPassed) {
     const { delay } = ACTION_RULES[proposal.action.kind];
-    const executesAt = addNanos(ctx.now, delay === undefined ? AT_ONCE : ctx.parameter(delay));
+    const executesAt = addNanos(ctx.now, delay === undefined ? MIN_DELAY : ctx.parameter(delay));
     ctx.put(proposals, id, { ...proposal, status: "PASSED", executesAt });
     ctx.cancelTimer(proposalCloses, proposal.closesAt, { proposal: id });
     ctx.setTimer(proposalExecutes, executesAt, { proposal: id });
-    ctx.emit(passed, { proposal: id, executesAt });
+    ctx.emit(proposalPassed, { proposal: id, executesAt });
     return;
   }
-  if (!isLost && !isOver) {
+  if (!isLost && !isClosing) {
     ctx.put(proposals, id, proposal);
     return;
   }
   ctx.cancelTimer(proposalCloses, proposal.closesAt, { proposal: id });
-  closeAs(ctx, id, proposal, "REJECTED");
-  ctx.emit(rejected, { proposal: id });
+  finishProposal(ctx, id, proposal, "REJECTED");
+  ctx.emit(proposalRejected, { proposal: id });
 }
 
 export const proposalCloses = timer({
   name: "proposal.closes",
   number: 1000,
-  fields: { proposal: idSchema("prop") },
-  guard: "counted by the set of now: enough for it → PASSED, else REJECTED",
+  fields: { proposal: proposalId },
+  guard:
+    "Count the votes at the closing time against the current validator set. The proposal passes or is rejected.",
   codes: [],
-  events: [passed, rejected],
+  events: [proposalPassed, proposalRejected],
   run(ctx, { proposal: id }) {
-    settle(ctx, id, ctx.need(proposals, id), true);
+    settle(ctx, id, ctx.require(proposals, id), true);
   },
 });
 
 export const proposalExecutes = timer({
   name: "proposal.executes",
   number: 1001,
-  fields: { proposal: idSchema("prop") },
+  fields: { proposal: proposalId },
   guard:
-    "still enough for it in the set of now, no majority of members' votes against it, payload still good → EXECUTED; else FAILED or VETOED, and nothing changes",
+    "Execute a passed proposal. Nothing changes if members vetoed it, it no longer has enough votes, or its action is now refused.",
   codes: [],
-  events: [...EXECUTION_EVENTS, executed, failed, vetoed],
+  events: [...EXECUTION_EVENTS, proposalExecuted, proposalFailed, proposalVetoed],
   run(ctx, { proposal: id }) {
-    const proposal = ctx.need(proposals, id);
+    const proposal = ctx.require(proposals, id);
     if (isVetoed(proposal)) {
-      closeAs(ctx, id, proposal, "VETOED");
-      ctx.emit(vetoed, { proposal: id });
+      finishProposal(ctx, id, proposal, "VETOED");
+      ctx.emit(proposalVetoed, { proposal: id });
       return;
     }
     const refusal = ctx.attempt(() => {
       check(tallyOf(ctx, proposal).isPassed, "NOT_ENOUGH_VOTES");
       execute(ctx, proposal.action);
-    }, "do");
-    closeAs(ctx, id, proposal, refusal === undefined ? "EXECUTED" : "FAILED");
-    if (refusal === undefined) ctx.emit(executed, { proposal: id });
-    else ctx.emit(failed, { proposal: id, code: refusal.code });
+    }, "apply");
+    finishProposal(ctx, id, proposal, refusal === undefined ? "EXECUTED" : "FAILED");
+    if (refusal === undefined) ctx.emit(proposalExecuted, { proposal: id });
+    else ctx.emit(proposalFailed, { proposal: id, code: refusal.code });
   },
 });
 
-export const open = operation({
+export const openProposal = operation({
   name: "proposal.open",
   number: 1000,
   fields: { action: actionSchema, closesAt: Nanos.schema },
-  who: "a validator of the current set, not suspended by evidence",
+  who: "A current validator that is not suspended for misbehaviour",
   guard:
-    "none open for this kind and target; now < closesAt ≤ now + proposalTerm; the payload would be good now → OPEN with the proposer's vote for it; ⏱closesAt",
+    "Open a proposal and vote for it. Its action must be valid now, closesAt must be within proposalTerm, and no open proposal may have the same kind and target.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
-  events: [opened, voted, passed, rejected],
-  exitSet: true,
+  events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
+  alwaysAllowed: true,
   by: ["key"],
   since: 1,
   run(ctx, { action, closesAt }) {
-    needVoter(ctx);
-    const slot = slotOf(action);
-    check(ctx.get(openProposals, slot) === undefined, "DUPLICATE");
+    requireVoter(ctx);
+    const indexKey = openProposalKey(action);
+    check(ctx.get(openProposals, indexKey) === undefined, "DUPLICATE");
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     check(closesAt <= addNanos(ctx.now, ctx.parameter("proposalTerm")), "DEADLINE_OUT_OF_BOUNDS");
-    const fault = ctx.attempt(() => execute(ctx, action), "rehearse");
-    if (fault !== undefined) refuse(fault.code, fault.data);
+    const refusal = ctx.attempt(() => execute(ctx, action), "dryRun");
+    if (refusal !== undefined) refuse(refusal.code, refusal.data);
     const proposer = ctx.acting;
     openObject(ctx, proposer);
     const id = ctx.newId("prop");
-    ctx.put(openProposals, slot, id);
+    ctx.put(openProposals, indexKey, id);
     ctx.setTimer(proposalCloses, closesAt, { proposal: id });
-    ctx.emit(opened, { proposal: id, action, proposer, closesAt });
-    ctx.emit(voted, { proposal: id, by: proposer, approves: true });
+    ctx.emit(proposalOpened, { proposal: id, action, proposer, closesAt });
+    ctx.emit(proposalVoted, { proposal: id, by: proposer, approves: true });
     const votes = [{ participant: proposer, approves: true }];
     const proposal: Proposal = {
       action,
@@ -139,22 +172,22 @@ export const open = operation({
   },
 });
 
-/** Votes of those that have left the set go, so that the list never grows past it. */
-function withVote(ctx: Context, votes: readonly Vote[], given: Vote): readonly Vote[] {
-  const own = votes.find((it) => equalBytes(it.participant, given.participant));
-  check(own?.approves !== given.approves, "DUPLICATE");
-  return [...countedVotes(ctx, votes).filter((it) => it !== own), given];
+/** Drops votes of former validators, so the list never grows beyond the size of the set. */
+function withVote(ctx: Context, votes: readonly Vote[], newVote: Vote): readonly Vote[] {
+  const oldVote = votes.find((it) => equalBytes(it.participant, newVote.participant));
+  check(oldVote?.approves !== newVote.approves, "DUPLICATE");
+  return [...countedVotes(ctx, votes).filter((it) => it !== oldVote), newVote];
 }
 
-/** Up to when it may be voted on; none where all is over. */
-function openUntil({ status, closesAt, executesAt }: Proposal): Nanos | undefined {
+/** The deadline for voting, or undefined if the proposal is finished. */
+function votingDeadline({ status, closesAt, executesAt }: Proposal): Nanos | undefined {
   if (status === "OPEN") return closesAt;
   return status === "PASSED" ? executesAt : undefined;
 }
 
-function needOpen(ctx: Context, id: ProposalId): Proposal {
-  const proposal = ctx.need(proposals, id);
-  const until = openUntil(proposal);
+function requireVotable(ctx: Context, id: ProposalId): Proposal {
+  const proposal = ctx.require(proposals, id);
+  const until = votingDeadline(proposal);
   if (until === undefined) return refuse("WRONG_STATUS");
   check(ctx.now <= until, "DEADLINE_PASSED");
   return proposal;
@@ -163,22 +196,22 @@ function needOpen(ctx: Context, id: ProposalId): Proposal {
 export const vote = operation({
   name: "proposal.vote",
   number: 1001,
-  fields: { proposal: idSchema("prop"), approves: boolean },
-  who: "a validator of the current set, not suspended by evidence",
+  fields: { proposal: proposalId, approves: boolean },
+  who: "A current validator that is not suspended for misbehaviour",
   guard:
-    "OPEN and now ≤ closesAt, or PASSED and now ≤ executesAt; not the vote that it has → counted by the set of now: PASSED, REJECTED, or still open",
+    "Vote on a proposal, or change your vote. Voting is open until the proposal closes or, if it has passed, until it executes.",
   codes: ["NOT_A_VALIDATOR"],
-  events: [voted, passed, rejected],
-  exitSet: true,
+  events: [proposalVoted, proposalPassed, proposalRejected],
+  alwaysAllowed: true,
   by: ["key"],
   since: 1,
   run(ctx, { proposal: id, approves }) {
-    needVoter(ctx);
-    const proposal = needOpen(ctx, id);
+    requireVoter(ctx);
+    const proposal = requireVotable(ctx, id);
     const votes = withVote(ctx, proposal.votes, { participant: ctx.acting, approves });
-    ctx.emit(voted, { proposal: id, by: ctx.acting, approves });
+    ctx.emit(proposalVoted, { proposal: id, by: ctx.acting, approves });
     const next = { ...proposal, votes };
-    // When it takes effect it is counted again; until then it stands.
+    // A passed proposal stays passed until the recount at execution.
     if (proposal.status === "PASSED") ctx.put(proposals, id, next);
     else settle(ctx, id, next, false);
   },
@@ -187,28 +220,84 @@ export const vote = operation({
 export const memberVote = operation({
   name: "proposal.memberVote",
   number: 1002,
-  fields: { proposal: idSchema("prop"), approves: boolean },
-  who: "any participant that was VERIFIED before it was opened, once for each legal person",
-  guard: "of a kind that members can veto; OPEN and now ≤ closesAt, or PASSED and now ≤ executesAt → counted",
-  codes: ["NO_VETO", "MEMBER_TOO_NEW"],
+  fields: { proposal: proposalId, approves: boolean },
+  who: "A participant verified before the proposal opened, once per legal entity",
+  guard:
+    "Vote as a member on a proposal about the community fund or the arbiter roster. More votes against than for will veto it.",
+  codes: ["NOT_VETOABLE", "MEMBER_TOO_NEW"],
   events: [memberVoted],
-  // Else whoever fears the veto suspends the members first.
-  exitSet: true,
+  // Otherwise members could be suspended to prevent a veto.
+  alwaysAllowed: true,
   by: ["key"],
   since: 1,
   run(ctx, { proposal: id, approves }) {
-    const { legalDigest, memberSince } = ctx.need(participants, ctx.acting);
+    const { legalDigest, memberSince } = ctx.require(participants, ctx.acting);
     check(memberSince !== undefined, "NOT_VERIFIED");
-    const proposal = needOpen(ctx, id);
-    check(ACTION_RULES[proposal.action.kind].veto, "NO_VETO");
-    // G-3: else a registrar makes as many members as the vote needs.
+    const proposal = requireVotable(ctx, id);
+    check(ACTION_RULES[proposal.action.kind].veto, "NOT_VETOABLE");
+    // G-3: otherwise a registrar could create enough members to swing the vote.
     check(memberSince < proposal.openedAt, "MEMBER_TOO_NEW");
-    const place = { proposal: id, legalDigest };
-    check(ctx.get(memberVotes, place) === undefined, "DUPLICATE");
-    ctx.put(memberVotes, place, approves);
+    const voteKey = { proposal: id, legalDigest };
+    check(ctx.get(memberVotes, voteKey) === undefined, "DUPLICATE");
+    ctx.put(memberVotes, voteKey, approves);
     const { membersFor, membersAgainst } = proposal;
     const counts = approves ? { membersFor: membersFor + 1 } : { membersAgainst: membersAgainst + 1 };
     ctx.put(proposals, id, { ...proposal, ...counts });
     ctx.emit(memberVoted, { proposal: id, by: ctx.acting, approves });
   },
 });
+
+// G-2: vote counting. Only current validators that are not suspended by evidence have a vote. The threshold
+// is computed over the whole set, so with f of n suspended the rest still form a quorum.
+
+/** ⌈(n + f + 1) / 2⌉, the same quorum as in consensus. */
+export function quorumOf(n: number): number {
+  const faulty = Math.floor((n - 1) / 3);
+  return Math.ceil((n + faulty + 1) / 2);
+}
+
+export function majorityOf(n: number): number {
+  return Math.floor(n / 2) + 1;
+}
+
+/** The current validator set, including suspended validators. */
+function currentValidators(state: StateView): readonly Member[] {
+  const current = new Set(readValidatorSet(state).current.map(bytesToKey));
+  return readMembers(state).filter((it) => current.has(bytesToKey(it.key)));
+}
+
+function votersOf(state: StateView): readonly Member[] {
+  return currentValidators(state).filter((it) => it.suspendedAt === undefined);
+}
+
+function isVoter(state: StateView, participant: Id<"acct">): boolean {
+  return votersOf(state).some((it) => equalBytes(it.participant, participant));
+}
+
+/** The votes cast by participants that can still vote. */
+function countedVotes(state: StateView, votes: readonly Vote[]): readonly Vote[] {
+  const voters = new Set(votersOf(state).map((it) => bytesToKey(it.participant)));
+  return votes.filter((it) => voters.has(bytesToKey(it.participant)));
+}
+
+interface Tally {
+  readonly isPassed: boolean;
+  /** The proposal cannot pass even if all remaining validators approve. */
+  readonly cannotPass: boolean;
+}
+
+export function tallyOf(state: StateView, { action, votes }: Pick<Proposal, "action" | "votes">): Tally {
+  const n = must(currentValidators(state).length, "the size of the validator set");
+  const needed = ACTION_RULES[action.kind].threshold === "quorum" ? quorumOf(n) : majorityOf(n);
+  const counted = countedVotes(state, votes);
+  const against = counted.filter((it) => !it.approves).length;
+  return {
+    isPassed: counted.length - against >= needed,
+    cannotPass: n - against < needed,
+  };
+}
+
+/** G-3: whether more members voted against the proposal than for it. */
+export function isVetoed({ action, membersFor, membersAgainst }: Proposal): boolean {
+  return ACTION_RULES[action.kind].veto && membersAgainst > membersFor;
+}

@@ -1,4 +1,4 @@
-/** Proposals, votes, the roster of arbiters, and what was brought against validators. */
+/** Governance records: proposals, votes, the arbiter roster and deposited evidence. */
 import {
   binary,
   boolean,
@@ -13,17 +13,16 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
 import { VALIDATORS_MAX } from "../../engine/validators.ts";
-import { ONLY_SCHEMA } from "../../engine/versions.ts";
-import { keyspace } from "../../store/keyspace.ts";
+import { choice } from "../../records/choice.ts";
+import { keyspace, SINGLETON_SCHEMA } from "../../store/keyspace.ts";
 import { acct, publicKey } from "../identity/records.ts";
 import { actionSchema } from "./actions.ts";
 
 export const ARBITERS_MAX = 256;
 
-/** Who may be named as arbiter, ascending by id. One leaf; none where there is nobody. */
-export const arbiterRoster = keyspace("arbiters", ONLY_SCHEMA, list(acct, 1, ARBITERS_MAX));
+/** The participants that orders may name as arbiter, sorted by id. Absent if there are none. */
+export const arbiterRoster = keyspace("arbiters", SINGLETON_SCHEMA, list(acct, 1, ARBITERS_MAX));
 
 const PROPOSAL_STATUSES = ["OPEN", "PASSED", "EXECUTED", "REJECTED", "VETOED", "FAILED"] as const;
 
@@ -36,35 +35,35 @@ const proposal = tuple({
   action: actionSchema,
   proposer: acct,
   closesAt: Nanos.schema,
-  /** When it takes effect; it has passed then. */
+  /** Set when the proposal passes. */
   executesAt: optional(Nanos.schema),
-  /** Of participants, so that a new key is no new vote; only of those that had a seat at the last vote. */
+  /** Validators' votes, by participant, so that rotating a key does not add a vote. */
   votes: list(vote, 0, VALIDATORS_MAX),
-  /** Members' votes, by legal person, where the kind lets them veto. */
+  /** Members' votes, one per legal entity, for actions that can be vetoed. */
   membersFor: count,
   membersAgainst: count,
   status: choice(PROPOSAL_STATUSES),
-  /** G-3: who was a member by then has a voice. */
+  /** G-3: only participants verified before this time can vote as members. */
   openedAt: Nanos.schema,
 });
 export type Proposal = ValueOf<typeof proposal>;
 export const proposals = keyspace("proposals", idSchema("prop"), proposal);
 
-/** The one that is open, or has passed and waits, for each kind and target. */
+/** The open or passed proposal for each kind and target. */
 export const openProposals = keyspace(
   "openProposals",
   tuple({ action: integer(1, 65_535), target: binary(0, 64) }),
   idSchema("prop"),
 );
 
-/** What a legal person said to a proposal. */
+/** Each legal entity's member vote on a proposal. */
 export const memberVotes = keyspace(
   "memberVotes",
   tuple({ proposal: idSchema("prop"), legalDigest: digestSchema }),
   boolean,
 );
 
-/** A signed batch that somebody waits to bring another one against: at most one for each lane and submitter. */
+/** A batch deposited as the first half of double-signing evidence. At most one per lane and submitter. */
 export const deposits = keyspace(
   "evidence",
   tuple({ lane: publicKey, by: acct }),

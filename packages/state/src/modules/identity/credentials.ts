@@ -1,22 +1,33 @@
 /**
- * I-11: what a registrar, certifier, standards body or auditor says of a participant, by the digest of a document.
- *
- *   – → issue → VALID → revoke (its issuer) → REVOKED*
- *   past `until` it is expired: whoever reads it compares the time, and no timer is needed
+ * I-11: credentials are statements about a participant, recorded by type and document digest. Expiry needs no
+ * timer: readers compare `until` with the current time.
  */
 import { digestSchema, equalBytes, type Id, idSchema, Nanos, optional, text } from "@touchmark/core";
-import { type Context, operation } from "../../engine/module.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { credentialIssued, credentialRevoked } from "./events.ts";
-import { hasRole, needVerified } from "./guards.ts";
+import { hasRole, requireVerified } from "./guards.ts";
 import { acct, credentials, participants, type Role } from "./records.ts";
 
-const ISSUERS: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
+const credentialIssued = event("credential.issued", 160, {
+  credential: idSchema("cred"),
+  issuer: acct,
+  subject: acct,
+  type: text(1, 64),
+  digest: digestSchema,
+  until: optional(Nanos.schema),
+});
+const credentialRevoked = event("credential.revoked", 161, {
+  credential: idSchema("cred"),
+  issuer: acct,
+  subject: acct,
+});
 
-function needIssuer(ctx: Context, id: Id<"acct">): void {
-  const participant = needVerified(ctx, id);
+const ISSUER_ROLES: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
+
+function requireCredentialIssuer(ctx: Context, id: Id<"acct">): void {
+  const participant = requireVerified(ctx, id);
   check(
-    ISSUERS.some((role) => hasRole(participant, role, ctx.now)),
+    ISSUER_ROLES.some((role) => hasRole(participant, role, ctx.now)),
     "ROLE_MISSING",
   );
 }
@@ -25,17 +36,18 @@ export const issue = operation({
   name: "credential.issue",
   number: 160,
   fields: { subject: acct, type: text(1, 64), digest: digestSchema, until: optional(Nanos.schema) },
-  who: "registrar, certifier, standards, auditor",
-  guard: "the subject is another, not CLOSED; now < until → VALID",
+  who: "A registrar, certifier, standards body or auditor",
+  guard:
+    "Issue a credential about another participant, recorded by type and document digest. The subject must not be closed, and until must be in the future.",
   codes: ["SAME_PARTY"],
   events: [credentialIssued],
   by: ["key"],
   since: 1,
   run(ctx, { subject, type, digest, until }) {
     const issuer = ctx.acting;
-    needIssuer(ctx, issuer);
+    requireCredentialIssuer(ctx, issuer);
     check(!equalBytes(subject, issuer), "SAME_PARTY");
-    check(ctx.need(participants, subject).status !== "CLOSED", "CLOSED");
+    check(ctx.require(participants, subject).status !== "CLOSED", "CLOSED");
     if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
     const credential = ctx.newId("cred");
     ctx.put(credentials, credential, { issuer, subject, type, digest, until, status: "VALID" });
@@ -47,14 +59,14 @@ export const revoke = operation({
   name: "credential.revoke",
   number: 161,
   fields: { credential: idSchema("cred") },
-  who: "its issuer, also without the role",
-  guard: "VALID, now ≤ until → REVOKED",
+  who: "The credential's issuer, even after losing its role",
+  guard: "Revoke a credential that is valid and has not expired.",
   codes: [],
   events: [credentialRevoked],
   by: ["key"],
   since: 1,
   run(ctx, { credential: id }) {
-    const credential = ctx.need(credentials, id);
+    const credential = ctx.require(credentials, id);
     const { issuer, subject, status, until } = credential;
     check(equalBytes(issuer, ctx.acting), "NOT_YOURS");
     check(status === "VALID", "WRONG_STATUS");

@@ -1,59 +1,49 @@
 /**
- * I-10: machines that make, measure or read, each with a key of its own.
- *
- *   – → register → ACTIVE ⇄ (suspend, resume) SUSPENDED; ACTIVE, SUSPENDED → retire → RETIRED*
- *
- * While a job runs on it, its key stays and so does it. `handover.ts` has what happens between two owners.
+ * I-10: factory machines (fabricators, instruments and readers), each with its own key. A machine with a
+ * running job cannot be rekeyed, transferred or retired.
  */
-import {
-  addNanos,
-  digestSchema,
-  equalBytes,
-  type Id,
-  idSchema,
-  list,
-  Nanos,
-  optional,
-  text,
-} from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
-import { type Context, operation } from "../../engine/module.ts";
+
+import { addNanos, digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
+import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { needAccredited } from "../certification/standing.ts";
+import { choice } from "../../records/choice.ts";
+import { requireAccredited } from "../certification/standing.ts";
 import {
-  machineCalibrated,
-  machineRegistered,
-  machineResumed,
-  machineRetired,
-  machineRotated,
-  machineSuspended,
-  machineUpdated,
-} from "./events.ts";
-import { closeObject, needIndependent, needVerified, openObject } from "./guards.ts";
-import { claimKey } from "./key-registry.ts";
-import { type Equipment, MACHINE_KINDS, machineSerials, machines, publicKey } from "./records.ts";
-import { proofSchema } from "./registration.ts";
+  closeObject,
+  includesId,
+  openObject,
+  requireIdle,
+  requireIndependent,
+  requireOwnMachine,
+  requireVerified,
+} from "./guards.ts";
+import { claimKey, proofSchema } from "./key-registry.ts";
+import { acct, MACHINE_KINDS, machineSerials, machines, participants, publicKey } from "./records.ts";
 
 const mach = idSchema("mach");
-const place = { site: text(0, 64), region: text(0, 32), tags: list(text(1, 32), 0, 16) } as const;
 
-/** A machine of the acting participant that isn't RETIRED. */
-export function needOwnMachine(ctx: Context, id: Id<"mach">): Equipment {
-  const machine = ctx.need(machines, id);
-  check(equalBytes(machine.owner, ctx.acting), "NOT_YOURS");
-  check(machine.status !== "RETIRED", "WRONG_STATUS");
-  return machine;
-}
+const machineRegistered = event("machine.registered", 120, {
+  machine: mach,
+  owner: acct,
+  type: choice(MACHINE_KINDS),
+  model: text(1, 64),
+  serial: text(1, 64),
+  key: publicKey,
+});
+const machineUpdated = event("machine.updated", 121, { machine: mach });
+const machineRotated = event("machine.rotated", 122, { machine: mach, key: publicKey });
+const machineSuspended = event("machine.suspended", 123, { machine: mach });
+const machineResumed = event("machine.resumed", 124, { machine: mach });
+const machineRetired = event("machine.retired", 125, { machine: mach, owner: acct });
+const machineCalibrated = event("machine.calibrated", 129, {
+  machine: mach,
+  auditor: acct,
+  standard: idSchema("stnd"),
+  until: Nanos.schema,
+  digest: digestSchema,
+});
 
-export function needIdle(machine: Equipment): void {
-  check(machine.openJobs === 0, "MACHINE_BUSY");
-}
-
-/** For fabrication: a job begins or ends on the machine. */
-export function countJob(ctx: Context, id: Id<"mach">, change: 1 | -1): void {
-  const machine = ctx.need(machines, id);
-  ctx.put(machines, id, { ...machine, openJobs: machine.openJobs + change });
-}
+const locationFields = { site: text(0, 64), region: text(0, 32), tags: list(text(1, 32), 0, 16) } as const;
 
 export const register = operation({
   name: "machine.register",
@@ -62,14 +52,14 @@ export const register = operation({
     type: choice(MACHINE_KINDS),
     model: text(1, 64),
     serial: text(1, 64),
-    ...place,
+    ...locationFields,
     key: publicKey,
     proof: proofSchema,
     parent: optional(mach),
   },
-  who: "owner to be, VERIFIED",
+  who: "A verified participant, who becomes the owner",
   guard:
-    "(model, serial) never used by the owner to be; key new and fit, possession proven; the parent one's own, not RETIRED → ACTIVE",
+    "Register a machine with a new key and a proof of possession. You must not have used the model and serial before. A parent must be your own, unretired machine.",
   codes: [],
   events: [machineRegistered],
   since: 1,
@@ -77,15 +67,15 @@ export const register = operation({
   run(ctx, { type, proof, ...fields }) {
     const owner = ctx.acting;
     const { model, serial, key, parent, site, region, tags } = fields;
-    needVerified(ctx, owner);
-    // I-10: the name is the registrant's own: nobody keeps another from registering what it has.
-    const name = { registrant: owner, model, serial };
-    check(ctx.get(machineSerials, name) === undefined, "DUPLICATE");
-    if (parent !== undefined) needOwnMachine(ctx, parent);
+    requireVerified(ctx, owner);
+    // I-10: serials are unique per registrant, so registering someone else's serial cannot block them.
+    const serialKey = { registrant: owner, model, serial };
+    check(ctx.get(machineSerials, serialKey) === undefined, "DUPLICATE");
+    if (parent !== undefined) requireOwnMachine(ctx, parent);
     openObject(ctx, owner);
     const id = ctx.newId("mach");
-    claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "machine", id }, serves: owner, proof });
-    ctx.put(machineSerials, name, id);
+    claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "machine", id }, binding: owner, proof });
+    ctx.put(machineSerials, serialKey, id);
     ctx.put(machines, id, {
       owner,
       kind: type,
@@ -108,15 +98,15 @@ export const register = operation({
 export const update = operation({
   name: "machine.update",
   number: 121,
-  fields: { machine: mach, ...place },
-  who: "owner",
-  guard: "not RETIRED → site, region, tags",
+  fields: { machine: mach, ...locationFields },
+  who: "The owner",
+  guard: "Change the site, region and tags of a machine that is not retired.",
   codes: [],
   events: [machineUpdated],
   since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id, site, region, tags }) {
-    ctx.put(machines, id, { ...needOwnMachine(ctx, id), site, region, tags });
+    ctx.put(machines, id, { ...requireOwnMachine(ctx, id), site, region, tags });
     ctx.emit(machineUpdated, { machine: id });
   },
 });
@@ -125,17 +115,18 @@ export const rotate = operation({
   name: "machine.rotate",
   number: 122,
   fields: { machine: mach, key: publicKey, proof: proofSchema },
-  who: "owner",
-  guard: "no job runs on it; key new and fit, possession proven → the new one acts",
+  who: "The owner",
+  guard:
+    "Replace a machine's key with a new key, given a proof of possession. The machine must have no running job.",
   codes: ["MACHINE_BUSY"],
   events: [machineRotated],
   by: ["key"],
   since: 1,
   run(ctx, { machine: id, key, proof }) {
-    const machine = needOwnMachine(ctx, id);
-    needIdle(machine);
+    const machine = requireOwnMachine(ctx, id);
+    requireIdle(machine);
     const record = { kind: "machine", id } as const;
-    claimKey(ctx, { algorithm: "ed25519", key, record, serves: machine.owner, proof });
+    claimKey(ctx, { algorithm: "ed25519", key, record, binding: machine.owner, proof });
     ctx.put(machines, id, { ...machine, key });
     ctx.emit(machineRotated, { machine: id, key });
   },
@@ -145,14 +136,14 @@ export const suspend = operation({
   name: "machine.suspend",
   number: 123,
   fields: { machine: mach },
-  who: "owner",
-  guard: "ACTIVE → SUSPENDED: its key does nothing",
+  who: "The owner",
+  guard: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
   codes: [],
   events: [machineSuspended],
   since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
-    const machine = needOwnMachine(ctx, id);
+    const machine = requireOwnMachine(ctx, id);
     check(machine.status === "ACTIVE", "WRONG_STATUS");
     ctx.put(machines, id, { ...machine, status: "SUSPENDED" });
     ctx.emit(machineSuspended, { machine: id });
@@ -163,14 +154,14 @@ export const resume = operation({
   name: "machine.resume",
   number: 124,
   fields: { machine: mach },
-  who: "owner",
-  guard: "SUSPENDED → ACTIVE",
+  who: "The owner",
+  guard: "Resume a suspended machine.",
   codes: [],
   events: [machineResumed],
   since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
-    const machine = needOwnMachine(ctx, id);
+    const machine = requireOwnMachine(ctx, id);
     check(machine.status === "SUSPENDED", "WRONG_STATUS");
     ctx.put(machines, id, { ...machine, status: "ACTIVE" });
     ctx.emit(machineResumed, { machine: id });
@@ -181,15 +172,16 @@ export const retire = operation({
   name: "machine.retire",
   number: 125,
   fields: { machine: mach },
-  who: "owner",
-  guard: "no job runs on it → RETIRED; an offer of it is gone",
+  who: "The owner",
+  guard:
+    "Retire a machine permanently and cancel any offer to transfer it. The machine must have no running job.",
   codes: ["MACHINE_BUSY"],
   events: [machineRetired],
   since: 1,
   objects: ({ machine }) => [machine],
   run(ctx, { machine: id }) {
-    const machine = needOwnMachine(ctx, id);
-    needIdle(machine);
+    const machine = requireOwnMachine(ctx, id);
+    requireIdle(machine);
     ctx.put(machines, id, { ...machine, status: "RETIRED", offer: undefined });
     closeObject(ctx, machine.owner);
     ctx.emit(machineRetired, { machine: id, owner: machine.owner });
@@ -200,24 +192,99 @@ export const calibrate = operation({
   name: "machine.calibrate",
   number: 129,
   fields: { machine: mach, standard: idSchema("stnd"), until: Nanos.schema, digest: digestSchema },
-  who: "auditor accredited for the standard",
+  who: "An auditor accredited for the standard",
   guard:
-    "independent of the owner; not RETIRED; now < until ≤ now + calibrationMax, and later than before → calibratedUntil",
+    "Record a machine's calibration. The auditor must be independent of the owner. The new expiry must be later than the current one and at most calibrationMax ahead.",
   codes: ["NOT_ACCREDITED"],
   events: [machineCalibrated],
   by: ["key"],
   since: 1,
   run(ctx, { machine: id, standard, until, digest }) {
     const auditor = ctx.acting;
-    needAccredited(ctx, standard, "auditor");
-    const machine = ctx.need(machines, id);
+    requireAccredited(ctx, standard, "auditor");
+    const machine = ctx.require(machines, id);
     check(machine.status !== "RETIRED", "WRONG_STATUS");
-    needIndependent(ctx, machine.owner, auditor);
+    requireIndependent(ctx, machine.owner, auditor);
     check(until > ctx.now, "DEADLINE_PASSED");
     check(until <= addNanos(ctx.now, ctx.parameter("calibrationMax")), "DEADLINE_OUT_OF_BOUNDS");
-    // Else any auditor could end what another one measured.
+    // Otherwise any auditor could cut short another auditor's calibration.
     check(machine.calibratedUntil === undefined || until > machine.calibratedUntil, "DEADLINE_OUT_OF_BOUNDS");
     ctx.put(machines, id, { ...machine, calibratedUntil: until });
     ctx.emit(machineCalibrated, { machine: id, auditor, standard, until, digest });
+  },
+});
+
+// Transfer of ownership. The machine keeps its key, which the previous owner may know. To prevent that, the
+// new owner sends `machine.rotate` after `machine.accept` in the same transaction.
+
+const machineOffered = event("machine.offered", 126, { machine: mach, to: acct });
+const machineAccepted = event("machine.accepted", 127, { machine: mach, from: acct, to: acct });
+const machineRescinded = event("machine.rescinded", 128, { machine: mach });
+
+export const offer = operation({
+  name: "machine.offer",
+  number: 126,
+  fields: { machine: mach, to: acct },
+  who: "The owner",
+  guard:
+    "Offer to transfer a machine to another participant. The machine must have no running job and no other open offer.",
+  codes: ["SAME_PARTY", "MACHINE_BUSY"],
+  events: [machineOffered],
+  by: ["key"],
+  since: 1,
+  run(ctx, { machine: id, to }) {
+    const machine = requireOwnMachine(ctx, id);
+    check(!equalBytes(machine.owner, to), "SAME_PARTY");
+    ctx.require(participants, to);
+    check(machine.offer === undefined, "WRONG_STATUS");
+    requireIdle(machine);
+    ctx.put(machines, id, { ...machine, offer: to });
+    ctx.emit(machineOffered, { machine: id, to });
+  },
+});
+
+export const accept = operation({
+  name: "machine.accept",
+  number: 127,
+  fields: { machine: mach },
+  who: "The verified recipient of the offer",
+  guard:
+    "Accept a machine offered to you. It must have no running job. Its parent and calibration are cleared, but it keeps its key until you rotate it.",
+  codes: ["MACHINE_BUSY"],
+  events: [machineAccepted],
+  since: 1,
+  objects: ({ machine }) => [machine],
+  run(ctx, { machine: id }) {
+    const machine = ctx.require(machines, id);
+    const { owner: from, offer: to } = machine;
+    check(to !== undefined, "WRONG_STATUS");
+    check(equalBytes(to, ctx.acting), "NOT_YOURS");
+    requireVerified(ctx, to);
+    requireIdle(machine);
+    closeObject(ctx, from);
+    openObject(ctx, to);
+    // The calibrating auditor was checked for independence from the seller only, not from the buyer.
+    const cleared = { offer: undefined, parent: undefined, calibratedUntil: undefined };
+    ctx.put(machines, id, { ...machine, ...cleared, owner: to });
+    ctx.emit(machineAccepted, { machine: id, from, to });
+  },
+});
+
+export const rescind = operation({
+  name: "machine.rescind",
+  number: 128,
+  fields: { machine: mach },
+  who: "The owner or the recipient of the offer",
+  guard: "Cancel or decline an offer to transfer a machine.",
+  codes: [],
+  events: [machineRescinded],
+  since: 1,
+  objects: ({ machine }) => [machine],
+  run(ctx, { machine: id }) {
+    const machine = ctx.require(machines, id);
+    check(machine.offer !== undefined, "WRONG_STATUS");
+    check(includesId([machine.owner, machine.offer], ctx.acting), "NOT_YOURS");
+    ctx.put(machines, id, { ...machine, offer: undefined });
+    ctx.emit(machineRescinded, { machine: id });
   },
 });

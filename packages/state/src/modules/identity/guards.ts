@@ -1,62 +1,70 @@
-/** Guards over participants that every machine shares. */
-import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+/** Checks and updates on participants and machines that all modules share. */
+import { addNanos, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { delegations, type Participant, participants, type Role } from "./records.ts";
+import {
+  delegations,
+  type Equipment,
+  machines,
+  type Participant,
+  participants,
+  type Role,
+  type Scope,
+} from "./records.ts";
 
-/** Whether the role was granted and holds at this time (a deadline is kept up to and with its nanosecond). */
+/** Whether the participant has the role at `now`. The expiry time is inclusive. */
 export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {
   return participant.roles.some((it) => it.role === role && (it.until === undefined || now <= it.until));
 }
 
-/** The participant, who must be VERIFIED and have the role, else ROLE_MISSING or NOT_VERIFIED. */
-export function needRole(ctx: Context, id: Id<"acct">, role: Role): Participant {
-  const participant = needVerified(ctx, id);
+/** Returns the participant if it is verified and has the role. Refuses with NOT_VERIFIED or ROLE_MISSING. */
+export function requireRole(ctx: Context, id: Id<"acct">, role: Role): Participant {
+  const participant = requireVerified(ctx, id);
   if (!hasRole(participant, role, ctx.now)) refuse("ROLE_MISSING", { role });
   return participant;
 }
 
 /**
- * L-8: what lets money go later, by another's act and so without asking any limit, is said with the participant's own
- * key; a session or a delegate could else promise more than it may spend.
+ * L-8: requires the participant's own key. Use it for commitments that let another party move money later: no
+ * spending limit applies then, so a session or delegate could commit more than it may spend.
  */
-export function needOwnKey(ctx: Context): void {
+export function requireOwnKey(ctx: Context): void {
   check(ctx.via === "key", "NOT_PERMITTED");
 }
 
-export function needVerified(ctx: Context, id: Id<"acct">): Participant {
-  const participant = ctx.need(participants, id);
+export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
+  const participant = ctx.require(participants, id);
   check(participant.status === "VERIFIED", "NOT_VERIFIED");
   return participant;
 }
 
-/** One more thing that this participant keeps open; the cap bounds what one party can pile up (2b §12). */
+/** Counts an open object. `openObjectsMax` bounds the state that one participant can accumulate. */
 export function openObject(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.need(participants, id);
+  const participant = ctx.require(participants, id);
   check(participant.status !== "CLOSED", "CLOSED");
   check(participant.openObjects < ctx.parameter("openObjectsMax"), "TOO_MANY_OPEN");
   ctx.put(participants, id, { ...participant, openObjects: participant.openObjects + 1 });
 }
 
 export function closeObject(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.need(participants, id);
+  const participant = ctx.require(participants, id);
   ctx.put(participants, id, { ...participant, openObjects: participant.openObjects - 1 });
 }
 
-/** One more thing of others that pays to this participant or relies on it: it can't close before `untie` (I-12). */
-export function tie(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.need(participants, id);
+/** I-12: counts an entity that pays or relies on the participant, which prevents it from closing. */
+export function addDependent(ctx: Context, id: Id<"acct">): void {
+  const participant = ctx.require(participants, id);
   check(participant.status !== "CLOSED", "CLOSED");
-  ctx.put(participants, id, { ...participant, ties: participant.ties + 1 });
+  ctx.put(participants, id, { ...participant, dependents: participant.dependents + 1 });
 }
 
-export function untie(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.need(participants, id);
-  ctx.put(participants, id, { ...participant, ties: participant.ties - 1 });
+export function removeDependent(ctx: Context, id: Id<"acct">): void {
+  const participant = ctx.require(participants, id);
+  ctx.put(participants, id, { ...participant, dependents: participant.dependents - 1 });
 }
 
-/** A participant, its affiliates and those that may act for it; the group has also everyone of its legal digest. */
+/** The participant, its affiliates and its active delegates. See also `sharesLegalEntity`. */
 function groupOf(state: StateView, id: Id<"acct">, now: Nanos): readonly Id<"acct">[] {
   const participant = state.get(participants, id);
   if (participant === undefined) return [id];
@@ -68,33 +76,81 @@ function groupOf(state: StateView, id: Id<"acct">, now: Nanos): readonly Id<"acc
 }
 
 /**
- * 2b: whether the groups of two participants have nobody in common. The legal digest stands for all that have it,
- * so no index is needed: if a member of one group has the legal digest of the other's head, both groups have it.
+ * I-4: whether the groups of two participants are disjoint. A group also includes every participant with the
+ * same legal digest. Comparing each member's digest with the other participant's digest covers those without
+ * an index.
  */
 export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, now: Nanos): boolean {
   const [groupA, groupB] = [groupOf(state, a, now), groupOf(state, b, now)];
-  const names = new Set(groupA.map(bytesToKey));
-  if (groupB.some((id) => names.has(bytesToKey(id)))) return false;
-  return !hasLegal(state, groupA, b) && !hasLegal(state, groupB, a);
+  const idsOfA = new Set(groupA.map(bytesToKey));
+  if (groupB.some((id) => idsOfA.has(bytesToKey(id)))) return false;
+  return !sharesLegalEntity(state, groupA, b) && !sharesLegalEntity(state, groupB, a);
 }
 
 /**
- * Whether somebody of the group is the same legal person, as registrars have seen them: else anybody could make up a second
- * self of a third one, and tie itself to that.
+ * Whether a member of `group` is the same legal entity as `other`. Only verified digests count: otherwise
+ * anyone could self-register under a third party's digest and affiliate with that account.
  */
-function hasLegal(state: StateView, group: readonly Id<"acct">[], of: Id<"acct">): boolean {
-  const legal = legalOf(state, of);
+function sharesLegalEntity(state: StateView, group: readonly Id<"acct">[], other: Id<"acct">): boolean {
+  const otherDigest = verifiedLegalDigest(state, other);
   return group.some((id) => {
-    const theirs = legalOf(state, id);
-    return theirs !== undefined && legal !== undefined && equalBytes(theirs, legal);
+    const memberDigest = verifiedLegalDigest(state, id);
+    return memberDigest !== undefined && otherDigest !== undefined && equalBytes(memberDigest, otherDigest);
   });
 }
 
-function legalOf(state: StateView, id: Id<"acct">): Uint8Array | undefined {
+function verifiedLegalDigest(state: StateView, id: Id<"acct">): Uint8Array | undefined {
   const participant = state.get(participants, id);
   return participant?.memberSince === undefined ? undefined : participant.legalDigest;
 }
 
-export function needIndependent(ctx: Context, a: Id<"acct">, b: Id<"acct">): void {
+export function requireIndependent(ctx: Context, a: Id<"acct">, b: Id<"acct">): void {
   check(isIndependent(ctx, a, b, ctx.now), "NOT_INDEPENDENT");
+}
+
+export function includesId(ids: readonly Uint8Array[], id: Uint8Array): boolean {
+  return ids.some((it) => equalBytes(it, id));
+}
+
+/** Returns the machine if the acting participant owns it and it is not retired. */
+export function requireOwnMachine(ctx: Context, id: Id<"mach">): Equipment {
+  const machine = ctx.require(machines, id);
+  check(equalBytes(machine.owner, ctx.acting), "NOT_YOURS");
+  check(machine.status !== "RETIRED", "WRONG_STATUS");
+  return machine;
+}
+
+export function requireIdle(machine: Equipment): void {
+  check(machine.openJobs === 0, "MACHINE_BUSY");
+}
+
+/** Adjusts the machine's count of running jobs. Called by the fabrication module. */
+export function adjustJobCount(ctx: Context, id: Id<"mach">, change: 1 | -1): void {
+  const machine = ctx.require(machines, id);
+  ctx.put(machines, id, { ...machine, openJobs: machine.openJobs + change });
+}
+
+/** Re-reads the record before updating it, so earlier writes in the same operation are preserved. */
+export function updateParticipant(ctx: Context, id: Id<"acct">, changes: Partial<Participant>): void {
+  ctx.put(participants, id, { ...ctx.require(participants, id), ...changes });
+}
+
+/** L-8: revokes all of a participant's sessions at once by incrementing its session generation. */
+export function revokeSessions(ctx: Context, id: Id<"acct">): void {
+  const { sessionGeneration } = ctx.require(participants, id);
+  updateParticipant(ctx, id, { sessionGeneration: sessionGeneration + 1 });
+}
+
+function isUnique(values: readonly (string | number)[]): boolean {
+  return new Set(values).size === values.length;
+}
+
+/**
+ * L-8: validates the scope of a new session or delegation. The engine rejects operations that cannot be
+ * delegated when they are used, and `setTimer` refuses an expiry in the past.
+ */
+export function requireValidScope(ctx: Context, { ops, limits, until }: Scope): void {
+  check(until <= addNanos(ctx.now, ctx.parameter("sessionMax")), "DEADLINE_OUT_OF_BOUNDS");
+  // Two limits for one currency would be ambiguous.
+  check(isUnique(ops) && isUnique(limits.map((it) => it.currency)), "DUPLICATE");
 }

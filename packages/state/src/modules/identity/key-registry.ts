@@ -1,10 +1,14 @@
-/** Keys as they come into the state: unique for ever, fit, and proven to be held. */
+/** I-2: key registration. A key must be valid, never used before, and have a proof of possession. */
 import {
+  binary,
   concatBytes,
   domainDigest,
   Epoch,
   encode,
+  type Id,
+  SIGNATURE_BYTES,
   type SignatureAlgorithm,
+  utf8ToBytes,
   type ValueOf,
 } from "@touchmark/core";
 import type { Chain, Context } from "../../engine/module.ts";
@@ -14,45 +18,66 @@ import { keys } from "./records.ts";
 const NO_EPOCH = Epoch.of(0);
 
 /**
- * What the holder of a new key signs. It names what the key is for and the participant that it will serve, so that a
- * proof given once registers nothing else.
+ * The digest signed in a proof of possession. It binds the key to its purpose and to `binding` (usually the
+ * participant's id), so the proof cannot be replayed to register the key for anything else.
  */
 export function possessionDigest(
   chain: Pick<Chain, "chainId" | "hasher">,
-  owner: ValueOf<(typeof keys)["value"]>["kind"],
+  keyKind: ValueOf<(typeof keys)["value"]>["kind"],
   key: Uint8Array,
-  serves: Uint8Array,
+  binding: Uint8Array,
 ): Uint8Array {
-  const fields = concatBytes(encode(keys.key, key), serves);
-  const type = `possession-${owner}`;
+  const fields = concatBytes(encode(keys.key, key), binding);
+  const type = `possession-${keyKind}`;
   return domainDigest(chain.hasher, { type, chainId: chain.chainId, epoch: NO_EPOCH }, fields);
 }
 
-interface FitKey {
+interface KeyRegistration {
   readonly algorithm: SignatureAlgorithm;
   readonly key: Uint8Array;
   readonly record: ValueOf<(typeof keys)["value"]>;
 }
 
-/** A new key, and fit; refused with KEY_USED or KEY_UNFIT. The caller sees to it that it is held by somebody. */
-export function addKey(ctx: Context, { algorithm, key, record }: FitKey): void {
+/** Registers a key. The caller checks possession. Refuses with KEY_USED or KEY_UNFIT. */
+export function addKey(ctx: Context, { algorithm, key, record }: KeyRegistration): void {
   check(ctx.get(keys, key) === undefined, "KEY_USED");
-  // W-26: asked here once, and never again.
+  // W-26: the key is validated only here, at registration.
   check(ctx.chain.isRegistrableKey(algorithm, key), "KEY_UNFIT");
   ctx.put(keys, key, record);
 }
 
-interface NewKey extends FitKey {
-  /** What the proof names beside the key: the participant's id, or its legal digest where it has none yet. */
-  readonly serves: Uint8Array;
+interface ProvenKeyRegistration extends KeyRegistration {
+  /** What the proof binds the key to: the participant's id, or its legal digest if it has no id yet. */
+  readonly binding: Uint8Array;
   readonly proof: Uint8Array;
 }
 
-/** Takes a key into the state; refused with KEY_USED, KEY_UNFIT or POSSESSION_UNPROVEN. */
-export function claimKey(ctx: Context, { algorithm, key, record, serves, proof }: NewKey): void {
+/** Like `addKey`, and verifies the proof of possession. Refuses with POSSESSION_UNPROVEN. */
+export function claimKey(
+  ctx: Context,
+  { algorithm, key, record, binding, proof }: ProvenKeyRegistration,
+): void {
   const { chain } = ctx;
   addKey(ctx, { algorithm, key, record });
-  const message = possessionDigest(chain, record.kind, key, serves);
+  const message = possessionDigest(chain, record.kind, key, binding);
   const item = { algorithm, publicKey: key, message, signature: proof };
   check(chain.verifier.verify(item), "POSSESSION_UNPROVEN");
+}
+
+export const proofSchema = binary(SIGNATURE_BYTES);
+
+/**
+ * I-2: the proof binding for a participant's first key. It includes the registrar, so another registrar
+ * cannot copy the proof from the mempool and register the participant as its own.
+ */
+export function firstKeyBinding(legalDigest: Uint8Array, registrar: Id<"acct"> | undefined): Uint8Array {
+  return registrar === undefined ? legalDigest : concatBytes(legalDigest, registrar);
+}
+
+/** Part of the signed bytes: do not change. */
+const RECOVERY_KEY_SUFFIX = utf8ToBytes("cold");
+
+/** I-2: the suffix keeps proofs for recovery keys and signing keys from being interchangeable. */
+export function recoveryKeyBinding(id: Id<"acct">): Uint8Array {
+  return concatBytes(id, RECOVERY_KEY_SUFFIX);
 }

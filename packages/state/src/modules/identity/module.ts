@@ -1,44 +1,38 @@
-import type { Machine } from "../../engine/module.ts";
-import { affiliate, separate } from "./affiliation.ts";
-import { close } from "./closing.ts";
+import type { Module } from "../../engine/module.ts";
 import * as credentials from "./credentials.ts";
 import * as delegations from "./delegations.ts";
 import * as equipment from "./equipment.ts";
-import * as handover from "./handover.ts";
-import { coldKeyTakesEffect, lameKeyEnds, rotate, setCold } from "./own-keys.ts";
-import { object, recover, recoverSecond, recoveryDue } from "./recovery.ts";
-import { register, verify } from "./registration.ts";
-import { grant, withdraw } from "./roles.ts";
+import * as keys from "./participant-keys.ts";
+import * as participants from "./participants.ts";
 import * as sessions from "./sessions.ts";
-import { reinstate, suspend, suspensionEnds } from "./suspension.ts";
 
-/** Who there is: participants, their keys, machines, sessions, delegations, credentials (2b §1). */
-export const identity = {
+/** Participants, their keys, machines, sessions, delegations and credentials. */
+export const identityModule = {
   name: "identity",
   operations: {
-    "participant.register": register,
-    "participant.verify": verify,
-    "participant.grant": grant,
-    "participant.withdraw": withdraw,
-    "participant.affiliate": affiliate,
-    "participant.separate": separate,
-    "participant.suspend": suspend,
-    "participant.reinstate": reinstate,
-    "participant.rotate": rotate,
-    "participant.setCold": setCold,
-    "participant.recover": recover,
-    "participant.object": object,
-    "participant.recoverSecond": recoverSecond,
-    "participant.close": close,
+    "participant.register": participants.registerParticipant,
+    "participant.verify": participants.verifyParticipant,
+    "participant.grant": participants.grantRole,
+    "participant.withdraw": participants.withdrawRole,
+    "participant.affiliate": participants.affiliate,
+    "participant.separate": participants.separate,
+    "participant.suspend": participants.suspendParticipant,
+    "participant.reinstate": participants.reinstateParticipant,
+    "participant.rotate": keys.rotateKey,
+    "participant.setRecoveryKey": keys.setRecoveryKey,
+    "participant.recover": keys.recover,
+    "participant.object": keys.raiseObjection,
+    "participant.recoverSecond": keys.recoverSecond,
+    "participant.close": participants.closeParticipant,
     "machine.register": equipment.register,
     "machine.update": equipment.update,
     "machine.rotate": equipment.rotate,
     "machine.suspend": equipment.suspend,
     "machine.resume": equipment.resume,
     "machine.retire": equipment.retire,
-    "machine.offer": handover.offer,
-    "machine.accept": handover.accept,
-    "machine.rescind": handover.rescind,
+    "machine.offer": equipment.offer,
+    "machine.accept": equipment.accept,
+    "machine.rescind": equipment.rescind,
     "machine.calibrate": equipment.calibrate,
     "session.grant": sessions.grant,
     "session.revoke": sessions.revoke,
@@ -49,11 +43,11 @@ export const identity = {
     "credential.revoke": credentials.revoke,
   },
   timers: [
-    suspensionEnds,
-    lameKeyEnds,
-    coldKeyTakesEffect,
-    recoveryDue,
+    participants.suspensionEnds,
+    keys.previousKeyExpires,
+    keys.recoveryKeyActivates,
+    keys.recoveryDue,
     sessions.sessionExpires,
     delegations.delegationExpires,
   ],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,7 +1,4 @@
-/**
- * Who there is: the leaves of identity that the engine itself reads to tell who acts (L-7). The operations on
- * them are this machine's.
- */
+/** Identity records. The engine also reads them to determine who is acting (L-7). */
 import {
   binary,
   boolean,
@@ -16,13 +13,13 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { currencyCode } from "../payments/currency-code.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);
-/** Ed25519 or P-256, as a seal's chip may have it. */
+/** Ed25519 (32 bytes), or compressed P-256 (33 bytes) for a seal's chip. */
 const anyKey = binary(32, 33);
 
 export const ROLES = [
@@ -44,70 +41,67 @@ export const ROLES = [
 export type Role = (typeof ROLES)[number];
 export const roleSchema = choice(ROLES);
 
-/** A role, who gave it (nobody: a proposal, or genesis), and until when it holds. */
+/** `by` is the granting registrar. It is absent for roles granted by a proposal or in genesis. */
 const grantedRole = tuple({ role: roleSchema, by: optional(acct), until: optional(Nanos.schema) });
 export type GrantedRole = ValueOf<typeof grantedRole>;
 
-/** A key on its way in after a loss: by a registrar, then by a second one where it is objected to. */
+/** I-7: a recovery in progress. `second` is the registrar that confirmed it after an objection. */
 const recovery = tuple({
   key: publicKey,
   registrar: acct,
   second: optional(acct),
-  /** When the key takes effect; of one that was objected to, until when a second registrar may join. */
+  /** When the key takes effect or, after an objection, the deadline for a second registrar to confirm. */
   due: Nanos.schema,
   objected: boolean,
 });
 export type Recovery = ValueOf<typeof recovery>;
 
-/** FUND: the community fund, which acts by proposals and by no key (I-13). */
+/** FUND marks the community fund, which acts only through proposals (I-13). */
 const PARTICIPANT_STATUSES = ["UNVERIFIED", "VERIFIED", "SUSPENDED", "CLOSED", "FUND"] as const;
 export const AFFILIATES_MAX = 16;
 
 export const participantSchema = tuple({
   legalDigest: digestSchema,
   name: optional(text(1, 64)),
-  /** ISO 3166-1, two letters. */
+  /** ISO 3166-1 alpha-2 code. */
   country: text(2, 2),
   key: publicKey,
-  /** The key before the last rotation: it may object until `lameUntil`. */
-  lameKey: optional(publicKey),
-  lameUntil: optional(Nanos.schema),
-  coldKey: optional(publicKey),
-  /** A cold key that takes effect then. */
-  coldPending: optional(tuple({ key: publicKey, due: Nanos.schema })),
+  /** The key before the last rotation. It may object until `previousKeyUntil`. */
+  previousKey: optional(publicKey),
+  previousKeyUntil: optional(Nanos.schema),
+  recoveryKey: optional(publicKey),
+  /** A recovery key that takes effect at `due`. */
+  pendingRecoveryKey: optional(tuple({ key: publicKey, due: Nanos.schema })),
   roles: list(grantedRole, 0, ROLES.length),
   affiliates: list(acct, 0, AFFILIATES_MAX),
-  /** Those that have a delegation of this one, offered or accepted: with the accepted ones, its group (2b). */
+  /** Participants with an offered or accepted delegation from this one. */
   delegates: list(acct, 0, AFFILIATES_MAX),
   registrar: optional(acct),
   status: choice(PARTICIPANT_STATUSES),
-  /** What it was before it was suspended. */
+  /** The status to restore when the suspension ends. */
   suspendedFrom: optional(choice(["UNVERIFIED", "VERIFIED"])),
-  /** A registrar's suspension ends then; one that a proposal confirmed has no end. */
+  /** The end of a registrar's suspension. Absent if a proposal made it indefinite. */
   suspendedUntil: optional(Nanos.schema),
-  /** Its registrar may not suspend it again up to then: a suspension that is renewed for ever needs a proposal. */
+  /** The registrar cannot suspend the participant again until after this time. */
   suspensionBarredUntil: optional(Nanos.schema),
-  /** What it has open, as far as that is capped. */
+  /** The number of open objects, capped by `openObjectsMax`. */
   openObjects: integer(0, Number.MAX_SAFE_INTEGER),
-  /** Sessions of an older generation are revoked. */
+  /** Sessions from an earlier generation are revoked. */
   sessionGeneration: integer(0, Number.MAX_SAFE_INTEGER),
   recovery: optional(recovery),
-  /** Nobody may begin another recovery up to then. */
+  /** No new recovery can start until after this time. */
   recoveryBarredUntil: optional(Nanos.schema),
-  /** Balances that it has. */
+  /** The number of balance entries. */
   balances: integer(0, Number.MAX_SAFE_INTEGER),
-  /** Things of others that pay to it or rely on it: it can't close while there are any. */
-  ties: integer(0, Number.MAX_SAFE_INTEGER),
-  /** When it was first VERIFIED: it has a voice in what was proposed later (G-3). */
+  /** The number of entities that pay or rely on this participant. Must be zero to close. */
+  dependents: integer(0, Number.MAX_SAFE_INTEGER),
+  /** When the participant was first verified. It may vote on proposals opened after that (G-3). */
   memberSince: optional(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = keyspace("participants", acct, participantSchema);
 
-/**
- * Every key that ever came into the state, and what it is the key of: none is used twice (2b). The record of a
- * key that was rotated away stays.
- */
+/** Every key ever registered, and its holder. Entries are never removed, so keys cannot be reused. */
 export const keys = keyspace(
   "keys",
   anyKey,
@@ -116,7 +110,7 @@ export const keys = keyspace(
     machine: [2, { id: idSchema("mach") }],
     session: [3, { id: idSchema("sess") }],
     seal: [4, { id: idSchema("seal") }],
-    /** Of a participant that validates; it signs for consensus only, and sends nothing. */
+    /** A validator's consensus key. `id` is the participant that runs the validator. */
     validator: [5, { id: acct }],
   }),
 );
@@ -124,7 +118,7 @@ export const keys = keyspace(
 export const MACHINE_KINDS = ["fabricator", "instrument", "reader"] as const;
 export const MACHINE_STATUSES = ["ACTIVE", "SUSPENDED", "RETIRED"] as const;
 
-/** A machine that makes, measures or reads, with a key of its own. */
+/** Factory equipment that makes, measures or reads, with its own key. */
 export const machineSchema = tuple({
   owner: acct,
   kind: choice(MACHINE_KINDS),
@@ -136,16 +130,16 @@ export const machineSchema = tuple({
   key: publicKey,
   parent: optional(idSchema("mach")),
   calibratedUntil: optional(Nanos.schema),
-  /** Jobs that run on it: none for rotation, transfer, retirement. */
+  /** The number of running jobs. Must be zero for key rotation, transfer and retirement. */
   openJobs: integer(0, Number.MAX_SAFE_INTEGER),
-  /** Offered to another owner. */
+  /** The recipient of an open transfer offer. */
   offer: optional(acct),
   status: choice(MACHINE_STATUSES),
 });
 export type Equipment = ValueOf<typeof machineSchema>;
 export const machines = keyspace("machines", idSchema("mach"), machineSchema);
 
-/** Of one registrant, model and serial name one machine, for ever; nobody takes another's names. */
+/** Maps a registrant's model and serial to one machine, permanently. */
 export const machineSerials = keyspace(
   "machineSerials",
   tuple({ registrant: acct, model: text(1, 64), serial: text(1, 64) }),
@@ -156,7 +150,7 @@ export const SCOPE_OPS_MAX = 32;
 export const SCOPE_OBJECTS_MAX = 32;
 export const SCOPE_LIMITS_MAX = 16;
 
-/** L-8: what a session or a delegation may do: operations by number, things by id, money by currency. */
+/** L-8: the scope of a session or delegation: operations, objects and a spending limit per currency. */
 export const scopeFields = {
   ops: list(integer(1, 65_535), 1, SCOPE_OPS_MAX),
   objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
@@ -171,7 +165,7 @@ const scope = tuple(scopeFields);
 export type Scope = ValueOf<typeof scope>;
 
 export const sessionSchema = tuple({
-  of: acct,
+  grantor: acct,
   key: publicKey,
   generation: integer(0, Number.MAX_SAFE_INTEGER),
   revoked: boolean,
@@ -180,17 +174,17 @@ export const sessionSchema = tuple({
 export type Session = ValueOf<typeof sessionSchema>;
 export const sessions = keyspace("sessions", idSchema("sess"), sessionSchema);
 
-/** From whom, to whom: at most one at a time. */
+/** There is at most one delegation per (from, to) pair. */
 export const delegationSchema = tuple({
   id: idSchema("dlgt"),
-  /** Offered only, until the other side accepts. */
+  /** False while the delegation is only offered. */
   accepted: boolean,
   ...scopeFields,
 });
 export const delegations = keyspace("delegations", tuple({ from: acct, to: acct }), delegationSchema);
 export type Delegation = ValueOf<typeof delegationSchema>;
 
-/** What one participant says of another, by digest. VALID past `until` is expired. */
+/** A statement by one participant about another. A VALID credential past `until` is expired. */
 export const credentialSchema = tuple({
   issuer: acct,
   subject: acct,
@@ -200,3 +194,35 @@ export const credentialSchema = tuple({
   status: choice(["VALID", "REVOKED"]),
 });
 export const credentials = keyspace("credentials", idSchema("cred"), credentialSchema);
+
+type NewParticipant = Pick<Participant, "legalDigest" | "name" | "country" | "key" | "status"> &
+  Partial<Pick<Participant, "recoveryKey" | "roles" | "registrar" | "memberSince">>;
+
+/** Builds the initial record of a participant, for genesis or registration. */
+export function newParticipant(fields: NewParticipant): Participant {
+  return {
+    legalDigest: fields.legalDigest,
+    name: fields.name,
+    country: fields.country,
+    key: fields.key,
+    previousKey: undefined,
+    previousKeyUntil: undefined,
+    recoveryKey: fields.recoveryKey,
+    pendingRecoveryKey: undefined,
+    roles: fields.roles ?? [],
+    affiliates: [],
+    delegates: [],
+    registrar: fields.registrar,
+    status: fields.status,
+    suspendedFrom: undefined,
+    suspendedUntil: undefined,
+    suspensionBarredUntil: undefined,
+    openObjects: 0,
+    sessionGeneration: 0,
+    recovery: undefined,
+    recoveryBarredUntil: undefined,
+    balances: 0,
+    dependents: 0,
+    memberSince: fields.memberSince,
+  };
+}

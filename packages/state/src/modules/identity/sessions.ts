@@ -1,40 +1,44 @@
 /**
- * I-8: a session is a key for a while, for some operations: a machine at the gate, a gateway of an ERP.
- *
- *   – → grant → ACTIVE → revoke (its participant, or itself) · ⏱until → over
- *   rotation, suspension and recovery of its participant end it too: its generation is past (L-8)
+ * I-8: a session is a temporary key limited to a scope, for example for an ERP gateway. Rotation, suspension
+ * and recovery end all of a participant's sessions by incrementing its session generation (L-8).
  */
-import { equalBytes, type Id, idSchema } from "@touchmark/core";
-import { type Context, operation, timer } from "../../engine/module.ts";
+import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { sessionExpired, sessionGranted, sessionRevoked } from "./events.ts";
-import { closeObject, openObject } from "./guards.ts";
-import { claimKey } from "./key-registry.ts";
-import { keys, participants, publicKey, scopeFields, sessions } from "./records.ts";
-import { proofSchema } from "./registration.ts";
-import { needScope } from "./scope.ts";
+import { closeObject, openObject, requireValidScope } from "./guards.ts";
+import { claimKey, proofSchema } from "./key-registry.ts";
+import { acct, keys, participants, publicKey, type Session, scopeFields, sessions } from "./records.ts";
 
 const sess = idSchema("sess");
+
+const sessionGranted = event("session.granted", 140, {
+  session: sess,
+  grantor: acct,
+  key: publicKey,
+  until: Nanos.schema,
+});
+const sessionRevoked = event("session.revoked", 141, { session: sess, grantor: acct });
+const sessionExpired = event("session.expired", 142, { session: sess, grantor: acct });
 
 export const sessionExpires = timer({
   name: "session.expires",
   number: 104,
   fields: { session: sess },
-  guard: "not revoked one by one → over; it is open no more",
+  guard: "End a session at its expiry time.",
   codes: [],
   events: [sessionExpired],
   run(ctx, { session: id }) {
-    const { of } = end(ctx, id);
-    ctx.emit(sessionExpired, { session: id, of });
+    const { grantor } = endSession(ctx, id);
+    ctx.emit(sessionExpired, { session: id, grantor });
   },
 });
 
-function end(ctx: Context, id: Id<"sess">): { readonly of: Id<"acct"> } {
-  const session = ctx.need(sessions, id);
+function endSession(ctx: Context, id: Id<"sess">): Session {
+  const session = ctx.require(sessions, id);
   check(!session.revoked, "WRONG_STATUS");
   ctx.cancelTimer(sessionExpires, session.until, { session: id });
   ctx.put(sessions, id, { ...session, revoked: true });
-  closeObject(ctx, session.of);
+  closeObject(ctx, session.grantor);
   return session;
 }
 
@@ -42,24 +46,24 @@ export const grant = operation({
   name: "session.grant",
   number: 140,
   fields: { key: publicKey, ...scopeFields, proof: proofSchema },
-  who: "participant",
+  who: "The participant",
   guard:
-    "key new and fit, possession proven; now < until ≤ now + sessionMax; no operation, no currency twice → ACTIVE; ⏱until",
+    "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession, and expire within sessionMax.",
   codes: [],
   events: [sessionGranted],
   by: ["key"],
   since: 1,
   run(ctx, { key, proof, ...scope }) {
-    const of = ctx.acting;
-    openObject(ctx, of);
-    needScope(ctx, scope);
+    const grantor = ctx.acting;
+    openObject(ctx, grantor);
+    requireValidScope(ctx, scope);
     const id = ctx.newId("sess");
-    claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "session", id }, serves: of, proof });
-    const { sessionGeneration: generation } = ctx.need(participants, of);
+    claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "session", id }, binding: grantor, proof });
+    const { sessionGeneration: generation } = ctx.require(participants, grantor);
     const { ops, objects, limits, until } = scope;
-    ctx.put(sessions, id, { of, key, generation, revoked: false, ops, objects, limits, until });
+    ctx.put(sessions, id, { grantor, key, generation, revoked: false, ops, objects, limits, until });
     ctx.setTimer(sessionExpires, until, { session: id });
-    ctx.emit(sessionGranted, { session: id, of, key, until });
+    ctx.emit(sessionGranted, { session: id, grantor, key, until });
   },
 });
 
@@ -67,20 +71,20 @@ export const revoke = operation({
   name: "session.revoke",
   number: 141,
   fields: { session: sess },
-  who: "its participant; or the session itself, whatever its scope",
-  guard: "not over → over",
+  who: "The grantor, or the session itself regardless of its scope",
+  guard: "Revoke a session that has not ended yet.",
   codes: [],
   events: [sessionRevoked],
   by: ["key", "session"],
   since: 1,
   run(ctx, { session: id }) {
-    const { of } = ctx.need(sessions, id);
-    check(equalBytes(of, ctx.acting), "NOT_YOURS");
+    const { grantor } = ctx.require(sessions, id);
+    check(equalBytes(grantor, ctx.acting), "NOT_YOURS");
     if (ctx.via === "session") {
-      const own = ctx.need(keys, ctx.sender);
-      check(own.kind === "session" && equalBytes(own.id, id), "NOT_YOURS");
+      const senderKey = ctx.require(keys, ctx.sender);
+      check(senderKey.kind === "session" && equalBytes(senderKey.id, id), "NOT_YOURS");
     }
-    end(ctx, id);
-    ctx.emit(sessionRevoked, { session: id, of });
+    endSession(ctx, id);
+    ctx.emit(sessionRevoked, { session: id, grantor });
   },
 });

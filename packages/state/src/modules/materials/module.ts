@@ -1,12 +1,9 @@
-import type { Machine } from "../../engine/module.ts";
-import { block, unblock } from "./blocks.ts";
-import { offerExpires } from "./lot.ts";
+import type { Module } from "../../engine/module.ts";
+import { block, lose, merge, offerExpires, register, split, unblock, withdraw } from "./lots.ts";
 import { accept, offer, rescind } from "./offers.ts";
-import { lose, register, withdraw } from "./register.ts";
-import { merge, split } from "./shape.ts";
 
-/** Lots of material and their mass balance (2b §3). */
-export const materials = {
+/** Lots of material and their mass balance. */
+export const materialsModule = {
   name: "materials",
   operations: {
     "lot.register": register,
@@ -21,4 +18,4 @@ export const materials = {
     "lot.unblock": unblock,
   },
   timers: [offerExpires],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,4 +1,4 @@
-/** Lots of material, with their mass balance. */
+/** Lot records, with the quantities that make up the mass balance. */
 import {
   Amount,
   boolean,
@@ -11,7 +11,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
+import { choice } from "../../records/choice.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { certificateId, className, programmeId, unitName } from "../certification/records.ts";
 import { acct } from "../identity/records.ts";
@@ -31,7 +31,7 @@ const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
 
 const lot = tuple({
   owner: acct,
-  /** Who registered it, and whoever merged it, or what went into it: ascending. */
+  /** The registrant, or for a merged lot the merging owner and all producers of its parents. Sorted by id. */
   producers: list(acct, 1, PRODUCERS_MAX),
   class: className,
   unit: unitName,
@@ -43,17 +43,17 @@ const lot = tuple({
   moved: Quantity.schema,
   lost: Quantity.schema,
   programme: optional(programmeId),
-  /** None: it was registered. One: split off it. More: merged of them. */
+  /** Empty for a registered lot, one entry for a split, several for a merge. */
   parents: list(lotId, 0, PARENTS_MAX),
-  /** What it was certified for, ascending where it was merged. */
+  /** Certificates with the verdict PASS. Sorted by id after a merge. */
   certificates: list(certificateId, 0, CERTIFICATES_MAX),
-  /** Certificates with verdict FAIL: these no merging takes away. */
+  /** Certificates with the verdict FAIL. Merging never drops them. */
   findings: list(certificateId, 0, CERTIFICATES_MAX),
   producedAt: Nanos.schema,
   bestBefore: optional(Nanos.schema),
   digest: digestSchema,
   registeredAt: Nanos.schema,
-  /** Whether it ever had another owner. */
+  /** Whether the lot has ever changed owner. */
   transferred: boolean,
   offer: optional(offer),
   status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"]),

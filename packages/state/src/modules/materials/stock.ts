@@ -1,58 +1,71 @@
 /**
- * For fabrication (B-4): a job reserves of a lot, then consumes what it reserved, and gives the rest back. Nothing is
- * consumed that wasn't reserved, so two jobs never take the same gram, in whatever order they come.
+ * B-4: stock reservations for the fabrication module. A job reserves material, consumes from its reservation
+ * and releases the rest, so two jobs can never use the same material.
  */
-import { equalBytes, type Id, type Quantity } from "@touchmark/core";
+import { equalBytes, type Id, Quantity } from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
-import type { Context } from "../../engine/module.ts";
+import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { consumed, offerLapsed, released, reserved } from "./events.ts";
-import { addQuantities, less, needFree, needLot, needQuantity, putLot } from "./lot.ts";
-import { lots } from "./records.ts";
+import { acct } from "../identity/records.ts";
+import {
+  addQuantities,
+  offerLapsed,
+  putReducedLot,
+  requireLot,
+  requirePositiveQuantity,
+  requireUnreserved,
+  subtractQuantities,
+} from "./lots.ts";
+import { lotId, lots } from "./records.ts";
 
-/** What the functions here refuse with, beside the common ones, and the events they emit. */
+const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
+export const stockReserved = event("lot.reserved", 311, stockFields);
+export const stockReleased = event("lot.released", 312, stockFields);
+export const stockConsumed = event("lot.consumed", 313, stockFields);
+
+/** The refusal codes and events that callers of these functions must declare. */
 export const STOCK_CODES: readonly RefusalCode[] = ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"];
-export const STOCK_EVENTS = [reserved, released, consumed, offerLapsed] as const;
+export const STOCK_EVENTS = [stockReserved, stockReleased, stockConsumed, offerLapsed] as const;
 
-interface Taken {
+interface LotQuantity {
   readonly lot: Id<"lot">;
   readonly quantity: Quantity;
 }
 
-/** Of an OPEN lot of this owner: left stays, reserved rises. */
+/** Reserves material from an open lot that belongs to `owner`. */
 export function reserveLot(
   ctx: Context,
-  { lot: id, quantity, owner }: Taken & { readonly owner: Id<"acct"> },
+  { lot: id, quantity, owner }: LotQuantity & { readonly owner: Id<"acct"> },
 ): void {
-  const lot = needLot(ctx, id);
+  const lot = requireLot(ctx, id);
   check(equalBytes(lot.owner, owner), "NOT_YOURS");
   check(lot.status === "OPEN", "WRONG_STATUS");
-  needQuantity(quantity);
-  needFree(lot, quantity);
+  requirePositiveQuantity(quantity);
+  requireUnreserved(lot, quantity);
   ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
-  ctx.emit(reserved, { lot: id, owner, quantity });
+  ctx.emit(stockReserved, { lot: id, owner, quantity });
 }
 
-/** Back from a job. Also of a blocked lot, and also in a timer: it never refuses what was reserved. */
-export function releaseLot(ctx: Context, { lot: id, quantity }: Taken): void {
+/** Releases a reservation, even on a blocked lot. Never refuses a reserved quantity, so timers can use it. */
+export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
   if (quantity === 0) return;
-  const lot = ctx.need(lots, id);
+  const lot = ctx.require(lots, id);
   if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
-  ctx.put(lots, id, { ...lot, reserved: less(lot.reserved, quantity) });
-  ctx.emit(released, { lot: id, owner: lot.owner, quantity });
+  ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
+  ctx.emit(stockReleased, { lot: id, owner: lot.owner, quantity });
 }
 
-/** Of what was reserved: left and reserved fall, consumed rises. A blocked lot isn't consumed. */
-export function consumeLot(ctx: Context, { lot: id, quantity }: Taken): void {
-  const lot = ctx.need(lots, id);
+/** Consumes reserved material. Refuses if the lot is blocked. */
+export function consumeLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
+  const lot = ctx.require(lots, id);
   check(lot.status === "OPEN", "WRONG_STATUS");
-  needQuantity(quantity);
+  requirePositiveQuantity(quantity);
   if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
-  putLot(ctx, id, {
+  putReducedLot(ctx, id, {
     ...lot,
-    left: less(lot.left, quantity),
-    reserved: less(lot.reserved, quantity),
+    left: subtractQuantities(lot.left, quantity),
+    reserved: subtractQuantities(lot.reserved, quantity),
     consumed: addQuantities(lot.consumed, quantity),
   });
-  ctx.emit(consumed, { lot: id, owner: lot.owner, quantity });
+  ctx.emit(stockConsumed, { lot: id, owner: lot.owner, quantity });
 }

@@ -1,6 +1,6 @@
 import { text, where } from "@touchmark/core";
 
-/** A currency is named by its code: capitals and digits, from 1 to 12 of them, with dots and hyphens between. */
+/** A currency code has 1 to 12 uppercase letters and digits, with dots and hyphens allowed inside. */
 const CODE = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const CODE_BYTES_MAX = 12;
 

@@ -1,25 +1,55 @@
 /**
- * Currencies: money that an issuer owes against reserves that somebody else attests.
- *
- *   (proposal) → licensed ⇄ paused (proposal)
- *   mint raises the supply up to what is attested and in date; burn and honour lower it
- *   redeem → hold → honour: the issuer has paid · or ⏱redemptionTerm: returned, and the default is on record
+ * Currencies and redemption. An issuer mints money up to the reserves confirmed by an independent attestor.
+ * Licensing and pausing a currency take a proposal.
  */
 import { Amount, addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, operation } from "../../engine/module.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { closeObject, needIndependent, needRole, tie } from "../identity/guards.ts";
+import {
+  addDependent,
+  closeObject,
+  openObject,
+  requireIndependent,
+  requireRole,
+} from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
 import { currencyCode } from "./currency-code.ts";
-import { attested, burned, honoured, licensed, minted, paused, resumed } from "./events.ts";
-import { addAmounts, burnHold, credit, DEBIT_CODES, debit } from "./money.ts";
+import {
+  addAmounts,
+  burnHold,
+  credit,
+  DEBIT_CODES,
+  debit,
+  moneyFields,
+  releaseHold,
+  takeHold,
+} from "./money.ts";
 import { type Currency, currencies, holds } from "./records.ts";
-import { redemptionExpires } from "./redemption.ts";
 
-function needIssuer(ctx: Context, code: string): Currency {
-  const currency = ctx.need(currencies, code);
+const attested = event("currency.attested", 500, {
+  ...moneyFields,
+  until: Nanos.schema,
+  digest: digestSchema,
+});
+const minted = event("currency.minted", 501, { ...moneyFields, to: acct });
+const burned = event("currency.burned", 502, moneyFields);
+const honoured = event("currency.honoured", 503, {
+  ...moneyFields,
+  hold: idSchema("hold"),
+  holder: acct,
+});
+export const currencyLicensed = event("currency.licensed", 505, {
+  currency: currencyCode,
+  issuer: acct,
+  attestor: acct,
+});
+export const currencyPaused = event("currency.paused", 506, { currency: currencyCode });
+export const currencyResumed = event("currency.resumed", 507, { currency: currencyCode });
+
+export function requireIssuer(ctx: Context, code: string): Currency {
+  const currency = ctx.require(currencies, code);
   check(equalBytes(currency.issuer, ctx.acting), "NOT_YOURS");
-  needRole(ctx, ctx.acting, "issuer");
+  requireRole(ctx, ctx.acting, "issuer");
   return currency;
 }
 
@@ -27,21 +57,21 @@ export const attest = operation({
   name: "currency.attest",
   number: 500,
   fields: { currency: currencyCode, amount: Amount.schema, until: Nanos.schema, digest: digestSchema },
-  who: "the currency's attestor",
+  who: "The currency's attestor",
   guard:
-    "role attestor; independent of the issuer; now < until ≤ now + attestationMax → attested, attestedUntil",
+    "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires within attestationMax.",
   codes: [],
   events: [attested],
   by: ["key"],
   since: 1,
   run(ctx, { currency: code, amount, until, digest }) {
-    const currency = ctx.need(currencies, code);
+    const currency = ctx.require(currencies, code);
     check(equalBytes(currency.attestor, ctx.acting), "NOT_YOURS");
-    needRole(ctx, ctx.acting, "attestor");
-    needIndependent(ctx, currency.issuer, ctx.acting);
+    requireRole(ctx, ctx.acting, "attestor");
+    requireIndependent(ctx, currency.issuer, ctx.acting);
     check(until > ctx.now, "DEADLINE_PASSED");
     check(until <= addNanos(ctx.now, ctx.parameter("attestationMax")), "DEADLINE_OUT_OF_BOUNDS");
-    // Less than the supply may be attested: that is the truth then, and nothing is minted.
+    // Reserves may be attested below the supply. That records the shortfall and stops minting.
     ctx.put(currencies, code, { ...currency, attested: amount, attestedUntil: until });
     ctx.emit(attested, { currency: code, amount, until, digest });
   },
@@ -51,14 +81,15 @@ export const mint = operation({
   name: "currency.mint",
   number: 501,
   fields: { currency: currencyCode, to: acct, amount: Amount.schema },
-  who: "issuer",
-  guard: "not paused; supply + amount ≤ attested, and now ≤ attestedUntil → free of `to` and supply rise",
+  who: "The currency's issuer",
+  guard:
+    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves.",
   codes: ["AMOUNT_ZERO", "CURRENCY_PAUSED", "ATTESTATION_EXPIRED", "RESERVES_EXCEEDED"],
   events: [minted],
   by: ["key"],
   since: 1,
   run(ctx, { currency: code, to, amount }) {
-    const currency = needIssuer(ctx, code);
+    const currency = requireIssuer(ctx, code);
     check(amount > 0, "AMOUNT_ZERO");
     check(!currency.paused, "CURRENCY_PAUSED");
     check(ctx.now <= currency.attestedUntil, "ATTESTATION_EXPIRED");
@@ -74,14 +105,14 @@ export const burn = operation({
   name: "currency.burn",
   number: 502,
   fields: { currency: currencyCode, amount: Amount.schema },
-  who: "issuer",
-  guard: "the issuer's own free money → gone, supply falls",
+  who: "The currency's issuer",
+  guard: "Destroy money from your own free balance, reducing the supply.",
   codes: DEBIT_CODES,
   events: [burned],
   by: ["key"],
   since: 1,
   run(ctx, { currency: code, amount }) {
-    needIssuer(ctx, code);
+    requireIssuer(ctx, code);
     debit(ctx, ctx.acting, code, amount);
     lowerSupply(ctx, code, amount);
     ctx.emit(burned, { currency: code, amount });
@@ -92,15 +123,16 @@ export const honour = operation({
   name: "currency.honour",
   number: 503,
   fields: { hold: idSchema("hold") },
-  who: "issuer",
-  guard: "a redemption, now ≤ its until: paid outside → its money is gone, supply falls",
+  who: "The currency's issuer",
+  guard:
+    "Confirm that a redemption was paid off-chain before its deadline. The held money is destroyed, reducing the supply.",
   codes: ["HOLD_OWNED"],
   events: [honoured],
-  exitSet: true,
+  alwaysAllowed: true,
   by: ["key"],
   since: 1,
   run(ctx, { hold: id }) {
-    const { payer, currency, owner, until } = ctx.need(holds, id);
+    const { payer, currency, owner, until } = ctx.require(holds, id);
     if (owner.kind !== "redemption" || until === undefined) return refuse("HOLD_OWNED");
     check(equalBytes(owner.issuer, ctx.acting), "NOT_YOURS");
     check(ctx.now <= until, "DEADLINE_PASSED");
@@ -113,59 +145,105 @@ export const honour = operation({
 });
 
 function lowerSupply(ctx: Context, code: string, amount: Amount): void {
-  const currency = ctx.need(currencies, code);
+  const currency = ctx.require(currencies, code);
   ctx.put(currencies, code, { ...currency, supply: Amount.of(currency.supply - amount) });
 }
 
-/** For governance (2b §11): a currency begins, without supply and without reserves. Declare event `licensed`. */
-export function licenseCurrency(
-  ctx: Context,
-  {
-    code,
-    issuer,
-    attestor,
-    decimals,
-  }: {
-    readonly code: string;
-    readonly issuer: Id<"acct">;
-    readonly attestor: Id<"acct">;
-    readonly decimals: number;
-  },
-): void {
+interface CurrencyLicence {
+  readonly code: string;
+  readonly issuer: Id<"acct">;
+  readonly attestor: Id<"acct">;
+  readonly decimals: number;
+}
+
+/** Executes `currency.license`: creates a currency with no supply or reserves. */
+export function licenseCurrency(ctx: Context, { code, issuer, attestor, decimals }: CurrencyLicence): void {
   check(ctx.get(currencies, code) === undefined, "DUPLICATE");
-  needRole(ctx, issuer, "issuer");
-  needRole(ctx, attestor, "attestor");
-  needIndependent(ctx, issuer, attestor);
-  for (const id of [issuer, attestor]) tie(ctx, id);
+  requireRole(ctx, issuer, "issuer");
+  requireRole(ctx, attestor, "attestor");
+  requireIndependent(ctx, issuer, attestor);
+  for (const id of [issuer, attestor]) addDependent(ctx, id);
   ctx.put(currencies, code, newCurrency(issuer, attestor, decimals));
-  ctx.emit(licensed, { currency: code, issuer, attestor });
+  ctx.emit(currencyLicensed, { currency: code, issuer, attestor });
 }
 
 export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
-  const none = Amount.of(0);
+  const zero = Amount.of(0);
   return {
     issuer,
     decimals,
-    supply: none,
-    attested: none,
+    supply: zero,
+    attested: zero,
     attestedUntil: Nanos.of(0n),
     attestor,
     paused: false,
   };
 }
 
-/** For governance: no minting and no debits of free money. Declare event `paused`. */
+/** Executes `currency.pause`: stops minting and debits of free money. */
 export function pauseCurrency(ctx: Context, code: string): void {
-  const currency = ctx.need(currencies, code);
+  const currency = ctx.require(currencies, code);
   check(!currency.paused, "WRONG_STATUS");
   ctx.put(currencies, code, { ...currency, paused: true });
-  ctx.emit(paused, { currency: code });
+  ctx.emit(currencyPaused, { currency: code });
 }
 
-/** For governance. Declare event `resumed`. */
+/** Executes `currency.resume`. */
 export function resumeCurrency(ctx: Context, code: string): void {
-  const currency = ctx.need(currencies, code);
+  const currency = ctx.require(currencies, code);
   check(currency.paused, "WRONG_STATUS");
   ctx.put(currencies, code, { ...currency, paused: false });
-  ctx.emit(resumed, { currency: code });
+  ctx.emit(currencyResumed, { currency: code });
 }
+
+// A redemption is a hold that waits for the issuer to pay the holder off-chain.
+
+const issuerDefaulted = event("currency.issuerDefaulted", 504, {
+  ...moneyFields,
+  hold: idSchema("hold"),
+  holder: acct,
+});
+const redemptionRequested = event("pay.redeeming", 524, {
+  ...moneyFields,
+  hold: idSchema("hold"),
+  holder: acct,
+  until: Nanos.schema,
+});
+
+export const redemptionExpires = timer({
+  name: "pay.redemptionExpires",
+  number: 501,
+  fields: { hold: idSchema("hold") },
+  guard: "Return the money of a redemption that was not honoured in time, and record the issuer's default.",
+  codes: [],
+  events: [issuerDefaulted],
+  run(ctx, { hold }) {
+    const { payer, currency } = ctx.require(holds, hold);
+    const amount = releaseHold(ctx, hold);
+    closeObject(ctx, payer);
+    ctx.emit(issuerDefaulted, { currency, amount, hold, holder: payer });
+  },
+});
+
+export const redeem = operation({
+  name: "pay.redeem",
+  number: 524,
+  fields: { currency: currencyCode, amount: Amount.schema, payout: digestSchema },
+  who: "The account holder",
+  guard:
+    "Ask the issuer to pay out money off-chain. It is held meanwhile, and returned to you if the issuer does not honour the request within redemptionTerm.",
+  codes: DEBIT_CODES,
+  events: [redemptionRequested],
+  alwaysAllowed: true,
+  since: 1,
+  run(ctx, { currency, amount, payout }) {
+    const { issuer } = ctx.require(currencies, currency);
+    const until = addNanos(ctx.now, ctx.parameter("redemptionTerm"));
+    const holder = ctx.acting;
+    openObject(ctx, holder);
+    const owner = { kind: "redemption", issuer, payout } as const;
+    const hold = takeHold(ctx, { payer: holder, currency, amount, owner, until });
+    ctx.setTimer(redemptionExpires, until, { hold });
+    ctx.emit(redemptionRequested, { currency, amount, hold, holder, until });
+  },
+});

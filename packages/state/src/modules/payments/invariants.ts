@@ -1,11 +1,9 @@
-/**
- * What must hold of money in every state (design 2, section 4). For tests and random walks: they read the whole store.
- */
+/** Money invariants, for tests and random walks. They scan the whole store. */
 import { bytesToKey } from "@touchmark/core";
-import { type Reader, readAll } from "../../store/reader.ts";
+import { type Reader, readAll } from "../../store/store.ts";
 import { balances, currencies, holds } from "./records.ts";
 
-/** A name for what is wrong, and where. */
+/** Describes a broken invariant and the record that breaks it. */
 export type Violation = string;
 
 interface Sums {
@@ -17,7 +15,7 @@ function addTo(sums: Map<string, bigint>, name: string, amount: number): void {
   sums.set(name, (sums.get(name) ?? 0n) + BigInt(amount));
 }
 
-/** L-22: money conserved: what accounts have is the supply; what is held is the sum of the holds. */
+/** L-22: balances add up to the supply, and each account's held amount is the sum of its holds. */
 export function moneyViolations(reader: Reader): readonly Violation[] {
   const violations: Violation[] = [];
   const byCurrency = new Map<string, Sums>();
@@ -31,19 +29,21 @@ export function moneyViolations(reader: Reader): readonly Violation[] {
     sums.money += BigInt(free) + BigInt(held);
     addTo(sums.held, bytesToKey(account), held);
     if (free === 0 && held === 0 && frozen === undefined)
-      violations.push(`${currency}: an empty balance has a leaf`);
+      violations.push(`${currency}: an empty balance is stored`);
   }
   for (const [, { payer, currency, left }] of readAll(reader, holds)) {
-    if (left === 0) violations.push(`${currency}: an empty hold has a leaf`);
+    if (left === 0) violations.push(`${currency}: an empty hold is stored`);
     addTo(sumsOf(currency).held, bytesToKey(payer), -left);
   }
   for (const [code, { supply }] of readAll(reader, currencies)) {
     const { money } = sumsOf(code);
-    if (money !== BigInt(supply)) violations.push(`${code}: accounts have ${money}, the supply is ${supply}`);
+    if (money !== BigInt(supply))
+      violations.push(`${code}: balances total ${money} but the supply is ${supply}`);
   }
   for (const [code, { held }] of byCurrency) {
     for (const difference of held.values()) {
-      if (difference !== 0n) violations.push(`${code}: an account's holds differ from what it holds`);
+      if (difference !== 0n)
+        violations.push(`${code}: an account's held amount differs from the sum of its holds`);
     }
   }
   return violations;

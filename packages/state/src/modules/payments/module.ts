@@ -1,10 +1,9 @@
-import type { Machine } from "../../engine/module.ts";
-import { attest, burn, honour, mint } from "./currency.ts";
-import { freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./pay.ts";
-import { redeem, redemptionExpires } from "./redemption.ts";
+import type { Module } from "../../engine/module.ts";
+import { attest, burn, honour, mint, redeem, redemptionExpires } from "./currency.ts";
+import { freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./transfers.ts";
 
-/** Money: currencies, transfers, two-phase holds (2b §5). */
-export const payments = {
+/** Currencies, transfers and two-phase holds. */
+export const paymentsModule = {
   name: "payments",
   operations: {
     "currency.attest": attest,
@@ -20,4 +19,4 @@ export const payments = {
     "pay.unfreeze": unfreeze,
   },
   timers: [holdExpires, redemptionExpires],
-} as const satisfies Machine;
+} as const satisfies Module;

@@ -1,13 +1,10 @@
 /**
- * L-22: how money moves. Every operation of every machine that touches money goes through these functions; no other
- * code writes balances and holds. So money is conserved by reading one page:
+ * L-22: the only code that writes balances and holds. All modules move money through these functions, so
+ * conservation of money can be reviewed in this one file.
  *
- *   debit   free of an account falls    credit  free of an account rises
- *   take    free → held of the payer    post    held of the payer → free of the payee
- *   release held → free of the payer              move    held of the payer → held of another, for an object
- *
- * Guards that all debits of free money share: the currency is not paused, the account not frozen, the money there,
- * and, within a session or delegation, its limit. Credits and what is held already run on.
+ * Every debit of free money requires an unpaused currency, an unfrozen account, sufficient funds and, in a
+ * session or delegation, a sufficient spending limit. Credits and existing holds are not affected by pauses
+ * and freezes.
  */
 import { Amount, assert, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
@@ -15,9 +12,12 @@ import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { participants } from "../identity/records.ts";
+import { currencyCode } from "./currency-code.ts";
 import { type Balance, balances, currencies, type Hold, type HoldOwner, holds } from "./records.ts";
 
-/** What a debit of free money can be refused with: `codes: [...DEBIT_CODES, …]`. */
+export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
+
+/** The refusal codes that an operation must declare if it debits free money. */
 export const DEBIT_CODES: readonly RefusalCode[] = [
   "INSUFFICIENT_FUNDS",
   "FROZEN",
@@ -25,78 +25,81 @@ export const DEBIT_CODES: readonly RefusalCode[] = [
   "AMOUNT_ZERO",
 ];
 
-const EMPTY: Balance = { free: Amount.of(0), held: Amount.of(0), frozen: undefined };
+/** Refusal codes of a hold that is skipped when its amount is zero. */
+export const HOLDING_CODES: readonly RefusalCode[] = DEBIT_CODES.filter((it) => it !== "AMOUNT_ZERO");
+
+const EMPTY_BALANCE: Balance = { free: Amount.of(0), held: Amount.of(0), frozen: undefined };
 
 export function balanceOf(state: StateView, account: Id<"acct">, currency: string): Balance {
   return balanceAt(state, { account, currency });
 }
 
-/** Whose money, and which. One object for a get and its put: the overlay then looks the leaf up once. */
-interface Purse {
+/** Pass the same key object to `get` and `put`, so that the overlay looks the entry up only once. */
+interface BalanceKey {
   readonly account: Id<"acct">;
   readonly currency: string;
 }
 
-function balanceAt(state: StateView, at: Purse): Balance {
-  return state.get(balances, at) ?? EMPTY;
+function balanceAt(state: StateView, key: BalanceKey): Balance {
+  return state.get(balances, key) ?? EMPTY_BALANCE;
 }
 
 /**
- * From `before`, as `balanceOf` gave it, to `after`. No leaf where all is zero; a participant knows how many leaves it
- * has (I-12).
+ * Writes a balance, or deletes it if empty, and updates the participant's balance count (I-12). `before` must
+ * be the object returned by `balanceOf`, because it is compared by identity.
  */
-export function putBalance(ctx: Context, at: Purse, before: Balance, after: Balance): void {
+export function putBalance(ctx: Context, key: BalanceKey, before: Balance, after: Balance): void {
   const isEmpty = after.free === 0 && after.held === 0 && after.frozen === undefined;
-  if (isEmpty) ctx.remove(balances, at);
-  else ctx.put(balances, at, after);
-  const change = Number(!isEmpty) - Number(before !== EMPTY);
+  if (isEmpty) ctx.remove(balances, key);
+  else ctx.put(balances, key, after);
+  const change = Number(!isEmpty) - Number(before !== EMPTY_BALANCE);
   if (change === 0) return;
-  const participant = ctx.need(participants, at.account);
-  ctx.put(participants, at.account, { ...participant, balances: participant.balances + change });
+  const participant = ctx.require(participants, key.account);
+  ctx.put(participants, key.account, { ...participant, balances: participant.balances + change });
 }
 
-/** a + b, or OVERFLOW: a sum past the largest amount would lose units. */
+/** Adds two amounts. Refuses with OVERFLOW rather than lose precision. */
 export function addAmounts(a: number, b: number): Amount {
   const sum = a + b;
   return Amount.is(sum) ? sum : refuse("OVERFLOW");
 }
 
-/** So much for each of so many, or OVERFLOW: the product may have more bits than a number holds. */
-export function timesAmount(each: Amount, count: number): Amount {
-  const product = Number(BigInt(each) * BigInt(count));
+/** Multiplies an amount by a count. Refuses with OVERFLOW rather than lose precision. */
+export function multiplyAmount(unitAmount: Amount, count: number): Amount {
+  const product = Number(BigInt(unitAmount) * BigInt(count));
   return Amount.is(product) ? product : refuse("OVERFLOW");
 }
 
-function debitable(ctx: Context, at: Purse, amount: Amount): Balance {
-  const { account, currency } = at;
-  if (ctx.need(currencies, currency).paused) refuse("CURRENCY_PAUSED");
-  const balance = balanceAt(ctx, at);
+function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balance {
+  const { account, currency } = key;
+  if (ctx.require(currencies, currency).paused) refuse("CURRENCY_PAUSED");
+  const balance = balanceAt(ctx, key);
   if (balance.frozen !== undefined) refuse("FROZEN");
   if (balance.free < amount) refuse("INSUFFICIENT_FUNDS", { free: balance.free, amount });
-  // L-8: what a timer or another party's operation moves was agreed to before.
+  // L-8: spending limits do not apply to timers or other parties' operations, which move money committed
+  // earlier.
   if (ctx.via !== "timer" && equalBytes(ctx.acting, account)) ctx.spend(currency, amount);
   return balance;
 }
 
-/** Takes free money out of an account; the caller puts it somewhere in the same operation. */
+/** Takes free money out of an account. The caller must credit or burn it in the same operation. */
 export function debit(ctx: Context, account: Id<"acct">, currency: string, amount: Amount): void {
   if (amount === 0) refuse("AMOUNT_ZERO");
-  const at = { account, currency };
-  const balance = debitable(ctx, at, amount);
-  putBalance(ctx, at, balance, { ...balance, free: Amount.of(balance.free - amount) });
+  const key = { account, currency };
+  const balance = requireDebitable(ctx, key, amount);
+  putBalance(ctx, key, balance, { ...balance, free: Amount.of(balance.free - amount) });
 }
 
-/** Puts free money into an account of an existing participant. Nothing happens for an amount of 0. */
+/** Adds free money to an existing participant's account. Does nothing if the amount is zero. */
 export function credit(ctx: Context, account: Id<"acct">, currency: string, amount: Amount): void {
   if (amount === 0) return;
-  const at = { account, currency };
-  const balance = balanceAt(ctx, at);
-  // I-12: whoever has closed has no balance.
-  if (balance === EMPTY) check(ctx.need(participants, account).status !== "CLOSED", "CLOSED");
-  putBalance(ctx, at, balance, { ...balance, free: addAmounts(balance.free, amount) });
+  const key = { account, currency };
+  const balance = balanceAt(ctx, key);
+  // I-12: a closed account never has a balance, so only new balances need this check.
+  if (balance === EMPTY_BALANCE) check(ctx.require(participants, account).status !== "CLOSED", "CLOSED");
+  putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, amount) });
 }
 
-/** Free money of one to another. */
 export function transfer(
   ctx: Context,
   payment: {
@@ -110,6 +113,12 @@ export function transfer(
   credit(ctx, payment.to, payment.currency, payment.amount);
 }
 
+function moveToHeld(ctx: Context, key: BalanceKey, amount: Amount): void {
+  const balance = requireDebitable(ctx, key, amount);
+  const free = Amount.of(balance.free - amount);
+  putBalance(ctx, key, balance, { ...balance, free, held: addAmounts(balance.held, amount) });
+}
+
 export interface NewHold {
   readonly payer: Id<"acct">;
   readonly currency: string;
@@ -118,66 +127,56 @@ export interface NewHold {
   readonly until?: Nanos;
 }
 
-/** Free → held. For a thing of another machine: `owner: { kind: "object", id }`; that machine keeps the id. */
+/** Moves free money into a new hold. Other modules pass `owner: { kind: "object", id }`. */
 export function takeHold(ctx: Context, { payer, currency, amount, owner, until }: NewHold): Id<"hold"> {
   if (amount === 0) refuse("AMOUNT_ZERO");
-  const at = { account: payer, currency };
-  const balance = debitable(ctx, at, amount);
-  const free = Amount.of(balance.free - amount);
-  putBalance(ctx, at, balance, { ...balance, free, held: addAmounts(balance.held, amount) });
+  moveToHeld(ctx, { account: payer, currency }, amount);
   const id = ctx.newId("hold");
   ctx.put(holds, id, { payer, currency, left: amount, owner, until });
   return id;
 }
 
-/** More into a hold of an object. */
+/** Moves more of the payer's free money into an existing hold. */
 export function addToHold(ctx: Context, id: Id<"hold">, amount: Amount): void {
   if (amount === 0) return;
-  const hold = ctx.need(holds, id);
-  const at = { account: hold.payer, currency: hold.currency };
-  const balance = debitable(ctx, at, amount);
-  const free = Amount.of(balance.free - amount);
-  const held = addAmounts(balance.held, amount);
-  putBalance(ctx, at, balance, { ...balance, free, held });
+  const hold = ctx.require(holds, id);
+  moveToHeld(ctx, { account: hold.payer, currency: hold.currency }, amount);
   ctx.put(holds, id, { ...hold, left: addAmounts(hold.left, amount) });
 }
 
-/** Held → out: the hold has so much less, and is gone with its last unit. */
+/** Takes money out of a hold and deletes the hold once it is empty. Returns the hold as it was before. */
 function drawHold(ctx: Context, id: Id<"hold">, amount: Amount): Hold {
-  const hold = ctx.need(holds, id);
+  const hold = ctx.require(holds, id);
   if (amount > hold.left) refuse("INSUFFICIENT_FUNDS", { left: hold.left, amount });
-  const at = { account: hold.payer, currency: hold.currency };
-  const balance = balanceAt(ctx, at);
+  const key = { account: hold.payer, currency: hold.currency };
+  const balance = balanceAt(ctx, key);
   const held = Amount.of(balance.held - amount);
-  putBalance(ctx, at, balance, { ...balance, held });
+  putBalance(ctx, key, balance, { ...balance, held });
   const left = Amount.of(hold.left - amount);
   if (left === 0) ctx.remove(holds, id);
   else ctx.put(holds, id, { ...hold, left });
   return hold;
 }
 
-/** Held of the payer → free of the payee. Nothing happens for an amount of 0. */
+/** Pays money from a hold into the payee's free balance. Does nothing if the amount is zero. */
 export function postHold(ctx: Context, id: Id<"hold">, to: Id<"acct">, amount: Amount): void {
   if (amount === 0) return;
   const { currency } = drawHold(ctx, id, amount);
   credit(ctx, to, currency, amount);
 }
 
-/** Held → free of the payer: all of it, or so much. Gives how much that was. */
+/** Returns `amount`, by default all that remains, from a hold to the payer. Returns the amount released. */
 export function releaseHold(ctx: Context, id: Id<"hold">, amount?: Amount): Amount {
-  const back = amount ?? ctx.need(holds, id).left;
-  if (back === 0) return back;
-  const { payer, currency } = drawHold(ctx, id, back);
-  const at = { account: payer, currency };
-  const balance = balanceAt(ctx, at);
-  putBalance(ctx, at, balance, { ...balance, free: addAmounts(balance.free, back) });
-  return back;
+  const released = amount ?? ctx.require(holds, id).left;
+  if (released === 0) return released;
+  const { payer, currency } = drawHold(ctx, id, released);
+  const key = { account: payer, currency };
+  const balance = balanceAt(ctx, key);
+  putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, released) });
+  return released;
 }
 
-/**
- * Held of one → held of another: it waits on, and nobody can spend it. Gives the hold that it went into: `into`, or a
- * new one of an object.
- */
+/** Moves money into an existing or a new hold without making it spendable. Returns that hold's id. */
 export function moveHold(
   ctx: Context,
   id: Id<"hold">,
@@ -185,22 +184,25 @@ export function moveHold(
   into: Id<"hold"> | Pick<NewHold, "payer" | "owner">,
 ): Id<"hold"> {
   const { currency } = drawHold(ctx, id, amount);
-  const isThere = into instanceof Uint8Array;
-  const to = isThere ? into : ctx.newId("hold");
-  const before = isThere
-    ? ctx.need(holds, into)
+  const isExisting = into instanceof Uint8Array;
+  const to = isExisting ? into : ctx.newId("hold");
+  const before = isExisting
+    ? ctx.require(holds, into)
     : { ...into, currency, left: Amount.of(0), until: undefined };
-  assert(before.currency === currency && amount > 0, "a hold has one currency, and never nothing");
-  const at = { account: before.payer, currency };
-  const balance = balanceAt(ctx, at);
-  putBalance(ctx, at, balance, { ...balance, held: addAmounts(balance.held, amount) });
+  assert(
+    before.currency === currency && amount > 0,
+    "money moved between holds must be a positive amount in the same currency",
+  );
+  const key = { account: before.payer, currency };
+  const balance = balanceAt(ctx, key);
+  putBalance(ctx, key, balance, { ...balance, held: addAmounts(balance.held, amount) });
   ctx.put(holds, to, { ...before, left: addAmounts(before.left, amount) });
   return to;
 }
 
-/** Held → nothing: the issuer has paid it out. The caller lowers the supply. */
+/** Destroys the money in a hold that the issuer has paid out. The caller reduces the supply. */
 export function burnHold(ctx: Context, id: Id<"hold">): Amount {
-  const { left } = ctx.need(holds, id);
+  const { left } = ctx.require(holds, id);
   drawHold(ctx, id, left);
   return left;
 }

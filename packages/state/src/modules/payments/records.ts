@@ -1,4 +1,4 @@
-/** Money in the state. */
+/** Payment records: currencies, balances and holds. */
 import {
   Amount,
   binary,
@@ -20,34 +20,34 @@ const currency = tuple({
   issuer: acct,
   decimals: integer(0, 9),
   supply: Amount.schema,
-  /** What the attestor last said is in reserve, and until when its word holds. */
+  /** The reserves in the latest attestation, which is valid until `attestedUntil`. */
   attested: Amount.schema,
   attestedUntil: Nanos.schema,
   attestor: acct,
   paused: boolean,
 });
 export type Currency = ValueOf<typeof currency>;
-/** By code: `EUR`. */
+/** Keyed by currency code, such as `EUR`. */
 export const currencies = keyspace("currencies", currencyCode, currency);
 
 const balance = tuple({
   free: Amount.schema,
-  /** The sum of what is left of this account's holds. */
+  /** The total remaining in this account's holds. */
   held: Amount.schema,
-  /** The digest of the order by which it is frozen: no debits of free money. */
+  /** The digest of the legal order that froze the account, if any. */
   frozen: optional(digestSchema),
 });
 export type Balance = ValueOf<typeof balance>;
-/** No leaf where all is zero. */
+/** Empty, unfrozen balances are not stored. */
 export const balances = keyspace("balances", tuple({ account: acct, currency: currencyCode }), balance);
 
-/** Who may move what is held. */
+/** Determines who may move the money in a hold. */
 export const holdOwner = variant({
-  /** A thing of another machine, such as an order: only that machine moves it. */
+  /** An entity of another module, such as an order. Only that module moves the money. */
   object: [1, { id: binary(20) }],
-  /** `pay.hold`: the releaser posts to the payee. */
+  /** Created by `pay.hold`. The releaser pays the payee. */
   parties: [2, { releaser: acct, payee: acct }],
-  /** `pay.redeem`: waits for the issuer. */
+  /** Created by `pay.redeem`. Waits for the issuer to pay out. */
   redemption: [3, { issuer: acct, payout: digestSchema }],
 });
 export type HoldOwner = ValueOf<typeof holdOwner>;
@@ -60,5 +60,5 @@ const hold = tuple({
   until: optional(Nanos.schema),
 });
 export type Hold = ValueOf<typeof hold>;
-/** Never with nothing left: the last post takes the leaf away. */
+/** Empty holds are deleted. */
 export const holds = keyspace("holds", idSchema("hold"), hold);

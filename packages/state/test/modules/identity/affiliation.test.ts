@@ -1,13 +1,13 @@
 import { DAY, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { consentDigest } from "../../../src/modules/identity/affiliation.ts";
 import { isIndependent } from "../../../src/modules/identity/guards.ts";
+import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { signerOf } from "../../support/parties.ts";
-import { code, codeAt, done, expectSound, later, participantOf, registration } from "./world.ts";
+import { code, codeAt, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";
 
-function affiliation(ledger: Ledger, asks: string, consents: string, until: Nanos, signer = consents) {
-  const [participant, other] = [ledger.id(asks), ledger.id(consents)];
+function affiliation(ledger: Ledger, requester: string, consenter: string, until: Nanos, signer = consenter) {
+  const [participant, other] = [ledger.id(requester), ledger.id(consenter)];
   const signature = signerOf(signer).sign(consentDigest(ledger.chain, participant, other, until));
   return { kind: "participant.affiliate", participant, other, consent: { until, signature } } as const;
 }
@@ -25,19 +25,19 @@ function areIndependent(ledger: Ledger, a: string, b: string): boolean {
   return isIndependent(ledger.view, ledger.id(a), ledger.id(b), ledger.now);
 }
 
-test("I-4 two become affiliates when both say so, and are no longer independent, nor of each other's friends", () => {
+test("I-4 mutual consent makes two participants affiliates, and neither is independent of the other's affiliates", () => {
   const ledger = new Ledger();
   expect(areIndependent(ledger, "Mia", "Max")).toBe(true);
   const op = affiliation(ledger, "Mia", "Max", later(ledger, DAY));
-  done(ledger, "Mia", op);
+  sendOk(ledger, "Mia", op);
   expect(areIndependent(ledger, "Mia", "Max")).toBe(false);
-  done(ledger, "Max", affiliation(ledger, "Max", "Moe", later(ledger, DAY)));
+  sendOk(ledger, "Max", affiliation(ledger, "Max", "Moe", later(ledger, DAY)));
   expect(areIndependent(ledger, "Mia", "Moe")).toBe(false);
   expect(code(ledger, "Mia", op)).toBe("DUPLICATE");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-4 without the other's consent, and with one of another pair, key, time or chain, there is no affiliation", () => {
+test("I-4 affiliation is refused without consent, or with consent for another pair, key or expiry", () => {
   const ledger = new Ledger();
   const until = later(ledger, DAY);
   const good = affiliation(ledger, "Mia", "Max", until);
@@ -46,13 +46,13 @@ test("I-4 without the other's consent, and with one of another pair, key, time o
   expect(code(ledger, "Mia", { ...good, other: ledger.id("Moe") })).toBe("CONSENT_UNPROVEN");
   const consent = { ...good.consent, until: Nanos.of(until + 1n) };
   expect(code(ledger, "Mia", { ...good, consent })).toBe("CONSENT_UNPROVEN");
-  // The word that Max gave to Mia is no word of Mia to Max.
+  // Max's consent to Mia does not count as Mia's consent to Max.
   expect(code(ledger, "Max", good)).toBe("CONSENT_UNPROVEN");
   expect(code(ledger, "Mia", byRegistrar(ledger, "Mia", "Mia"))).toBe("SAME_PARTY");
   expect(code(ledger, "Moe", good)).toBe("ROLE_MISSING");
 });
 
-test("I-4 a consent holds up to and with its nanosecond, at most 7 days ahead", () => {
+test("I-4 consent is valid through its expiry time, which is at most 7 days ahead", () => {
   const ledger = new Ledger();
   const until = later(ledger, DAY);
   const [first, second] = [
@@ -65,37 +65,37 @@ test("I-4 a consent holds up to and with its nanosecond, at most 7 days ahead", 
   expect(codeAt(ledger, "Mia", Nanos.of(until + 1n), second)).toBe("DEADLINE_PASSED");
 });
 
-test("I-4 a registrar links and separates; the two themselves never separate, nor does a registrar that is one of them", () => {
+test("I-4 a registrar can affiliate two participants, and only a third-party registrar can separate them", () => {
   const ledger = new Ledger();
-  done(ledger, "Reg", byRegistrar(ledger, "Mia", "Ivo"));
+  sendOk(ledger, "Reg", byRegistrar(ledger, "Mia", "Ivo"));
   expect(code(ledger, "Mia", separation(ledger, "Mia", "Ivo"))).toBe("ROLE_MISSING");
   expect(code(ledger, "Reg", separation(ledger, "Mia", "Max"))).toBe("NOT_FOUND");
-  done(ledger, "Reg2", separation(ledger, "Ivo", "Mia"));
+  sendOk(ledger, "Reg2", separation(ledger, "Ivo", "Mia"));
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
-  done(ledger, "Reg", byRegistrar(ledger, "Reg2", "Mia"));
+  sendOk(ledger, "Reg", byRegistrar(ledger, "Reg2", "Mia"));
   expect(code(ledger, "Reg2", separation(ledger, "Reg2", "Mia"))).toBe("NOT_INDEPENDENT");
-  // Nor does a registrar link itself without being asked back.
+  // A registrar that is one of the pair needs consent like any other participant.
   expect(code(ledger, "Reg2", byRegistrar(ledger, "Reg2", "Moe"))).toBe("CONSENT_UNPROVEN");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-4 sixteen are the most, on either side", () => {
+test("I-4 a participant can have at most 16 affiliates", () => {
   const ledger = new Ledger();
   for (let i = 0; i < 17; i++) {
-    done(ledger, "Reg", registration(ledger, `Sub ${i}`, "Reg"));
+    sendOk(ledger, "Reg", registration(ledger, `Sub ${i}`, "Reg"));
     const expected = i < 16 ? "ok" : "TOO_MANY_OPEN";
     expect(code(ledger, "Reg", byRegistrar(ledger, `Sub ${i}`, "Mia"))).toBe(expected);
   }
   expect(participantOf(ledger, ledger.id("Sub 16")).affiliates).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-4 who is suspended consents to nothing, and who is closed is nobody's affiliate", () => {
+test("I-4 a suspended participant cannot consent, and a closed one cannot become an affiliate", () => {
   const ledger = new Ledger();
-  for (const name of ["Nia", "Pia"]) done(ledger, "Reg", registration(ledger, name, "Reg"));
-  done(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
+  for (const name of ["Nia", "Pia"]) sendOk(ledger, "Reg", registration(ledger, name, "Reg"));
+  sendOk(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
   const op = affiliation(ledger, "Mia", "Nia", later(ledger, DAY));
   expect(code(ledger, "Mia", op)).toBe("NOT_VERIFIED");
-  done(ledger, "Pia", { kind: "participant.close" });
+  sendOk(ledger, "Pia", { kind: "participant.close" });
   expect(code(ledger, "Reg", byRegistrar(ledger, "Mia", "Pia"))).toBe("CLOSED");
 });

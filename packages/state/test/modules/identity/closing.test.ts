@@ -1,29 +1,29 @@
 import { DAY, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { tie, untie } from "../../../src/modules/identity/guards.ts";
-import { confirmSuspension } from "../../../src/modules/identity/suspension.ts";
+import { addDependent, removeDependent } from "../../../src/modules/identity/guards.ts";
+import { confirmSuspension } from "../../../src/modules/identity/participants.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import {
   code,
-  coldKey,
-  done,
-  expectSound,
+  createdId,
+  expectInvariants,
   later,
   machineRegistration,
-  made,
   participantOf,
+  recoveryKey,
   registration,
   rotation,
+  sendOk,
 } from "./world.ts";
 
 const close = { kind: "participant.close" } as const;
 
 function withNia(): Ledger {
   const ledger = fundedLedger({ Cy: 1_000 }, { registry: probeRegistry([]) });
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
   return ledger;
 }
 
@@ -31,55 +31,55 @@ function pay(ledger: Ledger, to: string, value: number) {
   return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;
 }
 
-test("I-12 who has nothing leaves for good: the closed key acts no more, gets no money, and comes in nowhere", () => {
+test("I-12 a closed account cannot act or receive money, and its keys cannot be registered again", () => {
   const ledger = withNia();
   const nia = ledger.id("Nia");
-  done(ledger, "Nia", coldKey(ledger, nia, "cold"), rotation(ledger, nia, "second"));
-  done(ledger, "second", close);
-  for (const key of ["Nia", "cold", "second"]) {
-    expect(code(ledger, key, { kind: "participant.object", to: "coldKey" })).not.toBe("ok");
+  sendOk(ledger, "Nia", recoveryKey(ledger, nia, "recovery key"), rotation(ledger, nia, "second"));
+  sendOk(ledger, "second", close);
+  for (const key of ["Nia", "recovery key", "second"]) {
+    expect(code(ledger, key, { kind: "participant.object", to: "recoveryKey" })).not.toBe("ok");
     expect(code(ledger, "Reg", registration(ledger, key, "Reg"))).toBe("KEY_USED");
   }
   expect(code(ledger, "second", close)).toBe("CLOSED");
   expect(code(ledger, "Cy", pay(ledger, "Nia", 1))).toBe("CLOSED");
   // No timer is left behind.
   expect(ledger.wait(100n * DAY).receipts).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-12 money keeps the account open, free, held or frozen, until the last unit has gone", () => {
+test("I-12 an account cannot close while it has free or held money, or is frozen", () => {
   const ledger = withNia();
-  done(ledger, "Cy", pay(ledger, "Nia", 10));
+  sendOk(ledger, "Cy", pay(ledger, "Nia", 10));
   expect(participantOf(ledger, ledger.id("Nia")).balances).toBe(1);
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-  done(ledger, "Nia", pay(ledger, "Cy", 9));
+  sendOk(ledger, "Nia", pay(ledger, "Cy", 9));
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
   const redeem = { currency: "EUR", amount: amount(1), payout: digestOf("bank") };
-  done(ledger, "Nia", { kind: "pay.redeem", ...redeem });
+  sendOk(ledger, "Nia", { kind: "pay.redeem", ...redeem });
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
   ledger.wait(5n * DAY);
   expect(participantOf(ledger, ledger.id("Nia"))).toMatchObject({ balances: 1, openObjects: 0 });
-  done(ledger, "Nia", pay(ledger, "Cy", 1));
+  sendOk(ledger, "Nia", pay(ledger, "Cy", 1));
   const order = { kind: "pay.freeze", currency: "EUR", account: ledger.id("Nia"), order: digestOf("order") };
-  done(ledger, "Iss", { ...order, kind: "pay.freeze" });
+  sendOk(ledger, "Iss", { ...order, kind: "pay.freeze" });
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-  expectSound(ledger);
-  done(ledger, "Iss", { kind: "pay.unfreeze", currency: "EUR", account: ledger.id("Nia") });
-  // The last unit and the closing may be one transaction.
-  done(ledger, "Cy", pay(ledger, "Nia", 5));
-  done(ledger, "Nia", pay(ledger, "Cy", 5), close);
+  expectInvariants(ledger);
+  sendOk(ledger, "Iss", { kind: "pay.unfreeze", currency: "EUR", account: ledger.id("Nia") });
+  // Spending the last unit and closing can share a transaction.
+  sendOk(ledger, "Cy", pay(ledger, "Nia", 5));
+  sendOk(ledger, "Nia", pay(ledger, "Cy", 5), close);
   expect(code(ledger, "Iss", { ...order, kind: "pay.freeze" })).toBe("CLOSED");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-12 a transaction that fails leaves the count of balances as it was", () => {
+test("I-12 a refused transaction leaves the balance count unchanged", () => {
   const ledger = withNia();
   expect(code(ledger, "Cy", pay(ledger, "Nia", 10), pay(ledger, "Nia", 5_000))).toBe("INSUFFICIENT_FUNDS");
   expect(participantOf(ledger, ledger.id("Nia")).balances).toBe(0);
-  done(ledger, "Nia", close);
+  sendOk(ledger, "Nia", close);
 });
 
-test("I-12 the payee of a hold stays until it is posted, void or given back", () => {
+test("I-12 the payee of a hold cannot close until the hold is posted, voided or expired", () => {
   const until = (ledger: Ledger) => later(ledger, DAY);
   const hold = (ledger: Ledger) =>
     ({
@@ -90,82 +90,82 @@ test("I-12 the payee of a hold stays until it is posted, void or given back", ()
       payee: ledger.id("Nia"),
       until: until(ledger),
     }) as const;
-  const ways = [
-    (ledger: Ledger) => done(ledger, "Nia", { kind: "pay.void", hold: holdId(ledger) }, close),
+  const endings = [
+    (ledger: Ledger) => sendOk(ledger, "Nia", { kind: "pay.void", hold: holdId(ledger) }, close),
     (ledger: Ledger) => {
       ledger.wait(DAY);
-      done(ledger, "Nia", close);
+      sendOk(ledger, "Nia", close);
     },
     (ledger: Ledger) => {
       const post = { kind: "pay.post", hold: holdId(ledger), amount: amount(5) } as const;
-      done(ledger, "Ivo", post);
-      done(ledger, "Nia", pay(ledger, "Cy", 5));
+      sendOk(ledger, "Ivo", post);
+      sendOk(ledger, "Nia", pay(ledger, "Cy", 5));
       expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-      done(ledger, "Ivo", post);
-      done(ledger, "Nia", pay(ledger, "Cy", 5), close);
+      sendOk(ledger, "Ivo", post);
+      sendOk(ledger, "Nia", pay(ledger, "Cy", 5), close);
     },
   ];
   let last = new Uint8Array();
   const holdId = (_: Ledger) => toId("hold", last);
-  for (const way of ways) {
+  for (const endHold of endings) {
     const ledger = withNia();
-    last = Uint8Array.from(made(ledger.send("Cy", hold(ledger)), "hold"));
+    last = Uint8Array.from(createdId(ledger.send("Cy", hold(ledger)), "hold"));
     expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-    way(ledger);
-    expect(participantOf(ledger, ledger.id("Nia")).ties).toBe(0);
-    expectSound(ledger);
+    endHold(ledger);
+    expect(participantOf(ledger, ledger.id("Nia")).dependents).toBe(0);
+    expectInvariants(ledger);
   }
 });
 
-test("I-12 a machine keeps it open until it is retired or another's", () => {
+test("I-12 an account cannot close until its machines are retired or transferred", () => {
   const ledger = withNia();
   const receipt = ledger.send("Nia", machineRegistration(ledger, "Nia", "printer"));
-  const machine = toId("mach", made(receipt, "machine"));
+  const machine = toId("mach", createdId(receipt, "machine"));
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-  done(ledger, "Nia", { kind: "machine.offer", machine, to: ledger.id("Max") });
+  sendOk(ledger, "Nia", { kind: "machine.offer", machine, to: ledger.id("Max") });
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-  done(ledger, "Max", { kind: "machine.accept", machine });
+  sendOk(ledger, "Max", { kind: "machine.accept", machine });
   expect(code(ledger, "Nia", close, machineRegistration(ledger, "Nia", "other"))).toBe("NOT_VERIFIED");
-  done(ledger, "Nia", close);
-  expectSound(ledger);
+  sendOk(ledger, "Nia", close);
+  expectInvariants(ledger);
 });
 
-test("I-12 issuer, attestor, arbiters of the roster and those behind a validator stay", () => {
+test("I-12 issuers, attestors, rostered arbiters and validators cannot close", () => {
   const ledger = withNia();
   for (const name of ["Iss", "Att", "Arb", "Backup", "Reg", "Cert"]) {
     expect([name, code(ledger, name, close)]).toEqual([name, "STILL_OPEN"]);
   }
-  // Who has nothing at all goes, whatever its roles.
-  done(ledger, "Ada", close);
+  // Roles alone do not prevent closing.
+  sendOk(ledger, "Ada", close);
 });
 
-test("I-12 what ties a participant to things of others holds it, and nobody is tied once closed", () => {
+test("I-12 an account with dependents cannot close, and a closed account cannot gain any", () => {
   const ledger = withNia();
   const nia = ledger.id("Nia");
-  expect(probe(ledger, "Cy", (ctx) => tie(ctx, nia))).toBe("ok");
+  expect(probe(ledger, "Cy", (ctx) => addDependent(ctx, nia))).toBe("ok");
   expect(code(ledger, "Nia", close)).toBe("STILL_OPEN");
-  expect(probe(ledger, "Cy", (ctx) => untie(ctx, nia))).toBe("ok");
-  done(ledger, "Nia", close);
-  expect(probe(ledger, "Cy", (ctx) => tie(ctx, nia))).toBe("CLOSED");
+  expect(probe(ledger, "Cy", (ctx) => removeDependent(ctx, nia))).toBe("ok");
+  sendOk(ledger, "Nia", close);
+  expect(probe(ledger, "Cy", (ctx) => addDependent(ctx, nia))).toBe("CLOSED");
   const until = Nanos.of(ledger.now + DAY);
   const hold = { currency: "EUR", amount: amount(1), releaser: ledger.id("Ivo"), payee: nia, until };
   expect(code(ledger, "Cy", { kind: "pay.hold", ...hold })).toBe("CLOSED");
 });
 
-test("I-12 behind its closing in the same transaction nobody rotates, names a cold key, or is suspended", () => {
+test("I-12 a closed account cannot rotate keys, set a recovery key or be suspended", () => {
   const ledger = withNia();
   const nia = ledger.id("Nia");
   expect(code(ledger, "Nia", close, rotation(ledger, nia, "second"))).toBe("CLOSED");
-  expect(code(ledger, "Nia", close, coldKey(ledger, nia, "cold"))).toBe("CLOSED");
+  expect(code(ledger, "Nia", close, recoveryKey(ledger, nia, "recovery key"))).toBe("CLOSED");
   expect(code(ledger, "Nia", close, close)).toBe("CLOSED");
-  done(ledger, "Nia", close);
+  sendOk(ledger, "Nia", close);
   expect(code(ledger, "Reg", { kind: "participant.suspend", participant: nia })).toBe("WRONG_STATUS");
   expect(probe(ledger, "Cert", (ctx) => confirmSuspension(ctx, nia))).toBe("WRONG_STATUS");
 });
 
-test("I-12 another's key, the suspended and those whose recovery runs don't close", () => {
+test("I-12 an unregistered key or a suspended participant cannot close an account", () => {
   const ledger = withNia();
-  expect(code(ledger, "Stranger", close)).toBe("NOT_PERMITTED");
-  done(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
+  expect(code(ledger, "Unregistered", close)).toBe("NOT_PERMITTED");
+  sendOk(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
   expect(code(ledger, "Nia", close)).toBe("SUSPENDED");
 });

@@ -4,7 +4,7 @@ import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import { delegations } from "../../../src/modules/identity/records.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
-import { code, codeAt, done, expectSound, later, participantOf, registration } from "./world.ts";
+import { code, codeAt, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";
 
 function offer(ledger: Ledger, to: string, changes: { until?: Nanos; ops?: number[] } = {}) {
   return {
@@ -30,116 +30,116 @@ function revoke(ledger: Ledger, from: string, to: string) {
   return { kind: "delegation.revoke", from: ledger.id(from), to: ledger.id(to) } as const;
 }
 
-/** A payment by the key of one for another. */
+/** Sends a payment signed by `by` on behalf of `principal`, and returns the result code. */
 function payFor(ledger: Ledger, by: string, principal: string, time?: Nanos): string {
   const op = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(10) };
   return codeOf(ledger.sendAny({ by, for: ledger.id(principal), ops: [op], ...(time && { time }) }));
 }
 
-test("I-9 a delegate acts once it has accepted, and up to the nanosecond of the end", () => {
+test("I-9 a delegate can act from acceptance through the expiry time", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
   const until = later(ledger, DAY);
-  done(ledger, "Mia", offer(ledger, "Moe", { until }));
+  sendOk(ledger, "Mia", offer(ledger, "Moe", { until }));
   expect(payFor(ledger, "Moe", "Mia")).toBe("NOT_DELEGATED");
-  expectSound(ledger);
-  done(ledger, "Moe", accept(ledger, "Mia", "Moe"));
+  expectInvariants(ledger);
+  sendOk(ledger, "Moe", accept(ledger, "Mia", "Moe"));
   expect(payFor(ledger, "Moe", "Mia")).toBe("ok");
   expect(isIndependent(ledger.view, ledger.id("Mia"), ledger.id("Moe"), ledger.now)).toBe(false);
-  expectSound(ledger);
+  expectInvariants(ledger);
   expect(payFor(ledger, "Moe", "Mia", until)).toBe("ok");
   expect(payFor(ledger, "Moe", "Mia", Nanos.of(until + 1n))).toBe("NOT_DELEGATED");
   expect(participantOf(ledger, ledger.id("Mia")).delegates).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-9 what is delegated isn't delegated again, by chain or by session", () => {
+test("I-9 a delegate cannot pass the delegation on", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
-  done(ledger, "Mia", offer(ledger, "Moe", { ops: [520, 150, 151, 152] }));
-  done(ledger, "Moe", accept(ledger, "Mia", "Moe"));
-  done(ledger, "Moe", offer(ledger, "Max"));
-  done(ledger, "Max", accept(ledger, "Moe", "Max"));
+  sendOk(ledger, "Mia", offer(ledger, "Moe", { ops: [520, 150, 151, 152] }));
+  sendOk(ledger, "Moe", accept(ledger, "Mia", "Moe"));
+  sendOk(ledger, "Moe", offer(ledger, "Max"));
+  sendOk(ledger, "Max", accept(ledger, "Moe", "Max"));
   expect(payFor(ledger, "Max", "Mia")).toBe("NOT_DELEGATED");
   const op = offer(ledger, "Max");
   expect(codeOf(ledger.sendAny({ by: "Moe", for: ledger.id("Mia"), ops: [op] }))).toBe("NOT_PERMITTED");
 });
 
-test("I-9 an acceptance is of one offer: nobody slips another scope in underneath", () => {
+test("I-9 an acceptance does not apply to a replaced offer with a different scope", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
-  done(ledger, "Mia", offer(ledger, "Moe"));
+  sendOk(ledger, "Mia", offer(ledger, "Moe"));
   const good = accept(ledger, "Mia", "Moe");
-  done(ledger, "Mia", revoke(ledger, "Mia", "Moe"), offer(ledger, "Moe", { ops: [520, 521] }));
+  sendOk(ledger, "Mia", revoke(ledger, "Mia", "Moe"), offer(ledger, "Moe", { ops: [520, 521] }));
   expect(code(ledger, "Moe", good)).toBe("NOT_FOUND");
-  done(ledger, "Moe", accept(ledger, "Mia", "Moe"));
+  sendOk(ledger, "Moe", accept(ledger, "Mia", "Moe"));
   expect(code(ledger, "Moe", accept(ledger, "Mia", "Moe"))).toBe("WRONG_STATUS");
   expect(code(ledger, "Mia", offer(ledger, "Moe"))).toBe("DUPLICATE");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-9 either side revokes, at once, and no third", () => {
+test("I-9 either party can revoke a delegation with immediate effect, and a third party cannot", () => {
   for (const by of ["Mia", "Moe"]) {
     const ledger = fundedLedger({ Mia: 1_000 });
-    done(ledger, "Mia", offer(ledger, "Moe"));
-    done(ledger, "Moe", accept(ledger, "Mia", "Moe"));
+    sendOk(ledger, "Mia", offer(ledger, "Moe"));
+    sendOk(ledger, "Moe", accept(ledger, "Mia", "Moe"));
     expect(code(ledger, "Max", revoke(ledger, "Mia", "Moe"))).toBe("NOT_YOURS");
-    done(ledger, by, revoke(ledger, "Mia", "Moe"));
+    sendOk(ledger, by, revoke(ledger, "Mia", "Moe"));
     expect(payFor(ledger, "Moe", "Mia")).toBe("NOT_DELEGATED");
     expect(code(ledger, by, revoke(ledger, "Mia", "Moe"))).toBe("NOT_FOUND");
     expect(ledger.wait(DAY).receipts).toEqual([]);
-    expectSound(ledger);
+    expectInvariants(ledger);
   }
 });
 
-test("I-9 an offer is accepted up to its end, which is at most 90 days ahead, and not to oneself", () => {
+test("I-9 an offer must be to another participant, expire within 90 days, and be accepted before it expires", () => {
   const ledger = new Ledger();
   const until = later(ledger, DAY);
   expect(code(ledger, "Mia", offer(ledger, "Mia"))).toBe("SAME_PARTY");
   const far = offer(ledger, "Moe", { until: later(ledger, 91n * DAY) });
   expect(code(ledger, "Mia", far)).toBe("DEADLINE_OUT_OF_BOUNDS");
   expect(code(ledger, "Mia", offer(ledger, "Moe", { until: ledger.now }))).toBe("DEADLINE_PASSED");
-  done(ledger, "Mia", offer(ledger, "Moe", { until }), offer(ledger, "Max", { until }));
+  sendOk(ledger, "Mia", offer(ledger, "Moe", { until }), offer(ledger, "Max", { until }));
   const [first, second] = [accept(ledger, "Mia", "Moe"), accept(ledger, "Mia", "Max")];
   expect(codeAt(ledger, "Moe", until, first)).toBe("ok");
   expect(codeAt(ledger, "Max", Nanos.of(until + 1n), second)).toBe("NOT_FOUND");
 });
 
-test("I-9 sixteen given or offered are the most, and one that ends makes room", () => {
+test("I-9 a participant can have at most 16 delegations, and revoking one frees a slot", () => {
   const ledger = new Ledger();
-  for (let i = 0; i < 17; i++) done(ledger, "Reg", registration(ledger, `Carrier ${i}`, "Reg"));
-  for (let i = 0; i < 16; i++) done(ledger, "Mia", offer(ledger, `Carrier ${i}`));
+  for (let i = 0; i < 17; i++) sendOk(ledger, "Reg", registration(ledger, `Carrier ${i}`, "Reg"));
+  for (let i = 0; i < 16; i++) sendOk(ledger, "Mia", offer(ledger, `Carrier ${i}`));
   expect(code(ledger, "Mia", offer(ledger, "Carrier 16"))).toBe("TOO_MANY_OPEN");
-  done(ledger, "Carrier 3", revoke(ledger, "Mia", "Carrier 3"));
-  done(ledger, "Mia", offer(ledger, "Carrier 16"));
-  expectSound(ledger);
+  sendOk(ledger, "Carrier 3", revoke(ledger, "Mia", "Carrier 3"));
+  sendOk(ledger, "Mia", offer(ledger, "Carrier 16"));
+  expectInvariants(ledger);
 });
 
-test("I-9 a delegate of the suspended has the exit set only, and the suspended acts for nobody", () => {
+test("I-9 a delegation cannot be used for payments while either party is suspended", () => {
   const ledger = fundedLedger({});
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"), registration(ledger, "Pia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"), registration(ledger, "Pia", "Reg"));
   for (const [from, to] of [
     ["Nia", "Mia"],
     ["Mia", "Pia"],
   ] as const) {
-    done(ledger, from, offer(ledger, to));
-    done(ledger, to, accept(ledger, from, to));
+    sendOk(ledger, from, offer(ledger, to));
+    sendOk(ledger, to, accept(ledger, from, to));
   }
-  done(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
-  done(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Pia") });
+  sendOk(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
+  sendOk(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Pia") });
   expect(payFor(ledger, "Mia", "Nia")).toBe("SUSPENDED");
   expect(payFor(ledger, "Pia", "Mia")).toBe("SUSPENDED");
 });
 
-test("I-9 closing ends what was given; nobody delegates to the closed, or behind its own closing", () => {
+test("I-9 closing revokes an account's delegations, and a closed account cannot give or receive new ones", () => {
   const ledger = new Ledger();
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
-  done(ledger, "Nia", offer(ledger, "Moe"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Nia", offer(ledger, "Moe"));
   const close = { kind: "participant.close" } as const;
   expect(code(ledger, "Nia", close, offer(ledger, "Max"))).toBe("CLOSED");
   const late = accept(ledger, "Nia", "Moe");
-  done(ledger, "Nia", close);
+  sendOk(ledger, "Nia", close);
   expect(code(ledger, "Moe", late)).toBe("NOT_FOUND");
   expect(code(ledger, "Mia", { ...offer(ledger, "Moe"), to: ledger.id("Nia") })).toBe("CLOSED");
-  const nobody = toId("acct", new Uint8Array(20));
-  expect(code(ledger, "Mia", { ...offer(ledger, "Moe"), to: nobody })).toBe("NOT_FOUND");
+  const unknownAccount = toId("acct", new Uint8Array(20));
+  expect(code(ledger, "Mia", { ...offer(ledger, "Moe"), to: unknownAccount })).toBe("NOT_FOUND");
   expect(ledger.wait(DAY + SECOND).receipts).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });

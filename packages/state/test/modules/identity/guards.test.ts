@@ -1,6 +1,6 @@
 import { addNanos, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { hasRole, isIndependent, needVerified } from "../../../src/modules/identity/guards.ts";
+import { hasRole, isIndependent, requireVerified } from "../../../src/modules/identity/guards.ts";
 import { claimKey, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { delegations, keys, type Participant, participants } from "../../../src/modules/identity/records.ts";
 import { Ledger } from "../../support/ledger.ts";
@@ -16,12 +16,12 @@ function change(ledger: Ledger, name: string, changes: Partial<Participant>): vo
 
 function areIndependent(ledger: Ledger, a: string, b: string): boolean {
   const [first, second] = [ledger.id(a), ledger.id(b)];
-  const there = isIndependent(ledger.view, first, second, ledger.now);
-  expect(isIndependent(ledger.view, second, first, ledger.now)).toBe(there);
-  return there;
+  const result = isIndependent(ledger.view, first, second, ledger.now);
+  expect(isIndependent(ledger.view, second, first, ledger.now)).toBe(result);
+  return result;
 }
 
-test("L-7 two are independent unless their groups share one: themselves, an affiliate, a legal person, a delegate", () => {
+test("L-7 two participants are independent unless they are the same or share an affiliate or legal entity", () => {
   const ledger = new Ledger();
   expect(areIndependent(ledger, "Mia", "Max")).toBe(true);
   expect(areIndependent(ledger, "Mia", "Mia")).toBe(false);
@@ -35,14 +35,14 @@ test("L-7 two are independent unless their groups share one: themselves, an affi
   expect(areIndependent(ledger, "Cy", "Ada")).toBe(true);
 });
 
-test("L-7 nobody makes up another one's second self to tie itself to", () => {
+test("L-7 an unverified account that claims another's legal digest does not affect independence", () => {
   const ledger = new Ledger();
   change(ledger, "Max", { legalDigest: digestOf("register entry of Cy"), memberSince: undefined });
   change(ledger, "Mia", { affiliates: [ledger.id("Max")] });
   expect(areIndependent(ledger, "Cy", "Mia")).toBe(true);
 });
 
-test("L-8 a delegate is of the group while its delegation holds", () => {
+test("L-8 a delegate belongs to the grantor's group only while the delegation is accepted and unexpired", () => {
   const ledger = new Ledger();
   const pair = { from: ledger.id("Mia"), to: ledger.id("Ivo") };
   change(ledger, "Mia", { delegates: [pair.to] });
@@ -58,7 +58,7 @@ test("L-8 a delegate is of the group while its delegation holds", () => {
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
 });
 
-test("L-7 a role holds up to and with the nanosecond at which it ends", () => {
+test("L-7 a role is valid through its expiry time", () => {
   const ledger = new Ledger();
   const until = addNanos(ledger.now, Nanos.of(SECOND));
   const roles = [{ role: "maker" as const, by: undefined, until }];
@@ -68,25 +68,25 @@ test("L-7 a role holds up to and with the nanosecond at which it ends", () => {
   expect(hasRole(mia, "supplier", ledger.now)).toBe(false);
 });
 
-test("L-7 who is only registered is not verified", () => {
+test("L-7 requireVerified refuses an unverified participant", () => {
   const ledger = new Ledger({ registry });
   change(ledger, "Mia", { status: "UNVERIFIED" });
-  const of = (name: string) => probe(ledger, "Cy", (ctx) => needVerified(ctx, ledger.id(name)));
-  expect([of("Mia"), of("Max")]).toEqual(["NOT_VERIFIED", "ok"]);
+  const resultFor = (name: string) => probe(ledger, "Cy", (ctx) => requireVerified(ctx, ledger.id(name)));
+  expect([resultFor("Mia"), resultFor("Max")]).toEqual(["NOT_VERIFIED", "ok"]);
 });
 
-test("L-7 a key comes into the state once, fit, and by a proof that names what it is for and whom it serves", () => {
+test("L-7 claimKey requires a new, valid key and a proof bound to its purpose and participant", () => {
   const ledger = new Ledger({ registry });
   const [cy, mia] = [ledger.id("Cy"), ledger.id("Mia")];
-  const prove = (purpose: "participant" | "machine", serves: Uint8Array) =>
-    signerOf("new").sign(possessionDigest(ledger.chain, purpose, keyOf("new"), serves));
+  const prove = (purpose: "participant" | "machine", binding: Uint8Array) =>
+    signerOf("new").sign(possessionDigest(ledger.chain, purpose, keyOf("new"), binding));
   const claim = (key: Uint8Array, signature: Uint8Array) =>
     probe(ledger, "Cy", (ctx) =>
       claimKey(ctx, {
         algorithm: "ed25519",
         key,
         record: { kind: "participant", id: cy },
-        serves: cy,
+        binding: cy,
         proof: signature,
       }),
     );

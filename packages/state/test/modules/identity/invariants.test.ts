@@ -13,59 +13,62 @@ import {
 } from "../../../src/modules/identity/records.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
-import { done, later, machineRegistration, made, sessionGrant } from "./world.ts";
+import { createdId, later, machineRegistration, sendOk, sessionGrant } from "./world.ts";
 
-/** A ledger with one thing of each kind, of Mia. */
-function inhabited() {
+/** A ledger in which Mia has a machine, a session, a delegation and a credential. */
+function populatedWorld() {
   const ledger = new Ledger();
   const mia = ledger.id("Mia");
   const [machine, session] = [
-    toId("mach", made(ledger.send("Mia", machineRegistration(ledger, "Mia", "printer")), "machine")),
-    toId("sess", made(ledger.send("Mia", sessionGrant(ledger, mia, "gate")), "session")),
+    toId("mach", createdId(ledger.send("Mia", machineRegistration(ledger, "Mia", "printer")), "machine")),
+    toId("sess", createdId(ledger.send("Mia", sessionGrant(ledger, mia, "gate")), "session")),
   ];
   const { ops, objects, limits, until } = sessionGrant(ledger, mia, "unused");
-  done(ledger, "Mia", { kind: "delegation.offer", to: ledger.id("Moe"), ops, objects, limits, until });
+  sendOk(ledger, "Mia", { kind: "delegation.offer", to: ledger.id("Moe"), ops, objects, limits, until });
   const issue = { type: "ISO 9001", digest: digestOf("document"), until: later(ledger, HOUR) };
   const receipt = ledger.send("Reg", { kind: "credential.issue", subject: mia, ...issue });
-  const credential = toId("cred", made(receipt, "credential"));
+  const credential = toId("cred", createdId(receipt, "credential"));
   expect(identityViolations(ledger.store, ledger.registry)).toEqual([]);
   return { ledger, mia, machine, session, credential };
 }
 
-type World = ReturnType<typeof inhabited>;
+type World = ReturnType<typeof populatedWorld>;
 
 function change({ ledger, mia }: World, changes: Partial<Participant>): void {
   ledger.plant(participants, mia, { ...must(ledger.view.get(participants, mia), "Mia"), ...changes });
 }
 
-const nobody = toId("acct", new Uint8Array(20).fill(1));
+const unknownAccount = toId("acct", new Uint8Array(20).fill(1));
 
-/** What is planted, and what the invariants say to it. */
-const FLAWS: readonly (readonly [says: string, plant: (world: World) => void])[] = [
+/** Each corruption of the state, with the violation that it must produce. */
+const PLANTED_FAULTS: readonly (readonly [expected: string, plant: (world: World) => void])[] = [
   [
-    "its holder isn't there",
-    ({ ledger }) => ledger.plant(keys, keyOf("x"), { kind: "participant", id: nobody }),
+    "holder does not exist",
+    ({ ledger }) => ledger.plant(keys, keyOf("x"), { kind: "participant", id: unknownAccount }),
   ],
   [
-    "its holder isn't there",
-    ({ ledger }) => ledger.plant(keys, keyOf("x"), { kind: "validator", id: nobody }),
+    "holder does not exist",
+    ({ ledger }) => ledger.plant(keys, keyOf("x"), { kind: "validator", id: unknownAccount }),
   ],
-  ["a key doesn't lead back", (world) => change(world, { coldKey: keyOf("nobody's") })],
-  ["a key doesn't lead back", (world) => change(world, { key: keyOf("Max") })],
+  ["one of its keys is not registered to it", (world) => change(world, { recoveryKey: keyOf("nobody's") })],
+  ["one of its keys is not registered to it", (world) => change(world, { key: keyOf("Max") })],
   [
-    "has a role twice",
+    "has a duplicate role",
     (world) =>
       change(world, { roles: [1, 2].map(() => ({ role: "maker", by: undefined, until: undefined })) }),
   ],
-  ["names somebody who isn't there", (world) => change(world, { registrar: nobody })],
-  ["forgot what it was before it was suspended", (world) => change(world, { status: "SUSPENDED" })],
-  ["outlives its grantor", (world) => change(world, { status: "SUSPENDED", suspendedFrom: "VERIFIED" })],
+  ["refers to a registrar that does not exist", (world) => change(world, { registrar: unknownAccount })],
+  ["suspendedFrom does not match the status", (world) => change(world, { status: "SUSPENDED" })],
   [
-    "isn't suspended, and yet until some time",
+    "is active but its grantor is suspended or closed",
+    (world) => change(world, { status: "SUSPENDED", suspendedFrom: "VERIFIED" }),
+  ],
+  [
+    "has suspendedUntil but is not suspended",
     (world) => change(world, { suspendedUntil: later(world.ledger, 9n) }),
   ],
   [
-    "its suspension never ends",
+    "suspension has no timer",
     (world) =>
       change(world, {
         status: "SUSPENDED",
@@ -74,49 +77,57 @@ const FLAWS: readonly (readonly [says: string, plant: (world: World) => void])[]
       }),
   ],
   [
-    "its lame key objects for ever",
-    (world) => change(world, { lameKey: keyOf("Mia"), lameUntil: later(world.ledger, 9n) }),
-  ],
-  ["has half a lame key", (world) => change(world, { lameKey: keyOf("Mia") })],
-  [
-    "its cold key never comes",
-    (world) => change(world, { coldPending: { key: keyOf("Mia"), due: later(world.ledger, 9n) } }),
+    "previous key has no timer",
+    (world) => change(world, { previousKey: keyOf("Mia"), previousKeyUntil: later(world.ledger, 9n) }),
   ],
   [
-    "its recovery never ends",
+    "has only one of previousKey and previousKeyUntil",
+    (world) => change(world, { previousKey: keyOf("Mia") }),
+  ],
+  [
+    "pending recovery key has no timer",
+    (world) => change(world, { pendingRecoveryKey: { key: keyOf("Mia"), due: later(world.ledger, 9n) } }),
+  ],
+  [
+    "recovery has no timer",
     (world) => {
       const due = later(world.ledger, 9n);
       const registrar = world.ledger.id("Reg");
-      const recovery = { key: keyOf("Mia"), registrar, second: undefined, due, objected: false };
+      const recovery = { key: keyOf("Mia"), registrar, sessionRecord: undefined, due, objected: false };
       change(world, { recovery });
     },
   ],
   [
-    "has a second registrar without objection",
+    "recovery has a second registrar but no objection",
     (world) => {
       const due = later(world.ledger, 9n);
-      const [registrar, second] = [world.ledger.id("Reg"), world.ledger.id("Reg2")];
-      change(world, { recovery: { key: keyOf("Mia"), registrar, second, due, objected: false } });
+      const [registrar, sessionRecord] = [world.ledger.id("Reg"), world.ledger.id("Reg2")];
+      change(world, {
+        recovery: { key: keyOf("Mia"), registrar, second: sessionRecord, due, objected: false },
+      });
     },
   ],
-  ["has 2 open, and counts 1", (world) => change(world, { openObjects: 1 })],
-  ["has another number of balances than it counts", (world) => change(world, { balances: 1 })],
-  ["is closed with something open", (world) => change(world, { status: "CLOSED" })],
-  ["is closed and lets others act", (world) => change(world, { status: "CLOSED" })],
-  ["its owner is gone", (world) => change(world, { status: "CLOSED" })],
-  ["its affiliate isn't affiliated", (world) => change(world, { affiliates: [world.ledger.id("Max")] })],
-  ["its affiliate isn't affiliated", (world) => change(world, { affiliates: [world.mia] })],
-  ["names a delegate without delegation", (world) => change(world, { delegates: [world.ledger.id("Max")] })],
-  ["isn't listed once by whoever gave it", (world) => change(world, { delegates: [] })],
+  ["has 2 open objects, but openObjects is 1", (world) => change(world, { openObjects: 1 })],
+  ["balance count does not match its balances", (world) => change(world, { balances: 1 })],
+  ["is closed but has open objects, balances or dependents", (world) => change(world, { status: "CLOSED" })],
+  ["is closed but has delegations or a recovery", (world) => change(world, { status: "CLOSED" })],
+  ["owner is closed", (world) => change(world, { status: "CLOSED" })],
+  ["affiliation is not mutual", (world) => change(world, { affiliates: [world.ledger.id("Max")] })],
+  ["affiliation is not mutual", (world) => change(world, { affiliates: [world.mia] })],
   [
-    "is of a generation to come",
+    "lists a delegate that has no delegation",
+    (world) => change(world, { delegates: [world.ledger.id("Max")] }),
+  ],
+  ["is not listed exactly once by its grantor", (world) => change(world, { delegates: [] })],
+  [
+    "generation is ahead of its grantor's",
     ({ ledger, session }) => {
       const record = must(ledger.view.get(sessions, session), "a session");
       ledger.plant(sessions, session, { ...record, generation: 1 });
     },
   ],
   [
-    "its serial is another one's",
+    "does not match its serial index entry",
     ({ ledger, machine }) =>
       ledger.plant(
         machineSerials,
@@ -126,55 +137,64 @@ const FLAWS: readonly (readonly [says: string, plant: (world: World) => void])[]
   ],
 ];
 
-test("I-1 to I-12 each invariant of identity notices its flaw", () => {
-  for (const [says, plant] of FLAWS) {
-    const world = inhabited();
+test("I-1 to I-12 each identity invariant detects its planted fault", () => {
+  for (const [expected, plant] of PLANTED_FAULTS) {
+    const world = populatedWorld();
     plant(world);
     const found = identityViolations(world.ledger.store, world.ledger.registry);
-    expect([says, found.some((it) => it.endsWith(says))]).toEqual([says, true]);
+    expect([expected, found.some((it) => it.endsWith(expected))]).toEqual([expected, true]);
   }
 });
 
-test("I-8 to I-11 the invariants look at machines, sessions, delegations and credentials from both sides", () => {
-  const { ledger, mia, machine, session, credential } = inhabited();
+test("I-8 to I-11 the invariants detect broken references in machines, sessions, delegations and credentials", () => {
+  const { ledger, mia, machine, session, credential } = populatedWorld();
   const moe = ledger.id("Moe");
-  const [first, second, third, fourth] = [
+  const [machineRecord, sessionRecord, delegationRecord, credentialRecord] = [
     must(ledger.view.get(machines, machine), "machine"),
     must(ledger.view.get(sessions, session), "session"),
     must(ledger.view.get(delegations, { from: mia, to: moe }), "delegation"),
     must(ledger.view.get(credentials, credential), "credential"),
   ];
-  const gone = toId("mach", new Uint8Array(20).fill(2));
+  const unknownMachine = toId("mach", new Uint8Array(20).fill(2));
   ledger.plant(machines, machine, {
-    ...first,
+    ...machineRecord,
     key: keyOf("gate"),
-    owner: nobody,
-    parent: gone,
+    owner: unknownAccount,
+    parent: unknownMachine,
     serial: "other",
     status: "RETIRED",
     openJobs: 1,
   });
   ledger.plant(machineSerials, { registrant: moe, model: "CMM 7", serial: "twice" }, machine);
-  ledger.plant(sessions, session, { ...second, of: nobody, key: keyOf("printer"), until: later(ledger, 9n) });
-  ledger.plant(delegations, { from: moe, to: moe }, third);
-  ledger.plant(delegations, { from: moe, to: nobody }, third);
-  ledger.plant(credentials, credential, { ...fourth, issuer: nobody, subject: nobody });
+  ledger.plant(sessions, session, {
+    ...sessionRecord,
+    grantor: unknownAccount,
+    key: keyOf("printer"),
+    until: later(ledger, 9n),
+  });
+  ledger.plant(delegations, { from: moe, to: moe }, delegationRecord);
+  ledger.plant(delegations, { from: moe, to: unknownAccount }, delegationRecord);
+  ledger.plant(credentials, credential, {
+    ...credentialRecord,
+    issuer: unknownAccount,
+    subject: unknownAccount,
+  });
   const found = identityViolations(ledger.store, ledger.registry).map((it) => it.replace(/^\S+ \S+: /, ""));
-  for (const says of [
-    "its serial is another one's",
-    "its key doesn't lead back",
-    "its owner isn't there",
-    "its parent isn't there",
-    "is retired and in use",
-    "its serial doesn't lead back",
-    "its grantor isn't there",
-    "never ends",
-    "isn't listed once by whoever gave it",
-    "whoever is to act isn't there",
-    "is of one to itself",
-    "its issuer isn't there",
-    "its subject isn't there",
-    "is of one about itself",
+  for (const expected of [
+    "does not match its serial index entry",
+    "key is not registered to it",
+    "owner does not exist",
+    "parent does not exist",
+    "is retired but has a job or an offer",
+    "is not in the serial index exactly once",
+    "grantor does not exist",
+    "has no expiry timer",
+    "is not listed exactly once by its grantor",
+    "delegate does not exist",
+    "grantor and delegate are the same",
+    "issuer does not exist",
+    "subject does not exist",
+    "issuer and subject are the same",
   ])
-    expect(found).toContain(says);
+    expect(found).toContain(expected);
 });

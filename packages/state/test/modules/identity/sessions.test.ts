@@ -6,13 +6,13 @@ import { amount, free, fundedLedger } from "../../support/money.ts";
 import {
   code,
   codeAt,
-  done,
-  expectSound,
+  createdId,
+  expectInvariants,
   later,
-  made,
   participantOf,
   registration,
   rotation,
+  sendOk,
   sessionGrant,
 } from "./world.ts";
 
@@ -20,58 +20,60 @@ function pay(ledger: Ledger, value: number) {
   return { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(value) } as const;
 }
 
-/** Grants a session to the key of this name, and gives its id. */
-function granted(ledger: Ledger, key: string, lasts?: bigint) {
-  const receipt = ledger.send("Mia", sessionGrant(ledger, ledger.id("Mia"), key, lasts));
-  return toId("sess", made(receipt, "session"));
+/** Grants a session of Mia to the named key and returns its id. */
+function grantSession(ledger: Ledger, key: string, duration?: bigint) {
+  const receipt = ledger.send("Mia", sessionGrant(ledger, ledger.id("Mia"), key, duration));
+  return toId("sess", createdId(receipt, "session"));
 }
 
-test("I-8 a session acts for its participant within its scope, and ends up to the nanosecond", () => {
+test("I-8 a session acts within its scope and limits, through its expiry time", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
   const until = later(ledger, DAY);
-  const id = granted(ledger, "gate");
+  const id = grantSession(ledger, "gate");
   expect(participantOf(ledger, ledger.id("Mia")).openObjects).toBe(1);
   expect(code(ledger, "gate", pay(ledger, 60))).toBe("ok");
   expect(code(ledger, "gate", pay(ledger, 60))).toBe("SPENDING_LIMIT");
   expect(code(ledger, "gate", { kind: "pay.void", hold: toId("hold", id) })).toBe("OUT_OF_SCOPE");
-  expectSound(ledger);
+  expectInvariants(ledger);
   expect(codeAt(ledger, "gate", until, pay(ledger, 10))).toBe("ok");
   expect(codeAt(ledger, "gate", Nanos.of(until + 1n), pay(ledger, 10))).toBe("SESSION_OVER");
   expect(participantOf(ledger, ledger.id("Mia")).openObjects).toBe(0);
   expect(code(ledger, "Mia", { kind: "session.revoke", session: id })).toBe("WRONG_STATUS");
   expect(free(ledger, "Cy")).toBe(70);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-8 a session lasts at most 90 days, begins in time, and names nothing twice", () => {
+test("I-8 a session must expire in the future and within 90 days, and list no duplicates", () => {
   const ledger = new Ledger();
   const op = sessionGrant(ledger, ledger.id("Mia"), "gate");
   const now = Nanos.of(ledger.now + SECOND);
-  const most = Nanos.of(now + 90n * DAY);
+  const latest = Nanos.of(now + 90n * DAY);
   expect(code(ledger, "Mia", { ...op, until: now })).toBe("DEADLINE_PASSED");
-  const far = { ...op, until: Nanos.of(most + SECOND + 1n) };
+  const far = { ...op, until: Nanos.of(latest + SECOND + 1n) };
   expect(code(ledger, "Mia", far)).toBe("DEADLINE_OUT_OF_BOUNDS");
   expect(code(ledger, "Mia", { ...op, ops: [520, 520] })).toBe("DUPLICATE");
   const limit = { currency: "EUR", left: 1 };
   expect(code(ledger, "Mia", { ...op, limits: [limit, { ...limit, left: 2 }] })).toBe("DUPLICATE");
-  expect(code(ledger, "Mia", { ...op, until: most })).toBe("ok");
+  expect(code(ledger, "Mia", { ...op, until: latest })).toBe("ok");
 });
 
-test("I-8 a session's key is new, and proven for this participant and this purpose", () => {
+test("I-8 a session key must be new and have a proof for this participant", () => {
   const ledger = new Ledger();
   const op = sessionGrant(ledger, ledger.id("Mia"), "gate");
   expect(code(ledger, "Max", op)).toBe("POSSESSION_UNPROVEN");
   expect(code(ledger, "Mia", sessionGrant(ledger, ledger.id("Mia"), "Max"))).toBe("KEY_USED");
-  done(ledger, "Mia", op);
+  sendOk(ledger, "Mia", op);
   expect(code(ledger, "Mia", op)).toBe("KEY_USED");
   expect(code(ledger, "Reg", registration(ledger, "gate", "Reg"))).toBe("KEY_USED");
 });
 
-test("I-8 no session grants, widens or outlives itself: what it may never do, no scope gives it", () => {
+test("I-8 a session cannot grant sessions, rotate keys, delegate or close, even if its scope lists them", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
   const mia = ledger.id("Mia");
-  const every = [100, 102, 104, 108, 109, 110, 111, 113, 122, 126, 140, 141, 150, 151, 152, 160, 161, 500];
-  done(ledger, "Mia", { ...sessionGrant(ledger, mia, "gate"), ops: every });
+  const operationNumbers = [
+    100, 102, 104, 108, 109, 110, 111, 113, 122, 126, 140, 141, 150, 151, 152, 160, 161, 500,
+  ];
+  sendOk(ledger, "Mia", { ...sessionGrant(ledger, mia, "gate"), ops: operationNumbers });
   const scope = sessionGrant(ledger, mia, "gate 2");
   const { ops, objects, limits, until } = scope;
   expect(code(ledger, "gate", scope)).toBe("NOT_PERMITTED");
@@ -82,46 +84,46 @@ test("I-8 no session grants, widens or outlives itself: what it may never do, no
   expect(code(ledger, "gate", pay(ledger, 1))).toBe("OUT_OF_SCOPE");
 });
 
-test("I-8 the participant revokes any of its sessions, a session only itself, and nobody another's", () => {
+test("I-8 a grantor can revoke its sessions, and a session can revoke only itself", () => {
   const ledger = fundedLedger({ Mia: 1_000 });
-  const [first, second] = [granted(ledger, "gate"), granted(ledger, "gate 2")];
+  const [first, second] = [grantSession(ledger, "gate"), grantSession(ledger, "gate 2")];
   const revoke = (session: typeof first) => ({ kind: "session.revoke", session }) as const;
   expect(code(ledger, "Max", revoke(first))).toBe("NOT_YOURS");
   expect(code(ledger, "gate", revoke(second))).toBe("NOT_YOURS");
-  done(ledger, "gate", revoke(first));
+  sendOk(ledger, "gate", revoke(first));
   expect(code(ledger, "gate", pay(ledger, 1))).toBe("SESSION_OVER");
-  done(ledger, "Mia", revoke(second));
+  sendOk(ledger, "Mia", revoke(second));
   expect(code(ledger, "Mia", revoke(second))).toBe("WRONG_STATUS");
   expect(code(ledger, "Mia", revoke(toId("sess", new Uint8Array(20))))).toBe("NOT_FOUND");
   expect(participantOf(ledger, ledger.id("Mia")).openObjects).toBe(0);
-  // Their timers went with them.
+  // Revocation cancelled their timers.
   expect(ledger.wait(DAY).receipts).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-8 sessions are capped with all that is open, and nobody closes while one runs", () => {
+test("I-8 sessions count towards openObjectsMax and prevent closing", () => {
   const genesis = { parameters: [{ number: 7, value: { kind: "number", value: 100 } as const }] };
   const ledger = new Ledger({ genesis });
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
   const nia = ledger.id("Nia");
   for (let i = 0; i < 100; i += 50) {
     const ops = Array.from({ length: 50 }, (_, j) => sessionGrant(ledger, nia, `gate ${i + j}`));
-    done(ledger, "Nia", ...ops);
+    sendOk(ledger, "Nia", ...ops);
   }
   expect(code(ledger, "Nia", sessionGrant(ledger, nia, "gate"))).toBe("TOO_MANY_OPEN");
   expect(code(ledger, "Nia", { kind: "participant.close" })).toBe("STILL_OPEN");
   expect([...ledger.wait(DAY).receipts].filter((it) => it.refusal !== undefined)).toEqual([]);
   expect(ledger.view.get(sessions, toId("sess", new Uint8Array(20)))).toBeUndefined();
-  done(ledger, "Nia", { kind: "participant.close" });
-  expectSound(ledger);
+  sendOk(ledger, "Nia", { kind: "participant.close" });
+  expectInvariants(ledger);
 });
 
-test("I-8 who closes can't grant a session behind it in the same transaction", () => {
+test("I-8 a closed account cannot grant a session, even in the closing transaction", () => {
   const ledger = new Ledger();
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
   const nia = ledger.id("Nia");
   const close = { kind: "participant.close" } as const;
   expect(code(ledger, "Nia", close, sessionGrant(ledger, nia, "gate"))).toBe("CLOSED");
-  done(ledger, "Nia", close);
+  sendOk(ledger, "Nia", close);
   expect(code(ledger, "Nia", sessionGrant(ledger, nia, "gate"))).toBe("CLOSED");
 });

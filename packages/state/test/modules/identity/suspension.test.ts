@@ -1,7 +1,11 @@
 import { DAY, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { reinstated, suspended } from "../../../src/modules/identity/events.ts";
-import { confirmSuspension, endSuspension } from "../../../src/modules/identity/suspension.ts";
+import {
+  confirmSuspension,
+  endSuspension,
+  participantReinstated,
+  participantSuspended,
+} from "../../../src/modules/identity/participants.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";
@@ -9,22 +13,22 @@ import { probe, probeRegistry } from "../../support/probe.ts";
 import {
   code,
   codeAt,
-  coldKey,
-  done,
-  expectSound,
+  expectInvariants,
   later,
   participantOf,
+  recoveryKey,
   registration,
   rotation,
+  sendOk,
   sessionGrant,
 } from "./world.ts";
 
-const registry = probeRegistry(["COOLDOWN"], [suspended, reinstated]);
+const registry = probeRegistry(["COOLDOWN"], [participantSuspended, participantReinstated]);
 const TERM = 30n * DAY;
 
 function withNia(): Ledger {
   const ledger = fundedLedger({ Cy: 1_000 }, { registry });
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
   return ledger;
 }
 
@@ -40,48 +44,48 @@ function statusOf(ledger: Ledger): string {
   return participantOf(ledger, ledger.id("Nia")).status;
 }
 
-test("I-5 a registrar's suspension ends by itself, by its registrar, and by nobody else", () => {
+test("I-5 only the participant's own registrar can suspend and reinstate it", () => {
   const ledger = withNia();
   expect(code(ledger, "Reg2", suspend(ledger))).toBe("NOT_YOURS");
   expect(code(ledger, "Mia", suspend(ledger))).toBe("ROLE_MISSING");
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "Reg", suspend(ledger));
   expect(code(ledger, "Reg", suspend(ledger))).toBe("WRONG_STATUS");
   expect(code(ledger, "Reg2", reinstate(ledger))).toBe("NOT_YOURS");
-  expectSound(ledger);
-  done(ledger, "Reg", reinstate(ledger));
+  expectInvariants(ledger);
+  sendOk(ledger, "Reg", reinstate(ledger));
   expect(statusOf(ledger)).toBe("VERIFIED");
   expect(code(ledger, "Reg", reinstate(ledger))).toBe("WRONG_STATUS");
-  // Its timer went with it.
+  // Reinstatement cancelled the timer.
   expect(ledger.wait(TERM).receipts).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-5 the timer ends it after transactions of its nanosecond and before those of the next", () => {
+test("I-5 a suspension applies through its end time and not after", () => {
   const ledger = withNia();
   const until = later(ledger, TERM + 1_000_000_000n);
-  done(ledger, "Reg", suspend(ledger));
-  const rotate = { kind: "participant.close" } as const;
-  expect(codeAt(ledger, "Nia", until, rotate)).toBe("SUSPENDED");
-  expect(codeAt(ledger, "Nia", Nanos.of(until + 1n), rotate)).toBe("ok");
+  sendOk(ledger, "Reg", suspend(ledger));
+  const close = { kind: "participant.close" } as const;
+  expect(codeAt(ledger, "Nia", until, close)).toBe("SUSPENDED");
+  expect(codeAt(ledger, "Nia", Nanos.of(until + 1n), close)).toBe("ok");
 });
 
-test("I-5 suspensions in a row don't last for ever: the registrar waits as long as it had", () => {
+test("I-5 a registrar must wait one suspension term before suspending again", () => {
   const ledger = withNia();
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "Reg", suspend(ledger));
   ledger.wait(TERM);
   expect(statusOf(ledger)).toBe("VERIFIED");
   expect(code(ledger, "Reg", suspend(ledger))).toBe("COOLDOWN");
   ledger.wait(TERM);
-  done(ledger, "Reg", suspend(ledger));
-  // Nor does it help to lift it a day before.
-  done(ledger, "Reg", reinstate(ledger));
+  sendOk(ledger, "Reg", suspend(ledger));
+  // Lifting the suspension early does not shorten the cooldown.
+  sendOk(ledger, "Reg", reinstate(ledger));
   expect(code(ledger, "Reg", suspend(ledger))).toBe("COOLDOWN");
 });
 
-test("I-5 the suspended does nothing but leave: the exit set works, all else is refused", () => {
+test("I-5 a suspended participant can send only always-allowed operations", () => {
   const ledger = withNia();
-  done(ledger, "Cy", { kind: "pay.transfer", to: ledger.id("Nia"), currency: "EUR", amount: amount(500) });
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "Cy", { kind: "pay.transfer", to: ledger.id("Nia"), currency: "EUR", amount: amount(500) });
+  sendOk(ledger, "Reg", suspend(ledger));
   const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
   expect(code(ledger, "Nia", pay)).toBe("SUSPENDED");
   expect(code(ledger, "Nia", sessionGrant(ledger, ledger.id("Nia"), "gate"))).toBe("SUSPENDED");
@@ -89,67 +93,67 @@ test("I-5 the suspended does nothing but leave: the exit set works, all else is 
   const redeem = { kind: "pay.redeem", currency: "EUR", amount: amount(500), payout: new Uint8Array(32) };
   expect(codeOf(ledger.sendAny({ by: "Nia", ops: [redeem] }))).toBe("ok");
   expect(free(ledger, "Nia")).toBe(0);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-5 the cold key takes the present one away from a thief, also in a suspension", () => {
+test("I-5 the recovery key can rotate the signing key during a suspension", () => {
   const ledger = withNia();
   const nia = ledger.id("Nia");
-  done(ledger, "Nia", coldKey(ledger, nia, "safe"));
+  sendOk(ledger, "Nia", recoveryKey(ledger, nia, "safe"));
   ledger.wait(3n * DAY);
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "Reg", suspend(ledger));
   expect(code(ledger, "Nia", rotation(ledger, nia, "thief's"))).toBe("SUSPENDED");
-  done(ledger, "safe", rotation(ledger, nia, "fresh"));
+  sendOk(ledger, "safe", rotation(ledger, nia, "fresh"));
   expect(participantOf(ledger, nia)).toMatchObject({ status: "SUSPENDED", key: keyOf("fresh") });
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-5 I-8 a session is over with its grantor's suspension, and doesn't come back with the reinstatement", () => {
+test("I-5 I-8 a suspension revokes sessions, and reinstatement does not restore them", () => {
   const ledger = withNia();
-  done(ledger, "Cy", { kind: "pay.transfer", to: ledger.id("Nia"), currency: "EUR", amount: amount(500) });
-  done(ledger, "Nia", sessionGrant(ledger, ledger.id("Nia"), "gate"));
+  sendOk(ledger, "Cy", { kind: "pay.transfer", to: ledger.id("Nia"), currency: "EUR", amount: amount(500) });
+  sendOk(ledger, "Nia", sessionGrant(ledger, ledger.id("Nia"), "gate"));
   const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
-  done(ledger, "gate", pay);
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "gate", pay);
+  sendOk(ledger, "Reg", suspend(ledger));
   expect(code(ledger, "gate", pay)).toBe("SESSION_OVER");
-  expectSound(ledger);
-  done(ledger, "Reg", reinstate(ledger));
+  expectInvariants(ledger);
+  sendOk(ledger, "Reg", reinstate(ledger));
   expect(code(ledger, "gate", pay)).toBe("SESSION_OVER");
   ledger.wait(DAY);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-5 a proposal confirms: then neither the timer nor the registrar ends it, only another proposal", () => {
+test("I-5 a suspension confirmed by a proposal can be ended only by another proposal", () => {
   const ledger = withNia();
   const nia = ledger.id("Nia");
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "Reg", suspend(ledger));
   expect(probe(ledger, "Cert", (ctx) => confirmSuspension(ctx, nia))).toBe("ok");
   expect(probe(ledger, "Cert", (ctx) => confirmSuspension(ctx, nia))).toBe("WRONG_STATUS");
   expect(ledger.wait(2n * TERM).receipts).toEqual([]);
   expect([statusOf(ledger), code(ledger, "Reg", reinstate(ledger))]).toEqual(["SUSPENDED", "WRONG_STATUS"]);
-  expectSound(ledger);
+  expectInvariants(ledger);
   expect(probe(ledger, "Cert", (ctx) => endSuspension(ctx, nia))).toBe("ok");
   expect(statusOf(ledger)).toBe("VERIFIED");
   expect(probe(ledger, "Cert", (ctx) => endSuspension(ctx, nia))).toBe("WRONG_STATUS");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-5 a proposal may also suspend at once, and end what a registrar began", () => {
+test("I-5 a proposal can suspend directly, and can end a registrar's suspension", () => {
   const ledger = withNia();
   const nia = ledger.id("Nia");
   expect(probe(ledger, "Cert", (ctx) => confirmSuspension(ctx, nia))).toBe("ok");
   expect(participantOf(ledger, nia)).toMatchObject({ status: "SUSPENDED", suspendedUntil: undefined });
   expect(probe(ledger, "Cert", (ctx) => endSuspension(ctx, nia))).toBe("ok");
-  done(ledger, "Reg", suspend(ledger));
+  sendOk(ledger, "Reg", suspend(ledger));
   expect(probe(ledger, "Cert", (ctx) => endSuspension(ctx, nia))).toBe("ok");
   expect(ledger.wait(TERM).receipts).toEqual([]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-5 who was never verified isn't made so by a suspension and its end", () => {
+test("I-5 an unverified participant is still unverified after reinstatement", () => {
   const genesis = { parameters: [{ number: 6, value: { kind: "number", value: 1 } as const }] };
   const ledger = new Ledger({ registry, genesis });
-  done(ledger, "Nia", registration(ledger, "Nia", undefined));
+  sendOk(ledger, "Nia", registration(ledger, "Nia", undefined));
   expect(code(ledger, "Reg", suspend(ledger))).toBe("NOT_YOURS");
   const nia = ledger.id("Nia");
   expect(probe(ledger, "Cert", (ctx) => confirmSuspension(ctx, nia))).toBe("ok");
@@ -158,7 +162,7 @@ test("I-5 who was never verified isn't made so by a suspension and its end", () 
   expect(statusOf(ledger)).toBe("UNVERIFIED");
 });
 
-test("I-5 a suspended registrar registers, verifies and suspends nobody", () => {
+test("I-5 a suspended registrar cannot register or suspend participants", () => {
   const ledger = withNia();
   const reg = ledger.id("Reg");
   expect(probe(ledger, "Cert", (ctx) => confirmSuspension(ctx, reg))).toBe("ok");

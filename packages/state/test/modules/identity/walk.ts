@@ -1,8 +1,8 @@
 import { equalBytes, type Id, isRejection, must, Nanos, Prng, toId } from "@touchmark/core";
 import { resolveActor } from "../../../src/engine/actor.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { consentDigest } from "../../../src/modules/identity/affiliation.ts";
 import { identityViolations } from "../../../src/modules/identity/invariants.ts";
+import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import {
   delegations,
   keys,
@@ -11,15 +11,15 @@ import {
   ROLES,
   sessions,
 } from "../../../src/modules/identity/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {
-  coldKey,
   later,
   machineRegistration,
   newKey,
   proofOf,
+  recoveryKey,
   registration,
   rotation,
   sessionGrant,
@@ -28,8 +28,8 @@ import {
 const SECOND = 1_000_000_000n;
 const HOUR = 3_600n * SECOND;
 const DAY = 24n * HOUR;
-/** How much time passes, and with what weight. */
-const STEPS = [
+/** Time between steps. Values are repeated to weight them. */
+const TIME_STEPS = [
   ...Array.from({ length: 60 }, () => SECOND),
   ...Array.from({ length: 20 }, () => 5n * HOUR),
   ...Array.from({ length: 14 }, () => DAY),
@@ -41,12 +41,12 @@ const FOUNDERS = ["Reg", "Reg2", "Mia", "Max"];
 type Kind = Op["kind"];
 
 /**
- * Anybody does anything to anybody: keys in force, lame, cold, dead and unknown send every operation of identity, with
- * proofs that are sometimes another one's. What must hold is looked at after every block.
+ * A random walk over the identity module. Current, previous, recovery, retired and unknown keys send every
+ * operation, sometimes with the wrong proof, and the invariants are checked along the way.
  */
 export class Walk {
   readonly ledger: Ledger;
-  /** How often each operation came to what. */
+  /** The number of times each operation had each result code. */
   readonly counts = new Map<string, number>();
   private readonly prng: Prng;
   private readonly names: string[] = [...FOUNDERS, "Reg", "Reg2"];
@@ -54,10 +54,10 @@ export class Walk {
   private readonly machines: Id<"mach">[] = [];
   private readonly sessions: Id<"sess">[] = [];
   private readonly credentials: Id<"cred">[] = [];
-  /** By key: whose it was from the first day, and whether it has acted and does no more. */
+  /** The first holder seen for each key. `dead` lists the keys that once acted and no longer can. */
   private readonly owners = new Map<string, string>();
   private readonly dead = new Set<string>();
-  private made = 0;
+  private keyCount = 0;
   private steps = 0;
 
   constructor(seed: number) {
@@ -67,8 +67,8 @@ export class Walk {
     this.people = FOUNDERS.map((name) => this.ledger.id(name));
   }
 
-  private one<T>(of: readonly T[]): T {
-    return must(of[this.prng.below(of.length)], "one of them");
+  private pick<T>(items: readonly T[]): T {
+    return must(items[this.prng.below(items.length)], "a random item");
   }
 
   private chance(percent: number): boolean {
@@ -76,38 +76,42 @@ export class Walk {
   }
 
   private newName(): string {
-    if (this.chance(10)) return this.one(this.names);
-    const name = `key ${this.made++}`;
+    if (this.chance(10)) return this.pick(this.names);
+    const name = `key ${this.keyCount++}`;
     this.names.push(name);
     return name;
   }
 
-  /** Who this key stands for, as far as anybody can say from outside. */
+  /** The participant that holds this key, or a random one if it is not a participant key. */
   private holderOf(name: string): Id<"acct"> {
     const record = this.ledger.view.get(keys, keyOf(name));
-    return record?.kind === "participant" ? record.id : this.one(this.people);
+    return record?.kind === "participant" ? record.id : this.pick(this.people);
   }
 
-  /** One block with one transaction. Gives what is wrong after it. */
+  /** Applies one block with one transaction and returns any violations. */
   step(): readonly string[] {
     const { ledger } = this;
-    const [by, op] = this.anyMove();
+    const [by, op] = this.randomMove();
     this.steps++;
-    const time = later(ledger, this.one(STEPS));
+    const time = later(ledger, this.pick(TIME_STEPS));
     const receipt = ledger.sendAny({ by, ops: [op], time });
-    const came = `${op.kind} ${codeOf(receipt)}`;
-    this.counts.set(came, (this.counts.get(came) ?? 0) + 1);
-    for (const event of receipt.events) this.remember(event);
+    const outcome = `${op.kind} ${codeOf(receipt)}`;
+    this.counts.set(outcome, (this.counts.get(outcome) ?? 0) + 1);
+    for (const event of receipt.events) this.recordCreatedId(event);
     const timers = must(ledger.blocks.at(-1), "a block").receipts.filter((it) => it.kind === "timer");
     for (const { timer } of timers) this.counts.set(timer.kind, (this.counts.get(timer.kind) ?? 0) + 1);
     const refused = timers.filter((it) => it.refusal !== undefined);
-    const wrong = refused.map((it) => `timer ${it.timer.kind} was refused: ${codeOf(it)}`);
-    // What is broken stays so; to look at everything costs more than a block.
-    if (this.steps % 5 !== 0) return wrong;
-    return [...wrong, ...identityViolations(ledger.store, ledger.registry), ...this.keyViolations()];
+    const timerViolations = refused.map((it) => `timer ${it.timer.kind} was refused: ${codeOf(it)}`);
+    // A full scan costs more than a block, and violations persist, so scan every fifth step.
+    if (this.steps % 5 !== 0) return timerViolations;
+    return [
+      ...timerViolations,
+      ...identityViolations(ledger.store, ledger.registry),
+      ...this.keyViolations(),
+    ];
   }
 
-  private remember(event: Readonly<Record<string, unknown>> & { readonly kind: string }): void {
+  private recordCreatedId(event: Readonly<Record<string, unknown>> & { readonly kind: string }): void {
     const idOf = (field: string) => {
       const value = event[field];
       return value instanceof Uint8Array ? value : new Uint8Array(20);
@@ -118,7 +122,7 @@ export class Walk {
     if (event.kind === "credential.issued") this.credentials.push(toId("cred", idOf("credential")));
   }
 
-  /** L-7: a key is one holder's for ever, and one that acted and does no more never acts again. */
+  /** L-7: a key never changes holder, and a key that stopped acting never acts again. */
   private keyViolations(): readonly string[] {
     const { ledger } = this;
     const found: string[] = [];
@@ -126,23 +130,23 @@ export class Walk {
       const record = ledger.view.get(keys, keyOf(name));
       if (record === undefined) continue;
       const owner = `${record.kind} ${Buffer.from(record.id).toString("hex")}`;
-      if ((this.owners.get(name) ?? owner) !== owner) found.push(`${name} has changed hands`);
+      if ((this.owners.get(name) ?? owner) !== owner) found.push(`${name} changed holder`);
       this.owners.set(name, owner);
-      // A machine's key rests while the machine is suspended.
+      // A machine's key stops acting during a suspension and may resume.
       if (record.kind === "machine") continue;
       const actor = resolveActor(ledger.view, ledger.now, keyOf(name), undefined);
-      const acts = !isRejection(actor) && actor.via !== "lame" && actor.via !== "cold";
-      if (acts && this.dead.has(name)) found.push(`${name} has come back`);
-      if (!acts && this.owners.has(`${name} acted`)) this.dead.add(name);
-      if (acts) this.owners.set(`${name} acted`, owner);
+      const canAct = !isRejection(actor) && actor.via !== "previous" && actor.via !== "recovery";
+      if (canAct && this.dead.has(name)) found.push(`${name} can act again after it was retired`);
+      if (!canAct && this.owners.has(`${name} acted`)) this.dead.add(name);
+      if (canAct) this.owners.set(`${name} acted`, owner);
     }
     return found;
   }
 
-  /** Mostly by a key that acts; sometimes by one that is lame, cold, dead or unknown. */
-  private anyMove(): readonly [by: string, op: Op] {
-    const anyone = this.chance(70) ? this.nameOf(this.one(this.people)) : this.one(this.names);
-    const registrar = this.chance(80) ? this.nameOf(this.one(this.people.slice(0, 2))) : anyone;
+  /** Usually sent by a current key, sometimes by a previous, recovery, retired or unknown one. */
+  private randomMove(): readonly [by: string, op: Op] {
+    const anyone = this.chance(70) ? this.nameOf(this.pick(this.people)) : this.pick(this.names);
+    const registrar = this.chance(80) ? this.nameOf(this.pick(this.people.slice(0, 2))) : anyone;
     const moves: readonly (() => readonly [by: string, op: Op])[] = [
       () => [registrar, this.registrationOp(registrar)],
       () => [anyone, this.registrationOp(anyone)],
@@ -159,79 +163,81 @@ export class Walk {
       () => [anyone, this.sessionOp(anyone)],
       () => [anyone, this.delegationOp(anyone)],
       () => this.objection(),
-      () => this.answer() ?? [anyone, this.machineOp(anyone)],
+      () => this.response() ?? [anyone, this.machineOp(anyone)],
       () => this.selfRegistration(),
       () => [registrar, this.credentialOp()],
     ];
-    return this.one(moves)();
+    return this.pick(moves)();
   }
 
-  /** The present key of somebody, by its name. */
+  /** The name of the participant's current key. */
   private nameOf(id: Id<"acct">): string {
     const key = this.ledger.view.get(participants, id)?.key;
     return (
-      this.names.find((name) => key !== undefined && equalBytes(keyOf(name), key)) ?? this.one(this.names)
+      this.names.find((name) => key !== undefined && equalBytes(keyOf(name), key)) ?? this.pick(this.names)
     );
   }
 
-  /** One that was made by an operation, mostly of this owner. */
+  /** Picks an existing id, preferring those for which `isOwn` holds. */
   private ownId<K extends "mach" | "sess">(
     kind: K,
-    of: readonly Id<K>[],
+    ids: readonly Id<K>[],
     isOwn: (id: Id<K>) => boolean,
   ): Id<K> {
-    const own = of.filter(isOwn);
-    if (own.length > 0 && this.chance(85)) return this.one(own);
-    return of.length === 0 ? toId(kind, new Uint8Array(20)) : this.one(of);
+    const own = ids.filter(isOwn);
+    if (own.length > 0 && this.chance(85)) return this.pick(own);
+    return ids.length === 0 ? toId(kind, new Uint8Array(20)) : this.pick(ids);
   }
 
   private registrationOp(by: string): Op {
     if (this.people.length < PEOPLE_MAX && this.chance(70))
       return registrationBy(this.ledger, this.newName(), this.holderOf(by));
-    return this.chance(30) ? { kind: "participant.close" } : rotation(this.ledger, this.one(this.people), by);
+    return this.chance(30)
+      ? { kind: "participant.close" }
+      : rotation(this.ledger, this.pick(this.people), by);
   }
 
   private selfRegistration(): readonly [by: string, op: Op] {
-    if (this.people.length >= PEOPLE_MAX) return [this.one(this.names), { kind: "participant.close" }];
+    if (this.people.length >= PEOPLE_MAX) return [this.pick(this.names), { kind: "participant.close" }];
     const by = this.newName();
     return [by, registration(this.ledger, by, undefined)];
   }
 
   private affiliationOp(by: string): Op {
-    const [asking, other] = [this.holderOf(by), this.one(this.people)];
+    const [requester, other] = [this.holderOf(by), this.pick(this.people)];
     const until = later(this.ledger, 4n * DAY);
     const signer = signerOf(this.chance(80) ? this.nameOf(other) : by);
-    const signature = signer.sign(consentDigest(this.ledger.chain, asking, other, until));
+    const signature = signer.sign(consentDigest(this.ledger.chain, requester, other, until));
     return {
       kind: "participant.affiliate",
-      participant: asking,
+      participant: requester,
       other,
       consent: this.chance(80) ? { until, signature } : undefined,
     };
   }
 
   private ownKeyOp(by: string): Op {
-    const of = this.holderOf(by);
-    if (this.chance(50)) return rotation(this.ledger, of, this.newName());
-    return coldKey(this.ledger, of, this.newName());
+    const account = this.holderOf(by);
+    if (this.chance(50)) return rotation(this.ledger, account, this.newName());
+    return recoveryKey(this.ledger, account, this.newName());
   }
 
-  /** Mostly where there is something to object to, by any key that the participant ever had. */
+  /** Prefers a participant that has something to object to, and signs with any of its keys. */
   private objection(): readonly [by: string, op: Op] {
     const pending = this.people.filter((other) => {
-      const its = this.ledger.view.get(participants, other);
-      return its?.recovery !== undefined || its?.coldPending !== undefined;
+      const record = this.ledger.view.get(participants, other);
+      return record?.recovery !== undefined || record?.pendingRecoveryKey !== undefined;
     });
-    const id = this.one(pending.length > 0 ? pending : this.people);
+    const id = this.pick(pending.length > 0 ? pending : this.people);
     const it = this.ledger.view.get(participants, id);
-    const own = [it?.key, it?.lameKey, it?.coldKey].filter((key) => key !== undefined);
-    const by = this.names.find((name) => own.length > 0 && equalBytes(keyOf(name), this.one(own)));
-    const to = it?.recovery === undefined || this.chance(10) ? "coldKey" : "recovery";
+    const own = [it?.key, it?.previousKey, it?.recoveryKey].filter((key) => key !== undefined);
+    const by = this.names.find((name) => own.length > 0 && equalBytes(keyOf(name), this.pick(own)));
+    const to = it?.recovery === undefined || this.chance(10) ? "recoveryKey" : "recovery";
     return [by ?? this.nameOf(id), { kind: "participant.object", to }];
   }
 
-  /** What one began and another may end: an offer of a machine or delegation, a machine that rests. */
-  private answer(): readonly [by: string, op: Op] | undefined {
+  /** Responds to something pending: a machine offer, a delegation or a suspended machine. */
+  private response(): readonly [by: string, op: Op] | undefined {
     const { view, store } = this.ledger;
     for (const machine of this.machines.filter(() => this.chance(30))) {
       const { offer, owner, status } = must(view.get(machines, machine), "a machine");
@@ -250,10 +256,10 @@ export class Walk {
   }
 
   private registrarOp(): Op {
-    const status = this.one(["VERIFIED", "VERIFIED", "UNVERIFIED", "SUSPENDED"] as const);
-    const fit = this.people.filter((id) => this.ledger.view.get(participants, id)?.status === status);
-    const participant = this.one(fit.length > 0 ? fit : this.people);
-    const kind = this.one([
+    const status = this.pick(["VERIFIED", "VERIFIED", "UNVERIFIED", "SUSPENDED"] as const);
+    const candidates = this.people.filter((id) => this.ledger.view.get(participants, id)?.status === status);
+    const participant = this.pick(candidates.length > 0 ? candidates : this.people);
+    const kind = this.pick([
       "verify",
       "grant",
       "withdraw",
@@ -262,18 +268,18 @@ export class Walk {
       "recover",
       "recoverSecond",
     ] as const);
-    const [friend] = this.ledger.view.get(participants, participant)?.affiliates ?? [];
-    if (friend !== undefined && this.chance(30))
-      return { kind: "participant.separate", participant, other: friend };
+    const [affiliate] = this.ledger.view.get(participants, participant)?.affiliates ?? [];
+    if (affiliate !== undefined && this.chance(30))
+      return { kind: "participant.separate", participant, other: affiliate };
     if (status === "UNVERIFIED" && this.chance(80)) return { kind: "participant.verify", participant };
     if (status === "SUSPENDED" && this.chance(50)) return { kind: "participant.reinstate", participant };
     if (kind === "grant") {
       const until = this.chance(50) ? later(this.ledger, 10n * DAY) : undefined;
-      return { kind: "participant.grant", participant, role: this.one(ROLES), until };
+      return { kind: "participant.grant", participant, role: this.pick(ROLES), until };
     }
     if (kind === "withdraw") {
       const roles = this.ledger.view.get(participants, participant)?.roles.map((it) => it.role) ?? [];
-      return { kind: "participant.withdraw", participant, role: this.one([...roles, ...roles, "maker"]) };
+      return { kind: "participant.withdraw", participant, role: this.pick([...roles, ...roles, "maker"]) };
     }
     if (kind === "recover") {
       return {
@@ -283,9 +289,9 @@ export class Walk {
       };
     }
     if (kind === "recoverSecond") {
-      // Of those whose recovery waits, if there are any.
+      // Prefer a participant whose recovery needs confirmation.
       const waiting = this.people.filter((id) => this.ledger.view.get(participants, id)?.recovery?.objected);
-      const chosen = waiting.length > 0 ? this.one(waiting) : participant;
+      const chosen = waiting.length > 0 ? this.pick(waiting) : participant;
       const key = this.ledger.view.get(participants, chosen)?.recovery?.key ?? keyOf("nobody's");
       return { kind: "participant.recoverSecond", participant: chosen, key };
     }
@@ -297,8 +303,8 @@ export class Walk {
     const owner = this.holderOf(by);
     const proof = proofOf(this.ledger, "machine", key, owner);
     const isOwn = (id: Id<"mach">) => {
-      const whose = this.ledger.view.get(machines, id)?.owner;
-      return whose !== undefined && equalBytes(whose, owner);
+      const holder = this.ledger.view.get(machines, id)?.owner;
+      return holder !== undefined && equalBytes(holder, owner);
     };
     const parent = this.chance(30) ? this.ownId("mach", this.machines, isOwn) : undefined;
     return { ...machineRegistration(this.ledger, "Mia", key), proof, parent };
@@ -306,15 +312,15 @@ export class Walk {
 
   private machineOp(by: string): Op {
     const kinds = ["update", "rotate", "suspend", "resume", "retire", "offer", "accept", "rescind"] as const;
-    const kind = this.one(kinds);
+    const kind = this.pick(kinds);
     const actor = this.holderOf(by);
     const machine = this.ownId("mach", this.machines, (id) => {
       const it = this.ledger.view.get(machines, id);
-      const whose = kind === "accept" ? it?.offer : it?.owner;
-      return whose !== undefined && equalBytes(whose, actor) && it?.status !== "RETIRED";
+      const holder = kind === "accept" ? it?.offer : it?.owner;
+      return holder !== undefined && equalBytes(holder, actor) && it?.status !== "RETIRED";
     });
     if (kind === "update") return { kind: "machine.update", machine, site: "Hall 3", region: "", tags: [] };
-    if (kind === "offer") return { kind: "machine.offer", machine, to: this.one(this.people.slice(0, 4)) };
+    if (kind === "offer") return { kind: "machine.offer", machine, to: this.pick(this.people.slice(0, 4)) };
     if (kind !== "rotate") return { kind: `machine.${kind}`, machine };
     const key = this.newName();
     const proof = proofOf(this.ledger, "machine", key, actor);
@@ -322,37 +328,37 @@ export class Walk {
   }
 
   private sessionOp(by: string): Op {
-    const of = this.holderOf(by);
+    const grantor = this.holderOf(by);
     if (this.chance(55)) {
-      const lasts = this.one([4n * DAY, 20n * DAY, 85n * DAY, 95n * DAY]);
-      return sessionGrant(this.ledger, of, this.newName(), lasts);
+      const duration = this.pick([4n * DAY, 20n * DAY, 85n * DAY, 95n * DAY]);
+      return sessionGrant(this.ledger, grantor, this.newName(), duration);
     }
     const isOwn = (id: Id<"sess">) => {
-      const whose = this.ledger.view.get(sessions, id)?.of;
-      return whose !== undefined && equalBytes(whose, of);
+      const holder = this.ledger.view.get(sessions, id)?.grantor;
+      return holder !== undefined && equalBytes(holder, grantor);
     };
     return { kind: "session.revoke", session: this.ownId("sess", this.sessions, isOwn) };
   }
 
   private delegationOp(by: string): Op {
     const actor = this.holderOf(by);
-    const given = [...readAll(this.ledger.store, delegations)].map(([pair, it]) => ({
+    const existing = [...readAll(this.ledger.store, delegations)].map(([pair, it]) => ({
       ...pair,
       id: it.id,
       accepted: it.accepted,
     }));
-    const own = given.filter((it) => equalBytes(it.to, actor) && !it.accepted);
-    const kind = this.one(["offer", "accept", "accept", "revoke"] as const);
-    if (kind === "offer" || given.length === 0) {
+    const own = existing.filter((it) => equalBytes(it.to, actor) && !it.accepted);
+    const kind = this.pick(["offer", "accept", "accept", "revoke"] as const);
+    if (kind === "offer" || existing.length === 0) {
       const { ops, objects, limits, until } = sessionGrant(
         this.ledger,
         actor,
         by,
-        this.one([40n * DAY, 95n * DAY]),
+        this.pick([40n * DAY, 95n * DAY]),
       );
-      return { kind: "delegation.offer", to: this.one(this.people), ops, objects, limits, until };
+      return { kind: "delegation.offer", to: this.pick(this.people), ops, objects, limits, until };
     }
-    const { from, to, id } = this.one(own.length > 0 && this.chance(85) ? own : given);
+    const { from, to, id } = this.pick(own.length > 0 && this.chance(85) ? own : existing);
     return kind === "revoke"
       ? { kind: "delegation.revoke", from, to }
       : { kind: "delegation.accept", from, delegation: id };
@@ -360,22 +366,22 @@ export class Walk {
 
   private credentialOp(): Op {
     if (this.chance(40) && this.credentials.length > 0) {
-      return { kind: "credential.revoke", credential: this.one(this.credentials) };
+      return { kind: "credential.revoke", credential: this.pick(this.credentials) };
     }
     const until = this.chance(50) ? Nanos.of(this.ledger.now + 20n * DAY) : undefined;
     const digest = digestOf("document");
-    return { kind: "credential.issue", subject: this.one(this.people), type: "any", digest, until };
+    return { kind: "credential.issue", subject: this.pick(this.people), type: "any", digest, until };
   }
 
-  /** How often this operation came to this. */
+  /** The number of times this operation had this result code. */
   count(kind: Kind, code: string): number {
     return this.counts.get(`${kind} ${code}`) ?? 0;
   }
 }
 
-/** A registration whose proof names this registrar. */
+/** A registration whose proof is bound to this registrar. */
 function registrationBy(ledger: Ledger, name: string, registrar: Id<"acct">) {
   const op = registration(ledger, name, undefined);
-  const serves = Uint8Array.from([...op.legalDigest, ...registrar]);
-  return { ...op, proof: proofOf(ledger, "participant", name, serves) };
+  const binding = Uint8Array.from([...op.legalDigest, ...registrar]);
+  return { ...op, proof: proofOf(ledger, "participant", name, binding) };
 }

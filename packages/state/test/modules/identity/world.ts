@@ -3,56 +3,63 @@ import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { identityViolations } from "../../../src/modules/identity/invariants.ts";
-import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { servesOfColdKey } from "../../../src/modules/identity/own-keys.ts";
+import {
+  firstKeyBinding,
+  possessionDigest,
+  recoveryKeyBinding,
+} from "../../../src/modules/identity/key-registry.ts";
 import { type Participant, participants } from "../../../src/modules/identity/records.ts";
-import { servesOfFirstKey } from "../../../src/modules/identity/registration.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 
-/** The proof that the holder of a key, by its name in a story, gives for it. */
+/** A proof of possession signed by the named test key. */
 export function proofOf(
   ledger: Ledger,
-  owner: "participant" | "machine" | "session",
+  keyKind: "participant" | "machine" | "session",
   key: string,
-  serves: Uint8Array,
+  binding: Uint8Array,
 ): Uint8Array {
-  return signerOf(key).sign(possessionDigest(ledger.chain, owner, keyOf(key), serves));
+  return signerOf(key).sign(possessionDigest(ledger.chain, keyKind, keyOf(key), binding));
 }
 
-/** Fields of a registration by a registrar, or by oneself. */
+/** A registration by `registrar`, or a self-registration if it is undefined. */
 export function registration(ledger: Ledger, name: string, registrar: string | undefined) {
   const legalDigest = digestOf(`register entry of ${name}`);
   const by = registrar === undefined ? undefined : ledger.id(registrar);
-  const proof = proofOf(ledger, "participant", name, servesOfFirstKey(legalDigest, by));
+  const proof = proofOf(ledger, "participant", name, firstKeyBinding(legalDigest, by));
   const key = keyOf(name);
   return { kind: "participant.register", key, proof, legalDigest, name, country: "DE" } as const;
 }
 
-/** A key for a participant that is there: `key` and `proof`. */
-export function newKey(ledger: Ledger, of: Id<"acct">, key: string) {
-  return { key: keyOf(key), proof: proofOf(ledger, "participant", key, of) };
+/** The `key` and `proof` fields of a new key for an existing participant. */
+export function newKey(ledger: Ledger, account: Id<"acct">, key: string) {
+  return { key: keyOf(key), proof: proofOf(ledger, "participant", key, account) };
 }
 
-export function rotation(ledger: Ledger, of: Id<"acct">, key: string) {
-  return { kind: "participant.rotate", ...newKey(ledger, of, key) } as const;
+export function rotation(ledger: Ledger, account: Id<"acct">, key: string) {
+  return { kind: "participant.rotate", ...newKey(ledger, account, key) } as const;
 }
 
-export function coldKey(ledger: Ledger, of: Id<"acct">, key: string) {
-  const proof = proofOf(ledger, "participant", key, servesOfColdKey(of));
-  return { kind: "participant.setCold", key: keyOf(key), proof } as const;
+export function recoveryKey(ledger: Ledger, account: Id<"acct">, key: string) {
+  const proof = proofOf(ledger, "participant", key, recoveryKeyBinding(account));
+  return { kind: "participant.setRecoveryKey", key: keyOf(key), proof } as const;
 }
 
-/** A session of `of` that may transfer up to 100 EUR for a day. */
-export function sessionGrant(ledger: Ledger, of: Id<"acct">, key: string, lasts = 86_400_000_000_000n) {
+/** A session that may transfer up to 100 EUR, by default for a day. */
+export function sessionGrant(
+  ledger: Ledger,
+  account: Id<"acct">,
+  key: string,
+  duration = 86_400_000_000_000n,
+) {
   return {
     kind: "session.grant",
     key: keyOf(key),
-    proof: proofOf(ledger, "session", key, of),
+    proof: proofOf(ledger, "session", key, account),
     ops: [520],
     objects: undefined,
     limits: [{ currency: "EUR", left: 100 }],
-    until: later(ledger, lasts),
+    until: later(ledger, duration),
   } as const;
 }
 
@@ -71,21 +78,21 @@ export function machineRegistration(ledger: Ledger, owner: string, key: string, 
   } as const;
 }
 
-export function later(ledger: Ledger, by: bigint): Nanos {
-  return addNanos(ledger.now, Nanos.of(by));
+export function later(ledger: Ledger, duration: bigint): Nanos {
+  return addNanos(ledger.now, Nanos.of(duration));
 }
 
-/** The code of these operations in one transaction. */
+/** Sends the operations in one transaction and returns its result code. */
 export function code(ledger: Ledger, by: string, ...ops: readonly Op[]): string {
   return codeOf(ledger.send(by, ...ops));
 }
 
-/** The same at a time of one's own. */
+/** Like `code`, at the given consensus time. */
 export function codeAt(ledger: Ledger, by: string, time: Nanos, ...ops: readonly Op[]): string {
   return codeOf(ledger.sendAny({ by, ops, time }));
 }
 
-export function done(ledger: Ledger, by: string, ...ops: readonly Op[]): void {
+export function sendOk(ledger: Ledger, by: string, ...ops: readonly Op[]): void {
   expect(code(ledger, by, ...ops)).toBe("ok");
 }
 
@@ -93,21 +100,21 @@ export function participantOf(ledger: Ledger, id: Id<"acct">): Participant {
   return must(ledger.view.get(participants, id), "a participant");
 }
 
-/** The names of the events of the last block's transaction. */
+/** The event names of the last block's transactions. */
 export function lastEvents(ledger: Ledger): readonly string[] {
   const receipts = ledger.blocks.at(-1)?.receipts.filter((it) => it.kind === "transaction") ?? [];
   return receipts.flatMap(eventsOf);
 }
 
-/** What the transaction's first event says under this name. */
-export function made(receipt: Receipt, field: string): Uint8Array {
+/** The id in this field of the receipt's first event. Fails unless the transaction succeeded. */
+export function createdId(receipt: Receipt, field: string): Uint8Array {
   expect(codeOf(receipt)).toBe("ok");
   const value = receipt.events[0]?.[field];
-  return value instanceof Uint8Array ? value : expect.fail(`no ${field}`);
+  return value instanceof Uint8Array ? value : expect.fail(`the first event has no field ${field}`);
 }
 
-/** No invariant of identity is broken, and no timer was ever refused. */
-export function expectSound(ledger: Ledger): void {
+/** Asserts that the identity invariants hold and that no timer was refused. */
+export function expectInvariants(ledger: Ledger): void {
   expect(identityViolations(ledger.store, ledger.registry)).toEqual([]);
   const timers = ledger.blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "timer");
   expect(timers.filter((it) => it.refusal !== undefined)).toEqual([]);

@@ -1,11 +1,10 @@
 /**
- * What validators sign for consensus, as far as it can prove them faulty: the bytes of docs/spec/lanes.md and
- * agreement.md. This package knows nothing of consensus, so the two formats stand here once more; a test holds them
- * against the golden vectors of that package.
+ * The signed consensus messages that can serve as evidence, in the formats of docs/spec/lanes.md and
+ * docs/spec/agreement.md. This package must not import consensus, so the formats are repeated here and tested
+ * against that package's golden vectors.
  */
 import {
   binary,
-  compareBytes,
   concatBytes,
   type Digest,
   digestSchema,
@@ -23,11 +22,11 @@ import {
   type ValueOf,
   View,
 } from "@touchmark/core";
-import { choice } from "../../engine/choice.ts";
 import type { Chain } from "../../engine/module.ts";
+import { choice } from "../../records/choice.ts";
 import { publicKey } from "../identity/records.ts";
 
-/** As many as consensus lets a batch have; two full ones don't fit one transaction. */
+/** The consensus limit per batch. Two full batches do not fit in one transaction. */
 const SIGHTINGS_MAX = 1_024;
 
 const body = {
@@ -41,36 +40,36 @@ const body = {
 const signature = binary(SIGNATURE_BYTES);
 const batchBody = tuple(body);
 
-/** S-1: a signed batch of a lane. */
+/** S-1: a signed lane batch. */
 export const signedBatch = tuple({ ...body, signature });
 export type SignedBatch = ValueOf<typeof signedBatch>;
 
-const voteSide = tuple({ digest: digestSchema, signature });
+const signedVote = tuple({ digest: digestSchema, signature });
 const PHASES = ["preprepare", "prepare", "commit"] as const;
 
-/** Two votes of one validator in one phase of one view and height. */
+/** Two votes by one validator in the same phase, epoch, view and height. */
 export const doubleVote = tuple({
   key: publicKey,
   phase: choice(PHASES),
   epoch: Epoch.schema,
   view: View.schema,
   height: Height.schema,
-  first: voteSide,
-  second: voteSide,
+  first: signedVote,
+  second: signedVote,
 });
 export type DoubleVote = ValueOf<typeof doubleVote>;
 
-type Domains = Pick<Chain, "chainId" | "hasher">;
+type DigestContext = Pick<Chain, "chainId" | "hasher">;
 
-/** M-1: the batch's identity, and what is signed. */
-export function batchDigest({ chainId, hasher }: Domains, batch: SignedBatch): Digest {
+/** M-1: the digest that identifies a batch and that its validator signs. */
+export function batchDigest({ chainId, hasher }: DigestContext, batch: SignedBatch): Digest {
   const { signature: _, ...unsigned } = batch;
   return domainDigest(hasher, { type: "batch", chainId, epoch: batch.epoch }, encode(batchBody, unsigned));
 }
 
-/** M-1: what a vote signs. */
+/** M-1: the digest that a validator signs in a vote. */
 export function voteDigest(
-  { chainId, hasher }: Domains,
+  { chainId, hasher }: DigestContext,
   { phase, epoch, view, height }: Pick<DoubleVote, "phase" | "epoch" | "view" | "height">,
   digest: Digest,
 ): Digest {
@@ -78,14 +77,10 @@ export function voteDigest(
   return domainDigest(hasher, { type: phase, chainId, epoch }, fields);
 }
 
-/** S-1: stamps strictly increase, and none is past the head: else the batch proves its owner faulty by itself. */
-export function breaksPromise({ sightings, head }: SignedBatch): boolean {
+/** S-1: timestamps must strictly increase and not exceed `head`. A signed violation is evidence. */
+export function hasInvalidTimestamps({ sightings, head }: SignedBatch): boolean {
   return sightings.some(({ timestamp }, i) => {
-    const before = sightings[i - 1];
-    return timestamp > head || (before !== undefined && timestamp <= before.timestamp);
+    const previous = sightings[i - 1];
+    return timestamp > head || (previous !== undefined && timestamp <= previous.timestamp);
   });
-}
-
-export function isSameDigest(a: Digest, b: Digest): boolean {
-  return compareBytes(a, b) === 0;
 }

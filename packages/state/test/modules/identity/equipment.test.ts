@@ -7,25 +7,25 @@ import { digestOf, keyOf } from "../../support/parties.ts";
 import {
   code,
   codeAt,
-  done,
-  expectSound,
+  createdId,
+  expectInvariants,
   later,
   machineRegistration,
-  made,
   participantOf,
   proofOf,
   registration,
+  sendOk,
 } from "./world.ts";
 
 const NAMES = ["update", "rotate", "suspend", "resume", "retire", "offer", "accept", "rescind"] as const;
 
 function withMachine(owner = "Mia", key = "printer"): { ledger: Ledger; id: Id<"mach"> } {
   const ledger = new Ledger();
-  return { ledger, id: registered(ledger, owner, key) };
+  return { ledger, id: registerMachine(ledger, owner, key) };
 }
 
-function registered(ledger: Ledger, owner: string, key: string): Id<"mach"> {
-  return toId("mach", made(ledger.send(owner, machineRegistration(ledger, owner, key)), "machine"));
+function registerMachine(ledger: Ledger, owner: string, key: string): Id<"mach"> {
+  return toId("mach", createdId(ledger.send(owner, machineRegistration(ledger, owner, key)), "machine"));
 }
 
 function machineOf(ledger: Ledger, id: Id<"mach">): Equipment {
@@ -48,7 +48,7 @@ function opOf(ledger: Ledger, name: (typeof NAMES)[number], machine: Id<"mach">)
   return { kind: `machine.${name}`, machine };
 }
 
-test("I-10 a machine is registered once by model and serial, with a key of its own, by whoever is VERIFIED", () => {
+test("I-10 a verified participant can register a machine once per model and serial, with a new key", () => {
   const { ledger, id } = withMachine();
   expect(machineOf(ledger, id)).toMatchObject({ owner: ledger.id("Mia"), status: "ACTIVE", openJobs: 0 });
   expect(code(ledger, "Mia", machineRegistration(ledger, "Mia", "other", "printer"))).toBe("DUPLICATE");
@@ -58,69 +58,69 @@ test("I-10 a machine is registered once by model and serial, with a key of its o
   const unverified = new Ledger({
     genesis: { parameters: [{ number: 6, value: { kind: "number", value: 1 } }] },
   });
-  done(unverified, "Nia", registration(unverified, "Nia", undefined));
+  sendOk(unverified, "Nia", registration(unverified, "Nia", undefined));
   expect(code(unverified, "Nia", machineRegistration(unverified, "Nia", "printer"))).toBe("NOT_VERIFIED");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-10 nobody takes another's serial by registering it first, and one's own is never used again", () => {
+test("I-10 serials are unique per registrant, and stay taken after retirement", () => {
   const ledger = new Ledger();
-  const squatted = made(ledger.send("Max", machineRegistration(ledger, "Max", "fake", "A1")), "machine");
-  done(ledger, "Max", { kind: "machine.retire", machine: toId("mach", squatted) });
+  const squatted = createdId(ledger.send("Max", machineRegistration(ledger, "Max", "fake", "A1")), "machine");
+  sendOk(ledger, "Max", { kind: "machine.retire", machine: toId("mach", squatted) });
   expect(code(ledger, "Max", machineRegistration(ledger, "Max", "again", "A1"))).toBe("DUPLICATE");
-  done(ledger, "Mia", machineRegistration(ledger, "Mia", "real", "A1"));
-  expectSound(ledger);
+  sendOk(ledger, "Mia", machineRegistration(ledger, "Mia", "real", "A1"));
+  expectInvariants(ledger);
 });
 
-test("I-10 a part belongs to a machine of the same owner", () => {
+test("I-10 a parent machine must exist, have the same owner and not be retired", () => {
   const { ledger, id } = withMachine();
   const part = { ...machineRegistration(ledger, "Mia", "laser"), parent: id };
   expect(code(ledger, "Max", { ...machineRegistration(ledger, "Max", "laser"), parent: id })).toBe(
     "NOT_YOURS",
   );
-  const nowhere = { ...part, parent: toId("mach", new Uint8Array(20)) };
-  expect(code(ledger, "Mia", nowhere)).toBe("NOT_FOUND");
-  done(ledger, "Mia", part);
-  done(ledger, "Mia", opOf(ledger, "retire", id));
+  const unknownMachine = { ...part, parent: toId("mach", new Uint8Array(20)) };
+  expect(code(ledger, "Mia", unknownMachine)).toBe("NOT_FOUND");
+  sendOk(ledger, "Mia", part);
+  sendOk(ledger, "Mia", opOf(ledger, "retire", id));
   const late = { ...machineRegistration(ledger, "Mia", "lens"), parent: id };
   expect(code(ledger, "Mia", late)).toBe("WRONG_STATUS");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-10 every operation is its owner's, and none is left once it is RETIRED", () => {
+test("I-10 only the owner can manage a machine, and not after it is retired", () => {
   const { ledger, id } = withMachine();
   const owned = NAMES.filter((name) => name !== "accept" && name !== "rescind");
   for (const name of owned)
     expect([name, code(ledger, "Max", opOf(ledger, name, id))]).toEqual([name, "NOT_YOURS"]);
-  const nowhere = toId("mach", new Uint8Array(20));
-  for (const name of NAMES) expect(code(ledger, "Mia", opOf(ledger, name, nowhere))).toBe("NOT_FOUND");
-  done(ledger, "Mia", opOf(ledger, "offer", id), opOf(ledger, "retire", id));
+  const unknownMachine = toId("mach", new Uint8Array(20));
+  for (const name of NAMES) expect(code(ledger, "Mia", opOf(ledger, name, unknownMachine))).toBe("NOT_FOUND");
+  sendOk(ledger, "Mia", opOf(ledger, "offer", id), opOf(ledger, "retire", id));
   for (const name of NAMES) {
     expect([name, code(ledger, "Mia", opOf(ledger, name, id))]).toEqual([name, "WRONG_STATUS"]);
   }
   expect(participantOf(ledger, ledger.id("Mia")).openObjects).toBe(0);
   expect(code(ledger, "Mia", machineRegistration(ledger, "Mia", "again", "printer"))).toBe("DUPLICATE");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-10 ACTIVE and SUSPENDED in turn; the key of a suspended machine is nobody's", () => {
+test("I-10 a machine can be suspended and resumed, and its key cannot act while suspended", () => {
   const { ledger, id } = withMachine();
-  const any = { kind: "machine.suspend", machine: id } as const;
-  expect(code(ledger, "printer", any)).toBe("NOT_PERMITTED");
+  const suspend = { kind: "machine.suspend", machine: id } as const;
+  expect(code(ledger, "printer", suspend)).toBe("NOT_PERMITTED");
   expect(code(ledger, "Mia", opOf(ledger, "resume", id))).toBe("WRONG_STATUS");
-  done(ledger, "Mia", opOf(ledger, "suspend", id));
+  sendOk(ledger, "Mia", opOf(ledger, "suspend", id));
   expect(code(ledger, "Mia", opOf(ledger, "suspend", id))).toBe("WRONG_STATUS");
-  expect(code(ledger, "printer", any)).toBe("UNKNOWN_SENDER");
-  done(ledger, "Mia", opOf(ledger, "update", id), opOf(ledger, "resume", id));
+  expect(code(ledger, "printer", suspend)).toBe("UNKNOWN_SENDER");
+  sendOk(ledger, "Mia", opOf(ledger, "update", id), opOf(ledger, "resume", id));
   expect(machineOf(ledger, id)).toMatchObject({ status: "ACTIVE", tags: ["SLS"] });
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-10 a rotation leaves the old key nothing; sessions reach neither rotation nor offer", () => {
+test("I-10 rotation disables the old machine key, and sessions cannot rotate or offer a machine", () => {
   const { ledger, id } = withMachine();
-  done(ledger, "Mia", rotation(ledger, id, "Mia", "printer 2"));
-  const any = { kind: "machine.suspend", machine: id } as const;
-  expect([code(ledger, "printer", any), code(ledger, "printer 2", any)]).toEqual([
+  sendOk(ledger, "Mia", rotation(ledger, id, "Mia", "printer 2"));
+  const suspend = { kind: "machine.suspend", machine: id } as const;
+  expect([code(ledger, "printer", suspend), code(ledger, "printer 2", suspend)]).toEqual([
     "UNKNOWN_SENDER",
     "NOT_PERMITTED",
   ]);
@@ -129,26 +129,26 @@ test("I-10 a rotation leaves the old key nothing; sessions reach neither rotatio
   const mia = ledger.id("Mia");
   const proof = proofOf(ledger, "session", "gate", mia);
   const scope = { ops: [121, 122, 126], objects: [id], limits: [], until };
-  done(ledger, "Mia", { kind: "session.grant", key: keyOf("gate"), proof, ...scope });
+  sendOk(ledger, "Mia", { kind: "session.grant", key: keyOf("gate"), proof, ...scope });
   expect(code(ledger, "gate", rotation(ledger, id, "Mia", "printer 3"))).toBe("NOT_PERMITTED");
   expect(code(ledger, "gate", opOf(ledger, "offer", id))).toBe("NOT_PERMITTED");
   expect(code(ledger, "gate", opOf(ledger, "update", id))).toBe("ok");
-  const other = registered(ledger, "Mia", "other printer");
+  const other = registerMachine(ledger, "Mia", "other printer");
   expect(code(ledger, "gate", opOf(ledger, "update", other))).toBe("OUT_OF_SCOPE");
 });
 
-test("I-10 while a job runs on it, its key stays and so does it", () => {
+test("I-10 a machine with a running job cannot be rekeyed, retired or transferred", () => {
   const { ledger, id } = withMachine();
-  done(ledger, "Mia", opOf(ledger, "offer", id));
+  sendOk(ledger, "Mia", opOf(ledger, "offer", id));
   change(ledger, id, { openJobs: 1 });
   expect(code(ledger, "Max", opOf(ledger, "accept", id))).toBe("MACHINE_BUSY");
-  done(ledger, "Mia", opOf(ledger, "rescind", id));
+  sendOk(ledger, "Mia", opOf(ledger, "rescind", id));
   for (const name of ["rotate", "retire", "offer"] as const) {
     expect([name, code(ledger, "Mia", opOf(ledger, name, id))]).toEqual([name, "MACHINE_BUSY"]);
   }
 });
 
-test("I-10 offered, rescinded by either, accepted by the one it was offered to, who may rotate its key at once", () => {
+test("I-10 either party can rescind an offer, and the recipient can accept and rotate the key in one transaction", () => {
   const { ledger, id } = withMachine();
   const [offer, accept, rescind] = [
     opOf(ledger, "offer", id),
@@ -161,51 +161,51 @@ test("I-10 offered, rescinded by either, accepted by the one it was offered to, 
   expect(code(ledger, "Max", accept)).toBe("WRONG_STATUS");
   expect(code(ledger, "Mia", rescind)).toBe("WRONG_STATUS");
   for (const by of ["Mia", "Max"]) {
-    done(ledger, "Mia", offer);
+    sendOk(ledger, "Mia", offer);
     expect(code(ledger, "Mia", offer)).toBe("WRONG_STATUS");
     expect(code(ledger, "Moe", rescind)).toBe("NOT_YOURS");
-    done(ledger, by, rescind);
+    sendOk(ledger, by, rescind);
   }
-  done(ledger, "Mia", offer);
+  sendOk(ledger, "Mia", offer);
   expect([code(ledger, "Moe", accept), code(ledger, "Mia", accept)]).toEqual(["NOT_YOURS", "NOT_YOURS"]);
-  done(ledger, "Max", accept, rotation(ledger, id, "Max", "printer of Max"));
+  sendOk(ledger, "Max", accept, rotation(ledger, id, "Max", "printer of Max"));
   expect(machineOf(ledger, id)).toMatchObject({ owner: ledger.id("Max"), key: keyOf("printer of Max") });
   expect(code(ledger, "Mia", opOf(ledger, "update", id))).toBe("NOT_YOURS");
   const open = (name: string) => participantOf(ledger, ledger.id(name)).openObjects;
   expect([open("Mia"), open("Max")]).toEqual([0, 1]);
-  expectSound(ledger);
+  expectInvariants(ledger);
 });
 
-test("I-10 who isn't VERIFIED accepts no machine", () => {
+test("I-10 an unverified, closed or unknown participant cannot receive a machine", () => {
   const open = new Ledger({ genesis: { parameters: [{ number: 6, value: { kind: "number", value: 1 } }] } });
-  done(open, "Pia", registration(open, "Pia", undefined));
-  const printer = registered(open, "Mia", "printer");
-  done(open, "Mia", { kind: "machine.offer", machine: printer, to: open.id("Pia") });
+  sendOk(open, "Pia", registration(open, "Pia", undefined));
+  const printer = registerMachine(open, "Mia", "printer");
+  sendOk(open, "Mia", { kind: "machine.offer", machine: printer, to: open.id("Pia") });
   expect(code(open, "Pia", opOf(open, "accept", printer))).toBe("NOT_VERIFIED");
   const { ledger, id } = withMachine();
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
-  done(ledger, "Mia", { kind: "machine.offer", machine: id, to: ledger.id("Nia") });
-  done(ledger, "Nia", { kind: "participant.close" });
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Mia", { kind: "machine.offer", machine: id, to: ledger.id("Nia") });
+  sendOk(ledger, "Nia", { kind: "participant.close" });
   expect(code(ledger, "Nia", opOf(ledger, "accept", id))).toBe("CLOSED");
-  const nobody = toId("acct", new Uint8Array(20));
-  done(ledger, "Mia", opOf(ledger, "rescind", id));
-  expect(code(ledger, "Mia", { kind: "machine.offer", machine: id, to: nobody })).toBe("NOT_FOUND");
+  const unknownAccount = toId("acct", new Uint8Array(20));
+  sendOk(ledger, "Mia", opOf(ledger, "rescind", id));
+  expect(code(ledger, "Mia", { kind: "machine.offer", machine: id, to: unknownAccount })).toBe("NOT_FOUND");
 });
 
-/** A standard of Std for which Ivo is accredited as auditor. */
-function accredited(ledger: Ledger): Id<"stnd"> {
+/** Publishes a standard and accredits Ivo as its auditor. */
+function accreditAuditor(ledger: Ledger): Id<"stnd"> {
   const content = { version: 1, digest: digestOf("text"), auditMaxAge: Nanos.of(100n * DAY) };
   const publish = { kind: "standard.publish", code: "ISO 17025", ...content } as const;
-  const standard = toId("stnd", made(ledger.send("Std", publish), "standard"));
+  const standard = toId("stnd", createdId(ledger.send("Std", publish), "standard"));
   const until = later(ledger, 300n * DAY);
-  const grant = { standard, who: ledger.id("Ivo"), office: "auditor", until } as const;
-  done(ledger, "Std", { kind: "accreditation.grant", ...grant });
+  const grant = { standard, holder: ledger.id("Ivo"), office: "auditor", until } as const;
+  sendOk(ledger, "Std", { kind: "accreditation.grant", ...grant });
   return standard;
 }
 
-test("I-10 an accredited auditor, independent of the owner, calibrates for at most two years, and never back", () => {
+test("I-10 an accredited auditor can calibrate for at most two years, and cannot shorten a calibration", () => {
   const { ledger, id } = withMachine();
-  const standard = accredited(ledger);
+  const standard = accreditAuditor(ledger);
   const report = { machine: id, standard, digest: digestOf("report") } as const;
   const calibration = (end: Nanos) => ({ kind: "machine.calibrate", ...report, until: end }) as const;
   const until = later(ledger, 200n * DAY);
@@ -213,18 +213,18 @@ test("I-10 an accredited auditor, independent of the owner, calibrates for at mo
   expect(code(ledger, "Mia", calibration(until))).toBe("NOT_ACCREDITED");
   expect(code(ledger, "Ivo", calibration(ledger.now))).toBe("DEADLINE_PASSED");
   const now = Nanos.of(ledger.now + SECOND);
-  const most = Nanos.of(now + 730n * DAY);
-  expect(codeAt(ledger, "Ivo", now, calibration(Nanos.of(most + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
-  done(ledger, "Ivo", calibration(until));
+  const latest = Nanos.of(now + 730n * DAY);
+  expect(codeAt(ledger, "Ivo", now, calibration(Nanos.of(latest + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
+  sendOk(ledger, "Ivo", calibration(until));
   expect(code(ledger, "Ivo", calibration(until))).toBe("DEADLINE_OUT_OF_BOUNDS");
-  expect(codeAt(ledger, "Ivo", Nanos.of(ledger.now + SECOND), calibration(most))).toBe("ok");
-  expect(machineOf(ledger, id).calibratedUntil).toBe(most);
-  expectSound(ledger);
+  expect(codeAt(ledger, "Ivo", Nanos.of(ledger.now + SECOND), calibration(latest))).toBe("ok");
+  expect(machineOf(ledger, id).calibratedUntil).toBe(latest);
+  expectInvariants(ledger);
 });
 
-test("I-10 no auditor calibrates for its own group, and a calibration doesn't go with a sale", () => {
+test("I-10 an auditor cannot calibrate an affiliate's machine, and a transfer clears the calibration", () => {
   const { ledger, id } = withMachine();
-  const standard = accredited(ledger);
+  const standard = accreditAuditor(ledger);
   const until = later(ledger, 100n * DAY);
   const calibrate = {
     kind: "machine.calibrate",
@@ -234,13 +234,13 @@ test("I-10 no auditor calibrates for its own group, and a calibration doesn't go
     digest: digestOf("r"),
   } as const;
   const pair = { participant: ledger.id("Max"), other: ledger.id("Ivo"), consent: undefined };
-  done(ledger, "Reg", { kind: "participant.affiliate", ...pair });
-  done(ledger, "Ivo", calibrate);
-  done(ledger, "Mia", opOf(ledger, "offer", id));
-  done(ledger, "Max", opOf(ledger, "accept", id));
+  sendOk(ledger, "Reg", { kind: "participant.affiliate", ...pair });
+  sendOk(ledger, "Ivo", calibrate);
+  sendOk(ledger, "Mia", opOf(ledger, "offer", id));
+  sendOk(ledger, "Max", opOf(ledger, "accept", id));
   expect(machineOf(ledger, id).calibratedUntil).toBeUndefined();
   expect(code(ledger, "Ivo", calibrate)).toBe("NOT_INDEPENDENT");
-  done(ledger, "Max", opOf(ledger, "retire", id));
+  sendOk(ledger, "Max", opOf(ledger, "retire", id));
   expect(code(ledger, "Ivo", calibrate)).toBe("WRONG_STATUS");
-  expectSound(ledger);
+  expectInvariants(ledger);
 });

@@ -1,0 +1,309 @@
+/**
+ * A participant's own keys: rotation and the recovery key (I-6), and recovery through a registrar (I-7).
+ *
+ * After a rotation the previous key can only object, for `rotationObjection`. A second rotation in that
+ * window changes neither the previous key nor the window. A thief therefore cannot remove the owner's right
+ * to object by rotating twice, or extend its own.
+ */
+
+import { addNanos, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { choice } from "../../records/choice.ts";
+import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
+import { hasRole, requireIndependent, requireRole, revokeSessions, updateParticipant } from "./guards.ts";
+import { claimKey, proofSchema, recoveryKeyBinding } from "./key-registry.ts";
+import { acct, type Participant, participants, publicKey, type Recovery } from "./records.ts";
+
+const keyRotated = event("participant.rotated", 108, { participant: acct, key: publicKey });
+const recoveryKeyPending = event("participant.recoveryKeyPending", 109, {
+  participant: acct,
+  key: publicKey,
+  due: Nanos.schema,
+});
+const recoveryKeySet = event("participant.recoveryKeySet", 110, { participant: acct, key: publicKey });
+
+export const previousKeyExpires = timer({
+  name: "participant.previousKeyExpires",
+  number: 101,
+  fields: { participant: acct },
+  guard: "End the period in which the previous key may object.",
+  codes: [],
+  events: [],
+  run(ctx, { participant: id }) {
+    updateParticipant(ctx, id, { previousKey: undefined, previousKeyUntil: undefined });
+  },
+});
+
+/** Clears the previous key, if any, and cancels its timer. */
+export function clearPreviousKey(ctx: Context, id: Id<"acct">): void {
+  const { previousKeyUntil } = ctx.require(participants, id);
+  if (previousKeyUntil === undefined) return;
+  ctx.cancelTimer(previousKeyExpires, previousKeyUntil, { participant: id });
+  updateParticipant(ctx, id, { previousKey: undefined, previousKeyUntil: undefined });
+}
+
+export const rotateKey = operation({
+  name: "participant.rotate",
+  number: 108,
+  fields: { key: publicKey, proof: proofSchema },
+  who: "The participant, with its current key or its recovery key",
+  guard:
+    "Replace your signing key with a new key, given a proof of possession. All sessions are revoked. The previous key can only object, for rotationObjection.",
+  codes: [],
+  events: [keyRotated],
+  by: ["key", "recovery"],
+  since: 1,
+  run(ctx, { key, proof }) {
+    const id = ctx.acting;
+    const participant = ctx.require(participants, id);
+    check(participant.status !== "CLOSED", "CLOSED");
+    const record = { kind: "participant", id } as const;
+    claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
+    keepAsPreviousKey(ctx, id, participant);
+    updateParticipant(ctx, id, { key });
+    revokeSessions(ctx, id);
+    ctx.emit(keyRotated, { participant: id, key });
+  },
+});
+
+function keepAsPreviousKey(ctx: Context, id: Id<"acct">, { key, previousKeyUntil }: Participant): void {
+  if (previousKeyUntil !== undefined && ctx.now <= previousKeyUntil) return;
+  clearPreviousKey(ctx, id);
+  const until = addNanos(ctx.now, ctx.parameter("rotationObjection"));
+  updateParticipant(ctx, id, { previousKey: key, previousKeyUntil: until });
+  ctx.setTimer(previousKeyExpires, until, { participant: id });
+}
+
+export const recoveryKeyActivates = timer({
+  name: "participant.recoveryKeyActivates",
+  number: 102,
+  fields: { participant: acct },
+  guard: "Activate a pending recovery key that drew no objection, replacing the old recovery key.",
+  codes: [],
+  events: [recoveryKeySet],
+  run(ctx, { participant: id }) {
+    const { pendingRecoveryKey } = ctx.require(participants, id);
+    check(pendingRecoveryKey !== undefined, "WRONG_STATUS");
+    updateParticipant(ctx, id, { recoveryKey: pendingRecoveryKey.key, pendingRecoveryKey: undefined });
+    ctx.emit(recoveryKeySet, { participant: id, key: pendingRecoveryKey.key });
+  },
+});
+
+export const setRecoveryKey = operation({
+  name: "participant.setRecoveryKey",
+  number: 109,
+  fields: { key: publicKey, proof: proofSchema },
+  who: "The participant",
+  guard:
+    "Name a new recovery key, given a proof of possession. It activates after recoveryKeyDelay unless you object. Refused while another is pending or a recovery is in progress.",
+  codes: [],
+  events: [recoveryKeyPending],
+  by: ["key"],
+  since: 1,
+  run(ctx, { key, proof }) {
+    const id = ctx.acting;
+    const { pendingRecoveryKey, recovery, status } = ctx.require(participants, id);
+    check(status !== "CLOSED", "CLOSED");
+    check(pendingRecoveryKey === undefined && recovery === undefined, "WRONG_STATUS");
+    const record = { kind: "participant", id } as const;
+    claimKey(ctx, { algorithm: "ed25519", key, record, binding: recoveryKeyBinding(id), proof });
+    const due = addNanos(ctx.now, ctx.parameter("recoveryKeyDelay"));
+    updateParticipant(ctx, id, { pendingRecoveryKey: { key, due } });
+    ctx.setTimer(recoveryKeyActivates, due, { participant: id });
+    ctx.emit(recoveryKeyPending, { participant: id, key, due });
+  },
+});
+
+/** Discards the pending recovery key, if any, and cancels its timer. */
+export function dropPendingRecoveryKey(ctx: Context, id: Id<"acct">): void {
+  const { pendingRecoveryKey } = ctx.require(participants, id);
+  if (pendingRecoveryKey === undefined) return;
+  ctx.cancelTimer(recoveryKeyActivates, pendingRecoveryKey.due, { participant: id });
+  updateParticipant(ctx, id, { pendingRecoveryKey: undefined });
+}
+
+// I-7: recovery after a key is lost or stolen. It must withstand both a dishonest registrar and a thief.
+//
+// A thief may hold the signing key, so an objection to the first stage only forces a second registrar to
+// confirm. The recovery key is kept offline, so only its objection stops the second stage. A single registrar
+// cannot take over an account whose owner checks it once per `recoveryDelay`.
+//
+// Recovery discards whatever a thief may have set up: a pending recovery key when it starts, and the previous
+// key, sessions and delegations when it completes.
+
+const recoveryStarted = event("participant.recoveryStarted", 111, {
+  participant: acct,
+  key: publicKey,
+  by: acct,
+  due: Nanos.schema,
+});
+const OBJECTION_TARGETS = ["recovery", "recoveryKey"] as const;
+const objected = event("participant.objected", 112, {
+  participant: acct,
+  to: choice(OBJECTION_TARGETS),
+});
+const recoverySeconded = event("participant.recoverySeconded", 113, {
+  participant: acct,
+  by: acct,
+  due: Nanos.schema,
+});
+export const recoveryStopped = event("participant.recoveryStopped", 114, { participant: acct });
+const recovered = event("participant.recovered", 115, { participant: acct, key: publicKey });
+
+function requireRecovery(ctx: Context, id: Id<"acct">): Recovery {
+  const { recovery } = ctx.require(participants, id);
+  check(recovery !== undefined, "WRONG_STATUS");
+  return recovery;
+}
+
+export const recoveryDue = timer({
+  name: "participant.recoveryDue",
+  number: 103,
+  fields: { participant: acct },
+  guard:
+    "Complete a recovery that drew no objection or was confirmed by a second registrar, if its registrars still hold the role. Otherwise cancel it.",
+  codes: [],
+  events: [recovered, recoveryStopped, delegationRevoked],
+  run(ctx, { participant: id }) {
+    const { key, registrar, objected: isObjected, second } = requireRecovery(ctx, id);
+    const registrarsValid = [registrar, second ?? registrar].every((it) => isRegistrar(ctx, it));
+    if ((isObjected && second === undefined) || !registrarsValid) {
+      abandonRecovery(ctx, id);
+      return;
+    }
+    clearPreviousKey(ctx, id);
+    revokeSessions(ctx, id);
+    revokeDelegationsOf(ctx, id);
+    updateParticipant(ctx, id, { key, recovery: undefined, recoveryBarredUntil: cooldownEnd(ctx) });
+    ctx.emit(recovered, { participant: id, key });
+  },
+});
+
+/** A registrar that was suspended or lost its role during the delay cannot complete a recovery. */
+function isRegistrar(ctx: Context, id: Id<"acct">): boolean {
+  const participant = ctx.require(participants, id);
+  return participant.status === "VERIFIED" && hasRole(participant, "registrar", ctx.now);
+}
+
+function cooldownEnd(ctx: Context): Nanos {
+  return addNanos(ctx.now, ctx.parameter("recoveryCooldown"));
+}
+
+/** Moves the recovery to its next stage and reschedules the timer. */
+function advanceRecovery(ctx: Context, id: Id<"acct">, next: Recovery): void {
+  const { recovery } = ctx.require(participants, id);
+  if (recovery !== undefined) ctx.cancelTimer(recoveryDue, recovery.due, { participant: id });
+  updateParticipant(ctx, id, { recovery: next });
+  ctx.setTimer(recoveryDue, next.due, { participant: id });
+}
+
+/** The cooldown applies to failed recoveries too, since each attempt discards a pending recovery key. */
+function abandonRecovery(ctx: Context, id: Id<"acct">): void {
+  updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil: cooldownEnd(ctx) });
+  ctx.emit(recoveryStopped, { participant: id });
+}
+
+/** Stops a recovery at any stage. Also executes `recovery.stop`. Emits `recoveryStopped`. */
+export function stopRecovery(ctx: Context, id: Id<"acct">): void {
+  const { due } = requireRecovery(ctx, id);
+  ctx.cancelTimer(recoveryDue, due, { participant: id });
+  abandonRecovery(ctx, id);
+}
+
+export const recover = operation({
+  name: "participant.recover",
+  number: 110,
+  fields: { participant: acct, key: publicKey, proof: proofSchema },
+  who: "A registrar other than the participant",
+  guard:
+    "Start recovering a participant's account with a new key, which takes effect after recoveryDelay unless the participant objects. Refused during another recovery and for recoveryCooldown after one.",
+  codes: ["SAME_PARTY", "COOLDOWN"],
+  events: [recoveryStarted],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant: id, key, proof }) {
+    requireRole(ctx, ctx.acting, "registrar");
+    check(!equalBytes(id, ctx.acting), "SAME_PARTY");
+    const { status, recovery, recoveryBarredUntil } = ctx.require(participants, id);
+    check(status !== "CLOSED", "CLOSED");
+    // I-13: recovering the fund's key would give a registrar control of the fund.
+    check(status !== "FUND" && recovery === undefined, "WRONG_STATUS");
+    check(recoveryBarredUntil === undefined || ctx.now > recoveryBarredUntil, "COOLDOWN");
+    // Register the key now so that it cannot be registered for anything else during the delay.
+    const record = { kind: "participant", id } as const;
+    claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
+    const due = addNanos(ctx.now, ctx.parameter("recoveryDelay"));
+    // A recovery key set by a thief would survive the recovery and could stop its second stage.
+    dropPendingRecoveryKey(ctx, id);
+    advanceRecovery(ctx, id, { key, registrar: ctx.acting, second: undefined, due, objected: false });
+    ctx.emit(recoveryStarted, { participant: id, key, by: ctx.acting, due });
+  },
+});
+
+export const raiseObjection = operation({
+  name: "participant.object",
+  number: 111,
+  fields: { to: choice(OBJECTION_TARGETS) },
+  who: "The participant, with its current, previous or recovery key",
+  guard:
+    "Object to a pending recovery key, which discards it, or to a recovery, which then needs a second registrar. Only the recovery key can stop a confirmed recovery.",
+  codes: [],
+  events: [objected, recoveryStopped],
+  alwaysAllowed: true,
+  by: ["key", "previous", "recovery"],
+  since: 1,
+  run(ctx, { to }) {
+    const id = ctx.acting;
+    if (to === "recoveryKey") objectToRecoveryKey(ctx, id);
+    else objectToRecovery(ctx, id);
+  },
+});
+
+function objectToRecoveryKey(ctx: Context, id: Id<"acct">): void {
+  const { pendingRecoveryKey } = ctx.require(participants, id);
+  check(pendingRecoveryKey !== undefined, "WRONG_STATUS");
+  check(ctx.now <= pendingRecoveryKey.due, "DEADLINE_PASSED");
+  dropPendingRecoveryKey(ctx, id);
+  ctx.emit(objected, { participant: id, to: "recoveryKey" });
+}
+
+function objectToRecovery(ctx: Context, id: Id<"acct">): void {
+  const recovery = requireRecovery(ctx, id);
+  check(ctx.now <= recovery.due, "DEADLINE_PASSED");
+  if (recovery.second !== undefined) {
+    check(ctx.via === "recovery", "NOT_PERMITTED");
+    ctx.emit(objected, { participant: id, to: "recovery" });
+    stopRecovery(ctx, id);
+    return;
+  }
+  check(!recovery.objected, "WRONG_STATUS");
+  advanceRecovery(ctx, id, { ...recovery, objected: true, due: cooldownEnd(ctx) });
+  ctx.emit(objected, { participant: id, to: "recovery" });
+}
+
+export const recoverSecond = operation({
+  name: "participant.recoverSecond",
+  number: 112,
+  fields: { participant: acct, key: publicKey },
+  who: "A second registrar, independent of the first and other than the participant",
+  guard:
+    "Confirm a recovery that the participant objected to, naming the same key before the deadline. The key takes effect after recoverySecondDelay.",
+  codes: ["SAME_PARTY", "KEY_MISMATCH"],
+  events: [recoverySeconded],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant: id, key }) {
+    requireRole(ctx, ctx.acting, "registrar");
+    check(!equalBytes(id, ctx.acting), "SAME_PARTY");
+    const recovery = requireRecovery(ctx, id);
+    check(recovery.objected && recovery.second === undefined, "WRONG_STATUS");
+    check(ctx.now <= recovery.due, "DEADLINE_PASSED");
+    // The second registrar vouches for this specific key, not for whichever recovery is in progress.
+    check(equalBytes(recovery.key, key), "KEY_MISMATCH");
+    requireIndependent(ctx, recovery.registrar, ctx.acting);
+    const due = addNanos(ctx.now, ctx.parameter("recoverySecondDelay"));
+    advanceRecovery(ctx, id, { ...recovery, second: ctx.acting, due });
+    ctx.emit(recoverySeconded, { participant: id, by: ctx.acting, due });
+  },
+});

@@ -1,0 +1,481 @@
+/** Participants: registration (I-1), roles (I-3), affiliation (I-4), suspension (I-5), closing (I-12). */
+
+import {
+  addNanos,
+  concatBytes,
+  DAY,
+  type Digest,
+  digestSchema,
+  domainDigest,
+  Epoch,
+  equalBytes,
+  type Id,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  u64ToBytes,
+  where,
+} from "@touchmark/core";
+import { type Chain, type Context, event, operation, timer } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { readMembers } from "../../engine/validators.ts";
+import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
+import {
+  hasRole,
+  includesId,
+  requireIndependent,
+  requireRole,
+  requireVerified,
+  revokeSessions,
+  updateParticipant,
+} from "./guards.ts";
+import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
+import { clearPreviousKey, dropPendingRecoveryKey } from "./participant-keys.ts";
+import {
+  AFFILIATES_MAX,
+  acct,
+  type GrantedRole,
+  newParticipant,
+  type Participant,
+  participants,
+  publicKey,
+  type Role,
+  roleSchema,
+} from "./records.ts";
+
+const participantRegistered = event("participant.registered", 100, {
+  participant: acct,
+  key: publicKey,
+  legalDigest: digestSchema,
+  name: optional(text(1, 64)),
+  country: text(2, 2),
+  by: optional(acct),
+});
+const participantVerified = event("participant.verified", 101, { participant: acct, by: acct });
+const countryCode = where(text(2, 2), (code) => /^[A-Z]{2}$/.test(code));
+
+export const registerParticipant = operation({
+  name: "participant.register",
+  number: 100,
+  fields: {
+    key: publicKey,
+    proof: proofSchema,
+    legalDigest: digestSchema,
+    name: optional(text(1, 64)),
+    country: countryCode,
+  },
+  who: "A registrar, or the new key itself if selfRegistration is enabled",
+  guard:
+    "Register a participant with a new key and a proof of possession. It is verified if a registrar registers it, and unverified if it registers itself.",
+  codes: ["REGISTRATION_CLOSED"],
+  events: [participantRegistered],
+  by: ["key", "unregistered"],
+  since: 1,
+  run(ctx, { key, proof, legalDigest, name, country }) {
+    const isSelfRegistration = ctx.via === "unregistered";
+    if (isSelfRegistration) {
+      check(ctx.parameter("selfRegistration") === 1, "REGISTRATION_CLOSED");
+      check(equalBytes(key, ctx.sender), "NOT_YOURS");
+    } else {
+      requireRole(ctx, ctx.acting, "registrar");
+    }
+    const by = isSelfRegistration ? undefined : ctx.acting;
+    const id = ctx.newId("acct");
+    const binding = firstKeyBinding(legalDigest, by);
+    claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id }, binding, proof });
+    const status = isSelfRegistration ? "UNVERIFIED" : "VERIFIED";
+    const memberSince = isSelfRegistration ? undefined : ctx.now;
+    const fields = { key, legalDigest, name, country, status, registrar: by, memberSince } as const;
+    ctx.put(participants, id, newParticipant(fields));
+    ctx.emit(participantRegistered, { participant: id, key, legalDigest, name, country, by });
+  },
+});
+
+export const verifyParticipant = operation({
+  name: "participant.verify",
+  number: 101,
+  fields: { participant: acct },
+  who: "A registrar",
+  guard:
+    "Verify a self-registered participant and become its registrar. You must be independent of the participant.",
+  codes: [],
+  events: [participantVerified],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant: id }) {
+    const registrar = requireRole(ctx, ctx.acting, "registrar");
+    const { status, legalDigest } = ctx.require(participants, id);
+    check(status === "UNVERIFIED", "WRONG_STATUS");
+    requireIndependent(ctx, ctx.acting, id);
+    // The independence check ignores unverified legal digests, so compare this one directly.
+    check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");
+    updateParticipant(ctx, id, { status: "VERIFIED", registrar: ctx.acting, memberSince: ctx.now });
+    ctx.emit(participantVerified, { participant: id, by: ctx.acting });
+  },
+});
+
+// I-3: registrars grant the trading roles. Roles with authority over others are granted only by proposal.
+
+export const roleGranted = event("participant.granted", 102, {
+  participant: acct,
+  role: roleSchema,
+  until: optional(Nanos.schema),
+  by: optional(acct),
+});
+export const roleWithdrawn = event("participant.withdrawn", 103, {
+  participant: acct,
+  role: roleSchema,
+  by: optional(acct),
+});
+
+const TRADING_ROLES: ReadonlySet<Role> = new Set<Role>([
+  "designer",
+  "maker",
+  "supplier",
+  "carrier",
+  "financier",
+  "auditor",
+]);
+
+interface RoleGrant {
+  readonly participant: Id<"acct">;
+  readonly role: Role;
+  readonly until: Nanos | undefined;
+}
+
+function addRole(
+  ctx: Context,
+  { participant: id, role, until }: RoleGrant,
+  by: Id<"acct"> | undefined,
+): void {
+  const participant = requireVerified(ctx, id);
+  check(!hasRole(participant, role, ctx.now), "DUPLICATE");
+  if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
+  // Replaces an expired grant of the same role.
+  const others = participant.roles.filter((it) => it.role !== role);
+  updateParticipant(ctx, id, { roles: [...others, { role, by, until }] });
+  ctx.emit(roleGranted, { participant: id, role, until, by });
+}
+
+function removeRole(ctx: Context, id: Id<"acct">, role: Role, by: Id<"acct"> | undefined): void {
+  const { roles } = ctx.require(participants, id);
+  updateParticipant(ctx, id, { roles: roles.filter((it) => it.role !== role) });
+  ctx.emit(roleWithdrawn, { participant: id, role, by });
+}
+
+function requireGrantedRole(ctx: Context, id: Id<"acct">, role: Role): GrantedRole {
+  const found = ctx.require(participants, id).roles.find((it) => it.role === role);
+  check(found !== undefined, "ROLE_MISSING");
+  return found;
+}
+
+/** Executes `role.grant`. Refuses trading roles with ROLE_NOT_GRANTABLE. */
+export function executeRoleGrant(ctx: Context, roleGrant: RoleGrant): void {
+  check(!TRADING_ROLES.has(roleGrant.role), "ROLE_NOT_GRANTABLE");
+  addRole(ctx, roleGrant, undefined);
+}
+
+/** Executes `role.withdraw`, which can remove any role. */
+export function executeRoleWithdraw(ctx: Context, id: Id<"acct">, role: Role): void {
+  requireGrantedRole(ctx, id, role);
+  removeRole(ctx, id, role, undefined);
+}
+
+export const grantRole = operation({
+  name: "participant.grant",
+  number: 102,
+  fields: { participant: acct, role: roleSchema, until: optional(Nanos.schema) },
+  who: "A registrar",
+  guard:
+    "Grant the role designer, maker, supplier, carrier, financier or auditor, optionally until a given time. The participant must be verified and independent of you.",
+  codes: ["ROLE_NOT_GRANTABLE"],
+  events: [roleGranted],
+  by: ["key"],
+  since: 1,
+  run(ctx, fields) {
+    requireRole(ctx, ctx.acting, "registrar");
+    check(TRADING_ROLES.has(fields.role), "ROLE_NOT_GRANTABLE");
+    ctx.require(participants, fields.participant);
+    requireIndependent(ctx, ctx.acting, fields.participant);
+    addRole(ctx, fields, ctx.acting);
+  },
+});
+
+export const withdrawRole = operation({
+  name: "participant.withdraw",
+  number: 103,
+  fields: { participant: acct, role: roleSchema },
+  who: "The registrar that granted the role, or the participant's registrar",
+  guard: "Withdraw a designer, maker, supplier, carrier, financier or auditor role from a participant.",
+  codes: ["ROLE_NOT_GRANTABLE"],
+  events: [roleWithdrawn],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant: id, role }) {
+    requireRole(ctx, ctx.acting, "registrar");
+    check(TRADING_ROLES.has(role), "ROLE_NOT_GRANTABLE");
+    const { by } = requireGrantedRole(ctx, id, role);
+    const { registrar } = ctx.require(participants, id);
+    // Otherwise one dishonest registrar could strip every participant of its roles.
+    const isResponsible = [by, registrar].some((it) => it !== undefined && equalBytes(it, ctx.acting));
+    check(isResponsible, "NOT_YOURS");
+    removeRole(ctx, id, role, ctx.acting);
+  },
+});
+
+// I-4: affiliates count as one group in independence checks. Only a registrar can separate them, so two
+// parties cannot become independent just for the day of an audit. Consent is a signature carried in the
+// operation, so no pending request is stored.
+
+const affiliated = event("participant.affiliated", 104, { participant: acct, other: acct, by: acct });
+const separated = event("participant.separated", 105, { participant: acct, other: acct, by: acct });
+
+const NO_EPOCH = Epoch.of(0);
+/** The longest time for which a consent signature may be valid. */
+const CONSENT_VALIDITY_MAX = Nanos.of(7n * DAY);
+
+interface AffiliatePair {
+  readonly participant: Id<"acct">;
+  readonly other: Id<"acct">;
+}
+
+/** The digest that `consenter` signs to agree to an affiliation. The consent expires at `until`. */
+export function consentDigest(
+  chain: Pick<Chain, "chainId" | "hasher">,
+  requester: Id<"acct">,
+  consenter: Id<"acct">,
+  until: Nanos,
+): Digest {
+  const fields = concatBytes(requester, consenter, u64ToBytes(until));
+  return domainDigest(chain.hasher, { type: "affiliation", chainId: chain.chainId, epoch: NO_EPOCH }, fields);
+}
+
+const consentSchema = tuple({ until: Nanos.schema, signature: proofSchema });
+
+/** A closed participant keeps its existing affiliates but cannot gain new ones. */
+function addAffiliate(ctx: Context, id: Id<"acct">, to: Id<"acct">): void {
+  const { affiliates, status } = ctx.require(participants, id);
+  check(status !== "CLOSED", "CLOSED");
+  check(affiliates.length < AFFILIATES_MAX, "TOO_MANY_OPEN");
+  updateParticipant(ctx, id, { affiliates: [...affiliates, to] });
+}
+
+function removeAffiliate(ctx: Context, id: Id<"acct">, from: Id<"acct">): void {
+  const { affiliates } = ctx.require(participants, id);
+  updateParticipant(ctx, id, { affiliates: affiliates.filter((it) => !equalBytes(it, from)) });
+}
+
+export const affiliate = operation({
+  name: "participant.affiliate",
+  number: 104,
+  fields: { participant: acct, other: acct, consent: optional(consentSchema) },
+  who: "Either participant with the other's consent, or a registrar",
+  guard:
+    "Record two participants as affiliates, which makes them not independent. The consent must be signed by the other participant and expire within 7 days.",
+  codes: ["SAME_PARTY", "CONSENT_UNPROVEN"],
+  events: [affiliated],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant, other, consent }) {
+    check(!equalBytes(participant, other), "SAME_PARTY");
+    const { affiliates } = ctx.require(participants, participant);
+    ctx.require(participants, other);
+    if (includesId([participant, other], ctx.acting)) requireConsent(ctx, { participant, other }, consent);
+    else requireRole(ctx, ctx.acting, "registrar");
+    check(!includesId(affiliates, other), "DUPLICATE");
+    addAffiliate(ctx, participant, other);
+    addAffiliate(ctx, other, participant);
+    ctx.emit(affiliated, { participant, other, by: ctx.acting });
+  },
+});
+
+function requireConsent(
+  ctx: Context,
+  { participant, other }: AffiliatePair,
+  consent: { readonly until: Nanos; readonly signature: Uint8Array } | undefined,
+): void {
+  check(consent !== undefined, "CONSENT_UNPROVEN");
+  const { until, signature } = consent;
+  check(ctx.now <= until, "DEADLINE_PASSED");
+  check(until <= addNanos(ctx.now, CONSENT_VALIDITY_MAX), "DEADLINE_OUT_OF_BOUNDS");
+  const consenter = equalBytes(ctx.acting, participant) ? other : participant;
+  const { key, status } = ctx.require(participants, consenter);
+  // Suspended participants are limited to always-allowed operations, which do not include consenting.
+  check(status !== "SUSPENDED", "NOT_VERIFIED");
+  const message = consentDigest(ctx.chain, ctx.acting, consenter, until);
+  const isSigned = ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey: key, message, signature });
+  check(isSigned, "CONSENT_UNPROVEN");
+}
+
+export const separate = operation({
+  name: "participant.separate",
+  number: 105,
+  fields: { participant: acct, other: acct },
+  who: "A registrar other than the two participants",
+  guard: "End the affiliation between two participants.",
+  codes: [],
+  events: [separated],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant, other }) {
+    requireRole(ctx, ctx.acting, "registrar");
+    check(!includesId([participant, other], ctx.acting), "NOT_INDEPENDENT");
+    ctx.require(participants, other);
+    check(includesId(ctx.require(participants, participant).affiliates, other), "NOT_FOUND");
+    removeAffiliate(ctx, participant, other);
+    removeAffiliate(ctx, other, participant);
+    ctx.emit(separated, { participant, other, by: ctx.acting });
+  },
+});
+
+// I-5: a participant's registrar can suspend it for `suspensionTerm`. Only a proposal can suspend it
+// indefinitely. Suspended participants can still send always-allowed operations (L-18), so their money is
+// never locked in.
+
+/** `until` is absent if a proposal made the suspension indefinite. */
+export const participantSuspended = event("participant.suspended", 106, {
+  participant: acct,
+  until: optional(Nanos.schema),
+  by: optional(acct),
+});
+export const participantReinstated = event("participant.reinstated", 107, {
+  participant: acct,
+  by: optional(acct),
+});
+
+function requireOwnRegistrant(ctx: Context, id: Id<"acct">): Participant {
+  requireRole(ctx, ctx.acting, "registrar");
+  const participant = ctx.require(participants, id);
+  const { registrar } = participant;
+  check(registrar !== undefined && equalBytes(registrar, ctx.acting), "NOT_YOURS");
+  return participant;
+}
+
+function liftSuspension(ctx: Context, id: Id<"acct">, by: Id<"acct"> | undefined): void {
+  const { suspendedFrom } = ctx.require(participants, id);
+  // Reinstatement must not verify a participant that was never verified.
+  const status = suspendedFrom ?? "UNVERIFIED";
+  updateParticipant(ctx, id, { status, suspendedFrom: undefined, suspendedUntil: undefined });
+  ctx.emit(participantReinstated, { participant: id, by });
+}
+
+export const suspensionEnds = timer({
+  name: "participant.suspensionEnds",
+  number: 100,
+  fields: { participant: acct },
+  guard: "Reinstate a participant when its suspension expires, unless a proposal made it indefinite.",
+  codes: [],
+  events: [participantReinstated],
+  run(ctx, { participant: id }) {
+    liftSuspension(ctx, id, undefined);
+  },
+});
+
+function imposeSuspension(
+  ctx: Context,
+  id: Id<"acct">,
+  until: Nanos | undefined,
+  by: Id<"acct"> | undefined,
+): void {
+  const { status } = ctx.require(participants, id);
+  check(status === "VERIFIED" || status === "UNVERIFIED", "WRONG_STATUS");
+  updateParticipant(ctx, id, { status: "SUSPENDED", suspendedFrom: status, suspendedUntil: until });
+  revokeSessions(ctx, id);
+  ctx.emit(participantSuspended, { participant: id, until, by });
+}
+
+export const suspendParticipant = operation({
+  name: "participant.suspend",
+  number: 106,
+  fields: { participant: acct },
+  who: "The participant's registrar",
+  guard:
+    "Suspend a verified participant for suspensionTerm and revoke its sessions. Refused until suspensionTerm has passed since the scheduled end of its last suspension.",
+  codes: ["COOLDOWN"],
+  events: [participantSuspended],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant: id }) {
+    const { status, suspensionBarredUntil } = requireOwnRegistrant(ctx, id);
+    check(status === "VERIFIED", "WRONG_STATUS");
+    // Otherwise back-to-back suspensions would amount to an indefinite one without a proposal.
+    const isCooledDown = suspensionBarredUntil === undefined || ctx.now > suspensionBarredUntil;
+    check(isCooledDown, "COOLDOWN");
+    const term = ctx.parameter("suspensionTerm");
+    const until = addNanos(ctx.now, term);
+    imposeSuspension(ctx, id, until, ctx.acting);
+    updateParticipant(ctx, id, { suspensionBarredUntil: addNanos(until, term) });
+    ctx.setTimer(suspensionEnds, until, { participant: id });
+  },
+});
+
+export const reinstateParticipant = operation({
+  name: "participant.reinstate",
+  number: 107,
+  fields: { participant: acct },
+  who: "The participant's registrar",
+  guard:
+    "Lift a participant's suspension early. A suspension imposed or confirmed by a proposal can only be lifted by a proposal.",
+  codes: [],
+  events: [participantReinstated],
+  by: ["key"],
+  since: 1,
+  run(ctx, { participant: id }) {
+    const { suspendedUntil } = requireOwnRegistrant(ctx, id);
+    check(suspendedUntil !== undefined, "WRONG_STATUS");
+    ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
+    liftSuspension(ctx, id, ctx.acting);
+  },
+});
+
+/** Executes `participant.suspend`: suspends indefinitely, or makes a current suspension indefinite. */
+export function confirmSuspension(ctx: Context, id: Id<"acct">): void {
+  const { status, suspendedUntil } = ctx.require(participants, id);
+  if (status !== "SUSPENDED") {
+    imposeSuspension(ctx, id, undefined, undefined);
+    return;
+  }
+  check(suspendedUntil !== undefined, "WRONG_STATUS");
+  ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
+  updateParticipant(ctx, id, { suspendedUntil: undefined });
+  ctx.emit(participantSuspended, { participant: id, until: undefined, by: undefined });
+}
+
+/** Executes `participant.reinstate`, which lifts any suspension. */
+export function endSuspension(ctx: Context, id: Id<"acct">): void {
+  const { status, suspendedUntil } = ctx.require(participants, id);
+  check(status === "SUSPENDED", "WRONG_STATUS");
+  if (suspendedUntil !== undefined) ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
+  liftSuspension(ctx, id, undefined);
+}
+
+// I-12: closing is permanent, so it requires that nothing still refers to the account.
+
+const participantClosed = event("participant.closed", 116, { participant: acct });
+
+export const closeParticipant = operation({
+  name: "participant.close",
+  number: 113,
+  fields: {},
+  who: "The participant",
+  guard:
+    "Close your account permanently and revoke its delegations. It must have no balances, open objects, dependents, validator slot or recovery in progress.",
+  codes: ["STILL_OPEN"],
+  events: [participantClosed, delegationRevoked],
+  by: ["key"],
+  since: 1,
+  run(ctx) {
+    const id = ctx.acting;
+    const { status, openObjects, balances, dependents: ties, recovery } = ctx.require(participants, id);
+    check(status !== "CLOSED", "CLOSED");
+    const isUnused = openObjects === 0 && balances === 0 && ties === 0 && recovery === undefined;
+    const isValidator = readMembers(ctx).some((it) => equalBytes(it.participant, id));
+    check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, ties });
+    clearPreviousKey(ctx, id);
+    dropPendingRecoveryKey(ctx, id);
+    revokeDelegationsOf(ctx, id);
+    updateParticipant(ctx, id, { status: "CLOSED" });
+    ctx.emit(participantClosed, { participant: id });
+  },
+});

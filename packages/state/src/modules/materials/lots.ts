@@ -1,0 +1,420 @@
+/**
+ * Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging and blocking, and the
+ * helpers that offers and stock reservations share.
+ */
+import {
+  bytesToKey,
+  compareBytes,
+  digestSchema,
+  equalBytes,
+  type Id,
+  list,
+  must,
+  Nanos,
+  optional,
+  Quantity,
+  subtractNanos,
+} from "@touchmark/core";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
+import { className, type Programme, programmeId, programmes, unitName } from "../certification/records.ts";
+import { requireOverseer } from "../certification/standing.ts";
+import { closeObject, includesId, openObject, requireRole } from "../identity/guards.ts";
+import { acct } from "../identity/records.ts";
+import { CERTIFICATES_MAX, type Lot, lotId, lots, PARENTS_MAX, PARTS_MAX, PRODUCERS_MAX } from "./records.ts";
+
+/** `by` is the owner, the recipient, or the certifier that blocked the lot. */
+export const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct });
+export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId });
+
+export const offerExpires = timer({
+  name: "lot.offerExpires",
+  number: 300,
+  fields: { lot: lotId },
+  guard: "Cancel an offer that was not accepted in time. The lot stays with its owner.",
+  codes: [],
+  events: [offerLapsed],
+  run(ctx, { lot: id }) {
+    lapseOffer(ctx, id, ctx.require(lots, id));
+  },
+});
+
+function lapseOffer(ctx: Context, id: Id<"lot">, lot: Lot): Lot {
+  const open: Lot = { ...lot, offer: undefined, status: "OPEN" };
+  ctx.put(lots, id, open);
+  ctx.emit(offerLapsed, { lot: id });
+  return open;
+}
+
+/**
+ * Returns the lot, first cancelling an expired offer whose timer is deferred to a later block (L-11). Callers
+ * declare the event `offerLapsed`.
+ */
+export function requireLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = ctx.require(lots, id);
+  if (lot.offer === undefined || ctx.now <= lot.offer.until) return lot;
+  ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
+  return lapseOffer(ctx, id, lot);
+}
+
+/** Like `requireLot`, and the acting participant must own it. */
+function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireLot(ctx, id);
+  check(equalBytes(lot.owner, ctx.acting), "NOT_YOURS");
+  return lot;
+}
+
+export function requireOpenLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireOwnLot(ctx, id);
+  if (lot.status !== "OPEN") refuse("WRONG_STATUS", { lot: id });
+  return lot;
+}
+
+/** Writes a lot whose quantity has decreased, marking it EXHAUSTED if nothing is left. */
+export function putReducedLot(ctx: Context, id: Id<"lot">, lot: Lot): void {
+  if (lot.left > 0) {
+    ctx.put(lots, id, lot);
+    return;
+  }
+  ctx.put(lots, id, { ...lot, status: "EXHAUSTED" });
+  closeObject(ctx, lot.owner);
+}
+
+export function requirePositiveQuantity(quantity: Quantity): void {
+  if (quantity === 0) refuse("QUANTITY_ZERO");
+}
+
+/** Requires at least `quantity` to be left and unreserved. */
+export function requireUnreserved(lot: Lot, quantity: Quantity): void {
+  const free = lot.left - lot.reserved;
+  if (quantity > free) refuse("QUANTITY_EXCEEDED", { free, quantity });
+}
+
+/** Adds two quantities. Refuses with OVERFLOW rather than lose precision. */
+export function addQuantities(a: Quantity, b: Quantity): Quantity {
+  const sum = a + b;
+  return Quantity.is(sum) ? sum : refuse("OVERFLOW");
+}
+
+/** The caller must have checked that `b` does not exceed `a`. */
+export function subtractQuantities(a: Quantity, b: Quantity): Quantity {
+  return Quantity.of(a - b);
+}
+
+const registrationFields = {
+  class: className,
+  unit: unitName,
+  quantity: Quantity.schema,
+  programme: optional(programmeId),
+  producedAt: Nanos.schema,
+  bestBefore: optional(Nanos.schema),
+  digest: digestSchema,
+} as const;
+const lotRegistered = event("lot.registered", 300, { lot: lotId, owner: acct, ...registrationFields });
+const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, quantity: Quantity.schema });
+const lotWithdrawn = event("lot.withdrawn", 308, {
+  lot: lotId,
+  programme: optional(programmeId),
+  quantity: Quantity.schema,
+});
+
+export const register = operation({
+  name: "lot.register",
+  number: 300,
+  fields: registrationFields,
+  who: "A supplier",
+  guard:
+    "Register a lot of material that has already been produced. If you name a programme, it must be yours, active, match the class and unit, and have enough capacity left.",
+  codes: [...CAPACITY_CODES, "QUANTITY_ZERO"],
+  events: [lotRegistered],
+  objects: ({ programme }) => (programme === undefined ? [] : [programme]),
+  since: 1,
+  run(ctx, fields) {
+    const { quantity, programme, producedAt, bestBefore } = fields;
+    const owner = ctx.acting;
+    requireRole(ctx, owner, "supplier");
+    requirePositiveQuantity(quantity);
+    check(producedAt <= ctx.now, "DEADLINE_OUT_OF_BOUNDS");
+    check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS");
+    if (programme !== undefined) drawCapacity(ctx, programme, fields);
+    const { class: materialClass, unit, digest } = fields;
+    const description = { class: materialClass, unit, programme, producedAt, bestBefore, digest };
+    const provenance = { producers: [owner], parents: [], certificates: [], findings: [] };
+    const lot = addLot(ctx, quantity, { ...description, ...provenance });
+    ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
+  },
+});
+
+export const lose = operation({
+  name: "lot.lose",
+  number: 306,
+  fields: { lot: lotId, quantity: Quantity.schema },
+  who: "The owner",
+  guard:
+    "Write off some of the unreserved quantity of an open or blocked lot. The programme's capacity is not restored.",
+  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [lotLost, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, quantity }) {
+    const lot = requireOwnLot(ctx, id);
+    // Blocked material may have to be destroyed. An offered lot must stay as the recipient saw it.
+    check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS");
+    requirePositiveQuantity(quantity);
+    requireUnreserved(lot, quantity);
+    putReducedLot(ctx, id, {
+      ...lot,
+      left: subtractQuantities(lot.left, quantity),
+      lost: addQuantities(lot.lost, quantity),
+    });
+    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity });
+  },
+});
+
+export const withdraw = operation({
+  name: "lot.withdraw",
+  number: 307,
+  fields: { lot: lotId },
+  who: "The registrant, while still the first owner",
+  guard:
+    "Withdraw a lot registered by mistake, within lotWithdrawal, and restore its programme's capacity. The lot must be open, unreserved, never transferred or changed, and have no failed certificate.",
+  codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
+  events: [lotWithdrawn, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id }) {
+    const lot = requireOpenLot(ctx, id);
+    check(lot.reserved === 0, "LOT_RESERVED");
+    // Only an untouched lot can be withdrawn. A failed lot is excluded so that it cannot be registered again
+    // under a new id.
+    const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+    check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
+    const age = subtractNanos(ctx.now, lot.registeredAt);
+    check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
+    const { programme, registered: quantity } = lot;
+    if (programme !== undefined) returnCapacity(ctx, programme, quantity);
+    ctx.put(lots, id, { ...lot, status: "WITHDRAWN" });
+    closeObject(ctx, lot.owner);
+    ctx.emit(lotWithdrawn, { lot: id, programme, quantity });
+  },
+});
+
+// B-2: splitting and merging conserve mass and never improve certification. A merged lot keeps only the
+// certificates common to all sources, and the findings of any. All sources share one programme, so its
+// certifier can still block the result.
+
+/** Emitted once per part. */
+const lotSplit = event("lot.split", 301, {
+  lot: lotId,
+  owner: acct,
+  part: lotId,
+  quantity: Quantity.schema,
+});
+/** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
+const lotMerged = event("lot.merged", 302, {
+  lot: lotId,
+  owner: acct,
+  quantity: Quantity.schema,
+  digest: digestSchema,
+});
+const lotMovedInto = event("lot.movedInto", 314, {
+  lot: lotId,
+  into: lotId,
+  quantity: Quantity.schema,
+});
+
+const ZERO = Quantity.of(0);
+
+type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
+/** The fields that a new lot takes from its registration or its parents. */
+type LotAttributes = Omit<Lot, Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "status">;
+
+/** Creates an open lot owned by the acting participant, with all of `quantity` left. */
+function addLot(ctx: Context, quantity: Quantity, attributes: LotAttributes): Id<"lot"> {
+  const owner = ctx.acting;
+  openObject(ctx, owner);
+  const lot = ctx.newId("lot");
+  ctx.put(lots, lot, {
+    ...attributes,
+    owner,
+    registered: quantity,
+    left: quantity,
+    reserved: ZERO,
+    consumed: ZERO,
+    moved: ZERO,
+    lost: ZERO,
+    registeredAt: ctx.now,
+    transferred: false,
+    offer: undefined,
+    status: "OPEN",
+  });
+  return lot;
+}
+
+function moveOut(ctx: Context, id: Id<"lot">, lot: Lot, quantity: Quantity): void {
+  putReducedLot(ctx, id, {
+    ...lot,
+    left: subtractQuantities(lot.left, quantity),
+    moved: addQuantities(lot.moved, quantity),
+  });
+}
+
+export const split = operation({
+  name: "lot.split",
+  number: 301,
+  fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX) },
+  who: "The owner",
+  guard:
+    "Split new lots off an open lot. They inherit its programme, certificates and findings. The parts must be positive and fit within the unreserved quantity.",
+  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [lotSplit, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, quantities }) {
+    const lot = requireOpenLot(ctx, id);
+    for (const quantity of quantities) requirePositiveQuantity(quantity);
+    const total = quantities.reduce(addQuantities, ZERO);
+    requireUnreserved(lot, total);
+    moveOut(ctx, id, lot, total);
+    for (const quantity of quantities) {
+      const part = addLot(ctx, quantity, { ...lot, parents: [id] });
+      ctx.emit(lotSplit, { lot: id, owner: ctx.acting, part, quantity });
+    }
+  },
+});
+
+export const merge = operation({
+  name: "lot.merge",
+  number: 302,
+  fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
+  who: "The owner of all the lots",
+  guard:
+    "Merge open, unreserved lots of the same class, unit and programme. The new lot keeps the certificates common to all, every finding, and the earliest dates.",
+  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
+  events: [lotMerged, lotMovedInto, offerLapsed],
+  objects: (fields) => fields.lots,
+  since: 1,
+  run(ctx, { lots: ids, digest }) {
+    check(new Set(ids.map(bytesToKey)).size === ids.length, "DUPLICATE");
+    const parts = ids.map((id) => ({ id, lot: requireOpenLot(ctx, id) }));
+    const attributes = mergeAttributes(
+      ctx.acting,
+      parts.map((it) => it.lot),
+    );
+    const quantity = parts.reduce((sum, it) => addQuantities(sum, it.lot.left), ZERO);
+    for (const it of parts) moveOut(ctx, it.id, it.lot, it.lot.left);
+    const lot = addLot(ctx, quantity, { ...attributes, parents: ids, digest });
+    ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
+    for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
+  },
+});
+
+function mergeAttributes(
+  owner: Id<"acct">,
+  parts: readonly Lot[],
+): Omit<LotAttributes, "parents" | "digest"> {
+  const first = must(parts[0], "the first lot to merge");
+  const others = parts.slice(1);
+  for (const lot of parts) check(lot.reserved === 0, "LOT_RESERVED");
+  for (const lot of others) check(isSameMaterial(first, lot), "LOTS_MISMATCH");
+  const commonCertificates = first.certificates.filter((id) =>
+    others.every((it) => includesId(it.certificates, id)),
+  );
+  const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
+  return {
+    class: first.class,
+    unit: first.unit,
+    programme: first.programme,
+    // The merging owner counts as a producer, so its own laboratory cannot certify the mixture after selling
+    // it.
+    producers: union([[owner], ...parts.map((it) => it.producers)], PRODUCERS_MAX),
+    certificates: union([commonCertificates], CERTIFICATES_MAX),
+    findings: union(
+      parts.map((it) => it.findings),
+      CERTIFICATES_MAX,
+    ),
+    producedAt: parts.map((it) => it.producedAt).reduce(earlier),
+    bestBefore: bestBeforeDates.length === 0 ? undefined : bestBeforeDates.reduce(earlier),
+  };
+}
+
+function isSameMaterial(a: Lot, b: Lot): boolean {
+  return a.class === b.class && a.unit === b.unit && optionalKey(a.programme) === optionalKey(b.programme);
+}
+
+function optionalKey(id: Uint8Array | undefined): string {
+  return id === undefined ? "" : bytesToKey(id);
+}
+
+/** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
+function union<T extends Uint8Array>(lists: readonly (readonly T[])[], max: number): readonly T[] {
+  const byKey = new Map(lists.flat().map((id) => [bytesToKey(id), id]));
+  if (byKey.size > max) refuse("LIST_FULL", { most: max });
+  return [...byKey.values()].sort(compareBytes);
+}
+
+function earlier(a: Nanos, b: Nanos): Nanos {
+  return a < b ? a : b;
+}
+
+// The certifier of a lot's programme can block it. A blocked lot cannot be consumed, transferred, split or
+// merged.
+
+const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema });
+const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct });
+
+/** A lot without a programme has no certifier, so it cannot be blocked. */
+function programmeOf(ctx: Context, { programme }: Lot): Programme {
+  return programme === undefined ? refuse("NOT_YOURS") : ctx.require(programmes, programme);
+}
+
+/** Blocking cancels an open offer, so that the recipient cannot accept a blocked lot unknowingly. */
+function endOffer(ctx: Context, id: Id<"lot">, lot: Lot): void {
+  if (lot.offer === undefined) return;
+  ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
+  ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
+}
+
+export const block = operation({
+  name: "lot.block",
+  number: 308,
+  fields: { lot: lotId, reason: digestSchema },
+  who: "The certifier of the lot's programme",
+  guard:
+    "Block an open or offered lot and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged.",
+  codes: [],
+  events: [lotBlocked, lotRescinded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, reason }) {
+    const lot = requireLot(ctx, id);
+    const { certifier } = programmeOf(ctx, lot);
+    check(certifier !== undefined && equalBytes(certifier, ctx.acting), "NOT_YOURS");
+    requireRole(ctx, ctx.acting, "certifier");
+    check(lot.status === "OPEN" || lot.status === "OFFERED", "WRONG_STATUS");
+    endOffer(ctx, id, lot);
+    ctx.put(lots, id, { ...lot, offer: undefined, status: "BLOCKED" });
+    ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
+  },
+});
+
+export const unblock = operation({
+  name: "lot.unblock",
+  number: 309,
+  fields: { lot: lotId },
+  // The body can unblock too. Otherwise an absent certifier could lock up other participants' goods forever.
+  who: "The certifier of the lot's programme, or the standard's body",
+  guard: "Unblock a blocked lot.",
+  codes: [],
+  events: [lotUnblocked, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id }) {
+    const lot = requireLot(ctx, id);
+    requireOverseer(ctx, programmeOf(ctx, lot));
+    check(lot.status === "BLOCKED", "WRONG_STATUS");
+    ctx.put(lots, id, { ...lot, status: "OPEN" });
+    ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
+  },
+});

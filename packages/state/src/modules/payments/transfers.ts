@@ -1,0 +1,209 @@
+/** Payments between participants: direct transfers, two-phase holds, and account freezes by the issuer. */
+
+import { Amount, addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import { acct, participants } from "../identity/records.ts";
+import { requireIssuer } from "./currency.ts";
+import { currencyCode } from "./currency-code.ts";
+import * as money from "./money.ts";
+import { moneyFields } from "./money.ts";
+import { type Balance, type Hold, type HoldOwner, holds } from "./records.ts";
+
+export const transferred = event("pay.transferred", 520, { ...moneyFields, from: acct, to: acct });
+const holdCreated = event("pay.held", 521, {
+  ...moneyFields,
+  hold: idSchema("hold"),
+  payer: acct,
+  payee: acct,
+  until: Nanos.schema,
+});
+const holdPosted = event("pay.posted", 522, { ...moneyFields, hold: idSchema("hold"), payee: acct });
+const holdReleased = event("pay.released", 523, {
+  ...moneyFields,
+  hold: idSchema("hold"),
+  payer: acct,
+});
+const accountFrozen = event("pay.frozen", 525, {
+  currency: currencyCode,
+  account: acct,
+  order: digestSchema,
+});
+const accountUnfrozen = event("pay.unfrozen", 526, { currency: currencyCode, account: acct });
+
+export const transfer = operation({
+  name: "pay.transfer",
+  number: 520,
+  fields: { to: acct, currency: currencyCode, amount: Amount.schema },
+  who: "The account holder",
+  guard:
+    "Transfer money to another participant. You need enough free funds, your account must not be frozen and the currency must not be paused.",
+  codes: [...money.DEBIT_CODES, "SAME_PARTY"],
+  events: [transferred],
+  since: 1,
+  run(ctx, { to, currency, amount }) {
+    const from = ctx.acting;
+    if (equalBytes(from, to)) refuse("SAME_PARTY");
+    money.transfer(ctx, { from, to, currency, amount });
+    ctx.emit(transferred, { currency, amount, from, to });
+  },
+});
+
+export const holdExpires = timer({
+  name: "pay.holdExpires",
+  number: 500,
+  fields: { hold: idSchema("hold") },
+  guard: "Return the money left in a hold to the payer.",
+  codes: [],
+  events: [holdReleased],
+  run(ctx, { hold: id }) {
+    refundHold(ctx, id, ctx.require(holds, id));
+  },
+});
+
+function refundHold(ctx: Context, id: Id<"hold">, { payer, currency, owner }: Hold): void {
+  const amount = money.releaseHold(ctx, id);
+  closeObject(ctx, payer);
+  if (owner.kind === "parties") removeDependent(ctx, owner.payee);
+  ctx.emit(holdReleased, { currency, amount, hold: id, payer });
+}
+
+export const hold = operation({
+  name: "pay.hold",
+  number: 521,
+  fields: {
+    currency: currencyCode,
+    amount: Amount.schema,
+    releaser: acct,
+    payee: acct,
+    until: Nanos.schema,
+  },
+  who: "The payer",
+  guard:
+    "Set money aside for a payee, to be paid out by the releaser. Whatever is left returns to you at until, at most holdMax ahead.",
+  codes: [...money.DEBIT_CODES, "SAME_PARTY"],
+  events: [holdCreated],
+  since: 1,
+  run(ctx, { currency, amount, releaser, payee, until }) {
+    const payer = ctx.acting;
+    check(!equalBytes(payer, payee), "SAME_PARTY");
+    ctx.require(participants, releaser);
+    addDependent(ctx, payee);
+    check(until <= addNanos(ctx.now, ctx.parameter("holdMax")), "DEADLINE_OUT_OF_BOUNDS");
+    openObject(ctx, payer);
+    const owner = { kind: "parties", releaser, payee } as const;
+    const id = money.takeHold(ctx, { payer, currency, amount, owner, until });
+    ctx.setTimer(holdExpires, until, { hold: id });
+    ctx.emit(holdCreated, { currency, amount, hold: id, payer, payee, until });
+  },
+});
+
+interface PaymentHold extends Hold {
+  readonly owner: Extract<HoldOwner, { kind: "parties" }>;
+  readonly until: Nanos;
+}
+
+/** Returns a hold created by `pay.hold`. Refuses other holds with HOLD_OWNED. */
+function requirePaymentHold(ctx: Context, id: Id<"hold">): PaymentHold {
+  const record = ctx.require(holds, id);
+  const { owner, until } = record;
+  if (owner.kind !== "parties" || until === undefined) return refuse("HOLD_OWNED");
+  return { ...record, owner, until };
+}
+
+export const post = operation({
+  name: "pay.post",
+  number: 522,
+  fields: { hold: idSchema("hold"), amount: Amount.schema },
+  who: "The hold's releaser",
+  guard: "Pay all or part of a hold to its payee before the hold expires.",
+  codes: ["HOLD_OWNED", "NOT_RELEASER", "AMOUNT_ZERO", "INSUFFICIENT_FUNDS"],
+  events: [holdPosted],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.hold],
+  since: 1,
+  run(ctx, { hold: id, amount }) {
+    const { owner, until, currency, left, payer } = requirePaymentHold(ctx, id);
+    check(equalBytes(owner.releaser, ctx.acting), "NOT_RELEASER");
+    check(ctx.now <= until, "DEADLINE_PASSED");
+    check(amount > 0, "AMOUNT_ZERO");
+    money.postHold(ctx, id, owner.payee, amount);
+    if (amount === left) {
+      closeObject(ctx, payer);
+      removeDependent(ctx, owner.payee);
+      ctx.cancelTimer(holdExpires, until, { hold: id });
+    }
+    ctx.emit(holdPosted, { currency, amount, hold: id, payee: owner.payee });
+  },
+});
+
+export const voidHold = operation({
+  name: "pay.void",
+  number: 523,
+  fields: { hold: idSchema("hold") },
+  who: "The payee, a releaser other than the payer, or the payer after expiry",
+  guard: "Return the money left in a hold to the payer.",
+  codes: ["HOLD_OWNED", "NOT_RELEASER", "HOLD_NOT_DUE"],
+  events: [holdReleased],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.hold],
+  since: 1,
+  run(ctx, { hold: id }) {
+    const record = requirePaymentHold(ctx, id);
+    const { owner, until, payer } = record;
+    // This applies even if the payer is the releaser: the payee may have delivered in reliance on the hold.
+    if (equalBytes(payer, ctx.acting)) {
+      // The expiry timer may be deferred to a later block, so the payer can reclaim an expired hold directly.
+      check(ctx.now > until, "HOLD_NOT_DUE");
+    } else {
+      const mayVoid = equalBytes(owner.releaser, ctx.acting) || equalBytes(owner.payee, ctx.acting);
+      check(mayVoid, "NOT_RELEASER");
+    }
+    ctx.cancelTimer(holdExpires, until, { hold: id });
+    refundHold(ctx, id, record);
+  },
+});
+
+function requireFreezableBalance(ctx: Context, code: string, account: Id<"acct">): Balance {
+  requireIssuer(ctx, code);
+  check(ctx.require(participants, account).status !== "CLOSED", "CLOSED");
+  return money.balanceOf(ctx, account, code);
+}
+
+export const freeze = operation({
+  name: "pay.freeze",
+  number: 525,
+  fields: { currency: currencyCode, account: acct, order: digestSchema },
+  who: "The currency's issuer",
+  guard:
+    "Freeze an account in your currency, citing the digest of a legal order. Its free money cannot be debited. Credits and existing holds are unaffected.",
+  codes: ["FROZEN"],
+  events: [accountFrozen],
+  by: ["key"],
+  since: 1,
+  run(ctx, { currency, account, order }) {
+    const balance = requireFreezableBalance(ctx, currency, account);
+    check(balance.frozen === undefined, "FROZEN");
+    money.putBalance(ctx, { account, currency }, balance, { ...balance, frozen: order });
+    ctx.emit(accountFrozen, { currency, account, order });
+  },
+});
+
+export const unfreeze = operation({
+  name: "pay.unfreeze",
+  number: 526,
+  fields: { currency: currencyCode, account: acct },
+  who: "The currency's issuer",
+  guard: "Unfreeze a frozen account in your currency.",
+  codes: ["NOT_FROZEN"],
+  events: [accountUnfrozen],
+  by: ["key"],
+  since: 1,
+  run(ctx, { currency, account }) {
+    const balance = requireFreezableBalance(ctx, currency, account);
+    check(balance.frozen !== undefined, "NOT_FROZEN");
+    money.putBalance(ctx, { account, currency }, balance, { ...balance, frozen: undefined });
+    ctx.emit(accountUnfrozen, { currency, account });
+  },
+});
