@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { type Keyspace, keyspace } from "../src/store/keyspace.ts";
 import { Overlay } from "../src/store/overlay.ts";
-import { MemoryStore, type Write } from "../src/store/reader.ts";
+import { MemoryStore, type Write } from "../src/store/store.ts";
 
 const value = tuple({ n: integer(0, 1_000) });
 const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [
@@ -20,18 +20,18 @@ type Step =
   | { readonly do: "revert" }
   | { readonly do: "endBlock" };
 
-const place = { space: fc.nat(1), key: fc.constantFrom(0, 1, 127, 128, 200, 255, 256) };
+const location = { space: fc.nat(1), key: fc.constantFrom(0, 1, 127, 128, 200, 255, 256) };
 const only = <const Do extends string>(what: Do) => fc.record({ do: fc.constant(what) });
 const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ do: fc.constant("put" as const), ...place, n: fc.nat(1_000) }) },
-  { weight: 2, arbitrary: fc.record({ do: fc.constant("remove" as const), ...place }) },
-  { weight: 2, arbitrary: fc.record({ do: fc.constant("get" as const), ...place }) },
+  { weight: 6, arbitrary: fc.record({ do: fc.constant("put" as const), ...location, n: fc.nat(1_000) }) },
+  { weight: 2, arbitrary: fc.record({ do: fc.constant("remove" as const), ...location }) },
+  { weight: 2, arbitrary: fc.record({ do: fc.constant("get" as const), ...location }) },
   ...[only("begin"), only("commit"), only("revert"), only("endBlock")],
 );
 
 function spaceOf(index: number) {
   const space = SPACES[index];
-  if (space === undefined) throw new Error("two keyspaces");
+  if (space === undefined) throw new Error(`no keyspace at index ${index}`);
   return space;
 }
 
@@ -39,10 +39,10 @@ function textOf(writes: readonly Write[]): string {
   return writes.map((it) => `${bytesToHex(it.key)}=${it.value ? bytesToHex(it.value) : "gone"}`).join(" ");
 }
 
-/** Runs the steps on an overlay with this cache, and on a plain map with copies; gives each block's writes. */
-function run(steps: readonly Step[], cachedMax: number): readonly string[] {
+/** Runs the steps against an overlay and a reference Map, and returns each block's writes. */
+function run(steps: readonly Step[], cacheSize: number): readonly string[] {
   const store = new MemoryStore();
-  const overlay = new Overlay(store, cachedMax);
+  const overlay = new Overlay(store, cacheSize);
   let model = new Map<string, number>();
   let marks: { readonly mark: number; readonly model: Map<string, number> }[] = [];
   const blocks: string[] = [];
@@ -51,7 +51,7 @@ function run(steps: readonly Step[], cachedMax: number): readonly string[] {
     overlay.commit();
     const writes = overlay.takeChanges();
     store.write(writes);
-    overlay.age();
+    overlay.evict();
     blocks.push(textOf(writes));
   };
   for (const it of steps) {
@@ -83,7 +83,7 @@ function run(steps: readonly Step[], cachedMax: number): readonly string[] {
   return blocks;
 }
 
-test("L-5, L-12 reads agree with a plain map through writes, reverts and blocks, and writes don't depend on the cache", () => {
+test("L-5, L-12 reads match a reference Map across writes, rollbacks and blocks, and writes do not depend on the cache size", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
       const writes = run(steps, 1_000_000);
@@ -94,7 +94,7 @@ test("L-5, L-12 reads agree with a plain map through writes, reverts and blocks,
   );
 });
 
-test("L-5 what was taken back leaves no write, also of a leaf that was there before", () => {
+test("L-5 rolled-back changes produce no writes, even for existing entries", () => {
   const store = new MemoryStore();
   const overlay = new Overlay(store);
   const space = spaceOf(0);
@@ -111,7 +111,7 @@ test("L-5 what was taken back leaves no write, also of a leaf that was there bef
   expect(overlay.get(space, 1)).toEqual({ n: 1 });
 });
 
-test("L-12 a leaf that came and went within a block is not written, and writes stand by ascending keys", () => {
+test("L-12 an entry created and removed in one block is not written, and writes are in key order", () => {
   const overlay = new Overlay(new MemoryStore());
   overlay.put(spaceOf(1), 0, { n: 0 });
   overlay.put(spaceOf(0), 256, { n: 1 });
@@ -122,15 +122,15 @@ test("L-12 a leaf that came and went within a block is not written, and writes s
   expect(overlay.takeChanges().map((it) => bytesToHex(it.key))).toEqual(["002803", "0028cd0100", "003400"]);
 });
 
-test("L-5 a block can't end inside a transaction", () => {
+test("L-5 taking the changes during a transaction throws", () => {
   const overlay = new Overlay(new MemoryStore());
   overlay.put(spaceOf(0), 1, { n: 1 });
-  expect(() => overlay.takeChanges()).toThrow("between transactions");
+  expect(() => overlay.takeChanges()).toThrow("during a transaction");
 });
 
-test("T-4 a block's writes ascend by key bytes, however keys begin and wherever they end", () => {
+test("T-4 a block's writes are in key order for keys of any length and prefix", () => {
   const names = keyspace("credentials", binary(0, 9), value);
-  // Few bytes, so that many keys begin alike, and one is often the beginning of another.
+  // A small alphabet makes shared prefixes likely.
   const key = fc.array(fc.constantFrom(0, 1, 127, 255), { maxLength: 9 }).map((it) => Uint8Array.from(it));
   fc.assert(
     fc.property(fc.array(key, { maxLength: 60 }), (keys) => {
@@ -145,18 +145,18 @@ test("T-4 a block's writes ascend by key bytes, however keys begin and wherever 
   );
 });
 
-test("L-12 where not all leaves have room, one stays decoded once a second block has asked for it", () => {
+test("L-12 once the cache has been full, an entry stays decoded only after a second block reads it", () => {
   const store = new MemoryStore();
   const space = spaceOf(0);
-  const filling = new Overlay(store);
-  for (let key = 0; key < 20; key++) filling.put(space, key, { n: key });
-  filling.commit();
-  store.write(filling.takeChanges());
+  const writer = new Overlay(store);
+  for (let key = 0; key < 20; key++) writer.put(space, key, { n: key });
+  writer.commit();
+  store.write(writer.takeChanges());
   const overlay = new Overlay(store, 10);
   const reads = vi.spyOn(store, "get");
   const readsOfBlock = (keys: readonly number[]): number => {
     reads.mockClear();
-    overlay.age();
+    overlay.evict();
     for (const key of keys) expect(overlay.get(space, key)).toEqual({ n: key });
     return reads.mock.calls.length;
   };

@@ -14,14 +14,14 @@ import { expect, test } from "vitest";
 import {
   decodeTransaction,
   envelopeSchema,
-  headOfTransactions,
   OPS_MAX,
   senderOf,
   signedItemOf,
   signTransaction,
   TRANSACTION_BYTES_MAX,
   type TransactionCode,
-  toFacts,
+  toMetadata,
+  transactionPrefix,
   validUntilOf,
 } from "../src/engine/transaction.ts";
 import { registry } from "../src/modules/all.ts";
@@ -53,70 +53,70 @@ function codeFor(bytes: Uint8Array): TransactionCode | "ok" {
   return isRejection(result) ? result.code : "ok";
 }
 
-function isGood(bytes: Uint8Array): boolean {
+function isValid(bytes: Uint8Array): boolean {
   const result = decodeTransaction(schema, hasher, bytes);
   return !isRejection(result) && portableVerifier.verify(signedItemOf(hasher, result, bytes));
 }
 
-test("L-2 what was signed decodes to what was meant, and its txid is the digest of its bytes", () => {
+test("L-2 a signed transaction decodes to its fields, and its txid is the digest of its bytes", () => {
   const bytes = signed();
   const transaction = mustDecode(bytes);
   expect(transaction).toMatchObject({ for: undefined, at: AT, validUntil: AT, ops: [transferOf(5)] });
   expect(transaction.sender).toEqual(keyOf("Ada"));
   expect(transaction.txid).toEqual(hasher.sha256(bytes));
-  expect(toFacts(transaction)).toEqual({
+  expect(toMetadata(transaction)).toEqual({
     txid: transaction.txid,
     sender: keyOf("Ada"),
     validUntil: AT,
     bytes: bytes.length,
   });
-  expect(isGood(bytes)).toBe(true);
+  expect(isValid(bytes)).toBe(true);
 });
 
-test("L-2 the signature is the last 66 bytes, and covers every byte before them", () => {
+test("L-2 the signature is the last 66 bytes and covers every byte before them", () => {
   const bytes = signed();
   expect([...bytes.subarray(-66, -64)]).toEqual([0xc4, SIGNATURE_BYTES]);
   for (let at = 0; at < bytes.length; at += 3) {
     const changed = bytes.slice();
     changed[at] = (changed[at] ?? 0) ^ 1;
-    expect(isGood(changed)).toBe(false);
+    expect(isValid(changed)).toBe(false);
   }
 });
 
-test("L-2 a signature for one chain is none for another, and neither is one of another type of digest", () => {
-  const here = signed();
-  const there = signed([transferOf(5)], "story-7766554433221100");
-  const moved = concatBytes(there.subarray(0, -SIGNATURE_BYTES), here.subarray(-SIGNATURE_BYTES));
-  expect(isGood(there)).toBe(true);
-  expect(isGood(moved)).toBe(false);
+test("L-2 a signature for one chain is invalid on another", () => {
+  const original = signed();
+  const otherChain = signed([transferOf(5)], "story-7766554433221100");
+  const moved = concatBytes(otherChain.subarray(0, -SIGNATURE_BYTES), original.subarray(-SIGNATURE_BYTES));
+  expect(isValid(otherChain)).toBe(true);
+  expect(isValid(moved)).toBe(false);
 });
 
-test("L-2 whose it is can be told from how it begins, and only for its own chain", () => {
-  const head = headOfTransactions("story-0011223344556677");
-  expect(senderOf(head, signed())).toEqual(keyOf("Ada"));
-  expect(senderOf(head, signed([transferOf(5)], "story-7766554433221100"))).toBe(undefined);
-  expect(senderOf(head, signed().subarray(0, head.length + 31))).toBe(undefined);
-  expect(senderOf(head, concatBytes(Uint8Array.of(0x96), signed().subarray(1)))).toBe(undefined);
+test("L-2 senderOf reads the sender from the prefix, and only for the right chain", () => {
+  const prefix = transactionPrefix("story-0011223344556677");
+  expect(senderOf(prefix, signed())).toEqual(keyOf("Ada"));
+  expect(senderOf(prefix, signed([transferOf(5)], "story-7766554433221100"))).toBe(undefined);
+  expect(senderOf(prefix, signed().subarray(0, prefix.length + 31))).toBe(undefined);
+  expect(senderOf(prefix, concatBytes(Uint8Array.of(0x96), signed().subarray(1)))).toBe(undefined);
 });
 
-const REFUSED: readonly (readonly [
+const REJECTED: readonly (readonly [
   what: string,
   bytes: () => Uint8Array,
   code: CodecCode | "TRANSACTION_TOO_LONG",
 ])[] = [
   ["nothing", () => new Uint8Array(), "CODEC_TRUNCATED"],
-  ["a byte less", () => signed().subarray(0, -1), "CODEC_TRUNCATED"],
-  ["a byte more", () => concatBytes(signed(), Uint8Array.of(0)), "CODEC_TRAILING"],
-  ["another number of fields", () => concatBytes(Uint8Array.of(0x96), signed().subarray(1)), "CODEC_LENGTH"],
-  ["no list", () => Uint8Array.of(0xc0), "CODEC_TYPE"],
-  ["more bytes than are ever sent", () => new Uint8Array(TRANSACTION_BYTES_MAX + 1), "TRANSACTION_TOO_LONG"],
+  ["a truncated transaction", () => signed().subarray(0, -1), "CODEC_TRUNCATED"],
+  ["a trailing byte", () => concatBytes(signed(), Uint8Array.of(0)), "CODEC_TRAILING"],
+  ["a wrong field count", () => concatBytes(Uint8Array.of(0x96), signed().subarray(1)), "CODEC_LENGTH"],
+  ["a value that is not a list", () => Uint8Array.of(0xc0), "CODEC_TYPE"],
+  ["an oversized transaction", () => new Uint8Array(TRANSACTION_BYTES_MAX + 1), "TRANSACTION_TOO_LONG"],
 ];
 
-test.each(REFUSED)("L-2 %s is refused with a code", (_, bytes, code) => {
+test.each(REJECTED)("L-2 %s is rejected with a code", (_, bytes, code) => {
   expect(codeFor(bytes())).toBe(code);
 });
 
-/** An envelope with anything for its operations, in bytes. */
+/** An encoded envelope whose operation list is replaced by these raw bytes. */
 function withOps(ops: readonly number[]): Uint8Array {
   const bytes = signed();
   const empty = encode(schema, { ...mustDecode(bytes), ops: [transferOf(5)] });
@@ -131,23 +131,23 @@ function mustDecode(bytes: Uint8Array) {
   return transaction;
 }
 
-test("L-2 no operations, an unknown kind, and a kind with other fields are refused with a code", () => {
+test("L-2 an empty operation list, an unknown operation and wrong fields are rejected with a code", () => {
   expect(codeFor(withOps([0x90]))).toBe("CODEC_LENGTH");
   expect(codeFor(withOps([0x91, 0x91, 0x00]))).toBe("CODEC_UNKNOWN_KIND");
-  // pay.void with a field too many.
+  // pay.void with an extra field.
   expect(codeFor(withOps([0x91, 0x93, 0xcd, 0x02, 0x0b, 0xc0, 0xc0]))).toBe("CODEC_LENGTH");
-  // 520 in a longer form than it needs.
+  // 520 in a non-canonical encoding.
   expect(codeFor(withOps([0x91, 0x92, 0xce, 0, 0, 0x02, 0x08, 0xc0]))).toBe("CODEC_NON_CANONICAL");
   expect(codeFor(withOps([0xdc, 0, 1]))).toBe("CODEC_NON_CANONICAL");
 });
 
-test("L-2 64 operations are taken, and 65 are not", () => {
+test("L-2 64 operations are accepted and 65 are rejected", () => {
   const ops = (count: number) => Array.from({ length: count }, (_, i) => transferOf(i + 1));
   expect(codeFor(signed(ops(OPS_MAX)))).toBe("ok");
   expect(() => signed(ops(OPS_MAX + 1))).toThrow("CODEC_LENGTH");
 });
 
-test("L-2 bytes that decode are the only bytes of what they decode to", () => {
+test("L-2 any bytes that decode are the canonical encoding of the result", () => {
   const good = signed([transferOf(5), transferOf(700)]);
   fc.assert(
     fc.property(fc.nat(good.length - 1), fc.nat(255), (at, byte) => {
@@ -160,7 +160,7 @@ test("L-2 bytes that decode are the only bytes of what they decode to", () => {
   );
 });
 
-test("N-68 the validity is read from the beginning alone, and is the one that the whole has", () => {
+test("N-68 validUntilOf reads the expiry from the header alone", () => {
   const validUntil = Nanos.of(AT + 7n);
   for (const actsFor of [undefined, toId("acct", new Uint8Array(20))]) {
     const fields = { chainId: "story", for: actsFor, at: AT, validUntil, ops: [transferOf(5)] };

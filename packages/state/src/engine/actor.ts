@@ -1,16 +1,9 @@
 /**
- * Who acts (L-7): from the key that signed, and from `for`, to a participant and the right by which it acts; and
- * whether that right covers an operation (L-8).
+ * Resolves a transaction's signing key to the participant it acts for (L-7), and checks whether that key may
+ * run an operation (L-8).
  *
- * upon a transaction: the key's record says whose it is.
- *   no record             → a stranger, who can only register
- *   a participant's       → its own key; or its cold key; or, for a while, the key it had before
- *   a machine's           → its owner, for the few operations of a machine's key
- *   a validator's         → the holder of its seat, for the few operations that name it
- *   a session's           → its participant, within the session's scope
- *   `for` another         → that one, within the scope of its delegation; only with an own key, so that what
- *                           is delegated can't be delegated again
- * A closed participant acts no more; a suspended one only by the exit set, and with its cold key.
+ * A closed participant cannot act. A suspended participant can only run operations marked `alwaysAllowed`, or
+ * sign with its recovery key.
  */
 import { bytesToKey, equalBytes, type Id, type Nanos, type Result, reject } from "@touchmark/core";
 import {
@@ -26,26 +19,26 @@ import {
 import type { StateView } from "../store/keyspace.ts";
 import type { RefusalCode } from "./codes.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
-import type { Payer } from "./recent.ts";
+import type { Payer } from "./recent-transactions.ts";
 import { validators } from "./validators.ts";
 
-/** Where the scope of an actor stands, so that spending can lower its limits. */
-type ScopeAt =
+/** Identifies the session or delegation record whose spending limits apply. */
+type ScopeRef =
   | { readonly kind: "session"; readonly id: Id<"sess"> }
   | { readonly kind: "delegation"; readonly from: Id<"acct">; readonly to: Id<"acct"> };
 
 export interface Actor {
   readonly via: Via;
   readonly sender: Uint8Array;
-  /** None for a stranger. */
+  /** Undefined for an unregistered key. */
   readonly participant: Id<"acct"> | undefined;
   readonly isSuspended: boolean;
   readonly machine: Id<"mach"> | undefined;
   readonly delegate: Id<"acct"> | undefined;
-  readonly scopeAt: ScopeAt | undefined;
+  readonly scopeRef: ScopeRef | undefined;
 }
 
-/** Operations that a machine's own key may sign, for its owner. */
+/** Operations that a machine key may sign on behalf of the machine's owner. */
 export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
   "job.start",
   "job.step",
@@ -54,12 +47,16 @@ export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
   "seal.prove",
 ]);
 
-const SESSION_NEVER = /^(?:participant|session|delegation|credential|proposal|currency|validator|params)\./;
-const SESSION_NEVER_NAMES: ReadonlySet<string> = new Set(["machine.rotate", "machine.offer"]);
+const NON_DELEGABLE_GROUPS =
+  /^(?:participant|session|delegation|credential|proposal|currency|validator|params)\./;
+const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set(["machine.rotate", "machine.offer"]);
 
-/** L-8: what no session and no delegation can do, whatever its scope says. */
+/**
+ * L-8: key management and governance operations cannot run under a session or delegation, regardless of its
+ * scope.
+ */
 export function isDelegable(operation: string): boolean {
-  return !SESSION_NEVER.test(operation) && !SESSION_NEVER_NAMES.has(operation);
+  return !NON_DELEGABLE_GROUPS.test(operation) && !NON_DELEGABLE_OPERATIONS.has(operation);
 }
 
 type ActorCode = Extract<
@@ -68,78 +65,89 @@ type ActorCode = Extract<
 >;
 
 /**
- * L-9: whose quota a key spends: its participant's, and of that the part of such keys. A key that acts no more is
- * nobody's here, or whoever holds a stolen one could go on spending for ever after the rotation.
+ * L-9: the quota that a key's transactions are charged to. A revoked or replaced key has no payer. Otherwise
+ * a stolen key could keep draining its former owner's quota.
  */
 export function payerOf(state: StateView, sender: Uint8Array): Payer | undefined {
   const record = state.get(keys, sender);
   switch (record?.kind) {
     case "participant": {
-      const by = classOfOwn(state.get(participants, record.id), sender);
+      const by = participantKeyKind(state.get(participants, record.id), sender);
       return by && { account: record.id, by };
     }
     case "machine": {
       const machine = state.get(machines, record.id);
-      const acts = machine?.status === "ACTIVE" && equalBytes(machine.key, sender);
-      return acts ? { account: machine.owner, by: "machine" } : undefined;
+      const isActive = machine?.status === "ACTIVE" && equalBytes(machine.key, sender);
+      return isActive ? { account: machine.owner, by: "machine" } : undefined;
     }
     case "session": {
       const session = state.get(sessions, record.id);
-      const acts = session !== undefined && isOfToday(state, session);
-      return acts ? { account: session.of, by: "session" } : undefined;
+      const isActive = session !== undefined && isSessionCurrent(state, session);
+      return isActive ? { account: session.grantor, by: "session" } : undefined;
     }
     case "validator":
       return state.get(validators, sender) === undefined
         ? undefined
         : { account: record.id, by: "validator" };
     default:
-      // A seal's key proves that the chip is there; it sends nothing.
+      // Seal keys only sign proofs of presence, never transactions.
       return undefined;
   }
 }
 
-function classOfOwn(participant: Participant | undefined, sender: Uint8Array): Payer["by"] | undefined {
-  // I-13: the fund's key does nothing.
+function participantKeyKind(
+  participant: Participant | undefined,
+  sender: Uint8Array,
+): Payer["by"] | undefined {
+  // I-13: the community fund's key cannot act.
   if (participant === undefined || participant.status === "FUND") return undefined;
-  const { key, coldKey, lameKey } = participant;
-  if (isSame(key, sender)) return "key";
-  if (isSame(coldKey, sender)) return "recovery";
-  return isSame(lameKey, sender) ? "previous" : undefined;
+  const { key, recoveryKey, previousKey } = participant;
+  if (isKey(key, sender)) return "key";
+  if (isKey(recoveryKey, sender)) return "recovery";
+  return isKey(previousKey, sender) ? "previous" : undefined;
 }
 
-function isSame(key: Uint8Array | undefined, sender: Uint8Array): boolean {
+function isKey(key: Uint8Array | undefined, sender: Uint8Array): boolean {
   return key !== undefined && equalBytes(key, sender);
 }
 
-/** Rotation and suspension revoke every session at once: theirs is an older generation. */
-function isOfToday(state: StateView, { of, generation, revoked }: Session): boolean {
+/**
+ * Key rotation and suspension revoke all of a participant's sessions by incrementing its session generation.
+ */
+function isSessionCurrent(state: StateView, { grantor: of, generation, revoked }: Session): boolean {
   return !revoked && generation === state.get(participants, of)?.sessionGeneration;
 }
 
-/** L-7: who acts, or why nobody does. */
+/**
+ * L-7: resolves the actor, or returns the refusal code. Only a participant's current key can use `for`, so a
+ * delegation cannot be delegated again.
+ */
 export function resolveActor(
   state: StateView,
   now: Nanos,
   sender: Uint8Array,
   actsFor: Id<"acct"> | undefined,
 ): Result<Actor, ActorCode> {
-  const own = state.get(keys, sender);
-  if (own === undefined) return actsFor === undefined ? stranger(sender) : reject("UNKNOWN_SENDER");
-  switch (own.kind) {
+  const record = state.get(keys, sender);
+  if (record === undefined)
+    return actsFor === undefined ? unregisteredActor(sender) : reject("UNKNOWN_SENDER");
+  switch (record.kind) {
     case "participant":
-      return ofParticipant(state, now, sender, own.id, actsFor);
+      return resolveParticipantKey(state, now, sender, record.id, actsFor);
     case "machine":
-      return actsFor === undefined ? ofMachine(state, sender, own.id) : reject("NOT_DELEGATED");
+      return actsFor === undefined ? resolveMachineKey(state, sender, record.id) : reject("NOT_DELEGATED");
     case "session":
-      return actsFor === undefined ? ofSession(state, now, sender, own.id) : reject("NOT_DELEGATED");
+      return actsFor === undefined
+        ? resolveSessionKey(state, now, sender, record.id)
+        : reject("NOT_DELEGATED");
     case "validator":
-      return actsFor === undefined ? ofValidator(state, sender, own.id) : reject("NOT_DELEGATED");
+      return actsFor === undefined ? resolveValidatorKey(state, sender, record.id) : reject("NOT_DELEGATED");
     default:
       return reject("UNKNOWN_SENDER");
   }
 }
 
-function stranger(sender: Uint8Array): Actor {
+function unregisteredActor(sender: Uint8Array): Actor {
   return {
     via: "unregistered",
     sender,
@@ -147,50 +155,50 @@ function stranger(sender: Uint8Array): Actor {
     isSuspended: false,
     machine: undefined,
     delegate: undefined,
-    scopeAt: undefined,
+    scopeRef: undefined,
   };
 }
 
-type Right = Partial<Pick<Actor, "machine" | "delegate" | "scopeAt">> & { readonly via: Via };
+type Authority = Partial<Pick<Actor, "machine" | "delegate" | "scopeRef">> & { readonly via: Via };
 
-function acting(
+function actorFor(
   state: StateView,
   sender: Uint8Array,
   id: Id<"acct">,
-  right: Right,
+  authority: Authority,
 ): Result<Actor, ActorCode> {
   const participant = state.get(participants, id);
-  return participant === undefined ? reject("UNKNOWN_SENDER") : actingAs(sender, id, participant, right);
+  return participant === undefined ? reject("UNKNOWN_SENDER") : toActor(sender, id, participant, authority);
 }
 
-function actingAs(
+function toActor(
   sender: Uint8Array,
   id: Id<"acct">,
   participant: Participant,
-  right: Right,
+  authority: Authority,
 ): Result<Actor, ActorCode> {
   if (participant.status === "CLOSED") return reject("CLOSED");
   if (participant.status === "FUND") return reject("NOT_PERMITTED");
   return {
-    via: right.via,
+    via: authority.via,
     sender,
     participant: id,
     isSuspended: participant.status === "SUSPENDED",
-    machine: right.machine,
-    delegate: right.delegate,
-    scopeAt: right.scopeAt,
+    machine: authority.machine,
+    delegate: authority.delegate,
+    scopeRef: authority.scopeRef,
   };
 }
 
-function rightOfKey(participant: Participant, sender: Uint8Array, now: Nanos): Via | undefined {
+function viaOfKey(participant: Participant, sender: Uint8Array, now: Nanos): Via | undefined {
   if (equalBytes(participant.key, sender)) return "key";
-  if (participant.coldKey !== undefined && equalBytes(participant.coldKey, sender)) return "recovery";
-  const { lameKey, lameUntil } = participant;
-  const isLame = lameKey !== undefined && equalBytes(lameKey, sender);
-  return isLame && lameUntil !== undefined && now <= lameUntil ? "previous" : undefined;
+  if (participant.recoveryKey !== undefined && equalBytes(participant.recoveryKey, sender)) return "recovery";
+  const { previousKey, previousKeyUntil } = participant;
+  const isPrevious = previousKey !== undefined && equalBytes(previousKey, sender);
+  return isPrevious && previousKeyUntil !== undefined && now <= previousKeyUntil ? "previous" : undefined;
 }
 
-function ofParticipant(
+function resolveParticipantKey(
   state: StateView,
   now: Nanos,
   sender: Uint8Array,
@@ -198,35 +206,35 @@ function ofParticipant(
   actsFor: Id<"acct"> | undefined,
 ): Result<Actor, ActorCode> {
   const participant = state.get(participants, id);
-  const via = participant && rightOfKey(participant, sender, now);
+  const via = participant && viaOfKey(participant, sender, now);
   if (participant === undefined || via === undefined) return reject("UNKNOWN_SENDER");
-  if (actsFor === undefined) return actingAs(sender, id, participant, { via });
+  if (actsFor === undefined) return toActor(sender, id, participant, { via });
   if (via !== "key") return reject("NOT_DELEGATED");
-  // Who is suspended does nothing for others.
+  // A suspended participant cannot act as a delegate.
   if (participant.status === "SUSPENDED") return reject("SUSPENDED");
   if (participant.status === "CLOSED") return reject("CLOSED");
   const delegation = state.get(delegations, { from: actsFor, to: id });
   if (delegation === undefined || !delegation.accepted || now > delegation.until)
     return reject("NOT_DELEGATED");
-  const scopeAt = { kind: "delegation", from: actsFor, to: id } as const;
-  return acting(state, sender, actsFor, { via: "delegation", delegate: id, scopeAt });
+  const scopeRef = { kind: "delegation", from: actsFor, to: id } as const;
+  return actorFor(state, sender, actsFor, { via: "delegation", delegate: id, scopeRef });
 }
 
-function ofMachine(state: StateView, sender: Uint8Array, id: Id<"mach">): Result<Actor, ActorCode> {
+function resolveMachineKey(state: StateView, sender: Uint8Array, id: Id<"mach">): Result<Actor, ActorCode> {
   const machine = state.get(machines, id);
-  const isItsKey = machine !== undefined && equalBytes(machine.key, sender) && machine.status === "ACTIVE";
-  return isItsKey
-    ? acting(state, sender, machine.owner, { via: "machine", machine: id })
+  const isActiveKey = machine !== undefined && equalBytes(machine.key, sender) && machine.status === "ACTIVE";
+  return isActiveKey
+    ? actorFor(state, sender, machine.owner, { via: "machine", machine: id })
     : reject("UNKNOWN_SENDER");
 }
 
-/** A key that has left the chain's members acts no more. */
-function ofValidator(state: StateView, sender: Uint8Array, id: Id<"acct">): Result<Actor, ActorCode> {
+/** A validator key stops acting once its membership record is removed. */
+function resolveValidatorKey(state: StateView, sender: Uint8Array, id: Id<"acct">): Result<Actor, ActorCode> {
   const isMember = state.get(validators, sender) !== undefined;
-  return isMember ? acting(state, sender, id, { via: "validator" }) : reject("UNKNOWN_SENDER");
+  return isMember ? actorFor(state, sender, id, { via: "validator" }) : reject("UNKNOWN_SENDER");
 }
 
-function ofSession(
+function resolveSessionKey(
   state: StateView,
   now: Nanos,
   sender: Uint8Array,
@@ -234,32 +242,33 @@ function ofSession(
 ): Result<Actor, ActorCode> {
   const session = state.get(sessions, id);
   if (session === undefined) return reject("UNKNOWN_SENDER");
-  if (!isOfToday(state, session) || now > session.until) return reject("SESSION_OVER");
-  return acting(state, sender, session.of, { via: "session", scopeAt: { kind: "session", id } });
+  if (!isSessionCurrent(state, session) || now > session.until) return reject("SESSION_OVER");
+  return actorFor(state, sender, session.grantor, { via: "session", scopeRef: { kind: "session", id } });
 }
 
-function scopeOf(state: StateView, at: ScopeAt): Scope | undefined {
-  return at.kind === "session"
-    ? state.get(sessions, at.id)
-    : state.get(delegations, { from: at.from, to: at.to });
+function scopeOf(state: StateView, ref: ScopeRef): Scope | undefined {
+  return ref.kind === "session"
+    ? state.get(sessions, ref.id)
+    : state.get(delegations, { from: ref.from, to: ref.to });
 }
 
-/** L-8: why this actor may not run the operation, if it may not. */
-export function refusalFor(
+/** L-8: returns the refusal code if the actor may not run the operation. */
+export function checkPermission(
   state: StateView,
   actor: Actor,
   operation: Operation,
   fields: { readonly kind: string },
 ): "NOT_PERMITTED" | "OUT_OF_SCOPE" | "SUSPENDED" | undefined {
   if (!isAllowedVia(actor.via, operation)) return "NOT_PERMITTED";
-  // I-5: the cold key still takes the present one from a thief, who otherwise votes with its seat.
-  const isStopped = actor.isSuspended && actor.via !== "recovery";
-  if (isStopped && operation.alwaysAllowed !== true) return "SUSPENDED";
-  if (actor.scopeAt === undefined) return undefined;
-  // A session may end itself: that gives it nothing.
+  // I-5: the recovery key works during a suspension. The owner can then replace a stolen key before the thief
+  // casts validator votes with it.
+  const isBlocked = actor.isSuspended && actor.via !== "recovery";
+  if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
+  if (actor.scopeRef === undefined) return undefined;
+  // A session may always revoke itself, because that grants it nothing.
   if (actor.via === "session" && operation.name === "session.revoke") return undefined;
   if (!isDelegable(operation.name)) return "NOT_PERMITTED";
-  const scope = scopeOf(state, actor.scopeAt);
+  const scope = scopeOf(state, actor.scopeRef);
   if (scope === undefined || !scope.ops.includes(operation.number)) return "OUT_OF_SCOPE";
   return isWithinObjects(scope, operation, fields) ? undefined : "OUT_OF_SCOPE";
 }

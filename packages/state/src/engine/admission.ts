@@ -1,63 +1,69 @@
 /**
- * S-2 (b) of lanes: whose transactions a state takes, and which of a block's writes can change that. Whoever keeps a
- * verdict forgets it when a leaf from which it followed is among these.
+ * S-2 (b): decides which senders the mempool admits. The node caches that decision per key, so this file also
+ * reports which of a block's writes invalidate the cache.
  */
 import { bytesToKey } from "@touchmark/core";
 import { keys, machines, participants, sessions } from "../modules/identity/records.ts";
+import { parameterOf, parameters } from "../records/parameters.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
-import type { Reader, Write } from "../store/reader.ts";
+import type { Reader, Write } from "../store/store.ts";
 import { payerOf } from "./actor.ts";
-import { parameterOf, parameters } from "./parameters.ts";
 import { validators } from "./validators.ts";
 
-const OPEN = 1;
+const ENABLED = 1;
 
-/** Whether this key has a place in the state, or may take one by registering itself. */
+/** Whether the key is registered and active, or may register itself. */
 export function acceptsSender(state: StateView, sender: Uint8Array): boolean {
   if (state.get(keys, sender) !== undefined) return payerOf(state, sender) !== undefined;
   const { number, defaultValue: standard } = parameterOf("selfRegistration");
-  return (state.get(parameters, number)?.value ?? standard) === OPEN;
+  return (state.get(parameters, number)?.value ?? standard) === ENABLED;
 }
 
-type Fact = Uint8Array | number | boolean | string | undefined;
+type Field = Uint8Array | number | boolean | string | undefined;
 
-/** What of a record a verdict follows from, as text. */
-function factsOf<V>(
+/** Builds a function that reduces a stored record to a string of the fields that affect admission. */
+function fingerprintOf<V>(
   { number, value: schema, name }: Pick<Keyspace<never, V>, "number" | "value" | "name">,
-  facts: (record: V) => readonly Fact[],
-): readonly [number: number, textOf: (value: Uint8Array) => string] {
-  const shown = (fact: Fact) => (fact instanceof Uint8Array ? bytesToKey(fact) : `${fact}`);
+  fieldsOf: (record: V) => readonly Field[],
+): readonly [number: number, fingerprint: (value: Uint8Array) => string] {
+  const format = (field: Field) => (field instanceof Uint8Array ? bytesToKey(field) : `${field}`);
   return [
     number,
     (value) =>
-      facts(decodeStored(schema, value, name))
-        .map(shown)
+      fieldsOf(decodeStored(schema, value, name))
+        .map(format)
         .join(),
   ];
 }
 
-/** All that `acceptsSender` looks at; most writes of these records are of other fields. */
-const FACTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map([
+/**
+ * The fields that `acceptsSender` reads, by keyspace number. Most writes to these records change other
+ * fields.
+ */
+const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map([
   [keys.number, bytesToKey],
   [parameters.number, bytesToKey],
-  factsOf(participants, ({ key, coldKey, lameKey, sessionGeneration }) => [
+  fingerprintOf(participants, ({ key, recoveryKey, previousKey, sessionGeneration }) => [
     key,
-    coldKey,
-    lameKey,
+    recoveryKey,
+    previousKey,
     sessionGeneration,
   ]),
-  factsOf(machines, ({ owner, key, status }) => [owner, key, status]),
-  factsOf(validators, ({ participant }) => [participant]),
-  factsOf(sessions, ({ of, generation, revoked }) => [of, generation, revoked]),
+  fingerprintOf(machines, ({ owner, key, status }) => [owner, key, status]),
+  fingerprintOf(validators, ({ participant }) => [participant]),
+  fingerprintOf(sessions, ({ grantor: of, generation, revoked }) => [of, generation, revoked]),
 ]);
 
-/** The keys in the store of those leaves whose change can change a verdict. The store is still as it was before. */
+/**
+ * The store keys among `writes` that can change an admission decision. `before` must not contain the writes
+ * yet.
+ */
 export function admissionChanges(before: Reader, writes: readonly Write[]): readonly Uint8Array[] {
   return writes.flatMap(({ key, value }) => {
-    const textOf = FACTS.get(numberOfKey(key));
-    if (textOf === undefined) return [];
+    const fingerprint = FINGERPRINTS.get(numberOfKey(key));
+    if (fingerprint === undefined) return [];
     const old = before.get(key);
-    const isSame = old !== undefined && value !== undefined && textOf(old) === textOf(value);
-    return isSame ? [] : [key];
+    const isUnchanged = old !== undefined && value !== undefined && fingerprint(old) === fingerprint(value);
+    return isUnchanged ? [] : [key];
   });
 }

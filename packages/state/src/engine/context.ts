@@ -1,10 +1,9 @@
-/** The context as the engine makes it: one object for the whole life of an engine, set up anew for each run. */
+/** The engine's implementation of `Context`. One instance is reused for every transaction and timer. */
 import {
   assert,
   concatBytes,
   type Digest,
   deriveId,
-  domainDigest,
   Epoch,
   encode,
   type Fields,
@@ -17,27 +16,38 @@ import {
   u64ToBytes,
 } from "@touchmark/core";
 import { delegations, type Scope, sessions } from "../modules/identity/records.ts";
+import {
+  PARAMETER_NAMES,
+  type ParameterName,
+  type ParameterValue,
+  parameterOf,
+  parameters,
+} from "../records/parameters.ts";
 import { type Keyspace, nameOfNumber } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import type { Actor } from "./actor.ts";
-import type { Chain, Context, EventDefinition, Operation, TimerName, Via } from "./module.ts";
-import { ParameterView } from "./parameter-view.ts";
-import type { ParameterName, ParameterValue } from "./parameters.ts";
+import {
+  type Chain,
+  type Context,
+  chainDigest,
+  type EventDefinition,
+  type Operation,
+  type TimerName,
+  type Via,
+} from "./module.ts";
 import { EVENTS_MAX } from "./receipt.ts";
-import { Refusal, refuse } from "./refusal.ts";
+import { catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
 
-const NO_EPOCH = Epoch.of(0);
-
-/** What a transaction or a timer did to the timers; it counts once all of it has succeeded. */
+/** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */
 export interface TimerChanges {
   readonly set: readonly TimerKey[];
   readonly removed: number;
 }
 
-/** Whoever asks for these in a timer is our bug. */
-function only<T>(value: T | undefined, what: string): T {
-  return must(value, `${what}, which a timer doesn't have,`);
+/** Timers have no sender or acting participant. Reading either from a timer is a bug. */
+function requireInTransaction<T>(value: T | undefined, what: string): T {
+  return must(value, `${what} (not available in a timer)`);
 }
 
 export class RunContext implements Context {
@@ -47,31 +57,34 @@ export class RunContext implements Context {
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
-  /** L-9: what the transaction has come to cost: an operation its least, or one for each thing that it has made. */
+  /**
+   * L-9: the cost so far. Each operation costs its base cost or the number of ids it created, whichever is
+   * higher.
+   */
   cost = 0;
-  /** L-9: how many leaves it has asked for. */
+  /** L-9: the number of state reads so far. */
   reads = 0;
   private readonly overlay: Overlay;
   private readonly registry: Registry;
-  private readonly parameters: ParameterView;
-  private causeOf: Digest | undefined;
+  private readonly parameters: ParameterCache;
+  private currentCause: Digest | undefined;
   private actor: Actor | undefined;
-  private declared: readonly EventDefinition[] = [];
-  private items = 0;
+  private declaredEvents: readonly EventDefinition[] = [];
+  private idCount = 0;
   private timersSet: TimerKey[] = [];
   private timersRemoved = 0;
-  private isRehearsal = false;
+  private isDryRun = false;
 
   constructor(overlay: Overlay, registry: Registry, chain: Chain) {
     this.overlay = overlay;
     this.registry = registry;
     this.chain = chain;
-    this.parameters = new ParameterView(overlay);
+    this.parameters = new ParameterCache(overlay);
   }
 
-  /** For a transaction of this actor, or for a timer. */
+  /** Resets the context for a new transaction, or for a timer if `actor` is undefined. */
   begin(cause: Digest, now: Nanos, actor: Actor | undefined): void {
-    this.causeOf = cause;
+    this.currentCause = cause;
     this.now = now;
     this.actor = actor;
     this.events = [];
@@ -81,14 +94,14 @@ export class RunContext implements Context {
     this.timersRemoved = 0;
   }
 
-  beginOperation(opIndex: number, declared: readonly EventDefinition[]): void {
+  beginOperation(opIndex: number, declaredEvents: readonly EventDefinition[]): void {
     this.opIndex = opIndex;
-    this.declared = declared;
-    this.items = 0;
+    this.declaredEvents = declaredEvents;
+    this.idCount = 0;
   }
 
-  endOperation(leastCost: number): void {
-    this.cost += Math.max(leastCost, this.items);
+  endOperation(baseCost: number): void {
+    this.cost += Math.max(baseCost, this.idCount);
   }
 
   takeTimerChanges(): TimerChanges {
@@ -96,7 +109,7 @@ export class RunContext implements Context {
   }
 
   get cause(): Digest {
-    return must(this.causeOf, "a cause");
+    return must(this.currentCause, "the current transaction or timer");
   }
 
   get via(): Via | "timer" {
@@ -104,11 +117,11 @@ export class RunContext implements Context {
   }
 
   get sender(): Uint8Array {
-    return only(this.actor, "a sender").sender;
+    return requireInTransaction(this.actor, "the sender").sender;
   }
 
   get acting(): Id<"acct"> {
-    return only(this.actor?.participant, "an acting participant");
+    return requireInTransaction(this.actor?.participant, "the acting participant");
   }
 
   get machine(): Id<"mach"> | undefined {
@@ -138,29 +151,32 @@ export class RunContext implements Context {
   }
 
   newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
-    // W-10: the cause, the place of the operation and the place of the thing name it.
-    return deriveId(this.chain.hasher, kind, this.cause, this.opIndex, this.items++);
+    // W-10: derived from the cause, the operation index and the number of ids this operation has created.
+    return deriveId(this.chain.hasher, kind, this.cause, this.opIndex, this.idCount++);
   }
 
   emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void {
-    const isDeclared = this.isRehearsal || this.declared.some((it) => it.number === event.number);
-    assert(isDeclared, `${event.name} is declared by what emits it`);
-    // L-15: what one sender can bring about is bounded, and so is refused here and not found when it is encoded.
+    const isDeclared = this.isDryRun || this.declaredEvents.some((it) => it.number === event.number);
+    assert(
+      isDeclared,
+      `event ${event.name} must be listed in the events of the operation or timer that emits it`,
+    );
+    // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
     this.events.push({ kind: event.name, ...fields });
   }
 
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
-    // L-10: a timer of the past would run before what set it.
+    // L-10: a timer in the past would have to run before the transaction that set it.
     if (due <= this.now) refuse("DEADLINE_PASSED", { due, now: this.now });
-    const { key, value } = this.timerOf(timer.name, due, fields);
+    const { key, value } = this.timerEntry(timer.name, due, fields);
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
     this.overlay.put(this.registry.timerSpace, key, value);
     this.timersSet.push(key);
   }
 
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
-    const { key } = this.timerOf(timer.name, due, fields);
+    const { key } = this.timerEntry(timer.name, due, fields);
     if (this.overlay.get(this.registry.timerSpace, key) === undefined) return;
     this.overlay.remove(this.registry.timerSpace, key);
     this.timersRemoved++;
@@ -171,30 +187,30 @@ export class RunContext implements Context {
   }
 
   spend(currency: string, amount: number): void {
-    const at = this.actor?.scopeAt;
-    if (at === undefined || amount === 0) return;
-    if (at.kind === "session") {
-      const session = this.require(sessions, at.id);
-      this.put(sessions, at.id, { ...session, limits: spendWithin(session, currency, amount) });
+    const ref = this.actor?.scopeRef;
+    if (ref === undefined || amount === 0) return;
+    if (ref.kind === "session") {
+      const session = this.require(sessions, ref.id);
+      this.put(sessions, ref.id, { ...session, limits: spendWithin(session, currency, amount) });
       return;
     }
-    const pair = { from: at.from, to: at.to };
+    const pair = { from: ref.from, to: ref.to };
     const delegation = this.require(delegations, pair);
     this.put(delegations, pair, { ...delegation, limits: spendWithin(delegation, currency, amount) });
   }
 
-  attempt(run: () => void, how: "apply" | "dryRun"): Refusal | undefined {
-    const { overlay, items, timersRemoved, isRehearsal } = this;
+  attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {
+    const { overlay, idCount, timersRemoved, isDryRun } = this;
     const [mark, events, timers] = [overlay.mark(), this.events.length, this.timersSet.length];
-    this.isRehearsal ||= how === "dryRun";
-    const refusal = refusalOf(run);
-    this.isRehearsal = isRehearsal;
-    if (refusal === undefined && how === "apply") return undefined;
+    this.isDryRun ||= mode === "dryRun";
+    const refusal = catchRefusal(run);
+    this.isDryRun = isDryRun;
+    if (refusal === undefined && mode === "apply") return undefined;
     overlay.revert(mark);
     this.events.length = events;
     this.timersSet.length = timers;
     this.timersRemoved = timersRemoved;
-    this.items = items;
+    this.idCount = idCount;
     return refusal;
   }
 
@@ -202,34 +218,47 @@ export class RunContext implements Context {
     return this.registry.operations.find((it) => it.number === number);
   }
 
-  private timerOf(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
+  private timerEntry(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
     const value = { kind: name, ...fields };
     return { key: { due, id: this.timerId(due, value) }, value };
   }
 
-  /** L-10: from what the timer is and when it is due, so that whoever set it can name it again. */
+  /** L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again. */
   private timerId(due: Nanos, value: Named): Digest {
-    const { chainId, hasher } = this.chain;
     const fields = concatBytes(u64ToBytes(due), encode(this.registry.timerSchema, value));
-    return domainDigest(hasher, { type: "timer", chainId, epoch: NO_EPOCH }, fields);
+    return chainDigest(this.chain, "timer", fields);
   }
 }
 
-/** What it was refused with; anything else that is thrown is our bug and goes on its way. */
-function refusalOf(run: () => void): Refusal | undefined {
-  try {
-    run();
-    return undefined;
-  } catch (thrown) {
-    if (thrown instanceof Refusal) return thrown;
-    throw thrown;
-  }
-}
-
-/** L-8: the limits after a payment; what has no limit named may not be spent at all. */
+/** L-8: the limits after spending `amount`. A currency without a limit cannot be spent. */
 function spendWithin(scope: Scope, currency: string, amount: number): Scope["limits"] {
-  const at = scope.limits.findIndex((it) => it.currency === currency);
-  const limit = scope.limits[at];
+  const index = scope.limits.findIndex((it) => it.currency === currency);
+  const limit = scope.limits[index];
   if (limit === undefined || limit.left < amount) return refuse("SPENDING_LIMIT", { amount });
-  return scope.limits.with(at, { ...limit, left: limit.left - amount });
+  return scope.limits.with(index, { ...limit, left: limit.left - amount });
+}
+
+/** L-17: caches the current parameter values until a parameter is written. */
+class ParameterCache {
+  private readonly overlay: Overlay;
+  private revision = -1;
+  private readonly values = new Map<ParameterName, number | bigint>();
+
+  constructor(overlay: Overlay) {
+    this.overlay = overlay;
+  }
+
+  get<Name extends ParameterName>(name: Name): ParameterValue<Name> {
+    if (this.revision !== this.overlay.revision(parameters)) this.reload();
+    // biome-ignore lint/nursery/noUnsafeTypeAssertion: a stored value has its parameter's unit (isParameterValue)
+    return must(this.values.get(name), "a parameter value") as ParameterValue<Name>;
+  }
+
+  private reload(): void {
+    for (const name of PARAMETER_NAMES) {
+      const { number, defaultValue: standard } = parameterOf(name);
+      this.values.set(name, this.overlay.get(parameters, number)?.value ?? standard);
+    }
+    this.revision = this.overlay.revision(parameters);
+  }
 }

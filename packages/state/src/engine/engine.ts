@@ -1,18 +1,18 @@
 /**
- * The execution of blocks.
+ * Executes blocks. For each block the engine:
  *
- * upon a block:
- *   the first of an epoch turns the set of validators (L-19)
- *   for each transaction, in its order: first the timers that are due before its time, then the transaction
- *   then the timers that are due up to the block's `timersUntil` (L-10)
- *   then the block's own leaves: its list of transactions (L-4), its place in the ring (L-16)
- *   then one batch of writes, and the root over it
+ * 1. switches to the next validator set if the block starts an epoch (L-19);
+ * 2. runs each transaction in order, preceded by the timers due before its timestamp (L-10);
+ * 3. runs the remaining timers due up to the block's `timersUntil`;
+ * 4. records the block's transaction list (L-4) and its hash (L-16);
+ * 5. returns one batch of writes and the new state root.
  *
- * Nothing that a sender can send stops the engine: each transaction and each timer ends in a receipt. An assertion
- * here is a bug of ours, and stopping is then the safe end, since a wrong root would be worse.
+ * No input from a sender can stop the engine: every transaction and timer produces a receipt. A failed
+ * assertion is a bug, and halting is safer than producing a wrong root.
  */
 import {
   assert,
+  concatBytes,
   type Digest,
   type Epoch,
   equalBytes,
@@ -26,35 +26,34 @@ import {
 } from "@touchmark/core";
 import type { Commitment } from "../store/commitment.ts";
 import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
-import { CACHED_LEAVES_DEFAULT, Overlay } from "../store/overlay.ts";
-import { type Reader, readAll, type Write } from "../store/reader.ts";
+import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
+import { type Reader, readAll, type Write } from "../store/store.ts";
 import { acceptsSender } from "./admission.ts";
-import { BlockRing } from "./blocks.ts";
+import { BlockRing } from "./block-ring.ts";
 import { RunContext } from "./context.ts";
 import type { Chain } from "./module.ts";
 import { encodeReceipts, type Receipt, receiptSchema, receiptsRoot } from "./receipt.ts";
-import { RecentBlocks, recent } from "./recent.ts";
+import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry, TimerKey } from "./registry.ts";
 import { costOfEvents, Runner } from "./runner.ts";
-import { TimerQueue } from "./timers.ts";
+import { TimerQueue } from "./timer-queue.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
 import {
   advanceEpoch,
   assignJoinerSlots,
   joinersOf,
   nextValidatorSet,
+  readValidatorSet,
   suspendedOf,
   suspendsAt,
-  validatorSet,
 } from "./validators.ts";
-import { SINGLETON_KEY } from "./versions.ts";
 
-/** What consensus delivers, with the content of its transactions. */
+/** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {
   readonly height: Height;
   readonly epoch: Epoch;
   readonly blockHash: Digest;
-  /** Timers due up to here run in this block. */
+  /** Timers due at or before this time run in this block. */
   readonly timersUntil: Nanos;
   readonly transactions: readonly {
     readonly txid: Txid;
@@ -63,17 +62,17 @@ export interface BlockInput {
   }[];
 }
 
-/** The state's judgement over senders, for whoever takes transactions in. */
+/** Tells the mempool whether the state accepts transactions from a key. */
 export interface SenderAdmission {
   accepts(sender: Uint8Array): boolean;
 }
 
-/** What a state says to consensus. */
+/** The part of the state that consensus depends on. */
 export interface ConsensusState {
   readonly nextTimerDue: Nanos | undefined;
-  /** The set of the block's epoch, ascending. */
+  /** The validators of the block's epoch, in ascending key order. */
   readonly validators: readonly Uint8Array[];
-  /** None where the next epoch keeps the set. */
+  /** Undefined if the next epoch keeps the same validators. */
   readonly nextValidators: readonly Uint8Array[] | undefined;
   readonly joiners: readonly Uint8Array[];
   readonly suspends: boolean;
@@ -81,18 +80,24 @@ export interface ConsensusState {
   readonly admission: SenderAdmission;
 }
 
-/** What a block came to. The shell stores `writes`, `receipts` and `recentList` as one batch before the next block. */
+/**
+ * The result of a block. The host must store `writes` and `recentList` atomically before it applies the next
+ * block.
+ */
 export interface AppliedBlock extends ConsensusState {
   readonly height: Height;
   readonly receipts: readonly Receipt[];
   readonly encodedReceipts: readonly Uint8Array[];
   readonly receiptsRoot: Digest;
-  /** Ascending by key bytes. */
+  /** In ascending key order. */
   readonly writes: readonly Write[];
   readonly stateRoot: Digest;
-  /** The block's list for `recent`, to be handed back at the next start; none where it had no transactions. */
+  /**
+   * The block's recent-transaction list, which the engine needs again at startup. Undefined for an empty
+   * block.
+   */
   readonly recentList: Uint8Array | undefined;
-  /** Heights whose lists are needed no more. */
+  /** Heights whose recent-transaction lists can be deleted. */
   readonly expiredRecent: readonly Height[];
 }
 
@@ -101,30 +106,32 @@ export interface EngineOptions {
   readonly chain: Chain;
   readonly reader: Reader;
   readonly commitment: Commitment;
-  /** The list that a block of this height handed out. */
+  /** Returns the `recentList` that the block at this height produced. */
   readonly recentList: (height: Height) => Uint8Array | undefined;
   readonly cacheSize?: number;
-  /** Of the tables in memory (key-table.ts): a node draws one; what comes out is the same with any. */
+  /**
+   * Seeds the in-memory hash tables (see key-table.ts). Nodes use a random value. It does not affect results.
+   */
   readonly hashSecret?: HashSecret;
   /**
-   * L-24: told of the signatures that the next transactions will have checked, as far as that can be seen, so that
-   * `chain.verifier` may know what they are by then. What comes out is the same without.
+   * L-24: receives the chip signatures that upcoming transactions are expected to verify, so that the host
+   * can verify them in parallel and answer `chain.verifier` from a cache. It does not affect results.
    */
   readonly preverify?: (items: readonly SignedItem[]) => void;
-  /** L-11: what one block runs of timers; every node of a chain has the same. */
+  /** L-11: the timer budget per block. Must be the same on every node of a chain. */
   readonly blockTimersMax?: number;
 }
 
-/** L-11: what a block runs of timers, unless a test wants less; the rest is first in the next. */
+/** L-11: the default timer budget per block. Timers beyond it run first in the next block. */
 export const BLOCK_TIMERS_MAX = 10_000;
 
-/** L-11: no more timers run in a block once they have looked at so many leaves. */
+/** L-11: a block runs no more timers once they have made this many state reads. */
 const TIMER_READS_MAX = 160_000;
 
-/** L-24: how many transactions are looked at ahead. */
-const PIECE = 256;
+/** L-24: the number of transactions decoded and preverified ahead of execution. */
+const LOOKAHEAD = 256;
 
-interface Due {
+interface TimedTransaction {
   readonly time: Nanos;
   readonly transaction: Transaction;
 }
@@ -133,21 +140,21 @@ export class Engine {
   private readonly options: EngineOptions;
   private readonly overlay: Overlay;
   private readonly runner: Runner;
-  private readonly recent: RecentBlocks;
+  private readonly recent: RecentTransactions;
   private readonly ring: BlockRing;
   private readonly timers = new TimerQueue();
   private readonly envelope: Schema<Envelope>;
   private readonly receipt: Schema<Receipt>;
-  /** Timers that this block may still run, and leaves that they may look at. */
-  private budget = 0;
+  /** The remaining timer budget of the current block, in timers and in state reads. */
+  private timersLeft = 0;
   private readsLeft = 0;
   private receipts: Receipt[] = [];
 
   constructor(options: EngineOptions) {
-    const { registry, chain, reader, cacheSize = CACHED_LEAVES_DEFAULT, hashSecret = NO_SECRET } = options;
+    const { registry, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
     this.options = options;
     this.overlay = new Overlay(reader, cacheSize, hashSecret);
-    this.recent = new RecentBlocks(chain, hashSecret);
+    this.recent = new RecentTransactions(chain, hashSecret);
     const context = new RunContext(this.overlay, registry, chain);
     this.runner = new Runner({
       overlay: this.overlay,
@@ -161,36 +168,39 @@ export class Engine {
     this.receipt = receiptSchema(registry);
     for (const [key] of readAll(reader, registry.timerSpace)) this.timers.push(key);
     for (const [height, digest] of readAll(reader, recent)) {
-      const bytes = must(options.recentList(height), `the list of recent transactions of height ${height}`);
+      const bytes = must(options.recentList(height), `the recent-transaction list of height ${height}`);
       this.recent.restore(height, bytes, digest);
     }
   }
 
-  /** The last height that was executed; 0 behind genesis. */
+  /** The last executed height, or 0 after genesis. */
   get height(): Height {
     return this.ring.height;
   }
 
-  /** What the state of the last height says to consensus, for whoever begins behind it. */
+  /** The consensus-relevant state at the last executed height. Used at startup. */
   consensusState(): ConsensusState {
-    return this.forConsensus(this.height);
+    return this.consensusStateAt(this.height);
   }
 
-  /** The next block. Its writes must be in the store before the one after it. */
+  /** Executes the next block. The writes of the previous block must already be in the store. */
   applyBlock(block: BlockInput): AppliedBlock {
     const { height, epoch } = block;
-    assert(height === this.height + 1, "blocks are executed in order, each once");
+    assert(
+      height === this.height + 1,
+      `blocks must be executed in order: expected height ${this.height + 1}, got ${height}`,
+    );
     this.receipts = [];
-    this.budget = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
+    this.timersLeft = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.readsLeft = TIMER_READS_MAX;
-    this.overlay.age();
+    this.overlay.evict();
     advanceEpoch(this.overlay, epoch);
     this.runner.beginBlock(height, epoch);
     let clock = Nanos.of(0n);
-    for (const { transaction, time } of this.inTurn(block.transactions)) {
-      assert(time >= clock, "transactions come in the order of their times");
+    for (const { transaction, time } of this.withLookahead(block.transactions)) {
+      assert(time >= clock, "transactions must be in timestamp order");
       clock = time;
-      // L-10: a timer that is due at the time of a transaction runs after it.
+      // L-10: a timer due exactly at a transaction's timestamp runs after the transaction.
       this.runTimers((due) => due < time);
       this.receipts.push(this.runner.runTransaction(transaction, time));
     }
@@ -199,32 +209,34 @@ export class Engine {
     return this.endBlock(block, clock);
   }
 
-  /** Piece by piece, each made ready while the one before it is still to run. */
-  private *inTurn(transactions: BlockInput["transactions"]): Iterable<Due> {
-    let next = this.prepare(transactions.slice(0, PIECE));
-    for (let at = PIECE; next.length > 0; at += PIECE) {
-      const piece = next;
-      next = this.prepare(transactions.slice(at, at + PIECE));
-      yield* piece;
+  /**
+   * Yields the transactions in order, preparing each batch while the previous one is still waiting to run.
+   */
+  private *withLookahead(transactions: BlockInput["transactions"]): Iterable<TimedTransaction> {
+    let next = this.prepare(transactions.slice(0, LOOKAHEAD));
+    for (let offset = LOOKAHEAD; next.length > 0; offset += LOOKAHEAD) {
+      const batch = next;
+      next = this.prepare(transactions.slice(offset, offset + LOOKAHEAD));
+      yield* batch;
     }
   }
 
-  private prepare(transactions: BlockInput["transactions"]): readonly Due[] {
+  private prepare(transactions: BlockInput["transactions"]): readonly TimedTransaction[] {
     const { preverify } = this.options;
-    const piece = transactions.map(({ txid, time, body: content }) => {
-      return { time, transaction: this.transactionOf(txid, content) };
+    const batch = transactions.map(({ txid, time, body: content }) => {
+      return { time, transaction: this.decodeBody(txid, content) };
     });
-    const items = preverify && piece.flatMap((it) => this.runner.rehearse(it.transaction, it.time));
+    const items = preverify && batch.flatMap((it) => this.runner.signaturesOf(it.transaction, it.time));
     if (items !== undefined && items.length > 0) preverify?.(items);
-    return piece;
+    return batch;
   }
 
-  /** The bytes were checked before anything was said about them; what doesn't decode was never ordered. */
-  private transactionOf(txid: Txid, content: Uint8Array | Transaction): Transaction {
-    if (!(content instanceof Uint8Array)) return content;
-    const transaction = decodeTransaction(this.envelope, this.options.chain.hasher, content);
-    assert(!isRejection(transaction), "content of an ordered transaction decodes");
-    assert(equalBytes(transaction.txid, txid), "content is that of the txid");
+  /** Nodes validate a body before they report a sighting of it, so an ordered body always decodes. */
+  private decodeBody(txid: Txid, body: Uint8Array | Transaction): Transaction {
+    if (!(body instanceof Uint8Array)) return body;
+    const transaction = decodeTransaction(this.envelope, this.options.chain.hasher, body);
+    assert(!isRejection(transaction), "the body of an ordered transaction must decode");
+    assert(equalBytes(transaction.txid, txid), "a transaction body must match its txid");
     return transaction;
   }
 
@@ -232,14 +244,14 @@ export class Engine {
     return this.overlay.get(this.options.registry.timerSpace, key) !== undefined;
   }
 
-  /** L-10, L-11: in the order of due time and id, while the block's budget lasts. */
+  /** L-10, L-11: runs due timers in order of due time and id until the block's budget is spent. */
   private runTimers(isDue: (due: Nanos) => boolean): void {
-    while (this.budget > 0 && this.readsLeft > 0) {
-      const next = this.timers.first((key) => this.isLive(key));
+    while (this.timersLeft > 0 && this.readsLeft > 0) {
+      const next = this.timers.peek((key) => this.isLive(key));
       if (next === undefined || !isDue(next.due)) return;
-      this.timers.drop();
+      this.timers.pop();
       const receipt = this.runner.runTimer(next);
-      this.budget -= Math.max(1, costOfEvents(receipt.events));
+      this.timersLeft -= Math.max(1, costOfEvents(receipt.events));
       this.readsLeft -= this.runner.reads;
       this.receipts.push(receipt);
     }
@@ -257,7 +269,7 @@ export class Engine {
     assignJoinerSlots(overlay, clock);
     this.ring.add(height, { hash: blockHash, time: clock, receiptsRoot: root });
     overlay.commit();
-    const consensus = this.forConsensus(height);
+    const consensus = this.consensusStateAt(height);
     const writes = overlay.takeChanges();
     const stateRoot = commitment.update(writes);
     return {
@@ -273,24 +285,20 @@ export class Engine {
     };
   }
 
-  private forConsensus(height: Height): ConsensusState {
+  private consensusStateAt(height: Height): ConsensusState {
     const { overlay } = this;
     this.timers.compact((key) => this.isLive(key));
-    const wanted = nextValidatorSet(overlay);
-    const current = must(overlay.get(validatorSet, SINGLETON_KEY), "the set of validators").current;
-    const isSame = wanted.length === current.length && wanted.every((key, i) => isSameKey(key, current[i]));
+    const next = nextValidatorSet(overlay);
+    const { current } = readValidatorSet(overlay);
+    const isUnchanged = equalBytes(concatBytes(...next), concatBytes(...current));
     return {
-      nextTimerDue: this.timers.first((key) => this.isLive(key))?.due,
+      nextTimerDue: this.timers.peek((key) => this.isLive(key))?.due,
       validators: current,
-      nextValidators: isSame ? undefined : wanted,
+      nextValidators: isUnchanged ? undefined : next,
       joiners: joinersOf(overlay),
       suspends: suspendsAt(overlay, height),
       suspended: suspendedOf(overlay),
       admission: { accepts: (sender: Uint8Array) => acceptsSender(overlay, sender) },
     };
   }
-}
-
-function isSameKey(a: Uint8Array, b: Uint8Array | undefined): boolean {
-  return b !== undefined && equalBytes(a, b);
 }

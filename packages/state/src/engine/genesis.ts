@@ -1,9 +1,9 @@
 /**
- * L-20: where a chain begins. The body is hashed, and the hash is in the chain's id, so that everything that is ever
- * signed on this chain names every byte of it. The proofs stand beside the body: each key that comes into the state
- * signs its own entry under the chain's name.
+ * L-20: the genesis file and the initial state built from it.
  *
- * Who is meant is said by key, since ids follow from the digest.
+ * The chain id includes the digest of the genesis body, so every signature on the chain commits to the whole
+ * body. Each key in the body proves possession by signing its own entry. Entries refer to participants by
+ * key, because ids are derived from the digest.
  */
 import {
   binary,
@@ -15,7 +15,6 @@ import {
   decode,
   deriveId,
   digestSchema,
-  domainDigest,
   Epoch,
   encode,
   equalBytes,
@@ -35,10 +34,10 @@ import {
   where,
 } from "@touchmark/core";
 import { arbiterRoster } from "../modules/governance/records.ts";
-import { newParticipant } from "../modules/identity/new-participant.ts";
 import {
   acct,
   keys,
+  newParticipant,
   type Participant,
   participants,
   publicKey,
@@ -47,21 +46,20 @@ import {
 import { newCurrency } from "../modules/payments/currency.ts";
 import { currencyCode } from "../modules/payments/currency-code.ts";
 import { currencies } from "../modules/payments/records.ts";
-import { keyspace } from "../store/keyspace.ts";
-import { Overlay } from "../store/overlay.ts";
-import { MemoryStore, type Write } from "../store/reader.ts";
-import type { Chain } from "./module.ts";
-import { findParameterConflict } from "./parameter-relations.ts";
 import {
+  findParameterConflict,
   isParameterValue,
   PARAMETER_NAMES,
   type ParameterValue,
   parameterOf,
   parameters,
   parameterValueSchema,
-} from "./parameters.ts";
+} from "../records/parameters.ts";
+import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
+import { Overlay } from "../store/overlay.ts";
+import { MemoryStore, type Write } from "../store/store.ts";
+import { type Chain, chainDigest } from "./module.ts";
 import { VALIDATORS_MAX, validatorSet, validators } from "./validators.ts";
-import { SINGLETON_KEY, SINGLETON_SCHEMA } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -70,7 +68,7 @@ const NAME = /^[a-z][a-z0-9-]{1,30}[a-z0-9]$/;
 
 export const genesisParticipant = tuple({
   key: publicKey,
-  coldKey: optional(publicKey),
+  recoveryKey: optional(publicKey),
   legalDigest: digestSchema,
   name: optional(text(1, 64)),
   country: text(2, 2),
@@ -78,7 +76,7 @@ export const genesisParticipant = tuple({
 });
 export type GenesisParticipant = ValueOf<typeof genesisParticipant>;
 
-/** A validator's key, and the participant by whose key it stands for. */
+/** A validator key and the key of the participant that operates it. */
 export const genesisValidator = tuple({ key: publicKey, participant: publicKey });
 
 export const genesisName = where(text(3, 32), (name) => NAME.test(name));
@@ -93,10 +91,10 @@ export const genesisBody = tuple({
     0,
     CURRENCIES_MAX,
   ),
-  /** The community fund's participant. */
+  /** The participant that holds the community fund. */
   fund: publicKey,
   arbiters: list(publicKey, 0, ARBITERS_MAX),
-  /** By number; what isn't named has its default. */
+  /** Overrides by parameter number. Other parameters keep their defaults. */
   parameters: list(
     tuple({ number: integer(1, 65_535), value: parameterValueSchema }),
     0,
@@ -105,7 +103,7 @@ export const genesisBody = tuple({
 });
 export type GenesisBody = ValueOf<typeof genesisBody>;
 
-/** The body, and one proof for each participant, then for each cold key, then for each validator, in their order. */
+/** The body and its proofs of possession, in order: participant keys, recovery keys, validator keys. */
 export const genesisSchema = tuple({
   body: genesisBody,
   proofs: list(binary(SIGNATURE_BYTES), 1, 2 * PARTICIPANTS_MAX + VALIDATORS_MAX),
@@ -119,16 +117,17 @@ export type GenesisCode =
   | "GENESIS_PROOF"
   | "GENESIS_UNKNOWN_KEY"
   | "GENESIS_ROLE"
-  | "GENESIS_SEATS"
+  | "GENESIS_SHARED_OPERATOR"
   | "GENESIS_PARAMETER";
 
-/** What the engine keeps of it. */
+/** The genesis details kept in the state. */
 const chainRecord = tuple({ genesis: digestSchema, name: text(3, 32), time: Nanos.schema, fund: acct });
 export const chainSpace = keyspace("chain", SINGLETON_SCHEMA, chainRecord);
 
-const NO_EPOCH = Epoch.of(0);
-
-/** L-20: what the holder of an entry's key signs: the entry under the chain's name. */
+/**
+ * L-20: the digest that the holder of an entry's key signs. It is bound to the chain name, because the chain
+ * id is not known yet.
+ */
 export function genesisEntryDigest(
   chain: Pick<Chain, "hasher">,
   name: string,
@@ -138,8 +137,7 @@ export function genesisEntryDigest(
     entry.kind === "participant"
       ? encode(genesisParticipant, entry.value)
       : encode(genesisValidator, entry.value);
-  const type = `genesis-entry-${entry.kind}`;
-  return domainDigest(chain.hasher, { type, chainId: name, epoch: NO_EPOCH }, bytes);
+  return chainDigest({ hasher: chain.hasher, chainId: name }, `genesis-entry-${entry.kind}`, bytes);
 }
 
 interface GenesisValidatorEntry {
@@ -148,33 +146,32 @@ interface GenesisValidatorEntry {
 }
 
 export function genesisDigest(chain: Pick<Chain, "hasher">, body: GenesisBody): Digest {
-  const domain = { type: "genesis", chainId: body.name, epoch: NO_EPOCH };
-  return domainDigest(chain.hasher, domain, encode(genesisBody, body));
+  return chainDigest({ hasher: chain.hasher, chainId: body.name }, "genesis", encode(genesisBody, body));
 }
 
-/** L-20: the name and the first eight bytes of the digest. */
+/** L-20: the chain name followed by the first eight bytes of the genesis digest. */
 export function chainIdOf(name: string, digest: Digest): string {
   return `${name}-${bytesToHex(copyBytes(digest, 0, 8))}`;
 }
 
-/** The state of height 0, and what consensus is told of it. */
+/** The state at height 0. */
 export interface InitialState {
   readonly chainId: string;
   readonly digest: Digest;
   readonly time: Nanos;
-  /** Ascending. */
+  /** In ascending key order. */
   readonly validators: readonly Uint8Array[];
   readonly writes: readonly Write[];
 }
 
 type GenesisPorts = Omit<Chain, "chainId">;
 
-/** The chain that these bytes begin, or what is wrong with them. */
+/** Validates an encoded genesis file and builds the initial state. */
 export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<InitialState, GenesisCode> {
   const genesis = decode(genesisSchema, bytes);
   if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { code: genesis.code });
-  const fault = faultOf(ports, genesis);
-  if (fault !== undefined) return reject(fault);
+  const code = validateGenesis(ports, genesis);
+  if (code !== undefined) return reject(code);
   const { body } = genesis;
   const digest = genesisDigest(ports, body);
   const overlay = new Overlay(new MemoryStore());
@@ -189,90 +186,93 @@ export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<I
   };
 }
 
-function faultOf(ports: GenesisPorts, genesis: Genesis): GenesisCode | undefined {
+function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | undefined {
   const { body } = genesis;
-  const owned = body.participants.flatMap((it) =>
-    it.coldKey === undefined ? [it.key] : [it.key, it.coldKey],
+  const participantKeys = body.participants.flatMap((it) =>
+    it.recoveryKey === undefined ? [it.key] : [it.key, it.recoveryKey],
   );
-  const all = [...owned, ...body.validators.map((it) => it.key)];
+  const all = [...participantKeys, ...body.validators.map((it) => it.key)];
   if (!isUnique(all.map(bytesToKey))) return "GENESIS_DUPLICATE";
-  // W-26: a key with a part of small order never gets in.
+  // W-26: keys with a small-order component are never registered.
   if (!all.every((key) => ports.isRegistrableKey("ed25519", key))) return "GENESIS_KEY";
-  return faultOfReferences(body) ?? faultOfParameters(body) ?? faultOfProofs(ports, genesis);
+  return validateReferences(body) ?? validateParameters(body) ?? validateProofs(ports, genesis);
 }
 
 function isUnique(names: readonly string[]): boolean {
   return new Set(names).size === names.length;
 }
 
-function faultOfReferences(body: GenesisBody): GenesisCode | undefined {
+function validateReferences(body: GenesisBody): GenesisCode | undefined {
   const byKey = new Map(body.participants.map((it) => [bytesToKey(it.key), it]));
-  const named = [
+  const referenced = [
     body.fund,
     ...body.arbiters,
     ...body.validators.map((it) => it.participant),
     ...body.currencies.flatMap((it) => [it.issuer, it.attestor]),
   ].map(bytesToKey);
-  if (!named.every((key) => byKey.has(key))) return "GENESIS_UNKNOWN_KEY";
+  if (!referenced.every((key) => byKey.has(key))) return "GENESIS_UNKNOWN_KEY";
   const codes = body.currencies.map((it) => it.code);
   if (!isUnique(codes) || !isUnique(body.arbiters.map(bytesToKey))) return "GENESIS_DUPLICATE";
   if (!body.participants.every((it) => isUnique(it.roles))) return "GENESIS_DUPLICATE";
-  // One seat for each legal person (2b §11).
-  const seats = body.validators.map((it) =>
+  // A legal entity may operate only one validator.
+  const operators = body.validators.map((it) =>
     bytesToKey(must(byKey.get(bytesToKey(it.participant)), "seat").legalDigest),
   );
-  if (!isUnique(seats)) return "GENESIS_SEATS";
-  const has = (key: Uint8Array, role: GenesisParticipant["roles"][number]) =>
+  if (!isUnique(operators)) return "GENESIS_SHARED_OPERATOR";
+  const hasRole = (key: Uint8Array, role: GenesisParticipant["roles"][number]) =>
     byKey.get(bytesToKey(key))?.roles.includes(role) === true;
-  const legal = (key: Uint8Array) => bytesToKey(must(byKey.get(bytesToKey(key)), "party").legalDigest);
+  const legalEntityOf = (key: Uint8Array) =>
+    bytesToKey(must(byKey.get(bytesToKey(key)), "party").legalDigest);
   const areLicensed = body.currencies.every(
     (it) =>
-      has(it.issuer, "issuer") && has(it.attestor, "attestor") && legal(it.issuer) !== legal(it.attestor),
+      hasRole(it.issuer, "issuer") &&
+      hasRole(it.attestor, "attestor") &&
+      legalEntityOf(it.issuer) !== legalEntityOf(it.attestor),
   );
-  // I-13: what the fund's key can't do, the fund's roles and seat can't either.
-  const isInOffice = body.validators.some((it) => equalBytes(it.participant, body.fund));
-  if (isInOffice || byKey.get(bytesToKey(body.fund))?.roles.length !== 0) return "GENESIS_ROLE";
-  return areLicensed && body.arbiters.every((key) => has(key, "arbiter")) ? undefined : "GENESIS_ROLE";
+  // I-13: the fund cannot act, so it cannot have roles or operate a validator.
+  const isFundValidator = body.validators.some((it) => equalBytes(it.participant, body.fund));
+  if (isFundValidator || byKey.get(bytesToKey(body.fund))?.roles.length !== 0) return "GENESIS_ROLE";
+  return areLicensed && body.arbiters.every((key) => hasRole(key, "arbiter")) ? undefined : "GENESIS_ROLE";
 }
 
-function faultOfParameters(body: GenesisBody): GenesisCode | undefined {
+function validateParameters(body: GenesisBody): GenesisCode | undefined {
   if (!isUnique(body.parameters.map((it) => `${it.number}`))) return "GENESIS_DUPLICATE";
-  const areGood = body.parameters.every(({ number, value }) => {
+  const areValid = body.parameters.every(({ number, value }) => {
     const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
     return name !== undefined && isParameterValue(name, value);
   });
-  const named = new Map(body.parameters.map((it) => [it.number, it.value.value]));
+  const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
   const conflict = findParameterConflict((name) => {
     const { number, defaultValue: standard } = parameterOf(name);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
-    return (named.get(number) ?? standard) as ParameterValue<typeof name>;
+    return (overrides.get(number) ?? standard) as ParameterValue<typeof name>;
   });
-  return areGood && conflict === undefined ? undefined : "GENESIS_PARAMETER";
+  return areValid && conflict === undefined ? undefined : "GENESIS_PARAMETER";
 }
 
-function faultOfProofs(
+function validateProofs(
   { hasher, verifier }: GenesisPorts,
   { body, proofs }: Genesis,
 ): GenesisCode | undefined {
   const signed = [
     ...body.participants.map((value) => ({ key: value.key, entry: { kind: "participant", value } as const })),
     ...body.participants.flatMap((value) =>
-      value.coldKey === undefined
+      value.recoveryKey === undefined
         ? []
-        : [{ key: value.coldKey, entry: { kind: "participant", value } as const }],
+        : [{ key: value.recoveryKey, entry: { kind: "participant", value } as const }],
     ),
     ...body.validators.map((value) => ({ key: value.key, entry: { kind: "validator", value } as const })),
   ];
   if (proofs.length !== signed.length) return "GENESIS_PROOF";
-  const verdicts = verifier.verifyBatch(
+  const results = verifier.verifyBatch(
     signed.map(({ key, entry }, i) => ({
       algorithm: "ed25519",
       publicKey: key,
       message: genesisEntryDigest({ hasher }, body.name, entry),
-      signature: must(proofs[i], "a proof"),
+      signature: must(proofs[i], "a genesis proof"),
     })),
   );
-  return verdicts.every((verdict) => verdict === 1) ? undefined : "GENESIS_PROOF";
+  return results.every((result) => result === 1) ? undefined : "GENESIS_PROOF";
 }
 
 function participantOf({ roles, ...entry }: GenesisParticipant, memberSince: Nanos): Participant {
@@ -282,18 +282,18 @@ function participantOf({ roles, ...entry }: GenesisParticipant, memberSince: Nan
 
 function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest, overlay: Overlay): void {
   const ids = new Map<string, Id<"acct">>();
-  const idOf = (key: Uint8Array) => must(ids.get(bytesToKey(key)), "a participant of genesis");
+  const idOf = (key: Uint8Array) => must(ids.get(bytesToKey(key)), "a genesis participant");
   const tied = [body.fund, ...body.arbiters, ...body.currencies.flatMap((it) => [it.issuer, it.attestor])];
   for (const [i, entry] of body.participants.entries()) {
-    // W-10: the cause is the genesis itself.
+    // W-10: the genesis digest is the cause of these ids.
     const id = deriveId(hasher, "acct", digest, 0, i);
     ids.set(bytesToKey(entry.key), id);
-    // I-12: the fund doesn't leave, nor who stands for a currency, nor who is on the roster.
+    // I-12: the fund, currency issuers, attestors and arbiters cannot close their accounts.
     const ties = tied.filter((key) => equalBytes(key, entry.key)).length;
     const status = equalBytes(entry.key, body.fund) ? "FUND" : "VERIFIED";
-    overlay.put(participants, id, { ...participantOf(entry, body.time), status, ties });
+    overlay.put(participants, id, { ...participantOf(entry, body.time), status, dependents: ties });
     overlay.put(keys, entry.key, { kind: "participant", id });
-    if (entry.coldKey !== undefined) overlay.put(keys, entry.coldKey, { kind: "participant", id });
+    if (entry.recoveryKey !== undefined) overlay.put(keys, entry.recoveryKey, { kind: "participant", id });
   }
   for (const { code, issuer, attestor, decimals } of body.currencies) {
     overlay.put(currencies, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
@@ -308,11 +308,11 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
       suspendedAt: undefined,
     };
     overlay.put(validators, key, { ...record, status: "ACTIVE" });
-    // No key is used twice, whatever for (2b).
+    // Registering the key prevents it from being reused for any other purpose.
     overlay.put(keys, key, { kind: "validator", id: idOf(participant) });
   }
   const current = body.validators.map((it) => it.key).sort(compareBytes);
-  overlay.put(validatorSet, SINGLETON_KEY, { epoch: NO_EPOCH, current, members: current });
+  overlay.put(validatorSet, SINGLETON_KEY, { epoch: Epoch.of(0), current, members: current });
   if (body.arbiters.length > 0)
     overlay.put(arbiterRoster, SINGLETON_KEY, body.arbiters.map(idOf).sort(compareBytes));
   overlay.put(chainSpace, SINGLETON_KEY, {

@@ -1,119 +1,132 @@
 /**
- * What a machine is written against. A machine is a folder of `machines/` with three tables: its operations,
- * its timers, its events. Each entry is a constant with a number that never changes, its fields as codec
- * schemas, and a `run` that looks at the state, refuses or goes on, and writes. docs/guide/writing-a-module.md
- * builds one step by step.
+ * The API that modules are written against. A module is a set of operations and timers. Each has a permanent
+ * number, codec schemas for its fields, and a `run` function. See docs/guide/writing-a-module.md.
  *
- * `run` is all or nothing: whatever it wrote before it refused is taken back, so guards need not come first.
- * It is a function of the state, its fields and the context, and of nothing else.
+ * `run` must be a deterministic function of the state, its fields and the context. It is atomic: a refusal
+ * rolls back its writes, so checks do not have to come first.
  */
-import type {
-  Digest,
+import {
+  type Digest,
+  domainDigest,
   Epoch,
-  Fields,
-  Hasher,
-  Height,
-  Id,
-  IdKind,
-  KeyCheck,
-  Nanos,
-  Schema,
-  SignatureVerifier,
-  TupleOf,
+  type Fields,
+  type Hasher,
+  type Height,
+  type Id,
+  type IdKind,
+  type KeyCheck,
+  type Nanos,
+  type Schema,
+  type SignatureVerifier,
+  type TupleOf,
 } from "@touchmark/core";
+import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { RefusalCode } from "./codes.ts";
-import type { ParameterName, ParameterValue } from "./parameters.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
 
-/** The chain, and the functions that may run on any machine and give the same. */
+const NO_EPOCH = Epoch.of(0);
+
+/** The chain id and the cryptographic functions, which give the same results on every host. */
 export interface Chain {
   readonly chainId: string;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
-  /** W-26: asked once, when a key comes into the state. */
+  /** W-26: checked once, when a key is registered. */
   readonly isRegistrableKey: KeyCheck;
 }
 
-/** L-7: by what right the sender's key acts. */
+export type ChainHasher = Pick<Chain, "chainId" | "hasher">;
+
+/** W-9: a digest bound to the chain and to a purpose. Ledger digests do not depend on the epoch. */
+export function chainDigest({ chainId, hasher }: ChainHasher, type: string, bytes: Uint8Array): Digest {
+  return domainDigest(hasher, { type, chainId, epoch: NO_EPOCH }, bytes);
+}
+
+/** L-7: the capacity in which the signing key acts. */
 export type Via =
-  /** The participant's own key. */
+  /** The participant's current key. */
   | "key"
-  /** Its cold key, in a safe. */
+  /** The participant's recovery key, which is normally kept offline. */
   | "recovery"
-  /** The key that was just rotated away: it may object, for a while. */
+  /** The key replaced by the last rotation. For a limited time it can object to a recovery. */
   | "previous"
   | "session"
-  /** Another participant's own key, with `for` in the envelope. */
+  /** Another participant's current key, with `for` set in the envelope. */
   | "delegation"
-  /** The key of a machine, acting for its owner. */
+  /** A machine's key, acting for the machine's owner. */
   | "machine"
-  /** A validator's or joiner's own key, as its node has it: for what the node says by itself. */
+  /** The consensus key of a validator or joiner, for transactions that its node sends automatically. */
   | "validator"
-  /** A key that the state doesn't know: it can only register. */
+  /** A key that is not in the state. It can only register itself. */
   | "unregistered";
 
-/** What an operation takes unless its `by` says otherwise. */
+/** The keys that may sign an operation that does not set `by`. */
 export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 
-/** What one call of `run` works with. */
+/** The state access and execution details available to `run`. */
 export interface Context {
   readonly chain: Chain;
   readonly height: Height;
   readonly epoch: Epoch;
-  /** The consensus time of the transaction; in a timer its due time, also where it runs later (L-10). */
+  /** The transaction's consensus timestamp. In a timer, the due time, even if the timer runs late (L-10). */
   readonly now: Nanos;
-  /** The txid, or the id of the timer. */
+  /** The txid or the timer id. */
   readonly cause: Digest;
-  /** The place of the operation in its transaction; 0 in a timer. */
+  /** The index of the operation in its transaction, or 0 in a timer. */
   readonly opIndex: number;
   readonly via: Via | "timer";
-  /** The key that signed. Not there in a timer. */
+  /** The signing key. Not available in a timer. */
   readonly sender: Uint8Array;
-  /** The participant that acts: owner of the key or machine, or the one that delegated. Not there in a timer. */
+  /**
+   * The participant that the operation acts for: the owner of the key, session or machine, or the delegator.
+   * Not available in a timer.
+   */
   readonly acting: Id<"acct">;
-  /** The machine whose key signed, where `via` is machine. */
+  /** The machine that signed, if `via` is "machine". */
   readonly machine: Id<"mach"> | undefined;
-  /** The participant whose key signed for `acting`, where `via` is delegation. */
+  /** The participant that signed on behalf of `acting`, if `via` is "delegation". */
   readonly delegate: Id<"acct"> | undefined;
 
-  /** The value, which nobody changes: write `{ ...value, field }` back with `put`. */
+  /** Values are immutable. To change one, `put` a copy. */
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined;
-  /** As `get`, and refused with NOT_FOUND where there is nothing. */
+  /** Like `get`, but refuses with NOT_FOUND if the entry does not exist. */
   require<K, V>(keyspace: Keyspace<K, V>, key: K): V;
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void;
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void;
 
-  /** W-10: the id of the next thing that this operation makes. */
+  /** W-10: returns a new deterministic id. */
   newId<Kind extends IdKind>(kind: Kind): Id<Kind>;
-  /** Only events that the operation or timer declares. */
+  /** The event must be listed in the `events` of the running operation or timer. */
   emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void;
-  /** L-10: `run` of the timer is called at that time. The same timer, time and fields again are one timer. */
+  /** L-10: schedules the timer. Setting it again with the same due time and fields has no effect. */
   setTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void;
-  /** The timer that was set with just these arguments; no matter if there is none. */
+  /** Cancels the timer that was set with the same arguments, if there is one. */
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void;
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name>;
   /**
-   * L-8: free money of `acting` is about to go. Within a session or a delegation its limit falls, or the
-   * operation is refused. The payments machine calls this; nobody else need.
+   * L-8: charges a debit of `acting` against the limit of the session or delegation in use, and refuses if
+   * the limit is too low. The payments module calls this for every debit.
    */
   spend(currency: string, amount: number): void;
   /**
-   * Does something that may be refused without ending the operation: then what it wrote, emitted and set is taken
-   * back, and here is why. With `rehearse` all is taken back in any case, and its events need no declaration.
+   * Runs a step and returns its refusal instead of failing the operation. A refused step is rolled back. In
+   * "dryRun" mode the step is always rolled back, and its events do not have to be declared.
    */
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
-  /** The operation of that number, if this program has one: ask its `since` before anything follows from it. */
+  /**
+   * Looks up an operation by number. Check its `since` before relying on it: older binaries may not know it.
+   */
   operationOf(number: number): Operation | undefined;
 }
 
-/** Something that happened, as readers outside are told: indexes and customers live on these. */
+/** An event that operations and timers emit into receipts, for indexers and clients. */
 export interface EventDefinition<F extends Fields = Fields> {
   readonly name: string;
   readonly number: number;
   readonly fields: F;
-  /** The event as receipts have it. */
+  /** The encoding of the event in a receipt. */
   readonly schema: Schema<Named>;
 }
 
@@ -121,45 +134,46 @@ export function event<const F extends Fields>(name: string, number: number, fiel
   return { name, number, fields, schema: schemaOf([{ name, number, fields }]) };
 }
 
-interface Declared<F extends Fields> {
+interface Handler<F extends Fields> {
   readonly name: string;
-  /** In the machine's hundred; never changed, and never used again. */
+  /** From the module's range. Never changed or reused. */
   readonly number: number;
   readonly fields: F;
-  /** What must hold, in words, for docs/spec/state.md. */
+  /** The preconditions and effects, in prose, for docs/reference/operations.md. */
   readonly guard: string;
-  /** Every code that `run` can refuse with, beside COMMON_CODES. */
+  /** Every code that `run` can refuse with, other than COMMON_CODES. */
   readonly codes: readonly RefusalCode[];
   readonly events: readonly EventDefinition[];
 }
 
-export interface Operation<F extends Fields = Fields> extends Declared<F> {
-  /** Who may do it, in words, for docs/spec/state.md. */
+export interface Operation<F extends Fields = Fields> extends Handler<F> {
+  /** Who may send the operation, in prose, for docs/reference/operations.md. */
   readonly who: string;
-  /** By what right, where it isn't VIA_DEFAULT. */
+  /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
   readonly by?: readonly Via[];
-  /** L-18: always open to the suspended, and never withdrawn. */
+  /** L-18: suspended participants can run the operation, and governance cannot withdraw it. */
   readonly alwaysAllowed?: boolean;
-  /** L-18: the first version of the state machine that knows it. */
+  /** L-18: the first ledger version that supports the operation. */
   readonly since: number;
   /**
-   * L-24: `run` has a chip's signature checked, and only reads before it. So the engine can ask beforehand which one that
-   * will be, for others to check it meanwhile. L-9: it costs as much as ten others.
+   * L-24: `run` verifies a chip signature and only reads state before it does, so the engine can find the
+   * signature with a dry run and have it verified in parallel. L-9: the operation costs ten times the base
+   * cost.
    */
   readonly verifiesChip?: boolean;
-  /** L-8: the things that it touches. A session or delegation that names objects must name all of these. */
+  /** L-8: the entities that the operation touches. A scope that lists objects must include all of them. */
   objects?(fields: TupleOf<F>): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;
 }
 
-export interface TimerDefinition<F extends Fields = Fields> extends Declared<F> {
+export interface TimerDefinition<F extends Fields = Fields> extends Handler<F> {
   run(ctx: Context, fields: TupleOf<F>): void;
 }
 
-/** What is enough to set a timer: so it can be set where what it does isn't known. */
+/** Enough to set a timer without importing its implementation. */
 export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "name" | "fields">;
 
-/** An operation; the function is there for the types of its fields. */
+/** Defines an operation. The function exists only to infer the field types. */
 export function operation<const F extends Fields>(definition: Operation<F>): Operation<F> {
   return definition;
 }
@@ -168,7 +182,10 @@ export function timer<const F extends Fields>(definition: TimerDefinition<F>): T
   return definition;
 }
 
-/** A machine as the registry takes it. Operations stand under their own names, so that types can be made of them. */
+/**
+ * A module's behaviour. Operations are keyed by name so that the `Op` type can be derived from them. Its
+ * keyspaces and refusal codes are declared in its manifest in `records/`.
+ */
 export interface Module {
   readonly name: string;
   readonly operations: Readonly<Record<string, Operation>>;

@@ -1,4 +1,7 @@
-/** What execution says of each transaction and each timer, and the one digest over all of it (L-15). */
+/**
+ * L-15: receipts record the outcome of each transaction and timer. One Merkle root commits to a block's
+ * receipts.
+ */
 import {
   assert,
   binary,
@@ -7,8 +10,6 @@ import {
   DIGEST_BYTES,
   type Digest,
   digestSchema,
-  domainDigest,
-  Epoch,
   encodeEach,
   integer,
   list,
@@ -25,7 +26,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { REFUSAL_CODES, type RefusalCode } from "./codes.ts";
-import type { Chain } from "./module.ts";
+import { type ChainHasher, chainDigest } from "./module.ts";
 import type { Refusal, RefusalDetails } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
@@ -43,11 +44,11 @@ function isRefusalCode(name: string): name is RefusalCode {
 const CODE_MAX = 65_535;
 const codeNumber = refine(integer(1, CODE_MAX), (number): number is number => CODE_NAMES.has(number));
 
-/** A code as its number. */
+/** Encodes a refusal code as its number. */
 const codeSchema: Schema<RefusalCode> = {
   maxBytes: codeNumber.maxBytes,
   shape: { kind: "choice", names: Object.keys(REFUSAL_CODES) },
-  read: (reader) => must(CODE_NAMES.get(codeNumber.read(reader)), "a code's name"),
+  read: (reader) => must(CODE_NAMES.get(codeNumber.read(reader)), "the name of a refusal code"),
   write: (writer, value) =>
     codeNumber.write(writer, typeof value === "string" && isRefusalCode(value) ? REFUSAL_CODES[value] : 0),
 };
@@ -67,14 +68,16 @@ type DataValue = ValueOf<typeof dataValue>;
 
 const refusalSchema = tuple({
   code: codeSchema,
-  /** The operation that was refused; none where the transaction was, before any of them ran. */
+  /**
+   * The index of the refused operation. Undefined if the transaction was refused before any operation ran.
+   */
   opIndex: optional(integer(0, OPS_MAX - 1)),
   data: list(tuple({ name: text(1, 32), value: dataValue }), 0, DATA_MAX),
 });
 export type RefusalRecord = ValueOf<typeof refusalSchema>;
 
-/** Text that is refused about is cut to its first characters; each takes at most four bytes. */
-const DATA_TEXT_SHOWN = DATA_TEXT_MAX / 4;
+/** Strings in refusal details are truncated to this many characters. A character takes at most four bytes. */
+const DATA_CHARACTERS_MAX = DATA_TEXT_MAX / 4;
 
 function dataValueOf(value: RefusalDetails[string]): DataValue {
   switch (typeof value) {
@@ -85,31 +88,30 @@ function dataValueOf(value: RefusalDetails[string]): DataValue {
     case "boolean":
       return { kind: "boolean", value };
     case "string":
-      // By characters, so that none is cut in two; decoded text has no lone surrogate.
-      return { kind: "text", value: [...value].slice(0, DATA_TEXT_SHOWN).join("") };
+      // Truncates by code point, so that no surrogate pair is split.
+      return { kind: "text", value: [...value].slice(0, DATA_CHARACTERS_MAX).join("") };
     default:
       return { kind: "bytes", value: value.slice(0, DATA_BYTES_MAX) };
   }
 }
 
 export function toRefusalRecord({ code, data }: Refusal, opIndex: number | undefined): RefusalRecord {
-  const facts = Object.entries(data).slice(0, DATA_MAX);
-  return { code, opIndex, data: facts.map(([name, value]) => ({ name, value: dataValueOf(value) })) };
+  const details = Object.entries(data).slice(0, DATA_MAX);
+  return { code, opIndex, data: details.map(([name, value]) => ({ name, value: dataValueOf(value) })) };
 }
 
-/** L-15: events of one transaction or timer; one more is refused. */
+/** L-15: the maximum number of events per transaction or timer. */
 export const EVENTS_MAX = 16_000;
-/** So that the fullest receipt is within what is ever encoded (W-1). */
+/** Keeps the largest possible receipt within the codec's size limit (W-1). */
 const EVENT_BYTES_MAX = 4_096;
 
-/** L-15: what one transaction or one timer came to. */
 export type Receipt =
   | {
       readonly kind: "transaction";
       readonly txid: ValueOf<typeof txidSchema>;
       readonly time: Nanos;
       readonly refusal: RefusalRecord | undefined;
-      /** None where it was refused. */
+      /** Empty if the transaction was refused. */
       readonly events: readonly Named[];
     }
   | {
@@ -124,7 +126,7 @@ export type Receipt =
 export function receiptSchema(registry: Registry): Schema<Receipt> {
   assert(
     registry.eventSchema.maxBytes <= EVENT_BYTES_MAX,
-    "an event is small: digests stand for what is long",
+    `an event must fit in ${EVENT_BYTES_MAX} bytes: replace long fields with digests`,
   );
   const outcome = {
     refusal: optional(refusalSchema),
@@ -136,32 +138,26 @@ export function receiptSchema(registry: Registry): Schema<Receipt> {
   });
 }
 
-const NO_EPOCH = Epoch.of(0);
-
 /**
- * L-15: the root of a binary tree over the receipts in their order, and their number. A level of odd length gets
- * a zero digest at its end.
+ * L-15: the root of a binary Merkle tree over the receipts, hashed together with their count. A level of odd
+ * length is padded with a zero digest.
  */
-export function receiptsRoot(
-  chain: Pick<Chain, "chainId" | "hasher">,
-  encoded: readonly Uint8Array[],
-): Digest {
-  const { hasher, chainId } = chain;
-  const leaf = { type: "receipt", chainId, epoch: NO_EPOCH };
+export function receiptsRoot(chain: ChainHasher, encoded: readonly Uint8Array[]): Digest {
   let level: Uint8Array = new Uint8Array(encoded.length * DIGEST_BYTES);
-  for (const [i, bytes] of encoded.entries()) level.set(domainDigest(hasher, leaf, bytes), i * DIGEST_BYTES);
+  for (const [i, bytes] of encoded.entries())
+    level.set(chainDigest(chain, "receipt", bytes), i * DIGEST_BYTES);
   while (level.length > DIGEST_BYTES) {
     const pairs = Math.ceil(level.length / (2 * DIGEST_BYTES));
-    const whole = new Uint8Array(pairs * 2 * DIGEST_BYTES);
-    whole.set(level);
-    level = hasher.sha256Pairs(whole);
+    const padded = new Uint8Array(pairs * 2 * DIGEST_BYTES);
+    padded.set(level);
+    level = chain.hasher.sha256Pairs(padded);
   }
   const root = level.length === 0 ? new Uint8Array(DIGEST_BYTES) : level;
   const fields = concatBytes(u64ToBytes(BigInt(encoded.length)), root);
-  return domainDigest(hasher, { type: "receipts", chainId, epoch: NO_EPOCH }, fields);
+  return chainDigest(chain, "receipts", fields);
 }
 
-/** Every receipt in its one form; all of them share their memory. */
+/** Encodes the receipts into views of one shared buffer. */
 export function encodeReceipts(schema: Schema<Receipt>, receipts: readonly Receipt[]): readonly Uint8Array[] {
   return encodeEach(receipts, (writer, receipt) => schema.write(writer, receipt));
 }

@@ -1,13 +1,16 @@
 import type { RefusalCode } from "./codes.ts";
 
-/** Facts beside a code: ids and digests as bytes. Short: what people read comes from the code. */
+/**
+ * Details recorded in the receipt next to the code. They are hashed, so keep them short. Pass ids and digests
+ * as bytes.
+ */
 export type RefusalDetails = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;
 
-const NO_DATA: RefusalDetails = Object.freeze({});
+const NO_DETAILS: RefusalDetails = Object.freeze({});
 
 /**
- * What a guard throws. It is no Error (a refusal on the hot path must not cost a stack trace), and it never
- * leaves the engine: the boundary of the transaction turns it into a receipt (L-6).
+ * Thrown by `refuse` and `check`, and turned into a receipt by the engine (L-6). It does not extend Error,
+ * because capturing a stack trace is too slow for the hot path.
  */
 export class Refusal {
   readonly code: RefusalCode;
@@ -19,12 +22,27 @@ export class Refusal {
   }
 }
 
-/** The operation may not happen. All that the transaction did is taken back, and its receipt says why. */
-export function refuse(code: RefusalCode, data: RefusalDetails = NO_DATA): never {
+/** Refuses the operation. The whole transaction is rolled back and its receipt records the code. */
+export function refuse(code: RefusalCode, data: RefusalDetails = NO_DETAILS): never {
   throw new Refusal(code, data);
 }
 
-/** The guard of an operation: what must hold, and the code where it doesn't. */
-export function check(holds: boolean, code: RefusalCode, data: RefusalDetails = NO_DATA): asserts holds {
-  if (!holds) refuse(code, data);
+/** Refuses with `code` unless the condition holds. */
+export function check(
+  condition: boolean,
+  code: RefusalCode,
+  data: RefusalDetails = NO_DETAILS,
+): asserts condition {
+  if (!condition) refuse(code, data);
+}
+
+/** Runs `run` and returns its refusal, if any. Any other exception is a bug and propagates. */
+export function catchRefusal(run: () => void): Refusal | undefined {
+  try {
+    run();
+    return undefined;
+  } catch (thrown) {
+    if (thrown instanceof Refusal) return thrown;
+    throw thrown;
+  }
 }

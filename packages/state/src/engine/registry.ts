@@ -1,6 +1,6 @@
 /**
- * L-5, L-6: every operation, timer and event of a set of machines, by name and by number, and the schemas that are
- * made of them. What two machines claim both (a number, a name) is found here, when the program starts.
+ * L-5, L-6: indexes the operations, timers and events of a set of modules and builds their wire schemas.
+ * Duplicate names and numbers fail at startup.
  */
 import {
   assert,
@@ -16,17 +16,17 @@ import {
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 
-/** An operation, a timer or an event as a value: its name, and its fields beside it. */
+/** A decoded operation, timer or event: its name in `kind`, plus its fields. */
 export type Named = { readonly kind: string } & Readonly<Record<string, unknown>>;
 
 export interface TimerKey {
   readonly due: Nanos;
-  /** L-10: the digest of what it is and when it is due: its cause as an actor of its own. */
+  /** L-10: the digest of the timer's due time, kind and fields. */
   readonly id: ReturnType<typeof digestSchema.read>;
 }
 
 export interface Registry {
-  /** Ascending by number. */
+  /** In ascending number order. */
   readonly operations: readonly Operation[];
   readonly timers: readonly TimerDefinition[];
   readonly events: readonly EventDefinition[];
@@ -35,7 +35,7 @@ export interface Registry {
   readonly operationSchema: Schema<Named>;
   readonly timerSchema: Schema<Named>;
   readonly eventSchema: Schema<Named>;
-  /** L-10: a timer is a leaf, so that a root says what is still to come. */
+  /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, Named>;
 }
 
@@ -51,48 +51,50 @@ function byNumber(a: Entry, b: Entry): number {
   return a.number - b.number;
 }
 
-/** A variant has a kind at least, so that a registry without timers is one too. */
-const NOTHING: Kinds = { none: [0, {}] };
+/**
+ * A variant needs at least one kind. This one is used for an empty list, such as a registry without timers.
+ */
+const NO_KINDS: Kinds = { none: [0, {}] };
 
 export function schemaOf(entries: readonly Entry[]): Schema<Named> {
   const kinds: Kinds = Object.fromEntries(
     entries.map(({ name, number, fields }) => [name, [number, fields] as const]),
   );
-  const schema: Schema<VariantOf<Kinds>> = variant(entries.length === 0 ? NOTHING : kinds);
+  const schema: Schema<VariantOf<Kinds>> = variant(entries.length === 0 ? NO_KINDS : kinds);
   return schema;
 }
 
-function assertUnique(entries: readonly Entry[], what: string): void {
-  assert(new Set(entries.map((it) => it.name)).size === entries.length, `a name of ${what} stands once`);
+function assertUnique(entries: readonly Entry[], label: string): void {
+  assert(new Set(entries.map((it) => it.name)).size === entries.length, `${label} names must be unique`);
   assert(
     entries.every((it) => it.number > 0),
-    `a number of ${what} is from 1`,
+    `${label} numbers must be positive`,
   );
 }
 
-function finder<T extends Entry>(entries: readonly T[], what: string): (kind: string) => T {
+function finder<T extends Entry>(entries: readonly T[], label: string): (kind: string) => T {
   const byName = new Map(entries.map((it) => [it.name, it]));
   return (kind) => {
     const found = byName.get(kind);
-    assert(found !== undefined, `there is no ${what} ${kind}`);
+    assert(found !== undefined, `unknown ${label} ${kind}`);
     return found;
   };
 }
 
-function operationsOf(machine: Module): readonly Operation[] {
-  return Object.entries(machine.operations).map(([name, operation]) => {
-    assert(name === operation.name, `${operation.name} stands under its own name`);
+function operationsOf(module: Module): readonly Operation[] {
+  return Object.entries(module.operations).map(([name, operation]) => {
+    assert(name === operation.name, `operation ${operation.name} must be listed under its own name`);
     return operation;
   });
 }
 
-export function createRegistry(machines: readonly Module[]): Registry {
-  const operations = machines.flatMap(operationsOf).sort(byNumber);
-  const timers = machines.flatMap((it) => it.timers).sort(byNumber);
+export function createRegistry(modules: readonly Module[]): Registry {
+  const operations = modules.flatMap(operationsOf).sort(byNumber);
+  const timers = modules.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
-  assertUnique(operations, "an operation");
-  assertUnique(timers, "a timer");
-  assertUnique(events, "an event");
+  assertUnique(operations, "operation");
+  assertUnique(timers, "timer");
+  assertUnique(events, "event");
   const timerSchema = schemaOf(timers);
   return {
     operations,

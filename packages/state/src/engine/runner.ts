@@ -1,4 +1,4 @@
-/** One transaction, or one timer, from its checks to its receipt. */
+/** Runs one transaction or timer, from the admission checks to the receipt. */
 import {
   addNanos,
   assert,
@@ -11,53 +11,56 @@ import {
   subtractNanos,
 } from "@touchmark/core";
 import type { Overlay } from "../store/overlay.ts";
-import { type Actor, payerOf, refusalFor, resolveActor } from "./actor.ts";
+import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { COMMON_CODES, type RefusalCode } from "./codes.ts";
 import { RunContext } from "./context.ts";
 import type { Chain, Operation, TimerDefinition } from "./module.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
-import { type Charged, COST_MAX, type RecentBlocks } from "./recent.ts";
-import { Refusal, refuse } from "./refusal.ts";
+import { type Charged, COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
+import { catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
-import type { TimerQueue } from "./timers.ts";
+import type { TimerQueue } from "./timer-queue.ts";
 import type { Transaction } from "./transaction.ts";
 import { isWithdrawn, versionAt } from "./versions.ts";
 
-interface RunnerParts {
+interface RunnerDependencies {
   readonly overlay: Overlay;
   readonly registry: Registry;
   readonly context: RunContext;
-  readonly recent: RecentBlocks;
+  readonly recent: RecentTransactions;
   readonly timers: TimerQueue;
 }
 
-/** L-9: to check a chip's signature takes as long as ten transfers. */
-const HEARING_COST = 10;
+/** L-9: verifying a chip signature takes about as long as ten transfers. */
+const CHIP_VERIFICATION_COST = 10;
 
-function leastCost({ verifiesChip: hearsChip }: Operation): number {
-  return hearsChip === true ? HEARING_COST : 1;
+function baseCost({ verifiesChip: hearsChip }: Operation): number {
+  return hearsChip === true ? CHIP_VERIFICATION_COST : 1;
 }
 
-/** L-9: an event goes into a receipt, most into the thread of a unit too: so many take as long as a transfer. */
-const EVENTS_FOR_ONE = 8;
+/** L-9: this many events take about as long as one transfer. Most events also extend a digital thread. */
+const EVENTS_PER_COST_UNIT = 8;
 
 export function costOfEvents({ length }: readonly unknown[]): number {
-  return Math.floor(length / EVENTS_FOR_ONE);
+  return Math.floor(length / EVENTS_PER_COST_UNIT);
 }
 
-/** L-9: to look at so many leaves takes as long as a transfer, at the least. */
-const READS_FOR_ONE = 16;
+/** L-9: this many state reads take at least as long as one transfer. */
+const READS_PER_COST_UNIT = 16;
 
-const NOTHING: readonly SignedItem[] = [];
+const NO_SIGNATURES: readonly SignedItem[] = [];
 
-/** L-24: runs operations up to their first signature, and takes back what they did. */
-class Rehearsal {
+/**
+ * L-24: finds the first signature that an operation would verify, by running it up to that point and rolling
+ * it back.
+ */
+class SignatureCollector {
   readonly context: RunContext;
-  private asked: SignedItem[] = [];
+  private signatures: SignedItem[] = [];
 
-  constructor({ overlay, registry, context }: RunnerParts) {
+  constructor({ overlay, registry, context }: RunnerDependencies) {
     const verify = (item: SignedItem): never => {
-      this.asked.push(item);
+      this.signatures.push(item);
       return refuse("PROOF_INVALID");
     };
     const chain: Chain = {
@@ -67,89 +70,90 @@ class Rehearsal {
     this.context = new RunContext(overlay, registry, chain);
   }
 
-  of(operation: Operation, op: Named, opIndex: number): readonly SignedItem[] {
+  collect(operation: Operation, op: Named, opIndex: number): readonly SignedItem[] {
     const { context } = this;
-    this.asked = [];
+    this.signatures = [];
     context.beginOperation(opIndex, operation.events);
     context.attempt(() => operation.run(context, op), "dryRun");
-    return this.asked;
+    return this.signatures;
   }
 }
 
 const COMMON: ReadonlySet<RefusalCode> = new Set(COMMON_CODES);
 
 export class Runner {
-  private readonly parts: RunnerParts;
-  private readonly rehearsal: Rehearsal;
+  private readonly deps: RunnerDependencies;
+  private readonly collector: SignatureCollector;
   private version = 1;
 
-  constructor(parts: RunnerParts) {
-    this.parts = parts;
-    this.rehearsal = new Rehearsal(parts);
+  constructor(deps: RunnerDependencies) {
+    this.deps = deps;
+    this.collector = new SignatureCollector(deps);
   }
 
   beginBlock(height: Height, epoch: Epoch): void {
-    const { context, overlay } = this.parts;
-    for (const it of [context, this.rehearsal.context]) {
+    const { context, overlay } = this.deps;
+    for (const it of [context, this.collector.context]) {
       it.height = height;
       it.epoch = epoch;
     }
-    // L-18: one version for the whole block.
+    // L-18: the version is fixed for the whole block.
     this.version = versionAt(overlay, height);
   }
 
-  /** How many leaves the last transaction or timer has asked for. */
+  /** The number of state reads made by the last transaction or timer. */
   get reads(): number {
-    return this.parts.context.reads;
+    return this.deps.context.reads;
   }
 
   runTransaction(transaction: Transaction, time: Nanos): Receipt {
-    const { context, overlay, recent } = this.parts;
+    const { context, overlay, recent } = this.deps;
     const { txid, sender, at, validUntil, ops } = transaction;
-    // L-3: another chain's transaction was never meant for this one: it costs its sender nothing here.
+    // L-3: a transaction signed for another chain is not charged to its sender.
     if (transaction.chainId !== context.chain.chainId)
-      return failed(transaction, time, new Refusal("WRONG_CHAIN", {}));
+      return refusedReceipt(transaction, time, new Refusal("WRONG_CHAIN", {}));
     recent.advance(time);
     const charged = payerOf(overlay, sender);
     const actor = this.admit(transaction, time, charged);
-    const isBarred = actor instanceof Refusal;
-    const receipt = isBarred
-      ? failed(transaction, time, actor)
+    const isRefused = actor instanceof Refusal;
+    const receipt = isRefused
+      ? refusedReceipt(transaction, time, actor)
       : this.runOperations(transaction, time, actor);
-    // L-9: what it has done counts, also where all of that was taken back; one that the quota refused costs nothing.
-    const looked = Math.floor(this.reads / READS_FOR_ONE);
-    const done = isBarred ? 0 : Math.max(context.cost, costOfEvents(context.events), looked);
-    const asked = receipt.refusal === undefined ? 0 : this.leastCostOf(ops);
-    const cost = Math.min(COST_MAX, Math.max(done, asked));
-    const isOverQuota = isBarred && actor.code === "QUOTA";
-    // L-4: failed ones leave their mark too.
+    // L-9: work is charged even if it was rolled back. Only a refusal for exceeding the quota is free.
+    const readCost = Math.floor(this.reads / READS_PER_COST_UNIT);
+    const workCost = isRefused ? 0 : Math.max(context.cost, costOfEvents(context.events), readCost);
+    const minCost = receipt.refusal === undefined ? 0 : this.baseCostOf(ops);
+    const cost = Math.min(COST_MAX, Math.max(workCost, minCost));
+    const isOverQuota = isRefused && actor.code === "QUOTA";
+    // L-4: refused transactions also leave a replay marker.
     const spent = isOverQuota ? 0 : cost;
     recent.add(context.height, { txid, sender, at, validUntil, charged, cost: spent, time });
     return receipt;
   }
 
-  /** L-24: the signatures of chips that it would have checked if it were its turn. Nothing changes by that. */
-  rehearse(transaction: Transaction, time: Nanos): readonly SignedItem[] {
-    const { context, overlay, registry } = this.parts;
+  /** L-24: the chip signatures that the transaction would verify if it ran now. Does not change the state. */
+  signaturesOf(transaction: Transaction, time: Nanos): readonly SignedItem[] {
+    const { context, overlay, registry } = this.deps;
     const { ops, sender, txid, chainId } = transaction;
-    const isHeard = ops.some((op) => registry.operation(op.kind).verifiesChip === true);
-    if (!isHeard || chainId !== context.chain.chainId) return NOTHING;
-    // Who is let in by no quota, as that stands before its turn, has nothing checked either.
+    const verifiesChip = ops.some((op) => registry.operation(op.kind).verifiesChip === true);
+    if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
+    // A sender that is over its quota must not be able to cause signature verifications.
     const actor = this.admit(transaction, time, payerOf(overlay, sender));
-    if (actor instanceof Refusal) return NOTHING;
-    this.rehearsal.context.begin(txid, time, actor);
+    if (actor instanceof Refusal) return NO_SIGNATURES;
+    this.collector.context.begin(txid, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
-      const isNext = operation.verifiesChip === true && this.barred(operation, op, actor) === undefined;
-      return isNext ? this.rehearsal.of(operation, op, opIndex) : NOTHING;
+      const willVerify =
+        operation.verifiesChip === true && this.checkOperation(operation, op, actor) === undefined;
+      return willVerify ? this.collector.collect(operation, op, opIndex) : NO_SIGNATURES;
     });
   }
 
-  /** L-3: the checks before any operation runs, in this order: the first that fails gives the code. */
+  /** L-3: the checks that precede all operations. Their order decides which code the receipt gets. */
   private admit(transaction: Transaction, now: Nanos, charged: Charged): Actor | Refusal {
-    const { context, overlay, recent } = this.parts;
+    const { context, overlay, recent } = this.deps;
     const { sender, at, validUntil, ops } = transaction;
-    if (recent.isUsed(sender, at)) return new Refusal("REPLAYED", { at });
+    if (recent.isReplay(sender, at)) return new Refusal("REPLAYED", { at });
     if (now < subtractNanos(at, context.parameter("skew"))) return new Refusal("NOT_YET_VALID", { at });
     if (validUntil > addNanos(at, context.parameter("window")))
       return new Refusal("VALID_TOO_LONG", { validUntil });
@@ -158,17 +162,17 @@ export class Runner {
     if (isRejection(actor)) return new Refusal(actor.code, {});
     const most = context.parameter(charged === undefined ? "strangerOps" : "quotaOps");
     const used = recent.spent(charged);
-    return used + this.leastCostOf(ops) > most ? new Refusal("QUOTA", { used, most }) : actor;
+    return used + this.baseCostOf(ops) > most ? new Refusal("QUOTA", { used, most }) : actor;
   }
 
-  /** L-9: before it is known what they make. */
-  private leastCostOf(ops: readonly Named[]): number {
-    return ops.reduce((sum, { kind }) => sum + leastCost(this.parts.registry.operation(kind)), 0);
+  /** L-9: the cost that is known before the operations run. */
+  private baseCostOf(ops: readonly Named[]): number {
+    return ops.reduce((sum, { kind }) => sum + baseCost(this.deps.registry.operation(kind)), 0);
   }
 
-  /** L-5: all operations, or none. */
+  /** L-5: runs all operations atomically. */
   private runOperations(transaction: Transaction, time: Nanos, actor: Actor): Receipt {
-    const { context, overlay } = this.parts;
+    const { context, overlay } = this.deps;
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.begin(txid, time, actor);
@@ -176,44 +180,47 @@ export class Runner {
       const refusal = this.runOperation(op, opIndex, actor);
       if (refusal === undefined) continue;
       overlay.revert(mark);
-      return failed(transaction, time, refusal, opIndex);
+      return refusedReceipt(transaction, time, refusal, opIndex);
     }
     overlay.commit();
-    this.settleTimers();
+    this.applyTimerChanges();
     return { kind: "transaction", txid, time, refusal: undefined, events: context.events };
   }
 
   private runOperation(op: Named, opIndex: number, actor: Actor): Refusal | undefined {
-    const { context, registry } = this.parts;
+    const { context, registry } = this.deps;
     const operation = registry.operation(op.kind);
-    const barred = this.barred(operation, op, actor);
-    if (barred !== undefined) return new Refusal(barred, {});
+    const code = this.checkOperation(operation, op, actor);
+    if (code !== undefined) return new Refusal(code, {});
     context.beginOperation(opIndex, operation.events);
-    const refusal = attempt(operation, () => operation.run(context, op));
-    context.endOperation(leastCost(operation));
+    const refusal = runHandler(operation, () => operation.run(context, op));
+    context.endOperation(baseCost(operation));
     return refusal;
   }
 
-  private barred(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
-    const { overlay } = this.parts;
+  private checkOperation(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
+    const { overlay } = this.deps;
     if (operation.since > this.version) return "KIND_NOT_ACTIVE";
-    // L-18: nobody can be locked in by a withdrawal.
+    // L-18: withdrawing operations must never lock a participant in.
     if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
-    return refusalFor(overlay, actor, operation, op);
+    return checkPermission(overlay, actor, operation, op);
   }
 
-  /** L-10: its leaf goes, whatever it comes to; if it refuses, that is its receipt, and the block goes on. */
+  /**
+   * L-10: runs a timer and removes it from the state. A refusal is recorded in its receipt and does not stop
+   * the block.
+   */
   runTimer(key: TimerKey): Receipt {
-    const { context, overlay, registry, timers } = this.parts;
-    const value = must(overlay.get(registry.timerSpace, key), "the leaf of a timer that is due");
+    const { context, overlay, registry, timers } = this.deps;
+    const value = must(overlay.get(registry.timerSpace, key), "the state entry of a due timer");
     overlay.remove(registry.timerSpace, key);
-    timers.removed();
+    timers.markRemoved();
     const definition = registry.timer(value.kind);
     const mark = overlay.mark();
     context.begin(key.id, key.due, undefined);
     context.beginOperation(0, definition.events);
-    const refusal = attempt(definition, () => definition.run(context, value));
-    if (refusal === undefined) this.settleTimers();
+    const refusal = runHandler(definition, () => definition.run(context, value));
+    if (refusal === undefined) this.applyTimerChanges();
     else overlay.revert(mark);
     overlay.commit();
     const { id, due } = key;
@@ -223,30 +230,27 @@ export class Runner {
     return { kind: "timer", id, due, timer: value, refusal: toRefusalRecord(refusal, undefined), events: [] };
   }
 
-  private settleTimers(): void {
-    const { context, timers } = this.parts;
+  private applyTimerChanges(): void {
+    const { context, timers } = this.deps;
     const { set, removed } = context.takeTimerChanges();
     for (const key of set) timers.push(key);
-    for (let i = 0; i < removed; i++) timers.removed();
+    for (let i = 0; i < removed; i++) timers.markRemoved();
   }
 }
 
-/** L-6: what it threw, if that is a refusal; anything else is a bug and goes on its way. */
-function attempt(
+/** L-6: runs a handler and returns its refusal, which must be one that the handler declares. */
+function runHandler(
   { name, codes }: Pick<Operation | TimerDefinition, "name" | "codes">,
   run: () => void,
 ): Refusal | undefined {
-  try {
-    run();
-    return undefined;
-  } catch (thrown) {
-    if (!(thrown instanceof Refusal)) throw thrown;
-    assert(COMMON.has(thrown.code) || codes.includes(thrown.code), `${name} declares ${thrown.code}`);
-    return thrown;
-  }
+  const refusal = catchRefusal(run);
+  if (refusal === undefined) return undefined;
+  const { code } = refusal;
+  assert(COMMON.has(code) || codes.includes(code), `${name} refused with ${code}, which it does not declare`);
+  return refusal;
 }
 
-function failed(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {
+function refusedReceipt(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {
   const { txid } = transaction;
   return { kind: "transaction", txid, time, refusal: toRefusalRecord(refusal, opIndex), events: [] };
 }

@@ -1,7 +1,7 @@
-/** L-21: the one way in which money is shared out. */
+/** L-21: divides an amount in proportion to weights. Every payout uses this rounding rule. */
 import { Amount, assert, must } from "@touchmark/core";
 
-/** One that takes part, with its weight: basis points, or anything else that adds up. */
+/** A recipient and its weight, usually in basis points. */
 export interface Share<Name> {
   readonly name: Name;
   readonly weight: number;
@@ -9,38 +9,40 @@ export interface Share<Name> {
 
 interface Part<Name> {
   readonly name: Name;
-  readonly place: number;
+  readonly index: number;
   readonly remainder: bigint;
   amount: bigint;
 }
 
 /**
- * L-21: by largest remainder: each gets the whole units of its share, and the units that are left go one each to the
- * largest remainders; ties go to those that stand first. So callers write literal slots (fund, rest; own) before
- * ids, and ids by their bytes. The parts always add up to the amount. All in bigint: a product of an amount and
- * a weight has more bits than a number holds.
+ * L-21: the largest remainder method. Each share gets the whole units of its proportion. The leftover units
+ * go one each to the largest remainders, so the parts always add up to the amount.
+ *
+ * Ties go to the earlier share. Callers list fixed recipients (such as the fund) first, then ids in byte
+ * order. Uses bigint because an amount times a weight can exceed 53 bits.
  */
 export function split<Name>(
   amount: Amount,
   shares: readonly Share<Name>[],
 ): readonly { readonly name: Name; readonly amount: Amount }[] {
-  const whole = shares.reduce((sum, { weight }) => sum + BigInt(weight), 0n);
-  assert(whole > 0n, "a split has weights");
+  const totalWeight = shares.reduce((sum, { weight }) => sum + BigInt(weight), 0n);
+  assert(totalWeight > 0n, "the weights of a split must add up to more than zero");
   assert(
     shares.every(({ weight }) => Number.isSafeInteger(weight) && weight >= 0),
-    "a weight is a whole number, not negative",
+    "a weight must be a non-negative integer",
   );
-  const parts = shares.map(({ name, weight }, place): Part<Name> => {
+  const parts = shares.map(({ name, weight }, index): Part<Name> => {
     const product = BigInt(amount) * BigInt(weight);
-    return { name, place, remainder: product % whole, amount: product / whole };
+    return { name, index, remainder: product % totalWeight, amount: product / totalWeight };
   });
-  let left = BigInt(amount) - parts.reduce((sum, part) => sum + part.amount, 0n);
+  let leftover = BigInt(amount) - parts.reduce((sum, part) => sum + part.amount, 0n);
   const ranked = [...parts].sort(compareRemainders);
-  for (let i = 0; left > 0n; i++, left--) must(ranked[i], "a part for each unit that is left").amount += 1n;
+  for (let i = 0; leftover > 0n; i++, leftover--)
+    must(ranked[i], "a part for each leftover unit").amount += 1n;
   return parts.map((part) => ({ name: part.name, amount: Amount.of(Number(part.amount)) }));
 }
 
 function compareRemainders<Name>(a: Part<Name>, b: Part<Name>): number {
   if (a.remainder !== b.remainder) return a.remainder > b.remainder ? -1 : 1;
-  return a.place - b.place;
+  return a.index - b.index;
 }

@@ -1,6 +1,6 @@
 /**
- * L-2: what a sender signs and sends. The bytes are one tuple whose last field is the signature; what is signed
- * are the bytes before it, so neither signing nor checking encodes anything again.
+ * L-2: the transaction format. A transaction is one tuple whose last field is the signature. The signature
+ * covers the bytes before it, so signing and verifying never re-encode.
  */
 import {
   assert,
@@ -10,8 +10,6 @@ import {
   copyBytes,
   decode,
   decodeFirst,
-  domainDigest,
-  Epoch,
   encode,
   type Hasher,
   type Id,
@@ -31,21 +29,22 @@ import {
   toTxid,
   tuple,
 } from "@touchmark/core";
+import { chainDigest } from "./module.ts";
 import type { Named, Registry } from "./registry.ts";
 
 export const TRANSACTION_BYTES_MAX = 64 * 1024;
 export const OPS_MAX = 64;
 export const CHAIN_ID_BYTES_MAX = 64;
 const KEY_BYTES = 32;
-/** A signature's header in the bytes, and the signature. */
-const TAIL_BYTES = 2 + SIGNATURE_BYTES;
+/** The encoded size of the signature field, including its header. */
+const SIGNATURE_FIELD_BYTES = 2 + SIGNATURE_BYTES;
 
 export interface Envelope<Op extends Named = Named> {
   readonly chainId: string;
   readonly sender: Uint8Array;
-  /** The participant to act for, where that isn't the sender's own (L-8). */
+  /** The participant to act for under a delegation (L-8). */
   readonly for: Id<"acct"> | undefined;
-  /** The sender's own stamp in nanoseconds: with the key it names the transaction once (L-4). */
+  /** The sender's timestamp in nanoseconds. Together with `sender` it acts as the nonce (L-4). */
   readonly at: Nanos;
   readonly validUntil: Nanos;
   readonly ops: readonly Op[];
@@ -54,11 +53,11 @@ export interface Envelope<Op extends Named = Named> {
 
 export interface Transaction extends Envelope {
   readonly txid: Txid;
-  /** How many bytes it was sent as. */
+  /** The encoded size. */
   readonly bytes: number;
 }
 
-/** What consensus is told of a transaction. */
+/** The fields of a transaction that consensus uses. */
 export interface TransactionMetadata {
   readonly txid: Txid;
   readonly sender: Uint8Array;
@@ -68,7 +67,7 @@ export interface TransactionMetadata {
 
 export type TransactionCode = CodecCode | "TRANSACTION_TOO_LONG";
 
-const BEFORE_OPS = {
+const HEADER_FIELDS = {
   chainId: text(1, CHAIN_ID_BYTES_MAX),
   sender: binary(KEY_BYTES),
   for: optional(idSchema("acct")),
@@ -78,13 +77,13 @@ const BEFORE_OPS = {
 
 export function envelopeSchema(registry: Pick<Registry, "operationSchema">): Schema<Envelope> {
   return tuple({
-    ...BEFORE_OPS,
+    ...HEADER_FIELDS,
     ops: list(registry.operationSchema, 1, OPS_MAX),
     signature: binary(SIGNATURE_BYTES),
   });
 }
 
-/** L-2: the transaction that these bytes are, or what is wrong with them. Signatures are judged elsewhere. */
+/** L-2: decodes and validates a transaction. Does not verify its signature. */
 export function decodeTransaction(
   schema: Schema<Envelope>,
   hasher: Hasher,
@@ -98,7 +97,10 @@ export function decodeTransaction(
   return { chainId, sender, for: envelope.for, at, validUntil, ops, signature, txid, bytes: bytes.length };
 }
 
-/** How the bytes of every transaction of a chain begin: seven fields, the chain's id, the header of a key. */
+/**
+ * The bytes that start every transaction of a chain: the header of a seven-field tuple, the chain id and the
+ * header of the sender key.
+ */
 export function transactionPrefix(chainId: string): Uint8Array {
   return concatBytes(
     Uint8Array.of(0x97),
@@ -107,28 +109,31 @@ export function transactionPrefix(chainId: string): Uint8Array {
   );
 }
 
-/** Whose transaction these bytes claim to be, before anything else about them is known; none of this chain: nothing. */
-export function senderOf(head: Uint8Array, bytes: Uint8Array): Uint8Array | undefined {
-  const end = head.length + KEY_BYTES;
-  if (bytes.length < end || !head.every((byte, at) => byte === bytes[at])) return undefined;
-  return copyBytes(bytes, head.length, end);
+/**
+ * Reads the claimed sender without decoding. Returns undefined unless the bytes start with the chain's
+ * `transactionPrefix`.
+ */
+export function senderOf(prefix: Uint8Array, bytes: Uint8Array): Uint8Array | undefined {
+  const end = prefix.length + KEY_BYTES;
+  if (bytes.length < end || !prefix.every((byte, at) => byte === bytes[at])) return undefined;
+  return copyBytes(bytes, prefix.length, end);
 }
 
-const { validUntil: VALIDITY, ...BEFORE_VALIDITY } = BEFORE_OPS;
-const SKIPPED = Object.values(BEFORE_VALIDITY);
+const { validUntil: validUntilSchema, ...LEADING_FIELDS } = HEADER_FIELDS;
+const SKIPPED = Object.values(LEADING_FIELDS);
 
-/** Reads up to the last field before the operations, and gives that one. */
-const upToValidity: Pick<Schema<Nanos>, "read"> = {
+/** Reads the fields up to `validUntil` and returns it. */
+const validUntilReader: Pick<Schema<Nanos>, "read"> = {
   read(reader) {
     reader.listLength();
     for (const field of SKIPPED) field.read(reader);
-    return VALIDITY.read(reader);
+    return validUntilSchema.read(reader);
   },
 };
 
-/** Until when these bytes claim to be valid. It costs the same however many operations follow, and says nothing of them. */
+/** Reads `validUntil` in constant time, without validating the operations. */
 export function validUntilOf(bytes: Uint8Array): Nanos | undefined {
-  const validUntil = decodeFirst(upToValidity, bytes);
+  const validUntil = decodeFirst(validUntilReader, bytes);
   return isRejection(validUntil) ? undefined : validUntil;
 }
 
@@ -136,14 +141,12 @@ export function toMetadata({ txid, sender, validUntil, bytes }: Transaction): Tr
   return { txid, sender, validUntil, bytes };
 }
 
-const NO_EPOCH = Epoch.of(0);
-
 function signedDigest(hasher: Hasher, chainId: string, bytes: Uint8Array): Uint8Array {
-  const unsigned = bytes.subarray(0, bytes.length - TAIL_BYTES);
-  return domainDigest(hasher, { type: "transaction", chainId, epoch: NO_EPOCH }, unsigned);
+  const unsigned = bytes.subarray(0, bytes.length - SIGNATURE_FIELD_BYTES);
+  return chainDigest({ hasher, chainId }, "transaction", unsigned);
 }
 
-/** L-2: what a verifier is handed: the bytes of a transaction that decoded, and its content. */
+/** L-2: the signature check for a decoded transaction and its original bytes. */
 export function signedItemOf(hasher: Hasher, transaction: Transaction, bytes: Uint8Array): SignedItem {
   return {
     algorithm: "ed25519",
@@ -155,14 +158,14 @@ export function signedItemOf(hasher: Hasher, transaction: Transaction, bytes: Ui
 
 export type Unsigned<Op extends Named = Named> = Omit<Envelope<Op>, "sender" | "signature">;
 
-/** The bytes to send, signed by this key. */
+/** Encodes and signs a transaction. */
 export function signTransaction(
   schema: Schema<Envelope>,
   hasher: Hasher,
   signer: Signer,
   unsigned: Unsigned,
 ): Uint8Array {
-  assert(signer.algorithm === "ed25519", "transactions are signed with Ed25519");
+  assert(signer.algorithm === "ed25519", "transactions must be signed with Ed25519");
   const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
   const bytes = encode(schema, draft);
   const signature = signer.sign(signedDigest(hasher, unsigned.chainId, bytes));

@@ -1,11 +1,15 @@
 /**
- * L-19: who validates, as far as the state decides it. Governance (2b §11) calls the functions below from its
- * operations; the engine turns the set at the first block of an epoch, and tells consensus what it wants next.
+ * L-19: validator set membership. Governance operations call the functions in this file. The engine reports
+ * the next set to consensus and switches to it in the first block of an epoch.
  *
- * A key's way: admitted → WAITING → (its lane has a place beside the set's) JOINING → (declares itself ready, not
- * before its lane has run for the life of a stamp) READY → (next epoch) ACTIVE → LEAVING or SUSPENDED → (next epoch)
- * gone. At most max(1, f) lanes of joiners run, as many come, and as many go with one epoch. A suspended one stays in
- * the set, and so in n, until it is removed or replaced.
+ * WAITING → JOINING  when a joiner slot is free, which starts the key's lane
+ * JOINING → READY    by `validator.ready`, after the lane has run for TIMESTAMP_TTL
+ * READY → ACTIVE     at the next epoch
+ * ACTIVE → LEAVING   by a vote; the record is removed at the next epoch
+ * ACTIVE → SUSPENDED on evidence; the key still counts towards n until it is removed or replaced
+ *
+ * There are max(1, f) joiner slots. At most that many validators join, and at most that many leave, per
+ * epoch.
  */
 import {
   addNanos,
@@ -22,32 +26,39 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { acct, publicKey } from "../modules/identity/records.ts";
-import { type Keyspace, keyspace, type StateView } from "../store/keyspace.ts";
-import { choice } from "./choice.ts";
-import { TIMESTAMP_TTL } from "./parameters.ts";
+import { choice } from "../records/choice.ts";
+import { TIMESTAMP_TTL } from "../records/parameters.ts";
+import {
+  type Keyspace,
+  keyspace,
+  SINGLETON_KEY,
+  SINGLETON_SCHEMA,
+  type StateView,
+} from "../store/keyspace.ts";
 import { check, refuse } from "./refusal.ts";
-import { SINGLETON_KEY, SINGLETON_SCHEMA } from "./versions.ts";
 
-/** The largest set that consensus takes. */
+/** The largest validator set that consensus supports. */
 export const VALIDATORS_MAX = 31;
-/** Validators and joiners together. */
+/** The maximum number of validators and joiners together. */
 const MEMBERS_MAX = 64;
 
 const validatorRecord = tuple({
   participant: acct,
   status: choice(["JOINING", "READY", "ACTIVE", "LEAVING", "SUSPENDED", "WAITING"]),
-  /** When it was admitted; joiners come in that order. */
+  /** The admission time. Joiners are served in this order. */
   since: Nanos.schema,
-  /** When the joiner's lane got its place beside the set's. */
+  /** When the joiner got its slot and its lane started. */
   runsSince: optional(Nanos.schema),
-  /** The key that leaves when this one comes. */
+  /** The key that leaves the set when this one joins. */
   replaces: optional(publicKey),
   suspendedAt: optional(Height.schema),
 });
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
 export const validators = keyspace("validators", publicKey, validatorRecord);
 
-/** Keys ascending: the set of the epoch, and everyone with a record. */
+/**
+ * `current` is the epoch's validator set and `members` is every key with a record, both in ascending order.
+ */
 const setRecord = tuple({
   epoch: Epoch.schema,
   current: list(publicKey, 1, VALIDATORS_MAX),
@@ -56,7 +67,7 @@ const setRecord = tuple({
 type SetRecord = ValueOf<typeof setRecord>;
 export const validatorSet = keyspace("validatorSet", SINGLETON_SCHEMA, setRecord);
 
-/** What these functions need of a context or an overlay. */
+/** The write access that both Context and Overlay provide. */
 export interface StateWriter extends StateView {
   put<K, V>(space: Keyspace<K, V>, key: K, value: V): void;
   remove<K>(space: Keyspace<K, unknown>, key: K): void;
@@ -67,64 +78,64 @@ export interface Member extends ValidatorRecord {
 }
 
 export function readValidatorSet(state: StateView): SetRecord {
-  return must(state.get(validatorSet, SINGLETON_KEY), "the set of validators");
+  return must(state.get(validatorSet, SINGLETON_KEY), "the validator set");
 }
 
 export function readMembers(state: StateView): readonly Member[] {
   return readValidatorSet(state).members.map((key) => ({
     key,
-    ...must(state.get(validators, key), "a member's record"),
+    ...must(state.get(validators, key), "a member's validator record"),
   }));
 }
 
-/** How many may come, and how many may go, with one epoch. */
+/** The number of validators that may join, and that may leave, in one epoch. */
 export function maxChangesPerEpoch(n: number): number {
   return Math.max(1, Math.floor((n - 1) / 3));
 }
 
 /**
- * Who was voted in comes before who only changes its own key, since nobody needs a vote for that; then first admitted,
- * first served; then by key.
+ * New validators come before key rotations, which need no vote and could otherwise starve them. Ties are
+ * broken by admission time, then by key.
  */
 function byAdmission(a: Member, b: Member): number {
-  const [isOwnA, isOwnB] = [a.replaces !== undefined, b.replaces !== undefined];
-  if (isOwnA !== isOwnB) return isOwnA ? 1 : -1;
+  const [isRotationA, isRotationB] = [a.replaces !== undefined, b.replaces !== undefined];
+  if (isRotationA !== isRotationB) return isRotationA ? 1 : -1;
   if (a.since !== b.since) return a.since < b.since ? -1 : 1;
   return compareBytes(a.key, b.key);
 }
 
-function isIn(keys: readonly Uint8Array[], key: Uint8Array): boolean {
+function includesKey(keys: readonly Uint8Array[], key: Uint8Array): boolean {
   return keys.some((it) => equalBytes(it, key));
 }
 
-/** The set that the next epoch has if it begins now, ascending. */
+/** The validator set of the next epoch if it started now, in ascending order. */
 export function nextValidatorSet(state: StateView): readonly Uint8Array[] {
   const { current } = readValidatorSet(state);
   const members = readMembers(state);
-  const most = maxChangesPerEpoch(current.length);
+  const max = maxChangesPerEpoch(current.length);
   const ready = members.filter((it) => it.status === "READY").sort(byAdmission);
   const leaving = members.filter((it) => it.status === "LEAVING").sort(byAdmission);
-  const coming: Member[] = [];
-  const going: Uint8Array[] = [];
+  const added: Member[] = [];
+  const removed: Uint8Array[] = [];
   for (const member of ready) {
-    if (coming.length === most) break;
+    if (added.length === max) break;
     if (member.replaces === undefined) {
-      if (current.length + coming.length < VALIDATORS_MAX) coming.push(member);
-    } else if (going.length < most) {
-      coming.push(member);
-      going.push(member.replaces);
+      if (current.length + added.length < VALIDATORS_MAX) added.push(member);
+    } else if (removed.length < max) {
+      added.push(member);
+      removed.push(member.replaces);
     }
   }
   for (const { key } of leaving) {
-    if (going.length === most) break;
-    // Nobody leaves a set that would be empty without it.
-    if (!isIn(going, key) && current.length - going.length + coming.length > 1) going.push(key);
+    if (removed.length === max) break;
+    // The set must never become empty.
+    if (!includesKey(removed, key) && current.length - removed.length + added.length > 1) removed.push(key);
   }
-  const staying = current.filter((key) => !isIn(going, key));
-  return [...staying, ...coming.map((it) => it.key)].sort(compareBytes);
+  const staying = current.filter((key) => !includesKey(removed, key));
+  return [...staying, ...added.map((it) => it.key)].sort(compareBytes);
 }
 
-/** Keys whose lanes run beside the set's (E-1 of agreement), ascending. */
+/** E-1: the joiners, whose lanes run alongside those of the validators, in ascending order. */
 export function joinersOf(state: StateView): readonly Uint8Array[] {
   return readMembers(state)
     .filter(isJoining)
@@ -137,19 +148,21 @@ function isJoining({ status }: ValidatorRecord): boolean {
 }
 
 /**
- * At the end of each block. E-1, E-2 of agreement: of a joiner whose lane doesn't run in the cuts nobody can say that
- * it has missed nothing. So its time counts from when it gets one of the max(1, f) places, and anew if it loses that
- * to a smaller set. `now` is the block's own time: a timer's may be long over when it runs (L-11).
+ * E-1, E-2: fills the joiner slots at the end of each block. A joiner is only known to have missed nothing
+ * while its lane is in the cuts. Its waiting time therefore starts when it gets a slot, and restarts if a
+ * smaller set takes the slot away.
+ *
+ * `now` must be the block's time. A timer's due time can be far in the past (L-11).
  */
 export function assignJoinerSlots(state: StateWriter, now: Nanos): void {
-  const most = maxChangesPerEpoch(readValidatorSet(state).current.length);
+  const max = maxChangesPerEpoch(readValidatorSet(state).current.length);
   const members = readMembers(state);
   const running = members.filter(isJoining).sort(byAdmission);
-  for (const { key, ...record } of running.slice(most)) {
+  for (const { key, ...record } of running.slice(max)) {
     state.put(validators, key, { ...record, status: "WAITING", runsSince: undefined });
   }
   const waiting = members.filter((it) => it.status === "WAITING").sort(byAdmission);
-  for (const { key, ...record } of waiting.slice(0, Math.max(0, most - running.length))) {
+  for (const { key, ...record } of waiting.slice(0, Math.max(0, max - running.length))) {
     state.put(validators, key, { ...record, status: "JOINING", runsSince: now });
   }
 }
@@ -160,27 +173,27 @@ export function suspendedOf(state: StateView): readonly Uint8Array[] {
     .map((it) => it.key);
 }
 
-/** Whether a validator was suspended at this height: then the epoch ends soon. */
+/** Whether a validator was suspended at this height, which ends the epoch early. */
 export function suspendsAt(state: StateView, height: Height): boolean {
   return readMembers(state).some((it) => it.suspendedAt === height);
 }
 
-/** The first block of an epoch: what was wanted at the end of the last one is the set. */
+/** Switches to the next validator set if `epoch` is a new epoch. */
 export function advanceEpoch(state: StateWriter, epoch: Epoch): void {
   const set = readValidatorSet(state);
-  assert(epoch >= set.epoch, "epochs don't go back");
+  assert(epoch >= set.epoch, "the epoch must not decrease");
   if (epoch === set.epoch) return;
   const current = nextValidatorSet(state);
   const members: Uint8Array[] = [];
   for (const { key, ...record } of readMembers(state)) {
-    const hasLeft = isIn(set.current, key) && !isIn(current, key);
+    const hasLeft = includesKey(set.current, key) && !includesKey(current, key);
     if (hasLeft) {
       state.remove(validators, key);
       continue;
     }
     members.push(key);
-    const hasCome = isIn(current, key) && !isIn(set.current, key);
-    if (hasCome) state.put(validators, key, { ...record, status: "ACTIVE", replaces: undefined });
+    const hasJoined = includesKey(current, key) && !includesKey(set.current, key);
+    if (hasJoined) state.put(validators, key, { ...record, status: "ACTIVE", replaces: undefined });
   }
   state.put(validatorSet, SINGLETON_KEY, { epoch, current, members });
 }
@@ -192,13 +205,13 @@ interface Admission {
   readonly replaces?: Uint8Array;
 }
 
-/** Governance: a key may join. */
+/** Admits a key as a future validator. */
 export function admitValidator(state: StateWriter, { key, participant, now, replaces }: Admission): void {
   const set = readValidatorSet(state);
   check(state.get(validators, key) === undefined, "DUPLICATE");
   check(set.members.length < MEMBERS_MAX, "TOO_MANY_OPEN");
   if (replaces !== undefined) {
-    check(isIn(set.current, replaces), "NOT_FOUND");
+    check(includesKey(set.current, replaces), "NOT_FOUND");
     check(replacementOf(state, replaces) === undefined, "DUPLICATE");
   }
   state.put(validators, key, {
@@ -212,12 +225,12 @@ export function admitValidator(state: StateWriter, { key, participant, now, repl
   state.put(validatorSet, SINGLETON_KEY, { ...set, members: [...set.members, key].sort(compareBytes) });
 }
 
-/** The key that is on its way in for this one. */
+/** The pending key that will replace this one, if any. */
 function replacementOf(state: StateView, replaced: Uint8Array): Member | undefined {
   return readMembers(state).find((it) => it.replaces !== undefined && equalBytes(it.replaces, replaced));
 }
 
-/** `validator.ready`: the joiner has followed the chain for the life of a stamp. */
+/** Implements `validator.ready`. The joiner must have followed the chain for TIMESTAMP_TTL. */
 export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   const { status, runsSince } = record;
@@ -227,13 +240,13 @@ export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void
 }
 
 /**
- * Governance: a validator goes with the next epoch, and what would replace it goes at once: else a removal would be
- * answered with another key. One that hasn't come yet goes at once.
+ * Removes an active validator at the next epoch, or a pending one immediately. Any pending replacement is
+ * dropped too, so that the operator cannot evade removal by rotating its key.
  */
 export function removeValidator(state: StateWriter, key: Uint8Array): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   dropReplacement(state, key);
-  if (isIn(readValidatorSet(state).current, key))
+  if (includesKey(readValidatorSet(state).current, key))
     state.put(validators, key, { ...record, status: "LEAVING" });
   else dropMember(state, key);
 }
@@ -251,13 +264,13 @@ function dropReplacement(state: StateWriter, key: Uint8Array): void {
 }
 
 /**
- * `evidence.submit`: from the next epoch on its lane is dead, and its operator doesn't come back with a key that was
- * on its way in already: only a vote brings it back.
+ * Suspends a validator on evidence of equivocation. Its lane stops at the next epoch. Any pending replacement
+ * is dropped, so the operator can only return through a vote.
  */
 export function suspendValidator(state: StateWriter, key: Uint8Array, height: Height): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   check(record.suspendedAt === undefined, "DUPLICATE");
-  if (!isIn(readValidatorSet(state).current, key)) {
+  if (!includesKey(readValidatorSet(state).current, key)) {
     removeValidator(state, key);
     return;
   }

@@ -3,20 +3,20 @@ import { type KeyHash, LEAF_BYTES, type ValueHash } from "./digest.ts";
 import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 
 /**
- * What a block changes, in any order: columns, since an object for each of twenty thousand leaves would
- * cost more than hashing them. A list can be cleared and filled again.
+ * A reusable, unordered list of leaf changes. It is stored in typed arrays, because allocating an object per
+ * change would cost more than hashing it.
  */
 export const CHANGES_MAX = 0x100_0000;
 
-const INITIAL_ROOM = 1_024;
+const INITIAL_CAPACITY = 1_024;
 
 export class ChangeList {
-  /** For each change the key hash, then the value hash, as in a leaf's preimage; past the length it is old. */
-  rows: Uint8Array<ArrayBuffer> = new Uint8Array(INITIAL_ROOM * LEAF_BYTES);
-  /** The same memory. */
+  /** One row per change: the key hash, then the value hash. Rows beyond `length` are stale. */
+  rows: Uint8Array<ArrayBuffer> = new Uint8Array(INITIAL_CAPACITY * LEAF_BYTES);
+  /** A word view of `rows`. */
   words: Uint32Array = new Uint32Array(this.rows.buffer);
-  /** 1 where the key's leaf is to go. */
-  removals: Uint8Array = new Uint8Array(INITIAL_ROOM);
+  /** 1 for each change that removes its key. */
+  removals: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
   #length = 0;
 
   get length(): number {
@@ -24,20 +24,20 @@ export class ChangeList {
   }
 
   put(keyHash: KeyHash, valueHash: ValueHash): void {
-    const at = this.#next(keyHash);
+    const at = this.#append(keyHash);
     this.rows.set(valueHash, at * LEAF_BYTES + DIGEST_BYTES);
     this.removals[at] = 0;
   }
 
-  /** Removing a key that has no leaf changes nothing. */
+  /** Removing an absent key has no effect. */
   remove(keyHash: KeyHash): void {
-    const at = this.#next(keyHash);
+    const at = this.#append(keyHash);
     this.removals[at] = 1;
   }
 
-  /** A key hash of these words, and the value hash that it is to have; none: its leaf is to go. */
+  /** Adds a change from word offsets into other arrays. Undefined `values` means a removal. */
   add(keys: Uint32Array, key: number, values: Uint32Array | undefined, value: number): void {
-    const at = this.#take();
+    const at = this.#allocate();
     copyDigest(this.words, at * WORDS_PER_ROW, keys, key);
     if (values !== undefined) copyDigest(this.words, at * WORDS_PER_ROW + WORDS_PER_DIGEST, values, value);
     this.removals[at] = values === undefined ? 1 : 0;
@@ -47,24 +47,24 @@ export class ChangeList {
     this.#length = 0;
   }
 
-  #next(keyHash: KeyHash): number {
-    const at = this.#take();
+  #append(keyHash: KeyHash): number {
+    const at = this.#allocate();
     this.rows.set(keyHash, at * LEAF_BYTES);
     return at;
   }
 
-  #take(): number {
+  #allocate(): number {
     const at = this.#length;
-    assert(at < CHANGES_MAX, `one update changes at most ${CHANGES_MAX} leaves`);
+    assert(at < CHANGES_MAX, `an update can change at most ${CHANGES_MAX} leaves`);
     if (at === this.removals.length) this.#grow();
     this.#length = at + 1;
     return at;
   }
 
   #grow(): void {
-    const room = this.removals.length * 2;
-    const rows = new Uint8Array(room * LEAF_BYTES);
-    const removals = new Uint8Array(room);
+    const capacity = this.removals.length * 2;
+    const rows = new Uint8Array(capacity * LEAF_BYTES);
+    const removals = new Uint8Array(capacity);
     rows.set(this.rows);
     removals.set(this.removals);
     this.rows = rows;
@@ -73,12 +73,12 @@ export class ChangeList {
   }
 }
 
-/** Three passes sort by the first 32 bits of the key hashes, the lowest of them first. */
+/** Three radix passes sort by the first 32 bits of the key hash, least significant digit first. */
 const PASS_BITS = 11;
 const PASSES = 3;
 const BUCKETS = 1 << PASS_BITS;
 
-/** Where each bucket of a pass begins. */
+/** The start offset of each bucket in one radix pass. */
 function bucketStarts(prefixes: Uint32Array, shift: number): Uint32Array {
   const starts = new Uint32Array(BUCKETS);
   for (const prefix of prefixes) {
@@ -95,51 +95,53 @@ function bucketStarts(prefixes: Uint32Array, shift: number): Uint32Array {
 }
 
 /**
- * The places of the changes in the order of their key hashes. Hashes are spread evenly, so their first bits
- * nearly always tell them apart, and are sorted by counting, ten times faster than by a comparator; the few
- * that agree in them are compared in full.
+ * Returns the indexes of the changes in key hash order. Hashes are uniform, so a radix sort on the first 32
+ * bits orders almost all of them, ten times faster than a comparator. Ties are then compared in full.
  */
-export function sortedPlaces({ rows, length }: ChangeList): Uint32Array {
-  let [prefixes, places] = [new Uint32Array(length), new Uint32Array(length)];
-  for (let place = 0; place < length; place++) {
-    const at = place * LEAF_BYTES;
+export function sortedIndexes({ rows, length }: ChangeList): Uint32Array {
+  let [prefixes, indexes] = [new Uint32Array(length), new Uint32Array(length)];
+  for (let index = 0; index < length; index++) {
+    const at = index * LEAF_BYTES;
     const high = (byteAt(rows, at) << 8) | byteAt(rows, at + 1);
-    prefixes[place] = (high << 16) | (byteAt(rows, at + 2) << 8) | byteAt(rows, at + 3);
-    places[place] = place;
+    prefixes[index] = (high << 16) | (byteAt(rows, at + 2) << 8) | byteAt(rows, at + 3);
+    indexes[index] = index;
   }
-  let [prefixesBefore, placesBefore] = [new Uint32Array(length), new Uint32Array(length)];
+  let [sourcePrefixes, sourceIndexes] = [new Uint32Array(length), new Uint32Array(length)];
   for (let pass = 0; pass < PASSES; pass++) {
-    [prefixes, prefixesBefore, places, placesBefore] = [prefixesBefore, prefixes, placesBefore, places];
+    [prefixes, sourcePrefixes, indexes, sourceIndexes] = [sourcePrefixes, prefixes, sourceIndexes, indexes];
     const shift = pass * PASS_BITS;
-    const starts = bucketStarts(prefixesBefore, shift);
+    const starts = bucketStarts(sourcePrefixes, shift);
     for (let i = 0; i < length; i++) {
-      const prefix = prefixesBefore[i] ?? 0;
+      const prefix = sourcePrefixes[i] ?? 0;
       const bucket = (prefix >>> shift) & (BUCKETS - 1);
       const to = starts[bucket] ?? 0;
       starts[bucket] = to + 1;
       prefixes[to] = prefix;
-      places[to] = placesBefore[i] ?? 0;
+      indexes[to] = sourceIndexes[i] ?? 0;
     }
   }
-  sortTies(rows, places, prefixes);
-  return places;
+  sortTies(rows, indexes, prefixes);
+  return indexes;
 }
 
-function keyAt(rows: Uint8Array, place: number): Uint8Array {
-  return rows.subarray(place * LEAF_BYTES, place * LEAF_BYTES + DIGEST_BYTES);
+function keyAt(rows: Uint8Array, index: number): Uint8Array {
+  return rows.subarray(index * LEAF_BYTES, index * LEAF_BYTES + DIGEST_BYTES);
 }
 
-function sortTies(rows: Uint8Array, places: Uint32Array, prefixes: Uint32Array): void {
-  for (let from = 0; from < places.length; ) {
+function sortTies(rows: Uint8Array, indexes: Uint32Array, prefixes: Uint32Array): void {
+  for (let from = 0; from < indexes.length; ) {
     let end = from + 1;
-    while (end < places.length && prefixes[end] === prefixes[from]) end++;
+    while (end < indexes.length && prefixes[end] === prefixes[from]) end++;
     if (end - from > 1) {
-      const tied = Array.from(places.subarray(from, end), (place) => ({ place, key: keyAt(rows, place) }));
+      const tied = Array.from(indexes.subarray(from, end), (index) => ({ index, key: keyAt(rows, index) }));
       tied.sort((a, b) => compareBytes(a.key, b.key));
-      tied.forEach(({ place, key }, i) => {
+      tied.forEach(({ index, key }, i) => {
         const before = tied[i - 1];
-        assert(before === undefined || compareBytes(before.key, key) < 0, "one update names a key once");
-        places[from + i] = place;
+        assert(
+          before === undefined || compareBytes(before.key, key) < 0,
+          "an update must not contain a key twice",
+        );
+        indexes[from + i] = index;
       });
     }
     from = end;

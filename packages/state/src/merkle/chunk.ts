@@ -24,18 +24,18 @@ import {
   nodeDigest,
   type StateRoot,
 } from "./digest.ts";
-import { climb, judgePath, lastSibling, pathFields } from "./path.ts";
+import { computeRoot, lastSibling, pathFields, validatePath } from "./proof.ts";
 
 /**
- * T-9: a part of a snapshot that is judged alone: all leaves whose key hashes begin with the same bits. Since
- * these are a whole subtree, its digest is computed from the leaves, and one way leads from it to the root:
- * nothing can be left out, and nothing has to be said about neighbours. Chunks need not be equally deep: an
- * exporter goes down until a subtree has few enough leaves. In the order of their first bits they cover
- * every key, once, if each begins where the one before it ends.
+ * T-9: a chunk is a part of a snapshot that can be verified on its own. It holds all leaves whose key hashes
+ * share a prefix. They form a complete subtree, so one Merkle path proves that none is missing.
+ *
+ * Chunks can have different depths. A sequence covers the whole tree if each chunk starts where the previous
+ * one ends.
  */
 export const CHUNK_LEAVES_MAX = 65_536;
 
-/** The first bits that the chunk's key hashes share: `depth` of them, in as few bytes, the rest zero. */
+/** The first `depth` bits of a key hash, zero-padded to a whole byte. */
 export interface Prefix {
   readonly depth: number;
   readonly bits: Uint8Array;
@@ -51,7 +51,7 @@ export type ChunkProof = ValueOf<typeof chunkProof>;
 
 export interface Chunk {
   readonly proof: ChunkProof;
-  /** In the order of their key hashes. */
+  /** In key hash order. */
   readonly leaves: readonly Leaf[];
 }
 
@@ -60,21 +60,20 @@ export type ProvenChunk = Brand<Chunk, "ProvenChunk">;
 export type ChunkCode =
   | "CHUNK_FORM"
   | "CHUNK_TOO_MANY"
-  /** A leaf's key hash has other first bits. */
+  /** A key hash does not start with the chunk's prefix. */
   | "CHUNK_PREFIX"
-  /** Key hashes don't rise. */
+  /** The key hashes are not strictly ascending. */
   | "CHUNK_ORDER"
-  /** No tree has such a node above the chunk. */
+  /** The proof contains a node that a canonical tree would have collapsed. */
   | "CHUNK_COLLAPSED"
   | "CHUNK_ROOT"
-  /** The chunk leaves something out, or brings nothing new. */
+  /** The chunk leaves a gap after the previous one, or adds nothing. */
   | "CHUNK_GAP";
 
 function bytesFor(depth: number): number {
   return (depth + 7) >> 3;
 }
 
-/** The first bits of a key hash, as a chunk names them. */
 export function toPrefix(keyHash: Uint8Array, depth: number): Prefix {
   const bits = copyBytes(keyHash, 0, bytesFor(depth));
   const last = bits.length - 1;
@@ -84,14 +83,13 @@ export function toPrefix(keyHash: Uint8Array, depth: number): Prefix {
 
 function isPrefix(prefix: Prefix): boolean {
   const { depth, bits } = prefix;
-  const isRange = Number.isInteger(depth) && depth >= 0 && depth <= DEPTH_MAX;
-  return isRange && bits.length === bytesFor(depth) && equalBytes(toPrefix(bits, depth).bits, bits);
+  const isValidDepth = Number.isInteger(depth) && depth >= 0 && depth <= DEPTH_MAX;
+  return isValidDepth && bits.length === bytesFor(depth) && equalBytes(toPrefix(bits, depth).bits, bits);
 }
 
 /**
- * The digest of all these leaves at this depth; the canonical tree has no choice (T-3). Whoever takes a chunk
- * in has hashed its keys himself, so they part early; were they handed in as hashes, some made to share all
- * bits but the last could cost 256 digests each, and no more.
+ * T-3: the digest of the canonical subtree that holds these leaves. The importer hashes the keys itself, so
+ * paths diverge early. Even crafted key hashes would cost at most 256 digests per leaf.
  */
 function subtreeDigest(
   hasher: Hasher,
@@ -112,7 +110,7 @@ function subtreeDigest(
   );
 }
 
-function judgeLeaves(prefix: Prefix, leaves: readonly Leaf[]): Result<true, ChunkCode> {
+function validateLeaves(prefix: Prefix, leaves: readonly Leaf[]): Result<true, ChunkCode> {
   if (leaves.length > CHUNK_LEAVES_MAX) return reject("CHUNK_TOO_MANY", { leaves: leaves.length });
   for (const [at, { keyHash }] of leaves.entries()) {
     const before = leaves[at - 1];
@@ -123,44 +121,47 @@ function judgeLeaves(prefix: Prefix, leaves: readonly Leaf[]): Result<true, Chun
   return true;
 }
 
-/** T-3: above less than two leaves there is a node only where its other side makes up for it. */
+/**
+ * T-3: a subtree with fewer than two leaves has a parent node only if its sibling brings the total to two or
+ * more.
+ */
 function isCollapsed(proof: ChunkProof, siblingDepth: number, leaves: number): boolean {
   if (proof.depth === 0 || leaves > 1) return false;
   if (siblingDepth < proof.depth) return true;
   return leaves === 0 && isLeafDigest(lastSibling(proof));
 }
 
-/** T-9: the chunk as a proven one: exactly these leaves have these first bits under this root. */
+/** T-9: verifies that the chunk holds exactly the leaves with its prefix under `root`. */
 export function verifyChunk(hasher: Hasher, root: StateRoot, chunk: Chunk): Result<ProvenChunk, ChunkCode> {
   const { proof, leaves } = chunk;
-  const siblingDepth = judgePath(proof);
+  const siblingDepth = validatePath(proof);
   if (isRejection(siblingDepth) || !isPrefix(proof) || siblingDepth > proof.depth) {
     return reject("CHUNK_FORM", { depth: proof.depth });
   }
-  const judged = judgeLeaves(proof, leaves);
-  if (isRejection(judged)) return judged;
+  const result = validateLeaves(proof, leaves);
+  if (isRejection(result)) return result;
   if (isCollapsed(proof, siblingDepth, leaves.length))
     return reject("CHUNK_COLLAPSED", { depth: proof.depth });
   const digest = subtreeDigest(hasher, leaves, 0, leaves.length, proof.depth);
-  const isShown = equalBytes(climb(hasher, proof.bits, proof.depth, digest, proof), root);
-  if (!isShown) return reject("CHUNK_ROOT", { leaves: leaves.length });
-  // biome-ignore lint/nursery/noUnsafeTypeAssertion: all that ProvenChunk stands for was checked above
+  const matchesRoot = equalBytes(computeRoot(hasher, proof.bits, proof.depth, digest, proof), root);
+  if (!matchesRoot) return reject("CHUNK_ROOT", { leaves: leaves.length });
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the brand
   return chunk as ProvenChunk;
 }
 
-/** Where a snapshot's first chunk begins. */
+/** The start of a snapshot's first chunk. */
 export const FIRST_KEY_HASH: Uint8Array = new Uint8Array(DEPTH_MAX / 8);
 
-/** The least key hash with these first bits. */
-export function beginningOf({ bits }: Prefix): Uint8Array {
+/** The smallest key hash with this prefix. */
+export function prefixStart({ bits }: Prefix): Uint8Array {
   const first = new Uint8Array(DEPTH_MAX / 8);
   first.set(bits);
   return first;
 }
 
-/** The first key hash behind the prefix's, or nothing where these are the last ones. */
-function behind({ depth, bits }: Prefix): Uint8Array | undefined {
-  const next = beginningOf({ depth, bits });
+/** The first key hash after the prefix's range, or undefined if the range extends to the end. */
+function prefixEnd({ depth, bits }: Prefix): Uint8Array | undefined {
+  const next = prefixStart({ depth, bits });
   for (let at = depth - 1; at >= 0; at--) {
     const mask = 0x80 >> (at & 7);
     const byte = byteAt(next, at >> 3);
@@ -170,7 +171,7 @@ function behind({ depth, bits }: Prefix): Uint8Array | undefined {
   return undefined;
 }
 
-/** T-9: takes a snapshot's chunks in their order, and says when they are all there. */
+/** T-9: verifies a snapshot's chunks in order and tracks whether they cover the whole tree. */
 export class ChunkSequence {
   readonly #hasher: Hasher;
   readonly #root: StateRoot;
@@ -182,14 +183,14 @@ export class ChunkSequence {
     this.#next = FIRST_KEY_HASH;
   }
 
-  /** A sequence that goes on where another one has stopped; none where that was complete. */
+  /** Resumes a sequence from a saved value of `next`. */
   static from(hasher: Hasher, root: StateRoot, next: Uint8Array | undefined): ChunkSequence {
     const sequence = new ChunkSequence(hasher, root);
     sequence.#next = next;
     return sequence;
   }
 
-  /** Where the next chunk begins: the least key hash that it may have. */
+  /** The first key hash not yet covered, or undefined if the sequence is complete. */
   get next(): Uint8Array | undefined {
     return this.#next;
   }
@@ -198,23 +199,23 @@ export class ChunkSequence {
     return this.#next === undefined;
   }
 
-  /** A refused chunk changes nothing: another one can be tried in its place. */
+  /** A rejected chunk changes nothing, so the caller can try another. */
   accept(chunk: Chunk): Result<ProvenChunk, ChunkCode> {
     const proven = verifyChunk(this.#hasher, this.#root, chunk);
     if (isRejection(proven)) return proven;
     const { depth } = chunk.proof;
-    const end = behind(chunk.proof);
-    if (!this.#leadsOn(beginningOf(chunk.proof), end)) return reject("CHUNK_GAP", { depth });
+    const end = prefixEnd(chunk.proof);
+    if (!this.#advances(prefixStart(chunk.proof), end)) return reject("CHUNK_GAP", { depth });
     this.#next = end;
     return proven;
   }
 
   /**
-   * Whether the chunk leaves no gap and goes further. It may begin before: after a smaller one of another cut the next
-   * chunk of everybody else's holds what is wanted, and its first leaves, which are proven, are the same again.
+   * Whether the chunk extends the covered range without a gap. Overlap is allowed. Otherwise one peer could
+   * send an unusually small chunk, and no other peer's next chunk would fit.
    */
-  #leadsOn(beginning: Uint8Array, end: Uint8Array | undefined): boolean {
-    if (this.#next === undefined || compareBytes(beginning, this.#next) > 0) return false;
+  #advances(start: Uint8Array, end: Uint8Array | undefined): boolean {
+    if (this.#next === undefined || compareBytes(start, this.#next) > 0) return false;
     return end === undefined || compareBytes(end, this.#next) > 0;
   }
 }

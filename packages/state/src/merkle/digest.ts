@@ -14,15 +14,15 @@ import {
 } from "@touchmark/core";
 
 /**
- * What the tree's digests are made of. A leaf and a node are both SHA-256 of 64 bytes, so that leaves and
- * nodes alike are hashed in bulk, and the digest itself says which of the two it is of (T-2).
+ * The tree's hash functions. Leaves and nodes are both SHA-256 of 64 bytes, so they can be hashed in bulk.
+ * One bit of the digest tells them apart (T-2).
  */
 
-/** The SHA-256 of a key: where its leaf stands, and in which order leaves come. */
+/** The SHA-256 of a key. It determines the leaf's position in the tree. */
 export type KeyHash = Brand<Digest, "KeyHash">;
-/** The SHA-256 of a value's bytes. */
+/** The SHA-256 of an encoded value. */
 export type ValueHash = Brand<Digest, "ValueHash">;
-/** The digest that stands for the whole state. */
+/** The digest that commits to the whole state. */
 export type StateRoot = Brand<Digest, "StateRoot">;
 
 export interface Leaf {
@@ -47,21 +47,21 @@ export const valueHashSchema: Schema<ValueHash> = refine(binary(DIGEST_BYTES), i
 export const stateRootSchema: Schema<StateRoot> = refine(binary(DIGEST_BYTES), isStateRoot);
 
 export function toKeyHash(bytes: Uint8Array): KeyHash {
-  assert(isKeyHash(bytes), `a key hash is ${DIGEST_BYTES} bytes`);
+  assert(isKeyHash(bytes), `a key hash must be ${DIGEST_BYTES} bytes`);
   return bytes;
 }
 
 export function toValueHash(bytes: Uint8Array): ValueHash {
-  assert(isValueHash(bytes), `a value hash is ${DIGEST_BYTES} bytes`);
+  assert(isValueHash(bytes), `a value hash must be ${DIGEST_BYTES} bytes`);
   return bytes;
 }
 
 export function toStateRoot(bytes: Uint8Array): StateRoot {
-  assert(isStateRoot(bytes), `a state root is ${DIGEST_BYTES} bytes`);
+  assert(isStateRoot(bytes), `a state root must be ${DIGEST_BYTES} bytes`);
   return bytes;
 }
 
-/** T-1: a key is its keyspace's number and what the keyspace says, all of it hashed. */
+/** T-1: hashes the whole store key, including its keyspace number. */
 export function keyHashOf(hasher: Hasher, key: Uint8Array): KeyHash {
   return toKeyHash(hasher.sha256(key));
 }
@@ -70,19 +70,22 @@ export function valueHashOf(hasher: Hasher, value: Uint8Array): ValueHash {
   return toValueHash(hasher.sha256(value));
 }
 
-/** T-1: a bit of the key hash for each level, the highest of the first byte first. */
+/** T-1: each level consumes one bit of the key hash, most significant first. */
 export const DEPTH_MAX = 8 * DIGEST_BYTES;
 
-/** Which way a key goes at a depth: 0 is left. `at` is where its hash starts. */
-export function bitAt(bytes: Uint8Array, depth: number, at = 0): number {
-  return (byteAt(bytes, at + (depth >> 3)) >> (7 - (depth & 7))) & 1;
+/**
+ * The branch that a key takes at this depth: 0 is left, 1 is right. `offset` is where the key hash starts in
+ * `bytes`.
+ */
+export function bitAt(bytes: Uint8Array, depth: number, offset = 0): number {
+  return (byteAt(bytes, offset + (depth >> 3)) >> (7 - (depth & 7))) & 1;
 }
 
-/** T-3: an empty subtree, and the root of an empty tree. */
+/** T-3: the digest of an empty subtree. */
 export const EMPTY: Digest = ZERO_DIGEST;
 export const EMPTY_ROOT: StateRoot = toStateRoot(EMPTY);
 
-/** T-2: the highest bit of the first byte: set in a leaf's digest, clear in a node's. */
+/** T-2: the top bit of the first byte is set in a leaf digest and clear in a node digest. */
 export const KIND_BIT = 0x80;
 export const NOT_KIND_BIT = 0x7f;
 
@@ -90,12 +93,12 @@ export function isEmpty(digest: Uint8Array): boolean {
   return digest.every((byte) => byte === 0);
 }
 
-/** T-2: told by the digest alone, whoever hands it in. */
+/** T-2: depends only on the digest, so a prover cannot pass a node off as a leaf. */
 export function isLeafDigest(digest: Uint8Array): boolean {
   return (byteAt(digest, 0) & KIND_BIT) !== 0;
 }
 
-/** A leaf's preimage: the key hash, then the value hash. */
+/** The size of a leaf's preimage: the key hash, then the value hash. */
 export const LEAF_BYTES: number = 2 * DIGEST_BYTES;
 
 export function leafDigest(hasher: Hasher, { keyHash, valueHash }: Leaf): Digest {

@@ -1,6 +1,11 @@
 import {
   assertNever,
   type Brand,
+  binary,
+  byteAt,
+  concatBytes,
+  copyBytes,
+  DIGEST_BYTES,
   type Digest,
   equalBytes,
   type Hasher,
@@ -12,60 +17,139 @@ import {
 } from "@touchmark/core";
 import {
   bitAt,
+  DEPTH_MAX,
   EMPTY,
+  isEmpty,
   isLeafDigest,
   type KeyHash,
   keyHashOf,
   keyHashSchema,
   leafDigest,
+  nodeDigest,
   type StateRoot,
   valueHashOf,
   valueHashSchema,
 } from "./digest.ts";
-import { climb, judgePath, lastSibling, pathFields } from "./path.ts";
 
 /**
- * That a key has a value in a state, or that it has none, for whoever has only the state's root. Needs no
- * tree, and no trust in who made the proof: a light client imports this file with the hasher that it has.
+ * T-7: the sibling digests along a path, starting at the root. Empty siblings are omitted. `filled` has one
+ * bit per depth, most significant first, that is set if the sibling is present. Its trailing zero bytes are
+ * omitted, so each path has exactly one encoding.
+ */
+export interface Path {
+  readonly filled: Uint8Array;
+  readonly siblings: Uint8Array;
+}
+
+export const pathFields = {
+  filled: binary(0, DEPTH_MAX / 8),
+  siblings: binary(0, DEPTH_MAX * DIGEST_BYTES),
+} as const;
+
+export function toPath(siblings: readonly Uint8Array[]): Path {
+  const filled = new Uint8Array(DEPTH_MAX / 8);
+  let bytes = 0;
+  siblings.forEach((sibling, depth) => {
+    if (isEmpty(sibling)) return;
+    filled[depth >> 3] = byteAt(filled, depth >> 3) | (0x80 >> (depth & 7));
+    bytes = (depth >> 3) + 1;
+  });
+  const present = siblings.filter((sibling) => !isEmpty(sibling));
+  return { filled: copyBytes(filled, 0, bytes), siblings: concatBytes(...present) };
+}
+
+/**
+ * Checks that the path is canonical and returns its depth, which is one more than that of its deepest
+ * sibling.
+ */
+export function validatePath({ filled, siblings }: Path): Result<number, "PROOF_FORM"> {
+  if (filled.length > DEPTH_MAX / 8) return reject("PROOF_FORM", { filledBytes: filled.length });
+  if (filled.length > 0 && byteAt(filled, filled.length - 1) === 0) {
+    return reject("PROOF_FORM", { filledBytes: filled.length });
+  }
+  let [depth, count] = [0, 0];
+  for (let at = 0; at < 8 * filled.length; at++) {
+    if (bitAt(filled, at) === 0) continue;
+    depth = at + 1;
+    count += 1;
+  }
+  if (siblings.length !== count * DIGEST_BYTES) {
+    return reject("PROOF_FORM", { want: count * DIGEST_BYTES, got: siblings.length });
+  }
+  for (let at = 0; at < siblings.length; at += DIGEST_BYTES) {
+    if (isEmpty(siblings.subarray(at, at + DIGEST_BYTES))) return reject("PROOF_FORM", { empty: at });
+  }
+  return depth;
+}
+
+/** The deepest non-empty sibling. */
+export function lastSibling({ siblings }: Path): Uint8Array {
+  return siblings.subarray(siblings.length - DIGEST_BYTES);
+}
+
+/** Computes the root from the digest at the end of a path. The path must have passed `validatePath`. */
+export function computeRoot(
+  hasher: Hasher,
+  keyBits: Uint8Array,
+  depth: number,
+  end: Digest,
+  path: Path,
+): Digest {
+  const { filled, siblings } = path;
+  let digest = end;
+  let offset = siblings.length;
+  for (let at = depth - 1; at >= 0; at--) {
+    const isPresent = at < 8 * filled.length && bitAt(filled, at) === 1;
+    const sibling = isPresent ? siblings.subarray(offset - DIGEST_BYTES, offset) : EMPTY;
+    if (isPresent) offset -= DIGEST_BYTES;
+    const isRight = bitAt(keyBits, at) === 1;
+    digest = isRight ? nodeDigest(hasher, sibling, digest) : nodeDigest(hasher, digest, sibling);
+  }
+  return digest;
+}
+
+/**
+ * A Merkle proof that a key has a given value, or no value. Verifying it needs only the state root and a
+ * hasher, so light clients can do it.
  */
 export const stateProof = variant({
-  /** The key's own leaf is at the end of the way. */
+  /** The path ends at the key's leaf. */
   present: [0, pathFields],
-  /** T-8: nothing is. */
+  /** T-8: the path ends at an empty subtree. */
   vacant: [1, pathFields],
-  /** T-8: the leaf of another key is, which would be further up if it weren't alone in this subtree. */
+  /** T-8: the path ends at another key's leaf, which is therefore the only leaf in that subtree. */
   occupied: [2, { ...pathFields, keyHash: keyHashSchema, valueHash: valueHashSchema }],
 });
 
 export type StateProof = ValueOf<typeof stateProof>;
 
 export type ProofCode =
-  /** The path isn't in its one form. */
+  /** The path is not canonically encoded. */
   | "PROOF_FORM"
-  /** Presence is claimed and absence shown, or the other way round. */
+  /** The claim is of presence and the proof of absence, or the reverse. */
   | "PROOF_OTHER_KIND"
-  /** The other leaf is the key's own, or doesn't stand on the key's way. */
+  /** The leaf in an `occupied` proof is the key's own, or is not on the key's path. */
   | "PROOF_OTHER_LEAF"
-  /** No tree has such a node: it would have been replaced by the one leaf below it. */
+  /** The proof contains a node that a canonical tree would have collapsed. */
   | "PROOF_COLLAPSED"
   | "PROOF_ROOT";
 
 export interface Claim {
   readonly key: Uint8Array;
-  /** None: that the key has no value. */
+  /** Undefined claims that the key is absent. */
   readonly value: Uint8Array | undefined;
 }
 
-/** A claim that a proof has shown. */
+/** A claim whose proof has been verified. */
 export type ProvenClaim = Brand<Claim, "ProvenClaim">;
 
-function sharesWay(a: KeyHash, b: KeyHash, depth: number): boolean {
+function sharesPrefix(a: KeyHash, b: KeyHash, depth: number): boolean {
   for (let at = 0; at < depth; at++) if (bitAt(a, at) !== bitAt(b, at)) return false;
   return true;
 }
 
-/** What must stand at the end of the way for the claim to be true. */
-function endOf(
+/** The digest that must be at the end of the path for the claim to be true. */
+function terminalDigest(
   hasher: Hasher,
   keyHash: KeyHash,
   { value }: Claim,
@@ -83,7 +167,7 @@ function endOf(
     case "vacant":
       return depth > 0 && isLeafDigest(lastSibling(proof)) ? reject("PROOF_COLLAPSED", { depth }) : EMPTY;
     case "occupied": {
-      const isOther = !equalBytes(proof.keyHash, keyHash) && sharesWay(proof.keyHash, keyHash, depth);
+      const isOther = !equalBytes(proof.keyHash, keyHash) && sharesPrefix(proof.keyHash, keyHash, depth);
       return isOther ? leafDigest(hasher, proof) : reject("PROOF_OTHER_LEAF", { depth });
     }
     default:
@@ -91,19 +175,20 @@ function endOf(
   }
 }
 
-/** T-7, T-8: the claim as a proven one, or why the proof doesn't show it under this root. */
+/** T-7, T-8: verifies a claim against a state root. */
 export function verifyProof(
   hasher: Hasher,
   root: StateRoot,
   claim: Claim,
   proof: StateProof,
 ): Result<ProvenClaim, ProofCode> {
-  const depth = judgePath(proof);
+  const depth = validatePath(proof);
   if (isRejection(depth)) return depth;
   const keyHash = keyHashOf(hasher, claim.key);
-  const end = endOf(hasher, keyHash, claim, proof, depth);
+  const end = terminalDigest(hasher, keyHash, claim, proof, depth);
   if (isRejection(end)) return end;
-  if (!equalBytes(climb(hasher, keyHash, depth, end, proof), root)) return reject("PROOF_ROOT", { depth });
-  // biome-ignore lint/nursery/noUnsafeTypeAssertion: all that ProvenClaim stands for was checked above
+  if (!equalBytes(computeRoot(hasher, keyHash, depth, end, proof), root))
+    return reject("PROOF_ROOT", { depth });
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the brand
   return claim as ProvenClaim;
 }

@@ -1,5 +1,5 @@
 import { assert, copyBytes, DIGEST_BYTES, equalBytes, type Hasher, must } from "@touchmark/core";
-import { type ChangeList, sortedPlaces } from "./changes.ts";
+import { type ChangeList, sortedIndexes } from "./changes.ts";
 import { CHUNK_LEAVES_MAX, type Chunk, toPrefix } from "./chunk.ts";
 import {
   bitAt,
@@ -11,54 +11,53 @@ import {
   toValueHash,
   type ValueHash,
 } from "./digest.ts";
-import { toPath } from "./path.ts";
-import type { StateProof } from "./proof.ts";
+import { type StateProof, toPath } from "./proof.ts";
 import { BYTES_PER_ROW, ROOT_SLOT, Rows, refAt, toLeafRow } from "./rows.ts";
 import { Updater } from "./update.ts";
 
 /**
- * The authenticated state: a sparse Merkle tree over the hashes of keys. The root depends on which leaves
- * there are and on nothing else (T-3, T-4); leaves are stored elsewhere, and the tree is built of them at start.
+ * The in-memory sparse Merkle tree over the hashes of state entries. Its root depends only on the set of
+ * leaves (T-3, T-4). The tree is not persisted: it is rebuilt from the store at startup.
  */
 
-/** Sorted leaves are built in runs whose part of the tree stays in a cache, and lies together in memory. */
+/** The tree is built from runs of this many sorted leaves, so that each subtree is contiguous in memory. */
 const BUILD_RUN = 4_096;
-/** A tree of random keys has 1.4427 nodes for each leaf (1 / ln 2). */
+/** A tree of random keys has 1 / ln 2 = 1.4427 nodes per leaf. */
 const NODES_PER_LEAF = 1.45;
 
-/** What lies at the end of a key's way, and the digests beside it, from the root on. */
-interface Way {
+/** The reference at the end of a key's path, and the sibling digests from the root down. */
+interface Descent {
   readonly ref: number;
   readonly siblings: readonly Uint8Array[];
 }
 
-/** A subtree that is still to be cut into chunks, and where it stands. */
-interface Subtree extends Way {
-  readonly way: Uint8Array;
+/** A subtree that has yet to be split into chunks. */
+interface Subtree extends Descent {
+  readonly prefix: Uint8Array;
 }
 
 export class StateTree {
   readonly #nodes = new Rows("nodes");
   readonly #leaves = new Rows("leaves");
   readonly #updater: Updater;
-  /** T-6: what takes the last update back; none where that is done, or none was made. */
+  /** T-6: the changes that undo the last update, if it can still be undone. */
   #inverse: ChangeList | undefined;
-  /** Counts updates, so that nobody walks a tree that changes under him. */
+  /** Counts updates, to detect modification during iteration. */
   #version = 0;
 
   constructor(hasher: Hasher) {
     this.#updater = new Updater(hasher, this.#nodes, this.#leaves);
   }
 
-  /** T-5: the tree of these leaves, which come in any order. */
+  /** T-5: builds a tree from leaves in any order. */
   static fromLeaves(hasher: Hasher, leaves: ChangeList): StateTree {
-    assert(!leaves.removals.subarray(0, leaves.length).includes(1), "a tree is built of leaves, no removals");
+    assert(!leaves.removals.subarray(0, leaves.length).includes(1), "a tree cannot be built from removals");
     const tree = new StateTree(hasher);
-    const places = sortedPlaces(leaves);
-    tree.#leaves.reserve(places.length);
-    tree.#nodes.reserve(Math.floor(places.length * NODES_PER_LEAF));
-    for (let from = 0; from < places.length; from += BUILD_RUN) {
-      tree.#updater.apply(leaves, places.subarray(from, from + BUILD_RUN));
+    const indexes = sortedIndexes(leaves);
+    tree.#leaves.reserve(indexes.length);
+    tree.#nodes.reserve(Math.floor(indexes.length * NODES_PER_LEAF));
+    for (let from = 0; from < indexes.length; from += BUILD_RUN) {
+      tree.#updater.apply(leaves, indexes.subarray(from, from + BUILD_RUN));
     }
     return tree;
   }
@@ -67,27 +66,27 @@ export class StateTree {
     return toStateRoot(this.#digestAt(ROOT_SLOT));
   }
 
-  /** How many leaves there are. */
+  /** The number of leaves. */
   get size(): number {
     return this.#leaves.used;
   }
 
-  /** What the tree takes in memory, beside what its last update still needs. */
-  get bytesHeld(): number {
-    return this.#nodes.bytesHeld + this.#leaves.bytesHeld;
+  /** The memory used by leaves and nodes, excluding update buffers. */
+  get memoryBytes(): number {
+    return this.#nodes.memoryBytes + this.#leaves.memoryBytes;
   }
 
-  /** T-4: the root after these changes. The update before this one can't be undone any more. */
+  /** T-4: applies the changes and returns the new root. */
   update(changes: ChangeList): StateRoot {
     this.#version += 1;
-    this.#inverse = this.#updater.apply(changes, sortedPlaces(changes));
+    this.#inverse = this.#updater.apply(changes, sortedIndexes(changes));
     return this.root;
   }
 
-  /** T-6: takes the last update back, and no more than that one. */
+  /** T-6: undoes the last update. Earlier updates cannot be undone. */
   undo(): StateRoot {
     const inverse = this.#inverse;
-    assert(inverse !== undefined, "only the last update can be undone, once");
+    assert(inverse !== undefined, "only the last update can be undone, and only once");
     const root = this.update(inverse);
     this.#inverse = undefined;
     return root;
@@ -100,7 +99,7 @@ export class StateTree {
     return equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
   }
 
-  /** T-7, T-8: a proof of the key's value, or of there being none. */
+  /** T-7, T-8: proves the key's value or its absence. */
   prove(keyHash: KeyHash): StateProof {
     const { ref, siblings } = this.#walk(keyHash, true);
     const path = toPath(siblings);
@@ -110,28 +109,31 @@ export class StateTree {
     return { kind: "occupied", ...path, ...leaf };
   }
 
-  /** Every leaf, in the order of key hashes. The tree must not change meanwhile. */
+  /** Every leaf in key hash order. The tree must not be modified during iteration. */
   *leaves(): Generator<Leaf> {
     yield* this.#leavesBelow(refAt(this.#nodes.refs, ROOT_SLOT));
   }
 
-  /** T-9: the whole tree in chunks of at most so many leaves, in the order of key hashes. */
+  /** T-9: splits the tree into chunks of at most `leavesMax` leaves, in key hash order. */
   *chunks(leavesMax: number): Generator<Chunk> {
-    assert(leavesMax >= 1 && leavesMax <= CHUNK_LEAVES_MAX, "a chunk has from 1 leaf to the limit");
+    assert(
+      leavesMax >= 1 && leavesMax <= CHUNK_LEAVES_MAX,
+      `the chunk size must be between 1 and ${CHUNK_LEAVES_MAX} leaves`,
+    );
     const root = refAt(this.#nodes.refs, ROOT_SLOT);
-    const open: Subtree[] = [{ ref: root, way: new Uint8Array(DIGEST_BYTES), siblings: [] }];
-    for (let subtree = open.pop(); subtree !== undefined; subtree = open.pop()) {
-      const { ref, way, siblings } = subtree;
+    const stack: Subtree[] = [{ ref: root, prefix: new Uint8Array(DIGEST_BYTES), siblings: [] }];
+    for (let subtree = stack.pop(); subtree !== undefined; subtree = stack.pop()) {
+      const { ref, prefix, siblings } = subtree;
       const depth = siblings.length;
       if (ref > 0 && this.#hasMore(ref, leavesMax)) {
         const { refs } = this.#nodes;
-        const right = way.slice();
+        const right = prefix.slice();
         right[depth >> 3] = (right[depth >> 3] ?? 0) | (0x80 >> (depth & 7));
-        const beside = (slot: number): Uint8Array[] => [...siblings, this.#digestAt(slot)];
-        open.push({ ref: refAt(refs, 2 * ref + 1), way: right, siblings: beside(2 * ref) });
-        open.push({ ref: refAt(refs, 2 * ref), way, siblings: beside(2 * ref + 1) });
+        const withSibling = (slot: number): Uint8Array[] => [...siblings, this.#digestAt(slot)];
+        stack.push({ ref: refAt(refs, 2 * ref + 1), prefix: right, siblings: withSibling(2 * ref) });
+        stack.push({ ref: refAt(refs, 2 * ref), prefix, siblings: withSibling(2 * ref + 1) });
       } else {
-        const proof = { ...toPrefix(way, depth), ...toPath(siblings) };
+        const proof = { ...toPrefix(prefix, depth), ...toPath(siblings) };
         yield { proof, leaves: [...this.#leavesBelow(ref)] };
       }
     }
@@ -150,13 +152,13 @@ export class StateTree {
     };
   }
 
-  #walk(keyHash: KeyHash, withSiblings: boolean): Way {
+  #walk(keyHash: KeyHash, withSiblings: boolean): Descent {
     const { refs } = this.#nodes;
     const siblings: Uint8Array[] = [];
     let ref = refAt(refs, ROOT_SLOT);
     for (let depth = 0; ref > 0; depth++) {
       const slot = 2 * ref + bitAt(keyHash, depth);
-      // The other slot of the same row.
+      // The sibling is the other slot of the same row.
       if (withSiblings) siblings.push(this.#digestAt(slot ^ 1));
       ref = refAt(refs, slot);
     }
@@ -165,24 +167,24 @@ export class StateTree {
 
   *#leavesBelow(top: number): Generator<Leaf> {
     const version = this.#version;
-    const open = [top];
-    while (open.length > 0) {
-      assert(this.#version === version, "the tree changed while its leaves were read");
-      const ref = must(open.pop(), "a reference");
+    const stack = [top];
+    while (stack.length > 0) {
+      assert(this.#version === version, "the tree was modified during iteration");
+      const ref = must(stack.pop(), "a tree reference");
       if (ref < 0) yield this.#leafAt(ref);
-      if (ref > 0) open.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
+      if (ref > 0) stack.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
     }
   }
 
-  /** Whether there are more leaves than this below a node; it counts no further. */
-  #hasMore(top: number, most: number): boolean {
-    const open = [top];
+  /** Whether the subtree has more than `max` leaves. Stops counting at that limit. */
+  #hasMore(top: number, max: number): boolean {
+    const stack = [top];
     let leaves = 0;
-    while (open.length > 0 && leaves <= most) {
-      const ref = must(open.pop(), "a reference");
+    while (stack.length > 0 && leaves <= max) {
+      const ref = must(stack.pop(), "a tree reference");
       if (ref < 0) leaves += 1;
-      if (ref > 0) open.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
+      if (ref > 0) stack.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
     }
-    return leaves > most;
+    return leaves > max;
   }
 }

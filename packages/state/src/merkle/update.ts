@@ -1,10 +1,9 @@
-import type { Hasher } from "@touchmark/core";
+import { DIGEST_BYTES, type Hasher } from "@touchmark/core";
 import { ChangeList } from "./changes.ts";
 import { bitAt, KIND_BIT, NOT_KIND_BIT } from "./digest.ts";
-import { PairBatch } from "./pair-batch.ts";
-import { Records } from "./records.ts";
 import {
   BYTES_PER_ROW,
+  BYTES_PER_WORD,
   clearDigest,
   copyDigest,
   ROOT_SLOT,
@@ -15,43 +14,41 @@ import {
   WORDS_PER_ROW,
 } from "./rows.ts";
 
-/** As many changes go together as touch no more memory than the nearer caches hold between down and up. */
-const RUN = 256;
+/**
+ * Changes are applied in runs of this size, so that the rows visited on the way down are still cached on the
+ * way up.
+ */
+const RUN_LENGTH = 256;
 
 /**
- * A block's changes brought into the tree.
+ * Applies a batch of changes to the tree.
  *
- * The problem. Twenty thousand leaves lie at twenty thousand places of a hundred megabytes, twenty levels
- * down. Walked one by one, each step waits for memory; hashed one by one, each digest costs ten times what
- * it costs in bulk.
+ * Applying changes one at a time would stall on a cache miss at every level and hash each node separately.
+ * Instead, a sorted run of changes descends together, one level at a time, so that the CPU can overlap the
+ * memory loads. A node is inserted wherever two keys meet. On the way back up, nodes with fewer than two
+ * leaves are collapsed (T-3) and the rest of each level is hashed in bulk.
  *
- * The answer. All changes go down together, level by level, in the order of their key hashes: what is done
- * for one slot of a level doesn't wait for another, so the processor fetches many at once. Where a change
- * meets a leaf of another key, or several changes meet an empty place, a node is put in between, whether it
- * will be needed or not. Then all levels go up again: a node with nothing but one leaf below is replaced by
- * that leaf, and one with nothing by nothing (T-3), so what an insertion or a deletion came by leaves no
- * trace; the rest of each level is hashed in bulk.
- *
- * What would take the update back is another one (T-6): since the tree is a function of its leaves, it gives the same
- * root as before, and nothing of the nodes has to be remembered.
+ * T-6: the root depends only on the leaves, so an update is undone by applying the inverse changes.
  */
 export class Updater {
-  /** What `#touch` added up; it means nothing. */
-  touched = 0;
+  /**
+   * Receives the prefetched values so that the compiler cannot remove the loads. The value is meaningless.
+   */
+  prefetchSink = 0;
 
   readonly #nodes: Rows;
   readonly #leaves: Rows;
   readonly #batch: PairBatch;
-  readonly #records = new Records();
-  /** T-6: the changes that take this update back, and those that took the one before back. */
+  readonly #visits = new VisitList();
+  /** T-6: the inverse of the current update, and of the previous one. */
   #inverse = new ChangeList();
-  #before = new ChangeList();
+  #previousInverse = new ChangeList();
 
-  /** The run's changes in the order of key hashes: key hash and value hash, whether it goes, its digest. */
-  readonly #leafWords = new Uint32Array(RUN * WORDS_PER_ROW);
+  /** The current run in key hash order: leaf preimages, removal flags and leaf digests. */
+  readonly #leafWords = new Uint32Array(RUN_LENGTH * WORDS_PER_ROW);
   readonly #leafBytes = new Uint8Array(this.#leafWords.buffer);
-  readonly #removals = new Uint8Array(RUN);
-  readonly #digests = new Uint32Array(RUN * WORDS_PER_DIGEST);
+  readonly #removals = new Uint8Array(RUN_LENGTH);
+  readonly #digests = new Uint32Array(RUN_LENGTH * WORDS_PER_DIGEST);
   readonly #digestBytes = new Uint8Array(this.#digests.buffer);
 
   constructor(hasher: Hasher, nodes: Rows, leaves: Rows) {
@@ -60,88 +57,91 @@ export class Updater {
     this.#batch = new PairBatch(hasher);
   }
 
-  /** T-4: the changes at these places, which are sorted by key hash. Gives what takes them back (T-6). */
-  apply(changes: ChangeList, places: Uint32Array): ChangeList {
-    // What it is given may be what it gave the last time.
-    [this.#inverse, this.#before] = [this.#before, this.#inverse];
+  /**
+   * T-4: applies the changes at `indexes`, which must be in key hash order. Returns the inverse changes
+   * (T-6).
+   */
+  apply(changes: ChangeList, indexes: Uint32Array): ChangeList {
+    // Swap buffers, because `changes` may be the inverse that the previous call returned.
+    [this.#inverse, this.#previousInverse] = [this.#previousInverse, this.#inverse];
     this.#inverse.clear();
-    for (let from = 0; from < places.length; from += RUN) {
-      this.#run(changes, places.subarray(from, from + RUN));
+    for (let from = 0; from < indexes.length; from += RUN_LENGTH) {
+      this.#run(changes, indexes.subarray(from, from + RUN_LENGTH));
     }
     return this.#inverse;
   }
 
-  #run(changes: ChangeList, places: Uint32Array): void {
-    this.#read(changes, places);
-    const records = this.#records;
+  #run(changes: ChangeList, indexes: Uint32Array): void {
+    this.#loadRun(changes, indexes);
+    const visits = this.#visits;
     const levels: number[] = [];
-    records.clear();
+    visits.clear();
     let from = 0;
-    records.push(ROOT_SLOT, 0, places.length, this.#nodes.refs);
-    while (from < records.count) {
-      const end = records.count;
+    visits.push(ROOT_SLOT, 0, indexes.length, this.#nodes.refs);
+    while (from < visits.count) {
+      const end = visits.count;
       levels.push(from);
       this.#descend(from, end, levels.length - 1);
       from = end;
     }
     for (let level = levels.length - 1; level >= 0; level--) {
-      this.#ascend(levels[level] ?? 0, levels[level + 1] ?? records.count);
+      this.#ascend(levels[level] ?? 0, levels[level + 1] ?? visits.count);
     }
   }
 
-  /** The changes in their order, and the digests of the leaves that are to stand, in bulk. */
-  #read(changes: ChangeList, places: Uint32Array): void {
+  /** Copies the run's changes and hashes its new leaves in bulk. */
+  #loadRun(changes: ChangeList, indexes: Uint32Array): void {
     const rows = changes.words;
     let mixed = 0;
-    for (const place of places) mixed ^= rows[place * WORDS_PER_ROW] ?? 0;
-    this.touched = mixed;
-    for (let i = 0; i < places.length; i++) {
-      const place = places[i] ?? 0;
-      const [from, at] = [place * WORDS_PER_ROW, i * WORDS_PER_ROW];
+    for (const index of indexes) mixed ^= rows[index * WORDS_PER_ROW] ?? 0;
+    this.prefetchSink = mixed;
+    for (let i = 0; i < indexes.length; i++) {
+      const index = indexes[i] ?? 0;
+      const [from, at] = [index * WORDS_PER_ROW, i * WORDS_PER_ROW];
       copyDigest(this.#leafWords, at, rows, from);
-      const isRemoval = changes.removals[place] === 1;
+      const isRemoval = changes.removals[index] === 1;
       this.#removals[i] = isRemoval ? 1 : 0;
       if (isRemoval) continue;
       copyDigest(this.#leafWords, at + WORDS_PER_DIGEST, rows, from + WORDS_PER_DIGEST);
-      this.#hash(this.#batch.add(this.#leafWords, at, i * WORDS_PER_DIGEST));
+      this.#flushLeavesIf(this.#batch.add(this.#leafWords, at, i * WORDS_PER_DIGEST));
     }
-    this.#hash(true);
+    this.#flushLeavesIf(true);
   }
 
-  #hash(isDue: boolean): void {
-    if (isDue) this.#batch.flush(this.#digests, this.#digestBytes, NOT_KIND_BIT, KIND_BIT);
+  #flushLeavesIf(shouldFlush: boolean): void {
+    if (shouldFlush) this.#batch.flush(this.#digests, this.#digestBytes, NOT_KIND_BIT, KIND_BIT);
   }
 
   #descend(from: number, end: number, depth: number): void {
-    const records = this.#records;
+    const visits = this.#visits;
     const nodes = this.#nodes;
     nodes.reserve(end - from);
-    records.reserve(2 * (end - from));
+    visits.reserve(2 * (end - from));
     const { refs } = nodes;
-    const { slots, starts, ends, oldRefs } = records;
-    this.#touch(from, end);
+    const { slots, starts, ends, oldRefs } = visits;
+    this.#prefetch(from, end);
     for (let at = from; at < end; at++) {
       const slot = slots[at] ?? 0;
       const start = starts[at] ?? 0;
       const stop = ends[at] ?? 0;
       let row = oldRefs[at] ?? 0;
       if (row <= 0) {
-        if (stop - start === 1 && this.#settle(slot, row, start)) continue;
+        if (stop - start === 1 && this.#applyAtSlot(slot, row, start)) continue;
         row = this.#putNode(slot, row, depth);
       }
       const middle = this.#split(start, stop, depth);
-      if (start < middle) records.push(2 * row, start, middle, refs);
-      if (middle < stop) records.push(2 * row + 1, middle, stop, refs);
+      if (start < middle) visits.push(2 * row, start, middle, refs);
+      if (middle < stop) visits.push(2 * row + 1, middle, stop, refs);
     }
   }
 
   /**
-   * Asks for the memory of a level before it is needed. So short a loop has ten requests under way at once,
-   * where the one that does the work has two or three. What it adds up is kept, or it could be left out.
+   * Loads the rows of a level before they are needed. This tight loop keeps about ten loads in flight,
+   * compared with two or three in the main loop.
    */
-  #touch(from: number, end: number): void {
+  #prefetch(from: number, end: number): void {
     const { refs, words } = this.#nodes;
-    const { oldRefs } = this.#records;
+    const { oldRefs } = this.#visits;
     const leaves = this.#leaves.words;
     let mixed = 0;
     for (let at = from; at < end; at++) {
@@ -149,11 +149,14 @@ export class Updater {
       if (ref > 0) mixed ^= (refs[2 * ref] ?? 0) ^ (words[ref * WORDS_PER_ROW] ?? 0);
       else if (ref < 0) mixed ^= leaves[toLeafRow(ref) * WORDS_PER_ROW] ?? 0;
     }
-    this.touched = mixed;
+    this.prefetchSink = mixed;
   }
 
-  /** One change at an empty place or at a leaf. False where two leaves want the place. */
-  #settle(slot: number, ref: number, change: number): boolean {
+  /**
+   * Applies a single change to an empty slot or a leaf. Returns false if the slot holds a different key and
+   * needs a node.
+   */
+  #applyAtSlot(slot: number, ref: number, change: number): boolean {
     const isRemoval = this.#removals[change] === 1;
     const isOther = ref < 0 && !this.#isKeyOf(toLeafRow(ref), change);
     if (isOther && !isRemoval) return false;
@@ -167,7 +170,7 @@ export class Updater {
     if (isRemoval) {
       refs[slot] = 0;
       clearDigest(words, at);
-      leaves.give(toLeafRow(ref));
+      leaves.release(toLeafRow(ref));
       return true;
     }
     if (ref === 0) refs[slot] = this.#putLeaf(change);
@@ -186,17 +189,17 @@ export class Updater {
   #putLeaf(change: number): number {
     const leaves = this.#leaves;
     leaves.reserve(1);
-    const row = leaves.take();
+    const row = leaves.allocate();
     const [to, from] = [row * WORDS_PER_ROW, change * WORDS_PER_ROW];
     copyDigest(leaves.words, to, this.#leafWords, from);
     copyDigest(leaves.words, to + WORDS_PER_DIGEST, this.#leafWords, from + WORDS_PER_DIGEST);
     return toLeafRef(row);
   }
 
-  /** A node where there was nothing or a leaf; the leaf goes below it. */
+  /** Inserts a node into an empty slot, or above the leaf in that slot. */
   #putNode(slot: number, ref: number, depth: number): number {
     const { refs, words } = this.#nodes;
-    const row = this.#nodes.take();
+    const row = this.#nodes.allocate();
     const at = row * WORDS_PER_ROW;
     clearDigest(words, at);
     clearDigest(words, at + WORDS_PER_DIGEST);
@@ -211,7 +214,7 @@ export class Updater {
     return row;
   }
 
-  /** The first of these changes that goes right. */
+  /** The index of the first change in the range that branches right. */
   #split(start: number, end: number, depth: number): number {
     const keys = this.#leafBytes;
     if (bitAt(keys, depth, start * BYTES_PER_ROW) === 1) return start;
@@ -229,7 +232,7 @@ export class Updater {
   #ascend(from: number, end: number): void {
     const { refs, words, bytes } = this.#nodes;
     const batch = this.#batch;
-    const { slots } = this.#records;
+    const { slots } = this.#visits;
     for (let at = from; at < end; at++) {
       const slot = slots[at] ?? 0;
       const row = refs[slot] ?? 0;
@@ -241,16 +244,111 @@ export class Updater {
     batch.flush(words, bytes, NOT_KIND_BIT, 0);
   }
 
-  /** T-3: a node stands only above two leaves or more. */
+  /** T-3: removes the node unless it has at least two leaves below it. */
   #collapse(slot: number, row: number): boolean {
     const { refs, words } = this.#nodes;
     const left = refs[2 * row] ?? 0;
     const right = refs[2 * row + 1] ?? 0;
     if (left > 0 || right > 0 || (left < 0 && right < 0)) return false;
-    const kept = left < 0 ? 2 * row : 2 * row + 1;
-    refs[slot] = refs[kept] ?? 0;
-    copyDigest(words, slot * WORDS_PER_DIGEST, words, kept * WORDS_PER_DIGEST);
-    this.#nodes.give(row);
+    const survivor = left < 0 ? 2 * row : 2 * row + 1;
+    refs[slot] = refs[survivor] ?? 0;
+    copyDigest(words, slot * WORDS_PER_DIGEST, words, survivor * WORDS_PER_DIGEST);
+    this.#nodes.release(row);
     return true;
+  }
+}
+
+const INITIAL_VISITS = 1_024;
+
+/**
+ * The slots that one run of an update visits, level by level, with the range of sorted changes below each.
+ */
+class VisitList {
+  slots = new Int32Array(0);
+  /** The half-open range of changes below each slot. */
+  starts = new Int32Array(0);
+  ends = new Int32Array(0);
+  /** Each slot's reference before the update. */
+  oldRefs = new Int32Array(0);
+  count = 0;
+
+  constructor() {
+    this.#resize(INITIAL_VISITS);
+  }
+
+  reserve(additional: number): void {
+    const required = this.count + additional;
+    if (required > this.slots.length) this.#resize(Math.max(required, 2 * this.slots.length));
+  }
+
+  push(slot: number, start: number, end: number, refs: Int32Array): void {
+    const at = this.count++;
+    this.slots[at] = slot;
+    this.starts[at] = start;
+    this.ends[at] = end;
+    this.oldRefs[at] = refs[slot] ?? 0;
+  }
+
+  clear(): void {
+    this.count = 0;
+  }
+
+  #resize(capacity: number): void {
+    const { slots, starts, ends, oldRefs, count } = this;
+    this.slots = new Int32Array(capacity);
+    this.starts = new Int32Array(capacity);
+    this.ends = new Int32Array(capacity);
+    this.oldRefs = new Int32Array(capacity);
+    this.slots.set(slots.subarray(0, count));
+    this.starts.set(starts.subarray(0, count));
+    this.ends.set(ends.subarray(0, count));
+    this.oldRefs.set(oldRefs.subarray(0, count));
+  }
+}
+
+/** Large enough to amortise the call into the hasher, and small enough to stay in the CPU cache. */
+const PAIRS_MAX = 1_024;
+
+/** Collects 64-byte preimages, hashes them in one call, and writes each digest to its target. */
+class PairBatch {
+  readonly #hasher: Hasher;
+  readonly #level = new Uint8Array(PAIRS_MAX * 2 * DIGEST_BYTES);
+  readonly #levelWords = new Uint32Array(this.#level.buffer);
+  readonly #digests = new Uint8Array(PAIRS_MAX * DIGEST_BYTES);
+  readonly #digestWords = new Uint32Array(this.#digests.buffer);
+  /** The word offset at which each digest is written. */
+  readonly #targets = new Int32Array(PAIRS_MAX);
+  #count = 0;
+
+  constructor(hasher: Hasher) {
+    this.#hasher = hasher;
+  }
+
+  /** Returns true if the batch is now full and must be flushed. */
+  add(from: Uint32Array, fromWord: number, target: number): boolean {
+    const at = this.#count++;
+    const level = this.#levelWords;
+    const start = at * WORDS_PER_ROW;
+    copyDigest(level, start, from, fromWord);
+    copyDigest(level, start + WORDS_PER_DIGEST, from, fromWord + WORDS_PER_DIGEST);
+    this.#targets[at] = target;
+    return this.#count === PAIRS_MAX;
+  }
+
+  /**
+   * `words` and `bytes` are views of the same buffer. The two masks set the kind bit of each digest (T-2).
+   */
+  flush(words: Uint32Array, bytes: Uint8Array, andMask: number, orMask: number): void {
+    const count = this.#count;
+    this.#count = 0;
+    if (count === 0) return;
+    const level = this.#level.subarray(0, count * 2 * DIGEST_BYTES);
+    this.#hasher.sha256Pairs(level, this.#digests.subarray(0, count * DIGEST_BYTES));
+    for (let i = 0; i < count; i++) {
+      const target = this.#targets[i] ?? 0;
+      copyDigest(words, target, this.#digestWords, i * WORDS_PER_DIGEST);
+      const at = target * BYTES_PER_WORD;
+      bytes[at] = ((bytes[at] ?? 0) & andMask) | orMask;
+    }
   }
 }

@@ -1,12 +1,9 @@
 /**
- * T-11: a snapshot is a copy of the state of one height, in a store of its own and in the order of key hashes, so that
- * chunks can be served from it as long as anybody wants them, while the chain goes on.
+ * T-11: creates and serves snapshots. A snapshot is a copy of the state at one height, kept in a separate
+ * store in key hash order, so that peers can download it while the chain advances.
  *
- * upon a copy's begin: the store is fixed, between two blocks
- * in steps, between which blocks are executed: each leaf is copied under its key's hash; then the copy is read through
- *   once and cut into chunks (T-10)
- * upon the last leaf: the root that follows must be the one that was stored with the block
- * then the lists of recent transactions, and last of all what the copy is of: without that it is none
+ * The copy is made in small steps from a pinned view, and blocks can execute between steps. The head is
+ * written last, so an interrupted copy is never mistaken for a snapshot.
  */
 import {
   compareBytes,
@@ -21,8 +18,9 @@ import {
   reject,
   tuple,
 } from "@touchmark/core";
-import type { Chain } from "../engine/module.ts";
-import { recent, recentListDigest } from "../engine/recent.ts";
+import type { ChainHasher } from "../engine/module.ts";
+import { recent, recentListDigest } from "../engine/recent-transactions.ts";
+import { allEntries, headOf, listKey, type StateHead, stateHead } from "../engine/state-store.ts";
 import { chunkProof } from "../merkle/chunk.ts";
 import { keyHashOf, toKeyHash, valueHashOf } from "../merkle/digest.ts";
 import { decodeStored } from "../store/keyspace.ts";
@@ -32,13 +30,11 @@ import {
   type SnapshotStore,
   type StoredEntry,
   type Write,
-} from "../store/reader.ts";
-import { allEntries, headOf, listKey, type StateHead, stateHead } from "../store/state-store.ts";
-import { type ChunkLimits, Outline } from "./outline.ts";
-import { SNAPSHOT_LIMITS, snapshotChunk, snapshotLeaf } from "./wire.ts";
+} from "../store/store.ts";
+import { Chunker, type ChunkLimits, SNAPSHOT_LIMITS, snapshotChunk, snapshotEntry } from "./chunker.ts";
 
-/** What a copy's store has: not the state's keyspaces. */
-const [LEAVES, CHUNKS, LISTS, HEAD] = [1, 2, 3, 4];
+/** Key prefixes in a snapshot store. They are unrelated to the state's keyspace numbers. */
+const [ENTRIES, CHUNKS, LISTS, HEAD] = [1, 2, 3, 4];
 const NUMBER_BYTES = 2;
 
 const chunkRecord = tuple({ proof: chunkProof, leaves: integer(0, SNAPSHOT_LIMITS.leaves) });
@@ -50,43 +46,43 @@ function keyIn(number: number, rest: Uint8Array): Uint8Array {
 const HEAD_KEY = keyIn(HEAD, Uint8Array.of(0));
 
 export type SnapshotCode =
-  /** The store has no state. */
+  /** The source store has no state. */
   | "SNAPSHOT_NONE"
-  /** What is stored isn't the state of the last block. */
+  /** The source store does not match its own root or list digests. */
   | "SNAPSHOT_DAMAGED";
 
-function copyOf(hasher: Hasher, { key, value }: StoredEntry): Write {
-  return { key: keyIn(LEAVES, keyHashOf(hasher, key)), value: encode(snapshotLeaf, { key, value }) };
+function entryWrite(hasher: Hasher, { key, value }: StoredEntry): Write {
+  return { key: keyIn(ENTRIES, keyHashOf(hasher, key)), value: encode(snapshotEntry, { key, value }) };
 }
 
 export interface CopyOptions {
-  /** Other than those of T-10 for tests only. */
+  /** Overrides the limits of T-10, for tests. */
   readonly limits?: ChunkLimits;
-  /** So many leaves are copied or read at a step: some milliseconds. */
-  readonly stepLeaves?: number;
+  /** The number of entries processed per step. The default takes a few milliseconds. */
+  readonly entriesPerStep?: number;
 }
 
-const STEP_LEAVES = 512;
+const ENTRIES_PER_STEP = 512;
 
 /**
- * T-11: copies what was fixed into an empty store, step by step, and releases it. The next step may come at any time,
- * or never: a copy without its end is thrown away.
+ * T-11: copies a pinned state into an empty store, yielding after each step, and then releases the pinned
+ * view. The caller can abandon the copy at any step.
  */
 export function* copySnapshot(
-  chain: Pick<Chain, "hasher" | "chainId">,
+  chain: ChainHasher,
   from: PinnedReader,
   into: SnapshotStore,
-  { limits = SNAPSHOT_LIMITS, stepLeaves = STEP_LEAVES }: CopyOptions = {},
+  { limits = SNAPSHOT_LIMITS, entriesPerStep = ENTRIES_PER_STEP }: CopyOptions = {},
 ): Generator<undefined, Result<Snapshot, SnapshotCode>> {
   try {
     const head = headOf(from);
     if (head === undefined) return reject("SNAPSHOT_NONE");
-    yield* copyLeaves(chain.hasher, from, into, stepLeaves);
-    const { root, chunks } = yield* outlineOf(chain.hasher, into, { limits, stepLeaves });
+    yield* copyEntries(chain.hasher, from, into, entriesPerStep);
+    const { root, chunks } = yield* planChunks(chain.hasher, into, { limits, entriesPerStep });
     if (!equalBytes(root, head.root)) return reject("SNAPSHOT_DAMAGED", { height: head.height });
     into.write(chunks);
-    const wrongList = yield* copyLists(chain, from, into);
-    if (wrongList !== undefined) return reject("SNAPSHOT_DAMAGED", { list: wrongList });
+    const badListHeight = yield* copyLists(chain, from, into);
+    if (badListHeight !== undefined) return reject("SNAPSHOT_DAMAGED", { list: badListHeight });
     into.write([{ key: HEAD_KEY, value: encode(stateHead, head) }]);
     return Snapshot.open(into) ?? reject("SNAPSHOT_NONE");
   } finally {
@@ -94,16 +90,16 @@ export function* copySnapshot(
   }
 }
 
-function* copyLeaves(
+function* copyEntries(
   hasher: Hasher,
   from: PinnedReader,
   into: SnapshotStore,
-  stepLeaves: number,
+  entriesPerStep: number,
 ): Generator<undefined> {
   let batch: Write[] = [];
   for (const entry of allEntries(from)) {
-    batch.push(copyOf(hasher, entry));
-    if (batch.length < stepLeaves) continue;
+    batch.push(entryWrite(hasher, entry));
+    if (batch.length < entriesPerStep) continue;
     into.write(batch);
     batch = [];
     yield;
@@ -111,25 +107,28 @@ function* copyLeaves(
   into.write(batch);
 }
 
-function* outlineOf(hasher: Hasher, copy: SnapshotStore, { limits, stepLeaves }: Required<CopyOptions>) {
-  const outline = new Outline(hasher, limits);
+function* planChunks(hasher: Hasher, copy: SnapshotStore, { limits, entriesPerStep }: Required<CopyOptions>) {
+  const chunker = new Chunker(hasher, limits);
   let count = 0;
-  for (const { key, value } of copy.entries(LEAVES)) {
-    const leaf = decodeStored(snapshotLeaf, value, "a copied leaf");
+  for (const { key, value } of copy.entries(ENTRIES)) {
+    const entry = decodeStored(snapshotEntry, value, "a snapshot entry");
     const keyHash = toKeyHash(key.subarray(NUMBER_BYTES));
-    outline.push({ keyHash, valueHash: valueHashOf(hasher, leaf.value) }, value.length);
-    if (++count % stepLeaves === 0) yield;
+    chunker.push({ keyHash, valueHash: valueHashOf(hasher, entry.value) }, value.length);
+    if (++count % entriesPerStep === 0) yield;
   }
-  const { root, chunks } = outline.end();
+  const { root, chunks } = chunker.end();
   const writes: Write[] = [];
-  for (const { beginning, proof, leaves } of chunks)
+  for (const { start: beginning, proof, leaves } of chunks)
     writes.push({ key: keyIn(CHUNKS, beginning), value: encode(chunkRecord, { proof, leaves }) });
   return { root, chunks: writes };
 }
 
-/** One at a step, since a block's list can be long; the height of the first that isn't its leaf's. */
+/**
+ * Copies one recent-transaction list per step. Returns the height of the first list that does not match its
+ * digest.
+ */
 function* copyLists(
-  chain: Pick<Chain, "hasher" | "chainId">,
+  chain: ChainHasher,
   from: PinnedReader,
   into: SnapshotStore,
 ): Generator<undefined, Height | undefined> {
@@ -142,59 +141,58 @@ function* copyLists(
   return undefined;
 }
 
-/** T-11: a whole copy, from which others are served. */
+/** T-11: a complete snapshot that can be served to peers. */
 export class Snapshot {
-  /** The height that it is of, and the root. */
   readonly head: StateHead;
   private readonly store: SnapshotStore;
-  private begins: readonly Uint8Array[] | undefined;
+  private starts: readonly Uint8Array[] | undefined;
 
   private constructor(store: SnapshotStore, head: StateHead) {
     this.store = store;
     this.head = head;
   }
 
-  /** None where the copy has no end. */
+  /** Returns undefined if the copy is incomplete. */
   static open(store: SnapshotStore): Snapshot | undefined {
     const bytes = store.get(HEAD_KEY);
-    return bytes && new Snapshot(store, decodeStored(stateHead, bytes, "what a snapshot is of"));
+    return bytes && new Snapshot(store, decodeStored(stateHead, bytes, "the snapshot head"));
   }
 
-  /** Where each chunk begins, in their order. */
-  *beginnings(): Iterable<Uint8Array> {
+  /** The first key hash of each chunk, in order. */
+  *chunkStarts(): Iterable<Uint8Array> {
     for (const { key } of this.store.entries(CHUNKS)) yield key.slice(NUMBER_BYTES);
   }
 
-  /** The chunk in which this key hash lies, as it is sent. */
-  chunk(at: Uint8Array): Uint8Array | undefined {
-    if (at.length !== DIGEST_BYTES) return undefined;
-    const beginning = this.beginningFor(at);
-    const record = this.store.get(keyIn(CHUNKS, beginning));
+  /** The encoded chunk whose range contains this key hash. */
+  chunk(keyHash: Uint8Array): Uint8Array | undefined {
+    if (keyHash.length !== DIGEST_BYTES) return undefined;
+    const start = this.chunkStartFor(keyHash);
+    const record = this.store.get(keyIn(CHUNKS, start));
     if (record === undefined) return undefined;
-    const { proof, leaves: count } = decodeStored(chunkRecord, record, "a chunk");
+    const { proof, leaves: count } = decodeStored(chunkRecord, record, "a chunk record");
     const leaves: { readonly key: Uint8Array; readonly value: Uint8Array }[] = [];
     if (count > 0) {
-      for (const { value } of this.store.entries(LEAVES, keyIn(LEAVES, beginning))) {
-        leaves.push(decodeStored(snapshotLeaf, value, "a copied leaf"));
+      for (const { value } of this.store.entries(ENTRIES, keyIn(ENTRIES, start))) {
+        leaves.push(decodeStored(snapshotEntry, value, "a snapshot entry"));
         if (leaves.length === count) break;
       }
     }
     return encode(snapshotChunk, { proof, leaves });
   }
 
-  /** The last one that isn't behind. Chunks are few: they are listed once. */
-  private beginningFor(at: Uint8Array): Uint8Array {
-    this.begins ??= [...this.beginnings()];
-    let [low, high] = [0, this.begins.length];
+  /** The start of the chunk that contains this key hash. There are few chunks, so their starts are cached. */
+  private chunkStartFor(keyHash: Uint8Array): Uint8Array {
+    this.starts ??= [...this.chunkStarts()];
+    let [low, high] = [0, this.starts.length];
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if (compareBytes(this.begins[middle] ?? at, at) <= 0) low = middle;
+      if (compareBytes(this.starts[middle] ?? keyHash, keyHash) <= 0) low = middle;
       else high = middle;
     }
-    return this.begins[low] ?? at;
+    return this.starts[low] ?? keyHash;
   }
 
-  /** L-13: the list of recent transactions of this height. */
+  /** L-13: the recent-transaction list of this height. */
   list(height: Height): Uint8Array | undefined {
     return this.store.get(keyIn(LISTS, encode(Height.schema, height)));
   }

@@ -1,13 +1,10 @@
 /**
- * T-12: a state from chunks that anybody hands in, under a root that a certificate of finality vouches for.
+ * T-12: restores a state from chunks sent by untrusted peers, given a root confirmed by a finality
+ * certificate.
  *
- * upon a chunk that is proven and begins where the one before it ends: its leaves and how far the import is are
- *   written as one batch, so that what is there is never fetched again, whenever the machine stops
- * upon the last chunk: the leaves `recent` say which lists are needed (L-13)
- * upon a list that has its leaf's digest: it is written
- * upon the last of all: the store is at the height and root, as if it had executed the blocks
- *
- * What is refused changes nothing: another source can give it.
+ * Each verified chunk is written atomically with the import's progress, so the import resumes after a crash.
+ * After the last chunk, the `recent` entries name the transaction lists still to fetch (L-13). The head is
+ * written last. Rejected input changes nothing, so the caller can try another peer.
  */
 import {
   assert,
@@ -22,100 +19,98 @@ import {
   type Result,
   reject,
 } from "@touchmark/core";
-import type { Chain } from "../engine/module.ts";
-import { recent, recentList, recentListDigest } from "../engine/recent.ts";
-import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
-import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
-import { KEYSPACE_NUMBERS } from "../store/keyspace.ts";
-import { readAll, type Store, type Write } from "../store/reader.ts";
+import type { ChainHasher } from "../engine/module.ts";
+import { recent, recentList, recentListDigest } from "../engine/recent-transactions.ts";
 import {
   headWrite,
   IMPORT_KEY,
-  importOf,
   importProgress,
   isEmpty,
   listKey,
+  readImportProgress,
   type StateHead,
-} from "../store/state-store.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./wire.ts";
+} from "../engine/state-store.ts";
+import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
+import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
+import { KEYSPACE_NUMBERS } from "../store/keyspace.ts";
+import { readAll, type Store, type Write } from "../store/store.ts";
+import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./chunker.ts";
 
 export type ImportCode =
   | ChunkCode
-  /** The store has a state, or leaves of an unknown one. */
+  /** The store already has a state or stray entries. */
   | "IMPORT_NOT_EMPTY"
-  /** The import that has begun here is of another height or root. */
+  /** The store has an unfinished import of a different height or root. */
   | "IMPORT_OTHER"
   | "CHUNK_TOO_LONG"
   | "CHUNK_MALFORMED"
-  /** A leaf of a keyspace that this program doesn't know. */
+  /** An entry belongs to a keyspace that this binary does not know. */
   | "CHUNK_KEYSPACE"
-  /** There is no such list, or it is here already. */
+  /** The state has no list at this height, or the list has already been imported. */
   | "LIST_NOT_NEEDED"
   | "LIST_TOO_LONG"
   | "LIST_DIGEST";
 
 const NUMBERS: ReadonlySet<number> = new Set(Object.values(KEYSPACE_NUMBERS));
 
-type ImportChain = Pick<Chain, "hasher" | "chainId">;
-
 export class SnapshotImport {
-  private readonly chain: ImportChain;
+  private readonly chain: ChainHasher;
   private readonly store: Store;
   private readonly head: StateHead;
   private readonly sequence: ChunkSequence;
-  /** By height; none while chunks are missing. */
+  /** The digests of the missing lists, by height. Empty until all chunks have arrived. */
   private lists: Map<Height, Digest> = new Map();
   private isDone = false;
 
-  private constructor(chain: ImportChain, store: Store, head: StateHead, next: Uint8Array | undefined) {
+  private constructor(chain: ChainHasher, store: Store, head: StateHead, next: Uint8Array | undefined) {
     this.chain = chain;
     this.store = store;
     this.head = head;
     this.sequence = ChunkSequence.from(chain.hasher, head.root, next);
-    this.endIfWhole();
+    this.finishIfComplete();
   }
 
-  /** The import of this state: a new one where the store is empty, else the one that was stopped in it. */
-  static begin(chain: ImportChain, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
-    const begun = importOf(store);
-    if (begun !== undefined) {
-      const isSame = begun.head.height === head.height && equalBytes(begun.head.root, head.root);
-      if (!isSame) return reject("IMPORT_OTHER", { height: begun.head.height });
-      return new SnapshotImport(chain, store, head, begun.next);
+  /** Starts an import in an empty store, or resumes the store's unfinished import of the same state. */
+  static begin(chain: ChainHasher, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
+    const progress = readImportProgress(store);
+    if (progress !== undefined) {
+      const isSame = progress.head.height === head.height && equalBytes(progress.head.root, head.root);
+      if (!isSame) return reject("IMPORT_OTHER", { height: progress.head.height });
+      return new SnapshotImport(chain, store, head, progress.next);
     }
     if (!isEmpty(store)) return reject("IMPORT_NOT_EMPTY");
     store.write([progressWrite(head, FIRST_KEY_HASH)]);
     return new SnapshotImport(chain, store, head, FIRST_KEY_HASH);
   }
 
-  /** Where the chunk begins that is wanted; none where all are there. */
+  /** The key hash to request next, or undefined once all chunks have arrived. */
   get nextChunk(): Uint8Array | undefined {
     return this.sequence.next;
   }
 
-  /** Of which heights lists are wanted, once all chunks are there: the first of them, of thousands. */
-  nextLists(most: number): readonly Height[] {
-    const wanted: Height[] = [];
+  /** The heights of up to `max` lists to request. Empty until all chunks have arrived. */
+  nextLists(max: number): readonly Height[] {
+    const heights: Height[] = [];
     for (const height of this.lists.keys()) {
-      if (wanted.length >= most) break;
-      wanted.push(height);
+      if (heights.length >= max) break;
+      heights.push(height);
     }
-    return wanted;
+    return heights;
   }
 
   get isComplete(): boolean {
     return this.isDone;
   }
 
-  /** After a failure of the store the import is begun again, from what is there. */
+  /** If the store throws, discard this object and call `begin` again. */
   acceptChunk(bytes: Uint8Array): Result<true, ImportCode> {
     if (bytes.length > SNAPSHOT_CHUNK_BYTES_MAX) return reject("CHUNK_TOO_LONG", { bytes: bytes.length });
     const chunk = decode(snapshotChunk, bytes);
     if (isRejection(chunk)) return reject("CHUNK_MALFORMED", { code: chunk.code });
-    const fault = this.judge(chunk);
-    if (fault !== undefined) return fault;
+    const rejection = this.verify(chunk);
+    if (rejection !== undefined) return rejection;
     this.store.write([...chunk.leaves, progressWrite(this.head, this.sequence.next)]);
-    this.endIfWhole();
+    this.finishIfComplete();
     return true;
   }
 
@@ -126,28 +121,28 @@ export class SnapshotImport {
     if (!equalBytes(recentListDigest(this.chain, bytes), digest)) return reject("LIST_DIGEST", { height });
     this.store.write([{ key: listKey(height), value: bytes }]);
     this.lists.delete(height);
-    this.endIfWhole();
+    this.finishIfComplete();
     return true;
   }
 
-  /** T-9: whether the sequence takes it. */
-  private judge({ proof, leaves }: SnapshotChunk) {
+  /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
+  private verify({ proof, leaves }: SnapshotChunk) {
     const { hasher } = this.chain;
-    const stranger = leaves.find(({ key }) => !NUMBERS.has(byteAt(key, 0) * 256 + byteAt(key, 1)));
-    if (stranger !== undefined) return reject("CHUNK_KEYSPACE", { key: bytesToHex(stranger.key) });
+    const unknown = leaves.find(({ key }) => !NUMBERS.has(byteAt(key, 0) * 256 + byteAt(key, 1)));
+    if (unknown !== undefined) return reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
     const hashed = leaves.map(({ key, value }) => ({
       keyHash: keyHashOf(hasher, key),
       valueHash: valueHashOf(hasher, value),
     }));
-    const taken = this.sequence.accept({ proof, leaves: hashed });
-    return isRejection<ChunkCode>(taken) ? taken : undefined;
+    const result = this.sequence.accept({ proof, leaves: hashed });
+    return isRejection<ChunkCode>(result) ? result : undefined;
   }
 
-  private endIfWhole(): void {
+  private finishIfComplete(): void {
     if (!this.sequence.isComplete) return;
     if (this.lists.size === 0) this.lists = this.missingLists();
     if (this.lists.size > 0) return;
-    assert(!this.isDone, "an import ends once");
+    assert(!this.isDone, "an import must finish only once");
     this.store.write([headWrite(this.head), { key: IMPORT_KEY, value: undefined }]);
     this.isDone = true;
   }

@@ -1,15 +1,15 @@
 import type { Digest, Hasher } from "@touchmark/core";
 import { ChangeList, keyHashOf, StateTree, valueHashOf } from "../merkle/index.ts";
-import type { Write } from "./reader.ts";
+import type { Write } from "./store.ts";
 
-/** What gives the state its one digest. The engine hands it each block's writes, sorted by key, and nothing else. */
+/** Computes the state root. The engine passes it each block's writes in key order. */
 export interface Commitment {
   readonly root: Digest;
-  /** The root after these writes. */
+  /** Applies the writes and returns the new root. */
   update(writes: readonly Write[]): Digest;
 }
 
-/** The state's tree as the engine sees it: keys and values go in as their hashes. */
+/** A commitment backed by the Merkle tree, which holds the hashes of keys and values. */
 export class TreeCommitment implements Commitment {
   readonly tree: StateTree;
   private readonly hasher: Hasher;

@@ -1,28 +1,25 @@
 import { assert, copyBytes, encodeTo, type Schema, Writer } from "@touchmark/core";
 
 /**
- * Keys as small numbers: 0, 1, 2 … in the order in which they came. What belongs to a key then stands in plain arrays.
+ * A hash table that maps byte keys to consecutive indexes, so that values can live in plain arrays.
  *
- * The problem. A transfer looks up half a dozen leaves out of millions, and each lookup waits for memory as often as
- * it comes to another place. A Map by text has five of them, makes a text of each key before it can ask, and keeps an
- * object for each.
+ * State lookups are dominated by cache misses. A `Map<string, T>` takes about five per lookup and allocates a
+ * string for each key. This table takes two (the bucket and the key's row) and allocates nothing.
  *
- * The answer. Two places: an entry with a part of the key's hash, and the row with the key itself. Nothing is made.
- *
- * Senders choose keys, and a table whose hashes they could foresee would be slow where they want it to be. So the hash
- * has a secret, and mixes as HalfSipHash-1-3 does. What is looked up is the same with any secret.
+ * Senders choose keys, so the hash (HalfSipHash-1-3 mixing) is seeded with a secret to prevent hash flooding.
+ * The secret does not affect results.
  */
-const INITIAL_ENTRIES = 64;
+const INITIAL_BUCKETS = 64;
 const INITIAL_WORDS = 1_024;
 const BYTES_PER_WORD = 4;
-/** Before a row's key: its place and its length in bytes. */
+/** Each row starts with the key's index and its length in bytes. */
 const HEADER_WORDS = 2;
 
-/** Two words that nobody outside can know. */
+/** Two 32-bit words that must not be predictable from outside the process. */
 export type HashSecret = readonly [number, number];
 export const NO_SECRET: HashSecret = [0, 0];
 
-/** The key that is asked for: its bytes, and zeros up to the next whole word. One serves for many lookups. */
+/** A reusable lookup key: the encoded bytes, zero-padded to a whole word, and their hash. */
 export class KeyBytes {
   length = 0;
   hash = 0;
@@ -35,7 +32,7 @@ export class KeyBytes {
     this.secret = secret;
   }
 
-  /** The number of a keyspace, and the key as its schema has it (L-1). */
+  /** L-1: encodes the keyspace number followed by the key. */
   set<K>(number: number, schema: Schema<K>, key: K): void {
     const { writer } = this;
     writer.reset();
@@ -62,7 +59,7 @@ function hashOf(words: Uint32Array, length: number, secret: HashSecret): number 
   let v1 = secret[1] | 0;
   let v2 = v0 ^ 0x6c796765;
   let v3 = v1 ^ 0x74656462;
-  // The words, the length, and three rounds that mix what came last.
+  // One round per word, one for the length, and three finalisation rounds.
   for (let i = 0; i < count + 4; i++) {
     const word = i < count ? (words[i] ?? 0) : i === count ? length : 0;
     if (i === count + 1) v2 ^= 0xff;
@@ -83,55 +80,55 @@ function hashOf(words: Uint32Array, length: number, secret: HashSecret): number 
 }
 
 export class KeyTable {
-  /** Of each entry the hash, then where its row begins; rows begin at 1, so 0 is a free entry. */
-  #entries = new Uint32Array(2 * INITIAL_ENTRIES);
+  /** Two words per bucket: the hash and the row offset. Offsets start at 1, so 0 marks an empty bucket. */
+  #buckets = new Uint32Array(2 * INITIAL_BUCKETS);
   #rows = new Uint32Array(INITIAL_WORDS);
-  /** The same memory. */
+  /** A byte view of `#rows`. */
   #bytes = new Uint8Array(this.#rows.buffer);
   #rowsEnd = 1;
-  /** Of each place its row. */
+  /** The row offset of each index. */
   readonly #rowOf: number[] = [];
 
   get size(): number {
     return this.#rowOf.length;
   }
 
-  /** The key's place, or -1. */
+  /** The key's index, or -1. */
   find(key: KeyBytes): number {
-    const entries = this.#entries;
-    const mask = entries.length - 1;
+    const buckets = this.#buckets;
+    const mask = buckets.length - 1;
     for (let at = (key.hash << 1) & mask; ; at = (at + 2) & mask) {
-      const row = entries[at + 1] ?? 0;
+      const row = buckets[at + 1] ?? 0;
       if (row === 0) return -1;
-      if (entries[at] === key.hash && this.#isAt(row, key)) return this.#rows[row] ?? 0;
+      if (buckets[at] === key.hash && this.#rowMatches(row, key)) return this.#rows[row] ?? 0;
     }
   }
 
-  /** The place of a key that isn't there yet. */
+  /** Adds a key that is not in the table and returns its index. */
   add({ words, length, hash }: KeyBytes): number {
-    const place = this.size;
-    if (4 * (place + 1) > this.#entries.length) this.#growEntries();
+    const index = this.size;
+    if (4 * (index + 1) > this.#buckets.length) this.#growBuckets();
     const count = (length + BYTES_PER_WORD - 1) >>> 2;
     const row = this.#rowsEnd;
     this.#rowsEnd += HEADER_WORDS + count;
     if (this.#rowsEnd > this.#rows.length) this.#growRows();
     this.#rowOf.push(row);
     const rows = this.#rows;
-    rows[row] = place;
+    rows[row] = index;
     rows[row + 1] = length;
     for (let i = 0; i < count; i++) rows[row + HEADER_WORDS + i] = words[i] ?? 0;
-    enter(this.#entries, hash, row);
-    return place;
+    insertBucket(this.#buckets, hash, row);
+    return index;
   }
 
-  /** Writes the key of this place. */
-  write(writer: Writer, place: number): void {
-    const row = this.#rowOf[place] ?? 0;
+  /** Writes the bytes of the key at this index. */
+  write(writer: Writer, index: number): void {
+    const row = this.#rowOf[index] ?? 0;
     const from = (row + HEADER_WORDS) * BYTES_PER_WORD;
     writer.raw(this.#bytes, from, from + (this.#rows[row + 1] ?? 0));
   }
 
-  #isAt(row: number, { words, length }: KeyBytes): boolean {
+  #rowMatches(row: number, { words, length }: KeyBytes): boolean {
     const rows = this.#rows;
     if (rows[row + 1] !== length) return false;
     const from = row + HEADER_WORDS;
@@ -139,29 +136,77 @@ export class KeyTable {
     return true;
   }
 
-  #growEntries(): void {
-    const before = this.#entries;
+  #growBuckets(): void {
+    const before = this.#buckets;
     const grown = new Uint32Array(2 * before.length);
     for (let at = 0; at < before.length; at += 2) {
       const row = before[at + 1] ?? 0;
-      if (row !== 0) enter(grown, before[at] ?? 0, row);
+      if (row !== 0) insertBucket(grown, before[at] ?? 0, row);
     }
-    this.#entries = grown;
+    this.#buckets = grown;
   }
 
   #growRows(): void {
     const grown = new Uint32Array(Math.max(2 * this.#rows.length, this.#rowsEnd));
-    assert(this.#rowsEnd < 0xffff_ffff, "a table's rows are counted in 32 bits");
+    assert(this.#rowsEnd < 0xffff_ffff, "row offsets must fit in 32 bits");
     grown.set(this.#rows);
     this.#rows = grown;
     this.#bytes = new Uint8Array(grown.buffer);
   }
 }
 
-function enter(entries: Uint32Array, hash: number, row: number): void {
-  const mask = entries.length - 1;
+function insertBucket(buckets: Uint32Array, hash: number, row: number): void {
+  const mask = buckets.length - 1;
   let at = (hash << 1) & mask;
-  while (entries[at + 1] !== 0) at = (at + 2) & mask;
-  entries[at] = hash;
-  entries[at + 1] = row;
+  while (buckets[at + 1] !== 0) at = (at + 2) & mask;
+  buckets[at] = hash;
+  buckets[at + 1] = row;
+}
+
+class Generation<V> {
+  readonly keys = new KeyTable();
+  readonly values: V[] = [];
+}
+
+/**
+ * A cache with two generations. Looking up a key moves it to the young generation. `rotate` drops the old
+ * generation, makes the young one old, and invalidates all indexes.
+ */
+export class KeyCache<V> {
+  private young = new Generation<V>();
+  private old = new Generation<V>();
+
+  /** The number of keys used since the last rotation. */
+  get size(): number {
+    return this.young.values.length;
+  }
+
+  /** Indexed by the results of `find` and `add`. */
+  get values(): V[] {
+    return this.young.values;
+  }
+
+  get keys(): KeyTable {
+    return this.young.keys;
+  }
+
+  /** The key's index, or -1. */
+  find(key: KeyBytes): number {
+    const index = this.young.keys.find(key);
+    if (index >= 0) return index;
+    const oldIndex = this.old.keys.find(key);
+    const value = oldIndex < 0 ? undefined : this.old.values[oldIndex];
+    return value === undefined ? -1 : this.add(key, value);
+  }
+
+  /** Adds a key that is not in the cache and returns its index. */
+  add(key: KeyBytes, value: V): number {
+    this.young.values.push(value);
+    return this.young.keys.add(key);
+  }
+
+  rotate(): void {
+    this.old = this.young;
+    this.young = new Generation<V>();
+  }
 }

@@ -1,4 +1,14 @@
-import { assert, byteAt, concatBytes, decode, encode, isRejection, must, type Schema } from "@touchmark/core";
+import {
+  assert,
+  byteAt,
+  concatBytes,
+  decode,
+  encode,
+  integer,
+  isRejection,
+  must,
+  type Schema,
+} from "@touchmark/core";
 
 /**
  * Where things stand in the state. A keyspace is one kind of leaf: its number stands before the key in the
@@ -105,12 +115,7 @@ export function storeKey<K>(
   { number, key }: Pick<Keyspace<K, unknown>, "number" | "key">,
   of: K,
 ): Uint8Array {
-  return joinKey(number, encode(key, of));
-}
-
-/** The same, of a key that is encoded already. */
-function joinKey(number: number, encoded: Uint8Array): Uint8Array {
-  return concatBytes(numberPrefix(number), encoded);
+  return concatBytes(numberPrefix(number), encode(key, of));
 }
 
 export function numberPrefix(number: number): Uint8Array {
@@ -153,3 +158,7 @@ export function nameOfNumber(number: number): string {
 export interface StateView {
   get<K, V>(space: Keyspace<K, V>, key: K): V | undefined;
 }
+
+/** The key of a keyspace that has a single entry. */
+export const SINGLETON_SCHEMA = integer(0, 0);
+export const SINGLETON_KEY = 0;

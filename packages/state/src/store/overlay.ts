@@ -1,74 +1,72 @@
 import { assert, byteAt, compareBytes, encodeEach, must } from "@touchmark/core";
-import { KeyCache } from "./key-cache.ts";
-import { type HashSecret, KeyBytes, NO_SECRET } from "./key-table.ts";
+import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
-import type { Reader, Write } from "./reader.ts";
+import type { Reader, Write } from "./store.ts";
 
 /**
- * What execution sees of the state: decoded objects above a store, with a journal that takes a transaction's
- * writes back.
+ * A write-back cache of decoded state entries on top of a store, with an undo journal for rolling back
+ * transactions.
  *
- * A leaf is decoded when it is first asked for, and encoded once, at the end of the block. Values never change:
- * a write replaces the object. So the journal need only remember which object stood there before, and to take
- * back costs one step for each write.
+ * An entry is decoded on first read and encoded once, at the end of the block. Values are immutable, so the
+ * journal only has to remember the previous object.
  *
- * What is cached between blocks never decides anything: every put looks at the store first, so that the same
- * block gives the same writes whatever was cached (L-12).
+ * L-12: the cache never affects results. Every write loads the entry first, so a block produces the same
+ * writes regardless of what was cached.
  */
-interface Undo {
+interface UndoRecord {
   readonly table: Table;
-  readonly place: number;
+  readonly index: number;
   readonly value: unknown;
   readonly wasChanged: boolean;
 }
 
-/** Stands for a leaf that was let go: the store has it. */
-const LET_GO = Symbol("let go");
+/** Marks an entry whose decoded value was evicted and must be reloaded from the store. */
+const EVICTED = Symbol("evicted");
 
-/** The leaves of one keyspace. */
+/** The cached entries of one keyspace. */
 class Table {
   readonly space: Pick<Keyspace<unknown, unknown>, "value">;
-  readonly leaves = new KeyCache<unknown>();
-  /** The last key that was asked for, as that very object: a put most often follows its own get. */
+  readonly entries = new KeyCache<unknown>();
+  /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
-  lastPlace = -1;
-  /** Rises with every write and every write taken back: what was computed from the values before is stale. */
+  lastIndex = -1;
+  /** Incremented by every write and every rollback. */
   revision = 0;
-  /** The place of each leaf that was written since the last block, and whether the store has it. */
+  /** The index of each entry written in this block, mapped to whether the store has that entry. */
   readonly changed = new Map<number, boolean>();
-  /** The places of leaves that this block has read from the store, and none of late before it. */
-  newcomers: number[] = [];
+  /** The indexes of the entries that this block loaded for the first time. */
+  firstLoads: number[] = [];
 
   constructor(space: Pick<Keyspace<unknown, unknown>, "value">) {
     this.space = space;
   }
 }
 
-export const CACHED_LEAVES_DEFAULT = 200_000;
+export const DEFAULT_CACHE_SIZE = 200_000;
 
 export class Overlay implements StateView {
   private readonly reader: Reader;
-  private readonly cachedMax: number;
+  private readonly cacheSize: number;
   private readonly tables: (Table | undefined)[] = [];
-  private readonly journal: Undo[] = [];
-  private readonly asked: KeyBytes;
-  /** Whether more leaves have been asked for than have room. */
-  private isCrowded = false;
+  private readonly journal: UndoRecord[] = [];
+  private readonly lookupKey: KeyBytes;
+  /** Whether the cache has ever been full. */
+  private hasBeenFull = false;
 
-  constructor(reader: Reader, cachedMax: number = CACHED_LEAVES_DEFAULT, secret: HashSecret = NO_SECRET) {
+  constructor(reader: Reader, cacheSize: number = DEFAULT_CACHE_SIZE, secret: HashSecret = NO_SECRET) {
     this.reader = reader;
-    this.cachedMax = cachedMax;
-    this.asked = new KeyBytes(secret);
+    this.cacheSize = cacheSize;
+    this.lookupKey = new KeyBytes(secret);
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
     const table = this.tableOf(keyspace);
-    const place = this.placeOf(table, keyspace, key);
+    const index = this.indexOf(table, keyspace, key);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a table of a keyspace holds what its schema read, or what was put
-    return table.leaves.values[place] as V | undefined;
+    return table.entries.values[index] as V | undefined;
   }
 
-  /** The value is the overlay's from here on: nobody changes it. */
+  /** The caller must not modify the value afterwards. */
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
     this.set(keyspace, key, value);
   }
@@ -77,145 +75,149 @@ export class Overlay implements StateView {
     this.set(keyspace, key, undefined);
   }
 
-  /** How often the leaves of a keyspace were written: a memory of them is good while this stays. */
+  /** Changes whenever the keyspace is written, so that callers can invalidate derived values. */
   revision<K, V>(keyspace: Keyspace<K, V>): number {
     return this.tableOf(keyspace).revision;
   }
 
-  /** Where the journal stands; `revert` goes back to it. Marks nest: the journal is a stack. */
+  /** Returns a savepoint for `revert`. Savepoints can be nested. */
   mark(): number {
     return this.journal.length;
   }
 
-  /** L-5: takes back every write since the mark. */
+  /** L-5: rolls back every write since the savepoint. */
   revert(mark: number): void {
-    assert(mark >= 0 && mark <= this.journal.length, "a mark is of this journal");
+    assert(mark >= 0 && mark <= this.journal.length, "the savepoint must be within the journal");
     while (this.journal.length > mark) {
-      const { table, place, value, wasChanged } = must(this.journal.pop(), "an entry of the journal");
-      table.leaves.values[place] = value;
+      const { table, index, value, wasChanged } = must(this.journal.pop(), "a journal entry");
+      table.entries.values[index] = value;
       table.revision++;
-      if (!wasChanged) table.changed.delete(place);
+      if (!wasChanged) table.changed.delete(index);
     }
   }
 
-  /** What was written since the last mark stays; nothing before this can be taken back any more. */
+  /** Makes all writes so far permanent and discards the savepoints. */
   commit(): void {
     this.journal.length = 0;
   }
 
   /**
-   * The writes since the last call, by ascending key bytes, each key once. A leaf that came and went leaves
-   * nothing. The caller writes them to the store before the next block; they share their memory, so who keeps one
-   * copies it.
+   * Returns the writes since the last call, in ascending key order, with each key once. An entry that was
+   * created and then removed produces no write.
+   *
+   * The caller must store the writes before the next block. They share one buffer, so copy any that you keep.
    */
   takeChanges(): readonly Write[] {
-    assert(this.journal.length === 0, "a block ends between transactions");
-    // By the keyspace's number, with which every key begins.
+    assert(this.journal.length === 0, "changes cannot be taken during a transaction");
+    // Tables are indexed by keyspace number, which is also the key prefix, so the result is sorted.
     return this.tables.flatMap((table) => (table === undefined ? [] : writesOf(table)));
   }
 
   /**
-   * Between blocks, once the store has all writes: what wasn't asked for since the last turn goes, where there is too
-   * much. From then on a leaf stays decoded only if a second block asks for it: most of a large ledger is wanted once in
-   * a long while, and an object that lives for a little is the dearest garbage (ADR 25).
+   * Evicts entries. Call between blocks, after the store has all writes.
+   *
+   * Once the cache has been full, an entry stays decoded only if a second block reads it. Most entries of a
+   * large ledger are read rarely, and medium-lived objects are the most expensive to garbage-collect (ADR
+   * 25).
    */
-  age(): void {
-    const young = this.tables.reduce((sum, table) => sum + (table?.leaves.size ?? 0), 0);
-    const isFull = young > this.cachedMax / 2;
-    this.isCrowded ||= isFull;
+  evict(): void {
+    const young = this.tables.reduce((sum, table) => sum + (table?.entries.size ?? 0), 0);
+    const isFull = young > this.cacheSize / 2;
+    this.hasBeenFull ||= isFull;
     for (const table of this.tables) {
       if (table === undefined) continue;
-      assert(table.changed.size === 0, "nothing goes that the store doesn't have");
-      for (const place of table.newcomers) table.leaves.values[place] = LET_GO;
-      table.newcomers = [];
-      if (isFull) table.leaves.turn();
+      assert(table.changed.size === 0, "unwritten changes must not be evicted");
+      for (const index of table.firstLoads) table.entries.values[index] = EVICTED;
+      table.firstLoads = [];
+      if (isFull) table.entries.rotate();
       table.lastKey = undefined;
-      table.lastPlace = -1;
+      table.lastIndex = -1;
     }
   }
 
   private set<K>(keyspace: Keyspace<K, unknown>, key: K, value: unknown): void {
     const table = this.tableOf(keyspace);
-    const place = this.placeOf(table, keyspace, key);
-    const { values } = table.leaves;
-    const before = values[place];
-    const wasChanged = table.changed.has(place);
-    this.journal.push({ table, place, value: before, wasChanged });
-    // What nobody has written yet is what the store has.
-    if (!wasChanged) table.changed.set(place, before !== undefined);
-    values[place] = value;
+    const index = this.indexOf(table, keyspace, key);
+    const { values } = table.entries;
+    const before = values[index];
+    const wasChanged = table.changed.has(index);
+    this.journal.push({ table, index, value: before, wasChanged });
+    // Before its first write in this block, the cached value is the stored value.
+    if (!wasChanged) table.changed.set(index, before !== undefined);
+    values[index] = value;
     table.revision++;
   }
 
   private tableOf<K, V>(keyspace: Keyspace<K, V>): Table {
-    const known = this.tables[keyspace.number];
-    if (known !== undefined) return known;
-    const made = new Table(keyspace);
-    this.tables[keyspace.number] = made;
-    return made;
+    const existing = this.tables[keyspace.number];
+    if (existing !== undefined) return existing;
+    const created = new Table(keyspace);
+    this.tables[keyspace.number] = created;
+    return created;
   }
 
-  private placeOf<K>(table: Table, keyspace: Keyspace<K, unknown>, key: K): number {
-    if (table.lastPlace >= 0 && table.lastKey === key) return table.lastPlace;
-    const { asked } = this;
-    asked.set(keyspace.number, keyspace.key, key);
-    let place = table.leaves.find(asked);
-    if (place < 0) {
+  private indexOf<K>(table: Table, keyspace: Keyspace<K, unknown>, key: K): number {
+    if (table.lastIndex >= 0 && table.lastKey === key) return table.lastIndex;
+    const { lookupKey } = this;
+    lookupKey.set(keyspace.number, keyspace.key, key);
+    let index = table.entries.find(lookupKey);
+    if (index < 0) {
       const value = this.load(keyspace);
-      place = table.leaves.add(asked, value);
-      if (this.isCrowded && value !== undefined) table.newcomers.push(place);
-    } else if (table.leaves.values[place] === LET_GO) table.leaves.values[place] = this.load(keyspace);
+      index = table.entries.add(lookupKey, value);
+      if (this.hasBeenFull && value !== undefined) table.firstLoads.push(index);
+    } else if (table.entries.values[index] === EVICTED) table.entries.values[index] = this.load(keyspace);
     table.lastKey = key;
-    table.lastPlace = place;
-    return place;
+    table.lastIndex = index;
+    return index;
   }
 
   private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): unknown {
-    const bytes = this.reader.get(this.asked.copy());
+    const bytes = this.reader.get(this.lookupKey.copy());
     return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
   }
 }
 
-/** What changed in this keyspace, by ascending key bytes; from here on the store has it. */
-function writesOf({ space, leaves, changed }: Table): readonly Write[] {
-  const { keys: names, values: current } = leaves;
-  const places: number[] = [];
-  for (const [place, isStored] of changed) if (isStored || current[place] !== undefined) places.push(place);
+/** Encodes and clears the table's pending writes, in ascending key order. */
+function writesOf({ space, entries, changed }: Table): readonly Write[] {
+  const { keys: keyTable, values: current } = entries;
+  const indexes: number[] = [];
+  for (const [index, isStored] of changed) if (isStored || current[index] !== undefined) indexes.push(index);
   changed.clear();
-  const keys = encodeEach(places, (writer, place) => names.write(writer, place));
-  const values = encodeEach(places, (writer, place) => {
-    const value = current[place];
+  const keys = encodeEach(indexes, (writer, index) => keyTable.write(writer, index));
+  const values = encodeEach(indexes, (writer, index) => {
+    const value = current[index];
     if (value !== undefined) space.value.write(writer, value);
   });
-  return ascending(keys).map((i) => ({
-    key: must(keys[i], "a key"),
-    value: current[places[i] ?? 0] === undefined ? undefined : values[i],
+  return sortedIndexes(keys).map((i) => ({
+    key: must(keys[i], "an encoded key"),
+    value: current[indexes[i] ?? 0] === undefined ? undefined : values[i],
   }));
 }
 
-/** More keys than this aren't presorted. */
-const PLACES = 0x10_0000;
+/** The largest number of keys for which a rank and an index fit in one double. */
+const PRESORT_MAX = 0x10_0000;
 
 /**
- * The order of the keys. Four bytes behind what all of them share tell nearly all apart, and numbers are sorted ten
- * times faster than keys; what comes after finds them in order.
+ * Returns the indexes of the keys in ascending key order. It first sorts numerically by the four bytes after
+ * the common prefix, which is ten times faster than comparing keys and leaves the final sort almost nothing
+ * to do.
  */
-function ascending(keys: readonly Uint8Array[]): readonly number[] {
+function sortedIndexes(keys: readonly Uint8Array[]): readonly number[] {
   const first = keys[0] ?? new Uint8Array();
   const compare = (a: number, b: number): number => compareBytes(keys[a] ?? first, keys[b] ?? first);
-  if (keys.length > PLACES) return Array.from(keys, (_, i) => i).sort(compare);
-  const shared = keys.reduce((most, key) => sharedLength(first, key, most), first.length);
-  const ranks = Float64Array.from(keys, (key, i) => rankOf(key, shared) * PLACES + i).sort();
-  return Array.from(ranks, (rank) => rank % PLACES).sort(compare);
+  if (keys.length > PRESORT_MAX) return Array.from(keys, (_, i) => i).sort(compare);
+  const shared = keys.reduce((max, key) => sharedLength(first, key, max), first.length);
+  const ranks = Float64Array.from(keys, (key, i) => rankOf(key, shared) * PRESORT_MAX + i).sort();
+  return Array.from(ranks, (rank) => rank % PRESORT_MAX).sort(compare);
 }
 
-function sharedLength(a: Uint8Array, b: Uint8Array, most: number): number {
+function sharedLength(a: Uint8Array, b: Uint8Array, max: number): number {
   let length = 0;
-  while (length < most && a[length] === b[length]) length++;
+  while (length < max && a[length] === b[length]) length++;
   return length;
 }
 
-/** Four bytes as a number. A key that ends before them comes first. */
+/** Four bytes as a big-endian number, zero-padded if the key is shorter. */
 function rankOf(key: Uint8Array, from: number): number {
   let rank = 0;
   for (let i = from; i < from + 4; i++) rank = rank * 256 + byteAt(key, i);

@@ -1,7 +1,7 @@
 import { addNanos, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { isDelegable, MACHINE_KEY_OPERATIONS } from "../../src/engine/actor.ts";
-import { MACHINES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/modules/all.ts";
 import {
   delegations,
   keys,
@@ -34,9 +34,9 @@ function change(ledger: Ledger, name: string, changes: Partial<Participant>): vo
 
 const SESSION = toId("sess", new Uint8Array(20).fill(5));
 
-function plantSession(ledger: Ledger, of: string, scope: Scope, changes: object = {}): void {
+function plantSession(ledger: Ledger, grantor: string, scope: Scope, changes: object = {}): void {
   const session = {
-    of: ledger.id(of),
+    grantor: ledger.id(grantor),
     key: keyOf("session"),
     generation: 0,
     revoked: false,
@@ -52,27 +52,27 @@ function plantDelegation(ledger: Ledger, from: string, to: string, scope: Scope,
   ledger.plant(delegations, { from: ledger.id(from), to: ledger.id(to) }, { id, accepted, ...scope });
 }
 
-test("L-7 a key without a record is a stranger: it can do nothing but register", () => {
+test("L-7 an unregistered key can only register", () => {
   const ledger = fundedLedger({});
   expect(codeOf(ledger.sendAny({ by: "nobody", ops: [transferOp(ledger, "Mia", 1)] }))).toBe("NOT_PERMITTED");
   const forCy = { by: "nobody", for: ledger.id("Cy"), ops: [transferOp(ledger, "Mia", 1)] };
   expect(codeOf(ledger.sendAny(forCy))).toBe("UNKNOWN_SENDER");
 });
 
-test("L-7 the cold key and the key before the last rotation act only where an operation says so", () => {
+test("L-7 recovery keys and previous keys can only sign operations that allow them", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const op = transferOp(ledger, "Mia", 1);
-  ledger.plant(keys, keyOf("cold"), { kind: "participant", id: ledger.id("Cy") });
-  ledger.plant(keys, keyOf("lame"), { kind: "participant", id: ledger.id("Cy") });
-  const lameUntil = addNanos(ledger.now, Nanos.of(2n * SECOND));
-  change(ledger, "Cy", { coldKey: keyOf("cold"), lameKey: keyOf("lame"), lameUntil });
-  expect(codeOf(ledger.sendAny({ by: "cold", ops: [op] }))).toBe("NOT_PERMITTED");
-  expect(codeOf(ledger.sendAny({ by: "lame", ops: [op], time: lameUntil }))).toBe("NOT_PERMITTED");
-  const behind = addNanos(lameUntil, Nanos.of(1n));
-  expect(codeOf(ledger.sendAny({ by: "lame", ops: [op], time: behind }))).toBe("UNKNOWN_SENDER");
+  ledger.plant(keys, keyOf("recovery"), { kind: "participant", id: ledger.id("Cy") });
+  ledger.plant(keys, keyOf("previous"), { kind: "participant", id: ledger.id("Cy") });
+  const previousKeyUntil = addNanos(ledger.now, Nanos.of(2n * SECOND));
+  change(ledger, "Cy", { recoveryKey: keyOf("recovery"), previousKey: keyOf("previous"), previousKeyUntil });
+  expect(codeOf(ledger.sendAny({ by: "recovery", ops: [op] }))).toBe("NOT_PERMITTED");
+  expect(codeOf(ledger.sendAny({ by: "previous", ops: [op], time: previousKeyUntil }))).toBe("NOT_PERMITTED");
+  const afterExpiry = addNanos(previousKeyUntil, Nanos.of(1n));
+  expect(codeOf(ledger.sendAny({ by: "previous", ops: [op], time: afterExpiry }))).toBe("UNKNOWN_SENDER");
 });
 
-test("L-7 who is closed acts no more, and who is suspended only in the exit set", () => {
+test("L-7 a closed participant cannot act, and a suspended one can only run always-allowed operations", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   change(ledger, "Cy", { status: "CLOSED" });
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.exit" }] }))).toBe("CLOSED");
@@ -84,7 +84,7 @@ test("L-7 who is closed acts no more, and who is suspended only in the exit set"
   expect(codeOf(ledger.sendAny({ by: "Mia", ops: [{ kind: "toy.exit" }] }))).toBe("ok");
 });
 
-test("L-7 a machine's key acts for its owner in five operations, while it is active", () => {
+test("L-7 an active machine's key can sign only the five machine operations", () => {
   const ledger = fundedLedger({ Mia: 10 });
   const id = toId("mach", new Uint8Array(20).fill(4));
   const machine = {
@@ -118,13 +118,13 @@ test("L-7 a machine's key acts for its owner in five operations, while it is act
   ]);
 });
 
-test("L-7 a seal's key sends nothing", () => {
+test("L-7 a seal key cannot send transactions", () => {
   const ledger = fundedLedger({});
   ledger.plant(keys, keyOf("chip"), { kind: "seal", id: toId("seal", new Uint8Array(20)) });
   expect(codeOf(ledger.sendAny({ by: "chip", ops: [transferOp(ledger, "Mia", 1)] }))).toBe("UNKNOWN_SENDER");
 });
 
-test("L-8 a session pays what its limit has left, within its operations, up to the nanosecond of its end", () => {
+test("L-8 a session is bound by its spending limit, its operations and its exact expiry", () => {
   const ledger = fundedLedger({ Cy: 1_000 });
   plantSession(ledger, "Cy", scopeOf(ledger));
   const pay = (value: number, time?: Nanos) =>
@@ -143,7 +143,7 @@ test("L-8 a session pays what its limit has left, within its operations, up to t
   expect(pay(0, addNanos(until, Nanos.of(1n)))).toBe("SESSION_OVER");
 });
 
-test("L-8 within one transaction a session's limit falls from operation to operation, and comes back with a revert", () => {
+test("L-8 a session's limit falls with each operation and is restored by a rollback", () => {
   const ledger = fundedLedger({ Cy: 1_000 });
   plantSession(ledger, "Cy", scopeOf(ledger));
   const ops = [transferOp(ledger, "Mia", 60), transferOp(ledger, "Max", 60)];
@@ -151,7 +151,7 @@ test("L-8 within one transaction a session's limit falls from operation to opera
   expect(ledger.view.get(sessions, SESSION)?.limits).toEqual([{ currency: "EUR", left: 100 }]);
 });
 
-test("L-8 a currency without a limit can't be spent, and a session of an older generation or revoked is over", () => {
+test("L-8 a session cannot spend a currency without a limit, and ends when revoked or superseded", () => {
   const ledger = fundedLedger({ Cy: 1_000 });
   const op = transferOp(ledger, "Mia", 1);
   plantSession(ledger, "Cy", scopeOf(ledger, { limits: [] }));
@@ -163,7 +163,7 @@ test("L-8 a currency without a limit can't be spent, and a session of an older g
   expect(codeOf(ledger.sendAny({ by: "session", ops: [op] }))).toBe("SESSION_OVER");
 });
 
-test("L-8 a scope that names things covers operations on those alone, and none that names nothing", () => {
+test("L-8 a scope that lists objects covers only operations on those objects", () => {
   const ledger = fundedLedger({ Cy: 1_000 });
   const [mine, other] = [toId("hold", new Uint8Array(20).fill(1)), toId("hold", new Uint8Array(20).fill(2))];
   plantSession(ledger, "Cy", scopeOf(ledger, { ops: [TRANSFER, POST], objects: [mine] }));
@@ -174,7 +174,7 @@ test("L-8 a scope that names things covers operations on those alone, and none t
   expect(codeOf(ledger.sendAny({ by: "session", ops: [transferOp(ledger, "Mia", 1)] }))).toBe("OUT_OF_SCOPE");
 });
 
-test("L-8 a delegate acts for the other within the scope, and its limit falls", () => {
+test("L-8 a delegate acts for the delegator within the scope and uses up its limit", () => {
   const ledger = fundedLedger({ Mia: 500, Cy: 7 });
   plantDelegation(ledger, "Mia", "Cy", scopeOf(ledger));
   const pair = { from: ledger.id("Mia"), to: ledger.id("Cy") };
@@ -185,7 +185,7 @@ test("L-8 a delegate acts for the other within the scope, and its limit falls", 
   expect(ledger.view.get(delegations, pair)?.limits).toEqual([{ currency: "EUR", left: 30 }]);
 });
 
-test("L-8 no delegation, one only offered, one that is over, and one by session or by the suspended are refused", () => {
+test("L-8 `for` is refused without an accepted, current delegation, from a session, and from a suspended delegate", () => {
   const ledger = fundedLedger({ Mia: 500 });
   const send = (by: string) =>
     codeOf(ledger.sendAny({ by, for: ledger.id("Mia"), ops: [transferOp(ledger, "Max", 1)] }));
@@ -202,7 +202,7 @@ test("L-8 no delegation, one only offered, one that is over, and one by session 
   expect(send("Cy")).toBe("SUSPENDED");
 });
 
-test("L-8 keys, rights, votes and currencies are never delegable", () => {
+test("L-8 key, permission, governance and currency operations cannot be delegated", () => {
   const never = [
     "participant.rotate",
     "session.grant",
@@ -213,7 +213,7 @@ test("L-8 keys, rights, votes and currencies are never delegable", () => {
   expect(
     [...never, "currency.mint", "machine.rotate", "machine.offer", "validator.ready"].filter(isDelegable),
   ).toEqual([]);
-  const names = MACHINES.flatMap((it) => Object.keys(it.operations));
+  const names = MODULES.flatMap((it) => Object.keys(it.operations));
   expect(names.filter(isDelegable)).toContain("pay.transfer");
   const ledger = fundedLedger({ Iss: 10 });
   plantSession(ledger, "Iss", scopeOf(ledger, { ops: [502] }));

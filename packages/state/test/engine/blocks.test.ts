@@ -12,7 +12,9 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { blocks, RING_BLOCKS } from "../../src/engine/blocks.ts";
+import { blocks, RING_BLOCKS } from "../../src/engine/block-ring.ts";
+import { receiptsRoot } from "../../src/engine/receipt.ts";
+import { versions, withdrawn } from "../../src/engine/versions.ts";
 import {
   isParameterValue,
   PARAMETER_NAMES,
@@ -20,16 +22,15 @@ import {
   parameterOf,
   parameters,
   TIMESTAMP_TTL,
-} from "../../src/engine/parameters.ts";
-import { receiptsRoot } from "../../src/engine/receipt.ts";
-import { ONLY_KEY, versions, withdrawn } from "../../src/engine/versions.ts";
-import { readAll } from "../../src/store/reader.ts";
+} from "../../src/records/parameters.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { readAll } from "../../src/store/store.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
 import { toyRegistry } from "../support/toy.ts";
 
-function slowRoot(chainId: string, receipts: readonly Uint8Array[]): string {
+function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string {
   const domain = (type: string) =>
     Buffer.concat([
       Buffer.from([`touchmark/v1/${type}`.length]),
@@ -49,15 +50,15 @@ function slowRoot(chainId: string, receipts: readonly Uint8Array[]): string {
   );
 }
 
-test("L-15 the receipts' root is that of a tree made by hand, for every number of receipts up to 9", () => {
+test("L-15 the receipts root matches a reference implementation for 0 to 9 receipts", () => {
   const chain = { chainId: "story-0011223344556677", hasher: portableHasher };
   for (let count = 0; count <= 9; count++) {
     const receipts = Array.from({ length: count }, (_, i) => Uint8Array.from({ length: i + 1 }, () => i));
-    expect(bytesToHex(receiptsRoot(chain, receipts))).toBe(slowRoot(chain.chainId, receipts));
+    expect(bytesToHex(receiptsRoot(chain, receipts))).toBe(referenceRoot(chain.chainId, receipts));
   }
 });
 
-test("L-15, L-16 a block stands in the ring with its hash, its time and its receipts' root", () => {
+test("L-15, L-16 the block ring records each block's time and receipts root", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.exit" }] });
   const applied = must(ledger.blocks.at(-1), "a block");
@@ -66,39 +67,39 @@ test("L-15, L-16 a block stands in the ring with its hash, its time and its rece
   expect(record?.receiptsRoot).toEqual(applied.receiptsRoot);
 });
 
-test("L-16 of quick blocks all of five minutes are kept, of slow ones 1,024", () => {
+test("L-16 the block ring keeps five minutes of blocks, and at least 1,024", () => {
   const ledger = new Ledger({ registry: toyRegistry });
-  const kept = () => [...readAll(ledger.store, blocks)].map(([height]) => height);
+  const storedHeights = () => [...readAll(ledger.store, blocks)].map(([height]) => height);
   for (let i = 0; i < RING_BLOCKS + 50; i++) ledger.wait(1_000_000n);
-  expect(kept()).toHaveLength(RING_BLOCKS + 50);
+  expect(storedHeights()).toHaveLength(RING_BLOCKS + 50);
   ledger.wait(5n * MINUTE);
-  expect(kept()).toHaveLength(RING_BLOCKS + 47);
+  expect(storedHeights()).toHaveLength(RING_BLOCKS + 47);
   ledger.restart();
   for (let i = 0; i < 40; i++) ledger.wait(SECOND);
-  expect(kept()).toHaveLength(RING_BLOCKS);
-  expect(kept().at(-1)).toBe(ledger.engine.height);
+  expect(storedHeights()).toHaveLength(RING_BLOCKS);
+  expect(storedHeights().at(-1)).toBe(ledger.engine.height);
 });
 
-test("L-17 every default is within its bounds, what is outside or of another unit is no value, and defaults have no leaf", () => {
+test("L-17 defaults are within bounds and not stored, and values out of bounds or of the wrong unit are invalid", () => {
   for (const name of PARAMETER_NAMES) {
-    const { unit, standard, least, most } = parameterOf(name);
-    expect(standard >= least && standard <= most).toBe(true);
+    const { unit, defaultValue, min, max } = parameterOf(name);
+    expect(defaultValue >= min && defaultValue <= max).toBe(true);
     if (unit === "number") {
-      expect(isParameterValue(name, { kind: "number", value: Number(most) })).toBe(true);
-      if (Number(least) > 0)
-        expect(isParameterValue(name, { kind: "number", value: Number(least) - 1 })).toBe(false);
-      expect(isParameterValue(name, { kind: "nanos", value: Nanos.of(BigInt(most)) })).toBe(false);
+      expect(isParameterValue(name, { kind: "number", value: Number(max) })).toBe(true);
+      if (Number(min) > 0)
+        expect(isParameterValue(name, { kind: "number", value: Number(min) - 1 })).toBe(false);
+      expect(isParameterValue(name, { kind: "nanos", value: Nanos.of(BigInt(max)) })).toBe(false);
     } else {
-      const above = Nanos.of(BigInt(most) + 1n);
-      expect(isParameterValue(name, { kind: "nanos", value: Nanos.of(BigInt(least)) })).toBe(true);
+      const above = Nanos.of(BigInt(max) + 1n);
+      expect(isParameterValue(name, { kind: "nanos", value: Nanos.of(BigInt(min)) })).toBe(true);
       expect(isParameterValue(name, { kind: "nanos", value: above })).toBe(false);
     }
   }
   expect([...readAll(new Ledger().store, parameters)]).toEqual([]);
-  expect(PARAMETERS.window.most + PARAMETERS.skew.most <= TIMESTAMP_TTL).toBe(true);
+  expect(PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL).toBe(true);
 });
 
-test("L-17 a parameter of the state takes the place of its default", () => {
+test("L-17 a stored parameter overrides its default", () => {
   const ledger = fundedLedger({ Cy: 100 });
   ledger.plant(parameters, PARAMETERS.holdMax.number, { kind: "nanos", value: Nanos.of(3_600n * SECOND) });
   const hold = (until: Nanos) =>
@@ -118,25 +119,25 @@ test("L-17 a parameter of the state takes the place of its default", () => {
   expect(hold(addNanos(later, Nanos.of(3_600n * SECOND + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
 });
 
-test("L-18 an operation is refused before its version, and taken from the height of its activation on", () => {
+test("L-18 an operation is refused until the height at which its version activates", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const send = () => codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.future" }] }));
-  ledger.plant(versions, ONLY_KEY, [{ version: 2, from: Height.of(ledger.engine.height + 2) }]);
+  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(ledger.engine.height + 2) }]);
   expect(send()).toBe("KIND_NOT_ACTIVE");
   expect(send()).toBe("ok");
 });
 
-test("L-18 a withdrawn kind is refused, and the exit set can't be withdrawn", () => {
+test("L-18 a withdrawn operation is refused unless it is always allowed", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const due = addNanos(ledger.now, Nanos.of(900n * SECOND));
   const set = { kind: "toy.set", due, tag: 1, left: 0 };
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [set] }))).toBe("ok");
-  ledger.plant(withdrawn, ONLY_KEY, [1, 6]);
+  ledger.plant(withdrawn, SINGLETON_KEY, [1, 6]);
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [set] }))).toBe("KIND_WITHDRAWN");
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.exit" }] }))).toBe("ok");
 });
 
-test("L-7 admission takes keys with a record, and others only where anybody may register", () => {
+test("L-7 admission accepts unregistered keys only if self-registration is enabled", () => {
   const closed = new Ledger();
   const { admission } = closed.wait(1n);
   expect([admission.accepts(keyOf("Cy")), admission.accepts(keyOf("nobody"))]).toEqual([true, false]);
@@ -144,9 +145,9 @@ test("L-7 admission takes keys with a record, and others only where anybody may 
   expect(open.wait(1n).admission.accepts(keyOf("nobody"))).toBe(true);
 });
 
-test("L-12 the same history gives the same roots with any cache, and after restarts", () => {
-  const roots = (cachedLeaves: number, restarts: boolean) => {
-    const ledger = fundedLedger({ Cy: 1_000, Mia: 1_000 }, { cachedLeaves });
+test("L-12 the same history gives the same roots with any cache size and across restarts", () => {
+  const roots = (cacheSize: number, restarts: boolean) => {
+    const ledger = fundedLedger({ Cy: 1_000, Mia: 1_000 }, { cacheSize });
     for (let i = 0; i < 30; i++) {
       const [by, to] = i % 2 === 0 ? ["Cy", "Mia"] : ["Mia", "Max"];
       const until = addNanos(ledger.now, Nanos.of(BigInt(i + 2) * SECOND));

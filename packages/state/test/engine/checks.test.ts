@@ -1,7 +1,7 @@
 import { addNanos, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PARAMETERS, TIMESTAMP_TTL } from "../../src/engine/parameters.ts";
-import { recent } from "../../src/engine/recent.ts";
+import { recent } from "../../src/engine/recent-transactions.ts";
+import { PARAMETERS, TIMESTAMP_TTL } from "../../src/records/parameters.ts";
 import { codeOf, Ledger, type Sent } from "../support/ledger.ts";
 import { rings, toyRegistry } from "../support/toy.ts";
 
@@ -20,7 +20,7 @@ function sentBy(ledger: Ledger, changes: Partial<Sent>): Parameters<Ledger["send
   return { by: "Cy", ops: [OK], time: at(ledger, 1n), ...changes };
 }
 
-test("L-3 another chain's transaction is refused, costs nothing and leaves no mark", () => {
+test("L-3 a transaction for another chain is refused without a charge or a replay marker", () => {
   const ledger = ledgerOf();
   const timestamp = at(ledger, 1n);
   expect(codeOf(ledger.sendAny(sentBy(ledger, { chainId: "other-0011223344556677" })))).toBe("WRONG_CHAIN");
@@ -28,7 +28,7 @@ test("L-3 another chain's transaction is refused, costs nothing and leaves no ma
   expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp })))).toBe("ok");
 });
 
-test("L-4 a second transaction of one sender and stamp is refused, after a success and after a failure", () => {
+test("L-4 reusing a sender and timestamp is refused, whether the first transaction succeeded or not", () => {
   const ledger = ledgerOf();
   const [first, second] = [at(ledger, 1n), at(ledger, 2n)];
   expect(codeOf(ledger.sendAny(sentBy(ledger, { at: first })))).toBe("ok");
@@ -40,7 +40,7 @@ test("L-4 a second transaction of one sender and stamp is refused, after a succe
   expect(codeOf(ledger.sendAny(sentBy(ledger, { at: second, by: "Mia" })))).toBe("ok");
 });
 
-test("L-4 two of one name in one block: the first runs, the second is refused", () => {
+test("L-4 a replay within one block is refused", () => {
   const ledger = ledgerOf();
   const timestamp = at(ledger, 1n);
   const sent = { by: "Cy", ops: [OK], at: timestamp };
@@ -51,12 +51,12 @@ test("L-4 two of one name in one block: the first runs, the second is refused", 
   expect(receipts.map(codeOf)).toEqual(["ok", "REPLAYED"]);
 });
 
-test("L-4 a replay is refused after a restart too, up to the last nanosecond in which it could run", () => {
+test("L-4 a replay is refused after a restart, throughout the transaction's validity", () => {
   const ledger = ledgerOf();
   const timestamp = at(ledger, 1n);
-  const validUntil = addNanos(timestamp, window.standard);
+  const validUntil = addNanos(timestamp, window.defaultValue);
   expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp, validUntil })))).toBe("ok");
-  ledger.wait(window.standard - 10n);
+  ledger.wait(window.defaultValue - 10n);
   ledger.restart();
   expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp, validUntil, time: validUntil })))).toBe(
     "REPLAYED",
@@ -65,18 +65,18 @@ test("L-4 a replay is refused after a restart too, up to the last nanosecond in 
   expect(codeOf(ledger.sendAny(sentBy(ledger, late)))).toBe("REPLAYED");
 });
 
-test("L-4 the window: skew early and validUntil are kept to the nanosecond, and a long validity is refused", () => {
+test("L-4 skew, expiry and the maximum validity are enforced to the nanosecond", () => {
   const ledger = ledgerOf();
   const time = at(ledger, 60n * SECOND);
-  const early = addNanos(time, skew.standard);
+  const early = addNanos(time, skew.defaultValue);
   const cases: readonly (readonly [Partial<Sent>, string])[] = [
     [{ time, at: early }, "ok"],
     [{ time, at: addNanos(early, Nanos.of(1n)) }, "NOT_YET_VALID"],
     [{ time, at: Nanos.of(time - 9n), validUntil: time }, "ok"],
     [{ time, at: Nanos.of(time - 8n), validUntil: Nanos.of(time - 1n) }, "EXPIRED"],
-    [{ time, at: Nanos.of(time - 7n), validUntil: addNanos(Nanos.of(time - 7n), window.standard) }, "ok"],
+    [{ time, at: Nanos.of(time - 7n), validUntil: addNanos(Nanos.of(time - 7n), window.defaultValue) }, "ok"],
     [
-      { time, at: Nanos.of(time - 6n), validUntil: addNanos(Nanos.of(time - 5n), window.standard) },
+      { time, at: Nanos.of(time - 6n), validUntil: addNanos(Nanos.of(time - 5n), window.defaultValue) },
       "VALID_TOO_LONG",
     ],
   ];
@@ -84,7 +84,7 @@ test("L-4 the window: skew early and validUntil are kept to the nanosecond, and 
   expect(receipts.map(codeOf)).toEqual(cases.map(([, code]) => code));
 });
 
-test("L-3 of several faults the first in the order of checks gives the code", () => {
+test("L-3 if several checks fail, the first one determines the code", () => {
   const ledger = ledgerOf();
   const timestamp = at(ledger, 1n);
   ledger.sendAny(sentBy(ledger, { at: timestamp }));
@@ -104,30 +104,30 @@ test("L-3 of several faults the first in the order of checks gives the code", ()
   expect(codeOf(ledger.sendAny(sentBy(ledger, { by: "nobody", at: at(ledger, 4n) })))).toBe("NOT_PERMITTED");
 });
 
-test("L-13 a block's list has its digest as a leaf, and both go when its marks do", () => {
+test("L-13 a block's list and its digest in the state are removed when its replay markers expire", () => {
   const ledger = ledgerOf();
   ledger.sendAny(sentBy(ledger, {}));
   const { height } = must(ledger.blocks.at(-1), "a block");
   expect(ledger.view.get(recent, height)).toBeDefined();
-  expect(ledger.wait(TIMESTAMP_TTL).recentOver).toEqual([]);
-  expect(ledger.wait(1n).recentOver).toEqual([height]);
+  expect(ledger.wait(TIMESTAMP_TTL).expiredRecent).toEqual([]);
+  expect(ledger.wait(1n).expiredRecent).toEqual([height]);
   expect(ledger.view.get(recent, height)).toBeUndefined();
   expect(ledger.lists.size).toBe(0);
 });
 
-test("L-13 a list that isn't its leaf's stops the start", () => {
+test("L-13 the engine does not start if a list is missing or does not match its digest", () => {
   const ledger = ledgerOf();
   ledger.sendAny(sentBy(ledger, {}));
   const [height, bytes] = must([...ledger.lists][0], "a list");
   const changed = bytes.slice();
   changed[changed.length - 1] = (changed.at(-1) ?? 0) ^ 1;
   ledger.lists.set(height, changed);
-  expect(() => ledger.restart()).toThrow("leaf's digest");
+  expect(() => ledger.restart()).toThrow("must match its digest");
   ledger.lists.delete(height);
   expect(() => ledger.restart()).toThrow("is missing");
 });
 
-test("L-9 operations of the last 20 s count against the quota, failed ones too, those that it refused not", () => {
+test("L-9 the quota counts the last 20 s of operations, including failed ones, but not those refused for the quota", () => {
   const ledger = new Ledger({
     registry: toyRegistry,
     genesis: { parameters: [{ number: 4, value: { kind: "number", value: 100 } }] },
@@ -140,25 +140,27 @@ test("L-9 operations of the last 20 s count against the quota, failed ones too, 
   for (let i = 0; i < 3; i++) expect(codeOf(ledger.sendAny(sentBy(ledger, {})))).toBe("QUOTA");
   expect(codeOf(ledger.sendAny(sentBy(ledger, { by: "Mia" })))).toBe("ok");
   ledger.restart();
-  // Both ends of the period count.
+  // The window includes both ends.
   const edge = addNanos(start, Nanos.of(20n * SECOND));
   expect(codeOf(ledger.sendAny(sentBy(ledger, { time: edge })))).toBe("QUOTA");
-  const behind = addNanos(edge, Nanos.of(1n));
-  expect(codeOf(ledger.sendAny(sentBy(ledger, { time: behind, ops: many(60) })))).toBe("ok");
-  expect(codeOf(ledger.sendAny(sentBy(ledger, { time: behind, at: Nanos.of(behind - 5n) })))).toBe("QUOTA");
+  const afterWindow = addNanos(edge, Nanos.of(1n));
+  expect(codeOf(ledger.sendAny(sentBy(ledger, { time: afterWindow, ops: many(60) })))).toBe("ok");
+  expect(codeOf(ledger.sendAny(sentBy(ledger, { time: afterWindow, at: Nanos.of(afterWindow - 5n) })))).toBe(
+    "QUOTA",
+  );
 });
 
-test("L-9 who is refused after much was looked at has paid for that", () => {
+test("L-9 a refused transaction is charged for its state reads", () => {
   const ledger = new Ledger({
     registry: toyRegistry,
     genesis: { parameters: [{ number: 4, value: { kind: "number", value: 100 } }] },
   });
-  const looking = { ops: [{ kind: "toy.look" }] };
-  expect(codeOf(ledger.sendAny(sentBy(ledger, looking)))).toBe("SAME_PARTY");
-  expect(codeOf(ledger.sendAny(sentBy(ledger, looking)))).toBe("QUOTA");
+  const heavyReader = { ops: [{ kind: "toy.read" }] };
+  expect(codeOf(ledger.sendAny(sentBy(ledger, heavyReader)))).toBe("SAME_PARTY");
+  expect(codeOf(ledger.sendAny(sentBy(ledger, heavyReader)))).toBe("QUOTA");
 });
 
-test("L-9 keys that the state doesn't know share one quota", () => {
+test("L-9 unregistered keys share one quota", () => {
   const ledger = new Ledger({
     registry: toyRegistry,
     genesis: { parameters: [{ number: 5, value: { kind: "number", value: 2 } }] },
@@ -167,7 +169,7 @@ test("L-9 keys that the state doesn't know share one quota", () => {
   expect(codes).toEqual(["NOT_PERMITTED", "NOT_PERMITTED", "QUOTA"]);
 });
 
-test("L-5 of a transaction that fails nothing stays but its receipt, its mark and its cost", () => {
+test("L-5 a refused transaction leaves only its receipt, its replay marker and its charge", () => {
   const ledger = ledgerOf();
   const due = at(ledger, 90n * SECOND);
   const before = ledger.view.get(rings, 1);
@@ -177,13 +179,13 @@ test("L-5 of a transaction that fails nothing stays but its receipt, its mark an
   expect(ledger.view.get(rings, 1)).toEqual(before);
   const applied = must(ledger.blocks.at(-1), "a block");
   expect(applied.nextTimerDue).toBeUndefined();
-  // The block's own leaves: its list, and its place in the ring.
+  // Only the block's own entries: its transaction list and its ring record.
   expect(applied.writes.map((it) => it.key[1])).toEqual([3, 4]);
 });
 
-test("L-6 an operation that refuses with a code it doesn't declare is a bug of ours, and stops", () => {
+test("L-6 refusing with an undeclared code throws", () => {
   const ledger = ledgerOf();
-  expect(() => ledger.sendAny(sentBy(ledger, { ops: [{ kind: "toy.lie" }] }))).toThrow(
-    "toy.lie declares FROZEN",
+  expect(() => ledger.sendAny(sentBy(ledger, { ops: [{ kind: "toy.undeclared" }] }))).toThrow(
+    "toy.undeclared refused with FROZEN",
   );
 });

@@ -23,18 +23,17 @@ import {
 } from "./world.ts";
 
 /**
- * Forgers at work on valid proofs. Whatever they hand in, one thing is asked: if it verifies, the claim is
- * true, and the proof is byte by byte the one that the tree gives. So neither a false claim nor a second form
- * of a true one has ever passed.
+ * A fuzzer that mutates valid proofs. If a mutated proof verifies, its claim must be true and its bytes must
+ * equal the tree's own proof. This rules out both false claims and non-canonical proofs.
  */
 interface World {
   readonly tree: StateTree;
-  /** By key hash, the value as it was written. */
+  /** The stored values, by key hash. */
   readonly values: ReadonlyMap<string, Uint8Array>;
   readonly keys: readonly string[];
 }
 
-/** What a forger hands in. */
+/** A claim and its proof. */
 interface Forgery {
   readonly key: string;
   readonly value: Uint8Array | undefined;
@@ -72,7 +71,7 @@ function flipBit(prng: Prng, bytes: Uint8Array): Uint8Array {
   return flipped;
 }
 
-/** A digest that looks like one: another one of this proof or tree, zeros, the root, or drawn. */
+/** A plausible digest: one from this proof or tree, zeros, the root, or random bytes. */
 function drawDigest(prng: Prng, { tree, keys }: World, proof: StateProof): Uint8Array {
   const others = siblingsOf(tree.prove(keyOf(prng.pick(keys))));
   return prng.pick([
@@ -85,7 +84,7 @@ function drawDigest(prng: Prng, { tree, keys }: World, proof: StateProof): Uint8
   ]);
 }
 
-/** The bits and the siblings for a way of any depth, cut or made longer at either end. */
+/** A mutated sibling bitmap: flipped, shortened, extended or random. */
 function redrawFilled(prng: Prng, proof: StateProof): Uint8Array {
   const bits = prng.pick([
     () => flipBit(prng, proof.filled),
@@ -130,7 +129,7 @@ const changeBits: Forger = (prng, _world, valid) => ({
   proof: { ...valid.proof, filled: redrawFilled(prng, valid.proof) },
 });
 
-/** Bits and siblings changed together, so that their counts agree. */
+/** Changes the bitmap and the siblings together, so that their counts still match. */
 const changeDepth: Forger = (prng, world, valid) => {
   const filled = redrawFilled(prng, valid.proof);
   const count = [...filled].reduce((sum, byte) => sum + byte.toString(2).replaceAll("0", "").length, 0);
@@ -168,13 +167,13 @@ const changeClaim: Forger = (prng, world, valid) => {
   return { ...valid, key, value };
 };
 
-/** Another key's proof, or the proof of another tree. */
+/** Substitutes the proof of another key or another tree. */
 const swapProof: Forger = (prng, world, valid) => {
   const { tree } = prng.chance(0.5) ? world : drawWorld(prng);
   return { ...valid, proof: tree.prove(keyOf(drawKey(prng, world.keys))) };
 };
 
-/** Of a proof of absence that shows another leaf: that leaf's hashes. */
+/** Changes the hashes of the leaf in an `occupied` proof. */
 const changeLeaf: Forger = (prng, world, valid) => {
   const { proof } = valid;
   if (proof.kind !== "occupied") return changeKind(prng, world, valid);
@@ -202,7 +201,7 @@ const FORGERS: readonly Forger[] = [
   swapProof,
 ];
 
-/** The bytes with bits flipped, cut, or made longer; undefined where that is no proof at all. */
+/** Flips, truncates or extends the encoded proof. Returns undefined if the result does not decode. */
 function damageBytes(prng: Prng, valid: Forgery): Forgery | undefined {
   let bytes = encode(stateProof, valid.proof);
   for (let i = prng.between(1, 3); i > 0; i--) bytes = flipBit(prng, bytes);
@@ -212,7 +211,7 @@ function damageBytes(prng: Prng, valid: Forgery): Forgery | undefined {
   return isRejection(proof) ? undefined : { ...valid, proof };
 }
 
-/** The parts of a proof and of its claim, as text. */
+/** The parts of a claim and its proof, as strings. */
 function partsOf({ key, value, proof }: Forgery): Readonly<Record<string, string>> {
   const leaf = proof.kind === "occupied" ? [proof.keyHash, proof.valueHash] : [];
   const [keyHash = "", valueHash = ""] = leaf.map(toHex);
@@ -221,7 +220,7 @@ function partsOf({ key, value, proof }: Forgery): Readonly<Record<string, string
   return { kind: proof.kind, filled, siblings, keyHash, valueHash, key, value: claimed };
 }
 
-/** What is other than it was, behind the kind that it was: "vacant siblings". */
+/** Labels each changed part with the original proof kind, for example "vacant siblings". */
 function changesOf(valid: Forgery, forgery: Forgery): readonly string[] {
   const [before, after] = [partsOf(valid), partsOf(forgery)];
   const changed = Object.keys(before).filter((part) => before[part] !== after[part]);
@@ -229,17 +228,17 @@ function changesOf(valid: Forgery, forgery: Forgery): readonly string[] {
 }
 
 export interface Tally {
-  /** Not even a proof's bytes. */
+  /** Forgeries that did not decode. */
   undecoded: number;
-  /** By code. */
-  readonly refused: Map<string, number>;
-  /** What came out as it was, or as the proof of another claim that is true. */
+  /** Rejections by code. */
+  readonly rejected: Map<string, number>;
+  /** Mutations that produced the valid proof of a true claim. */
   harmless: number;
-  /** How often each part of each kind of proof was changed in what was refused. */
+  /** How often each part of each kind of proof was changed in a rejected forgery. */
   readonly changed: Map<string, number>;
 }
 
-function isTruth({ tree, values }: World, { key, value, proof }: Forgery): boolean {
+function isGenuine({ tree, values }: World, { key, value, proof }: Forgery): boolean {
   const truth = values.get(key);
   const isTrue =
     value === undefined ? truth === undefined : truth !== undefined && toHex(truth) === toHex(value);
@@ -253,10 +252,10 @@ function addTo(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 }
 
-/** Throws at the first forgery that passes. */
+/** Throws if a forgery verifies. */
 export function attack(seed: number, forgeries: number, verify: Verify = verifyProof): Tally {
   const prng = new Prng(seed);
-  const tally: Tally = { undecoded: 0, refused: new Map(), harmless: 0, changed: new Map() };
+  const tally: Tally = { undecoded: 0, rejected: new Map(), harmless: 0, changed: new Map() };
   let world = drawWorld(prng);
   for (let i = 0; i < forgeries; i++) {
     if (i % 100 === 0) world = drawWorld(prng);
@@ -269,9 +268,9 @@ export function attack(seed: number, forgeries: number, verify: Verify = verifyP
     const claim: Claim = { key: keyWithHash(forgery.key), value: forgery.value };
     const result = verify(chosenHasher, world.tree.root, claim, forgery.proof);
     if (isRejection(result)) {
-      addTo(tally.refused, result.code);
+      addTo(tally.rejected, result.code);
       for (const change of changesOf(valid, forgery)) addTo(tally.changed, change);
-    } else if (isTruth(world, forgery)) tally.harmless += 1;
+    } else if (isGenuine(world, forgery)) tally.harmless += 1;
     else throw new Error(`seed ${seed}, forgery ${i} passed: key ${forgery.key}, kind ${forgery.proof.kind}`);
   }
   return tally;

@@ -35,16 +35,16 @@ function keysOf(chunks: readonly Chunk[]): readonly string[] {
   return chunks.flatMap((chunk) => chunk.leaves.map((leaf) => toHex(leaf.keyHash)));
 }
 
-describe("chunks of a snapshot", () => {
-  test("T-9 chunks of any size are proven one by one, are all there together, and give the tree again", () => {
+describe("snapshot chunks", () => {
+  test("T-9 chunks of any size verify individually, cover the tree and rebuild the same root", () => {
     fc.assert(
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const prng = new Prng(seed);
         const { tree, keys } = drawTree(prng);
-        const most = prng.pick([1, 3, 20, 1_000]);
-        const chunks = [...tree.chunks(most)];
+        const max = prng.pick([1, 3, 20, 1_000]);
+        const chunks = [...tree.chunks(max)];
         expect(keysOf(chunks)).toEqual(keys);
-        expect(Math.max(...chunks.map((chunk) => chunk.leaves.length))).toBeLessThanOrEqual(most);
+        expect(Math.max(...chunks.map((chunk) => chunk.leaves.length))).toBeLessThanOrEqual(max);
         for (const chunk of prng.shuffle(chunks)) {
           expect(code(tree.root, chunk)).toBe("proven");
           expect(decode(chunkProof, encode(chunkProof, chunk.proof))).toEqual(chunk.proof);
@@ -56,14 +56,14 @@ describe("chunks of a snapshot", () => {
         }
         expect(sequence.isComplete).toBe(true);
         const leaves = chunks.flatMap((chunk) => chunk.leaves);
-        const again = leaves.map((leaf): Change => [toHex(leaf.keyHash), toHex(leaf.valueHash)]);
-        expect(toHex(treeOf(prng.shuffle(again)).root)).toBe(toHex(tree.root));
+        const rebuilt = leaves.map((leaf): Change => [toHex(leaf.keyHash), toHex(leaf.valueHash)]);
+        expect(toHex(treeOf(prng.shuffle(rebuilt)).root)).toBe(toHex(tree.root));
       }),
       { numRuns: 30 },
     );
   });
 
-  test("T-9 with a chunk left out, sent twice, or in another's place, the sequence stops and can go on", () => {
+  test("T-9 a missing, repeated or out-of-order chunk is rejected, and the sequence can continue", () => {
     const prng = new Prng(4);
     const tree = treeOf(Array.from({ length: 300 }, (): Change => [drawHash(prng), drawHash(prng)]));
     const chunks = [...tree.chunks(20)];
@@ -82,7 +82,7 @@ describe("chunks of a snapshot", () => {
     expect(sequence.accept(first)).toMatchObject({ code: "CHUNK_GAP" });
   });
 
-  test("T-9 chunks of different sizes fit together, as long as each begins where the last one ended", () => {
+  test("T-9 chunks of different sizes can be mixed if they leave no gap", () => {
     const prng = new Prng(6);
     const tree = treeOf(Array.from({ length: 500 }, (): Change => [drawHash(prng), drawHash(prng)]));
     const [small, large] = [[...tree.chunks(10)], [...tree.chunks(300)]];
@@ -122,46 +122,42 @@ describe("forged chunks", () => {
   const proofs = (change: Partial<ChunkProof>): Chunk => ({ ...chunk, proof: { ...proof, ...change } });
   const elsewhere: Leaf = { ...one, keyHash: keyOf("f".repeat(64)) };
   const forged: readonly (readonly [string, Chunk, string])[] = [
-    ["a leaf left out", { proof, leaves: [one, ...rest] }, "CHUNK_ROOT"],
+    ["a missing leaf", { proof, leaves: [one, ...rest] }, "CHUNK_ROOT"],
     [
-      "a leaf's other value",
+      "a changed value",
       { proof, leaves: [{ ...one, valueHash: toValueHash(two.keyHash) }, two, ...rest] },
       "CHUNK_ROOT",
     ],
-    ["two leaves changed about", { proof, leaves: [two, one, ...rest] }, "CHUNK_ORDER"],
-    ["a leaf twice", { proof, leaves: [one, one, two, ...rest] }, "CHUNK_ORDER"],
-    ["a leaf from elsewhere", { proof, leaves: [one, two, ...rest, elsewhere] }, "CHUNK_PREFIX"],
+    ["two swapped leaves", { proof, leaves: [two, one, ...rest] }, "CHUNK_ORDER"],
+    ["a duplicate leaf", { proof, leaves: [one, one, two, ...rest] }, "CHUNK_ORDER"],
+    ["a leaf outside the prefix", { proof, leaves: [one, two, ...rest, elsewhere] }, "CHUNK_PREFIX"],
     ["no leaves", { proof, leaves: [] }, "CHUNK_ROOT"],
+    ["an extra prefix byte", proofs({ bits: concatBytes(proof.bits, Uint8Array.of(0)) }), "CHUNK_FORM"],
     [
-      "a byte too many in the first bits",
-      proofs({ bits: concatBytes(proof.bits, Uint8Array.of(0)) }),
-      "CHUNK_FORM",
-    ],
-    [
-      "a bit behind the first bits",
+      "a set bit after the prefix",
       proofs({ bits: proof.bits.map((it, at) => (at === proof.bits.length - 1 ? it | 1 : it)) }),
       "CHUNK_FORM",
     ],
-    ["a depth that its siblings pass", proofs({ depth: 0, bits: new Uint8Array() }), "CHUNK_FORM"],
-    ["a sibling less", proofs({ siblings: proof.siblings.slice(32) }), "CHUNK_FORM"],
+    ["siblings deeper than the chunk", proofs({ depth: 0, bits: new Uint8Array() }), "CHUNK_FORM"],
+    ["a missing sibling", proofs({ siblings: proof.siblings.slice(32) }), "CHUNK_FORM"],
     [
-      "siblings in another order",
+      "reordered siblings",
       proofs({ siblings: concatBytes(proof.siblings.slice(32), proof.siblings.slice(0, 32)) }),
       "CHUNK_ROOT",
     ],
     [
-      "more leaves than a chunk may have",
+      "too many leaves",
       { proof, leaves: Array.from({ length: CHUNK_LEAVES_MAX + 1 }, () => one) },
       "CHUNK_TOO_MANY",
     ],
   ];
 
-  test.each(forged)("T-9 %s: refused", (_, it, expected) => {
+  test.each(forged)("T-9 a chunk with %s is rejected", (_, it, expected) => {
     expect(code(tree.root, chunk)).toBe("proven");
     expect(code(tree.root, it)).toBe(expected);
   });
 
-  test("T-9 a chunk below a single leaf, or of nothing beside one, would be no node's child", () => {
+  test("T-9 a chunk below a node that should have been collapsed is rejected", () => {
     const leaf = { keyHash: keyOf("12".repeat(32)), valueHash: toValueHash(keyOf("34".repeat(32))) };
     const lone = treeOf([[toHex(leaf.keyHash), toHex(leaf.valueHash)]]);
     const below = { depth: 1, bits: Uint8Array.of(0), filled: new Uint8Array(), siblings: new Uint8Array() };
@@ -170,7 +166,7 @@ describe("forged chunks", () => {
     expect(code(lone.root, { proof: beside, leaves: [] })).toBe("CHUNK_COLLAPSED");
   });
 
-  test("T-9 random damage to a chunk and its leaves never passes", () => {
+  test("T-9 a randomly corrupted chunk never verifies", () => {
     fc.assert(
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const draw = new Prng(seed);
@@ -188,8 +184,8 @@ describe("forged chunks", () => {
     );
   });
 
-  test("T-9 a limit that no chunk can have is our own bug", () => {
-    expect(() => [...tree.chunks(0)]).toThrow("from 1 leaf");
-    expect(() => [...new StateTree(nativeHasher).chunks(CHUNK_LEAVES_MAX + 1)]).toThrow("from 1 leaf");
+  test("T-9 an invalid chunk size throws", () => {
+    expect(() => [...tree.chunks(0)]).toThrow("chunk size must be");
+    expect(() => [...new StateTree(nativeHasher).chunks(CHUNK_LEAVES_MAX + 1)]).toThrow("chunk size must be");
   });
 });

@@ -15,7 +15,7 @@ import { bytesOf, type Change, keyOf, toHex, treeOf } from "./world.ts";
 
 interface GoldenTree {
   readonly root: string;
-  /** By key. */
+  /** Encoded proofs, by key. */
   readonly proofs: Readonly<Record<string, string>>;
 }
 
@@ -42,19 +42,19 @@ function treeOfKeys(count: number): StateTree {
 }
 
 describe("golden vectors", () => {
-  test("T-1 the hashes of a key and of a value are what they were", () => {
+  test("T-1 key and value hashes match the golden vectors", () => {
     expect(toHex(keyHashOf(portableHasher, keyOfNumber(0)))).toBe(GOLDEN.keyHash0);
     expect(toHex(valueHashOf(portableHasher, valueOfNumber(0)))).toBe(GOLDEN.valueHash0);
   });
 
-  test("T-2 T-3 the roots of trees of 0, 1, 2, 5 and 100 keys are what they were", () => {
+  test("T-2 T-3 the roots of trees of 0, 1, 2, 5 and 100 keys match the golden vectors", () => {
     expect(Object.keys(GOLDEN.trees)).toEqual(["0 keys", "1 keys", "2 keys", "5 keys", "100 keys"]);
     for (const [name, { root }] of Object.entries(GOLDEN.trees)) {
       expect(toHex(treeOfKeys(Number.parseInt(name, 10)).root)).toBe(root);
     }
   });
 
-  test("T-7 T-8 the bytes of proofs of presence and of absence are what they were, and verify", () => {
+  test("T-7 T-8 presence and absence proofs match the golden vectors and verify", () => {
     const kinds = new Set<string>();
     for (const [name, { root, proofs }] of Object.entries(GOLDEN.trees)) {
       const count = Number.parseInt(name, 10);
@@ -65,7 +65,7 @@ describe("golden vectors", () => {
         const i = Number.parseInt(key.slice(4), 16);
         const claim = { key: bytesOf(key), value: i < count ? valueOfNumber(i) : undefined };
         const decoded = decode(stateProof, bytesOf(bytes));
-        if (isRejection(decoded)) throw new Error("a golden proof is decoded");
+        if (isRejection(decoded)) throw new Error("a golden proof does not decode");
         expect(verifyProof(portableHasher, toStateRoot(bytesOf(root)), claim, decoded)).toBe(claim);
         kinds.add(decoded.kind);
       }
@@ -73,14 +73,14 @@ describe("golden vectors", () => {
     expect([...kinds].sort()).toEqual(["occupied", "present", "vacant"]);
   });
 
-  test("T-3 T-7 two keys that part at their last bit have the root and the proof that they had", () => {
+  test("T-3 T-7 the root and proof for two keys that differ in the last bit match the golden vectors", () => {
     const tree = treeOf(GOLDEN.lastBit.leaves);
     expect(toHex(tree.root)).toBe(GOLDEN.lastBit.root);
     const [first] = GOLDEN.lastBit.leaves;
     expect(toHex(encode(stateProof, tree.prove(keyOf(first?.[0] ?? ""))))).toBe(GOLDEN.lastBit.proof);
   });
 
-  test("T-9 the bytes of a snapshot's chunk proofs are what they were", () => {
+  test("T-9 chunk proofs match the golden vectors", () => {
     const { keys, leavesMax, proofs } = GOLDEN.chunk;
     const chunks = [...treeOfKeys(keys).chunks(leavesMax)];
     expect(chunks.map((chunk) => toHex(encode(chunkProof, chunk.proof)))).toEqual(proofs);

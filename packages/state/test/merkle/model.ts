@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 
 /**
- * The tree as its definition reads, with nothing kept and nothing shared: each digest is computed from the
- * set of leaves below it. Keys and values are hex.
+ * A reference implementation of the tree that follows the definition directly and shares no code with it.
+ * Keys and values are hex strings.
  */
 export type ModelLeaves = ReadonlyMap<string, string>;
 
-const NOTHING = "00".repeat(32);
+const EMPTY = "00".repeat(32);
 
 function bit(key: string, depth: number): number {
   const nibble = Number.parseInt(key.charAt(depth >> 2), 16);
@@ -27,7 +27,7 @@ function side(keys: readonly string[], depth: number, which: number): readonly s
 
 function digestOf(leaves: ModelLeaves, keys: readonly string[], depth: number): string {
   const [first] = keys;
-  if (first === undefined) return NOTHING;
+  if (first === undefined) return EMPTY;
   if (keys.length === 1) return hashed(first, leaves.get(first) ?? "", true);
   const [left, right] = [side(keys, depth, 0), side(keys, depth, 1)];
   return hashed(digestOf(leaves, left, depth + 1), digestOf(leaves, right, depth + 1), false);
@@ -39,7 +39,7 @@ export function modelRoot(leaves: ModelLeaves): string {
 
 export interface ModelProof {
   readonly kind: "present" | "vacant" | "occupied";
-  /** From the root on, empty ones too. */
+  /** From the root down, including empty siblings. */
   readonly siblings: readonly string[];
   readonly end: string | undefined;
 }
@@ -64,14 +64,15 @@ function bin(hex: string): string {
   return header + hex;
 }
 
-/** The proof's bytes, written by hand: a list of the kind's number, the bits, the siblings, and the other leaf. */
+/**
+ * Encodes the proof by hand: the kind number, the bitmap, the siblings and, for `occupied`, the other leaf.
+ */
 export function modelProofBytes(leaves: ModelLeaves, key: string): string {
   const { kind, siblings, end } = modelProof(leaves, key);
-  const bits = siblings.map((sibling) => (sibling === NOTHING ? "0" : "1")).join("");
+  const bits = siblings.map((sibling) => (sibling === EMPTY ? "0" : "1")).join("");
   const bytes = (bits.match(/.{1,8}/g) ?? []).map((byte) => Number.parseInt(byte.padEnd(8, "0"), 2));
   while (bytes.at(-1) === 0) bytes.pop();
-  const path =
-    bin(Buffer.from(bytes).toString("hex")) + bin(siblings.filter((it) => it !== NOTHING).join(""));
+  const path = bin(Buffer.from(bytes).toString("hex")) + bin(siblings.filter((it) => it !== EMPTY).join(""));
   if (kind === "present") return `9300${path}`;
   if (kind === "vacant") return `9301${path}`;
   return `9502${path}${bin(end ?? "")}${bin(leaves.get(end ?? "") ?? "")}`;

@@ -32,12 +32,12 @@ import {
 const value = (text: string): Uint8Array => new TextEncoder().encode(text);
 const valueHash = (text: string): string => toHex(nativeHasher.sha256(value(text)));
 
-/** A tree whose keys have these hashes, and whose values are the hashes' own texts. */
+/** A tree with these key hashes, in which each value is its key hash as a string. */
 function chosenTree(keys: readonly string[]): StateTree {
   return treeOf(keys.map((key): Change => [key, valueHash(key)]));
 }
 
-function verdict(tree: StateTree, claim: Claim, proof: StateProof): string {
+function verify(tree: StateTree, claim: Claim, proof: StateProof): string {
   const result = verifyProof(chosenHasher, tree.root, claim, proof);
   return isRejection(result) ? result.code : "proven";
 }
@@ -46,7 +46,7 @@ const presence = (key: string): Claim => ({ key: keyWithHash(key), value: value(
 const absence = (key: string): Claim => ({ key: keyWithHash(key), value: undefined });
 
 describe("proofs", () => {
-  test("T-7 T-8 every key that is there and many that aren't: the model's proof, byte by byte, and it verifies", () => {
+  test("T-7 T-8 proofs of present and absent keys match the model byte for byte and verify", () => {
     fc.assert(
       fc.property(fc.nat(0xffff_ffff), (seed) => {
         const prng = new Prng(seed);
@@ -62,17 +62,17 @@ describe("proofs", () => {
           const bytes = encode(stateProof, proof);
           expect(toHex(bytes)).toBe(modelProofBytes(leaves, key));
           expect(decode(stateProof, bytes)).toEqual(proof);
-          const isThere = leaves.has(key);
+          const isPresent = leaves.has(key);
           expect(proof.kind).toBe(modelProof(leaves, key).kind);
-          expect(verdict(tree, isThere ? presence(key) : absence(key), proof)).toBe("proven");
-          expect(verdict(tree, isThere ? absence(key) : presence(key), proof)).toBe("PROOF_OTHER_KIND");
+          expect(verify(tree, isPresent ? presence(key) : absence(key), proof)).toBe("proven");
+          expect(verify(tree, isPresent ? absence(key) : presence(key), proof)).toBe("PROOF_OTHER_KIND");
         }
       }),
       { numRuns: 8 },
     );
   });
 
-  test("T-1 keys and values are hashed by whoever verifies, with the portable hasher too", () => {
+  test("T-1 the verifier hashes keys and values itself, including with the portable hasher", () => {
     const list = new ChangeList();
     const key = (i: number): Uint8Array => Uint8Array.of(0, 7, i);
     for (let i = 0; i < 100; i++) {
@@ -86,25 +86,25 @@ describe("proofs", () => {
     }
   });
 
-  test("T-7 a value that differs in one bit, or is empty, is another value", () => {
+  test("T-7 a proof does not verify a different or empty value", () => {
     const tree = chosenTree(["ab".repeat(32), "cd".repeat(32)]);
     const proof = tree.prove(keyOf("ab".repeat(32)));
     const key = keyWithHash("ab".repeat(32));
     for (const other of [value("bb".repeat(32)), value(""), value(`${"ab".repeat(32)}0`)]) {
-      expect(verdict(tree, { key, value: other }, proof)).toBe("PROOF_ROOT");
+      expect(verify(tree, { key, value: other }, proof)).toBe("PROOF_ROOT");
     }
   });
 
-  test("T-8 in an empty tree every key is absent, and none is there", () => {
+  test("T-8 an empty tree proves every key absent and none present", () => {
     const tree = new StateTree(nativeHasher);
     const proof = tree.prove(keyOf("ab".repeat(32)));
     expect(toHex(encode(stateProof, proof))).toBe("9301c400c400");
-    expect(verdict(tree, absence("12".repeat(32)), proof)).toBe("proven");
-    expect(verdict(tree, presence("12".repeat(32)), { ...proof, kind: "present" })).toBe("PROOF_ROOT");
+    expect(verify(tree, absence("12".repeat(32)), proof)).toBe("proven");
+    expect(verify(tree, presence("12".repeat(32)), { ...proof, kind: "present" })).toBe("PROOF_ROOT");
     expect(tree.root).toEqual(EMPTY_ROOT);
   });
 
-  test("T-7 a proof of ten thousand keys takes less than a kilobyte", () => {
+  test("T-7 a proof in a tree of 10,000 keys is under a kilobyte", () => {
     const prng = new Prng(1);
     const keys = Array.from({ length: 10_000 }, () => drawHash(prng));
     const tree = chosenTree(keys);
@@ -113,40 +113,40 @@ describe("proofs", () => {
   });
 });
 
-describe("proofs in another form", () => {
+describe("non-canonical proofs", () => {
   const key = "5a".repeat(32);
   const tree = chosenTree([key, `5${"b".repeat(63)}`, "f0".repeat(32), "a0".repeat(32)]);
   const proof = tree.prove(keyOf(key));
   const forms: readonly (readonly [string, Uint8Array, Uint8Array])[] = [
-    ["a zero byte behind the bits", concatBytes(proof.filled, Uint8Array.of(0)), proof.siblings],
-    ["no bits", new Uint8Array(), proof.siblings],
-    ["a sibling too many", proof.filled, concatBytes(proof.siblings, bytesOf(drawHash(new Prng(1))))],
-    ["a sibling too few", proof.filled, proof.siblings.slice(32)],
+    ["a trailing zero byte in the bitmap", concatBytes(proof.filled, Uint8Array.of(0)), proof.siblings],
+    ["an empty bitmap", new Uint8Array(), proof.siblings],
+    ["an extra sibling", proof.filled, concatBytes(proof.siblings, bytesOf(drawHash(new Prng(1))))],
+    ["a missing sibling", proof.filled, proof.siblings.slice(32)],
     ["half a sibling", proof.filled, proof.siblings.slice(16)],
     [
-      "an empty sibling written out",
+      "an explicit empty sibling",
       Uint8Array.of(proof.filled[0] ?? 0, 0x80),
       concatBytes(proof.siblings, EMPTY_ROOT),
     ],
-    ["more bits than a key has", new Uint8Array(33).fill(1), proof.siblings],
+    ["a bitmap longer than a key hash", new Uint8Array(33).fill(1), proof.siblings],
   ];
 
-  test.each(forms)("T-7 %s: refused", (_, filled, siblings) => {
-    expect(verdict(tree, presence(key), proof)).toBe("proven");
-    expect(verdict(tree, presence(key), { kind: "present", filled, siblings })).toBe("PROOF_FORM");
+  test.each(forms)("T-7 a proof with %s is rejected", (_, filled, siblings) => {
+    expect(verify(tree, presence(key), proof)).toBe("proven");
+    expect(verify(tree, presence(key), { kind: "present", filled, siblings })).toBe("PROOF_FORM");
   });
 
-  test("T-8 the key's own leaf doesn't show that it is absent", () => {
+  test("T-8 the key's own leaf does not prove its absence", () => {
     const own = {
       ...proof,
       kind: "occupied",
       keyHash: keyOf(key),
       valueHash: toValueHash(bytesOf(valueHash(key))),
     } as const;
-    expect(verdict(tree, absence(key), own)).toBe("PROOF_OTHER_LEAF");
+    expect(verify(tree, absence(key), own)).toBe("PROOF_OTHER_LEAF");
   });
 
-  test("T-8 the leaf of a key that goes another way shows nothing", () => {
+  test("T-8 a leaf that is not on the key's path does not prove its absence", () => {
     const elsewhere = tree.prove(keyOf("f0".repeat(32)));
     const hashes = {
       keyHash: keyOf("f0".repeat(32)),
@@ -154,24 +154,24 @@ describe("proofs in another form", () => {
     };
     expect(elsewhere.kind).toBe("present");
     const other = { ...elsewhere, ...hashes, kind: "occupied" } as const;
-    expect(verdict(tree, absence(key), other)).toBe("PROOF_OTHER_LEAF");
-    // Where the ways part one level higher, the same leaf does show it.
-    expect(verdict(tree, absence("ff".repeat(32)), other)).toBe("proven");
+    expect(verify(tree, absence(key), other)).toBe("PROOF_OTHER_LEAF");
+    // The same leaf does prove the absence of a key whose path leads to it.
+    expect(verify(tree, absence("ff".repeat(32)), other)).toBe("proven");
   });
 
-  test("T-8 nothing stands beside a single leaf: such a node would not be there", () => {
+  test("T-8 an empty subtree next to a single leaf is rejected", () => {
     const lone = treeOf([[key, valueHash(key)]]);
     const beside = { kind: "vacant", filled: Uint8Array.of(0x80), siblings: lone.root } as const;
-    expect(verdict(lone, absence("f0".repeat(32)), beside)).toBe("PROOF_COLLAPSED");
+    expect(verify(lone, absence("f0".repeat(32)), beside)).toBe("PROOF_COLLAPSED");
   });
 });
 
-describe("a leaf and a node", () => {
-  /** The preimage of the root of a tree of two leaves that part at once. */
+describe("leaf and node confusion", () => {
+  /** Two leaves that diverge at the root. */
   const [left, right] = ["0f".repeat(32), "f0".repeat(32)];
   const tree = chosenTree([left, right]);
 
-  test("T-2 the root's two halves, handed in as key hash and value hash, are no leaf", () => {
+  test("T-2 the root's children cannot be passed off as a leaf's key hash and value hash", () => {
     const [ofLeft, ofRight] = [tree.prove(keyOf(right)).siblings, tree.prove(keyOf(left)).siblings];
     const key = keyWithHash(drawHash(new Prng(4)));
     const hashes = { keyHash: toKeyHash(ofLeft), valueHash: toValueHash(ofRight) };
@@ -184,19 +184,19 @@ describe("a leaf and a node", () => {
     expect(verifyProof(chosenHasher, tree.root, { key, value: undefined }, forged)).toMatchObject({
       code: "PROOF_ROOT",
     });
-    // But for the kind's bit it would be the root.
+    // Only the kind bit distinguishes the forged leaf from the root.
     const digest = nativeHasher.sha256(concatBytes(ofLeft, ofRight));
     digest[0] = (digest[0] ?? 0) & 0x7f;
     expect(digest).toEqual(tree.root);
   });
 
-  test("T-2 a value made to be a leaf's preimage puts no leaf below its own", () => {
-    // The forger owns a key, and gives it as value the preimage of a leaf that isn't there.
+  test("T-2 a value crafted as a leaf preimage cannot be passed off as a child leaf", () => {
+    // The attacker owns a key and sets its value to the preimage of a leaf that does not exist.
     const [own, forged] = ["0f".repeat(32), "7f".repeat(32)];
     const prng = new Prng(8);
     let text = "";
     let forgedLeaf: Uint8Array = new Uint8Array();
-    // A leaf's digest has the kind's bit, so the forger tries until his value's hash has it too.
+    // The attacker retries until the value's hash has the kind bit of a leaf.
     while (((forgedLeaf[0] ?? 0) & 0x80) === 0) {
       text = drawHash(prng);
       forgedLeaf = nativeHasher.sha256(concatBytes(bytesOf(forged), nativeHasher.sha256(value(text))));
@@ -206,7 +206,7 @@ describe("a leaf and a node", () => {
       [own, toHex(forgedLeaf)],
     ]);
     const { siblings } = world.prove(keyOf(own));
-    // His leaf read as a node: his key hash on the left, the forged leaf on the right.
+    // Presents the attacker's leaf as a node, with the key hash on the left and the forged leaf on the right.
     const below = {
       kind: "present",
       filled: Uint8Array.of(0xc0),
@@ -214,13 +214,13 @@ describe("a leaf and a node", () => {
     } as const;
     const claim = { key: keyWithHash(forged), value: value(text) };
     expect(verifyProof(chosenHasher, world.root, claim, below)).toMatchObject({ code: "PROOF_ROOT" });
-    // But for the kind's bit it would be what stands there.
+    // Only the kind bit distinguishes the forged node from the real leaf.
     const digest = nativeHasher.sha256(concatBytes(bytesOf(own), forgedLeaf));
     digest[0] = (digest[0] ?? 0) | 0x80;
     expect(toHex(digest)).toBe(toHex(world.prove(keyOf(right)).siblings));
   });
 
-  test("T-2 a root of zeros shows absence and no presence", () => {
+  test("T-2 the empty root cannot prove presence", () => {
     const zero = toStateRoot(new Uint8Array(32));
     const claim = { key: keyWithHash(left), value: value("x") };
     const proof = { kind: "present", filled: new Uint8Array(), siblings: new Uint8Array() } as const;

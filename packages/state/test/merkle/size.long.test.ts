@@ -14,10 +14,10 @@ import { expect, test } from "vitest";
 import { chosenHasher, keyWithHash, toHex } from "./world.ts";
 
 const BATCH = 10_000;
-const ASKED = 2_000;
+const SAMPLES = 2_000;
 const VALUE = new Uint8Array(100).fill(7);
 
-/** Key hashes that nobody chose: of rows that hold a number. */
+/** Uniform key hashes, derived from consecutive numbers. */
 function keyHashes(first: number): Uint8Array {
   const rows = new DataView(new ArrayBuffer(BATCH * 64));
   for (let i = 0; i < BATCH; i++) rows.setUint32(i * 64, first + i);
@@ -35,40 +35,40 @@ function treeOfKeys(count: number): StateTree {
   return StateTree.fromLeaves(nativeHasher, list);
 }
 
-interface Asked {
+interface Sample {
   readonly claim: Claim;
   readonly proof: StateProof;
 }
 
-/** Of keys that are there, or of keys that aren't. */
-function ask(prng: Prng, tree: StateTree, isThere: boolean): readonly Asked[] {
-  const there = keyHashes(prng.below(tree.size / BATCH) * BATCH);
-  return Array.from({ length: ASKED }, () => {
+/** Random claims and proofs, for present or for absent keys. */
+function sampleProofs(prng: Prng, tree: StateTree, isPresent: boolean): readonly Sample[] {
+  const presentHashes = keyHashes(prng.below(tree.size / BATCH) * BATCH);
+  return Array.from({ length: SAMPLES }, () => {
     const at = 32 * prng.below(BATCH);
-    const keyHash = toKeyHash(isThere ? there.slice(at, at + 32) : prng.bytes(32));
-    const claim = { key: keyWithHash(toHex(keyHash)), value: isThere ? VALUE : undefined };
+    const keyHash = toKeyHash(isPresent ? presentHashes.slice(at, at + 32) : prng.bytes(32));
+    const claim = { key: keyWithHash(toHex(keyHash)), value: isPresent ? VALUE : undefined };
     return { claim, proof: tree.prove(keyHash) };
   });
 }
 
-// `pnpm bench micro --only proof` has the first two sizes beside their floors; the last one needs 3 GB.
+// The largest size needs 3 GB of memory. `pnpm bench micro --only proof` measures the first two.
 test.each([10_000, 1_000_000, 10_000_000])(
-  "T-7 T-8 with %i keys proofs take less than 2 KB, of presence and of absence, and verify",
+  "T-7 T-8 with %i keys, presence and absence proofs are under 2 KB and verify",
   (count) => {
     const tree = treeOfKeys(count);
     expect(tree.size).toBe(count);
     const prng = new Prng(1);
-    for (const isThere of [true, false]) {
-      const asked = ask(prng, tree, isThere);
+    for (const isPresent of [true, false]) {
+      const samples = sampleProofs(prng, tree, isPresent);
       const startedAt = performance.now();
-      const refused = asked.filter(({ claim, proof }) =>
+      const rejected = samples.filter(({ claim, proof }) =>
         isRejection(verifyProof(chosenHasher, tree.root, claim, proof)),
       );
-      const micros = ((performance.now() - startedAt) * 1_000) / ASKED;
-      const largest = Math.max(...asked.map(({ proof }) => encode(stateProof, proof).length));
-      const what = `${count} keys, proofs of ${isThere ? "presence" : "absence"}`;
-      console.log(`${what}: at most ${largest} bytes, ${micros.toFixed(1)} µs to verify (native)`);
-      expect(refused).toEqual([]);
+      const micros = ((performance.now() - startedAt) * 1_000) / SAMPLES;
+      const largest = Math.max(...samples.map(({ proof }) => encode(stateProof, proof).length));
+      const label = `${count} keys, proofs of ${isPresent ? "presence" : "absence"}`;
+      console.log(`${label}: at most ${largest} bytes, ${micros.toFixed(1)} µs to verify (native)`);
+      expect(rejected).toEqual([]);
       expect(largest).toBeLessThan(2_048);
     }
   },

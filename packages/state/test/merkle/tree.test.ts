@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { modelRoot } from "./model.ts";
 import { type Change, changesOf, drawHash, drawKey, keyOf, toHex, treeOf, valueHashOfHex } from "./world.ts";
 
-/** A block of changes: puts of new and known keys, removals of known and unknown ones, each key once. */
+/** Random puts and removals of new and existing keys, with each key at most once. */
 function drawBlock(prng: Prng, state: ReadonlyMap<string, string>, size: number): readonly Change[] {
   const block = new Map<string, string | undefined>();
   const known = [...state.keys()];
@@ -18,7 +18,7 @@ function drawBlock(prng: Prng, state: ReadonlyMap<string, string>, size: number)
   return prng.shuffle([...block]);
 }
 
-function applied(state: ReadonlyMap<string, string>, block: readonly Change[]): Map<string, string> {
+function applyBlock(state: ReadonlyMap<string, string>, block: readonly Change[]): Map<string, string> {
   const next = new Map(state);
   for (const [key, value] of block) {
     if (value === undefined) next.delete(key);
@@ -38,7 +38,7 @@ function sorted(state: ReadonlyMap<string, string>): readonly Change[] {
 const seeds = fc.nat(0xffff_ffff);
 
 describe("the state tree", () => {
-  test("T-3 an empty tree's root is 32 zero bytes, whatever was in it before", () => {
+  test("T-3 the root of an empty tree is 32 zero bytes, regardless of its history", () => {
     const tree = new StateTree(nativeHasher);
     expect(tree.root).toEqual(EMPTY_ROOT);
     expect(toHex(tree.root)).toBe("00".repeat(32));
@@ -50,7 +50,7 @@ describe("the state tree", () => {
     expect(tree.update(new ChangeList())).toEqual(EMPTY_ROOT);
   });
 
-  test("T-3 T-4 random histories give the model's root after every block, and a rebuild gives it too", () => {
+  test("T-3 T-4 after every random block the root matches the model and a rebuilt tree", () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const prng = new Prng(seed);
@@ -58,7 +58,7 @@ describe("the state tree", () => {
         let state = new Map<string, string>();
         for (let block = 0; block < 8; block++) {
           const changes = drawBlock(prng, state, prng.below(30));
-          state = applied(state, changes);
+          state = applyBlock(state, changes);
           const root = toHex(tree.update(changesOf(changes)));
           expect(root).toBe(modelRoot(state));
           expect(tree.size).toBe(state.size);
@@ -72,19 +72,19 @@ describe("the state tree", () => {
     );
   });
 
-  test("T-4 one block or many, in any order: the root is the same", () => {
+  test("T-4 the root does not depend on the order or batching of changes", () => {
     const prng = new Prng(5);
     const leaves: readonly Change[] = Array.from({ length: 3_000 }, () => [drawHash(prng), drawHash(prng)]);
     const root = toHex(treeOf(leaves).root);
     expect(root).toBe(modelRoot(new Map(leaves.map(([key, value]) => [key, value ?? ""]))));
     const tree = new StateTree(nativeHasher);
-    const late = prng.shuffle(leaves);
-    for (let at = 0; at < late.length; at += 700) tree.update(changesOf(late.slice(at, at + 700)));
+    const shuffled = prng.shuffle(leaves);
+    for (let at = 0; at < shuffled.length; at += 700) tree.update(changesOf(shuffled.slice(at, at + 700)));
     expect(toHex(tree.root)).toBe(root);
-    expect(toHex(StateTree.fromLeaves(portableHasher, changesOf(late)).root)).toBe(root);
+    expect(toHex(StateTree.fromLeaves(portableHasher, changesOf(shuffled)).root)).toBe(root);
   });
 
-  test("T-3 two keys that differ in their last bit alone part at depth 255, and the last one moves up again", () => {
+  test("T-3 keys that differ only in the last bit split at depth 255 and collapse when one is removed", () => {
     const [left, right] = ["77".repeat(32), `${"77".repeat(31)}76`];
     const tree = treeOf([[left, left]]);
     const alone = toHex(tree.root);
@@ -100,7 +100,7 @@ describe("the state tree", () => {
     expect(toHex(tree.update(changesOf([[right, undefined]])))).toBe(alone);
   });
 
-  test("T-4 removing what isn't there changes nothing, wherever it would stand", () => {
+  test("T-4 removing absent keys changes nothing", () => {
     const prng = new Prng(9);
     const leaves: readonly Change[] = Array.from({ length: 200 }, () => [drawHash(prng), drawHash(prng)]);
     const tree = treeOf(leaves);
@@ -111,17 +111,17 @@ describe("the state tree", () => {
     expect(tree.size).toBe(200);
   });
 
-  test("T-4 one update names a key once: twice is our own bug", () => {
+  test("T-4 an update that contains a key twice throws", () => {
     const [key, other] = ["ab".repeat(32), `${"ab".repeat(31)}00`];
     const twice = changesOf([
       [key, key],
       [other, key],
       [key, undefined],
     ]);
-    expect(() => new StateTree(nativeHasher).update(twice)).toThrow("names a key once");
+    expect(() => new StateTree(nativeHasher).update(twice)).toThrow("a key twice");
   });
 
-  test("T-4 a list remembers what is a removal while it grows, and forgets it when it is cleared", () => {
+  test("T-4 a ChangeList keeps its removals when it grows and drops them when it is cleared", () => {
     const prng = new Prng(23);
     const keys = Array.from({ length: 3_000 }, () => drawHash(prng));
     const tree = treeOf(keys.map((key) => [key, key]));
@@ -134,7 +134,7 @@ describe("the state tree", () => {
     expect(tree.size).toBe(3_000);
   });
 
-  test("T-4 many keys that agree in their first 32 bits are sorted by the rest", () => {
+  test("T-4 keys that share their first 32 bits are sorted correctly", () => {
     const prng = new Prng(31);
     const leaves = Array.from({ length: 500 }, (): Change => [drawHash(prng, "0badcafe"), drawHash(prng)]);
     expect(leavesOf(treeOf(leaves))).toEqual(
@@ -142,28 +142,28 @@ describe("the state tree", () => {
     );
   });
 
-  test("T-5 a tree is only built of leaves: a removal among them is our own bug", () => {
-    expect(() => treeOf([["ab".repeat(32), undefined]])).toThrow("no removals");
+  test("T-5 building a tree from a removal throws", () => {
+    expect(() => treeOf([["ab".repeat(32), undefined]])).toThrow("from removals");
   });
 
-  test("T-4 rows are used again: a tree whose keys come and go doesn't grow", () => {
+  test("T-4 memory does not grow when keys are replaced", () => {
     const prng = new Prng(17);
     const tree = new StateTree(nativeHasher);
     let state: readonly Change[] = [];
-    let held = 0;
+    let initialBytes = 0;
     for (let block = 0; block < 60; block++) {
       const leaving = state.map(([key]): Change => [key, undefined]);
       state = Array.from({ length: 300 }, () => [drawHash(prng), drawHash(prng)]);
       tree.update(changesOf([...leaving, ...state]));
-      if (block === 10) held = tree.bytesHeld;
+      if (block === 10) initialBytes = tree.memoryBytes;
     }
     expect(tree.size).toBe(300);
-    expect(tree.bytesHeld).toBeLessThan(1.25 * held);
+    expect(tree.memoryBytes).toBeLessThan(1.25 * initialBytes);
   });
 });
 
-describe("taking back", () => {
-  test("T-6 undoing an update gives the tree before it, also where many runs made the update", () => {
+describe("undo", () => {
+  test("T-6 undo restores the previous tree, including after an update of several runs", () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const prng = new Prng(seed);
@@ -179,7 +179,7 @@ describe("taking back", () => {
             expect(tree.size).toBe(state.size);
             expect(() => tree.undo()).toThrow("only the last update");
           } else {
-            state = applied(state, tentative);
+            state = applyBlock(state, tentative);
           }
           expect(toHex(tree.root)).toBe(toHex(treeOf([...state]).root));
         }
@@ -189,7 +189,7 @@ describe("taking back", () => {
     );
   });
 
-  test("T-6 what was undone can be done again, or something else in its place", () => {
+  test("T-6 an undone update can be applied again or replaced by another", () => {
     const prng = new Prng(3);
     const leaves: readonly Change[] = Array.from({ length: 400 }, () => [drawHash(prng), drawHash(prng)]);
     const tree = treeOf(leaves.slice(0, 200));
@@ -204,12 +204,12 @@ describe("taking back", () => {
     expect(toHex(tree.root)).toBe(toHex(treeOf(leaves).root));
   });
 
-  test("T-6 a tree that was just built has nothing to take back", () => {
+  test("T-6 a newly built tree has nothing to undo", () => {
     expect(() => treeOf([["ab".repeat(32), "cd".repeat(32)]]).undo()).toThrow("only the last update");
     expect(() => new StateTree(nativeHasher).undo()).toThrow("only the last update");
   });
 
-  test("T-6 reading the leaves of a tree that changes meanwhile is our own bug", () => {
+  test("T-6 modifying the tree during iteration throws", () => {
     const tree = treeOf([
       ["ab".repeat(32), "cd".repeat(32)],
       ["0b".repeat(32), "cd".repeat(32)],
@@ -217,6 +217,6 @@ describe("taking back", () => {
     const leaves = tree.leaves();
     leaves.next();
     tree.update(changesOf([["0c".repeat(32), "cd".repeat(32)]]));
-    expect(() => leaves.next()).toThrow("changed while its leaves were read");
+    expect(() => leaves.next()).toThrow("modified during iteration");
   });
 });

@@ -9,7 +9,7 @@ import {
   type ValueHash,
 } from "@touchmark/state";
 
-/** A change as the tests write it: hex, and no value for a removal. */
+/** A hex key hash and value hash. An undefined value is a removal. */
 export type Change = readonly [key: string, value: string | undefined];
 
 export function bytesOf(hex: string): Uint8Array {
@@ -39,12 +39,12 @@ export function treeOf(leaves: Iterable<Change>): StateTree {
 
 export const toHex = bytesToHex;
 
-/** 32 bytes with this start, and the rest drawn. */
+/** A random 32-byte hash with this hex prefix. */
 export function drawHash(prng: Prng, start = ""): string {
   return start + toHex(prng.bytes(32)).slice(start.length);
 }
 
-/** Key hashes of few different beginnings, so that paths run together for long and part at every depth. */
+/** A key hash that usually shares a prefix with a known one, so that paths diverge at every depth. */
 export function drawKey(prng: Prng, known: readonly string[]): string {
   if (known.length === 0 || prng.chance(0.3)) return drawHash(prng);
   const bytes = bytesOf(prng.pick(known));
@@ -56,14 +56,14 @@ export function drawKey(prng: Prng, known: readonly string[]): string {
 
 const KEY_MARK = 0xee;
 
-/** A key whose hash is chosen, for `chosenHasher`. */
+/** A key that `chosenHasher` hashes to `hash`. */
 export function keyWithHash(hash: string): Uint8Array {
   return Uint8Array.of(KEY_MARK, ...bytesOf(hash));
 }
 
 /**
- * SHA-256, but a marked key is its own hash: as if its maker could find a preimage of whatever he wants, which
- * gives the attacks more power than anybody has.
+ * SHA-256, except that a key from `keyWithHash` hashes to the chosen value. This models an attacker who can
+ * find preimages of key hashes.
  */
 export const chosenHasher: Hasher = {
   sha256(bytes): Digest {

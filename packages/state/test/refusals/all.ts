@@ -14,7 +14,7 @@ import { RFQS } from "./rfqs.ts";
 import { SEALS } from "./seals.ts";
 import { UNITS } from "./units.ts";
 
-/** One file for each machine; a new machine's is added here. */
+/** Add a new module's cases here. */
 export const CASES: readonly Case[] = [
   ...ENGINE,
   ...PARTICIPANTS,

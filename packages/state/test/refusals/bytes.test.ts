@@ -33,7 +33,7 @@ const hasher = portableHasher;
 const ports = { hasher, verifier: portableVerifier, isRegistrableKey };
 const schema = envelopeSchema(registry);
 
-/** The types ask for a case of every code, and for none that there isn't. */
+/** The record type forces exactly one case per code. */
 function entriesOf<Code extends string>(cases: Readonly<Record<Code, () => Uint8Array>>) {
   return Object.entries<() => Uint8Array>(cases).map(([code, bytes]) => ({ code, bytes }));
 }
@@ -42,26 +42,26 @@ function codeOf(result: Result<unknown, string>): string {
   return isRejection(result) ? result.code : "ok";
 }
 
-/** Bytes that occur once in the whole, and others of the same number in their place. */
-function replaced(whole: Uint8Array, part: Uint8Array, by: Uint8Array): Uint8Array {
-  const at = Buffer.from(whole).indexOf(part);
-  return concatBytes(whole.subarray(0, at), by, whole.subarray(at + part.length));
+/** Replaces the first occurrence of `part`. */
+function replaced(bytes: Uint8Array, part: Uint8Array, replacement: Uint8Array): Uint8Array {
+  const at = Buffer.from(bytes).indexOf(part);
+  return concatBytes(bytes.subarray(0, at), replacement, bytes.subarray(at + part.length));
 }
 
 const AT = Nanos.of(1_790_000_000_000_000_000n);
-const MOST = Number.MAX_SAFE_INTEGER;
+const MAX_AMOUNT = Number.MAX_SAFE_INTEGER;
 
 function transfer(): Uint8Array {
   const to = toId("acct", new Uint8Array(20).fill(2));
-  const ops = [{ kind: "pay.transfer", to, currency: "EUR", amount: MOST }];
+  const ops = [{ kind: "pay.transfer", to, currency: "EUR", amount: MAX_AMOUNT }];
   const envelope = { chainId: "story-0011223344556677", for: undefined, at: AT, validUntil: AT, ops };
   return signTransaction(schema, hasher, signerOf("Ada"), envelope);
 }
 
-/** 520 with a byte in front of it that says how it is written. */
+/** The number of pay.transfer (520), encoded as a uint16. */
 const KIND = Uint8Array.of(0xcd, 0x02, 0x08);
 
-/** W-7: in bytes a field has no name, so that one too many is CODEC_LENGTH. */
+/** W-7: encoded fields have no names, so an extra field is reported as CODEC_LENGTH. */
 type BytesCode = Exclude<TransactionCode, "CODEC_UNKNOWN_FIELD">;
 
 const TRANSACTIONS: Readonly<Record<BytesCode, () => Uint8Array>> = {
@@ -72,7 +72,7 @@ const TRANSACTIONS: Readonly<Record<BytesCode, () => Uint8Array>> = {
   CODEC_NON_CANONICAL: () => replaced(transfer(), KIND, Uint8Array.of(0xce, 0, 0, 0x02, 0x08)),
   CODEC_RANGE: () => {
     const written = new Uint8Array(8);
-    new DataView(written.buffer).setBigUint64(0, BigInt(MOST));
+    new DataView(written.buffer).setBigUint64(0, BigInt(MAX_AMOUNT));
     return replaced(transfer(), written, written.with(1, 0x20));
   },
   CODEC_LENGTH: () => replaced(transfer(), Uint8Array.of(0x94, ...KIND), Uint8Array.of(0x95, ...KIND)),
@@ -81,10 +81,13 @@ const TRANSACTIONS: Readonly<Record<BytesCode, () => Uint8Array>> = {
   CODEC_REFUSED: () => replaced(transfer(), utf8ToBytes("EUR"), utf8ToBytes("eur")),
 };
 
-test.each(entriesOf(TRANSACTIONS))("L-2 bytes that are no transaction come to $code", ({ code, bytes }) => {
-  expect(codeOf(decodeTransaction(schema, hasher, transfer()))).toBe("ok");
-  expect(codeOf(decodeTransaction(schema, hasher, bytes()))).toBe(code);
-});
+test.each(entriesOf(TRANSACTIONS))(
+  "L-2 a malformed transaction is rejected with $code",
+  ({ code, bytes }) => {
+    expect(codeOf(decodeTransaction(schema, hasher, transfer()))).toBe("ok");
+    expect(codeOf(decodeTransaction(schema, hasher, bytes()))).toBe(code);
+  },
+);
 
 const body = genesisBodyOf();
 const [first, ...others] = body.participants;
@@ -98,20 +101,20 @@ const GENESES: Readonly<Record<GenesisCode, () => Uint8Array>> = {
   GENESIS_MALFORMED: () => genesisBytesOf().subarray(1),
   GENESIS_DUPLICATE: () => genesisBytesOf({ arbiters: [keyOf("Arb"), keyOf("Arb")] }),
   GENESIS_KEY: () => {
-    // Of small order (W-26). Nobody can sign for it, so the proofs are those of the whole.
+    // A small-order key (W-26) cannot sign, so this reuses the original proofs.
     const changed = withReg({ key: new Uint8Array(32).with(0, 1) });
     return encode(genesisSchema, { ...genesisOf(body), body: { ...body, ...changed } });
   },
   GENESIS_PROOF: () => encode(genesisSchema, { ...genesisOf(body), body: { ...body, name: "another" } }),
   GENESIS_UNKNOWN_KEY: () => genesisBytesOf({ fund: keyOf("nobody") }),
   GENESIS_ROLE: () => genesisBytesOf({ arbiters: [keyOf("Cy")] }),
-  GENESIS_SEATS: () =>
+  GENESIS_SHARED_OPERATOR: () =>
     genesisBytesOf({ validators: body.validators.map((it) => ({ ...it, participant: keyOf("Reg") })) }),
   GENESIS_PARAMETER: () =>
     genesisBytesOf({ parameters: [{ number: 4, value: { kind: "number", value: 1 } }] }),
 };
 
-test.each(entriesOf(GENESES))("L-20 bytes that begin no chain come to $code", ({ code, bytes }) => {
+test.each(entriesOf(GENESES))("L-20 an invalid genesis is rejected with $code", ({ code, bytes }) => {
   expect(codeOf(initialStateOf(ports, genesisBytesOf()))).toBe("ok");
   expect(codeOf(initialStateOf(ports, bytes()))).toBe(code);
 });

@@ -1,35 +1,35 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import type { RefusalCode } from "../../src/engine/codes.ts";
-import { parameters } from "../../src/engine/parameters.ts";
 import { type Participant, participants } from "../../src/modules/identity/records.ts";
-import { done, later, proofOf } from "../modules/identity/world.ts";
+import { parameters } from "../../src/records/parameters.ts";
+import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
 import type { Coverage } from "../support/transition-table.ts";
 
 export interface Case {
-  /** An operation or a timer. */
+  /** The name of an operation or timer. */
   readonly transition: string;
-  /** What comes of it: the code of a refusal, or `ok`. */
+  /** The expected refusal code, or "ok". */
   readonly code: string;
   run(coverage: Coverage): void;
 }
 
-/** For each transition and what may come of it: the least that must be done for it. */
+/** For each transition and outcome, the minimal steps that produce it. */
 type Tables<World> = Readonly<
   Record<string, { readonly [Code in RefusalCode | "ok"]?: (world: World) => unknown }>
 >;
 
-/** Each case has a world of its own, so that none leans on another. */
+/** Each case runs in a fresh world, so that cases are independent. */
 export function casesOf<World>(
-  begin: (options: LedgerOptions) => World,
+  createWorld: (options: LedgerOptions) => World,
   tables: Tables<World>,
 ): readonly Case[] {
   return Object.entries(tables).flatMap(([transition, codes]) =>
     Object.entries(codes).map(([code, provoke]) => ({
       transition,
       code,
-      run: (coverage: Coverage) => void provoke(begin({ coverage })),
+      run: (coverage: Coverage) => void provoke(createWorld({ coverage })),
     })),
   );
 }
@@ -47,8 +47,8 @@ export function dropRoles(ledger: Ledger, name: string): void {
   change(ledger, name, { roles: [] });
 }
 
-/** As many open objects as anybody may have. */
-export function fill(ledger: Ledger, name: string): void {
+/** Sets the participant's open objects to the maximum. */
+export function exhaustOpenObjects(ledger: Ledger, name: string): void {
   change(ledger, name, { openObjects: 10_000 });
 }
 
@@ -56,8 +56,8 @@ export function unverify(ledger: Ledger, name: string): void {
   change(ledger, name, { status: "UNVERIFIED", memberSince: undefined });
 }
 
-/** From here on the two are one legal person. */
-export function unite(ledger: Ledger, name: string, as: string): void {
+/** Makes the two participants the same legal entity. */
+export function mergeLegalEntities(ledger: Ledger, name: string, as: string): void {
   const { legalDigest } = must(ledger.view.get(participants, ledger.id(as)), as);
   change(ledger, name, { legalDigest });
 }
@@ -66,23 +66,23 @@ export function openRegistration(ledger: Ledger): void {
   ledger.plant(parameters, 6, { kind: "number", value: 1 });
 }
 
-/** A session `gate` of this participant, with a limit of 1 EUR. */
-export function session(ledger: Ledger, of: string, op: number, objects?: readonly Id<"lot">[]): "gate" {
-  const proof = proofOf(ledger, "session", "gate", ledger.id(of));
+/** Grants a session to the key "gate", with a spending limit of 1 minor unit of EUR. */
+export function session(ledger: Ledger, grantor: string, op: number, objects?: readonly Id<"lot">[]): "gate" {
+  const proof = proofOf(ledger, "session", "gate", ledger.id(grantor));
   const limits = [{ currency: "EUR", left: 1 }];
   const scope = { ops: [op], objects, limits, until: later(ledger, DAY) };
-  done(ledger, of, { kind: "session.grant", key: keyOf("gate"), ...scope, proof });
+  sendOk(ledger, grantor, { kind: "session.grant", key: keyOf("gate"), ...scope, proof });
   return "gate";
 }
 
-/** A key with a part of small order (W-26). */
-const UNFIT = new Uint8Array(32).with(0, 1);
+/** A key with a small-order component (W-26). */
+const SMALL_ORDER_KEY = new Uint8Array(32).with(0, 1);
 
-/** What becomes of another key in the place of the one that was proven to be held. */
+/** The refusals caused by substituting another key for the one whose possession was proven. */
 export function keyRefusals<World>(send: (world: World, key: Uint8Array) => unknown) {
   return {
     KEY_USED: (world: World) => send(world, keyOf("Otto")),
-    KEY_UNFIT: (world: World) => send(world, UNFIT),
+    KEY_UNFIT: (world: World) => send(world, SMALL_ORDER_KEY),
     POSSESSION_UNPROVEN: (world: World) => send(world, keyOf("nobody's")),
   };
 }

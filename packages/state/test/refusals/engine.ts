@@ -1,22 +1,23 @@
 import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { isDelegable } from "../../src/engine/actor.ts";
-import { type Machine, type Operation, VIA_DEFAULT, type Via } from "../../src/engine/module.ts";
-import { parameters } from "../../src/engine/parameters.ts";
+import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
-import { ONLY_KEY, withdrawn } from "../../src/engine/versions.ts";
-import { MACHINES, registry } from "../../src/modules/all.ts";
-import { done, later, machineRegistration, sessionGrant } from "../modules/identity/world.ts";
+import { withdrawn } from "../../src/engine/versions.ts";
+import { MODULES, registry } from "../../src/modules/all.ts";
+import { parameters } from "../../src/records/parameters.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";
 import { type Coverage, ENVELOPE } from "../support/transition-table.ts";
 import { SAMPLES } from "../wire/samples/all.ts";
 import { type Case, change, close, session } from "./cases.ts";
 
-/** No operation touches it. */
-const NOTHING = toId("lot", new Uint8Array(20).fill(0xee));
-/** Any operation will do: nothing of it runs. */
+/** An id that no operation touches. */
+const UNRELATED_ID = toId("lot", new Uint8Array(20).fill(0xee));
+/** Any operation works here, because it never runs. */
 const ANY = { kind: "session.revoke", session: new Uint8Array(20) };
 
-/** L-3: what is wrong with the transaction as a whole. */
+/** L-3: the envelope changes that produce each refusal. */
 const TRANSACTIONS: Readonly<Record<string, (ledger: Ledger) => Partial<Sent>>> = {
   WRONG_CHAIN: () => ({ chainId: "another-0011223344556677" }),
   REPLAYED: (it) => {
@@ -29,7 +30,7 @@ const TRANSACTIONS: Readonly<Record<string, (ledger: Ledger) => Partial<Sent>>> 
   UNKNOWN_SENDER: (it) => ({ by: "nobody", for: it.id("Mia") }),
   NOT_DELEGATED: (it) => ({ for: it.id("Max") }),
   SESSION_OVER: (it) => {
-    done(it, "Mia", sessionGrant(it, it.id("Mia"), "gate"));
+    sendOk(it, "Mia", sessionGrant(it, it.id("Mia"), "gate"));
     it.wait(2n * DAY);
     return { by: "gate" };
   },
@@ -49,10 +50,10 @@ const TRANSACTIONS: Readonly<Record<string, (ledger: Ledger) => Partial<Sent>>> 
   },
 };
 
-function transactionCase([code, faulted]: readonly [string, (ledger: Ledger) => Partial<Sent>]): Case {
+function transactionCase([code, changesFor]: readonly [string, (ledger: Ledger) => Partial<Sent>]): Case {
   const run = (coverage: Coverage) => {
     const ledger = new Ledger({ coverage });
-    ledger.sendAny({ by: "Mia", ops: [ANY], ...faulted(ledger) });
+    ledger.sendAny({ by: "Mia", ops: [ANY], ...changesFor(ledger) });
   };
   return { transition: ENVELOPE, code, run };
 }
@@ -63,83 +64,83 @@ function sampleOf({ name }: Operation): Named {
   return must(samples.get(name), `a sample of ${name}`);
 }
 
-function isBy(operation: Operation, via: Via): boolean {
-  return (operation.by ?? VIA_DEFAULT).includes(via);
+function allowsVia(operation: Operation, via: Via): boolean {
+  return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 
-/** Whether a session may do it at all (L-8). */
-function isForSessions(operation: Operation): boolean {
-  return isBy(operation, "session") && isDelegable(operation.name);
+/** L-8: whether a session can run the operation. */
+function allowsSessions(operation: Operation): boolean {
+  return allowsVia(operation, "session") && isDelegable(operation.name);
 }
 
-/** Every operation of the second version only. */
-const laterMachines: readonly Machine[] = MACHINES.map(({ operations, ...rest }) => ({
+/** The standard modules, with every operation requiring version 2. */
+const laterModules: readonly Module[] = MODULES.map(({ operations, ...rest }) => ({
   ...rest,
   operations: Object.fromEntries(Object.entries(operations).map(([name, it]) => [name, { ...it, since: 2 }])),
 }));
-const laterRegistry = createRegistry(laterMachines);
+const laterRegistry = createRegistry(laterModules);
 
-/** L-3: why the operation doesn't begin to run, whatever its fields; and which operations that is asked of. */
-interface Bar {
+/** L-3: a refusal that precedes an operation regardless of its fields, and the operations it applies to. */
+interface Precheck {
   readonly code: string;
-  readonly of: (operation: Operation) => boolean;
+  readonly appliesTo: (operation: Operation) => boolean;
   readonly ledger?: (coverage: Coverage) => Ledger;
-  /** Gives the name of the key that sends it. */
+  /** Prepares the ledger and returns the name of the sending key. */
   readonly sender: (ledger: Ledger, operation: Operation) => string;
 }
 
 const everything = (): boolean => true;
-const isOrdinary = ({ exitSet }: Operation): boolean => exitSet !== true;
-const isForStrangers = (operation: Operation): boolean => isBy(operation, "stranger");
+const isOrdinary = ({ alwaysAllowed }: Operation): boolean => alwaysAllowed !== true;
+const allowsUnregistered = (operation: Operation): boolean => allowsVia(operation, "unregistered");
 
-const BARS: readonly Bar[] = [
+const PRECHECKS: readonly Precheck[] = [
   {
     code: "KIND_NOT_ACTIVE",
-    of: everything,
+    appliesTo: everything,
     ledger: (coverage) => new Ledger({ coverage, registry: laterRegistry }),
     sender: () => "Mia",
   },
   {
     code: "KIND_WITHDRAWN",
-    of: isOrdinary,
+    appliesTo: isOrdinary,
     sender: (it, { number }) => {
-      it.plant(withdrawn, ONLY_KEY, [number]);
+      it.plant(withdrawn, SINGLETON_KEY, [number]);
       return "Mia";
     },
   },
   {
     code: "SUSPENDED",
-    of: isOrdinary,
+    appliesTo: isOrdinary,
     sender: (it, operation) => {
-      const isMachines = !isBy(operation, "key");
-      if (isMachines) done(it, "Mia", machineRegistration(it, "Mia", "printer"));
+      const isMachineOnly = !allowsVia(operation, "key");
+      if (isMachineOnly) sendOk(it, "Mia", machineRegistration(it, "Mia", "printer"));
       change(it, "Mia", { status: "SUSPENDED" });
-      return isMachines ? "printer" : "Mia";
+      return isMachineOnly ? "printer" : "Mia";
     },
   },
-  { code: "NOT_PERMITTED", of: (it) => !isForStrangers(it), sender: () => "nobody's" },
+  { code: "NOT_PERMITTED", appliesTo: (it) => !allowsUnregistered(it), sender: () => "nobody's" },
   {
     code: "NOT_PERMITTED",
-    // A session may end itself.
-    of: (it) => !isForSessions(it) && it.name !== "session.revoke",
+    // A session may always revoke itself.
+    appliesTo: (it) => !allowsSessions(it) && it.name !== "session.revoke",
     sender: (it, { number }) => session(it, "Mia", number),
   },
   {
     code: "OUT_OF_SCOPE",
-    of: isForSessions,
+    appliesTo: allowsSessions,
     sender: (it) => session(it, "Mia", 9_999),
   },
   {
     code: "OUT_OF_SCOPE",
-    of: isForSessions,
-    sender: (it, { number }) => session(it, "Mia", number, [NOTHING]),
+    appliesTo: allowsSessions,
+    sender: (it, { number }) => session(it, "Mia", number, [UNRELATED_ID]),
   },
 ];
 
-function barCases({ code, of, ledger: begin, sender }: Bar): readonly Case[] {
+function precheckCases({ code, appliesTo: of, ledger: createLedger, sender }: Precheck): readonly Case[] {
   return registry.operations.filter(of).map((operation) => {
     const run = (coverage: Coverage) => {
-      const ledger = begin?.(coverage) ?? new Ledger({ coverage });
+      const ledger = createLedger?.(coverage) ?? new Ledger({ coverage });
       ledger.sendAny({ by: sender(ledger, operation), ops: [sampleOf(operation)] });
     };
     return { transition: operation.name, code, run };
@@ -148,5 +149,5 @@ function barCases({ code, of, ledger: begin, sender }: Bar): readonly Case[] {
 
 export const ENGINE: readonly Case[] = [
   ...Object.entries(TRANSACTIONS).map(transactionCase),
-  ...BARS.flatMap(barCases),
+  ...PRECHECKS.flatMap(precheckCases),
 ];

@@ -1,12 +1,11 @@
-import { MACHINES } from "../../src/modules/all.ts";
+import { MODULES } from "../../src/modules/all.ts";
 import { type Coverage, coverageTable, gapsOf } from "../support/transition-table.ts";
 import { CASES } from "./all.ts";
 
 const HELP = `Usage: pnpm transitions
 
-Prints how often each operation and timer of the ledger is taken, and how often it is refused with which
-code, in the cases of packages/state/test/refusals. Exits with 1 if one was never taken, or if a code
-that it declares was never provoked.
+Runs the cases in packages/state/test/refusals and prints how often each operation and timer succeeded
+and was refused. Exits with 1 if one never succeeded or a declared refusal code never occurred.
 `;
 
 function main(args: readonly string[]): number {
@@ -16,8 +15,8 @@ function main(args: readonly string[]): number {
   }
   const coverage: Coverage = new Map();
   for (const it of CASES) it.run(coverage);
-  console.log(coverageTable(coverage, MACHINES));
-  const gaps = gapsOf(coverage, MACHINES);
+  console.log(coverageTable(coverage, MODULES));
+  const gaps = gapsOf(coverage, MODULES);
   for (const gap of gaps) console.error(gap);
   return gaps.length === 0 ? 0 : 1;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MACHINES, registry } from "../../src/modules/all.ts";
+import { MODULES, registry } from "../../src/modules/all.ts";
 import {
   addCoverage,
   type Coverage,
@@ -20,39 +20,39 @@ function coverageOf(it: Case): Coverage {
   return coverage;
 }
 
-function wholeOf(cases: readonly Case[]): Coverage {
+function totalCoverage(cases: readonly Case[]): Coverage {
   const sum: Coverage = new Map();
   for (const it of cases) addCoverage(sum, coverageOf(it));
   return sum;
 }
 
-test.each(CASES)("L-6 $transition comes to $code", (it) => {
+test.each(CASES)("L-6 $transition results in $code", (it) => {
   expect(timesOf(coverageOf(it), it.transition, it.code)).toBeGreaterThan(0);
 });
 
-test("L-6 every transition is taken, every declared refusal provoked, and no timer refuses", () => {
-  expect(gapsOf(wholeOf(CASES), MACHINES)).toEqual([]);
+test("L-6 every transition succeeds, every declared refusal occurs, and no timer refuses", () => {
+  expect(gapsOf(totalCoverage(CASES), MODULES)).toEqual([]);
 });
 
-test("L-6 a code without its case is found, and so is a timer that refuses", () => {
+test("L-6 a declared code without a case and a refusing timer are both reported", () => {
   const isLeftOut = (it: Case) => it.transition === "pay.void" && it.code === "HOLD_NOT_DUE";
-  const coverage = wholeOf(CASES.filter((it) => !isLeftOut(it)));
+  const coverage = totalCoverage(CASES.filter((it) => !isLeftOut(it)));
   noteRefused(coverage, "pay.holdExpires", "NOT_FOUND");
-  expect(gapsOf(coverage, MACHINES)).toEqual([
-    "pay.void never comes to HOLD_NOT_DUE",
-    "timer pay.holdExpires comes to NOT_FOUND",
+  expect(gapsOf(coverage, MODULES)).toEqual([
+    "pay.void never results in HOLD_NOT_DUE",
+    "timer pay.holdExpires was refused with NOT_FOUND",
   ]);
 });
 
-test("L-6 there is no code that nothing is refused with", () => {
-  // G-1: why a proposal fails that is counted again stands in an event, and in no receipt.
-  expect(unseenCodes(wholeOf(CASES))).toEqual(["NOT_ENOUGH_VOTES"]);
+test("L-6 every refusal code is used", () => {
+  // G-1: this code appears only in the `proposal.failed` event, never in a receipt.
+  expect(unseenCodes(totalCoverage(CASES))).toEqual(["NOT_ENOUGH_VOTES"]);
 });
 
-test("L-18 no suspension and no withdrawal bars the exit set", () => {
-  const coverage = wholeOf(CASES);
+test("L-18 suspension and withdrawal block every operation except the always-allowed ones", () => {
+  const coverage = totalCoverage(CASES);
   const isOpen = (name: string) =>
     ["SUSPENDED", "KIND_WITHDRAWN"].every((code) => timesOf(coverage, name, code) === 0);
   const open = registry.operations.filter((it) => isOpen(it.name));
-  expect(open).toEqual(registry.operations.filter((it) => it.exitSet === true));
+  expect(open).toEqual(registry.operations.filter((it) => it.alwaysAllowed === true));
 });

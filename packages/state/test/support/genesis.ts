@@ -12,7 +12,7 @@ const GENESIS_TIME = Nanos.of(1_790_000_000_000_000_000n);
 
 const ports = { hasher: portableHasher };
 
-/** Everybody in the stories, with the roles that genesis gives them. */
+/** The test participants and their genesis roles. */
 const CAST: Readonly<Record<string, readonly Role[]>> = {
   Reg: ["registrar"],
   Reg2: ["registrar"],
@@ -45,7 +45,7 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
     time: GENESIS_TIME,
     participants: Object.entries(CAST).map(([name, roles]) => ({
       key: keyOf(name),
-      coldKey: undefined,
+      recoveryKey: undefined,
       legalDigest: digestOf(`register entry of ${name}`),
       name,
       country: "DE",
@@ -60,11 +60,11 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
   };
 }
 
-const NAMES = [...Object.keys(CAST), ...VALIDATORS.map((name) => `validator of ${name}`), "cold key"];
+const NAMES = [...Object.keys(CAST), ...VALIDATORS.map((name) => `validator of ${name}`), "recovery key"];
 
 function signerOfKey(key: Uint8Array) {
   const name = NAMES.find((it) => Buffer.compare(keyOf(it), key) === 0);
-  if (name === undefined) throw new Error("nobody in the cast has this key");
+  if (name === undefined) throw new Error("no test participant has this key");
   return signerOf(name);
 }
 
@@ -76,7 +76,7 @@ export function genesisOf(body: GenesisBody): Genesis {
     proofs: [
       ...body.participants.map((value) => proofOf(value.key, { kind: "participant", value })),
       ...body.participants.flatMap((value) =>
-        value.coldKey === undefined ? [] : [proofOf(value.coldKey, { kind: "participant", value })],
+        value.recoveryKey === undefined ? [] : [proofOf(value.recoveryKey, { kind: "participant", value })],
       ),
       ...body.validators.map((value) => proofOf(value.key, { kind: "validator", value })),
     ],

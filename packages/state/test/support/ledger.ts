@@ -25,7 +25,7 @@ import type { Transaction } from "../../src/engine/transaction.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys } from "../../src/modules/identity/records.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
-import { MemoryStore, viewOf, type Write } from "../../src/store/reader.ts";
+import { MemoryStore, viewOf, type Write } from "../../src/store/store.ts";
 import { genesisBytesOf } from "./genesis.ts";
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";
@@ -36,14 +36,14 @@ export interface LedgerOptions {
   readonly registry?: Registry;
   readonly cacheSize?: number;
   readonly blockTimersMax?: number;
-  /** L-24: whether the engine is to say which signatures come; it is, where nothing is said. */
-  readonly looksAhead?: boolean;
-  /** Where to count what is taken and what is refused. */
+  /** L-24: whether the engine reports upcoming signatures. Defaults to true. */
+  readonly preverifies?: boolean;
+  /** Counts successes and refusals per operation. */
   readonly coverage?: Coverage;
 }
 
 export interface Sent {
-  /** A name of the cast, or of any other key. */
+  /** The name of a test participant, or of any other key. */
   readonly by: string;
   readonly ops: readonly Named[];
   readonly time: Nanos;
@@ -58,43 +58,42 @@ const VALID_FOR = Nanos.of(60n * SECOND);
 
 const initial = new Map<string, ReturnType<typeof initialStateOf>>();
 
-/** Genesis costs forty signatures, so equal ones are made once. */
+/** Cached, because building a genesis takes forty signatures. */
 function initialOf(ports: Omit<Chain, "chainId">, genesis: Partial<GenesisBody>) {
   const name = JSON.stringify(genesis, (_, value) => (typeof value === "bigint" ? `${value}` : value));
-  const known = initial.get(name) ?? initialStateOf(ports, genesisBytesOf(genesis));
-  initial.set(name, known);
-  if (isRejection(known)) throw new Error(`genesis: ${known}`);
-  return known;
+  const state = initial.get(name) ?? initialStateOf(ports, genesisBytesOf(genesis));
+  initial.set(name, state);
+  if (isRejection(state)) throw new Error(`genesis: ${state}`);
+  return state;
 }
 
 /**
- * A ledger in memory for tests: it makes transactions (unsigned: the engine is never handed anything unverified), puts
- * each into a block of its own or several into one, and keeps what the shell keeps. Time moves by a second a block.
+ * An in-memory ledger for tests. Transactions are unsigned, because the engine does not verify them. By
+ * default each transaction gets its own block, one second after the previous one.
  */
 export class Ledger {
   readonly store = new MemoryStore();
-  /** The leaves of the genesis. */
-  readonly begins: readonly Write[];
+  readonly genesisWrites: readonly Write[];
   readonly lists = new Map<number, Uint8Array>();
   readonly chain: Chain;
   readonly registry: Registry;
   readonly commitment = new SumCommitment();
   readonly blocks: AppliedBlock[] = [];
-  /** L-24 */
-  readonly foreseen: SignedItem[] = [];
+  /** L-24: the signatures that the engine reported for preverification. */
+  readonly preverified: SignedItem[] = [];
   engine: Engine;
   now: Nanos;
   epoch: Epoch = Epoch.of(0);
   private sent = 0;
   private readonly coverage: Coverage | undefined;
-  private readonly looksAhead: boolean;
+  private readonly preverifies: boolean;
   private readonly limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax">;
 
   constructor({
     genesis = {},
     registry = ledgerRegistry,
     coverage,
-    looksAhead = true,
+    preverifies = true,
     ...limits
   }: LedgerOptions = {}) {
     const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
@@ -102,29 +101,37 @@ export class Ledger {
     this.chain = { ...ports, chainId };
     this.registry = registry;
     this.limits = limits;
-    this.looksAhead = looksAhead;
+    this.preverifies = preverifies;
     this.coverage = coverage;
-    this.begins = writes;
+    this.genesisWrites = writes;
     this.store.write(writes);
     this.commitment.update(writes);
     this.now = time;
     this.engine = this.open();
   }
 
-  /** A new engine on what is stored, as after a restart. */
+  /** Creates a new engine on the stored state, as a restart would. */
   open(): Engine {
     const { registry, chain, store, commitment, lists, limits } = this;
     const recentList = (height: Height) => lists.get(height);
-    const foresee = (items: readonly SignedItem[]): unknown => this.foreseen.push(...items);
-    const ahead = this.looksAhead ? { foresee } : {};
-    return new Engine({ registry, chain, reader: store, commitment, recentList, ...ahead, ...limits });
+    const preverify = (items: readonly SignedItem[]): unknown => this.preverified.push(...items);
+    const preverification = this.preverifies ? { preverify } : {};
+    return new Engine({
+      registry,
+      chain,
+      reader: store,
+      commitment,
+      recentList,
+      ...preverification,
+      ...limits,
+    });
   }
 
   restart(): void {
     this.engine = this.open();
   }
 
-  /** Puts a leaf into the state behind the engine's back: what a test needs and no operation makes. */
+  /** Writes a state entry directly, for setups that no operation can produce. */
   plant<K, V>(space: Keyspace<K, V>, key: K, value: V): void {
     const write = { key: storeKey(space, key), value: encode(space.value, value) };
     this.store.write([write]);
@@ -132,10 +139,10 @@ export class Ledger {
     this.restart();
   }
 
-  /** A participant's id, by its name in the cast or by any key that has a record. */
+  /** The id of the participant that owns the named key. */
   id(name: string): Id<"acct"> {
     const record = viewOf(this.store).get(keys, keyOf(name));
-    if (record?.kind !== "participant") throw new Error(`${name} is no participant`);
+    if (record?.kind !== "participant") throw new Error(`${name} is not a participant`);
     return record.id;
   }
 
@@ -158,7 +165,7 @@ export class Ledger {
     };
   }
 
-  /** One block of these transactions, in the order of their times. */
+  /** Applies one block. The transactions must be in timestamp order. */
   block(sent: readonly Sent[], timersUntil: Nanos = this.now): AppliedBlock {
     const height = Height.of(this.engine.height + 1);
     const last = sent.at(-1)?.time ?? this.now;
@@ -182,18 +189,18 @@ export class Ledger {
       );
     this.store.write(applied.writes);
     if (applied.recentList !== undefined) this.lists.set(height, applied.recentList);
-    for (const over of applied.expiredRecent) this.lists.delete(over);
+    for (const expired of applied.expiredRecent) this.lists.delete(expired);
     this.now = until;
     this.blocks.push(applied);
     return applied;
   }
 
-  /** One transaction in a block of its own, a second later. */
+  /** Sends one transaction in its own block. */
   send(by: string, ...ops: readonly Op[]): Receipt {
     return this.sendAny({ by, ops });
   }
 
-  /** The same with anything of the envelope, and operations of any registry. */
+  /** Like `send`, but with control over the envelope and without type-checking the operations. */
   sendAny(sent: Omit<Sent, "time"> & { readonly time?: Nanos }): Receipt {
     const time = sent.time ?? addNanos(this.now, STEP);
     const { receipts } = this.block([{ ...sent, time }]);
@@ -203,7 +210,7 @@ export class Ledger {
     );
   }
 
-  /** Lets time pass: an empty block that runs the timers up to then. */
+  /** Advances time with an empty block, which runs the timers that fall due. */
   wait(duration: bigint): AppliedBlock {
     return this.block([], addNanos(this.now, Nanos.of(duration)));
   }
@@ -217,12 +224,12 @@ function blockHashOf(height: number): Digest {
   return digestOf(`block ${height}`);
 }
 
-/** The code of a refusal; "ok" where there was none. */
+/** The refusal code, or "ok". */
 export function codeOf(receipt: Receipt): string {
   return receipt.refusal?.code ?? "ok";
 }
 
-/** The names of the events. */
+/** The names of the receipt's events. */
 export function eventsOf(receipt: Receipt): readonly string[] {
   return receipt.events.map((it) => it.kind);
 }

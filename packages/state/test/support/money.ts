@@ -9,7 +9,7 @@ export function amount(value: number): Amount {
   return Amount.of(value);
 }
 
-/** A ledger on which these have so much EUR, minted against attested reserves. */
+/** A ledger in which the named participants hold these amounts of EUR. */
 export function fundedLedger(funds: Readonly<Record<string, number>>, options: LedgerOptions = {}): Ledger {
   const ledger = new Ledger(options);
   const until = addNanos(ledger.now, Nanos.of(30n * DAY));
@@ -29,7 +29,7 @@ export function fundedLedger(funds: Readonly<Record<string, number>>, options: L
   return ledger;
 }
 
-/** Free money, in minor units of EUR. */
+/** The free balance, in minor units of EUR. */
 export function free(ledger: Ledger, name: string): number {
   return balanceOf(ledger.view, ledger.id(name), "EUR").free;
 }
@@ -38,7 +38,7 @@ export function held(ledger: Ledger, name: string): number {
   return balanceOf(ledger.view, ledger.id(name), "EUR").held;
 }
 
-/** L-22 */
+/** L-22: checks that balances and holds add up to the supply. */
 export function expectMoneyConserved(ledger: Ledger): void {
   expect(moneyViolations(ledger.store)).toEqual([]);
 }

@@ -7,15 +7,15 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 
-/** Keys and digests by name: the same in every run. */
+/** Deterministic keys and digests, derived from names. */
 const signers = new Map<string, Signer>();
 
 export function signerOf(name: string): Signer {
-  const known = signers.get(name);
-  if (known !== undefined) return known;
-  const made = portableSigner(secretKeyFromSeed("ed25519", digestOf(`key of ${name}`)));
-  signers.set(name, made);
-  return made;
+  const cached = signers.get(name);
+  if (cached !== undefined) return cached;
+  const signer = portableSigner(secretKeyFromSeed("ed25519", digestOf(`key of ${name}`)));
+  signers.set(name, signer);
+  return signer;
 }
 
 export function keyOf(name: string): Uint8Array {

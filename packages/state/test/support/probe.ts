@@ -8,12 +8,12 @@ import { digestOf } from "./parties.ts";
 
 type Body = (ctx: Context) => void;
 
-/** What each probe does, by a digest that its operation carries. */
+/** Probe functions, keyed by the digest that the operation carries. */
 const bodies = new Map<string, Body>();
 
 /**
- * The ledger's machines, and one operation that runs what a test hands to `probe`: for the functions that machines offer
- * to one another and that no operation reaches alone.
+ * The standard modules plus an operation that runs a function passed to `probe`. Used to test functions that
+ * modules export to each other.
  */
 export function probeRegistry(
   codes: readonly RefusalCode[],
@@ -33,7 +33,7 @@ export function probeRegistry(
   return createRegistry([...MODULES, { name: "probe", operations: { "probe.run": run }, timers: [] }]);
 }
 
-/** Runs it as an operation of this participant, and gives the code. */
+/** Runs `body` as an operation of this participant and returns the result code. */
 export function probe(ledger: Ledger, by: string, body: Body): string {
   const name = digestOf(`probe ${bodies.size}`);
   bodies.set(Buffer.from(name).toString("hex"), body);

@@ -1,7 +1,7 @@
 import { REFUSAL_CODES } from "../../src/engine/codes.ts";
 import type { EventDefinition, Operation, TimerDefinition } from "../../src/engine/module.ts";
-import { PARAMETERS, type Parameter } from "../../src/engine/parameters.ts";
 import type { Registry } from "../../src/engine/registry.ts";
+import { PARAMETERS, type Parameter } from "../../src/records/parameters.ts";
 
 /** The tables of docs/spec/state.md, as Markdown: one row for each entry, by number. */
 function row(...cells: readonly string[]): string {

@@ -9,7 +9,7 @@ import {
   toDigest,
   u32ToBytes,
 } from "@touchmark/core";
-import type { Write } from "../../src/store/reader.ts";
+import type { Write } from "../../src/store/store.ts";
 
 const MODULUS = 1n << 256n;
 
@@ -18,12 +18,12 @@ function number(bytes: Uint8Array): bigint {
 }
 
 /**
- * A root for tests: the sum of the leaves' digests. It depends on the leaves alone, whatever order they came in, and
- * shares nothing with the tree that nodes use.
+ * A state root for tests: the sum of the entries' digests. It is independent of write order and shares no
+ * code with the Merkle tree.
  */
 export class SumCommitment {
   private sum = 0n;
-  private readonly leaves = new Map<string, bigint>();
+  private readonly digests = new Map<string, bigint>();
 
   get root(): Digest {
     return toDigest(must(hexToBytes(this.sum.toString(16).padStart(64, "0")), "32 bytes"));
@@ -32,13 +32,13 @@ export class SumCommitment {
   update(writes: readonly Write[]): Digest {
     for (const { key, value } of writes) {
       const name = bytesToKey(key);
-      const before = this.leaves.get(name) ?? 0n;
+      const before = this.digests.get(name) ?? 0n;
       const after =
         value === undefined
           ? 0n
           : number(portableHasher.sha256(concatBytes(u32ToBytes(key.length), key, value)));
-      if (value === undefined) this.leaves.delete(name);
-      else this.leaves.set(name, after);
+      if (value === undefined) this.digests.delete(name);
+      else this.digests.set(name, after);
       this.sum = (this.sum - before + after + MODULUS) % MODULUS;
     }
     return this.root;

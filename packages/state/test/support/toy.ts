@@ -4,27 +4,27 @@ import { refuse } from "../../src/engine/refusal.ts";
 import { createRegistry } from "../../src/engine/registry.ts";
 import { keyspace } from "../../src/store/keyspace.ts";
 
-/** A machine that does nothing but set timers, so that tests can say what runs when. */
+/** A minimal module for testing the engine's timers, quotas and checks. */
 const small = integer(0, 100);
 
-/** Timers of this tag look at so many leaves. */
-export const CURIOUS = { tag: 80, reads: 1_600 } as const;
+/** Timers with this tag make this many state reads. */
+export const HEAVY_READER = { tag: 80, reads: 1_600 } as const;
 
-/** How often the timers of a tag have rung. The keyspace is borrowed: no other machine runs beside this one. */
+/** How often the timers of each tag have fired. Reuses a keyspace number, since no other module is loaded. */
 export const rings = keyspace("lots", small, integer(0, 1_000_000));
 
 const ring = timer({
   name: "toy.ring",
   number: 1,
-  /** `left`: so many more, each a nanosecond after the one before. */
+  /** The timer re-arms itself `left` more times, one nanosecond apart. */
   fields: { tag: small, left: small },
   guard: "rings",
   codes: ["SAME_PARTY"],
   events: [],
   run(ctx, { tag, left }) {
     ctx.put(rings, tag, (ctx.get(rings, tag) ?? 0) + 1);
-    if (tag === CURIOUS.tag) for (let i = 1; i < CURIOUS.reads; i++) ctx.get(rings, tag);
-    // Tags from 90 on are faulty: they refuse after they have written.
+    if (tag === HEAVY_READER.tag) for (let i = 1; i < HEAVY_READER.reads; i++) ctx.get(rings, tag);
+    // Timers with a tag of 90 or more refuse after writing.
     if (tag >= 90) refuse("SAME_PARTY");
     if (left > 0) ctx.setTimer(ring, Nanos.of(ctx.now + 1n), { tag, left: left - 1 });
   },
@@ -74,12 +74,12 @@ const fail = operation({
   },
 });
 
-const look = operation({
-  name: "toy.look",
+const read = operation({
+  name: "toy.read",
   number: 7,
   fields: {},
   who: "anyone",
-  guard: "never, and only after much was looked at",
+  guard: "always refuses, after many reads",
   codes: ["SAME_PARTY"],
   events: [],
   since: 1,
@@ -89,12 +89,12 @@ const look = operation({
   },
 });
 
-const lie = operation({
-  name: "toy.lie",
+const undeclared = operation({
+  name: "toy.undeclared",
   number: 4,
   fields: {},
   who: "anyone",
-  guard: "refuses with what it doesn't declare",
+  guard: "refuses with an undeclared code",
   codes: [],
   events: [],
   since: 1,
@@ -108,7 +108,7 @@ const future = operation({
   number: 5,
   fields: {},
   who: "anyone",
-  guard: "of version 2",
+  guard: "requires version 2",
   codes: [],
   events: [],
   since: 2,
@@ -122,7 +122,7 @@ const exit = operation({
   number: 6,
   fields: {},
   who: "anyone",
-  guard: "of the exit set",
+  guard: "always allowed",
   codes: [],
   events: [],
   alwaysAllowed: true,
@@ -139,8 +139,8 @@ export const toyRegistry = createRegistry([
       "toy.set": set,
       "toy.cancel": cancel,
       "toy.fail": fail,
-      "toy.look": look,
-      "toy.lie": lie,
+      "toy.read": read,
+      "toy.undeclared": undeclared,
       "toy.future": future,
       "toy.exit": exit,
     },

@@ -4,19 +4,19 @@ import type { Module } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 
-/** What became of one transition: how often it was taken, and how often refused with which code. */
-interface Tried {
+/** How often an operation or timer succeeded, and how often it was refused with each code. */
+interface Outcomes {
   taken: number;
   readonly refused: Map<string, number>;
 }
 
-/** By the names of operations and timers, and whatever else is counted. Plain, so that workers can hand it on. */
-export type Coverage = Map<string, Tried>;
+/** Counts by operation or timer name. Plain data, so that it can be sent between workers. */
+export type Coverage = Map<string, Outcomes>;
 
-/** L-3: a transaction as a whole, which may be refused before any of its operations runs. */
+/** L-3: the row for refusals that happen before any operation runs. */
 export const ENVELOPE = "(envelope)";
 
-/** L-3: with these codes, and no other. */
+/** L-3: the codes that the envelope checks can produce. */
 const ENVELOPE_CODES = [
   "WRONG_CHAIN",
   "REPLAYED",
@@ -31,39 +31,39 @@ const ENVELOPE_CODES = [
   "SESSION_OVER",
 ];
 
-function triedOf(coverage: Coverage, name: string): Tried {
-  const tried = coverage.get(name) ?? { taken: 0, refused: new Map<string, number>() };
-  coverage.set(name, tried);
-  return tried;
+function outcomesOf(coverage: Coverage, name: string): Outcomes {
+  const outcomes = coverage.get(name) ?? { taken: 0, refused: new Map<string, number>() };
+  coverage.set(name, outcomes);
+  return outcomes;
 }
 
 export function noteTaken(coverage: Coverage, name: string, times = 1): void {
-  triedOf(coverage, name).taken += times;
+  outcomesOf(coverage, name).taken += times;
 }
 
 export function noteRefused(coverage: Coverage, name: string, code: string, times = 1): void {
-  const { refused } = triedOf(coverage, name);
+  const { refused } = outcomesOf(coverage, name);
   refused.set(code, (refused.get(code) ?? 0) + times);
 }
 
-/** The receipts of a block, and the operations of each of its transactions, in their order. */
+/** Counts a block's receipts. `transactions` holds the operations of each transaction, in order. */
 export function noteBlock(
   coverage: Coverage,
   receipts: readonly Receipt[],
   transactions: readonly (readonly Named[])[],
 ): void {
-  const left = transactions.values();
+  const remaining = transactions.values();
   for (const receipt of receipts) {
     const { refusal } = receipt;
     if (receipt.kind === "transaction") {
-      const ops = must(left.next().value, "the operations of a transaction");
+      const ops = must(remaining.next().value, "the operations of a transaction");
       noteTransaction(coverage, ops, refusal);
     } else if (refusal === undefined) noteTaken(coverage, receipt.timer.kind);
     else noteRefused(coverage, receipt.timer.kind, refusal.code);
   }
 }
 
-/** What stood before the operation that was refused was taken back: it counts as neither (L-5). */
+/** L-5: operations before a refused one were rolled back and are not counted. */
 function noteTransaction(coverage: Coverage, ops: readonly Named[], refusal: Receipt["refusal"]): void {
   if (refusal === undefined) {
     for (const { kind } of [{ kind: ENVELOPE }, ...ops]) noteTaken(coverage, kind);
@@ -81,14 +81,14 @@ export function addCoverage(to: Coverage, from: Coverage): void {
   }
 }
 
-/** How often this came of a transition: the code of a refusal, or `ok` where it was taken. */
+/** How often the transition ended with this refusal code, or with "ok". */
 export function timesOf(coverage: Coverage, name: string, code: string): number {
   const { taken = 0, refused } = coverage.get(name) ?? {};
   return code === "ok" ? taken : (refused?.get(code) ?? 0);
 }
 
 interface Row {
-  readonly machine: string;
+  readonly module: string;
   readonly name: string;
   readonly number: string;
   readonly declared: readonly string[];
@@ -96,56 +96,58 @@ interface Row {
 
 type Entries = readonly Pick<Module["timers"][number], "name" | "number" | "codes">[];
 
-/** Ascending by number; the number of a timer has a mark, since an operation may have the same one. */
-function rowsOf(machine: string, entries: Entries, mark: string): readonly Row[] {
+/** Rows in number order. Timer numbers get a prefix, because they can equal operation numbers. */
+function rowsOf(module: string, entries: Entries, prefix: string): readonly Row[] {
   return entries
     .toSorted((a, b) => a.number - b.number)
     .map(({ name, number, codes }) => ({
-      machine,
+      module,
       name,
-      number: `${mark}${number}`,
+      number: `${prefix}${number}`,
       declared: [...new Set(codes)],
     }));
 }
 
-function rowsOfAll(machines: readonly Module[]): readonly Row[] {
+function rowsOfAll(modules: readonly Module[]): readonly Row[] {
   return [
-    { machine: "engine", name: ENVELOPE, number: "", declared: ENVELOPE_CODES },
-    ...machines.flatMap(({ name, operations, timers }) => [
+    { module: "engine", name: ENVELOPE, number: "", declared: ENVELOPE_CODES },
+    ...modules.flatMap(({ name, operations, timers }) => [
       ...rowsOf(name, Object.values(operations), ""),
       ...rowsOf(name, timers, "⏱"),
     ]),
   ];
 }
 
-/** Transitions never taken, declared codes never provoked, and timers that refused, which is a fault (L-10). */
-export function gapsOf(coverage: Coverage, machines: readonly Module[]): readonly string[] {
-  const never = rowsOfAll(machines).flatMap(({ name, declared }) =>
+/**
+ * Lists transitions that never succeeded, declared codes that never occurred, and timers that refused (L-10).
+ */
+export function gapsOf(coverage: Coverage, modules: readonly Module[]): readonly string[] {
+  const never = rowsOfAll(modules).flatMap(({ name, declared }) =>
     ["ok", ...declared]
       .filter((code) => timesOf(coverage, name, code) === 0)
-      .map((code) => `${name} never comes to ${code}`),
+      .map((code) => `${name} never results in ${code}`),
   );
-  const timers = machines.flatMap((it) => it.timers.map(({ name }) => name));
+  const timers = modules.flatMap((it) => it.timers.map(({ name }) => name));
   const faults = timers.flatMap((name) =>
-    [...(coverage.get(name)?.refused.keys() ?? [])].map((code) => `timer ${name} comes to ${code}`),
+    [...(coverage.get(name)?.refused.keys() ?? [])].map((code) => `timer ${name} was refused with ${code}`),
   );
   return [...never, ...faults];
 }
 
-/** In the order of their numbers. */
+/** In number order. */
 const CODES: readonly string[] = Object.keys(REFUSAL_CODES);
 
-/** Codes with which nothing was ever refused. */
+/** Codes that never occurred. */
 export function unseenCodes(coverage: Coverage): readonly string[] {
   const seen = new Set([...coverage.values()].flatMap((it) => [...it.refused.keys()]));
   return CODES.filter((code) => !seen.has(code));
 }
 
-const HEAD = ["machine", "transition", "number", "taken", "refused"];
-/** Numbers stand right, words left. */
-const RIGHT: ReadonlySet<number> = new Set([2, 3]);
+const HEAD = ["module", "transition", "number", "taken", "refused"];
+/** The right-aligned columns. */
+const RIGHT_ALIGNED: ReadonlySet<number> = new Set([2, 3]);
 
-/** A code that is declared and never came stands there with a 0. */
+/** A declared code that never occurred is shown with a count of 0. */
 function refusedText(coverage: Coverage, { name, declared }: Row): string {
   const refused = coverage.get(name)?.refused ?? new Map<string, number>();
   const all = [...new Set([...declared, ...refused.keys()])];
@@ -153,30 +155,27 @@ function refusedText(coverage: Coverage, { name, declared }: Row): string {
   return all.map((code) => `${code} ${refused.get(code) ?? 0}`).join(", ");
 }
 
-/**
- * A line for each transition of these machines, by number, then one for whatever else was counted, and a last one that
- * sums up.
- */
-export function coverageTable(coverage: Coverage, machines: readonly Module[]): string {
-  const known = rowsOfAll(machines);
+/** Formats one row per transition, then any other counters, then a summary line. */
+export function coverageTable(coverage: Coverage, modules: readonly Module[]): string {
+  const known = rowsOfAll(modules);
   const names = new Set(known.map((it) => it.name));
   const others = [...coverage.keys()].filter((name) => !names.has(name)).sort();
-  const rows = [...known, ...others.map((name) => ({ machine: "", name, number: "", declared: [] }))];
+  const rows = [...known, ...others.map((name) => ({ module: "", name, number: "", declared: [] }))];
   const cells = rows.map((row) => {
     const taken = `${timesOf(coverage, row.name, "ok")}`;
-    return [row.machine, row.name, row.number, taken, refusedText(coverage, row)];
+    return [row.module, row.name, row.number, taken, refusedText(coverage, row)];
   });
   const widths = HEAD.map((_, i) => Math.max(...[HEAD, ...cells].map((row) => row[i]?.length ?? 0)));
   const lines = [HEAD, ...cells].map((row) =>
     row
-      .map((cell, i) => (RIGHT.has(i) ? cell.padStart(widths[i] ?? 0) : cell.padEnd(widths[i] ?? 0)))
+      .map((cell, i) => (RIGHT_ALIGNED.has(i) ? cell.padStart(widths[i] ?? 0) : cell.padEnd(widths[i] ?? 0)))
       .join("  ")
       .trimEnd(),
   );
-  return [...lines, sumOf(coverage, known)].join("\n");
+  return [...lines, summaryOf(coverage, known)].join("\n");
 }
 
-function sumOf(coverage: Coverage, rows: readonly Row[]): string {
+function summaryOf(coverage: Coverage, rows: readonly Row[]): string {
   const transitions = rows.filter((it) => it.name !== ENVELOPE);
   const taken = transitions.filter((it) => timesOf(coverage, it.name, "ok") > 0).length;
   const declared = rows.flatMap(({ name, declared: codes }) => codes.map((code) => ({ name, code })));

@@ -5,8 +5,8 @@ import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
-import { CURIOUS, rings, toyRegistry } from "../support/toy.ts";
-import { SlowTimers, type ToyOp, type ToyTransaction } from "./slow-timers.ts";
+import { HEAVY_READER, rings, toyRegistry } from "../support/toy.ts";
+import { ReferenceTimers, type ToyOp, type ToyTransaction } from "./reference-timers.ts";
 
 function textOf(receipt: Receipt): string {
   if (receipt.kind === "transaction") return `transaction ${receipt.time} ${codeOf(receipt)}`;
@@ -14,7 +14,7 @@ function textOf(receipt: Receipt): string {
 }
 
 interface PlannedTransaction {
-  /** Nanoseconds after the one before. */
+  /** Nanoseconds after the previous transaction. */
   readonly after: number;
   readonly ops: readonly {
     readonly kind: ToyOp["kind"];
@@ -46,10 +46,12 @@ const planned: fc.Arbitrary<readonly PlannedBlock[]> = fc.array(
   { minLength: 1, maxLength: 6 },
 );
 
-/** The same times and operations for the engine and for the oracle; stamps differ, so that nothing is a replay. */
+/**
+ * Runs the plan on the engine and on the reference. Each transaction gets a distinct `at`, to avoid replays.
+ */
 function runBoth(blocks: readonly PlannedBlock[], budget: number, restartAt: number): void {
   const ledger = new Ledger({ registry: toyRegistry, blockTimersMax: budget });
-  const oracle = new SlowTimers(ledger.chain.chainId, budget);
+  const oracle = new ReferenceTimers(ledger.chain.chainId, budget);
   const ran: string[] = [];
   let now: bigint = ledger.now;
   let count = 0;
@@ -81,21 +83,21 @@ function runBoth(blocks: readonly PlannedBlock[], budget: number, restartAt: num
   expect(ran).toEqual(oracle.log);
 }
 
-test("L-10 timers and transactions at equal and adjacent nanoseconds run in the order of a slow oracle", () => {
+test("L-10 timers and transactions at equal and adjacent nanoseconds run in the reference order", () => {
   fc.assert(
     fc.property(planned, fc.nat(5), (blocks, restartAt) => runBoth(blocks, 1_000, restartAt)),
     { numRuns: 150, seed: 1 },
   );
 });
 
-test("L-11 with a budget of a few timers a block, the rest runs first in the next, as the oracle says", () => {
+test("L-11 timers beyond a small block budget run first in the next block, as in the reference", () => {
   fc.assert(fc.property(planned, fc.integer({ min: 1, max: 3 }), fc.nat(5), runBoth), {
     numRuns: 150,
     seed: 2,
   });
 });
 
-test("L-10 a timer due at the time of a transaction runs after it, and before one a nanosecond later", () => {
+test("L-10 a timer due at a transaction's timestamp runs after it and before the next nanosecond", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const t = ledger.now + 10n;
   const set = { kind: "toy.set", due: Nanos.of(t), tag: 1, left: 0 };
@@ -110,7 +112,7 @@ test("L-10 a timer due at the time of a transaction runs after it, and before on
   expect(receipts.map((it) => it.kind)).toEqual(["transaction", "transaction", "timer", "transaction"]);
 });
 
-test("L-10 a timer that refuses changes nothing, has its receipt, is never tried again, and the block goes on", () => {
+test("L-10 a timer that refuses is rolled back, gets a receipt, is not retried and does not stop the block", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const due = Nanos.of(ledger.now + 10n);
   ledger.sendAny({
@@ -128,14 +130,14 @@ test("L-10 a timer that refuses changes nothing, has its receipt, is never tried
   expect(ledger.wait(100n).receipts).toEqual([]);
 });
 
-test("L-10 a time that isn't after now is refused where it is set", () => {
+test("L-10 setting a timer that is not in the future is refused", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const time = Nanos.of(ledger.now + 5n);
   const receipt = ledger.sendAny({ by: "Cy", time, ops: [{ kind: "toy.set", due: time, tag: 1, left: 0 }] });
   expect(codeOf(receipt)).toBe("DEADLINE_PASSED");
 });
 
-test("L-10 after a restart the same timers run at the same times", () => {
+test("L-10 timers survive a restart", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const due = Nanos.of(ledger.now + 10_000_000_000n);
   ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.set", due, tag: 1, left: 2 }] });
@@ -147,7 +149,7 @@ test("L-10 after a restart the same timers run at the same times", () => {
   ]);
 });
 
-test("L-11 a block runs 10,000 timers and no more, and the next begins with those that are left", () => {
+test("L-11 a block runs at most 10,000 timers and the next block runs the rest", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const due = Nanos.of(ledger.now + 60_000_000_000n);
   const extra = 5;
@@ -158,7 +160,7 @@ test("L-11 a block runs 10,000 timers and no more, and the next begins with thos
     left: 0,
   }));
   while (timers.length > 0) {
-    // Spread over time, so that no quota is met.
+    // Spread over time to stay within the quota.
     ledger.sendAny({ by: "Cy", time: Nanos.of(ledger.now + 100_000_000n), ops: timers.splice(0, 64) });
   }
   const first = ledger.wait(100_000_000_000n);
@@ -168,18 +170,18 @@ test("L-11 a block runs 10,000 timers and no more, and the next begins with thos
   const second = ledger.wait(1n);
   expect(second.receipts.length).toBe(extra);
   const next = second.receipts[0];
-  if (last?.kind !== "timer" || next?.kind !== "timer") throw new Error("timers ran");
+  if (last?.kind !== "timer" || next?.kind !== "timer") throw new Error("expected timer receipts");
   expect(next.due >= last.due).toBe(true);
   expect(second.nextTimerDue).toBeUndefined();
 });
 
-test("L-11 timers that look at much are fewer in a block, and the next begins with the rest", () => {
+test("L-11 the read budget limits how many timers run in a block", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const due = ledger.now + 60_000_000_000n;
   const timers = Array.from({ length: 150 }, (_, i) => ({
     kind: "toy.set",
     due: Nanos.of(due + BigInt(i)),
-    tag: CURIOUS.tag,
+    tag: HEAVY_READER.tag,
     left: 0,
   }));
   while (timers.length > 0) ledger.sendAny({ by: "Cy", ops: timers.splice(0, 50) });

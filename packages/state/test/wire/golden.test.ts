@@ -13,7 +13,7 @@ import { describe, expect, test } from "vitest";
 import { REFUSAL_CODES } from "../../src/engine/codes.ts";
 import { chainIdOf, genesisDigest } from "../../src/engine/genesis.ts";
 import { type Receipt, receiptSchema, receiptsRoot } from "../../src/engine/receipt.ts";
-import { recentList } from "../../src/engine/recent.ts";
+import { recentList } from "../../src/engine/recent-transactions.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/engine/transaction.ts";
 import { registry } from "../../src/modules/all.ts";
@@ -34,7 +34,7 @@ function hexOf<T>(schema: Schema<T>, value: T): string {
   return bytesToHex(encode(schema, value));
 }
 
-/** Compared as whole tables, so that what is missing is printed as it would stand there. */
+/** Compares whole tables, so that a failure prints the missing rows in the format of golden.json. */
 function expectTable(samples: readonly Named[], schema: Schema<Named>, pinned: Table): void {
   expect(Object.fromEntries(samples.map((it) => [it.kind, hexOf(schema, it)]))).toEqual(pinned);
   for (const sample of samples) {
@@ -44,19 +44,19 @@ function expectTable(samples: readonly Named[], schema: Schema<Named>, pinned: T
 }
 
 describe("golden bytes", () => {
-  test("L-2 of every operation", () => {
+  test("L-2 every operation matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.operations);
     expect(samples.map((it) => it.kind).sort()).toEqual(registry.operations.map((it) => it.name).sort());
     expectTable(samples, registry.operationSchema, GOLDEN.operations);
   });
 
-  test("L-10 of every timer", () => {
+  test("L-10 every timer matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.timers);
     expect(samples.map((it) => it.kind).sort()).toEqual(registry.timers.map((it) => it.name).sort());
     expectTable(samples, registry.timerSchema, GOLDEN.timers);
   });
 
-  test("L-15 of every event", () => {
+  test("L-15 every event matches its golden encoding", () => {
     const samples = SAMPLES.flatMap((it) => it.events);
     expect(samples.map((it) => it.kind).sort()).toEqual(registry.events.map((it) => it.name).sort());
     expectTable(samples, registry.eventSchema, GOLDEN.events);
@@ -106,7 +106,7 @@ describe("golden bytes", () => {
     events: [],
   };
 
-  test("L-2, L-13, L-15, L-20 of the formats around them", () => {
+  test("L-2, L-13, L-15, L-20 transactions, receipts, lists and genesis match their golden encodings", () => {
     const receipts = receiptSchema(registry);
     const chain = { chainId: "golden-0123456789abcdef", hasher: portableHasher };
     const entry = {
@@ -136,7 +136,7 @@ describe("golden bytes", () => {
     expect(decodeTransaction(envelopeSchema(registry), portableHasher, sent)).toMatchObject(unsigned);
   });
 
-  test("L-6 no two codes have one number", () => {
+  test("L-6 refusal code numbers are unique", () => {
     const numbers = Object.values(REFUSAL_CODES);
     expect(new Set(numbers).size).toBe(numbers.length);
   });

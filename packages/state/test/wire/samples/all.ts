@@ -11,7 +11,7 @@ import type { Samples } from "./sample.ts";
 import { sealSamples } from "./seals.ts";
 import { unitSamples } from "./units.ts";
 
-/** One file for each machine; a new machine's is added here. */
+/** Add a new module's samples here. */
 export const SAMPLES: readonly Samples[] = [
   identitySamples,
   certificationSamples,

@@ -13,14 +13,14 @@ const [from, to] = [SAMPLE_TIME, Nanos.of(SAMPLE_TIME + 1n)];
 const content = { code: "ISO 9001", version: 2026, digest, auditMaxAge: Nanos.of(5n) };
 const goods = { class: "PA12", unit: "mg", capacity: Quantity.of(20_000_000), from, to };
 const values = [{ code: "melt", value: -5, unit: "mK" }];
-const said = {
+const certificateFields = {
   subject: { kind: "lot", id: sampleId("lot", 10) },
   standard,
   verdict: "PASS",
   digest,
   until: to,
 };
-const granted = { standard, who, office: "lab", until: to };
+const granted = { standard, holder: who, office: "lab", until: to };
 const by = who;
 
 export const certificationSamples: Samples = {
@@ -39,7 +39,7 @@ export const certificationSamples: Samples = {
     { kind: "programme.suspend", programme, reason },
     { kind: "programme.reinstate", programme },
     { kind: "programme.revoke", programme, reason },
-    { kind: "certificate.issue", ...said, values },
+    { kind: "certificate.issue", ...certificateFields, values },
     { kind: "certificate.revoke", certificate, reason },
   ],
   timers: [
@@ -65,7 +65,7 @@ export const certificationSamples: Samples = {
     { kind: "programme.revoked", programme, by, reason },
     { kind: "programme.lapsed", programme },
     { kind: "programme.ended", programme },
-    { kind: "certificate.issued", certificate, issuer: who, ...said },
-    { kind: "certificate.revoked", certificate, subject: said.subject, by, reason },
+    { kind: "certificate.issued", certificate, issuer: who, ...certificateFields },
+    { kind: "certificate.revoked", certificate, subject: certificateFields.subject, by, reason },
   ],
 };

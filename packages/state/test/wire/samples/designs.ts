@@ -13,7 +13,7 @@ const authors = [
   { payee: ada, bps: 3_333 },
   { payee: ben, bps: 6_667 },
 ];
-const said = {
+const versionFields = {
   contentDigest: digest,
   salt,
   mediaType: "model/3mf",
@@ -39,10 +39,10 @@ const wrappedKey = Uint8Array.of(1, 2, 3);
 export const designSamples: Samples = {
   operations: [
     { kind: "design.claim", claim },
-    { kind: "design.register", ...said },
-    { kind: "design.revise", design, ...said, parents: [], processDigest: undefined },
+    { kind: "design.register", ...versionFields },
+    { kind: "design.revise", design, ...versionFields, parents: [], processDigest: undefined },
     { kind: "design.reprice", version, price: SAMPLE_AMOUNT },
-    { kind: "design.represent", version, digest, salt },
+    { kind: "design.addRepresentation", version, digest, salt },
     { kind: "design.approveRemix", version, designer: ben },
     { kind: "design.assign", version, to: cy },
     { kind: "design.offer", design, to: cy, price, until },
@@ -82,7 +82,7 @@ export const designSamples: Samples = {
       ...{ policy: "open", authors, parents: [parent], currency, price: SAMPLE_AMOUNT },
     },
     { kind: "design.repriced", version, currency, price: SAMPLE_AMOUNT, priceSeq: 2 },
-    { kind: "design.represented", version, digest },
+    { kind: "design.representationAdded", version, digest },
     { kind: "design.remixApproved", version, designer: ben },
     { kind: "design.shareAssigned", version, from: ada, to: cy, bps: 3_333 },
     { kind: "design.retired", version },

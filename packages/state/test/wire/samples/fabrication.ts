@@ -45,7 +45,7 @@ export const fabricationSamples: Samples = {
   events: [
     { kind: "job.opened", job, maker, type: "order", ...opened },
     { kind: "job.started", job, machine, content },
-    { kind: "job.stepped", job, machine, ...step },
+    { kind: "job.stepRecorded", job, machine, ...step },
     { kind: "job.produced", job, units: 3, scrap: 1, consumed: lots },
     { kind: "job.inspected", job, unit, inspector: maker, instrument: machine, verdict: "PASS", digest },
     { kind: "job.aborted", ...end },

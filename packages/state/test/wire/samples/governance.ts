@@ -10,7 +10,7 @@ const newKey = new Uint8Array(32).fill(7);
 const signature = new Uint8Array(64).fill(8);
 const until = SAMPLE_TIME;
 const digest = sampleDigest(9);
-const seat = { key, participant };
+const validator = { key, participant };
 const batch = {
   epoch: Epoch.of(3),
   lane: key,
@@ -31,7 +31,7 @@ const votes = {
   second: side,
 };
 
-/** One of each kind of action; their bytes are pinned beside those of the operations. */
+/** One sample per proposal action. The governance golden test pins their bytes. */
 export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "validator.add", participant, key, proof: signature },
   { kind: "validator.remove", participant },
@@ -86,11 +86,11 @@ export const governanceSamples: Samples = {
     { kind: "proposal.vetoed", proposal },
     { kind: "proposal.executed", proposal },
     { kind: "proposal.failed", proposal, code: "NOT_ENOUGH_VOTES" },
-    { kind: "validator.admitted", ...seat, replaces: newKey },
-    { kind: "validator.ready", ...seat },
-    { kind: "validator.leaving", ...seat },
-    { kind: "validator.dropped", ...seat },
-    { kind: "validator.suspended", ...seat, offence: "doubleVote", height: Height.of(12) },
+    { kind: "validator.admitted", ...validator, replaces: newKey },
+    { kind: "validator.ready", ...validator },
+    { kind: "validator.leaving", ...validator },
+    { kind: "validator.dropped", ...validator },
+    { kind: "validator.suspended", ...validator, offence: "doubleVote", height: Height.of(12) },
     { kind: "parameter.set", parameter: 7, value: { kind: "number", value: 500 } },
     { kind: "version.activated", version: 2, height: Height.of(1_000_000) },
     { kind: "kind.withdrawn", operation: 520 },

@@ -93,7 +93,7 @@ export const orderSamples: Samples = {
     { kind: "offer.published", offer, maker: mia, ...deal, firm: true, until },
     { kind: "offer.closed", offer, maker: mia, left: 0 },
     { kind: "order.placed", ...parties, ...deal, escrow: unitPrice, dueAt: until, offer },
-    { kind: "order.moved", ...parties, status: "ACCEPTED", until },
+    { kind: "order.statusChanged", ...parties, status: "ACCEPTED", until },
     { kind: "order.paid", order, payee: ivo, currency, amount: inspectionFee, what: "inspection" },
     { kind: "order.disputed", order, by: cy, digest },
     { kind: "order.ruled", order, by: arbiter, voided: 1, buyerBps: 3_333, digest },

@@ -11,7 +11,7 @@ const means = {
   kit: sampleId("kit", 7),
   licence: sampleId("licn", 8),
   machine: sampleId("mach", 9),
-  papers: [
+  qualifications: [
     { kind: "programme", id: sampleId("prog", 10) },
     { kind: "certificate", id: sampleId("cert", 11) },
   ],
@@ -66,7 +66,7 @@ export const rfqSamples: Samples = {
       dueAt,
       closesAt: SAMPLE_TIME,
     },
-    { kind: "rfq.moved", rfq, status: "REVEALING", until: SAMPLE_TIME },
+    { kind: "rfq.statusChanged", rfq, status: "REVEALING", until: SAMPLE_TIME },
     { kind: "rfq.quoted", ...about, ...quote },
     { kind: "rfq.committed", ...about, commitment: digest },
     { kind: "rfq.bidEnded", ...about, status: "AWARDED", order },

@@ -1,14 +1,14 @@
 import { Amount, type IdKind, Nanos, toDigest, toId } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 
-/** One value of each operation, timer and event of a machine, whose bytes golden.json pins. */
+/** One sample of each operation, timer and event of a module. golden.json pins their bytes. */
 export interface Samples {
   readonly operations: readonly Named[];
   readonly timers: readonly Named[];
   readonly events: readonly Named[];
 }
 
-/** An id of which every byte is the same. */
+/** An id filled with one byte value. */
 export function sampleId<Kind extends IdKind>(kind: Kind, byte: number) {
   return toId(kind, new Uint8Array(20).fill(byte));
 }

@@ -6,10 +6,10 @@ const [seal, unit, order] = [sampleId("seal", 3), sampleId("unit", 4), sampleId(
 const uid = new Uint8Array(7).fill(6);
 const digest = sampleDigest(7);
 const height = Height.of(1_234);
-const question = { seal, height, salt: new Uint8Array(16).fill(8), purpose: { kind: "receive", order } };
-const answer = { kind: "counter", signature: new Uint8Array(64).fill(9), counter: 300, tampered: false };
+const challenge = { seal, height, salt: new Uint8Array(16).fill(8), purpose: { kind: "receive", order } };
+const response = { kind: "counter", signature: new Uint8Array(64).fill(9), counter: 300, tampered: false };
 const der = new Uint8Array(71).fill(10);
-const said = { digest, answer };
+const signedResponse = { digest, response };
 const bound = { seal, unit };
 
 export const sealSamples: Samples = {
@@ -18,12 +18,12 @@ export const sealSamples: Samples = {
       kind: "seal.provision",
       uid,
       chip: { kind: "counter", algorithm: "p256", key: new Uint8Array(33).fill(2) },
-      answer,
+      response,
     },
-    { kind: "seal.bind", seal, unit, slot: "lid", answer: { kind: "challenge", signature: der } },
-    { kind: "seal.prove", ...question, answer },
-    { kind: "seal.attest", ...question, by, counter: 300, tampered: true },
-    { kind: "seal.accuse", seal, first: said, second: said },
+    { kind: "seal.bind", seal, unit, slot: "lid", response: { kind: "challenge", signature: der } },
+    { kind: "seal.prove", ...challenge, response },
+    { kind: "seal.attest", ...challenge, by, counter: 300, tampered: true },
+    { kind: "seal.reportClone", seal, first: signedResponse, second: signedResponse },
     { kind: "seal.report", seal, currency: "EUR", digest },
     { kind: "seal.clear", seal, isGenuine: true, digest },
     { kind: "seal.suspend", seal },
@@ -40,7 +40,7 @@ export const sealSamples: Samples = {
     { kind: "seal.activated", ...bound, by },
     { kind: "seal.proven", ...bound, by, height, order },
     { kind: "seal.tampered", ...bound, by },
-    { kind: "seal.doubted", ...bound, by, isCloned: true },
+    { kind: "seal.suspected", ...bound, by, isCloned: true },
     { kind: "seal.cleared", ...bound, by: undefined },
     { kind: "seal.suspended", ...bound, by },
     { kind: "seal.resumed", ...bound, by },

@@ -18,7 +18,7 @@ const range = {
   to: Nanos.of(SAMPLE_TIME + 1n),
   digest,
 };
-const birth = { job: sampleId("job", 7), order: sampleId("ordr", 8), version: sampleId("vers", 9) };
+const origin = { job: sampleId("job", 7), order: sampleId("ordr", 8), version: sampleId("vers", 9) };
 
 export const unitSamples: Samples = {
   operations: [
@@ -42,16 +42,16 @@ export const unitSamples: Samples = {
   ],
   timers: [{ kind: "unit.offerExpires", unit }],
   events: [
-    { kind: "unit.made", unit, ...birth, maker: mia, serial: "BR-0001" },
+    { kind: "unit.made", unit, ...origin, maker: mia, serial: "BR-0001" },
     { kind: "unit.offered", unit, what: "both", by: mia, to: cy, price, until },
     { kind: "unit.accepted", unit, what: "both", from: mia, to: cy, price },
     { kind: "unit.rescinded", unit, by: cy },
     { kind: "unit.offerLapsed", unit },
     { kind: "unit.paid", unit, owner: cy },
     { kind: "unit.installed", unit: part, into: unit, slot },
-    { kind: "unit.fitted", unit, part, slot },
+    { kind: "unit.partInstalled", unit, part, slot },
     { kind: "unit.removed", unit: part, from: unit, slot, owner: mia, custodian: cy },
-    { kind: "unit.stripped", unit, part, slot },
+    { kind: "unit.partRemoved", unit, part, slot },
     { kind: "unit.scrapped", unit, how },
     { kind: "unit.retired", unit, how },
     { kind: "unit.reworked", unit, by: mia, digest },

@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 
 /**
- * Timers as a list that is searched from its beginning each time: what L-10 and L-11 say, in their order, with nothing
- * of the engine's. Ids are made by hand.
+ * A reference implementation of L-10 and L-11 that keeps timers in a plain list and shares no code with the
+ * engine.
  */
 type ToyTimer = {
   readonly due: bigint;
@@ -17,21 +17,21 @@ export interface ToyTransaction {
   readonly ops: readonly ToyOp[];
 }
 
-function lengthBefore(text: string): Buffer {
+function lengthPrefixed(text: string): Buffer {
   return Buffer.concat([Buffer.from([text.length]), Buffer.from(text)]);
 }
 
 function idOf(chainId: string, { due, tag, left }: ToyTimer): string {
   const dueBytes = Buffer.alloc(8);
   dueBytes.writeBigUInt64BE(due);
-  // MessagePack: a list of three: the kind's number, tag, left.
+  // Hand-encoded MessagePack: [kind number, tag, left].
   const value = Buffer.from([0x93, 1, tag, left]);
-  const domain = [lengthBefore("touchmark/v1/timer"), lengthBefore(chainId), Buffer.alloc(8)];
+  const domain = [lengthPrefixed("touchmark/v1/timer"), lengthPrefixed(chainId), Buffer.alloc(8)];
   return hash("sha256", Buffer.concat([...domain, dueBytes, value]), "hex");
 }
 
-export class SlowTimers {
-  /** What ran, as text. */
+export class ReferenceTimers {
+  /** One line per timer or transaction that ran. */
   readonly log: string[] = [];
   private pending: (ToyTimer & { readonly id: string })[] = [];
   private readonly chainId: string;

@@ -2,9 +2,8 @@ import { assert, DAY, HOUR, integer, MINUTE, Nanos, type Schema, SECOND, variant
 import { keyspace } from "../store/keyspace.ts";
 
 /**
- * L-17: everything that members may change by vote, in one table: its number in the state, its default, the
- * bounds that no vote can pass, and by which kind of proposal it changes. What stands in no table can't be
- * changed but by a new version of the program.
+ * L-17: the governance parameters. Each has a permanent number, a default, hard bounds, and the kind of
+ * proposal that changes it. Any other constant can only be changed by a new ledger version.
  */
 interface NumberParameter {
   readonly number: number;
@@ -24,59 +23,62 @@ interface DurationParameter {
   readonly by: ChangedBy;
 }
 
-/** The kind of proposal (2b §11); nobody, where only genesis says it. */
+/** The kind of proposal that changes a parameter, or "genesis" if it is fixed. */
 type ChangedBy = "params.set" | "fundBps" | "genesis";
 
 const BPS_MAX = 10_000;
 
 function count<Name extends ChangedBy>(
   number: number,
-  standard: number,
-  [least, most]: readonly [number, number],
+  defaultValue: number,
+  [min, max]: readonly [number, number],
   by: Name,
 ): NumberParameter {
-  return { number, unit: "number", defaultValue: standard, min: least, max: most, by };
+  return { number, unit: "number", defaultValue, min, max, by };
 }
 
 function duration(
   number: number,
-  standard: bigint,
-  [least, most]: readonly [bigint, bigint],
+  defaultValue: bigint,
+  [min, max]: readonly [bigint, bigint],
   by: ChangedBy = "params.set",
 ): DurationParameter {
   return {
     number,
     unit: "nanos",
-    defaultValue: Nanos.of(standard),
-    min: Nanos.of(least),
-    max: Nanos.of(most),
+    defaultValue: Nanos.of(defaultValue),
+    min: Nanos.of(min),
+    max: Nanos.of(max),
     by,
   };
 }
 
-/** The TTL of stamps in consensus: no transaction may be executed twice, so nothing may outlive it. */
+/**
+ * How long consensus remembers a transaction. Validity periods must be shorter, or a transaction could run
+ * twice.
+ */
 export const TIMESTAMP_TTL: Nanos = Nanos.of(5n * MINUTE);
 
-/** L-9: the last so many nanoseconds count against a quota. */
+/** L-9: the length of the sliding window over which quotas are counted. */
 export const QUOTA_PERIOD: Nanos = Nanos.of(20n * SECOND);
 
 export const PARAMETERS = {
   // Transactions: 1 to 19.
-  /** The longest from `at` to `validUntil`. */
+  /** The maximum time from `at` to `validUntil`. */
   window: duration(1, 4n * MINUTE, [10n * SECOND, 4n * MINUTE]),
-  /** How far a sender's clock may run ahead. */
+  /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
-  /** L-9: operations of one participant within QUOTA_PERIOD. */
+  /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key of a participant. */
   quotaOps: count(4, 20_000, [100, 1_000_000], "params.set"),
-  /** L-9: the same of all keys together that the state does not know. */
+  /** L-9: the operations allowed per QUOTA_PERIOD for all unregistered keys together. */
   strangerOps: count(5, 1_000, [0, 100_000], "params.set"),
-  /** 1 where anybody may register, as unverified. */
+  /** 1 if any key may register itself as an unverified participant. */
   selfRegistration: count(6, 0, [0, 1], "params.set"),
   openObjectsMax: count(7, 10_000, [100, 1_000_000], "params.set"),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),
-  coldKeyDelay: duration(22, 72n * HOUR, [HOUR, 30n * DAY]),
+  recoveryKeyDelay: duration(22, 72n * HOUR, [HOUR, 30n * DAY]),
   recoveryDelay: duration(23, 7n * DAY, [DAY, 30n * DAY]),
   recoverySecondDelay: duration(24, 14n * DAY, [DAY, 60n * DAY]),
   recoveryCooldown: duration(25, 30n * DAY, [DAY, 180n * DAY]),
@@ -140,7 +142,7 @@ const valueFields = {
   nanos: [2, { value: Nanos.schema }],
 } as const;
 
-/** A parameter's value as the state keeps it. */
+/** A parameter value as stored in the state. */
 export const parameterValueSchema = variant(valueFields);
 
 export type StoredParameter =
@@ -150,10 +152,10 @@ export type StoredParameter =
 const KEY_MAX = 65_535;
 const keySchema: Schema<number> = integer(1, KEY_MAX);
 
-/** By the parameter's number; no leaf where it has its default. */
+/** Keyed by parameter number. A parameter without an entry has its default value. */
 export const parameters = keyspace("parameters", keySchema, parameterValueSchema);
 
-/** Whether this may be the parameter's value: of its unit, within the bounds that no vote can pass. */
+/** Whether the value has the parameter's unit and is within its bounds. */
 export function isParameterValue(name: ParameterName, stored: StoredParameter): boolean {
   const parameter = parameterOf(name);
   if (stored.kind !== parameter.unit) return false;
@@ -162,14 +164,43 @@ export function isParameterValue(name: ParameterName, stored: StoredParameter): 
 
 assert(
   new Set(PARAMETER_NAMES.map((name) => parameterOf(name).number)).size === PARAMETER_NAMES.length,
-  "no two parameters share a number",
+  "parameter numbers must be unique",
 );
 for (const name of PARAMETER_NAMES) {
-  const { defaultValue: standard, min: least, max: most } = parameterOf(name);
-  assert(standard >= least && standard <= most, `the default of ${name} is within its bounds`);
+  const { defaultValue, min, max } = parameterOf(name);
+  assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
 }
-// L-4: replay marks live as long as stamps; what could run after they have gone must not exist.
+// L-4: replay markers expire after TIMESTAMP_TTL, so no transaction may stay valid for longer.
 assert(
   PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL,
-  "window and skew together never pass the life of a stamp",
+  "the maximum window plus the maximum skew must not exceed TIMESTAMP_TTL",
 );
+
+// L-17: constraints between parameters. Genesis and every change are checked against them, so that a vote
+// cannot make the chain unusable.
+
+type Lookup = <Name extends ParameterName>(name: Name) => ParameterValue<Name>;
+
+interface Constraint {
+  readonly name: string;
+  holds(get: Lookup): boolean;
+}
+
+const CONSTRAINTS: readonly Constraint[] = [
+  // L-4: a transaction that outlived its replay marker could run twice.
+  { name: "window + skew ≤ life of a stamp", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
+  { name: "windowLeast ≤ windowMost", holds: (get) => get("windowLeast") <= get("windowMost") },
+  // Otherwise no order or RFQ could be placed.
+  { name: "windowMost ≤ deadlineMax", holds: (get) => get("windowMost") <= get("deadlineMax") },
+  { name: "revealLeast ≤ deadlineMax", holds: (get) => get("revealLeast") <= get("deadlineMax") },
+  // The second stage of a recovery must be the slower one, because only the recovery key can stop it.
+  {
+    name: "recoveryDelay ≤ recoverySecondDelay",
+    holds: (get) => get("recoveryDelay") <= get("recoverySecondDelay"),
+  },
+];
+
+/** The name of the first violated constraint, if any. */
+export function findParameterConflict(get: Lookup): string | undefined {
+  return CONSTRAINTS.find((it) => !it.holds(get))?.name;
+}

@@ -1,10 +1,13 @@
-/** L-16: the last blocks by height, so that a statement can name one of them as proof that it is fresh. */
+/**
+ * L-16: keeps the most recent blocks in the state, so that a signed statement can cite one to prove that it
+ * is fresh.
+ */
 import { addNanos, digestSchema, Height, MINUTE, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
-import { type Reader, readAll } from "../store/reader.ts";
+import { type Reader, readAll } from "../store/store.ts";
 
-/** At least so many blocks, and at least so long. */
+/** A block is removed only when it is more than RING_BLOCKS behind and older than RING_AGE. */
 export const RING_BLOCKS = 1_024;
 const RING_AGE: Nanos = Nanos.of(5n * MINUTE);
 
@@ -12,8 +15,8 @@ const blockRecord = tuple({ hash: digestSchema, time: Nanos.schema, receiptsRoot
 export type BlockRecord = ValueOf<typeof blockRecord>;
 export const blocks = keyspace("blocks", Height.schema, blockRecord);
 
-/** Blocks that leave the ring with one that comes: more than one, so that it shrinks after a burst. */
-const LEAVING_MAX = 4;
+/** Blocks removed per block added. More than one, so that the ring shrinks after a burst. */
+const EVICTIONS_MAX = 4;
 
 export class BlockRing {
   private readonly overlay: Overlay;
@@ -23,11 +26,11 @@ export class BlockRing {
   constructor(overlay: Overlay, reader: Reader) {
     this.overlay = overlay;
     const heights = [...readAll(reader, blocks)].map(([height]) => height);
-    this.oldest = heights.reduce((least, height) => Math.min(least, height), heights[0] ?? 1);
-    this.newest = heights.reduce((most, height) => Math.max(most, height), 0);
+    this.oldest = heights.reduce((min, height) => Math.min(min, height), heights[0] ?? 1);
+    this.newest = heights.reduce((max, height) => Math.max(max, height), 0);
   }
 
-  /** The height of the last block that was executed. */
+  /** The height of the last executed block. */
   get height(): Height {
     return Height.of(this.newest);
   }
@@ -35,13 +38,13 @@ export class BlockRing {
   add(height: Height, record: BlockRecord): void {
     this.overlay.put(blocks, height, record);
     this.newest = height;
-    for (let i = 0; i < LEAVING_MAX && this.mayLeave(record.time); i++) {
+    for (let i = 0; i < EVICTIONS_MAX && this.canEvict(record.time); i++) {
       this.overlay.remove(blocks, Height.of(this.oldest));
       this.oldest++;
     }
   }
 
-  private mayLeave(now: Nanos): boolean {
+  private canEvict(now: Nanos): boolean {
     if (this.newest - this.oldest < RING_BLOCKS) return false;
     const record = this.overlay.get(blocks, Height.of(this.oldest));
     return record === undefined || addNanos(record.time, RING_AGE) < now;

@@ -9,7 +9,7 @@ import {
   storeKey,
 } from "./keyspace.ts";
 
-/** A leaf as it is written: no value takes the leaf away. */
+/** A write to the store. An undefined value deletes the entry. */
 export interface Write {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
@@ -21,83 +21,83 @@ export interface StoredEntry {
 }
 
 /**
- * What the engine asks of a store. It is synchronous: execution never waits half-way through a block.
- * Bytes that a reader hands out are never changed by either side.
+ * Read access to a key-value store. It is synchronous, because execution never waits in the middle of a
+ * block. Neither side may modify the returned bytes.
  */
 export interface Reader {
-  /** The value under these bytes (keyspace number and key), if there is one. */
+  /** `key` includes the keyspace number. */
   get(key: Uint8Array): Uint8Array | undefined;
-  /** Every leaf of a keyspace, by ascending key bytes. Only for the start: it may be slow. */
+  /** All entries of a keyspace, in ascending key order. May be slow: the engine only calls it at startup. */
   entries(number: number): Iterable<StoredEntry>;
 }
 
-/** A reader that takes a block's writes: all of them, or, if the machine stops, none. */
+/** A store that applies each batch atomically, even across a crash. */
 export interface Store extends Reader {
   write(batch: readonly Write[]): void;
 }
 
-/** What a store held at one moment, whatever is written after it. */
+/** A point-in-time view of a store that ignores later writes. */
 export interface PinnedReader extends Reader {
   release(): void;
 }
 
-/** A store of which snapshots are made, and in which they are kept. */
+/** A store that can be the source or the destination of a snapshot. */
 export interface SnapshotStore extends Store {
-  /** The same list from these key bytes on, they included. */
+  /** Starts at `from`, inclusive. */
   entries(number: number, from?: Uint8Array): Iterable<StoredEntry>;
   pin(): PinnedReader;
 }
 
-/** A store in memory. */
+/** An in-memory store. */
 export class MemoryStore implements SnapshotStore, PinnedReader {
-  private readonly leaves = new Map<string, Uint8Array>();
+  private readonly values = new Map<string, Uint8Array>();
 
   get size(): number {
-    return this.leaves.size;
+    return this.values.size;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    return this.leaves.get(bytesToKey(key));
+    return this.values.get(bytesToKey(key));
   }
 
   entries(number: number, from: Uint8Array = numberPrefix(number)): Iterable<StoredEntry> {
     const prefix = bytesToKey(numberPrefix(number));
-    const least = bytesToKey(from);
-    // The Map's order is that of the writes; what is handed out is sorted. Texts compare as the bytes do.
-    const found = [...this.leaves].filter(([key]) => key.startsWith(prefix) && key >= least);
+    const start = bytesToKey(from);
+    // These strings compare in the same order as the bytes they encode.
+    const found = [...this.values].filter(([key]) => key.startsWith(prefix) && key >= start);
     found.sort(([a], [b]) => (a < b ? -1 : 1));
     return found.map(([key, value]) => ({ key: keyToBytes(key), value }));
   }
 
   pin(): PinnedReader {
-    const fixed = new MemoryStore();
-    for (const [key, value] of this.leaves) fixed.leaves.set(key, value);
-    return fixed;
+    const copy = new MemoryStore();
+    for (const [key, value] of this.values) copy.values.set(key, value);
+    return copy;
   }
 
   release(): void {
-    this.leaves.clear();
+    this.values.clear();
   }
 
   write(batch: readonly Write[]): void {
-    // Checked before anything is changed, so that a bad batch changes nothing.
+    // Validate first, so that an invalid batch changes nothing.
     for (const { key } of batch) numberOfKey(key);
     for (const { key, value } of batch) {
-      if (value === undefined) this.leaves.delete(bytesToKey(key));
-      // A copy: what a block writes shares its memory, and one leaf must not keep all of it.
-      else this.leaves.set(bytesToKey(key), new Uint8Array(value));
+      if (value === undefined) this.values.delete(bytesToKey(key));
+      // Copy the value. A block's writes share one buffer, which a single entry must not keep alive.
+      else this.values.set(bytesToKey(key), new Uint8Array(value));
     }
   }
 }
 
-/** Every key and value of a keyspace, by ascending key bytes: for invariants and for the start. */
+/** Decodes every entry of a keyspace, in ascending key order. */
 export function* readAll<K, V>(reader: Reader, space: Keyspace<K, V>): Iterable<readonly [key: K, value: V]> {
   for (const { key, value } of reader.entries(space.number)) {
     yield [keyOf(space, key), decodeStored(space.value, value, space.name)];
   }
 }
 
-/** A store as a view of the state, without any cache. */
+/** An uncached, typed view of a store. */
 export function viewOf(reader: Reader): StateView {
   return {
     get(space, key) {

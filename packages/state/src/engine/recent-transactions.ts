@@ -1,0 +1,257 @@
+/**
+ * Tracks the transactions of the last few minutes, including refused ones, for replay protection (L-4) and
+ * quotas (L-9).
+ *
+ * The state holds only the digest of each block's transaction list, so the Merkle tree gains one entry per
+ * block instead of one per transaction. The host stores the lists and passes them back at startup, where each
+ * is checked against its digest (L-13).
+ */
+import {
+  addNanos,
+  assert,
+  binary,
+  type Digest,
+  decode,
+  digestSchema,
+  encode,
+  equalBytes,
+  Height,
+  integer,
+  isRejection,
+  list,
+  must,
+  Nanos,
+  optional,
+  subtractNanos,
+  tuple,
+  txidSchema,
+  type ValueOf,
+} from "@touchmark/core";
+import { acct } from "../modules/identity/records.ts";
+import { choice } from "../records/choice.ts";
+import { QUOTA_PERIOD, TIMESTAMP_TTL } from "../records/parameters.ts";
+import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "../store/key-table.ts";
+import { keyspace } from "../store/keyspace.ts";
+import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
+
+/**
+ * L-9: each kind of key of a participant has its own quota. A stolen or delegated key therefore cannot starve
+ * the key that would revoke it.
+ */
+const payer = tuple({
+  account: acct,
+  by: choice(["key", "recovery", "previous", "session", "machine", "validator"]),
+});
+export type Payer = ValueOf<typeof payer>;
+
+/** The maximum cost of one transaction. */
+export const COST_MAX = 65_535;
+
+const recentEntry = tuple({
+  txid: txidSchema,
+  sender: binary(32),
+  at: Nanos.schema,
+  validUntil: Nanos.schema,
+  /** Undefined for an unregistered key. */
+  charged: optional(payer),
+  /** 0 if the transaction was refused for exceeding the quota. */
+  cost: integer(0, COST_MAX),
+  time: Nanos.schema,
+});
+export type RecentEntry = ValueOf<typeof recentEntry>;
+
+const BLOCK_TRANSACTIONS_MAX = 100_000;
+export const recentList = list(recentEntry, 1, BLOCK_TRANSACTIONS_MAX);
+
+/** The digest of each recent block's transaction list, by height. Empty blocks have no entry. */
+export const recent = keyspace("recent", Height.schema, digestSchema);
+
+/** L-13: the digest of an encoded list, as stored in the state. */
+export function recentListDigest(chain: ChainHasher, bytes: Uint8Array): Digest {
+  return chainDigest(chain, "recent", bytes);
+}
+
+/** An encoded transaction list and its digest. */
+export interface RecentRecord {
+  readonly bytes: Uint8Array;
+  readonly digest: Digest;
+}
+
+interface MarkedBlock {
+  readonly height: Height;
+  /** The timestamp of the block's last transaction. */
+  readonly lastTime: Nanos;
+}
+
+/** L-4: the replay marker. Only one transaction with this sender and `at` can run. */
+const markerSchema = tuple({ sender: binary(32), at: Nanos.schema });
+
+/** The key prefix for in-memory tables, which belong to no keyspace. */
+const NO_KEYSPACE = 0;
+
+/** All unregistered keys share one quota (`undefined`), because new keys are free to create. */
+export type Charged = Payer | undefined;
+
+export class RecentTransactions {
+  private readonly chain: Chain;
+  /** For each replay marker, the height of the last block that contained it. */
+  private readonly markers = new KeyCache<number>();
+  private readonly markerKey: KeyBytes;
+  private lastSender: Uint8Array | undefined;
+  private lastAt: Nanos | undefined;
+  /** Markers from blocks below this height have expired. */
+  private minHeight = 0;
+  /** The highest block whose markers are in the cache's old generation. */
+  private oldGenerationHeight = 0;
+  private blocks: MarkedBlock[] = [];
+  private pending: RecentEntry[] = [];
+  private readonly usage: QuotaUsage;
+
+  constructor(chain: Chain, secret: HashSecret = NO_SECRET) {
+    this.chain = chain;
+    this.markerKey = new KeyBytes(secret);
+    this.usage = new QuotaUsage(secret);
+  }
+
+  isReplay(sender: Uint8Array, at: Nanos): boolean {
+    const height = this.markers.values[this.findMarker(sender, at)];
+    return height !== undefined && height >= this.minHeight;
+  }
+
+  /** L-9: moves the quota window forward. This cannot be undone, so a dry run must not call it (L-24). */
+  advance(now: Nanos): void {
+    this.usage.advance(now);
+  }
+
+  /** L-9: the cost charged to this payer within the quota window. */
+  spent(charged: Charged): number {
+    return this.usage.spendingOf(charged).sum;
+  }
+
+  add(height: Height, entry: RecentEntry): void {
+    this.pending.push(entry);
+    const index = this.findMarker(entry.sender, entry.at);
+    if (index < 0) this.markers.add(this.markerKey, height);
+    else this.markers.values[index] = height;
+    this.usage.add(entry);
+  }
+
+  /** Caches the encoded key, because each marker is looked up both before and after its transaction runs. */
+  private findMarker(sender: Uint8Array, at: Nanos): number {
+    if (sender !== this.lastSender || at !== this.lastAt)
+      this.markerKey.set(NO_KEYSPACE, markerSchema, { sender, at });
+    this.lastSender = sender;
+    this.lastAt = at;
+    return this.markers.find(this.markerKey);
+  }
+
+  /** Returns the block's list, or undefined if the block was empty. */
+  endBlock(height: Height): RecentRecord | undefined {
+    const { pending } = this;
+    const last = pending.at(-1);
+    if (last === undefined) return undefined;
+    this.blocks.push({ height, lastTime: last.time });
+    this.pending = [];
+    const bytes = encode(recentList, pending);
+    return { bytes, digest: recentListDigest(this.chain, bytes) };
+  }
+
+  /** L-4: expires the blocks whose transactions can no longer be valid, and returns their heights. */
+  expire(now: Nanos): readonly Height[] {
+    const first = this.blocks.findIndex((it) => addNanos(it.lastTime, TIMESTAMP_TTL) >= now);
+    const expired = this.blocks.slice(0, first < 0 ? this.blocks.length : first);
+    if (expired.length === 0) return [];
+    this.blocks = this.blocks.slice(expired.length);
+    // A marker that was replayed in a later block has that block's height, so it stays in force.
+    this.minHeight = must(expired.at(-1), "an expired block").height + 1;
+    if (this.oldGenerationHeight < this.minHeight) {
+      this.markers.rotate();
+      this.oldGenerationHeight = this.blocks.at(-1)?.height ?? 0;
+    }
+    return expired.map((it) => it.height);
+  }
+
+  /** Loads a stored list at startup and checks it against its digest. Call in ascending height order. */
+  restore(height: Height, bytes: Uint8Array, digest: Digest): void {
+    assert(
+      equalBytes(recentListDigest(this.chain, bytes), digest),
+      "a recent-transaction list must match its digest in the state",
+    );
+    const entries = decode(recentList, bytes);
+    assert(!isRejection(entries), "a recent-transaction list with the right digest must decode");
+    for (const entry of entries) this.add(height, entry);
+    const lastTime = must(entries.at(-1), "the last entry of a recent-transaction list").time;
+    this.blocks.push({ height, lastTime });
+    this.pending = [];
+  }
+}
+
+/** A payer's total cost within the quota window. */
+interface Spending {
+  sum: number;
+}
+
+interface Charge {
+  readonly spending: Spending;
+  readonly cost: number;
+  readonly time: Nanos;
+}
+
+/** Expired charges are removed from the array once there are at least this many. */
+const COMPACT_AFTER = 4_096;
+const payerSchema = optional(payer);
+
+/** L-9: per-payer cost totals over a window that slides with consensus time. */
+class QuotaUsage {
+  private readonly lookupKey: KeyBytes;
+  private readonly spendings = new KeyCache<Spending>();
+  private rotatedAt = Nanos.of(0n);
+  private entries: Charge[] = [];
+  private first = 0;
+  private last: { readonly charged: Charged; readonly spending: Spending } | undefined;
+
+  constructor(secret: HashSecret) {
+    this.lookupKey = new KeyBytes(secret);
+  }
+
+  add({ charged, cost, time }: Pick<RecentEntry, "charged" | "cost" | "time">): void {
+    if (cost === 0) return;
+    const spending = this.spendingOf(charged);
+    spending.sum += cost;
+    this.entries.push({ spending, cost, time });
+  }
+
+  advance(now: Nanos): void {
+    const from = subtractNanos(now, QUOTA_PERIOD);
+    this.slide(from);
+    // A payer that was not looked up for a whole generation has no charges within the window, so it can be
+    // evicted.
+    if (from > this.rotatedAt) {
+      this.spendings.rotate();
+      this.rotatedAt = now;
+      this.last = undefined;
+    }
+  }
+
+  /** Remembers the last payer, because a transaction is charged right after its quota is checked. */
+  spendingOf(charged: Charged): Spending {
+    if (this.last !== undefined && this.last.charged === charged) return this.last.spending;
+    this.lookupKey.set(NO_KEYSPACE, payerSchema, charged);
+    let index = this.spendings.find(this.lookupKey);
+    if (index < 0) index = this.spendings.add(this.lookupKey, { sum: 0 });
+    const spending = must(this.spendings.values[index], "a payer's total");
+    this.last = { charged, spending };
+    return spending;
+  }
+
+  private slide(from: Nanos): void {
+    for (let entry = this.entries[this.first]; entry !== undefined && entry.time < from; ) {
+      entry.spending.sum -= entry.cost;
+      this.first++;
+      entry = this.entries[this.first];
+    }
+    if (this.first < COMPACT_AFTER || this.first * 2 < this.entries.length) return;
+    this.entries = this.entries.slice(this.first);
+    this.first = 0;
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * L-23: persists the state together with its metadata: the head (height and root), the recent-transaction
+ * lists (L-13) and the progress of a snapshot import. Metadata keys use the reserved keyspace number 0 and
+ * are not in the Merkle tree.
+ */
+import {
+  assert,
+  binary,
+  compareBytes,
+  concatBytes,
+  DIGEST_BYTES,
+  decode,
+  encode,
+  equalBytes,
+  Height,
+  isRejection,
+  optional,
+  type Result,
+  reject,
+  type Schema,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import {
+  ChangeList,
+  keyHashOf,
+  StateTree,
+  stateRootSchema,
+  toStateRoot,
+  valueHashOf,
+} from "../merkle/index.ts";
+import { TreeCommitment } from "../store/commitment.ts";
+import { KEYSPACE_NUMBERS } from "../store/keyspace.ts";
+import { type Reader, readAll, type SnapshotStore, type StoredEntry, type Write } from "../store/store.ts";
+import type { AppliedBlock } from "./engine.ts";
+import type { Chain, ChainHasher } from "./module.ts";
+import { recent, recentListDigest } from "./recent-transactions.ts";
+
+/** Identifies a state by its height and the root that a finality certificate confirms. */
+export const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
+export type StateHead = ValueOf<typeof stateHead>;
+
+/**
+ * An unfinished snapshot import. `next` is the start of the next chunk, or undefined once all chunks have
+ * arrived.
+ */
+export const importProgress = tuple({ head: stateHead, next: optional(binary(DIGEST_BYTES)) });
+export type ImportProgress = ValueOf<typeof importProgress>;
+
+const [HEAD, LIST, IMPORT] = [1, 2, 3];
+
+function metadataKey(kind: number, rest: Uint8Array = new Uint8Array()): Uint8Array {
+  return concatBytes(Uint8Array.of(0, 0, kind), rest);
+}
+
+const HEAD_KEY: Uint8Array = metadataKey(HEAD);
+export const IMPORT_KEY: Uint8Array = metadataKey(IMPORT);
+
+export function listKey(height: Height): Uint8Array {
+  return metadataKey(LIST, encode(Height.schema, height));
+}
+
+/** Undecodable metadata counts as missing. `StateStore.open` then reports the store as damaged. */
+function readMetadata<T>(reader: Reader, key: Uint8Array, schema: Schema<T>): T | undefined {
+  const value = decode(schema, reader.get(key) ?? new Uint8Array());
+  return isRejection(value) ? undefined : value;
+}
+
+export function headOf(reader: Reader): StateHead | undefined {
+  return readMetadata(reader, HEAD_KEY, stateHead);
+}
+
+export function readImportProgress(reader: Reader): ImportProgress | undefined {
+  return readMetadata(reader, IMPORT_KEY, importProgress);
+}
+
+export function headWrite(head: StateHead): Write {
+  return { key: HEAD_KEY, value: encode(stateHead, head) };
+}
+
+/** Every state entry, in ascending key order. */
+export function* allEntries(reader: Reader): Iterable<StoredEntry> {
+  for (const number of Object.values(KEYSPACE_NUMBERS)) yield* reader.entries(number);
+}
+
+export type StateCode =
+  /** The store is empty. Initialise it from genesis or from a snapshot. */
+  | "STATE_NONE"
+  /** A snapshot import is in progress. */
+  | "STATE_UNFINISHED"
+  /** The entries do not match the stored root, or a recent-transaction list does not match its digest. */
+  | "STATE_DAMAGED";
+
+/** A store whose contents have been verified against its head. */
+export class StateStore {
+  readonly store: SnapshotStore;
+  readonly commitment: TreeCommitment;
+  private current: StateHead;
+
+  private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead) {
+    this.store = store;
+    this.commitment = commitment;
+    this.current = head;
+  }
+
+  /** L-20: writes the genesis state to an empty store. */
+  static create(chain: Pick<Chain, "hasher">, store: SnapshotStore, writes: readonly Write[]): StateStore {
+    assert(isEmpty(store), "the genesis state must be written to an empty store");
+    const commitment = new TreeCommitment(chain.hasher);
+    const head = { height: Height.of(0), root: toStateRoot(commitment.update(writes)) };
+    store.write([...writes, headWrite(head)]);
+    return new StateStore(store, commitment, head);
+  }
+
+  /**
+   * L-23: opens an existing store. A disk can lose writes silently, so this rebuilds the Merkle tree from all
+   * entries and compares its root with the stored one.
+   */
+  static open(chain: ChainHasher, store: SnapshotStore): Result<StateStore, StateCode> {
+    const head = headOf(store);
+    if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
+    if (head === undefined) return isEmpty(store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
+    const tree = buildTree(chain, store);
+    const { height } = head;
+    if (!equalBytes(tree.root, head.root)) return reject("STATE_DAMAGED", { height });
+    for (const [listHeight, digest] of readAll(store, recent)) {
+      const list = store.get(listKey(listHeight));
+      const isValid = list !== undefined && equalBytes(recentListDigest(chain, list), digest);
+      if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
+    }
+    return new StateStore(store, new TreeCommitment(chain.hasher, tree), head);
+  }
+
+  /** The height and root of the last block written. */
+  get head(): StateHead {
+    return this.current;
+  }
+
+  /** L-13: supplies the recent-transaction lists to a starting engine. */
+  readonly recentList = (height: Height): Uint8Array | undefined => this.store.get(listKey(height));
+
+  /** Writes a block's results and the host's `extraWrites` in one atomic batch. */
+  write(
+    { height, stateRoot, writes, recentList, expiredRecent: recentOver }: AppliedBlock,
+    extraWrites: readonly Write[] = [],
+  ): void {
+    assert(
+      height === this.current.height + 1,
+      `blocks must be written in order: expected height ${this.current.height + 1}, got ${height}`,
+    );
+    const head = { height, root: toStateRoot(stateRoot) };
+    const lists: Write[] = recentOver.map((expired) => ({ key: listKey(expired), value: undefined }));
+    if (recentList !== undefined) lists.push({ key: listKey(height), value: recentList });
+    this.store.write([...writes, ...lists, headWrite(head), ...extraWrites]);
+    this.current = head;
+  }
+}
+
+/** The writes that turn `from` into `to`, including the recent-transaction lists and the head. */
+export function* diffStores(from: Reader, to: Reader): Iterable<Write> {
+  for (const number of Object.values(KEYSPACE_NUMBERS)) {
+    const target = to.entries(number)[Symbol.iterator]();
+    let next = target.next();
+    for (const { key, value } of from.entries(number)) {
+      for (; next.done !== true && compareBytes(next.value.key, key) < 0; next = target.next())
+        yield next.value;
+      const existsInTarget = next.done !== true && equalBytes(next.value.key, key);
+      if (!existsInTarget) yield { key, value: undefined };
+      else {
+        if (!equalBytes(next.value.value, value)) yield next.value;
+        next = target.next();
+      }
+    }
+    for (; next.done !== true; next = target.next()) yield next.value;
+  }
+  const lists = new Set([...readAll(from, recent), ...readAll(to, recent)].map(([height]) => height));
+  for (const height of lists) yield { key: listKey(height), value: to.get(listKey(height)) };
+  const head = headOf(to);
+  if (head !== undefined) yield headWrite(head);
+}
+
+/** Whether the store has no entries and no metadata. */
+export function isEmpty(store: Reader): boolean {
+  if (headOf(store) !== undefined || readImportProgress(store) !== undefined) return false;
+  for (const _ of allEntries(store)) return false;
+  return true;
+}
+
+function buildTree({ hasher }: Pick<Chain, "hasher">, store: Reader): StateTree {
+  const leaves = new ChangeList();
+  for (const { key, value } of allEntries(store))
+    leaves.put(keyHashOf(hasher, key), valueHashOf(hasher, value));
+  return StateTree.fromLeaves(hasher, leaves);
+}

@@ -1,0 +1,21 @@
+import { assert, integer, must, type Schema } from "@touchmark/core";
+
+/**
+ * An enum, encoded as the 1-based position of the name. Positions are part of the wire format: append new
+ * names and never reorder them.
+ */
+export function choice<const Name extends string>(names: readonly Name[]): Schema<Name> {
+  assert(
+    names.length > 0 && new Set(names).size === names.length,
+    "a choice must have at least one name and no duplicates",
+  );
+  const position = integer(1, names.length);
+  const positions = new Map<unknown, number>(names.map((name, i) => [name, i + 1]));
+  return {
+    maxBytes: position.maxBytes,
+    shape: { kind: "choice", names },
+    read: (reader) => must(names[position.read(reader) - 1], "the name of a choice"),
+    // An unknown name maps to 0, which the integer bounds reject.
+    write: (writer, value) => position.write(writer, positions.get(value) ?? 0),
+  };
+}
