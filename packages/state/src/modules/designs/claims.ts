@@ -3,18 +3,17 @@
  * it. An attacker who sees the registration in the mempool would need its own claim, and would have to wait
  * for that claim to mature.
  */
+
 import {
   addNanos,
   concatBytes,
   type Digest,
   digestSchema,
-  domainDigest,
-  Epoch,
   equalBytes,
   type Id,
   type Nanos,
 } from "@touchmark/core";
-import { type Chain, type Context, operation, timer } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
@@ -28,13 +27,8 @@ export interface ClaimedContent {
 }
 
 /** The digest that a designer submits with `design.claim`. */
-export function claimDigest(
-  chain: Pick<Chain, "chainId" | "hasher">,
-  designer: Id<"acct">,
-  { contentDigest, salt }: ClaimedContent,
-): Digest {
-  const fields = concatBytes(contentDigest, designer, salt);
-  return domainDigest(chain.hasher, { type: "claim", chainId: chain.chainId, epoch: Epoch.of(0) }, fields);
+export function claimDigest(chain: ChainHasher, designer: Id<"acct">, content: ClaimedContent): Digest {
+  return chainDigest(chain, "claim", concatBytes(content.contentDigest, designer, content.salt));
 }
 
 export const claimLapses = timer({
@@ -75,10 +69,7 @@ export const claim = operation({
   },
 });
 
-/**
- * Consumes the acting participant's claim and assigns the content to the version. Returns the time of the
- * claim.
- */
+/** Uses up the acting participant's claim and assigns the content to the version. Returns the claim time. */
 export function consumeClaim(ctx: Context, version: Id<"vers">, content: ClaimedContent): Nanos {
   const by = ctx.acting;
   const key = { by, claim: claimDigest(ctx.chain, by, content) };
@@ -93,10 +84,7 @@ export function consumeClaim(ctx: Context, version: Id<"vers">, content: Claimed
   return at;
 }
 
-/**
- * Content belongs to one version. It can be registered again only by the winner of a contest over that
- * version.
- */
+/** Content can be registered again only by the winner of a contest over its version. */
 function isContentAvailable(ctx: Context, contentDigest: Digest): boolean {
   const existing = ctx.get(contentDigests, contentDigest);
   if (existing === undefined) return true;

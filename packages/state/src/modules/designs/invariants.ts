@@ -1,6 +1,4 @@
-/**
- * State invariants of designs, kits and licences. These checks scan the whole store and are meant for tests.
- */
+/** State invariants of designs, kits and licences. For tests only: they scan the whole store. */
 import { bytesToHex, bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../store/store.ts";
@@ -111,10 +109,7 @@ function* checkContentIndex(reader: Reader): Iterable<string> {
   }
 }
 
-/**
- * The bond and withheld royalties are held for the contest, in the contester's name and the version's
- * currency.
- */
+/** A contest's holds are in the contester's name and the version's currency. */
 function* checkContests(reader: Reader): Iterable<string> {
   const view = viewOf(reader);
   for (const [id, { contester, bond, royalties }] of readAll(reader, contests)) {

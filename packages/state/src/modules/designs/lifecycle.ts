@@ -26,10 +26,7 @@ function expireOffer(ctx: Context, id: Id<"dsgn">, design: Design): Design {
   return updated;
 }
 
-/**
- * Returns the design, first removing an expired offer whose timer is still queued (L-11). The caller must
- * declare the event `offerLapsed`.
- */
+/** First removes an expired offer whose timer is still queued (L-11). Can emit `offerLapsed`. */
 export function requireDesign(ctx: Context, id: Id<"dsgn">): Design {
   const design = ctx.require(designs, id);
   if (design.offer === undefined || ctx.now <= design.offer.until) return design;

@@ -42,10 +42,7 @@ export const bps = integer(0, BPS);
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const measure = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
-/**
- * Keyed by claimant as well as digest, so copying a pending claim neither helps the copier nor blocks the
- * claimant.
- */
+/** Claims are keyed by claimant too, so copying a pending claim neither helps nor blocks anyone. */
 const claim = tuple({ at: Nanos.schema, until: Nanos.schema });
 export const claims = keyspace("claims", tuple({ by: acct, claim: digestSchema }), claim);
 
@@ -54,10 +51,7 @@ const design = tuple({
   /** The newest version. `seq` counts all versions. */
   head: versionId,
   seq: count,
-  /**
-   * Number of available versions. While it is above zero, the design counts as one of the owner's open
-   * objects.
-   */
+  /** Number of available versions. While above zero, the design is one of the owner's open objects. */
   current: count,
   offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
 });
@@ -79,10 +73,7 @@ export const versionMaterial = tuple({
   min: Quantity.schema,
   max: Quantity.schema,
 });
-/**
- * A measured property with its tolerance, in whole multiples of `unit`: `D1 nominal 10000 lower 9950 upper
- * 10050 um`.
- */
+/** A measured property and its tolerance, for example 10000 (9950 to 10050) with `unit` "um". */
 export const characteristic = tuple({
   code: text(1, 32),
   nominal: measure,
@@ -95,6 +86,22 @@ export type Characteristic = ValueOf<typeof characteristic>;
 export const policySchema = choice(["open", "licensed", "private"]);
 export const remixSchema = choice(["none", "open", "approval"]);
 
+// Fields that the version record shares with `design.register` and `design.revise`.
+export const termsFields = {
+  metaDigest: digestSchema,
+  processDigest: optional(digestSchema),
+  requiredSteps: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
+  policy: policySchema,
+  termsCode: text(1, 32),
+  termsDigest: digestSchema,
+  authors: list(author, 1, AUTHORS_MAX),
+} as const;
+export const remixFields = { remix: remixSchema, remixBps: bps, remixFloor: Amount.schema } as const;
+export const specificationFields = {
+  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
+  characteristics: list(characteristic, 0, CHARACTERISTICS_MAX),
+} as const;
+
 const version = tuple({
   design: designId,
   seq: count,
@@ -105,21 +112,10 @@ const version = tuple({
   mediaType: text(1, 64),
   /** The same content in other formats. A machine may fabricate from any of them. */
   representations: list(digestSchema, 0, REPRESENTATIONS_MAX),
-  metaDigest: digestSchema,
-  processDigest: optional(digestSchema),
-  requiredSteps: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
-  policy: policySchema,
-  termsCode: text(1, 32),
-  termsDigest: digestSchema,
-  authors: list(author, 1, AUTHORS_MAX),
+  ...termsFields,
   parents: list(versionParent, 0, VERSION_PARENTS_MAX),
-  remix: remixSchema,
-  remixBps: bps,
-  remixFloor: Amount.schema,
-  /**
-   * The minimum that a derived version must pay per unit: the larger of `remixFloor` and the sum of the
-   * parents' minimums.
-   */
+  ...remixFields,
+  /** The minimum a derived version pays per unit: `remixFloor` or the parents' total, whichever is larger. */
   minIn: Amount.schema,
   currency: currencyCode,
   price: Amount.schema,
@@ -128,8 +124,7 @@ const version = tuple({
   table: payoutTable,
   /** Number of ancestor generations. */
   depth: integer(0, DEPTH_MAX),
-  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
-  characteristics: list(characteristic, 0, CHARACTERISTICS_MAX),
+  ...specificationFields,
   /** Number of dismissed contests. Each doubles the next bond. */
   dismissals: count,
   /** Set when a contest is upheld. The new author may then register the content again. */

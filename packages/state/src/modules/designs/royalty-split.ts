@@ -67,10 +67,7 @@ function lineageOf(state: StateView, first: Ancestor): readonly Ancestor[] {
   return [...visited.values()].sort((a, b) => b.depth - a.depth || compareBytes(a.version, b.version));
 }
 
-/**
- * Credits each parent with its share or its minimum, whichever is larger. Returns the remainder for the
- * version's own authors.
- */
+/** Credits each parent with the larger of its share and its minimum. Returns what the authors keep. */
 function creditParents(incoming: Map<string, Amount>, parents: Version["parents"], amount: Amount): Amount {
   const parentBps = parents.reduce((sum, { bps }) => sum + bps, 0);
   const shares = split(amount, [
@@ -97,9 +94,7 @@ export function royaltyPerUnit(table: readonly Payout[]): Amount {
   return table.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));
 }
 
-/**
- * Pays the authors of each version in the table from the hold. Never refuses if the hold covers the total.
- */
+/** Pays the authors of each version in the table from the hold. */
 export function postRoyalties(ctx: Context, from: Id<"hold">, table: readonly Payout[], units: number): void {
   for (const { version, amount } of table) {
     const due = multiplyAmount(amount, units);
@@ -129,9 +124,7 @@ function withhold(ctx: Context, from: Id<"hold">, id: Id<"vers">, amount: Amount
   return royalties;
 }
 
-/**
- * Splits an amount among a version's authors. Authors are sorted by id, which is the tie-break order (L-21).
- */
+/** Authors are sorted by id, which is the order in which rounding ties are broken (L-21). */
 export function splitAmongAuthors(
   { authors }: Pick<Version, "authors">,
   amount: Amount,

@@ -4,6 +4,7 @@
  *
  *   claim → register or revise → LIVE → retire → RETIRED
  */
+
 import {
   Amount,
   bytesToKey,
@@ -12,7 +13,6 @@ import {
   equalBytes,
   type Id,
   list,
-  optional,
   type TupleOf,
   text,
   tuple,
@@ -29,25 +29,19 @@ import { consumeClaim } from "./claims.ts";
 import { offerLapsed, registered, remixApproved, representationAdded, repriced, retired } from "./events.ts";
 import { adjustAvailableVersions, requireOwnDesign, requireOwnVersion } from "./lifecycle.ts";
 import {
-  AUTHORS_MAX,
-  author,
   BPS,
   bps,
-  CHARACTERISTICS_MAX,
-  characteristic,
   designId,
   designs,
   designVersions,
-  policySchema,
   REPRESENTATIONS_MAX,
-  REQUIRED_STEPS_MAX,
   remixApprovals,
-  remixSchema,
-  VERSION_MATERIALS_MAX,
+  remixFields,
+  specificationFields,
+  termsFields,
   VERSION_PARENTS_MAX,
   type Version,
   versionId,
-  versionMaterial,
 } from "./records.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
@@ -55,21 +49,12 @@ const versionFields = {
   contentDigest: digestSchema,
   salt: digestSchema,
   mediaType: text(1, 64),
-  metaDigest: digestSchema,
-  processDigest: optional(digestSchema),
-  requiredSteps: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
-  policy: policySchema,
-  termsCode: text(1, 32),
-  termsDigest: digestSchema,
-  authors: list(author, 1, AUTHORS_MAX),
+  ...termsFields,
   parents: list(tuple({ version: versionId, bps }), 0, VERSION_PARENTS_MAX),
-  remix: remixSchema,
-  remixBps: bps,
-  remixFloor: Amount.schema,
+  ...remixFields,
   currency: currencyCode,
   price: Amount.schema,
-  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
-  characteristics: list(characteristic, 0, CHARACTERISTICS_MAX),
+  ...specificationFields,
 } as const;
 type VersionFields = TupleOf<typeof versionFields>;
 
@@ -178,10 +163,7 @@ function checkSpecification({ requiredSteps, materials, characteristics }: Versi
   check(isBounded && isMeasurable, "INVALID_BOUNDS");
 }
 
-/**
- * Validates the shares and sorts the authors by id. Each author is tied, so its account stays open to receive
- * royalties.
- */
+/** Validates the shares, sorts the authors by id, and keeps their accounts open for royalties (I-12). */
 function registerAuthors(ctx: Context, { authors }: VersionFields): Version["authors"] {
   const isComplete = authors.reduce((sum, it) => sum + it.bps, 0) === BPS;
   check(isComplete && authors.every((it) => it.bps > 0), "INVALID_SHARES");

@@ -1,28 +1,15 @@
-/**
- * Each job event extends the job's digital thread (J-2). An event with a `unit` field also extends that
- * unit's (U-1).
- */
-import {
-  digestSchema,
-  idSchema,
-  integer,
-  list,
-  Nanos,
-  optional,
-  Quantity,
-  text,
-  tuple,
-} from "@touchmark/core";
+/** Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1). */
+
+import { digestSchema, idSchema, integer, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { choice } from "../../records/choice.ts";
 import { verdict } from "../certification/records.ts";
 import { versionId } from "../designs/records.ts";
 import { acct } from "../identity/records.ts";
-import { lotId } from "../materials/records.ts";
 import { stockReleased as lotReleased } from "../materials/stock.ts";
 import { retired as sealRetired } from "../seals/events.ts";
 import { partRemoved, removed, scrapped as unitScrapped } from "../units/events.ts";
-import { JOB_LOTS_MAX, JOB_TYPES, jobId } from "./records.ts";
+import { JOB_TYPES, jobId, lotQuantities } from "./records.ts";
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -57,7 +44,7 @@ export const produced = event("job.produced", 703, {
   job: jobId,
   units: count,
   scrap: count,
-  consumed: list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX),
+  consumed: lotQuantities,
 });
 /** `digest` identifies the full inspection report. The ledger computed `verdict` from the measurements. */
 export const inspected = event("job.inspected", 704, {

@@ -21,7 +21,7 @@ import { CHARACTERISTICS_MAX, type Characteristic, designVersions } from "../des
 import { requireIndependent } from "../identity/guards.ts";
 import { machines } from "../identity/records.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
-import { isInProduction, isOrderOpen, unitsInspected } from "../orders/hooks.ts";
+import { isInDelivery, unitsInspected } from "../orders/hooks.ts";
 import { orders } from "../orders/records.ts";
 import { recordVerdict } from "../reputation/counters.ts";
 import { changeUnit, emitUnitEvent } from "../units/digital-thread.ts";
@@ -79,7 +79,7 @@ function requireInspectable(ctx: Context, { status, owner, maker, quality, order
   check(isOwnedByMaker && (status === "MADE" || status === "LIVE"), "WRONG_STATUS");
   check(quality === "NONE" || quality === "PASS", "WRONG_STATUS");
   // The verdict cannot change while the unit is being delivered.
-  check(!isOrderOpen(ctx, order) || isInProduction(ctx, order), "WRONG_STATUS");
+  check(!isInDelivery(ctx, order), "WRONG_STATUS");
 }
 
 /** A named inspector's independence was checked at placement and is not checked again. */

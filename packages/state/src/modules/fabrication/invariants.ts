@@ -1,4 +1,4 @@
-/** State invariants of jobs (J-1, J-4). These checks scan the whole store and are meant for tests. */
+/** State invariants of jobs (J-1, J-4). For tests only: they scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
 import { type Reader, readAll, viewOf } from "../../store/store.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
@@ -24,10 +24,7 @@ class Sums {
   }
 }
 
-/**
- * The counters on lots, licences and machines must equal the totals over jobs, and every unit made must
- * exist.
- */
+/** Lot, licence and machine counters must equal the totals over jobs, and every unit made must exist. */
 export function fabricationViolations(reader: Reader): readonly string[] {
   const [lotTotals, licenceTotals, machineTotals, unitTotals] = [
     new Sums(),

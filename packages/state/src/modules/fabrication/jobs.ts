@@ -4,6 +4,7 @@
  *
  *   open → OPEN → start → RUNNING → close → COMPLETED, or abort → ABORTED
  */
+
 import {
   Amount,
   addNanos,
@@ -14,11 +15,8 @@ import {
   type Id,
   idSchema,
   integer,
-  list,
   Nanos,
   optional,
-  Quantity,
-  tuple,
   type ValueOf,
   variant,
 } from "@touchmark/core";
@@ -41,7 +39,7 @@ import {
 } from "../licences/quota.ts";
 import { licences } from "../licences/records.ts";
 import { offerLapsed as lotOfferLapsed } from "../materials/lots.ts";
-import { lotId, lots as lotSpace } from "../materials/records.ts";
+import { lots as lotSpace } from "../materials/records.ts";
 import { stockReserved as lotReserved, reserveLot, STOCK_CODES } from "../materials/stock.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { JOB_OPENED_CODES, jobEnded, jobOpened } from "../orders/hooks.ts";
@@ -49,7 +47,7 @@ import { type Order, orders } from "../orders/records.ts";
 import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments/money.ts";
 import { END_EVENTS, opened } from "./events.ts";
 import { emitJobEvent, endJob, isJobOpen, JOB_OVERDUE } from "./lifecycle.ts";
-import { JOB_LOTS_MAX, JOB_UNITS_MAX, type Job, jobId, jobs } from "./records.ts";
+import { JOB_UNITS_MAX, type Job, jobId, jobs, type LotQuantities, lotQuantities } from "./records.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
@@ -58,8 +56,6 @@ const purposeSchema = variant({
   test: [3, { version: versionId, licence: optional(idSchema("licn")) }],
 });
 type Purpose = ValueOf<typeof purposeSchema>;
-
-const lotQuantities = list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX);
 
 /** The version, prices and licence of a job, resolved before anything is reserved. */
 type Plan = Pick<Job, "order" | "version" | "priceSeq" | "currency" | "table" | "kit" | "fee" | "licence">;
@@ -168,10 +164,7 @@ function planOfOrder(ctx: Context, id: Id<"ordr">, settings: Digest): Plan {
   return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
 }
 
-/**
- * An order without a kit cannot use a live kit's settings, unless the kit was published after the order was
- * placed.
- */
+/** An order without a kit cannot use the settings of a live kit that is older than the order. */
 function checkSettingsAreFree(ctx: Context, { terms, placedAt }: Order, settings: Digest): void {
   const kit = findLiveKit(ctx, terms.version, settings);
   check(kit === undefined || ctx.require(kits, kit).publishedAt > placedAt, "KIT_MISMATCH");
@@ -199,7 +192,7 @@ function reserveLicence(
   if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
 }
 
-function reserveLots(ctx: Context, { materials }: Version, lots: ValueOf<typeof lotQuantities>): void {
+function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities): void {
   check(new Set(lots.map((it) => bytesToKey(it.lot))).size === lots.length, "DUPLICATE");
   for (const { lot, quantity } of lots) {
     const { class: name, unit } = ctx.require(lotSpace, lot);

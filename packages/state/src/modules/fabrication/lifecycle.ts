@@ -1,7 +1,4 @@
-/**
- * Job updates that other modules also use: ending a job, extending its digital thread (J-2) and paying its
- * dues.
- */
+/** Job updates shared with other modules: ending a job, its digital thread (J-2) and its dues. */
 import { encode, type Fields, type Id, Quantity, type TupleOf } from "@touchmark/core";
 import { appendToThread, eventDigest } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition, TimerName } from "../../engine/module.ts";
@@ -31,15 +28,17 @@ export function isJobOpen({ status }: Job): boolean {
   return status === "OPEN" || status === "RUNNING";
 }
 
-/**
- * Ends a job and releases its unused material, quota and funds. `kept` is the quota that stays reserved for
- * the order.
- */
-export function endJob(ctx: Context, id: Id<"job">, status: "COMPLETED" | "ABORTED", kept: number): void {
+/** Releases the job's unused material, quota and funds. `orderQuota` stays reserved for the order. */
+export function endJob(
+  ctx: Context,
+  id: Id<"job">,
+  status: "COMPLETED" | "ABORTED",
+  orderQuota: number,
+): void {
   const job = ctx.require(jobs, id);
   const { licence, royaltyHold, made, scrapped } = job;
   for (const { lot, reserved } of job.lots) releaseLot(ctx, { lot, quantity: reserved });
-  const unused = job.qty - made - kept;
+  const unused = job.qty - made - orderQuota;
   if (licence !== undefined && unused > 0)
     releaseQuota(ctx, licence, { units: unused, test: job.type === "test" });
   // An emptied hold has already been deleted.
@@ -86,8 +85,8 @@ export function payDues(
   ctx: Context,
   { table, kit, fee }: Pick<Job, "table" | "kit" | "fee">,
   hold: Id<"hold"> | undefined,
-  units: number,
+  count: number,
 ): void {
-  if (hold !== undefined) postRoyalties(ctx, hold, table, units);
-  if (kit !== undefined) postKitFee(ctx, hold, kit, fee, units);
+  if (hold !== undefined) postRoyalties(ctx, hold, table, count);
+  if (kit !== undefined) postKitFee(ctx, hold, kit, fee, count);
 }

@@ -3,10 +3,7 @@ import { inspect } from "./inspection.ts";
 import { abort, close, open, overdue } from "./jobs.ts";
 import { produce, start, step } from "./production.ts";
 
-/**
- * Fabrication jobs, which turn material lots and licence quota into units. See
- * docs/spec/modules/fabrication.md.
- */
+/** Jobs, which turn material lots and licence quota into units. See docs/spec/modules/fabrication.md. */
 export const fabricationModule = {
   name: "fabrication",
   operations: {

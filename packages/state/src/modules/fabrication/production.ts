@@ -2,6 +2,7 @@
  * Running a job. Only the machine's own key can report the start and the process steps (J-3). `job.produce`
  * is the only operation that creates units (J-4). It consumes the job's reserved material and licence quota.
  */
+
 import {
   addNanos,
   bytesToKey,
@@ -24,7 +25,7 @@ import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
 import { designVersions, type Version } from "../designs/records.ts";
 import { feePaid } from "../kits/fees.ts";
 import { USE_QUOTA_CODES, useQuota } from "../licences/quota.ts";
-import { lotId, lots as lotSpace } from "../materials/records.ts";
+import { lots as lotSpace } from "../materials/records.ts";
 import { consumeLot, stockConsumed as lotConsumed, STOCK_CODES } from "../materials/stock.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { unitsMade } from "../orders/hooks.ts";
@@ -34,7 +35,7 @@ import { made as unitMade } from "../units/events.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../units/records.ts";
 import { produced, started, stepRecorded } from "./events.ts";
 import { changeJob, emitJobEvent, payDues } from "./lifecycle.ts";
-import { JOB_LOTS_MAX, JOB_UNITS_MAX, type Job, jobId, jobs } from "./records.ts";
+import { JOB_UNITS_MAX, type Job, jobId, jobs, type LotQuantities, lotQuantities } from "./records.ts";
 
 /** Requires a job in the given status that runs on the machine whose key signed the transaction. */
 function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): Job {
@@ -103,8 +104,6 @@ const newUnit = tuple({
   bestBefore: optional(Nanos.schema),
 });
 type NewUnit = ValueOf<typeof newUnit>;
-const consumption = list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX);
-type Consumption = ValueOf<typeof consumption>;
 
 export const produce = operation({
   name: "job.produce",
@@ -113,7 +112,7 @@ export const produce = operation({
     job: jobId,
     units: list(newUnit, 0, JOB_UNITS_MAX),
     scrap: integer(0, JOB_UNITS_MAX),
-    consumed: consumption,
+    consumed: lotQuantities,
   },
   who: "The job's maker or its machine",
   guard:
@@ -160,7 +159,7 @@ function requireActiveJob(ctx: Context, id: Id<"job">): Job {
 }
 
 /** Requires the consumption of each material class to be within the design's per-piece bounds. */
-function checkMass(ctx: Context, { materials }: Version, consumed: Consumption, pieces: number): void {
+function checkMass(ctx: Context, { materials }: Version, consumed: LotQuantities, pieces: number): void {
   const consumedLots = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lotSpace, lot), quantity }));
   for (const { class: name, unit, min, max } of materials) {
     const matching = consumedLots.filter((it) => it.class === name && it.unit === unit);
@@ -171,7 +170,7 @@ function checkMass(ctx: Context, { materials }: Version, consumed: Consumption, 
 }
 
 /** Consumes only this job's reservations. Returns what remains reserved. */
-function consume(ctx: Context, { lots }: Job, consumed: Consumption): Job["lots"] {
+function consume(ctx: Context, { lots }: Job, consumed: LotQuantities): Job["lots"] {
   const left = new Map(lots.map(({ lot, reserved }) => [bytesToKey(lot), reserved]));
   for (const { lot, quantity } of consumed) {
     const reserved = left.get(bytesToKey(lot)) ?? 0;

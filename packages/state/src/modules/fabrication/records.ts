@@ -24,6 +24,9 @@ export const JOB_UNITS_MAX = 256;
 export const JOB_TYPES = ["order", "stock", "test"] as const;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
+export const lotQuantities = list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX);
+export type LotQuantities = ValueOf<typeof lotQuantities>;
+
 const job = tuple({
   maker: acct,
   type: choice(JOB_TYPES),

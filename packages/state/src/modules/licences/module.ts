@@ -62,9 +62,7 @@ function endLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct
   ctx.emit(ended, { licence: id, by });
 }
 
-/**
- * The licence counts against its creator's open objects, so that nobody can exhaust another account's limit.
- */
+/** A licence is an open object of its creator, so that nobody can exhaust another account's limit. */
 function creatorOf({ taken, grantor, grantee }: Licence): Id<"acct"> {
   return taken ? grantee : grantor;
 }
@@ -127,10 +125,7 @@ export const grant = operation({
   },
 });
 
-/**
- * D-5: an ordered version can still be licensed after it is retired. Otherwise its owner could make the maker
- * default and take the bond.
- */
+/** D-5: retiring an ordered version does not stop its licensing, or the owner could force a default. */
 function requireLicensable(ctx: Context, id: Id<"vers">, order: Id<"ordr"> | undefined): Version {
   const isOrdered = order !== undefined && equalBytes(ctx.require(orders, order).terms.version, id);
   return isOrdered ? ctx.require(designVersions, id) : requireAvailableVersion(ctx, id);

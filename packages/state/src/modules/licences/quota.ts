@@ -47,10 +47,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
 }
 
-/**
- * Whether the licence applies to this version, machine and order. A kit licence only carries a key and never
- * applies.
- */
+/** A kit licence only carries a key, so it never covers a request. */
 export function licenceCovers({ subject, version, machine, order }: Licence, request: QuotaRequest): boolean {
   return (
     subject.kind === "version" &&
@@ -78,10 +75,7 @@ interface QuotaUsage {
   readonly test: boolean;
 }
 
-/**
- * Converts reserved quota to used quota. Scrap is free up to `scrapLeft`. Further scrap is charged to
- * unreserved quota.
- */
+/** Converts reserved quota to used quota. Scrap beyond `scrapLeft` is charged to unreserved quota. */
 export function useQuota(ctx: Context, id: Id<"licn">, { made, scrapped, test }: QuotaUsage): void {
   const licence = ctx.require(licences, id);
   const freeScrap = Math.min(scrapped, licence.scrapLeft);

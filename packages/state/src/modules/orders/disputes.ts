@@ -11,9 +11,17 @@ import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
 import { units } from "../units/records.ts";
-import { holdBalance, payFromHold, refundHold } from "./escrow.ts";
 import { CANCELLATION_EVENTS, disputed, ruled, SETTLEMENT_EVENTS, statusChanged } from "./events.ts";
-import { changeOrder, endOrder, includesId, requireOrder, TIMERS } from "./lifecycle.ts";
+import {
+  changeOrder,
+  endOrder,
+  holdBalance,
+  includesId,
+  payFromHold,
+  refundHold,
+  requireOrder,
+  TIMERS,
+} from "./lifecycle.ts";
 import { type Order, orderId, orders, type Ruling, ruling as rulingSchema } from "./records.ts";
 import { isBlockedByThirdParty, shippingObstacles } from "./release-conditions.ts";
 import { PAY_IN_FULL, settle } from "./settlement.ts";
@@ -80,9 +88,9 @@ function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"
 }
 
 /** Requires the void units to be distinct units of this order. */
-export function checkVoidUnits({ units }: Order, { voidUnits }: Ruling): void {
+export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
   for (const [i, unit] of voidUnits.entries()) {
-    const isValid = includesId(units, unit) && !includesId(voidUnits.slice(0, i), unit);
+    const isValid = includesId(order.units, unit) && !includesId(voidUnits.slice(0, i), unit);
     check(isValid, "INVALID_VOID_UNITS", { unit });
   }
 }
@@ -139,10 +147,7 @@ export const productionEnds = timer({
   },
 });
 
-/**
- * A-10: the maker defaulted and forfeits its bond. It keeps the units it made, with their royalties still
- * due.
- */
+/** A-10: the maker forfeits its bond. It keeps the units it made, with their royalties still due. */
 function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
   const { terms, escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
   refundHold(ctx, escrow);

@@ -93,10 +93,7 @@ export const settled = event("order.settled", 618, {
   forfeited: Amount.schema,
 });
 
-/**
- * Events from all modules that a settlement or cancellation can emit. Callers of hooks.ts must declare
- * `ORDER_HOOK_EVENTS`.
- */
+/** The events, from any module, that callers of `settle`, `endOrder` and hooks.ts must declare. */
 export const SETTLEMENT_EVENTS = [
   statusChanged,
   paid,

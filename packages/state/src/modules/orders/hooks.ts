@@ -13,11 +13,11 @@ import { jobs } from "../fabrication/records.ts";
 import { clearReceiptProofs } from "../seals/unit-seals.ts";
 import { units } from "../units/records.ts";
 import { openDispute } from "./disputes.ts";
-import { payThirdParty } from "./escrow.ts";
 import {
   changeOrder,
   includesId,
   isOrderEnded,
+  payThirdParty,
   requireOrder,
   unplannedUnits,
   withoutId,
@@ -32,20 +32,17 @@ export function isOrderOpen(state: StateView, id: OptionalOrderId): boolean {
   return order !== undefined && !isOrderEnded(order);
 }
 
-/** Whether the order's units can still be inspected, reworked or scrapped. */
-export function isInProduction(state: StateView, id: OptionalOrderId): boolean {
-  const status = id === undefined ? undefined : state.get(orders, id)?.status;
-  return status === "MAKING" || status === "READY";
+/** Whether the order is open and past production. Its units must then stay as they were inspected. */
+export function isInDelivery(state: StateView, id: OptionalOrderId): boolean {
+  const order = id === undefined ? undefined : state.get(orders, id);
+  return order !== undefined && !isOrderEnded(order) && order.status !== "MAKING" && order.status !== "READY";
 }
 
 function openOrderId(ctx: Context, id: OptionalOrderId): Id<"ordr"> | undefined {
   return isOrderOpen(ctx, id) ? id : undefined;
 }
 
-/**
- * Adds a job to the order. Returns the quota that moves from the order to the job. The job must reserve the
- * rest.
- */
+/** Adds a job to the order. Returns the quota moved to the job, which must reserve the rest itself. */
 export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
   const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
   check(equalBytes(order.terms.maker, ctx.acting), "NOT_YOURS");
@@ -114,10 +111,7 @@ export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<
   if (named !== undefined && equalBytes(named, inspector)) payInspection(ctx, openId);
 }
 
-/**
- * A custody offer to the buyer counts as tender if it comes from the carrier, or from the maker when there is
- * no carrier.
- */
+/** An offer to the buyer counts as tender if the carrier made it, or the maker if there is no carrier. */
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   const openId = openOrderId(ctx, id);
   if (openId === undefined) return;

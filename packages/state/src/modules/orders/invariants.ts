@@ -1,13 +1,12 @@
-/**
- * State invariants of offers and orders (A-3, A-4). These checks scan the whole store and are meant for
- * tests.
- */
+/** State invariants of offers and orders (A-3, A-4). For tests only: they scan the whole store. */
+
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../store/store.ts";
 import { jobs } from "../fabrication/records.ts";
 import { holds } from "../payments/records.ts";
 import { units } from "../units/records.ts";
+import { isOrderEnded } from "./lifecycle.ts";
 import { type Order, offers, orders } from "./records.ts";
 
 export function orderViolations(reader: Reader): readonly string[] {
@@ -34,14 +33,10 @@ export function orderViolations(reader: Reader): readonly string[] {
   return violations;
 }
 
-function isFinal({ status }: Order): boolean {
-  return status === "SETTLED" || status === "CANCELLED";
-}
-
 /** A-3: each hold contains exactly the amount still owed from it, and no hold is orphaned. */
 function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<string> {
   const { terms, status, escrow, reserve, bond, isInspectionPaid, shippedAt, deliveredAt } = order;
-  const isBonded = !isFinal(order) && status !== "PLACED";
+  const isBonded = !isOrderEnded(order) && status !== "PLACED";
   const owed = terms.lines
     .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
     .reduce(
@@ -49,8 +44,8 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<st
       BigInt(terms.qty) * BigInt(terms.unitPrice) + (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
     );
   const expected = [
-    ["escrow", escrow, isFinal(order) ? 0n : owed],
-    ["reserve", reserve, isFinal(order) ? 0n : BigInt(terms.arbiterFee)],
+    ["escrow", escrow, isOrderEnded(order) ? 0n : owed],
+    ["reserve", reserve, isOrderEnded(order) ? 0n : BigInt(terms.arbiterFee)],
     ["bond", bond, isBonded ? BigInt(terms.bond) : 0n],
   ] as const;
   for (const [name, hold, amount] of expected) {
@@ -61,12 +56,9 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<st
   if (referenced !== owned) yield `owns ${owned} holds but references ${referenced}`;
 }
 
-/**
- * A-4: made and planned units never exceed the ordered quantity, and their royalties stay due until
- * settlement.
- */
+/** A-4: made and planned units never exceed the quantity, and their royalties stay due until settlement. */
 function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<string> {
-  if (isFinal(order)) return;
+  if (isOrderEnded(order)) return;
   const { terms, units: made, received, jobs: open, status } = order;
   const names = new Set(made.map(bytesToKey));
   if (names.size !== made.length) yield "a unit is listed twice";
@@ -90,9 +82,9 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
 
 function* statusFaults(order: Order): Iterable<string> {
   const { status, until, dispute, ruling, quota, licence, jobs: open } = order;
-  if ((until === undefined) !== isFinal(order)) yield `status ${status} does not match the deadline`;
+  if ((until === undefined) !== isOrderEnded(order)) yield `status ${status} does not match the deadline`;
   if (status === "DISPUTED" && dispute === undefined) yield "DISPUTED without a dispute record";
   if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
-  if (isFinal(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";
+  if (isOrderEnded(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";
   if (licence === undefined && quota > 0) yield "has quota but no licence";
 }

@@ -5,14 +5,16 @@
  * funds are never locked indefinitely. All updates go through `changeOrder` or `replaceOrder`, which keep
  * that timer in sync.
  */
-import { equalBytes, type Id } from "@touchmark/core";
+import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import type { Context, TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { abortJobs } from "../fabrication/lifecycle.ts";
 import { jobs } from "../fabrication/records.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { releaseQuota } from "../licences/quota.ts";
-import { statusChanged } from "./events.ts";
+import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
+import { holds } from "../payments/records.ts";
+import { paid, statusChanged } from "./events.ts";
 import { type Order, orderId, orders, type Terms } from "./records.ts";
 
 const fields = { order: orderId } as const;
@@ -42,10 +44,7 @@ export function isOrderEnded({ status }: Pick<Order, "status">): boolean {
   return status === "SETTLED" || status === "CANCELLED";
 }
 
-/**
- * Requires one of the given statuses. An order past its deadline is refused even if its timer is still queued
- * (L-11).
- */
+/** An order past its deadline is refused even if its timer is still queued (L-11). */
 export function requireOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly Order["status"][]): Order {
   const order = ctx.require(orders, id);
   if (!statuses.includes(order.status)) refuse("WRONG_STATUS", { status: order.status });
@@ -53,9 +52,7 @@ export function requireOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly
   return order;
 }
 
-/**
- * Stores a new order and ties its parties, so that they cannot close their accounts while it is open (I-12).
- */
+/** Stores a new order. Its parties cannot close their accounts while it is open (I-12). */
 export function addOrder(ctx: Context, id: Id<"ordr">, order: Order): void {
   openObject(ctx, order.terms.buyer);
   tieParties(ctx, order.terms);
@@ -68,14 +65,8 @@ type NamedParties = Pick<Terms, "arbiter" | "backupArbiter" | "inspector" | "car
   readonly maker?: Id<"acct">;
 };
 
-function partiesOf({
-  maker,
-  arbiter,
-  backupArbiter,
-  inspector,
-  carrier,
-  lines,
-}: NamedParties): readonly Id<"acct">[] {
+function partiesOf(terms: NamedParties): readonly Id<"acct">[] {
+  const { maker, arbiter, backupArbiter, inspector, carrier, lines } = terms;
   const named = [maker, inspector, carrier].filter((it) => it !== undefined);
   return [arbiter, backupArbiter, ...named, ...lines.map((it) => it.payee)];
 }
@@ -130,12 +121,12 @@ export function retie(ctx: Context, before: Terms, after: Terms): void {
 /** Closes the order and returns its previous record, from which the caller must pay out the holds. */
 export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANCELLED"): Order {
   const before = ctx.require(orders, id);
-  const { terms, licence, quota, jobs } = before;
+  const { terms, licence, quota } = before;
   const cleared = { escrow: undefined, reserve: undefined, bond: undefined, until: undefined };
   changeOrder(ctx, id, { ...cleared, status, jobs: [], quota: 0 });
   if (licence !== undefined && quota > 0) releaseQuota(ctx, licence, { units: quota, test: false });
   // Jobs of a settled order have made all their units and are left to close normally.
-  if (status === "CANCELLED") abortJobs(ctx, jobs);
+  if (status === "CANCELLED") abortJobs(ctx, before.jobs);
   closeObject(ctx, terms.buyer);
   untieParties(ctx, terms);
   return before;
@@ -156,4 +147,61 @@ export function unplannedUnits(ctx: Context, { terms, units: made, jobs: open }:
     return sum + job.qty - job.made;
   }, 0);
   return terms.qty - made.length - planned;
+}
+
+// Helpers for an order's three holds: the escrow, the buyer's reserve for the arbiter's fee, and the maker's
+// bond. A hold with no money does not exist, so each helper accepts an absent hold.
+
+interface OrderHold {
+  readonly payer: Id<"acct">;
+  readonly currency: string;
+  readonly amount: Amount;
+  /** An existing hold of the same payer to draw from. If absent, the payer's free balance is debited. */
+  readonly from: Id<"hold"> | undefined;
+}
+
+export function holdForOrder(
+  ctx: Context,
+  id: Id<"ordr">,
+  { payer, currency, amount, from }: OrderHold,
+): Id<"hold"> | undefined {
+  if (amount === 0) return undefined;
+  const owner = { kind: "object", id } as const;
+  return from === undefined
+    ? takeHold(ctx, { payer, currency, amount, owner })
+    : moveHold(ctx, from, amount, { payer, owner });
+}
+
+export function holdBalance(ctx: Context, hold: Id<"hold"> | undefined): Amount {
+  return (hold === undefined ? undefined : ctx.get(holds, hold)?.left) ?? Amount.of(0);
+}
+
+export function payFromHold(
+  ctx: Context,
+  hold: Id<"hold"> | undefined,
+  to: Id<"acct">,
+  amount: Amount,
+): void {
+  if (amount > 0) postHold(ctx, must(hold, "the hold for a non-zero payment"), to, amount);
+}
+
+/** Returns the remaining balance to the hold's payer. */
+export function refundHold(ctx: Context, hold: Id<"hold"> | undefined): void {
+  if (hold !== undefined && holdBalance(ctx, hold) > 0) releaseHold(ctx, hold);
+}
+
+interface Payment {
+  readonly payee: Id<"acct">;
+  readonly amount: Amount;
+  readonly what: "inspection" | "line";
+}
+
+/** Pays a third party from the escrow of an open order. */
+export function payThirdParty(ctx: Context, id: Id<"ordr">, { payee, amount, what }: Payment): Order {
+  const order = ctx.require(orders, id);
+  if (amount === 0) return order;
+  const { escrow, terms } = order;
+  payFromHold(ctx, escrow, payee, amount);
+  ctx.emit(paid, { order: id, payee, currency: terms.currency, amount, what });
+  return holdBalance(ctx, escrow) > 0 ? order : changeOrder(ctx, id, { escrow: undefined });
 }

@@ -137,10 +137,7 @@ function requireOpenOffer(ctx: Context, id: Id<"offr">): Offer {
   return offer;
 }
 
-/**
- * Price and penalty checks can fail although the offer was valid, because governance may have changed the
- * parameters.
- */
+/** The price and penalty checks can fail if governance changed a parameter after publication. */
 const TAKE_OFFER_CODES: readonly RefusalCode[] = [
   "TERMS_CHANGED",
   "QUANTITY_EXCEEDED",

@@ -1,7 +1,4 @@
-/**
- * Placing and accepting orders (A-2). All terms are validated here, once, so that settlement can never be
- * refused later.
- */
+/** Placing and accepting orders (A-2). Terms are validated up front so that settlement cannot fail. */
 import { Amount, addNanos, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
@@ -15,9 +12,17 @@ import { kitId, kits } from "../kits/records.ts";
 import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/quota.ts";
 import { licenceId } from "../licences/records.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { holdForOrder, refundHold } from "./escrow.ts";
 import { CANCELLATION_EVENTS, placed, statusChanged } from "./events.ts";
-import { addOrder, changeOrder, endOrder, requireOrder, TIMERS, unplannedUnits } from "./lifecycle.ts";
+import {
+  addOrder,
+  changeOrder,
+  endOrder,
+  holdForOrder,
+  refundHold,
+  requireOrder,
+  TIMERS,
+  unplannedUnits,
+} from "./lifecycle.ts";
 import { agreementSchema, type Order, orderId, type Terms } from "./records.ts";
 import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
 
@@ -58,10 +63,7 @@ export function feeOf(ctx: Context, { version, kit: id, currency }: PriceQuery):
   return { kit: id, feeSeq: kit.feeSeq, fee: kit.fee };
 }
 
-/**
- * Validates the amounts, deadlines and parties of a new order. `priceOf` has already checked that the version
- * is available.
- */
+/** Validates the amounts, deadlines and parties of a new order. `priceOf` checks the version. */
 export function checkPlacement(ctx: Context, terms: Terms): void {
   checkTerms(ctx, terms);
   if (ctx.now > terms.acceptBy) refuse("DEADLINE_PASSED");

@@ -4,13 +4,12 @@
  *
  * Any two of buyer, maker and arbiter decide, so either party can make a ruling final by approving it.
  */
+
 import {
   Amount,
   concatBytes,
   type Digest,
   digestSchema,
-  domainDigest,
-  Epoch,
   encode,
   equalBytes,
   type Id,
@@ -23,16 +22,24 @@ import {
   variant,
 } from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
-import { type Chain, type Context, operation } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { releaseQuota, reserveQuota } from "../licences/quota.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
 import { checkVoidUnits } from "./disputes.ts";
-import { holdBalance, holdForOrder, refundHold } from "./escrow.ts";
 import { amended, CANCELLATION_EVENTS, noted, proposed, SETTLEMENT_EVENTS } from "./events.ts";
 import { updateProductionStatus } from "./hooks.ts";
-import { endOrder, replaceOrder, requireOrder, retie, unplannedUnits } from "./lifecycle.ts";
+import {
+  endOrder,
+  holdBalance,
+  holdForOrder,
+  refundHold,
+  replaceOrder,
+  requireOrder,
+  retie,
+  unplannedUnits,
+} from "./lifecycle.ts";
 import { checkTerms } from "./placement.ts";
 import {
   LINES_MAX,
@@ -133,13 +140,8 @@ const ALLOWED_IN = {
 } as const satisfies Readonly<Record<Proposal["kind"], readonly Order["status"][]>>;
 
 /** Only the digest is stored. The approver resubmits the full proposal. */
-export function proposalDigest(
-  chain: Pick<Chain, "chainId" | "hasher">,
-  id: Id<"ordr">,
-  proposal: Proposal,
-): Digest {
-  const domain = { type: "order-proposal", chainId: chain.chainId, epoch: Epoch.of(0) };
-  return domainDigest(chain.hasher, domain, concatBytes(id, encode(proposalSchema, proposal)));
+export function proposalDigest(chain: ChainHasher, id: Id<"ordr">, proposal: Proposal): Digest {
+  return chainDigest(chain, "order-proposal", concatBytes(id, encode(proposalSchema, proposal)));
 }
 
 function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: Proposal): Order {

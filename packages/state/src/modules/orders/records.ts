@@ -127,15 +127,10 @@ const order = tuple({
   received: list(unitId, 0, ORDER_UNITS_MAX),
   isInspectionPaid: boolean,
   shippedAt: optional(Nanos.schema),
-  /**
-   * A-5: when each unit was first handed or offered to the buyer, counted from shipping. Determines lateness.
-   */
+  /** A-5: when each unit was first handed or offered to the buyer after shipping. Determines lateness. */
   tendered: list(tuple({ unit: unitId, at: Nanos.schema }), 0, ORDER_UNITS_MAX),
   deliveredAt: optional(Nanos.schema),
-  /**
-   * `by` is absent if a seal or a deadline triggered the dispute. `isBackup` is set during the backup
-   * arbiter's term.
-   */
+  /** `by` is absent if a seal or deadline caused the dispute. `isBackup` marks the backup's term. */
   dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
   /** The pending proposal. It is discarded on every status change. */

@@ -37,10 +37,7 @@ export function shippingObstacles(ctx: Context, { terms, units: ids, status }: O
   return found;
 }
 
-/**
- * An inspector that keeps a unit blocks shipping even after giving a verdict, unless it has offered the unit
- * back.
- */
+/** An inspector that keeps a unit blocks shipping, unless it has offered the unit back. */
 function isWithInspector(ctx: Context, unit: Id<"unit">, { inspector, maker }: Terms): boolean {
   const record = ctx.require(units, unit);
   const isOfferedBack = record.offer !== undefined && equalBytes(record.offer.to, maker);
@@ -56,10 +53,7 @@ function sealObstacle(ctx: Context, unit: Id<"unit">, terms: Terms): Obstacle | 
   return awaitsInspector ? "activation" : "seal";
 }
 
-/**
- * A suspension by a party independent of the maker counts, so that an issuer's recall cannot cost the maker
- * its bond.
- */
+/** An independent party's suspension counts, so that an issuer's recall cannot cost the maker its bond. */
 function isSuspectOrRecalled(ctx: Context, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
   return (
     status === "SUSPECT" || (suspendedBy !== undefined && isIndependent(ctx, suspendedBy, maker, ctx.now))
@@ -86,10 +80,7 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
   return !(obstacles.has("inspection") || obstacles.has("quality") || obstacles.has("certificates"));
 }
 
-/**
- * Whether every unit, and every lot used by the units' jobs, has valid certificates for the required
- * standards.
- */
+/** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
 function areCertified(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
   const lotIds = distinct(jobIds.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
@@ -104,10 +95,7 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
   return [...new Map(ids.map((id) => [bytesToKey(id), id])).values()];
 }
 
-/**
- * Reads each certificate once. An order's 256 units can come from thousands of lots that share most
- * certificates.
- */
+/** Reads each certificate once: 256 units can come from thousands of lots with shared certificates. */
 class CertificateCache {
   private readonly ctx: Context;
   private readonly standards = new Map<string, string | undefined>();

@@ -11,18 +11,15 @@ import { postKitFee } from "../kits/fees.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
 import type { Side } from "../reputation/records.ts";
 import { payUnits, voidUnit } from "../units/transitions.ts";
-import { holdBalance, payFromHold, refundHold } from "./escrow.ts";
 import { paid, settled } from "./events.ts";
-import { endOrder, includesId } from "./lifecycle.ts";
+import { endOrder, holdBalance, includesId, payFromHold, refundHold } from "./lifecycle.ts";
 import type { Order, Ruling } from "./records.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
-/**
- * A-10: a third party blocked shipping. No late penalty applies, and the arbiter decides what the maker owes.
- */
+/** a third party blocked shipping, so no late penalty applies. */
 function wasShippingBlocked({ dispute, shippedAt }: Order): boolean {
   return dispute !== undefined && shippedAt === undefined;
 }
@@ -67,10 +64,7 @@ function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, u
   refundHold(ctx, escrow);
 }
 
-/**
- * Pays the arbiter if there was a ruling, even if the parties then agreed otherwise. Returns the forfeited
- * part of the bond.
- */
+/** Pays an arbiter that ruled, even if the parties then agreed otherwise. Returns the forfeited bond. */
 function payBond(ctx: Context, id: Id<"ordr">, order: Order, { feeOnBuyerBps, bondBps }: Ruling): Amount {
   const { terms, reserve, bond, ruling } = order;
   if (ruling !== undefined) {
@@ -87,10 +81,7 @@ function payBond(ctx: Context, id: Id<"ordr">, order: Order, { feeOnBuyerBps, bo
   return forfeited;
 }
 
-/**
- * The side that lost the ruling, regardless of later agreements. A buyer cannot lose a dispute that it did
- * not open.
- */
+/** The side that lost the ruling. A buyer cannot lose a dispute that it did not open. */
 function loserOf(order: Order): Side | "nobody" | undefined {
   const { dispute, ruling } = order;
   if (ruling === undefined) return undefined;

@@ -10,9 +10,8 @@ import { isHeldBy } from "../units/lifecycle.ts";
 import { units } from "../units/records.ts";
 import { offerCustody } from "../units/transitions.ts";
 import { openDispute } from "./disputes.ts";
-import { payThirdParty } from "./escrow.ts";
 import { disputed, paid, SETTLEMENT_EVENTS, statusChanged } from "./events.ts";
-import { changeOrder, includesId, requireOrder, TIMERS } from "./lifecycle.ts";
+import { changeOrder, includesId, payThirdParty, requireOrder, TIMERS } from "./lifecycle.ts";
 import { type Order, orderId, orders, type Terms } from "./records.ts";
 import { isEvidenceComplete, shippingObstacles } from "./release-conditions.ts";
 import { PAY_IN_FULL, settle } from "./settlement.ts";
@@ -50,10 +49,7 @@ export const ship = operation({
   },
 });
 
-/**
- * Records the tender time of these units, which stops their lateness clock. Handovers before shipping do not
- * count.
- */
+/** Stops the lateness clock for these units. Handovers before shipping do not count. */
 export function recordTender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<"unit">[]): void {
   const { tendered, shippedAt } = ctx.require(orders, id);
   if (shippedAt === undefined) return;
@@ -63,10 +59,7 @@ export function recordTender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<
   changeOrder(ctx, id, { tendered: [...tendered, ...added.map((unit) => ({ unit, at: ctx.now }))] });
 }
 
-/**
- * Starts the buyer's review window. A disputed order stays DISPUTED, but its lateness clock stops and its
- * delivery lines are paid.
- */
+/** Starts the review window and pays the delivery lines. A disputed order stays DISPUTED. */
 function markDelivered(ctx: Context, id: Id<"ordr">): void {
   const { terms, units: made, status } = ctx.require(orders, id);
   const { now } = ctx;
@@ -84,10 +77,7 @@ function isInTransit({ shippedAt, deliveredAt }: Order): boolean {
   return shippedAt !== undefined && deliveredAt === undefined;
 }
 
-/**
- * Marks the order delivered once the buyer has every unit, and settles it once the release conditions are
- * met.
- */
+/** Delivers the order once the buyer has every unit, and settles it once the evidence is complete. */
 export function advanceDelivery(ctx: Context, id: Id<"ordr">): void {
   const before = ctx.require(orders, id);
   if (isInTransit(before) && before.received.length === before.units.length) markDelivered(ctx, id);

@@ -1,25 +1,19 @@
 /** Amounts and deadlines computed from an order's terms. Nothing here reads state. */
-import { Amount, addNanos, DAY, type Nanos, type ValueOf } from "@touchmark/core";
+import { Amount, addNanos, DAY, type Nanos } from "@touchmark/core";
 import { refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
 import { BPS } from "../designs/records.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { addAmounts, multiplyAmount } from "../payments/money.ts";
-import type { line, Ruling, Terms } from "./records.ts";
+import type { Ruling, Terms } from "./records.ts";
 
-type Line = ValueOf<typeof line>;
-
-function linesCost(lines: readonly Line[]): Amount {
+function linesCost(lines: Terms["lines"]): Amount {
   return lines.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));
 }
 
 /** A-3: the amount held in escrow at placement. */
-export function escrowTotal({
-  qty,
-  unitPrice,
-  inspectionFee,
-  lines,
-}: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
+export function escrowTotal(terms: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
+  const { qty, unitPrice, inspectionFee, lines } = terms;
   return addAmounts(multiplyAmount(unitPrice, qty), addAmounts(inspectionFee, linesCost(lines)));
 }
 
@@ -29,12 +23,8 @@ export function finalDeadline({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax
 }
 
 /** Whether the unit price covers the royalties, the kit fee and the fund's share. */
-export function priceCoversDues({
-  unitPrice,
-  table,
-  fee,
-  fundBps,
-}: Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">): boolean {
+export function priceCoversDues(terms: Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">): boolean {
+  const { unitPrice, table, fee, fundBps } = terms;
   // Rounding up per unit makes the result hold for any quantity, however the fund's share is rounded at
   // settlement.
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);
@@ -66,10 +56,7 @@ interface Delivery {
   readonly tenderedAt: Nanos;
 }
 
-/**
- * A-9: the fund, the royalties and the kit fee are paid first. Penalties and rulings only reduce the maker's
- * share.
- */
+/** A-9: fund, royalties and kit fee come first. Penalties and rulings only reduce the maker's share. */
 export function dividePayment(
   terms: Terms,
   { units, tenderedAt }: Delivery,

@@ -111,10 +111,7 @@ function countOutcomes(
   ctx.put(reputations, { who, side }, { ...reputation, ...incremented });
 }
 
-/**
- * The legal entity under which a counterparty is counted. Affiliates count as the first of them that was
- * recorded.
- */
+/** The legal entity to count. Affiliates count as the first of them that was recorded. */
 function counterpartyKey(ctx: Context, { who, side, other }: Relationship): Digest {
   const { legalDigest, affiliates } = ctx.require(participants, other);
   const affiliateDigests = affiliates.map((it) => ctx.require(participants, it).legalDigest);

@@ -8,8 +8,7 @@ import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
 import { closeObject, requireRole } from "../identity/guards.ts";
-import { holdBalance, payFromHold, refundHold } from "../orders/escrow.ts";
-import { untieParties } from "../orders/lifecycle.ts";
+import { holdBalance, payFromHold, refundHold, untieParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import type { Terms } from "../orders/records.ts";
 import {
@@ -31,10 +30,7 @@ export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, qu
   return { ...agreement, ...price, buyer, maker: bidder, ...quote, acceptBy: quote.dueAt };
 }
 
-/**
- * Creates the order. The RFQ's open-object slot is freed first, so that a buyer at its limit cannot avoid the
- * award.
- */
+/** Frees the RFQ's open-object slot first, so that a buyer at its limit cannot avoid the award. */
 export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
   const { budget, buyer } = rfq;
   const { deposit, bidder, resources } = bid;
@@ -78,10 +74,7 @@ function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
   return true;
 }
 
-/**
- * Refunds the remaining budget, the buyer's deposit and the losing bids' deposits, and unties the named
- * parties.
- */
+/** Refunds the remaining budget and deposits, and lets the named parties close their accounts again. */
 function releaseRfq(ctx: Context, { agreement, budget, deposit, bids: ids }: Rfq): void {
   untieParties(ctx, agreement);
   for (const bid of ids) {
@@ -159,8 +152,8 @@ export const biddingEnds = timer({
   codes: [],
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
-    const { bids, bidding } = ctx.require(rfqs, id);
-    if (bids.length === 0) endRfq(ctx, id, "FAILED");
+    const { bids: bidIds, bidding } = ctx.require(rfqs, id);
+    if (bidIds.length === 0) endRfq(ctx, id, "FAILED");
     else if (bidding.kind === "sealed") changeRfq(ctx, id, { status: "REVEALING", until: bidding.revealsBy });
     else decide(ctx, id);
   },

@@ -5,13 +5,12 @@
  * role, a programme) is validated and pinned with the commitment, so nobody can invalidate another's bid (ADR
  * 17).
  */
+
 import {
   addNanos,
   binary,
   type Digest,
   digestSchema,
-  domainDigest,
-  Epoch,
   encode,
   equalBytes,
   type Id,
@@ -21,10 +20,13 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import type { RefusalCode } from "../../engine/codes.ts";
-import { type Chain, type Context, operation } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { isIndependent, openObject } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
+import { certificates, programmes } from "../certification/records.ts";
+import { certificateStatus, programmeStatus } from "../certification/standing.ts";
+import { BPS } from "../designs/records.ts";
+import { hasRole, isIndependent, openObject, requireRole } from "../identity/guards.ts";
+import { acct, machines, participants, type Role } from "../identity/records.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/quota.ts";
 import { licences } from "../licences/records.ts";
 import {
@@ -36,8 +38,8 @@ import {
 } from "../orders/placement.ts";
 import { priceCoversDues } from "../orders/terms.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
+import { reputationOf } from "../reputation/counters.ts";
 import { decide, placeOrderForBid, termsOfBid } from "./award.ts";
-import { checkEligible, requireRoleUntil } from "./eligibility.ts";
 import { changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
 import {
   BIDS_MAX,
@@ -45,6 +47,7 @@ import {
   type BidResources,
   bidId,
   bids,
+  type Eligibility,
   type Quote,
   quoteFields,
   type Rfq,
@@ -104,10 +107,7 @@ export function findOwnBid(
   return own;
 }
 
-/**
- * Validates the bidder's eligibility and resources, and pins the kit fee. `before` is the bid being improved,
- * if any.
- */
+/** Validates eligibility and resources, and pins the kit fee. `before` is the bid being improved. */
 export function checkResources(
   ctx: Context,
   rfq: Rfq,
@@ -165,7 +165,7 @@ export function isQuoteAllowed({ maxUnitPrice, decidedBy, dueAt }: Rfq, quote: Q
   return quote.unitPrice <= maxUnitPrice && decidedBy < quote.dueAt && quote.dueAt <= dueAt;
 }
 
-export const bid = operation({
+export const placeBid = operation({
   name: "rfq.bid",
   number: 661,
   fields: { rfq: rfqId, ...quoteFields, ...resourceFields },
@@ -212,11 +212,8 @@ const saltSchema = binary(32);
 const sealedQuote = tuple({ rfq: rfqId, bidder: acct, ...quoteFields, salt: saltSchema });
 
 /** The digest of a sealed bid. It includes the bidder, so a copied commitment cannot be revealed. */
-export function bidCommitment(
-  { chainId, hasher }: Pick<Chain, "chainId" | "hasher">,
-  quote: ValueOf<typeof sealedQuote>,
-): Digest {
-  return domainDigest(hasher, { type: "bid", chainId, epoch: Epoch.of(0) }, encode(sealedQuote, quote));
+export function bidCommitment(chain: ChainHasher, quote: ValueOf<typeof sealedQuote>): Digest {
+  return chainDigest(chain, "bid", encode(sealedQuote, quote));
 }
 
 export const commit = operation({
@@ -274,3 +271,63 @@ export const reveal = operation({
     if (isLast) decide(ctx, parentId);
   },
 });
+
+// R-2: bidder eligibility. It is checked once, at bid time, so later changes never invalidate a bid.
+
+/** R-4: a role that expired before the award would let a bidder or the buyer back out at no cost. */
+export function requireRoleUntil(ctx: Context, id: Id<"acct"> | undefined, role: Role, until: Nanos): void {
+  if (id !== undefined) check(hasRole(ctx.require(participants, id), role, until), "ROLE_MISSING", { role });
+}
+
+export function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResources): void {
+  const { role, invited, standards } = criteria;
+  if (role !== undefined) requireRole(ctx, ctx.acting, role);
+  const isInvited = invited.length === 0 || invited.some((it) => equalBytes(it, ctx.acting));
+  check(isInvited, "NOT_ELIGIBLE", { what: "invitation" });
+  check(hasReputation(ctx, criteria), "NOT_ELIGIBLE", { what: "reputation" });
+  check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { what: "machine" });
+  const isCertified = standards.every((standard) => meetsStandard(ctx, standard, resources));
+  check(isCertified, "NOT_ELIGIBLE", { what: "standards" });
+}
+
+function hasReputation(ctx: Context, { minCompleted, maxDisputedBps }: Eligibility): boolean {
+  const { completed, disputed, ruledAgainst } = reputationOf(ctx, ctx.acting, "maker");
+  const limit = BigInt(completed + ruledAgainst) * BigInt(maxDisputedBps);
+  return completed >= minCompleted && BigInt(disputed) * BigInt(BPS) <= limit;
+}
+
+function hasMatchingMachine(ctx: Context, criteria: Eligibility, { machine: id }: BidResources): boolean {
+  const { tags, model, regions } = criteria;
+  const isRequired = tags.length > 0 || model !== undefined || regions.length > 0;
+  if (id === undefined) return !isRequired;
+  const machine = ctx.require(machines, id);
+  return (
+    equalBytes(machine.owner, ctx.acting) &&
+    machine.status === "ACTIVE" &&
+    tags.every((tag) => machine.tags.includes(tag)) &&
+    (model === undefined || machine.model === model) &&
+    (regions.length === 0 || regions.includes(machine.region))
+  );
+}
+
+/** Needs an active programme of the bidder, or a valid passing certificate of its machine. */
+function meetsStandard(
+  ctx: Context,
+  standard: Id<"stnd">,
+  { qualifications, machine }: BidResources,
+): boolean {
+  return qualifications.some((qualification) => {
+    if (qualification.kind === "programme") {
+      const programme = ctx.require(programmes, qualification.id);
+      const isOwn = equalBytes(programme.producer, ctx.acting);
+      return (
+        isOwn && equalBytes(programme.standard, standard) && programmeStatus(programme, ctx.now) === "ACTIVE"
+      );
+    }
+    const { subject, standard: certifiedStandard, verdict } = ctx.require(certificates, qualification.id);
+    const coversMachine =
+      subject.kind === "machine" && machine !== undefined && equalBytes(subject.id, machine);
+    const isValid = verdict === "PASS" && certificateStatus(ctx, qualification.id, ctx.now) === "VALID";
+    return coversMachine && isValid && equalBytes(certifiedStandard, standard);
+  });
+}

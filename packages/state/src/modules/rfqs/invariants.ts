@@ -1,4 +1,4 @@
-/** State invariants of RFQs. These checks scan the whole store and are meant for tests. */
+/** State invariants of RFQs. For tests only: they scan the whole store. */
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../store/store.ts";

@@ -12,16 +12,14 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { versionId } from "../designs/records.ts";
 import { closeObject } from "../identity/guards.ts";
 import { acct } from "../identity/records.ts";
-import { holdBalance, payFromHold, refundHold } from "../orders/escrow.ts";
 import { placed } from "../orders/events.ts";
+import { holdBalance, payFromHold, refundHold } from "../orders/lifecycle.ts";
 import { orderId } from "../orders/records.ts";
 import { currencyCode } from "../payments/currency-code.ts";
 import { type Bid, bidId, bids, quoteFields, RFQ_STATUSES, type Rfq, rfqId, rfqs } from "./records.ts";
 
-const rfq = { rfq: rfqId } as const;
-
 export const published = event("rfq.published", 660, {
-  ...rfq,
+  rfq: rfqId,
   buyer: acct,
   version: versionId,
   currency: currencyCode,
@@ -32,20 +30,20 @@ export const published = event("rfq.published", 660, {
 });
 /** Also emitted when only the deadline changes. */
 export const statusChanged = event("rfq.statusChanged", 661, {
-  ...rfq,
+  rfq: rfqId,
   status: choice(RFQ_STATUSES),
   until: optional(Nanos.schema),
 });
-export const quoted = event("rfq.quoted", 662, { ...rfq, bid: bidId, bidder: acct, ...quoteFields });
+export const quoted = event("rfq.quoted", 662, { rfq: rfqId, bid: bidId, bidder: acct, ...quoteFields });
 export const committed = event("rfq.committed", 663, {
-  ...rfq,
+  rfq: rfqId,
   bid: bidId,
   bidder: acct,
   commitment: digestSchema,
 });
 /** The bid's deposit became the order's bond, was returned, or was forfeited to the fund. */
 export const bidEnded = event("rfq.bidEnded", 664, {
-  ...rfq,
+  rfq: rfqId,
   bid: bidId,
   bidder: acct,
   status: choice(["AWARDED", "RETURNED", "FORFEITED"]),
@@ -53,7 +51,7 @@ export const bidEnded = event("rfq.bidEnded", 664, {
 });
 /** A bidder's part of the deposit of a buyer that backed out. */
 export const compensated = event("rfq.compensated", 665, {
-  ...rfq,
+  rfq: rfqId,
   bid: bidId,
   bidder: acct,
   currency: currencyCode,
@@ -89,10 +87,7 @@ function setTimer(ctx: Context, id: Id<"rfq">, { status, until }: Rfq): void {
   if (timer !== undefined && until !== undefined) ctx.setTimer(timer, until, { rfq: id });
 }
 
-/**
- * Applies a change to the stored RFQ and keeps its timer in sync. The caller must declare the event
- * `statusChanged`.
- */
+/** Applies a change to the stored RFQ and keeps its timer in sync. Can emit `statusChanged`. */
 export function changeRfq(ctx: Context, id: Id<"rfq">, change: Partial<Rfq>): void {
   const before = ctx.require(rfqs, id);
   const after = { ...before, ...change };

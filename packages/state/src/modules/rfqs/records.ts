@@ -47,10 +47,7 @@ export const eligibilitySchema = tuple({
 export type Eligibility = ValueOf<typeof eligibilitySchema>;
 
 export const biddingSchema = variant({
-  /**
-   * Public bids. An improvement must be at least `tick`. A bid near the deadline extends it, up to
-   * `closesBy`.
-   */
+  /** An improvement must be at least `tick`. A bid near the deadline extends it, up to `closesBy`. */
   open: [
     1,
     { tick: Amount.schema, softClose: optional(tuple({ window: Nanos.schema, closesBy: Nanos.schema })) },
@@ -91,10 +88,7 @@ const rfq = tuple({
   chooseBy: optional(Nanos.schema),
   /** The latest time of the award. Every quoted delivery date must be later. */
   decidedBy: Nanos.schema,
-  /**
-   * The buyer's holds: funds for the most expensive possible order, and a deposit that it loses if it backs
-   * out.
-   */
+  /** The buyer's holds: funds for the costliest possible order, and a deposit against backing out. */
   budget: optional(idSchema("hold")),
   deposit: optional(idSchema("hold")),
   bids: list(bidId, 0, BIDS_MAX),

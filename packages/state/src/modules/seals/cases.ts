@@ -24,8 +24,8 @@ import {
   requireIndependent,
   requireRole,
 } from "../identity/guards.ts";
-import { payFromHold, refundHold } from "../orders/escrow.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
+import { payFromHold, refundHold } from "../orders/lifecycle.ts";
 import { orders } from "../orders/records.ts";
 import { currencyCode } from "../payments/currency-code.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
@@ -57,10 +57,7 @@ function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
   ctx.emit(caseEnded, { seal: id, by, payee, currency, amount });
 }
 
-/**
- * The owner receives a forfeited bond. If the reporter is tied to the owner, the fund does, so that stalling
- * a buyer is not free.
- */
+/** The owner, or the fund if the reporter is tied to the owner. Stalling a buyer must not be free. */
 function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
   const { unit } = ctx.require(seals, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
@@ -131,8 +128,8 @@ function mayReport(ctx: Context, { issuer }: Seal, unit: Unit): boolean {
   const { owner, custodian } = holdersOf(ctx, unit);
   if ([owner, custodian, issuer].some((it) => equalBytes(it, ctx.acting))) return true;
   const order = unit.order === undefined ? undefined : ctx.require(orders, unit.order);
-  const isInDelivery = order?.status === "SHIPPED" || order?.status === "DELIVERED";
-  return isInDelivery && equalBytes(order.terms.buyer, ctx.acting);
+  const isShipped = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  return isShipped && equalBytes(order.terms.buyer, ctx.acting);
 }
 
 export const report = operation({

@@ -3,13 +3,12 @@
  * tamper bit. If it also signed plain digests, anyone with brief access could have it sign a message for a
  * future counter.
  */
+
 import {
   binary,
   boolean,
   concatBytes,
   type Digest,
-  domainDigest,
-  Epoch,
   integer,
   p256SignatureFromDer,
   SIGNATURE_BYTES,
@@ -18,7 +17,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import type { Chain, Context } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
 import type { Chip } from "./records.ts";
 
@@ -39,13 +38,13 @@ export interface ChipReading {
 }
 
 /** The message that a counter chip signs. */
-export function counterDigest(
-  { hasher, chainId }: Pick<Chain, "hasher" | "chainId">,
-  digest: Uint8Array,
-  { counter, tampered }: ChipReading,
-): Digest {
-  const fields = concatBytes(digest, u64ToBytes(BigInt(counter)), Uint8Array.of(tampered ? 1 : 0));
-  return domainDigest(hasher, { type: "seal-counter", chainId, epoch: Epoch.of(0) }, fields);
+export function counterDigest(chain: ChainHasher, digest: Uint8Array, reading: ChipReading): Digest {
+  const tamperBit = Uint8Array.of(reading.tampered ? 1 : 0);
+  return chainDigest(
+    chain,
+    "seal-counter",
+    concatBytes(digest, u64ToBytes(BigInt(reading.counter)), tamperBit),
+  );
 }
 
 /** A response authenticated by the chip's signature or by its verifiers. */

@@ -1,6 +1,4 @@
-/**
- * State invariants of seals (SE-1, SE-3, SE-6). These checks scan the whole store and are meant for tests.
- */
+/** State invariants of seals (SE-1, SE-3, SE-6). For tests only: they scan the whole store. */
 import { bytesToHex, bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../store/store.ts";

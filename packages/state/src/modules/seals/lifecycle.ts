@@ -1,21 +1,21 @@
 /** The life cycle of a seal: provisioning (SE-1), binding (SE-3), suspension and retirement (SE-7). */
+
 import {
   concatBytes,
   type Digest,
-  domainDigest,
-  Epoch,
   encode,
   equalBytes,
   type Id,
   optional,
   tuple,
+  type ValueOf,
 } from "@touchmark/core";
-import { type Chain, type Context, operation } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { requireIndependent, requireRole } from "../identity/guards.ts";
 import { addKey, possessionDigest } from "../identity/key-registry.ts";
 import { acct } from "../identity/records.ts";
-import { isInProduction, isOrderOpen } from "../orders/hooks.ts";
+import { isInDelivery, isOrderOpen } from "../orders/hooks.ts";
 import { emitUnitEvent } from "../units/digital-thread.ts";
 import { holdersOf } from "../units/lifecycle.ts";
 import { slotName, type Unit, unitId, units } from "../units/records.ts";
@@ -117,17 +117,13 @@ export const provision = operation({
 const bindingSchema = tuple({ seal: sealId, unit: unitId, slot: slotName });
 
 /** The digest that a chip signs when it is bound to a unit. */
-export function bindingDigest(
-  { hasher, chainId }: Pick<Chain, "hasher" | "chainId">,
-  fields: { readonly seal: Id<"seal">; readonly unit: Id<"unit">; readonly slot: string },
-): Digest {
-  const domain = { type: "seal-binding", chainId, epoch: Epoch.of(0) };
-  return domainDigest(hasher, domain, encode(bindingSchema, fields));
+export function bindingDigest(chain: ChainHasher, binding: ValueOf<typeof bindingSchema>): Digest {
+  return chainDigest(chain, "seal-binding", encode(bindingSchema, binding));
 }
 
 /** A unit's seals are frozen from shipping until its order ends, because the buyer relies on them. */
 export function requireNotInDelivery(ctx: Context, { order }: Unit): void {
-  check(!isOrderOpen(ctx, order) || isInProduction(ctx, order), "UNIT_IN_DELIVERY");
+  check(!isInDelivery(ctx, order), "UNIT_IN_DELIVERY");
 }
 
 export const bind = operation({
@@ -187,10 +183,7 @@ interface OwnSeal {
   readonly order: Id<"ordr"> | undefined;
 }
 
-/**
- * Requires a bound seal that the acting participant issued or whose unit it owns. The unit must not be in
- * delivery.
- */
+/** The acting participant must be the issuer or the unit's owner, and the unit not in delivery. */
 function requireOwnSeal(ctx: Context, id: Id<"seal">): OwnSeal {
   const seal = ctx.require(seals, id);
   const { unit, issuer } = seal;

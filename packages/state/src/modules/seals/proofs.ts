@@ -8,14 +8,13 @@
  * SE-5: attested chips share a secret with their verifiers instead of having a key. A threshold of matching
  * attestations counts as a signature.
  */
+
 import {
   addNanos,
   binary,
   boolean,
   type Digest,
   digestSchema,
-  domainDigest,
-  Epoch,
   equalBytes,
   Height,
   type Id,
@@ -29,7 +28,7 @@ import {
 } from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
 import type { RefusalCode } from "../../engine/codes.ts";
-import { type Chain, type Context, operation, timer } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   closeObject,
@@ -77,12 +76,8 @@ export type ChallengeRequest = ValueOf<ReturnType<typeof tuple<typeof challengeF
 const challengeSchema = tuple({ ...challengeFields, block: digestSchema, by: acct });
 
 /** The digest that the chip signs in a proof. */
-export function challengeDigest(
-  { hasher, chainId }: Pick<Chain, "hasher" | "chainId">,
-  request: ValueOf<typeof challengeSchema>,
-): Digest {
-  const domain = { type: "seal-proof", chainId, epoch: Epoch.of(0) };
-  return withEncoded(challengeSchema, request, (fields) => domainDigest(hasher, domain, fields));
+export function challengeDigest(chain: ChainHasher, challenge: ValueOf<typeof challengeSchema>): Digest {
+  return withEncoded(challengeSchema, challenge, (bytes) => chainDigest(chain, "seal-proof", bytes));
 }
 
 /** Refuses with CHALLENGE_EXPIRED if the block is unknown or older than `proofAge`. */
@@ -112,10 +107,7 @@ export function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
   return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
 }
 
-/**
- * The first half of a signature is unique to it and to its malleated form (W-24), so comparing that half
- * detects both.
- */
+/** A signature shares its first half only with its malleated form (W-24), so this detects both. */
 function requireUnusedSignature({ signature: last }: Seal, signature: Uint8Array): void {
   const half = SIGNATURE_BYTES / 2;
   if (last === undefined || !equalBytes(last.slice(0, half), signature.slice(0, half))) return;
@@ -175,10 +167,7 @@ export function applyProof(
   applyPurpose(ctx, request, by);
 }
 
-/**
- * Marks the seal SUSPECT and notifies the unit's order. The caller must declare `suspected` and
- * `ORDER_HOOK_EVENTS`.
- */
+/** Marks the seal SUSPECT and notifies the order. Can emit `suspected` and `ORDER_HOOK_EVENTS`. */
 export function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
   const seal = ctx.require(seals, id);
   const { unit } = seal;
@@ -214,10 +203,7 @@ function requireReceiver(ctx: Context, id: Id<"unit">, order: Id<"ordr">, by: Id
   check(isBuyer && belongsToOrder && equalBytes(holdersOf(ctx, unit).custodian, by), "NOT_RECEIVED");
 }
 
-/**
- * Refuses an invalid response. Tries the other purposes first (at most two verifications) to give a more
- * helpful code.
- */
+/** Tries the other purposes (at most two verifications) in order to refuse with a more helpful code. */
 function refuseResponse(ctx: Context, request: ChallengeRequest, response: ChipResponse): never {
   const { chip, unit } = requireLiveSeal(ctx, request.seal);
   const { order } = ctx.require(units, unit);
@@ -347,7 +333,7 @@ export const attest = operation({
   events: PROOF_EVENTS,
   objects: (fields) => [fields.seal],
   since: 1,
-  run(ctx, { seal, height, salt, purpose, by, counter, tampered }) {
+  run(ctx, { seal, height, salt, purpose, by, counter, tampered: isTampered }) {
     const request = { seal, height, salt, purpose };
     const { chip } = requireLiveSeal(ctx, seal);
     check(chip.kind === "attested", "PROFILE_MISMATCH");
@@ -355,7 +341,7 @@ export const attest = operation({
     check(isVerifier, "NOT_YOURS");
     requireRole(ctx, ctx.acting, "sealVerifier");
     const challenge = freshChallenge(ctx, request, by);
-    const reading = { counter, tampered };
+    const reading = { counter, tampered: isTampered };
     const key = { seal, statement: counterDigest(ctx.chain, challenge, reading) };
     if (addAttestation(ctx, key) < chip.threshold) return;
     removeAttestation(ctx, key);

@@ -1,7 +1,4 @@
-/**
- * U-6: flags, liens, condition reports, fingerprints and notes. Each is recorded permanently in the unit's
- * digital thread.
- */
+/** U-6: flags, liens, condition reports, fingerprints and notes, all recorded in the digital thread. */
 import { addNanos, digestSchema, equalBytes, type Id, integer, Nanos, optional, text } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";

@@ -6,7 +6,7 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { isInProduction, isOrderOpen } from "../orders/hooks.ts";
+import { isInDelivery } from "../orders/hooks.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import { installed, offerLapsed, partInstalled, partRemoved, removed } from "./events.ts";
 import { isSameId, requireOwnUnit, requireSellable, SELLABLE_CODES } from "./lifecycle.ts";
@@ -21,15 +21,13 @@ import {
 } from "./records.ts";
 import { heightOf, releasePart } from "./transitions.ts";
 
-/**
- * Requires an assembly that may be modified. An offered or shipped unit must stay as its receiver expects it.
- */
+/** An offered or shipped assembly cannot be modified: it must stay as its receiver expects it. */
 function requireModifiableAssembly(ctx: Context, id: Id<"unit">): Unit {
   const assembly = requireOwnUnit(ctx, id);
   check(assembly.offer === undefined, "WRONG_STATUS");
   // Modifying a pledged unit would change the collateral.
   check(assembly.lien === undefined, "UNIT_PLEDGED");
-  check(!isOrderOpen(ctx, assembly.order) || isInProduction(ctx, assembly.order), "WRONG_STATUS");
+  check(!isInDelivery(ctx, assembly.order), "WRONG_STATUS");
   return assembly;
 }
 

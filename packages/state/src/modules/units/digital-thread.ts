@@ -25,9 +25,7 @@ export function emitUnitEvent<const F extends Fields>(
 
 type Change = Partial<Omit<Unit, "head" | "seq">>;
 
-/**
- * Applies a change to the stored record, so that a caller's stale copy cannot roll back the digital thread.
- */
+/** Applies a change to the stored record, so that a stale copy cannot roll back the digital thread. */
 export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
@@ -40,10 +38,7 @@ export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {
   for (const party of partiesOf(unit)) addDependent(ctx, party);
 }
 
-/**
- * I-12: a unit's owner and custodian cannot close their accounts until it is transferred, retired or
- * scrapped.
- */
+/** I-12: the owner and custodian cannot close their accounts while they hold the unit. */
 function partiesOf({ status, owner, custodian }: Unit): readonly Id<"acct">[] {
   const isOver = status === "RETIRED" || status === "SCRAPPED";
   return isOver ? [] : [owner, custodian].filter((it) => it !== undefined);

@@ -1,7 +1,4 @@
-/**
- * Disposition of units: rework and concession after a failed inspection (U-4), and regularisation, scrapping
- * and retirement (U-5).
- */
+/** Disposition of units: rework and concession (U-4), regularisation, scrapping and retirement (U-5). */
 import { digestSchema, equalBytes } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -12,7 +9,7 @@ import { payDues } from "../fabrication/lifecycle.ts";
 import { jobs } from "../fabrication/records.ts";
 import { feePaid } from "../kits/fees.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
-import { isInProduction, isOrderOpen, unitScrapped } from "../orders/hooks.ts";
+import { isInDelivery, isOrderOpen, unitScrapped } from "../orders/hooks.ts";
 import { orders } from "../orders/records.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { retired as sealRetired } from "../seals/events.ts";
@@ -63,7 +60,7 @@ export const rework = operation({
     check(isMakerWithCustody || equalBytes(owner, by), "NOT_YOURS");
     requireFailed(unit);
     // Otherwise a maker could clear the FAIL of a unit that is with the buyer and get paid for it.
-    check(!isOrderOpen(ctx, unit.order) || isInProduction(ctx, unit.order), "WRONG_STATUS");
+    check(!isInDelivery(ctx, unit.order), "WRONG_STATUS");
     changeUnit(ctx, id, { quality: "NONE", concession: undefined });
     emitUnitEvent(ctx, reworked, { unit: id, by, digest });
   },
@@ -151,7 +148,7 @@ export const scrap = operation({
   run(ctx, { unit: id, how }) {
     const { lien, order } = requireOwnUnit(ctx, id);
     check(lien === undefined, "UNIT_PLEDGED");
-    check(!isOrderOpen(ctx, order) || isInProduction(ctx, order), "WRONG_STATUS");
+    check(!isInDelivery(ctx, order), "WRONG_STATUS");
     voidUnit(ctx, id, how);
     unitScrapped(ctx, order, id);
   },

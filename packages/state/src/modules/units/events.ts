@@ -1,7 +1,4 @@
-/**
- * Every event with a `unit` field must be emitted through `emitUnitEvent`, which adds it to the unit's
- * digital thread (U-1).
- */
+/** Emit every event that has a `unit` field through `emitUnitEvent`, which hashes it (U-1). */
 import { digestSchema, idSchema, integer, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { choice } from "../../records/choice.ts";

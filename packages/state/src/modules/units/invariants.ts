@@ -1,4 +1,4 @@
-/** State invariants of units (U-2, U-3, U-5). These checks scan the whole store and are meant for tests. */
+/** State invariants of units (U-2, U-3, U-5). For tests only: they scan the whole store. */
 import { bytesToHex } from "@touchmark/core";
 import type { StateView } from "../../store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "../../store/store.ts";

@@ -5,9 +5,7 @@ import { concede, regularise, retire, rework, scrap } from "./disposition.ts";
 import { offerExpires } from "./lifecycle.ts";
 import { accept, offer, rescind } from "./transfers.ts";
 
-/**
- * Serialised units: ownership, custody, assemblies and the digital thread. See docs/spec/modules/units.md.
- */
+/** Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. */
 export const unitsModule = {
   name: "units",
   operations: {

@@ -17,10 +17,7 @@ import { priceSchema } from "../materials/records.ts";
 
 export const unitId = idSchema("unit");
 export const CHILDREN_MAX = 64;
-/**
- * The limit while a unit is MADE. A settlement may scrap all of an order's units at once, and a receipt's
- * events are bounded (L-15).
- */
+/** Lower while MADE, because one settlement may scrap every unit and its events are bounded (L-15). */
 export const MADE_CHILDREN_MAX = 16;
 export const ASSEMBLY_DEPTH_MAX = 8;
 export const FINGERPRINTS_MAX = 4;

@@ -9,7 +9,7 @@ import { acct } from "../identity/records.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/offers.ts";
 import { priceSchema } from "../materials/records.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
-import { custodyOffered, custodyTaken, isInProduction, isOrderOpen } from "../orders/hooks.ts";
+import { custodyOffered, custodyTaken, isInDelivery } from "../orders/hooks.ts";
 import { orders } from "../orders/records.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
@@ -114,6 +114,6 @@ export const rescind = operation({
 });
 
 function isDeliveryOffer(ctx: Context, { order: id, maker }: Unit, to: Id<"acct">): boolean {
-  if (id === undefined || !isOrderOpen(ctx, id) || isInProduction(ctx, id)) return false;
+  if (id === undefined || !isInDelivery(ctx, id)) return false;
   return equalBytes(ctx.acting, maker) || equalBytes(ctx.require(orders, id).terms.buyer, to);
 }

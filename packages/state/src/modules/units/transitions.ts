@@ -1,7 +1,4 @@
-/**
- * Unit transitions that orders and jobs also trigger: offering custody, paying, scrapping and releasing
- * parts.
- */
+/** Transitions that orders and jobs also trigger: custody offers, payment, scrapping, part release. */
 import { addNanos, assert, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -55,9 +52,7 @@ export function heightOf(state: StateView, children: Unit["children"]): number {
   }, 0);
 }
 
-/**
- * Gives a part the assembly's owner and custodian. The caller must remove it from the assembly's `children`.
- */
+/** Gives a part the assembly's owner and custodian. The caller must update the assembly's `children`. */
 export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): void {
   const part = ctx.require(units, id);
   const slot = must(part.slot, "the slot of an installed part");
