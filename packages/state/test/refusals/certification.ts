@@ -1,13 +1,13 @@
 import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
-import { Certified, quantity, REASON, YEAR } from "../modules/certification/certified.ts";
+import { CertificationWorld, quantity, REASON, YEAR } from "../modules/certification/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, dropRoles, fill, unite, unverify } from "./cases.ts";
+import { type Case, casesOf, dropRoles, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
 
-const EMPTY = new Uint8Array(20);
-const NO_STANDARD = toId("stnd", EMPTY);
-const NO_PROGRAMME = toId("prog", EMPTY);
-const NO_ACCREDITATION = toId("accr", EMPTY);
+const ZERO_ID = new Uint8Array(20);
+const NO_STANDARD = toId("stnd", ZERO_ID);
+const NO_PROGRAMME = toId("prog", ZERO_ID);
+const NO_ACCREDITATION = toId("accr", ZERO_ID);
 
 const content = { version: 2026, digest: digestOf("text"), auditMaxAge: Nanos.of(DAY) };
 
@@ -43,55 +43,59 @@ function revoke(programme: Id<"prog">) {
   return { kind: "programme.revoke", programme, reason: REASON } as const;
 }
 
-/** Suspend, reinstate or revoke the accreditation of Cert. */
-function decide(world: Certified, what: "suspend" | "reinstate" | "revoke", name = "Cert") {
+/** An operation that suspends, reinstates or revokes an accreditation. */
+function accreditationOp(
+  world: CertificationWorld,
+  action: "suspend" | "reinstate" | "revoke",
+  name = "Cert",
+) {
   const accreditation = must(world.accreditations[name], name);
-  if (what === "reinstate") return { kind: "accreditation.reinstate", accreditation } as const;
-  return { kind: `accreditation.${what}`, accreditation, reason: REASON } as const;
+  if (action === "reinstate") return { kind: "accreditation.reinstate", accreditation } as const;
+  return { kind: `accreditation.${action}`, accreditation, reason: REASON } as const;
 }
 
 function revokeCertificate(certificate: Id<"cert">) {
   return { kind: "certificate.revoke", certificate, reason: REASON } as const;
 }
 
-/** A programme of Sue that waits for its certifier, and what that one would decide. */
-function asked(world: Certified) {
+/** Applies for a programme and has it audited. Returns the operation that certifies it. */
+function pendingCertification(world: CertificationWorld) {
   const programme = world.apply();
   return certify(programme, world.audit(programme));
 }
 
-function audited(world: Certified) {
+function audited(world: CertificationWorld) {
   const programme = world.programme();
   return { programme, audit: world.audit(programme) };
 }
 
-/** A suspended programme of Sue. */
-function stopped(world: Certified, by = "Cert"): Id<"prog"> {
+/** Creates a programme and suspends it. */
+function suspendedProgramme(world: CertificationWorld, by = "Cert"): Id<"prog"> {
   const programme = world.programme();
   world.ledger.send(by, suspend(programme));
   return programme;
 }
 
-function fillLot(world: Certified): Id<"lot"> {
+function fillLot(world: CertificationWorld): Id<"lot"> {
   const lot = world.register(10);
   for (let i = 0; i < 16; i++) world.issue(lot);
   return lot;
 }
 
-/** Under a standard whose body has lost its role. */
-function unled(world: Certified): Certified["ledger"] {
+/** Removes the standards body's role. */
+function bodyWithoutRole(world: CertificationWorld): CertificationWorld["ledger"] {
   dropRoles(world.ledger, "Std");
   return world.ledger;
 }
 
-function unverifiedBody(world: Certified): Certified["ledger"] {
+function unverifiedBody(world: CertificationWorld): CertificationWorld["ledger"] {
   unverify(world.ledger, "Std");
   return world.ledger;
 }
 
-const begin = (options: LedgerOptions) => new Certified(options);
+const setup = (options: LedgerOptions) => new CertificationWorld(options);
 
-const STANDARDS = casesOf(begin, {
+const STANDARDS = casesOf(setup, {
   "standard.publish": {
     ok: (it) => it.code("Std", publish("DIN 1")),
     ROLE_MISSING: (it) => it.ledger.send("Cy", publish("DIN 1")),
@@ -102,123 +106,131 @@ const STANDARDS = casesOf(begin, {
     ok: (it) => it.code("Std", supersede(it.standard)),
     NOT_FOUND: (it) => it.ledger.send("Std", supersede(NO_STANDARD)),
     NOT_YOURS: (it) => it.ledger.send("Cy", supersede(it.standard)),
-    ROLE_MISSING: (it) => unled(it).send("Std", supersede(it.standard)),
+    ROLE_MISSING: (it) => bodyWithoutRole(it).send("Std", supersede(it.standard)),
     NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", supersede(it.standard)),
     WRONG_STATUS: (it) =>
       it.ledger.send("Std", withdraw(it.standard)) && it.code("Std", supersede(it.standard)),
-    VERSION_NOT_RISING: (it) => it.ledger.send("Std", supersede(it.standard, 2015)),
+    VERSION_NOT_HIGHER: (it) => it.ledger.send("Std", supersede(it.standard, 2015)),
   },
   "standard.withdraw": {
     ok: (it) => it.code("Std", withdraw(it.standard)),
     NOT_FOUND: (it) => it.ledger.send("Std", withdraw(NO_STANDARD)),
     NOT_YOURS: (it) => it.ledger.send("Cy", withdraw(it.standard)),
-    ROLE_MISSING: (it) => unled(it).send("Std", withdraw(it.standard)),
+    ROLE_MISSING: (it) => bodyWithoutRole(it).send("Std", withdraw(it.standard)),
     NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", withdraw(it.standard)),
     WRONG_STATUS: (it) => it.code("Std", withdraw(it.standard), withdraw(it.standard)),
   },
 });
 
-const ACCREDITATIONS = casesOf(begin, {
+const ACCREDITATIONS = casesOf(setup, {
   "accreditation.grant": {
-    ok: (it) => it.code("Std", it.grantOf("Moe", "lab")),
-    NOT_FOUND: (it) => it.code("Std", { ...it.grantOf("Moe", "lab"), standard: NO_STANDARD }),
-    NOT_YOURS: (it) => it.code("Cy", it.grantOf("Moe", "lab")),
-    STANDARD_NOT_CURRENT: (it) => it.code("Std", withdraw(it.standard), it.grantOf("Moe", "lab")),
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "Moe"), it.code("Std", it.grantOf("Moe", "lab"))],
-    ROLE_MISSING: (it) => it.code("Std", it.grantOf("Moe", "auditor")),
-    NOT_INDEPENDENT: (it) => [unite(it.ledger, "Moe", "Std"), it.code("Std", it.grantOf("Moe", "lab"))],
-    DUPLICATE: (it) => it.code("Std", it.grantOf("Otto", "lab")),
-    DEADLINE_PASSED: (it) => it.code("Std", it.grantOf("Moe", "lab", it.ledger.now)),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Std", it.grantOf("Moe", "lab", it.after(6n * YEAR))),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Std"), it.code("Std", it.grantOf("Moe", "lab"))],
+    ok: (it) => it.code("Std", it.grantOp("Moe", "lab")),
+    NOT_FOUND: (it) => it.code("Std", { ...it.grantOp("Moe", "lab"), standard: NO_STANDARD }),
+    NOT_YOURS: (it) => it.code("Cy", it.grantOp("Moe", "lab")),
+    STANDARD_NOT_CURRENT: (it) => it.code("Std", withdraw(it.standard), it.grantOp("Moe", "lab")),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Moe"), it.code("Std", it.grantOp("Moe", "lab"))],
+    ROLE_MISSING: (it) => it.code("Std", it.grantOp("Moe", "auditor")),
+    NOT_INDEPENDENT: (it) => [
+      mergeLegalEntities(it.ledger, "Moe", "Std"),
+      it.code("Std", it.grantOp("Moe", "lab")),
+    ],
+    DUPLICATE: (it) => it.code("Std", it.grantOp("Otto", "lab")),
+    DEADLINE_PASSED: (it) => it.code("Std", it.grantOp("Moe", "lab", it.ledger.now)),
+    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Std", it.grantOp("Moe", "lab", it.after(6n * YEAR))),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Std"), it.code("Std", it.grantOp("Moe", "lab"))],
   },
   "accreditation.suspend": {
-    ok: (it) => it.code("Std", decide(it, "suspend")),
-    NOT_FOUND: (it) => it.code("Std", { ...decide(it, "suspend"), accreditation: NO_ACCREDITATION }),
-    NOT_YOURS: (it) => it.code("Cy", decide(it, "suspend")),
-    ROLE_MISSING: (it) => unled(it).send("Std", decide(it, "suspend")),
-    NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", decide(it, "suspend")),
-    WRONG_STATUS: (it) => it.code("Std", decide(it, "suspend"), decide(it, "suspend")),
+    ok: (it) => it.code("Std", accreditationOp(it, "suspend")),
+    NOT_FOUND: (it) => it.code("Std", { ...accreditationOp(it, "suspend"), accreditation: NO_ACCREDITATION }),
+    NOT_YOURS: (it) => it.code("Cy", accreditationOp(it, "suspend")),
+    ROLE_MISSING: (it) => bodyWithoutRole(it).send("Std", accreditationOp(it, "suspend")),
+    NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", accreditationOp(it, "suspend")),
+    WRONG_STATUS: (it) => it.code("Std", accreditationOp(it, "suspend"), accreditationOp(it, "suspend")),
   },
   "accreditation.reinstate": {
-    ok: (it) => it.code("Std", decide(it, "suspend"), decide(it, "reinstate")),
-    NOT_FOUND: (it) => it.code("Std", { ...decide(it, "reinstate"), accreditation: NO_ACCREDITATION }),
-    NOT_YOURS: (it) => it.code("Cy", decide(it, "reinstate")),
-    ROLE_MISSING: (it) => unled(it).send("Std", decide(it, "reinstate")),
-    NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", decide(it, "reinstate")),
-    WRONG_STATUS: (it) => it.code("Std", decide(it, "reinstate")),
+    ok: (it) => it.code("Std", accreditationOp(it, "suspend"), accreditationOp(it, "reinstate")),
+    NOT_FOUND: (it) =>
+      it.code("Std", { ...accreditationOp(it, "reinstate"), accreditation: NO_ACCREDITATION }),
+    NOT_YOURS: (it) => it.code("Cy", accreditationOp(it, "reinstate")),
+    ROLE_MISSING: (it) => bodyWithoutRole(it).send("Std", accreditationOp(it, "reinstate")),
+    NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", accreditationOp(it, "reinstate")),
+    WRONG_STATUS: (it) => it.code("Std", accreditationOp(it, "reinstate")),
   },
   "accreditation.revoke": {
-    ok: (it) => it.code("Std", decide(it, "revoke")),
-    NOT_FOUND: (it) => it.code("Std", { ...decide(it, "revoke"), accreditation: NO_ACCREDITATION }),
-    NOT_YOURS: (it) => it.code("Cy", decide(it, "revoke")),
-    ROLE_MISSING: (it) => unled(it).send("Std", decide(it, "revoke")),
-    NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", decide(it, "revoke")),
-    WRONG_STATUS: (it) => it.code("Std", decide(it, "revoke"), decide(it, "revoke")),
+    ok: (it) => it.code("Std", accreditationOp(it, "revoke")),
+    NOT_FOUND: (it) => it.code("Std", { ...accreditationOp(it, "revoke"), accreditation: NO_ACCREDITATION }),
+    NOT_YOURS: (it) => it.code("Cy", accreditationOp(it, "revoke")),
+    ROLE_MISSING: (it) => bodyWithoutRole(it).send("Std", accreditationOp(it, "revoke")),
+    NOT_VERIFIED: (it) => unverifiedBody(it).send("Std", accreditationOp(it, "revoke")),
+    WRONG_STATUS: (it) => it.code("Std", accreditationOp(it, "revoke"), accreditationOp(it, "revoke")),
   },
 });
 
-const PROGRAMMES = casesOf(begin, {
+const PROGRAMMES = casesOf(setup, {
   "programme.apply": {
-    ok: (it) => it.code("Sue", it.applyOf()),
-    NOT_FOUND: (it) => it.code("Sue", it.applyOf({ standard: NO_STANDARD })),
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "Sue"), it.code("Sue", it.applyOf())],
-    STANDARD_NOT_CURRENT: (it) => [it.code("Std", withdraw(it.standard)), it.code("Sue", it.applyOf())],
-    QUANTITY_ZERO: (it) => it.code("Sue", it.applyOf({ capacity: 0 })),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Sue", it.applyOf({ to: it.ledger.now })),
+    ok: (it) => it.code("Sue", it.applyOp()),
+    NOT_FOUND: (it) => it.code("Sue", it.applyOp({ standard: NO_STANDARD })),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Sue"), it.code("Sue", it.applyOp())],
+    STANDARD_NOT_CURRENT: (it) => [it.code("Std", withdraw(it.standard)), it.code("Sue", it.applyOp())],
+    QUANTITY_ZERO: (it) => it.code("Sue", it.applyOp({ capacity: 0 })),
+    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Sue", it.applyOp({ to: it.ledger.now })),
     DEADLINE_PASSED: (it) =>
-      it.code("Sue", it.applyOf({ from: Nanos.of(it.ledger.now - 5n), to: it.ledger.now })),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Sue"), it.code("Sue", it.applyOf())],
+      it.code("Sue", it.applyOp({ from: Nanos.of(it.ledger.now - 5n), to: it.ledger.now })),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Sue"), it.code("Sue", it.applyOp())],
   },
   "audit.record": {
-    ok: (it) => it.code("Aud", it.auditOf(it.apply())),
-    NOT_FOUND: (it) => it.code("Aud", it.auditOf(NO_PROGRAMME)),
+    ok: (it) => it.code("Aud", it.auditOp(it.apply())),
+    NOT_FOUND: (it) => it.code("Aud", it.auditOp(NO_PROGRAMME)),
     WRONG_STATUS: (it) => {
       const programme = it.programme();
       it.code("Cert", revoke(programme));
-      it.code("Aud", it.auditOf(programme));
+      it.code("Aud", it.auditOp(programme));
     },
-    NOT_ACCREDITED: (it) => it.code("Cert", it.auditOf(it.apply())),
-    NOT_INDEPENDENT: (it) => [unite(it.ledger, "Aud", "Sue"), it.code("Aud", it.auditOf(it.apply()))],
+    NOT_ACCREDITED: (it) => it.code("Cert", it.auditOp(it.apply())),
+    NOT_INDEPENDENT: (it) => [
+      mergeLegalEntities(it.ledger, "Aud", "Sue"),
+      it.code("Aud", it.auditOp(it.apply())),
+    ],
   },
   "programme.certify": {
-    ok: (it) => it.code("Cert", asked(it)),
-    NOT_FOUND: (it) => it.code("Cert", { ...asked(it), programme: NO_PROGRAMME }),
+    ok: (it) => it.code("Cert", pendingCertification(it)),
+    NOT_FOUND: (it) => it.code("Cert", { ...pendingCertification(it), programme: NO_PROGRAMME }),
     WRONG_STATUS: (it) => {
-      const op = asked(it);
+      const op = pendingCertification(it);
       it.code("Cert", op, op);
     },
-    NOT_ACCREDITED: (it) => it.code("Otto", asked(it)),
+    NOT_ACCREDITED: (it) => it.code("Otto", pendingCertification(it)),
     STANDARD_NOT_CURRENT: (it) => {
-      const op = asked(it);
+      const op = pendingCertification(it);
       it.code("Std", withdraw(it.standard));
       it.code("Cert", op);
     },
     NOT_VERIFIED: (it) => {
-      const op = asked(it);
+      const op = pendingCertification(it);
       unverify(it.ledger, "Sue");
       it.code("Cert", op);
     },
-    AUDIT_OF_ANOTHER: (it) => it.code("Cert", { ...asked(it), audit: it.audit(it.apply()) }),
+    AUDIT_PROGRAMME_MISMATCH: (it) =>
+      it.code("Cert", { ...pendingCertification(it), audit: it.audit(it.apply()) }),
     AUDIT_FAILED: (it) => {
-      const op = asked(it);
+      const op = pendingCertification(it);
       it.code("Cert", { ...op, audit: it.audit(op.programme, "Ivo", "FAIL") });
     },
     AUDIT_TOO_OLD: (it) => {
       const standard = it.publish("daily", SECOND);
-      for (const [who, office] of [
+      for (const [holder, office] of [
         ["Cert", "certifier"],
         ["Aud", "auditor"],
       ] as const)
-        it.code("Std", { ...it.grantOf(who, office), standard });
+        it.code("Std", { ...it.grantOp(holder, office), standard });
       const programme = it.apply({ standard });
       const op = certify(programme, it.audit(programme));
       it.ledger.wait(DAY);
       it.code("Cert", op);
     },
     NOT_INDEPENDENT: (it) => {
-      const op = asked(it);
-      unite(it.ledger, "Cert", "Sue");
+      const op = pendingCertification(it);
+      mergeLegalEntities(it.ledger, "Cert", "Sue");
       it.code("Cert", op);
     },
   },
@@ -237,16 +249,16 @@ const PROGRAMMES = casesOf(begin, {
     AUDIT_MISSING: (it) => it.code("Cert", amend(it.programme(), 2_000)),
     NOT_ACCREDITED: (it) => {
       const { programme, audit } = audited(it);
-      it.code("Std", decide(it, "suspend"));
+      it.code("Std", accreditationOp(it, "suspend"));
       it.code("Cert", amend(programme, 2_000, audit));
     },
-    AUDIT_OF_ANOTHER: (it) => it.code("Cert", amend(it.programme(), 2_000, it.audit(it.apply()))),
+    AUDIT_PROGRAMME_MISMATCH: (it) => it.code("Cert", amend(it.programme(), 2_000, it.audit(it.apply()))),
     AUDIT_FAILED: (it) => {
       const programme = it.programme();
       it.code("Cert", amend(programme, 2_000, it.audit(programme, "Ivo", "FAIL")));
     },
     AUDIT_NOT_NEW: (it) => {
-      const op = asked(it);
+      const op = pendingCertification(it);
       it.code("Cert", op, amend(op.programme, 2_000, op.audit));
     },
     AUDIT_TOO_OLD: (it) => {
@@ -256,7 +268,7 @@ const PROGRAMMES = casesOf(begin, {
     },
     NOT_INDEPENDENT: (it) => {
       const { programme, audit } = audited(it);
-      unite(it.ledger, "Cert", "Sue");
+      mergeLegalEntities(it.ledger, "Cert", "Sue");
       it.code("Cert", amend(programme, 2_000, audit));
     },
   },
@@ -269,15 +281,15 @@ const PROGRAMMES = casesOf(begin, {
     WRONG_STATUS: (it) => it.code("Std", suspend(it.apply())),
   },
   "programme.reinstate": {
-    ok: (it) => it.code("Cert", reinstate(stopped(it))),
+    ok: (it) => it.code("Cert", reinstate(suspendedProgramme(it))),
     NOT_FOUND: (it) => it.code("Cert", reinstate(NO_PROGRAMME)),
-    NOT_YOURS: (it) => it.code("Cert", reinstate(stopped(it, "Std"))),
-    ROLE_MISSING: (it) => [dropRoles(it.ledger, "Std"), it.code("Std", reinstate(stopped(it)))],
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "Std"), it.code("Std", reinstate(stopped(it)))],
+    NOT_YOURS: (it) => it.code("Cert", reinstate(suspendedProgramme(it, "Std"))),
+    ROLE_MISSING: (it) => [dropRoles(it.ledger, "Std"), it.code("Std", reinstate(suspendedProgramme(it)))],
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Std"), it.code("Std", reinstate(suspendedProgramme(it)))],
     WRONG_STATUS: (it) => it.code("Cert", reinstate(it.programme())),
     NOT_ACCREDITED: (it) => {
-      const programme = stopped(it);
-      it.code("Std", decide(it, "suspend"));
+      const programme = suspendedProgramme(it);
+      it.code("Std", accreditationOp(it, "suspend"));
       it.code("Cert", reinstate(programme));
     },
   },
@@ -290,46 +302,46 @@ const PROGRAMMES = casesOf(begin, {
     WRONG_STATUS: (it) => it.code("Std", revoke(it.apply())),
     NOT_ACCREDITED: (it) => {
       const programme = it.programme();
-      it.code("Std", decide(it, "revoke"));
+      it.code("Std", accreditationOp(it, "revoke"));
       it.code("Cert", revoke(programme));
     },
   },
 });
 
-const TIMERS = casesOf(begin, {
+const TIMERS = casesOf(setup, {
   "accreditation.expires": { ok: (it) => it.ledger.wait(4n * YEAR) },
   "programme.lapses": { ok: (it) => [it.apply(), it.ledger.wait(YEAR)] },
   "programme.ends": { ok: (it) => [it.programme(), it.ledger.wait(2n * YEAR)] },
 });
 
-const CERTIFICATES = casesOf(begin, {
+const CERTIFICATES = casesOf(setup, {
   "certificate.issue": {
-    ok: (it) => it.code("Otto", it.certificateOf(it.register(1))),
-    NOT_FOUND: (it) => it.code("Otto", { ...it.certificateOf(it.register(1)), standard: NO_STANDARD }),
+    ok: (it) => it.code("Otto", it.certificateOp(it.register(1))),
+    NOT_FOUND: (it) => it.code("Otto", { ...it.certificateOp(it.register(1)), standard: NO_STANDARD }),
     STANDARD_NOT_CURRENT: (it) => [
       it.code("Std", withdraw(it.standard)),
-      it.code("Otto", it.certificateOf(it.register(1))),
+      it.code("Otto", it.certificateOp(it.register(1))),
     ],
-    NOT_ACCREDITED: (it) => it.code("Aud", it.certificateOf(it.register(1))),
+    NOT_ACCREDITED: (it) => it.code("Aud", it.certificateOp(it.register(1))),
     NOT_INDEPENDENT: (it) => [
-      unite(it.ledger, "Otto", "Sue"),
-      it.code("Otto", it.certificateOf(it.register(1))),
+      mergeLegalEntities(it.ledger, "Otto", "Sue"),
+      it.code("Otto", it.certificateOp(it.register(1))),
     ],
     DUPLICATE: (it) => {
-      const op = it.certificateOf(it.register(1));
+      const op = it.certificateOp(it.register(1));
       it.code("Otto", { ...op, values: [...op.values, ...op.values] });
     },
-    DEADLINE_PASSED: (it) => it.code("Otto", it.certificateOf(it.register(1), "PASS", it.ledger.now)),
+    DEADLINE_PASSED: (it) => it.code("Otto", it.certificateOp(it.register(1), "PASS", it.ledger.now)),
     WRONG_STATUS: (it) => {
       const lot = it.register(1);
       it.code("Sue", { kind: "lot.withdraw", lot });
-      it.code("Otto", it.certificateOf(lot));
+      it.code("Otto", it.certificateOp(lot));
     },
-    LIST_FULL: (it) => it.code("Otto", it.certificateOf(fillLot(it))),
+    LIST_FULL: (it) => it.code("Otto", it.certificateOp(fillLot(it))),
   },
   "certificate.revoke": {
     ok: (it) => it.code("Otto", revokeCertificate(it.issue(it.register(1)))),
-    NOT_FOUND: (it) => it.code("Otto", revokeCertificate(toId("cert", EMPTY))),
+    NOT_FOUND: (it) => it.code("Otto", revokeCertificate(toId("cert", ZERO_ID))),
     NOT_YOURS: (it) => it.code("Cert", revokeCertificate(it.issue(it.register(1)))),
     ROLE_MISSING: (it) => [
       dropRoles(it.ledger, "Std"),

@@ -1,43 +1,55 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { machines } from "../../src/modules/identity/records.ts";
-import { Certified, YEAR } from "../modules/certification/certified.ts";
+import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,
-  done,
+  createdId,
   later,
   machineRegistration,
-  made,
   proofOf,
   registration,
+  sendOk,
   sessionGrant,
 } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { type Case, casesOf, change, close, fill, keyRefusals, unite, unverify } from "./cases.ts";
+import {
+  type Case,
+  casesOf,
+  change,
+  close,
+  exhaustOpenObjects,
+  keyRefusals,
+  mergeLegalEntities,
+  unverify,
+} from "./cases.ts";
 
-const EMPTY = new Uint8Array(20);
-const NOBODY = toId("acct", EMPTY);
-const NO_MACHINE = toId("mach", EMPTY);
-const NO_DELEGATION = toId("dlgt", EMPTY);
-const LEAVE = { kind: "participant.close" } as const;
+const ZERO_ID = new Uint8Array(20);
+const UNKNOWN_ACCOUNT = toId("acct", ZERO_ID);
+const NO_MACHINE = toId("mach", ZERO_ID);
+const NO_DELEGATION = toId("dlgt", ZERO_ID);
+const CLOSE = { kind: "participant.close" } as const;
 
-/** A machine of Mia. */
+/** Registers a machine owned by Mia. */
 function printer(ledger: Ledger): Id<"mach"> {
-  return toId("mach", made(ledger.send("Mia", machineRegistration(ledger, "Mia", "printer")), "machine"));
+  return toId(
+    "mach",
+    createdId(ledger.send("Mia", machineRegistration(ledger, "Mia", "printer")), "machine"),
+  );
 }
 
 function retired(ledger: Ledger): Id<"mach"> {
   const machine = printer(ledger);
-  done(ledger, "Mia", { kind: "machine.retire", machine });
+  sendOk(ledger, "Mia", { kind: "machine.retire", machine });
   return machine;
 }
 
-function paused(ledger: Ledger): void {
+function suspendAndResume(ledger: Ledger): void {
   const machine = printer(ledger);
-  done(ledger, "Mia", plain("suspend", machine), plain("resume", machine));
+  sendOk(ledger, "Mia", machineOp("suspend", machine), machineOp("resume", machine));
 }
 
-/** A job runs on it. */
+/** Marks the machine as running a job. */
 function busy(ledger: Ledger, machine = printer(ledger)): Id<"mach"> {
   ledger.plant(machines, machine, { ...must(ledger.view.get(machines, machine), "a machine"), openJobs: 1 });
   return machine;
@@ -47,10 +59,10 @@ function offer(ledger: Ledger, machine: Id<"mach">, to = "Max") {
   return { kind: "machine.offer", machine, to: ledger.id(to) } as const;
 }
 
-/** A machine that Mia offers to Max. */
+/** Registers a machine and offers it to Max. */
 function offered(ledger: Ledger): Id<"mach"> {
   const machine = printer(ledger);
-  done(ledger, "Mia", offer(ledger, machine));
+  sendOk(ledger, "Mia", offer(ledger, machine));
   return machine;
 }
 
@@ -67,17 +79,20 @@ function rotate(ledger: Ledger, machine: Id<"mach">) {
   return { kind: "machine.rotate", machine, key: keyOf("newer"), proof } as const;
 }
 
-function plain(what: "suspend" | "resume" | "retire" | "accept" | "rescind", machine: Id<"mach">) {
-  return { kind: `machine.${what}`, machine } as const;
+function machineOp(action: "suspend" | "resume" | "retire" | "accept" | "rescind", machine: Id<"mach">) {
+  return { kind: `machine.${action}`, machine } as const;
 }
 
-function calibrate(world: Certified, machine: Id<"mach">, until = world.after(YEAR)) {
+function calibrate(world: CertificationWorld, machine: Id<"mach">, until = world.after(YEAR)) {
   const { standard } = world;
   return { kind: "machine.calibrate", machine, standard, until, digest: digestOf("report") } as const;
 }
 
-function granted(ledger: Ledger): Id<"sess"> {
-  return toId("sess", made(ledger.send("Mia", sessionGrant(ledger, ledger.id("Mia"), "gate")), "session"));
+function grantSession(ledger: Ledger): Id<"sess"> {
+  return toId(
+    "sess",
+    createdId(ledger.send("Mia", sessionGrant(ledger, ledger.id("Mia"), "gate")), "session"),
+  );
 }
 
 function revoke(session: Id<"sess">) {
@@ -89,9 +104,9 @@ function delegate(ledger: Ledger, to = "Max", until = later(ledger, DAY)) {
   return { kind: "delegation.offer", to: ledger.id(to), ...scope } as const;
 }
 
-/** What Max says to Mia's offer. */
+/** Mia offers Max a delegation. Returns the operation that accepts it. */
 function accept(ledger: Ledger) {
-  const delegation = toId("dlgt", made(ledger.send("Mia", delegate(ledger)), "delegation"));
+  const delegation = toId("dlgt", createdId(ledger.send("Mia", delegate(ledger)), "delegation"));
   return { kind: "delegation.accept", from: ledger.id("Mia"), delegation } as const;
 }
 
@@ -100,23 +115,23 @@ function undelegate(ledger: Ledger) {
 }
 
 function issue(ledger: Ledger, to = "Mia") {
-  const said = { subject: ledger.id(to), type: "ISO 9001", digest: digestOf("paper"), until: undefined };
-  return { kind: "credential.issue", ...said } as const;
+  const fields = { subject: ledger.id(to), type: "ISO 9001", digest: digestOf("paper"), until: undefined };
+  return { kind: "credential.issue", ...fields } as const;
 }
 
-function takeBack(ledger: Ledger, duration?: bigint) {
+function revokeCredential(ledger: Ledger, duration?: bigint) {
   const until = duration === undefined ? undefined : later(ledger, duration);
   const receipt = ledger.send("Aud", { ...issue(ledger), until });
-  return { kind: "credential.revoke", credential: toId("cred", made(receipt, "credential")) } as const;
+  return { kind: "credential.revoke", credential: toId("cred", createdId(receipt, "credential")) } as const;
 }
 
-function begin(options: LedgerOptions): Ledger {
+function setup(options: LedgerOptions): Ledger {
   const ledger = new Ledger(options);
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
   return ledger;
 }
 
-const EQUIPMENT = casesOf(begin, {
+const EQUIPMENT = casesOf(setup, {
   "machine.register": {
     ok: (it) => printer(it),
     NOT_VERIFIED: (it) => [unverify(it, "Mia"), code(it, "Mia", register(it))],
@@ -124,7 +139,7 @@ const EQUIPMENT = casesOf(begin, {
     NOT_FOUND: (it) => code(it, "Mia", register(it, "Mia", NO_MACHINE)),
     NOT_YOURS: (it) => code(it, "Max", register(it, "Max", printer(it))),
     WRONG_STATUS: (it) => code(it, "Mia", register(it, "Mia", retired(it))),
-    TOO_MANY_OPEN: (it) => [fill(it, "Mia"), code(it, "Mia", register(it))],
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Mia"), code(it, "Mia", register(it))],
     ...keyRefusals((it, key) => code(it, "Mia", { ...register(it), key })),
   },
   "machine.update": {
@@ -142,57 +157,57 @@ const EQUIPMENT = casesOf(begin, {
     ...keyRefusals((it, key) => code(it, "Mia", { ...rotate(it, printer(it)), key })),
   },
   "machine.suspend": {
-    ok: (it) => code(it, "Mia", plain("suspend", printer(it))),
-    NOT_FOUND: (it) => code(it, "Mia", plain("suspend", NO_MACHINE)),
-    NOT_YOURS: (it) => code(it, "Max", plain("suspend", printer(it))),
-    WRONG_STATUS: (it) => code(it, "Mia", plain("suspend", retired(it))),
+    ok: (it) => code(it, "Mia", machineOp("suspend", printer(it))),
+    NOT_FOUND: (it) => code(it, "Mia", machineOp("suspend", NO_MACHINE)),
+    NOT_YOURS: (it) => code(it, "Max", machineOp("suspend", printer(it))),
+    WRONG_STATUS: (it) => code(it, "Mia", machineOp("suspend", retired(it))),
   },
   "machine.resume": {
-    ok: (it) => paused(it),
-    NOT_FOUND: (it) => code(it, "Mia", plain("resume", NO_MACHINE)),
-    NOT_YOURS: (it) => code(it, "Max", plain("resume", printer(it))),
-    WRONG_STATUS: (it) => code(it, "Mia", plain("resume", printer(it))),
+    ok: (it) => suspendAndResume(it),
+    NOT_FOUND: (it) => code(it, "Mia", machineOp("resume", NO_MACHINE)),
+    NOT_YOURS: (it) => code(it, "Max", machineOp("resume", printer(it))),
+    WRONG_STATUS: (it) => code(it, "Mia", machineOp("resume", printer(it))),
   },
   "machine.retire": {
     ok: (it) => retired(it),
-    NOT_FOUND: (it) => code(it, "Mia", plain("retire", NO_MACHINE)),
-    NOT_YOURS: (it) => code(it, "Max", plain("retire", printer(it))),
-    WRONG_STATUS: (it) => code(it, "Mia", plain("retire", retired(it))),
-    MACHINE_BUSY: (it) => code(it, "Mia", plain("retire", busy(it))),
+    NOT_FOUND: (it) => code(it, "Mia", machineOp("retire", NO_MACHINE)),
+    NOT_YOURS: (it) => code(it, "Max", machineOp("retire", printer(it))),
+    WRONG_STATUS: (it) => code(it, "Mia", machineOp("retire", retired(it))),
+    MACHINE_BUSY: (it) => code(it, "Mia", machineOp("retire", busy(it))),
   },
   "machine.offer": {
     ok: (it) => offered(it),
-    NOT_FOUND: (it) => code(it, "Mia", { ...offer(it, printer(it)), to: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Mia", { ...offer(it, printer(it)), to: UNKNOWN_ACCOUNT }),
     NOT_YOURS: (it) => code(it, "Max", offer(it, printer(it))),
     WRONG_STATUS: (it) => code(it, "Mia", offer(it, offered(it))),
     SAME_PARTY: (it) => code(it, "Mia", offer(it, printer(it), "Mia")),
     MACHINE_BUSY: (it) => code(it, "Mia", offer(it, busy(it))),
   },
   "machine.accept": {
-    ok: (it) => code(it, "Max", plain("accept", offered(it))),
-    NOT_FOUND: (it) => code(it, "Max", plain("accept", NO_MACHINE)),
-    WRONG_STATUS: (it) => code(it, "Max", plain("accept", printer(it))),
-    NOT_YOURS: (it) => code(it, "Moe", plain("accept", offered(it))),
-    NOT_VERIFIED: (it) => [unverify(it, "Max"), code(it, "Max", plain("accept", offered(it)))],
-    MACHINE_BUSY: (it) => code(it, "Max", plain("accept", busy(it, offered(it)))),
-    TOO_MANY_OPEN: (it) => [fill(it, "Max"), code(it, "Max", plain("accept", offered(it)))],
+    ok: (it) => code(it, "Max", machineOp("accept", offered(it))),
+    NOT_FOUND: (it) => code(it, "Max", machineOp("accept", NO_MACHINE)),
+    WRONG_STATUS: (it) => code(it, "Max", machineOp("accept", printer(it))),
+    NOT_YOURS: (it) => code(it, "Moe", machineOp("accept", offered(it))),
+    NOT_VERIFIED: (it) => [unverify(it, "Max"), code(it, "Max", machineOp("accept", offered(it)))],
+    MACHINE_BUSY: (it) => code(it, "Max", machineOp("accept", busy(it, offered(it)))),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Max"), code(it, "Max", machineOp("accept", offered(it)))],
   },
   "machine.rescind": {
-    ok: (it) => code(it, "Mia", plain("rescind", offered(it))),
-    NOT_FOUND: (it) => code(it, "Mia", plain("rescind", NO_MACHINE)),
-    WRONG_STATUS: (it) => code(it, "Mia", plain("rescind", printer(it))),
-    NOT_YOURS: (it) => code(it, "Moe", plain("rescind", offered(it))),
+    ok: (it) => code(it, "Mia", machineOp("rescind", offered(it))),
+    NOT_FOUND: (it) => code(it, "Mia", machineOp("rescind", NO_MACHINE)),
+    WRONG_STATUS: (it) => code(it, "Mia", machineOp("rescind", printer(it))),
+    NOT_YOURS: (it) => code(it, "Moe", machineOp("rescind", offered(it))),
   },
 });
 
-const CALIBRATION = casesOf((options) => new Certified(options), {
+const CALIBRATION = casesOf((options) => new CertificationWorld(options), {
   "machine.calibrate": {
     ok: (it) => it.code("Aud", calibrate(it, printer(it.ledger))),
     NOT_ACCREDITED: (it) => it.code("Cert", calibrate(it, printer(it.ledger))),
     NOT_FOUND: (it) => it.code("Aud", calibrate(it, NO_MACHINE)),
     WRONG_STATUS: (it) => it.code("Aud", calibrate(it, retired(it.ledger))),
     NOT_INDEPENDENT: (it) => [
-      unite(it.ledger, "Aud", "Mia"),
+      mergeLegalEntities(it.ledger, "Aud", "Mia"),
       it.code("Aud", calibrate(it, printer(it.ledger))),
     ],
     DEADLINE_PASSED: (it) => it.code("Aud", calibrate(it, printer(it.ledger), it.ledger.now)),
@@ -200,33 +215,36 @@ const CALIBRATION = casesOf((options) => new Certified(options), {
   },
 });
 
-const ACTING_FOR = casesOf(begin, {
+const SESSIONS_DELEGATIONS_CREDENTIALS = casesOf(setup, {
   "session.grant": {
-    ok: (it) => granted(it),
-    TOO_MANY_OPEN: (it) => [fill(it, "Mia"), code(it, "Mia", sessionGrant(it, it.id("Mia"), "gate"))],
-    CLOSED: (it) => code(it, "Nia", LEAVE, sessionGrant(it, it.id("Nia"), "gate")),
+    ok: (it) => grantSession(it),
+    TOO_MANY_OPEN: (it) => [
+      exhaustOpenObjects(it, "Mia"),
+      code(it, "Mia", sessionGrant(it, it.id("Mia"), "gate")),
+    ],
+    CLOSED: (it) => code(it, "Nia", CLOSE, sessionGrant(it, it.id("Nia"), "gate")),
     DEADLINE_PASSED: (it) => code(it, "Mia", { ...sessionGrant(it, it.id("Mia"), "gate"), until: it.now }),
     DEADLINE_OUT_OF_BOUNDS: (it) => code(it, "Mia", sessionGrant(it, it.id("Mia"), "gate", 91n * DAY)),
     DUPLICATE: (it) => code(it, "Mia", { ...sessionGrant(it, it.id("Mia"), "gate"), ops: [520, 520] }),
     ...keyRefusals((it, key) => code(it, "Mia", { ...sessionGrant(it, it.id("Mia"), "gate"), key })),
   },
   "session.revoke": {
-    ok: (it) => code(it, "Mia", revoke(granted(it))),
-    NOT_FOUND: (it) => code(it, "Mia", revoke(toId("sess", EMPTY))),
-    NOT_YOURS: (it) => code(it, "Max", revoke(granted(it))),
+    ok: (it) => code(it, "Mia", revoke(grantSession(it))),
+    NOT_FOUND: (it) => code(it, "Mia", revoke(toId("sess", ZERO_ID))),
+    NOT_YOURS: (it) => code(it, "Max", revoke(grantSession(it))),
     WRONG_STATUS: (it) => {
-      const op = revoke(granted(it));
+      const op = revoke(grantSession(it));
       code(it, "Mia", op, op);
     },
   },
   "delegation.offer": {
     ok: (it) => code(it, "Mia", delegate(it)),
     SAME_PARTY: (it) => code(it, "Mia", delegate(it, "Mia")),
-    NOT_FOUND: (it) => code(it, "Mia", { ...delegate(it), to: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Mia", { ...delegate(it), to: UNKNOWN_ACCOUNT }),
     CLOSED: (it) => [close(it, "Max"), code(it, "Mia", delegate(it))],
     DUPLICATE: (it) => code(it, "Mia", delegate(it), delegate(it)),
     TOO_MANY_OPEN: (it) => {
-      change(it, "Mia", { delegates: Array.from({ length: 16 }, () => NOBODY) });
+      change(it, "Mia", { delegates: Array.from({ length: 16 }, () => UNKNOWN_ACCOUNT) });
       code(it, "Mia", delegate(it));
     },
     DEADLINE_PASSED: (it) => code(it, "Mia", delegate(it, "Max", it.now)),
@@ -250,32 +268,32 @@ const ACTING_FOR = casesOf(begin, {
     NOT_VERIFIED: (it) => [unverify(it, "Aud"), code(it, "Aud", issue(it))],
     ROLE_MISSING: (it) => code(it, "Cy", issue(it)),
     SAME_PARTY: (it) => code(it, "Aud", issue(it, "Aud")),
-    NOT_FOUND: (it) => code(it, "Aud", { ...issue(it), subject: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Aud", { ...issue(it), subject: UNKNOWN_ACCOUNT }),
     CLOSED: (it) => [close(it, "Mia"), code(it, "Aud", issue(it))],
     DEADLINE_PASSED: (it) => code(it, "Aud", { ...issue(it), until: it.now }),
   },
   "credential.revoke": {
-    ok: (it) => code(it, "Aud", takeBack(it)),
-    NOT_FOUND: (it) => code(it, "Aud", { kind: "credential.revoke", credential: toId("cred", EMPTY) }),
-    NOT_YOURS: (it) => code(it, "Cert", takeBack(it)),
+    ok: (it) => code(it, "Aud", revokeCredential(it)),
+    NOT_FOUND: (it) => code(it, "Aud", { kind: "credential.revoke", credential: toId("cred", ZERO_ID) }),
+    NOT_YOURS: (it) => code(it, "Cert", revokeCredential(it)),
     WRONG_STATUS: (it) => {
-      const op = takeBack(it);
+      const op = revokeCredential(it);
       code(it, "Aud", op, op);
     },
     DEADLINE_PASSED: (it) => {
-      const op = takeBack(it, DAY);
+      const op = revokeCredential(it, DAY);
       it.wait(2n * DAY);
       code(it, "Aud", op);
     },
   },
 });
 
-const TIMERS = casesOf(begin, {
-  "session.expires": { ok: (it) => [granted(it), it.wait(2n * DAY)] },
+const TIMERS = casesOf(setup, {
+  "session.expires": { ok: (it) => [grantSession(it), it.wait(2n * DAY)] },
   "delegation.expires": { ok: (it) => [accept(it), it.wait(2n * DAY)] },
 });
 
-const LATE = casesOf((options) => begin({ ...options, blockTimersMax: 0 }), {
+const DEFERRED_TIMERS = casesOf((options) => setup({ ...options, blockTimersMax: 0 }), {
   "delegation.accept": {
     DEADLINE_PASSED: (it) => {
       const op = accept(it);
@@ -288,7 +306,7 @@ const LATE = casesOf((options) => begin({ ...options, blockTimersMax: 0 }), {
 export const EQUIPMENT_AND_RIGHTS: readonly Case[] = [
   ...EQUIPMENT,
   ...CALIBRATION,
-  ...ACTING_FOR,
+  ...SESSIONS_DELEGATIONS_CREDENTIALS,
   ...TIMERS,
-  ...LATE,
+  ...DEFERRED_TIMERS,
 ];

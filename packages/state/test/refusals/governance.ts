@@ -1,12 +1,12 @@
 import { DAY, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import type { RefusalCode } from "../../src/engine/codes.ts";
-import { ONLY_KEY } from "../../src/engine/versions.ts";
 import type { Action } from "../../src/modules/governance/actions.ts";
+import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import { ARBITERS_MAX, arbiterRoster } from "../../src/modules/governance/records.ts";
-import type { SignedBatch } from "../../src/modules/governance/statements.ts";
 import { balances, currencies } from "../../src/modules/payments/records.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import {
-  addition,
+  addValidatorAction,
   enact,
   open,
   openedBy,
@@ -23,7 +23,16 @@ import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
-import { type Case, casesOf, change, close, fill, keyRefusals, unite, unverify } from "./cases.ts";
+import {
+  type Case,
+  casesOf,
+  change,
+  close,
+  exhaustOpenObjects,
+  keyRefusals,
+  mergeLegalEntities,
+  unverify,
+} from "./cases.ts";
 
 const NO_PROPOSAL = toId("prop", new Uint8Array(20));
 const REG = "validator of Reg";
@@ -40,7 +49,7 @@ function spend(ledger: Ledger, value: number, to = "Mia"): Action {
     currency: "EUR",
     to: ledger.id(to),
     amount: amount(value),
-    digest: digestOf("why"),
+    digest: digestOf("reasons"),
   };
 }
 
@@ -53,8 +62,8 @@ function license(ledger: Ledger): Action {
   return { kind: "currency.license", currency: "USD", ...parties, decimals: 2 };
 }
 
-/** The fund has money, as if it had been paid. */
-function endow(ledger: Ledger, name: string, value: number): void {
+/** Sets an account's free balance directly. */
+function plantBalance(ledger: Ledger, name: string, value: number): void {
   const balance = { free: amount(value), held: amount(0), frozen: undefined };
   ledger.plant(balances, { account: ledger.id(name), currency: "EUR" }, balance);
 }
@@ -71,14 +80,14 @@ function memberVote(proposal: Id<"prop">) {
   return { kind: "proposal.memberVote", proposal, approves: false } as const;
 }
 
-/** A proposal that everybody is against. */
+/** Opens a proposal and has the other validators reject it. */
 function rejected(ledger: Ledger): Id<"prop"> {
   const id = opened(ledger, SHARE);
   for (const by of ["Reg2", "Cert", "Cert2"]) vote(ledger, by, id, false);
   return id;
 }
 
-/** Past its end, before any timer has run (L-11). */
+/** A time after the proposal closes. Its timer is deferred (L-11). */
 function late(ledger: Ledger): Nanos {
   return later(ledger, DAY + HOUR);
 }
@@ -95,35 +104,35 @@ function unsigned(batch: SignedBatch): SignedBatch {
   return { ...batch, signature: new Uint8Array(64) };
 }
 
-/** Two that differ, of one lane and number. */
-function pair(ledger: Ledger, signer = REG): readonly [SignedBatch, SignedBatch] {
+/** Two conflicting batches with the same lane and sequence number. */
+function conflictingBatches(ledger: Ledger, signer = REG): readonly [SignedBatch, SignedBatch] {
   return [signedBatch(ledger, signer), signedBatch(ledger, signer, { prev: digestOf("other") })];
 }
 
-const begin = (options: LedgerOptions) => new Ledger(options);
-const beginLate = (options: LedgerOptions) => new Ledger({ ...options, blockTimersMax: 0 });
+const setup = (options: LedgerOptions) => new Ledger(options);
+const setupWithoutTimers = (options: LedgerOptions) => new Ledger({ ...options, blockTimersMax: 0 });
 
-/** What is wrong with the payload of a proposal, and the code with which it isn't even opened. */
-const PAYLOADS: Partial<Record<RefusalCode, (ledger: Ledger) => Action>> = {
+/** For each refusal code, an action that is refused with it when proposed. */
+const INVALID_ACTIONS: Partial<Record<RefusalCode, (ledger: Ledger) => Action>> = {
   NOT_FOUND: () => ({ ...PAUSE, currency: "USD" }),
   WRONG_STATUS: () => ({ kind: "currency.resume", currency: "EUR" }),
-  ROLE_MISSING: (it) => addition(it, "Mia", "validator of Mia"),
+  ROLE_MISSING: (it) => addValidatorAction(it, "Mia", "validator of Mia"),
   NOT_VERIFIED: (it) => {
     unverify(it, "Mia");
     return grant(it, "Mia");
   },
   NOT_INDEPENDENT: (it) => {
-    unite(it, "Iss", "Att");
+    mergeLegalEntities(it, "Iss", "Att");
     return license(it);
   },
   CLOSED: (it) => {
-    endow(it, "Fund", 10);
+    plantBalance(it, "Fund", 10);
     close(it, "Mia");
     return spend(it, 5);
   },
   OVERFLOW: (it) => {
-    endow(it, "Fund", 10);
-    endow(it, "Mia", Number.MAX_SAFE_INTEGER);
+    plantBalance(it, "Fund", 10);
+    plantBalance(it, "Mia", Number.MAX_SAFE_INTEGER);
     return spend(it, 5);
   },
   AMOUNT_ZERO: (it) => spend(it, 0),
@@ -144,10 +153,10 @@ const PAYLOADS: Partial<Record<RefusalCode, (ledger: Ledger) => Action>> = {
     role: "maker",
     until: undefined,
   }),
-  SEAT_TAKEN: (it) => addition(it, "Reg2", "another key"),
+  ALREADY_VALIDATOR: (it) => addValidatorAction(it, "Reg2", "another key"),
   PARAMETER_OUT_OF_BOUNDS: () => ({ kind: "fundBps", bps: 2_001 }),
   PARAMETERS_CONFLICT: () => set(23, 30n * DAY),
-  NOT_BY_THIS_KIND: () => ({ kind: "params.set", parameter: 63, value: { kind: "number", value: 5 } }),
+  PARAMETER_NOT_SETTABLE: () => ({ kind: "params.set", parameter: 63, value: { kind: "number", value: 5 } }),
   VERSION_ORDER: (it) => {
     enact(it, { kind: "version.activate", version: 2, height: Height.of(1_000) });
     return { kind: "version.activate", version: 2, height: Height.of(2_000) };
@@ -156,22 +165,25 @@ const PAYLOADS: Partial<Record<RefusalCode, (ledger: Ledger) => Action>> = {
   NOT_WITHDRAWABLE: () => ({ kind: "kind.withdraw", operation: 1000 }),
 };
 
-const OPENING = casesOf(begin, {
+const OPENING = casesOf(setup, {
   "proposal.open": {
     ok: (it) => open(it, "Reg", PAUSE),
     NOT_A_VALIDATOR: (it) => open(it, "Mia", PAUSE),
     DUPLICATE: (it) => [open(it, "Reg", PAUSE), open(it, "Reg2", PAUSE)],
     DEADLINE_PASSED: (it) => open(it, "Reg", PAUSE, it.now),
     DEADLINE_OUT_OF_BOUNDS: (it) => open(it, "Reg", PAUSE, later(it, 15n * DAY)),
-    TOO_MANY_OPEN: (it) => [fill(it, "Reg"), open(it, "Reg", PAUSE)],
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Reg"), open(it, "Reg", PAUSE)],
     ...Object.fromEntries(
-      Object.entries(PAYLOADS).map(([name, payload]) => [name, (it: Ledger) => open(it, "Reg", payload(it))]),
+      Object.entries(INVALID_ACTIONS).map(([name, payload]) => [
+        name,
+        (it: Ledger) => open(it, "Reg", payload(it)),
+      ]),
     ),
     ...keyRefusals((it, key) => open(it, "Reg", { ...joining(it), key })),
   },
 });
 
-/** Arb has become a registrar, and would validate. */
+/** Makes Arb a registrar and returns the action that adds it as a validator. */
 function joining(ledger: Ledger): Extract<Action, { kind: "validator.add" }> {
   const participant = ledger.id("Arb");
   change(ledger, "Arb", { roles: [{ role: "registrar", by: undefined, until: undefined }] });
@@ -179,13 +191,13 @@ function joining(ledger: Ledger): Extract<Action, { kind: "validator.add" }> {
   return { kind: "validator.add", participant, key: keyOf(key), proof: proofOf(ledger, key, participant) };
 }
 
-/** As many on the roster as there may be, and none of them Arb. */
+/** Fills the arbiter roster with ids other than Arb's. */
 function fillRoster(ledger: Ledger): void {
   const ids = Array.from({ length: ARBITERS_MAX }, (_, i) => toId("acct", new Uint8Array(20).fill(i)));
-  ledger.plant(arbiterRoster, ONLY_KEY, ids);
+  ledger.plant(arbiterRoster, SINGLETON_KEY, ids);
 }
 
-const ROSTER = casesOf(begin, {
+const ROSTER = casesOf(setup, {
   "proposal.open": {
     TOO_MANY_OPEN: (it) => [
       fillRoster(it),
@@ -194,13 +206,13 @@ const ROSTER = casesOf(begin, {
   },
 });
 
-const LAST = casesOf((options) => new Ledger({ ...validatedBy("Reg"), ...options }), {
+const SOLE_VALIDATOR = casesOf((options) => new Ledger({ ...validatedBy("Reg"), ...options }), {
   "proposal.open": {
     LAST_VALIDATOR: (it) => open(it, "Reg", { kind: "validator.remove", participant: it.id("Reg") }),
   },
 });
 
-const VOTING = casesOf(begin, {
+const VOTING = casesOf(setup, {
   "proposal.vote": {
     ok: (it) => vote(it, "Reg2", opened(it)),
     NOT_A_VALIDATOR: (it) => vote(it, "Mia", opened(it)),
@@ -213,7 +225,7 @@ const VOTING = casesOf(begin, {
     NOT_VERIFIED: (it) => [unverify(it, "Mia"), code(it, "Mia", memberVote(opened(it, SHARE)))],
     NOT_FOUND: (it) => code(it, "Mia", memberVote(NO_PROPOSAL)),
     WRONG_STATUS: (it) => code(it, "Mia", memberVote(rejected(it))),
-    NO_VETO: (it) => code(it, "Mia", memberVote(opened(it))),
+    NOT_VETOABLE: (it) => code(it, "Mia", memberVote(opened(it))),
     MEMBER_TOO_NEW: (it) => {
       const proposal = opened(it, SHARE);
       code(it, "Reg", registration(it, "Nia", "Reg"));
@@ -226,7 +238,7 @@ const VOTING = casesOf(begin, {
   },
 });
 
-const LATE = casesOf(beginLate, {
+const DEFERRED_TIMERS = casesOf(setupWithoutTimers, {
   "proposal.vote": {
     DEADLINE_PASSED: (it) => {
       const proposal = opened(it);
@@ -242,7 +254,7 @@ const LATE = casesOf(beginLate, {
   },
 });
 
-const TIMERS = casesOf(begin, {
+const TIMERS = casesOf(setup, {
   "proposal.closes": { ok: (it) => [opened(it), it.wait(2n * DAY)] },
   "proposal.executes": { ok: (it) => enact(it, PAUSE) },
   "validator.joiningEnds": { ok: (it) => [rotate(it, "Reg", "newer"), it.wait(2n * DAY)] },
@@ -251,7 +263,7 @@ const TIMERS = casesOf(begin, {
   },
 });
 
-const SEATS = casesOf(begin, {
+const VALIDATORS = casesOf(setup, {
   "validator.ready": {
     ok: (it) => [rotate(it, "Reg", "newer"), it.wait(READY_AFTER), ready(it, "Reg", "newer")],
     NOT_FOUND: (it) => ready(it, "Reg", "nobody's"),
@@ -263,8 +275,8 @@ const SEATS = casesOf(begin, {
     ok: (it) => rotate(it, "Reg", "newer"),
     NOT_FOUND: (it) => rotate(it, "Reg", "newer", keyOf("nobody's")),
     NOT_YOURS: (it) => rotate(it, "Reg2", "newer", validatorKey("Reg")),
-    WRONG_STATUS: (it) => [code(it, "Cy", submit(...pair(it))), rotate(it, "Reg", "newer")],
-    SEAT_TAKEN: (it) => [rotate(it, "Reg", "newer"), rotate(it, "Reg", "newest")],
+    WRONG_STATUS: (it) => [code(it, "Cy", submit(...conflictingBatches(it))), rotate(it, "Reg", "newer")],
+    ALREADY_VALIDATOR: (it) => [rotate(it, "Reg", "newer"), rotate(it, "Reg", "newest")],
     ...keyRefusals((it, newKey) => {
       const op = { kind: "validator.rotate", key: validatorKey("Reg") } as const;
       code(it, "Reg", { ...op, newKey, proof: proofOf(it, "newer", it.id("Reg")) });
@@ -272,21 +284,21 @@ const SEATS = casesOf(begin, {
   },
 });
 
-const EVIDENCE = casesOf(begin, {
+const EVIDENCE = casesOf(setup, {
   "evidence.deposit": {
     ok: (it) => code(it, "Cy", deposit(signedBatch(it, REG))),
     NOT_FOUND: (it) => code(it, "Cy", deposit(signedBatch(it, "Cy"))),
-    DUPLICATE: (it) => code(it, "Cy", submit(...pair(it)), deposit(signedBatch(it, REG))),
+    DUPLICATE: (it) => code(it, "Cy", submit(...conflictingBatches(it)), deposit(signedBatch(it, REG))),
     EVIDENCE_UNSIGNED: (it) => code(it, "Cy", deposit(unsigned(signedBatch(it, REG)))),
-    TOO_MANY_OPEN: (it) => [fill(it, "Cy"), code(it, "Cy", deposit(signedBatch(it, REG)))],
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Cy"), code(it, "Cy", deposit(signedBatch(it, REG)))],
   },
   "evidence.submit": {
-    ok: (it) => code(it, "Cy", submit(...pair(it))),
-    NOT_FOUND: (it) => code(it, "Cy", submit(...pair(it, "Cy"))),
-    DUPLICATE: (it) => code(it, "Cy", submit(...pair(it)), submit(...pair(it))),
+    ok: (it) => code(it, "Cy", submit(...conflictingBatches(it))),
+    NOT_FOUND: (it) => code(it, "Cy", submit(...conflictingBatches(it, "Cy"))),
+    DUPLICATE: (it) => code(it, "Cy", submit(...conflictingBatches(it)), submit(...conflictingBatches(it))),
     EVIDENCE_INVALID: (it) => code(it, "Cy", submit(signedBatch(it, REG), signedBatch(it, REG))),
     EVIDENCE_UNSIGNED: (it) => {
-      const [first, second] = pair(it);
+      const [first, second] = conflictingBatches(it);
       code(it, "Cy", submit(first, unsigned(second)));
     },
   },
@@ -295,10 +307,10 @@ const EVIDENCE = casesOf(begin, {
 export const GOVERNANCE: readonly Case[] = [
   ...OPENING,
   ...ROSTER,
-  ...LAST,
+  ...SOLE_VALIDATOR,
   ...VOTING,
-  ...LATE,
-  ...SEATS,
+  ...DEFERRED_TIMERS,
+  ...VALIDATORS,
   ...EVIDENCE,
   ...TIMERS,
 ];

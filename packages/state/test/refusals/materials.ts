@@ -1,28 +1,28 @@
 import { DAY, HOUR, type Id, must, SECOND, toId } from "@touchmark/core";
 import { balances, currencies } from "../../src/modules/payments/records.ts";
-import { Certified, plantRole, quantity, REASON } from "../modules/certification/certified.ts";
-import { mergeOf, splitOf } from "../modules/materials/shapes.ts";
+import { CertificationWorld, plantRole, quantity, REASON } from "../modules/certification/world.ts";
+import { mergeOp, splitOp } from "../modules/materials/helpers.ts";
 import { workshopRegistry } from "../modules/materials/workshop.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, dropRoles, fill, session, unverify } from "./cases.ts";
+import { type Case, casesOf, close, dropRoles, exhaustOpenObjects, session, unverify } from "./cases.ts";
 
-const MOST = Number.MAX_SAFE_INTEGER;
+const QUANTITY_MAX = Number.MAX_SAFE_INTEGER;
 const NO_LOT = toId("lot", new Uint8Array(20));
 
-function offer(world: Certified, lot: Id<"lot">, price?: number, until = world.after(DAY)) {
-  const asked = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
-  return { kind: "lot.offer", lot, to: world.ledger.id("Mia"), price: asked, until } as const;
+function offer(world: CertificationWorld, lot: Id<"lot">, price?: number, until = world.after(DAY)) {
+  const terms = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
+  return { kind: "lot.offer", lot, to: world.ledger.id("Mia"), price: terms, until } as const;
 }
 
 function accept(lot: Id<"lot">, price?: number) {
-  const asked = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
-  return { kind: "lot.accept", lot, quantity: quantity(10), price: asked } as const;
+  const terms = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
+  return { kind: "lot.accept", lot, quantity: quantity(10), price: terms } as const;
 }
 
 /** A lot that Sue offers to Mia. */
-function offered(world: Certified, price?: number): Id<"lot"> {
+function offered(world: CertificationWorld, price?: number): Id<"lot"> {
   const lot = world.register(10);
   world.code("Sue", offer(world, lot, price));
   return lot;
@@ -48,78 +48,79 @@ function unblock(lot: Id<"lot">) {
   return { kind: "lot.unblock", lot } as const;
 }
 
-/** A lot of a programme that Cert has certified. */
-function certified(world: Certified): Id<"lot"> {
+/** A lot registered against a programme certified by Cert. */
+function certified(world: CertificationWorld): Id<"lot"> {
   return world.register(10, { programme: world.programme() });
 }
 
-function blocked(world: Certified): Id<"lot"> {
+function blocked(world: CertificationWorld): Id<"lot"> {
   const lot = certified(world);
   world.code("Cert", block(lot));
   return lot;
 }
 
-/** A job has taken some of it. */
-function reserved(world: Certified): Id<"lot"> {
+/** A lot with a reservation. */
+function reserved(world: CertificationWorld): Id<"lot"> {
   const lot = world.register(10);
   world.ledger.sendAny({ by: "Sue", ops: [{ kind: "workshop.reserve", lot, quantity: quantity(1) }] });
   return lot;
 }
 
-function failedOften(world: Certified): Id<"lot"> {
+function lotWithFindings(world: CertificationWorld): Id<"lot"> {
   const lot = world.register(10);
   for (let i = 0; i < 9; i++) world.issue(lot, "FAIL");
   return lot;
 }
 
-const begin = (options: LedgerOptions) => new Certified({ ...options, registry: workshopRegistry });
+const setup = (options: LedgerOptions) => new CertificationWorld({ ...options, registry: workshopRegistry });
 
-const SHAPES = casesOf(begin, {
+const LOTS = casesOf(setup, {
   "lot.register": {
-    ok: (it) => it.code("Sue", it.registerOf(5, { programme: it.programme() })),
-    ROLE_MISSING: (it) => it.code("Mia", it.registerOf(5)),
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "Sue"), it.code("Sue", it.registerOf(5))],
-    QUANTITY_ZERO: (it) => it.code("Sue", it.registerOf(0)),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Sue", { ...it.registerOf(5), producedAt: it.after(HOUR) }),
-    NOT_FOUND: (it) => it.code("Sue", it.registerOf(5, { programme: toId("prog", new Uint8Array(20)) })),
+    ok: (it) => it.code("Sue", it.registerOp(5, { programme: it.programme() })),
+    ROLE_MISSING: (it) => it.code("Mia", it.registerOp(5)),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Sue"), it.code("Sue", it.registerOp(5))],
+    QUANTITY_ZERO: (it) => it.code("Sue", it.registerOp(0)),
+    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Sue", { ...it.registerOp(5), producedAt: it.after(HOUR) }),
+    NOT_FOUND: (it) => it.code("Sue", it.registerOp(5, { programme: toId("prog", new Uint8Array(20)) })),
     NOT_YOURS: (it) => [
       plantRole(it.ledger, "Moe", "supplier"),
-      it.code("Moe", it.registerOf(5, { programme: it.programme() })),
+      it.code("Moe", it.registerOp(5, { programme: it.programme() })),
     ],
-    PROGRAMME_DIFFERS: (it) => it.code("Sue", it.registerOf(5, { programme: it.programme(), class: "PA11" })),
+    PROGRAMME_MISMATCH: (it) =>
+      it.code("Sue", it.registerOp(5, { programme: it.programme(), class: "PA11" })),
     NOT_IN_PERIOD: (it) =>
-      it.code("Sue", it.registerOf(5, { programme: it.programme({ from: it.after(DAY) }) })),
-    WRONG_STATUS: (it) => it.code("Sue", it.registerOf(5, { programme: it.apply() })),
-    CAPACITY_EXCEEDED: (it) => it.code("Sue", it.registerOf(1_001, { programme: it.programme() })),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Sue"), it.code("Sue", it.registerOf(5))],
+      it.code("Sue", it.registerOp(5, { programme: it.programme({ from: it.after(DAY) }) })),
+    WRONG_STATUS: (it) => it.code("Sue", it.registerOp(5, { programme: it.apply() })),
+    CAPACITY_EXCEEDED: (it) => it.code("Sue", it.registerOp(1_001, { programme: it.programme() })),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Sue"), it.code("Sue", it.registerOp(5))],
   },
   "lot.split": {
-    ok: (it) => it.code("Sue", splitOf(it.register(10), 1)),
-    NOT_FOUND: (it) => it.code("Sue", splitOf(NO_LOT, 1)),
-    NOT_YOURS: (it) => it.code("Mia", splitOf(it.register(10), 1)),
-    WRONG_STATUS: (it) => it.code("Sue", splitOf(offered(it), 1)),
-    QUANTITY_ZERO: (it) => it.code("Sue", splitOf(it.register(10), 0)),
-    QUANTITY_EXCEEDED: (it) => it.code("Sue", splitOf(reserved(it), 10)),
-    OVERFLOW: (it) => it.code("Sue", splitOf(it.register(10), MOST, 1)),
+    ok: (it) => it.code("Sue", splitOp(it.register(10), 1)),
+    NOT_FOUND: (it) => it.code("Sue", splitOp(NO_LOT, 1)),
+    NOT_YOURS: (it) => it.code("Mia", splitOp(it.register(10), 1)),
+    WRONG_STATUS: (it) => it.code("Sue", splitOp(offered(it), 1)),
+    QUANTITY_ZERO: (it) => it.code("Sue", splitOp(it.register(10), 0)),
+    QUANTITY_EXCEEDED: (it) => it.code("Sue", splitOp(reserved(it), 10)),
+    OVERFLOW: (it) => it.code("Sue", splitOp(it.register(10), QUANTITY_MAX, 1)),
     TOO_MANY_OPEN: (it) => {
       const lot = it.register(10);
-      fill(it.ledger, "Sue");
-      it.code("Sue", splitOf(lot, 1));
+      exhaustOpenObjects(it.ledger, "Sue");
+      it.code("Sue", splitOp(lot, 1));
     },
   },
   "lot.merge": {
-    ok: (it) => it.code("Sue", mergeOf(it.register(1), it.register(1))),
-    NOT_FOUND: (it) => it.code("Sue", mergeOf(it.register(1), NO_LOT)),
-    NOT_YOURS: (it) => it.code("Mia", mergeOf(it.register(1), it.register(1))),
+    ok: (it) => it.code("Sue", mergeOp(it.register(1), it.register(1))),
+    NOT_FOUND: (it) => it.code("Sue", mergeOp(it.register(1), NO_LOT)),
+    NOT_YOURS: (it) => it.code("Mia", mergeOp(it.register(1), it.register(1))),
     DUPLICATE: (it) => {
       const lot = it.register(1);
-      it.code("Sue", mergeOf(lot, lot));
+      it.code("Sue", mergeOp(lot, lot));
     },
-    WRONG_STATUS: (it) => it.code("Sue", mergeOf(it.register(1), offered(it))),
-    LOT_RESERVED: (it) => it.code("Sue", mergeOf(it.register(1), reserved(it))),
-    LOTS_DIFFER: (it) => it.code("Sue", mergeOf(it.register(1), it.register(1, { class: "PA11" }))),
-    LIST_FULL: (it) => it.code("Sue", mergeOf(failedOften(it), failedOften(it))),
-    OVERFLOW: (it) => it.code("Sue", mergeOf(it.register(MOST), it.register(1))),
+    WRONG_STATUS: (it) => it.code("Sue", mergeOp(it.register(1), offered(it))),
+    LOT_RESERVED: (it) => it.code("Sue", mergeOp(it.register(1), reserved(it))),
+    LOTS_MISMATCH: (it) => it.code("Sue", mergeOp(it.register(1), it.register(1, { class: "PA11" }))),
+    LIST_FULL: (it) => it.code("Sue", mergeOp(lotWithFindings(it), lotWithFindings(it))),
+    OVERFLOW: (it) => it.code("Sue", mergeOp(it.register(QUANTITY_MAX), it.register(1))),
   },
   "lot.lose": {
     ok: (it) => it.code("Sue", lose(it.register(10), 1)),
@@ -135,9 +136,9 @@ const SHAPES = casesOf(begin, {
     NOT_YOURS: (it) => it.code("Mia", withdraw(it.register(10))),
     WRONG_STATUS: (it) => it.code("Sue", withdraw(offered(it))),
     LOT_RESERVED: (it) => it.code("Sue", withdraw(reserved(it))),
-    LOT_TOUCHED: (it) => {
+    LOT_ALREADY_USED: (it) => {
       const lot = it.register(10);
-      it.code("Sue", splitOf(lot, 1), withdraw(lot));
+      it.code("Sue", splitOp(lot, 1), withdraw(lot));
     },
     DEADLINE_PASSED: (it) => {
       const lot = it.register(10);
@@ -147,7 +148,7 @@ const SHAPES = casesOf(begin, {
   },
 });
 
-const OFFERS = casesOf(begin, {
+const OFFERS = casesOf(setup, {
   "lot.offer": {
     ok: (it) => it.code("Sue", offer(it, it.register(10))),
     NOT_FOUND: (it) => it.code("Sue", offer(it, NO_LOT)),
@@ -178,12 +179,12 @@ const OFFERS = casesOf(begin, {
       it.code("Mia", accept(offered(it, 5), 5));
     },
     OVERFLOW: (it) => {
-      const balance = { free: amount(MOST), held: amount(0), frozen: undefined };
+      const balance = { free: amount(QUANTITY_MAX), held: amount(0), frozen: undefined };
       it.ledger.plant(balances, { account: it.ledger.id("Sue"), currency: "EUR" }, balance);
       it.code("Mia", accept(offered(it, 5), 5));
     },
     SPENDING_LIMIT: (it) => it.code(session(it.ledger, "Mia", 304), accept(offered(it, 5), 5)),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Mia"), it.code("Mia", accept(offered(it)))],
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", accept(offered(it)))],
   },
   "lot.rescind": {
     ok: (it) => it.code("Sue", rescind(offered(it))),
@@ -193,7 +194,7 @@ const OFFERS = casesOf(begin, {
   },
 });
 
-const BLOCKS = casesOf(begin, {
+const BLOCKS = casesOf(setup, {
   "lot.offerExpires": { ok: (it) => [offered(it), it.ledger.wait(2n * DAY)] },
   "lot.block": {
     ok: (it) => it.code("Cert", block(certified(it))),
@@ -221,4 +222,4 @@ const BLOCKS = casesOf(begin, {
   },
 });
 
-export const MATERIALS: readonly Case[] = [...SHAPES, ...OFFERS, ...BLOCKS];
+export const MATERIALS: readonly Case[] = [...LOTS, ...OFFERS, ...BLOCKS];

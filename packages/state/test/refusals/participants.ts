@@ -1,14 +1,14 @@
 import { DAY, Nanos, SECOND, toId } from "@touchmark/core";
-import { consentDigest } from "../../src/modules/identity/affiliation.ts";
+import { consentDigest } from "../../src/modules/identity/participants.ts";
 import {
   code,
-  coldKey,
-  done,
   later,
   newKey,
   participantOf,
+  recoveryKey,
   registration,
   rotation,
+  sendOk,
 } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
@@ -18,13 +18,13 @@ import {
   change,
   close,
   keyRefusals,
+  mergeLegalEntities,
   openRegistration,
-  unite,
   unverify,
 } from "./cases.ts";
 
-const NOBODY = toId("acct", new Uint8Array(20));
-const LEAVE = { kind: "participant.close" } as const;
+const UNKNOWN_ACCOUNT = toId("acct", new Uint8Array(20));
+const CLOSE = { kind: "participant.close" } as const;
 const OBJECT = { kind: "participant.object", to: "recovery" } as const;
 
 function verify(ledger: Ledger, name = "Mia") {
@@ -44,13 +44,13 @@ function withdraw(ledger: Ledger, name = "Mia") {
   return { kind: "participant.withdraw", participant: ledger.id(name), role: "maker" } as const;
 }
 
-function affiliate(ledger: Ledger, name = "Mia", as = "Max") {
-  const pair = { participant: ledger.id(name), other: ledger.id(as) };
+function affiliate(ledger: Ledger, name = "Mia", other = "Max") {
+  const pair = { participant: ledger.id(name), other: ledger.id(other) };
   return { kind: "participant.affiliate", ...pair, consent: undefined } as const;
 }
 
-/** Mia asks, and Max has signed. */
-function agreed(ledger: Ledger, until: Nanos = later(ledger, DAY)) {
+/** An affiliation requested by Mia with Max's signed consent. */
+function affiliateWithConsent(ledger: Ledger, until: Nanos = later(ledger, DAY)) {
   const pair = affiliate(ledger);
   const signature = signerOf("Max").sign(consentDigest(ledger.chain, pair.participant, pair.other, until));
   return { ...pair, consent: { until, signature } } as const;
@@ -77,27 +77,27 @@ function second(ledger: Ledger, name = "Mia") {
   return { kind: "participant.recoverSecond", participant: ledger.id(name), key: keyOf("new") } as const;
 }
 
-/** Reg has begun to give Mia a new key, and Mia has objected. */
+/** Reg starts a recovery of Mia's account, and Mia objects. */
 function contested(ledger: Ledger): Ledger {
-  done(ledger, "Reg", recover(ledger));
-  done(ledger, "Mia", OBJECT);
+  sendOk(ledger, "Reg", recover(ledger));
+  sendOk(ledger, "Mia", OBJECT);
   return ledger;
 }
 
-/** Past the end of what Mia waits for, before any timer has run (L-11). */
+/** A time after the deadline of Mia's recovery. Its timer is deferred (L-11). */
 function overdue(ledger: Ledger): Nanos {
   const { recovery } = participantOf(ledger, ledger.id("Mia"));
   return Nanos.of((recovery?.due ?? 0n) + SECOND);
 }
 
-/** With Nia, whose own registrar is Reg. */
-function begin(options: LedgerOptions): Ledger {
+/** A ledger in which Reg has registered Nia. */
+function setup(options: LedgerOptions): Ledger {
   const ledger = new Ledger(options);
-  done(ledger, "Reg", registration(ledger, "Nia", "Reg"));
+  sendOk(ledger, "Reg", registration(ledger, "Nia", "Reg"));
   return ledger;
 }
 
-const COMING_AND_GOING = casesOf(begin, {
+const LIFECYCLE = casesOf(setup, {
   "participant.register": {
     ok: (it) => code(it, "Reg", registration(it, "Pia", "Reg")),
     REGISTRATION_CLOSED: (it) => code(it, "Pia", registration(it, "Pia", undefined)),
@@ -110,24 +110,28 @@ const COMING_AND_GOING = casesOf(begin, {
     ok: (it) => [unverify(it, "Mia"), code(it, "Reg", verify(it))],
     ROLE_MISSING: (it) => code(it, "Cy", verify(it)),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", verify(it))],
-    NOT_FOUND: (it) => code(it, "Reg", { ...verify(it), participant: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Reg", { ...verify(it), participant: UNKNOWN_ACCOUNT }),
     WRONG_STATUS: (it) => code(it, "Reg", verify(it)),
-    NOT_INDEPENDENT: (it) => [unverify(it, "Mia"), unite(it, "Mia", "Reg"), code(it, "Reg", verify(it))],
+    NOT_INDEPENDENT: (it) => [
+      unverify(it, "Mia"),
+      mergeLegalEntities(it, "Mia", "Reg"),
+      code(it, "Reg", verify(it)),
+    ],
   },
   "participant.close": {
-    ok: (it) => code(it, "Nia", LEAVE),
-    CLOSED: (it) => code(it, "Nia", LEAVE, LEAVE),
-    STILL_OPEN: (it) => [change(it, "Nia", { openObjects: 1 }), code(it, "Nia", LEAVE)],
+    ok: (it) => code(it, "Nia", CLOSE),
+    CLOSED: (it) => code(it, "Nia", CLOSE, CLOSE),
+    STILL_OPEN: (it) => [change(it, "Nia", { openObjects: 1 }), code(it, "Nia", CLOSE)],
   },
 });
 
-const ROLES = casesOf(begin, {
+const ROLES = casesOf(setup, {
   "participant.grant": {
     ok: (it) => code(it, "Reg", grant(it)),
     ROLE_MISSING: (it) => code(it, "Cy", grant(it, "Mia")),
     ROLE_NOT_GRANTABLE: (it) => code(it, "Reg", { ...grant(it), role: "issuer" }),
-    NOT_FOUND: (it) => code(it, "Reg", { ...grant(it), participant: NOBODY }),
-    NOT_INDEPENDENT: (it) => [unite(it, "Cy", "Reg"), code(it, "Reg", grant(it))],
+    NOT_FOUND: (it) => code(it, "Reg", { ...grant(it), participant: UNKNOWN_ACCOUNT }),
+    NOT_INDEPENDENT: (it) => [mergeLegalEntities(it, "Cy", "Reg"), code(it, "Reg", grant(it))],
     NOT_VERIFIED: (it) => [unverify(it, "Cy"), code(it, "Reg", grant(it))],
     DUPLICATE: (it) => code(it, "Reg", grant(it, "Mia")),
     DEADLINE_PASSED: (it) => code(it, "Reg", { ...grant(it), until: it.now }),
@@ -137,27 +141,30 @@ const ROLES = casesOf(begin, {
     ROLE_MISSING: (it) => code(it, "Reg", withdraw(it, "Cy")),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", withdraw(it))],
     ROLE_NOT_GRANTABLE: (it) => code(it, "Reg", { ...withdraw(it, "Iss"), role: "issuer" }),
-    NOT_FOUND: (it) => code(it, "Reg", { ...withdraw(it), participant: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Reg", { ...withdraw(it), participant: UNKNOWN_ACCOUNT }),
     NOT_YOURS: (it) => code(it, "Reg", withdraw(it)),
   },
   "participant.affiliate": {
-    ok: (it) => code(it, "Mia", agreed(it)),
+    ok: (it) => code(it, "Mia", affiliateWithConsent(it)),
     SAME_PARTY: (it) => code(it, "Mia", affiliate(it, "Mia", "Mia")),
-    NOT_FOUND: (it) => code(it, "Mia", { ...affiliate(it), other: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Mia", { ...affiliate(it), other: UNKNOWN_ACCOUNT }),
     CONSENT_UNPROVEN: (it) => code(it, "Mia", affiliate(it)),
-    DEADLINE_PASSED: (it) => code(it, "Mia", agreed(it, it.now)),
-    DEADLINE_OUT_OF_BOUNDS: (it) => code(it, "Mia", agreed(it, later(it, 8n * DAY))),
-    NOT_VERIFIED: (it) => [change(it, "Max", { status: "SUSPENDED" }), code(it, "Mia", agreed(it))],
+    DEADLINE_PASSED: (it) => code(it, "Mia", affiliateWithConsent(it, it.now)),
+    DEADLINE_OUT_OF_BOUNDS: (it) => code(it, "Mia", affiliateWithConsent(it, later(it, 8n * DAY))),
+    NOT_VERIFIED: (it) => [
+      change(it, "Max", { status: "SUSPENDED" }),
+      code(it, "Mia", affiliateWithConsent(it)),
+    ],
     ROLE_MISSING: (it) => code(it, "Cy", affiliate(it)),
-    DUPLICATE: (it) => code(it, "Mia", agreed(it), agreed(it)),
+    DUPLICATE: (it) => code(it, "Mia", affiliateWithConsent(it), affiliateWithConsent(it)),
     CLOSED: (it) => [close(it, "Max"), code(it, "Reg", affiliate(it))],
     TOO_MANY_OPEN: (it) => {
-      change(it, "Mia", { affiliates: Array.from({ length: 16 }, () => NOBODY) });
+      change(it, "Mia", { affiliates: Array.from({ length: 16 }, () => UNKNOWN_ACCOUNT) });
       code(it, "Reg", affiliate(it));
     },
   },
   "participant.separate": {
-    ok: (it) => [code(it, "Mia", agreed(it)), code(it, "Reg", separate(it))],
+    ok: (it) => [code(it, "Mia", affiliateWithConsent(it)), code(it, "Reg", separate(it))],
     ROLE_MISSING: (it) => code(it, "Cy", separate(it)),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", separate(it))],
     NOT_INDEPENDENT: (it) => code(it, "Reg", separate(it, "Reg")),
@@ -167,7 +174,7 @@ const ROLES = casesOf(begin, {
     ok: (it) => code(it, "Reg", suspend(it)),
     ROLE_MISSING: (it) => code(it, "Cy", suspend(it)),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", suspend(it))],
-    NOT_FOUND: (it) => code(it, "Reg", { ...suspend(it), participant: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Reg", { ...suspend(it), participant: UNKNOWN_ACCOUNT }),
     NOT_YOURS: (it) => code(it, "Reg2", suspend(it)),
     WRONG_STATUS: (it) => code(it, "Reg", suspend(it), suspend(it)),
     COOLDOWN: (it) => code(it, "Reg", suspend(it), reinstate(it), suspend(it)),
@@ -176,35 +183,40 @@ const ROLES = casesOf(begin, {
     ok: (it) => code(it, "Reg", suspend(it), reinstate(it)),
     ROLE_MISSING: (it) => code(it, "Cy", reinstate(it)),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", reinstate(it))],
-    NOT_FOUND: (it) => code(it, "Reg", { ...reinstate(it), participant: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Reg", { ...reinstate(it), participant: UNKNOWN_ACCOUNT }),
     NOT_YOURS: (it) => code(it, "Reg2", reinstate(it)),
     WRONG_STATUS: (it) => code(it, "Reg", reinstate(it)),
   },
 });
 
-const KEYS = casesOf(begin, {
+const KEYS = casesOf(setup, {
   "participant.rotate": {
     ok: (it) => code(it, "Mia", rotation(it, it.id("Mia"), "new")),
-    CLOSED: (it) => code(it, "Nia", LEAVE, rotation(it, it.id("Nia"), "new")),
+    CLOSED: (it) => code(it, "Nia", CLOSE, rotation(it, it.id("Nia"), "new")),
     ...keyRefusals((it, key) => code(it, "Mia", { ...rotation(it, it.id("Mia"), "new"), key })),
   },
-  "participant.setCold": {
-    ok: (it) => code(it, "Mia", coldKey(it, it.id("Mia"), "cold")),
-    CLOSED: (it) => code(it, "Nia", LEAVE, coldKey(it, it.id("Nia"), "cold")),
+  "participant.setRecoveryKey": {
+    ok: (it) => code(it, "Mia", recoveryKey(it, it.id("Mia"), "recovery key")),
+    CLOSED: (it) => code(it, "Nia", CLOSE, recoveryKey(it, it.id("Nia"), "recovery key")),
     WRONG_STATUS: (it) =>
-      code(it, "Mia", coldKey(it, it.id("Mia"), "cold"), coldKey(it, it.id("Mia"), "colder")),
-    ...keyRefusals((it, key) => code(it, "Mia", { ...coldKey(it, it.id("Mia"), "cold"), key })),
+      code(
+        it,
+        "Mia",
+        recoveryKey(it, it.id("Mia"), "recovery key"),
+        recoveryKey(it, it.id("Mia"), "recovery key 2"),
+      ),
+    ...keyRefusals((it, key) => code(it, "Mia", { ...recoveryKey(it, it.id("Mia"), "recovery key"), key })),
   },
   "participant.recover": {
     ok: (it) => code(it, "Reg", recover(it)),
     ROLE_MISSING: (it) => code(it, "Cy", recover(it)),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", recover(it))],
     SAME_PARTY: (it) => code(it, "Reg", recover(it, "Reg")),
-    NOT_FOUND: (it) => code(it, "Reg", { ...recover(it), participant: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Reg", { ...recover(it), participant: UNKNOWN_ACCOUNT }),
     CLOSED: (it) => [close(it, "Mia"), code(it, "Reg", recover(it))],
     WRONG_STATUS: (it) => code(it, "Reg", recover(it), recover(it, "Mia", "newer")),
     COOLDOWN: (it) => {
-      done(it, "Reg", recover(it));
+      sendOk(it, "Reg", recover(it));
       it.wait(8n * DAY);
       code(it, "Reg", recover(it, "Mia", "newer"));
     },
@@ -214,7 +226,7 @@ const KEYS = casesOf(begin, {
     ok: (it) => contested(it),
     WRONG_STATUS: (it) => code(it, "Mia", OBJECT),
     NOT_PERMITTED: (it) => {
-      done(contested(it), "Reg2", second(it));
+      sendOk(contested(it), "Reg2", second(it));
       code(it, "Mia", OBJECT);
     },
   },
@@ -223,28 +235,28 @@ const KEYS = casesOf(begin, {
     ROLE_MISSING: (it) => code(contested(it), "Cy", second(it)),
     NOT_VERIFIED: (it) => [unverify(contested(it), "Reg2"), code(it, "Reg2", second(it))],
     SAME_PARTY: (it) => code(it, "Reg", second(it, "Reg")),
-    NOT_FOUND: (it) => code(it, "Reg2", { ...second(it), participant: NOBODY }),
+    NOT_FOUND: (it) => code(it, "Reg2", { ...second(it), participant: UNKNOWN_ACCOUNT }),
     WRONG_STATUS: (it) => code(it, "Reg2", second(it)),
-    KEY_DIFFERS: (it) => code(contested(it), "Reg2", { ...second(it), key: keyOf("newer") }),
+    KEY_MISMATCH: (it) => code(contested(it), "Reg2", { ...second(it), key: keyOf("newer") }),
     NOT_INDEPENDENT: (it) => code(contested(it), "Reg", second(it)),
   },
 });
 
-const TIMERS = casesOf(begin, {
-  "participant.suspensionEnds": { ok: (it) => [done(it, "Reg", suspend(it)), it.wait(31n * DAY)] },
-  "participant.lameKeyEnds": {
-    ok: (it) => [done(it, "Mia", rotation(it, it.id("Mia"), "new")), it.wait(4n * DAY)],
+const TIMERS = casesOf(setup, {
+  "participant.suspensionEnds": { ok: (it) => [sendOk(it, "Reg", suspend(it)), it.wait(31n * DAY)] },
+  "participant.previousKeyExpires": {
+    ok: (it) => [sendOk(it, "Mia", rotation(it, it.id("Mia"), "new")), it.wait(4n * DAY)],
   },
-  "participant.coldKeyTakesEffect": {
-    ok: (it) => [done(it, "Mia", coldKey(it, it.id("Mia"), "cold")), it.wait(4n * DAY)],
+  "participant.recoveryKeyActivates": {
+    ok: (it) => [sendOk(it, "Mia", recoveryKey(it, it.id("Mia"), "recovery key")), it.wait(4n * DAY)],
   },
-  "participant.recoveryDue": { ok: (it) => [done(it, "Reg", recover(it)), it.wait(8n * DAY)] },
+  "participant.recoveryDue": { ok: (it) => [sendOk(it, "Reg", recover(it)), it.wait(8n * DAY)] },
 });
 
-const LATE = casesOf((options) => begin({ ...options, blockTimersMax: 0 }), {
+const DEFERRED_TIMERS = casesOf((options) => setup({ ...options, blockTimersMax: 0 }), {
   "participant.object": {
     DEADLINE_PASSED: (it) => {
-      done(it, "Reg", recover(it));
+      sendOk(it, "Reg", recover(it));
       it.sendAny({ by: "Mia", ops: [OBJECT], time: overdue(it) });
     },
   },
@@ -255,4 +267,4 @@ const LATE = casesOf((options) => begin({ ...options, blockTimersMax: 0 }), {
   },
 });
 
-export const PARTICIPANTS: readonly Case[] = [...COMING_AND_GOING, ...ROLES, ...KEYS, ...TIMERS, ...LATE];
+export const PARTICIPANTS: readonly Case[] = [...LIFECYCLE, ...ROLES, ...KEYS, ...TIMERS, ...DEFERRED_TIMERS];

@@ -1,12 +1,21 @@
 import { type Amount, addNanos, DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { balances, currencies, holds } from "../../src/modules/payments/records.ts";
-import { made } from "../modules/identity/world.ts";
+import { createdId } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, dropRoles, fill, session, unite, unverify } from "./cases.ts";
+import {
+  type Case,
+  casesOf,
+  close,
+  dropRoles,
+  exhaustOpenObjects,
+  mergeLegalEntities,
+  session,
+  unverify,
+} from "./cases.ts";
 
-const MOST = Number.MAX_SAFE_INTEGER;
+const AMOUNT_MAX = Number.MAX_SAFE_INTEGER;
 const EUR = { currency: "EUR" } as const;
 const USD = { currency: "USD" } as const;
 const NO_HOLD = toId("hold", new Uint8Array(20));
@@ -46,12 +55,12 @@ function redeem(value: number) {
   return { kind: "pay.redeem", ...EUR, amount: amount(value), payout: digestOf("bank") } as const;
 }
 
-function held(ledger: Ledger): Id<"hold"> {
-  return toId("hold", made(ledger.send("Mia", hold(ledger)), "hold"));
+function createHold(ledger: Ledger): Id<"hold"> {
+  return toId("hold", createdId(ledger.send("Mia", hold(ledger)), "hold"));
 }
 
-function redeeming(ledger: Ledger): Id<"hold"> {
-  return toId("hold", made(ledger.send("Mia", redeem(10)), "hold"));
+function requestRedemption(ledger: Ledger): Id<"hold"> {
+  return toId("hold", createdId(ledger.send("Mia", redeem(10)), "hold"));
 }
 
 function post(id: Id<"hold">, value = 10) {
@@ -74,7 +83,7 @@ function unfreeze(ledger: Ledger, name = "Mia") {
   return { kind: "pay.unfreeze", ...EUR, account: ledger.id(name) } as const;
 }
 
-function freezing(ledger: Ledger, name: string): void {
+function freezeAccount(ledger: Ledger, name: string): void {
   ledger.send("Iss", freeze(ledger, name));
 }
 
@@ -82,32 +91,32 @@ function pause(ledger: Ledger): void {
   ledger.plant(currencies, "EUR", { ...must(ledger.view.get(currencies, "EUR"), "EUR"), paused: true });
 }
 
-/** An account with so much that nothing more goes in. */
-function enrich(ledger: Ledger, name: string, what: "free" | "held"): void {
+/** Sets the account's free or held balance to the maximum amount. */
+function plantMaxBalance(ledger: Ledger, name: string, field: "free" | "held"): void {
   const at = { account: ledger.id(name), ...EUR };
-  const most: Amount = amount(MOST);
-  const balance = { free: amount(10), held: amount(0), frozen: undefined };
-  ledger.plant(balances, at, { ...balance, [what]: most });
+  const max: Amount = amount(AMOUNT_MAX);
+  const balance = { free: amount(10), createHold: amount(0), frozen: undefined };
+  ledger.plant(balances, at, { ...balance, [field]: max });
 }
 
-/** Timers wait for a block that never comes, so what is over is still there (L-11). */
+/** A time after the hold expires. Its timer is deferred (L-11). */
 function overdue(ledger: Ledger, id: Id<"hold">): Nanos {
   const { until } = must(ledger.view.get(holds, id), "a hold");
-  return addNanos(must(until, "its end"), Nanos.of(SECOND));
+  return addNanos(must(until, "the hold's expiry"), Nanos.of(SECOND));
 }
 
-const begin = (options: LedgerOptions) => fundedLedger({ Mia: 1_000, Iss: 500 }, options);
-const beginLate = (options: LedgerOptions) => begin({ ...options, blockTimersMax: 0 });
+const setup = (options: LedgerOptions) => fundedLedger({ Mia: 1_000, Iss: 500 }, options);
+const setupWithoutTimers = (options: LedgerOptions) => setup({ ...options, blockTimersMax: 0 });
 
 export const PAYMENTS: readonly Case[] = [
-  ...casesOf(begin, {
+  ...casesOf(setup, {
     "currency.attest": {
       ok: (it) => it.send("Att", attest(it)),
       NOT_FOUND: (it) => it.send("Att", { ...attest(it), ...USD }),
       NOT_YOURS: (it) => it.send("Cy", attest(it)),
       ROLE_MISSING: (it) => [dropRoles(it, "Att"), it.send("Att", attest(it))],
       NOT_VERIFIED: (it) => [unverify(it, "Att"), it.send("Att", attest(it))],
-      NOT_INDEPENDENT: (it) => [unite(it, "Att", "Iss"), it.send("Att", attest(it))],
+      NOT_INDEPENDENT: (it) => [mergeLegalEntities(it, "Att", "Iss"), it.send("Att", attest(it))],
       DEADLINE_PASSED: (it) => it.send("Att", attest(it, it.now)),
       DEADLINE_OUT_OF_BOUNDS: (it) => it.send("Att", attest(it, after(it, 91n * DAY))),
     },
@@ -121,7 +130,7 @@ export const PAYMENTS: readonly Case[] = [
       CURRENCY_PAUSED: (it) => [pause(it), it.send("Iss", mint(it, 5))],
       ATTESTATION_EXPIRED: (it) => [it.wait(31n * DAY), it.send("Iss", mint(it, 5))],
       RESERVES_EXCEEDED: (it) => it.send("Iss", mint(it, 1_000_000)),
-      OVERFLOW: (it) => it.send("Iss", mint(it, MOST)),
+      OVERFLOW: (it) => it.send("Iss", mint(it, AMOUNT_MAX)),
       CLOSED: (it) => [close(it, "Cy"), it.send("Iss", mint(it, 5, "Cy"))],
     },
     "currency.burn": {
@@ -132,14 +141,14 @@ export const PAYMENTS: readonly Case[] = [
       NOT_VERIFIED: (it) => [unverify(it, "Iss"), it.send("Iss", burn(5))],
       AMOUNT_ZERO: (it) => it.send("Iss", burn(0)),
       CURRENCY_PAUSED: (it) => [pause(it), it.send("Iss", burn(5))],
-      FROZEN: (it) => [freezing(it, "Iss"), it.send("Iss", burn(5))],
+      FROZEN: (it) => [freezeAccount(it, "Iss"), it.send("Iss", burn(5))],
       INSUFFICIENT_FUNDS: (it) => it.send("Iss", burn(501)),
     },
     "currency.honour": {
-      ok: (it) => it.send("Iss", honour(redeeming(it))),
+      ok: (it) => it.send("Iss", honour(requestRedemption(it))),
       NOT_FOUND: (it) => it.send("Iss", honour(NO_HOLD)),
-      HOLD_OWNED: (it) => it.send("Iss", honour(held(it))),
-      NOT_YOURS: (it) => it.send("Cy", honour(redeeming(it))),
+      HOLD_OWNED: (it) => it.send("Iss", honour(createHold(it))),
+      NOT_YOURS: (it) => it.send("Cy", honour(requestRedemption(it))),
     },
     "pay.transfer": {
       ok: (it) => it.send("Mia", pay(it, 5)),
@@ -147,11 +156,11 @@ export const PAYMENTS: readonly Case[] = [
       AMOUNT_ZERO: (it) => it.send("Mia", pay(it, 0)),
       NOT_FOUND: (it) => it.send("Mia", { ...pay(it, 5), ...USD }),
       CURRENCY_PAUSED: (it) => [pause(it), it.send("Mia", pay(it, 5))],
-      FROZEN: (it) => [freezing(it, "Mia"), it.send("Mia", pay(it, 5))],
+      FROZEN: (it) => [freezeAccount(it, "Mia"), it.send("Mia", pay(it, 5))],
       INSUFFICIENT_FUNDS: (it) => it.send("Mia", pay(it, 1_001)),
       SPENDING_LIMIT: (it) => it.send(session(it, "Mia", 520), pay(it, 2)),
       CLOSED: (it) => [close(it, "Cy"), it.send("Mia", pay(it, 5))],
-      OVERFLOW: (it) => [enrich(it, "Cy", "free"), it.send("Mia", pay(it, 5))],
+      OVERFLOW: (it) => [plantMaxBalance(it, "Cy", "free"), it.send("Mia", pay(it, 5))],
     },
     "pay.hold": {
       ok: (it) => it.send("Mia", hold(it)),
@@ -160,40 +169,40 @@ export const PAYMENTS: readonly Case[] = [
       CLOSED: (it) => [close(it, "Cy"), it.send("Mia", hold(it))],
       DEADLINE_OUT_OF_BOUNDS: (it) => it.send("Mia", hold(it, 10, after(it, 731n * DAY))),
       DEADLINE_PASSED: (it) => it.send("Mia", hold(it, 10, it.now)),
-      TOO_MANY_OPEN: (it) => [fill(it, "Mia"), it.send("Mia", hold(it))],
+      TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Mia"), it.send("Mia", hold(it))],
       AMOUNT_ZERO: (it) => it.send("Mia", hold(it, 0)),
       CURRENCY_PAUSED: (it) => [pause(it), it.send("Mia", hold(it))],
-      FROZEN: (it) => [freezing(it, "Mia"), it.send("Mia", hold(it))],
+      FROZEN: (it) => [freezeAccount(it, "Mia"), it.send("Mia", hold(it))],
       INSUFFICIENT_FUNDS: (it) => it.send("Mia", hold(it, 1_001)),
       SPENDING_LIMIT: (it) => it.send(session(it, "Mia", 521), hold(it)),
-      OVERFLOW: (it) => [enrich(it, "Mia", "held"), it.send("Mia", hold(it))],
+      OVERFLOW: (it) => [plantMaxBalance(it, "Mia", "held"), it.send("Mia", hold(it))],
     },
     "pay.post": {
-      ok: (it) => it.send("Arb", post(held(it))),
+      ok: (it) => it.send("Arb", post(createHold(it))),
       NOT_FOUND: (it) => it.send("Arb", post(NO_HOLD)),
-      HOLD_OWNED: (it) => it.send("Iss", post(redeeming(it))),
-      NOT_RELEASER: (it) => it.send("Cy", post(held(it))),
-      AMOUNT_ZERO: (it) => it.send("Arb", post(held(it), 0)),
-      INSUFFICIENT_FUNDS: (it) => it.send("Arb", post(held(it), 11)),
-      OVERFLOW: (it) => [enrich(it, "Cy", "free"), it.send("Arb", post(held(it)))],
+      HOLD_OWNED: (it) => it.send("Iss", post(requestRedemption(it))),
+      NOT_RELEASER: (it) => it.send("Cy", post(createHold(it))),
+      AMOUNT_ZERO: (it) => it.send("Arb", post(createHold(it), 0)),
+      INSUFFICIENT_FUNDS: (it) => it.send("Arb", post(createHold(it), 11)),
+      OVERFLOW: (it) => [plantMaxBalance(it, "Cy", "free"), it.send("Arb", post(createHold(it)))],
     },
     "pay.void": {
-      ok: (it) => it.send("Arb", release(held(it))),
+      ok: (it) => it.send("Arb", release(createHold(it))),
       NOT_FOUND: (it) => it.send("Arb", release(NO_HOLD)),
-      HOLD_OWNED: (it) => it.send("Iss", release(redeeming(it))),
-      NOT_RELEASER: (it) => it.send("Otto", release(held(it))),
-      HOLD_NOT_DUE: (it) => it.send("Mia", release(held(it))),
+      HOLD_OWNED: (it) => it.send("Iss", release(requestRedemption(it))),
+      NOT_RELEASER: (it) => it.send("Otto", release(createHold(it))),
+      HOLD_NOT_DUE: (it) => it.send("Mia", release(createHold(it))),
     },
     "pay.redeem": {
       ok: (it) => it.send("Mia", redeem(5)),
       NOT_FOUND: (it) => it.send("Mia", { ...redeem(5), ...USD }),
-      TOO_MANY_OPEN: (it) => [fill(it, "Mia"), it.send("Mia", redeem(5))],
+      TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Mia"), it.send("Mia", redeem(5))],
       AMOUNT_ZERO: (it) => it.send("Mia", redeem(0)),
       CURRENCY_PAUSED: (it) => [pause(it), it.send("Mia", redeem(5))],
-      FROZEN: (it) => [freezing(it, "Mia"), it.send("Mia", redeem(5))],
+      FROZEN: (it) => [freezeAccount(it, "Mia"), it.send("Mia", redeem(5))],
       INSUFFICIENT_FUNDS: (it) => it.send("Mia", redeem(1_001)),
       SPENDING_LIMIT: (it) => it.send(session(it, "Mia", 524), redeem(5)),
-      OVERFLOW: (it) => [enrich(it, "Mia", "held"), it.send("Mia", redeem(5))],
+      OVERFLOW: (it) => [plantMaxBalance(it, "Mia", "held"), it.send("Mia", redeem(5))],
     },
     "pay.freeze": {
       ok: (it) => it.send("Iss", freeze(it)),
@@ -202,10 +211,10 @@ export const PAYMENTS: readonly Case[] = [
       ROLE_MISSING: (it) => [dropRoles(it, "Iss"), it.send("Iss", freeze(it))],
       NOT_VERIFIED: (it) => [unverify(it, "Iss"), it.send("Iss", freeze(it))],
       CLOSED: (it) => [close(it, "Mia"), it.send("Iss", freeze(it))],
-      FROZEN: (it) => [freezing(it, "Mia"), it.send("Iss", freeze(it))],
+      FROZEN: (it) => [freezeAccount(it, "Mia"), it.send("Iss", freeze(it))],
     },
     "pay.unfreeze": {
-      ok: (it) => [freezing(it, "Mia"), it.send("Iss", unfreeze(it))],
+      ok: (it) => [freezeAccount(it, "Mia"), it.send("Iss", unfreeze(it))],
       NOT_FOUND: (it) => it.send("Iss", { ...unfreeze(it), ...USD }),
       NOT_YOURS: (it) => it.send("Cy", unfreeze(it)),
       ROLE_MISSING: (it) => [dropRoles(it, "Iss"), it.send("Iss", unfreeze(it))],
@@ -213,19 +222,19 @@ export const PAYMENTS: readonly Case[] = [
       CLOSED: (it) => [close(it, "Mia"), it.send("Iss", unfreeze(it))],
       NOT_FROZEN: (it) => it.send("Iss", unfreeze(it)),
     },
-    "pay.holdExpires": { ok: (it) => [held(it), it.wait(2n * DAY)] },
-    "pay.redemptionExpires": { ok: (it) => [redeeming(it), it.wait(6n * DAY)] },
+    "pay.holdExpires": { ok: (it) => [createHold(it), it.wait(2n * DAY)] },
+    "pay.redemptionExpires": { ok: (it) => [requestRedemption(it), it.wait(6n * DAY)] },
   }),
-  ...casesOf(beginLate, {
+  ...casesOf(setupWithoutTimers, {
     "currency.honour": {
       DEADLINE_PASSED: (it) => {
-        const id = redeeming(it);
+        const id = requestRedemption(it);
         it.sendAny({ by: "Iss", ops: [honour(id)], time: overdue(it, id) });
       },
     },
     "pay.post": {
       DEADLINE_PASSED: (it) => {
-        const id = held(it);
+        const id = createHold(it);
         it.sendAny({ by: "Arb", ops: [post(id)], time: overdue(it, id) });
       },
     },

@@ -1,16 +1,16 @@
 import { addNanos, Epoch, Height, must, Nanos, portableHasher, Seq, toDigest, View } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
-import { DEPOSIT_TERM } from "../../../src/modules/governance/evidence.ts";
-import { deposits } from "../../../src/modules/governance/records.ts";
 import {
   batchDigest,
-  breaksPromise,
   type DoubleVote,
+  hasInvalidTimestamps,
   type SignedBatch,
-} from "../../../src/modules/governance/statements.ts";
+} from "../../../src/modules/governance/consensus-messages.ts";
+import { DEPOSIT_TERM } from "../../../src/modules/governance/evidence.ts";
+import { deposits } from "../../../src/modules/governance/records.ts";
 import { participants } from "../../../src/modules/identity/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {
@@ -48,7 +48,7 @@ function isSuspended(ledger: Ledger, key = validatorKey("Reg")): boolean {
 }
 
 describe("two batches", () => {
-  test("G-6 of one lane and number suspend their validator at once, whoever brings them", () => {
+  test("G-6 any participant can submit conflicting batches, which suspends the validator immediately", () => {
     const ledger = new Ledger();
     const [a, b] = [signedBatch(ledger, REG), signedBatch(ledger, REG, { prev: digestOf("other") })];
     const receipt = submitBatches(ledger, a, b);
@@ -70,13 +70,13 @@ describe("two batches", () => {
     expect(ledger.wait(1n).suspends).toBe(false);
   });
 
-  test("S-5 whatever their epochs", () => {
+  test("S-5 batches conflict even if their epochs differ", () => {
     const ledger = new Ledger();
     const later = signedBatch(ledger, REG, { epoch: Epoch.of(9) });
     expect(codeOf(submitBatches(ledger, signedBatch(ledger, REG), later))).toBe("ok");
   });
 
-  test("G-6 that are one, of two numbers, or of two lanes prove nothing", () => {
+  test("G-6 identical batches, or batches with different lanes or sequence numbers, are not evidence", () => {
     const ledger = new Ledger();
     const a = signedBatch(ledger, REG);
     expect(codeOf(submitBatches(ledger, a, a))).toBe("EVIDENCE_INVALID");
@@ -91,7 +91,7 @@ describe("two batches", () => {
     expect(isSuspended(ledger)).toBe(false);
   });
 
-  test("G-6 of which one isn't signed, or was signed for another chain, prove nothing", () => {
+  test("G-6 a batch with a bad signature or from another chain is not evidence", () => {
     const ledger = new Ledger();
     const a = signedBatch(ledger, REG);
     const b = signedBatch(ledger, REG, { prev: digestOf("other") });
@@ -105,7 +105,7 @@ describe("two batches", () => {
     expect(isSuspended(ledger)).toBe(false);
   });
 
-  test("G-6 brought once more, or against one that doesn't validate, are refused", () => {
+  test("G-6 evidence against an already suspended validator or a non-validator is refused", () => {
     const ledger = new Ledger();
     const [a, b] = [signedBatch(ledger, REG), signedBatch(ledger, REG, { prev: digestOf("other") })];
     submitBatches(ledger, a, b);
@@ -119,7 +119,7 @@ describe("two batches", () => {
 });
 
 describe("one batch", () => {
-  test("S-1 that breaks its promise by itself suspends its validator", () => {
+  test("S-1 a batch with invalid timestamps suspends its validator", () => {
     const cases = [
       { head: Nanos.of(TIMESTAMP), sightings: sightings(1, TIMESTAMP + 1n) },
       { head: Nanos.of(TIMESTAMP + 9n), sightings: sightings(2, TIMESTAMP, 0n) },
@@ -127,25 +127,25 @@ describe("one batch", () => {
     for (const changes of cases) {
       const ledger = new Ledger();
       const receipt = submitBatch(ledger, signedBatch(ledger, REG, changes));
-      expect(receipt.events[0]).toMatchObject({ kind: "validator.suspended", offence: "brokenBatch" });
+      expect(receipt.events[0]).toMatchObject({ kind: "validator.suspended", offence: "invalidBatch" });
     }
   });
 
-  test("S-1 that keeps it proves nothing", () => {
+  test("S-1 a valid batch, or an invalid one with a bad signature, is not evidence", () => {
     const ledger = new Ledger();
     const good = { head: Nanos.of(TIMESTAMP + 1n), sightings: sightings(2, TIMESTAMP) };
-    expect(breaksPromise(signedBatch(ledger, REG, good))).toBe(false);
+    expect(hasInvalidTimestamps(signedBatch(ledger, REG, good))).toBe(false);
     expect(codeOf(submitBatch(ledger, signedBatch(ledger, REG, good)))).toBe("EVIDENCE_INVALID");
-    const broken = signedBatch(ledger, REG, {
+    const invalid = signedBatch(ledger, REG, {
       head: Nanos.of(TIMESTAMP),
       sightings: sightings(1, TIMESTAMP + 1n),
     });
-    expect(codeOf(submitBatch(ledger, { ...broken, prev: digestOf("changed") }))).toBe("EVIDENCE_UNSIGNED");
+    expect(codeOf(submitBatch(ledger, { ...invalid, prev: digestOf("changed") }))).toBe("EVIDENCE_UNSIGNED");
   });
 });
 
 describe("deposits", () => {
-  test("G-6 two full batches fit no transaction together, and each fits one alone", () => {
+  test("G-6 two full batches do not fit in one transaction but can be submitted through a deposit", () => {
     const ledger = new Ledger();
     const full = { sightings: sightings(1_024, TIMESTAMP), head: Nanos.of(TIMESTAMP + 2_000n) };
     const [a, b] = [
@@ -171,7 +171,7 @@ describe("deposits", () => {
     expect(ledger.view.get(participants, ledger.id("Cy"))?.openObjects).toBe(0);
   });
 
-  test("G-6 nobody pushes out another's, and one's own is replaced", () => {
+  test("G-6 a new deposit replaces only the submitter's own", () => {
     const ledger = new Ledger();
     const a = signedBatch(ledger, REG);
     const b = signedBatch(ledger, REG, { prev: digestOf("other") });
@@ -184,7 +184,7 @@ describe("deposits", () => {
     expect(codeOf(submitBatch(ledger, b))).toBe("ok");
   });
 
-  test("G-6 one is kept for an hour, to the nanosecond", () => {
+  test("G-6 a deposit is usable for exactly one hour", () => {
     const ledger = new Ledger();
     const b = signedBatch(ledger, REG, { prev: digestOf("other") });
     const until = addNanos(addNanos(ledger.now, Nanos.of(1_000_000_000n)), DEPOSIT_TERM);
@@ -200,7 +200,7 @@ describe("deposits", () => {
     expect(late.view.get(participants, late.id("Cy"))?.openObjects).toBe(0);
   });
 
-  test("G-6 one that has run out proves nothing, also where its timer is late", () => {
+  test("G-6 an expired deposit is not evidence even if its timer has not run", () => {
     const ledger = new Ledger({ blockTimersMax: 0 });
     deposit(ledger, signedBatch(ledger, REG));
     const time = Nanos.of(ledger.now + DEPOSIT_TERM + 1n);
@@ -209,7 +209,7 @@ describe("deposits", () => {
     expect(codeOf(ledger.sendAny({ by: "Cy", time, ops: [op] }))).toBe("EVIDENCE_INVALID");
   });
 
-  test("G-6 what isn't signed isn't kept", () => {
+  test("G-6 a batch with a bad signature cannot be deposited", () => {
     const ledger = new Ledger();
     const forged = { ...signedBatch(ledger, REG), signature: new Uint8Array(64) };
     expect(codeOf(deposit(ledger, forged))).toBe("EVIDENCE_UNSIGNED");
@@ -218,7 +218,7 @@ describe("deposits", () => {
 
 describe("two votes", () => {
   test.each(["preprepare", "prepare", "commit"] as const)(
-    "G-6 of one %s suspend their validator",
+    "G-6 conflicting %s votes suspend the validator",
     (phase) => {
       const ledger = new Ledger();
       const receipt = submitVotes(ledger, doubleVote(ledger, REG, { phase }));
@@ -226,7 +226,7 @@ describe("two votes", () => {
     },
   );
 
-  test("G-6 of two phases, epochs, views or heights prove nothing, nor does one vote twice", () => {
+  test("G-6 identical votes, or votes from different phases, epochs, views or heights, are not evidence", () => {
     const ledger = new Ledger();
     const a = doubleVote(ledger, REG);
     const others = [
@@ -249,8 +249,8 @@ describe("two votes", () => {
   });
 });
 
-describe("against keys on their way", () => {
-  test("G-6 a joiner is dropped at once, and the seat that it would have taken stays", () => {
+describe("during key rotation", () => {
+  test("G-6 evidence against a joining key drops it and leaves the current key active", () => {
     const ledger = new Ledger();
     rotate(ledger, "Reg", "new");
     const receipt = submitVotes(ledger, doubleVote(ledger, "new"));
@@ -260,7 +260,7 @@ describe("against keys on their way", () => {
     expect(codeOf(rotate(ledger, "Reg", "newer"))).toBe("ok");
   });
 
-  test("G-6 with the old key goes what was to replace it", () => {
+  test("G-6 evidence against the current key also drops its replacement", () => {
     const ledger = new Ledger();
     rotate(ledger, "Reg", "new");
     const receipt = submitVotes(ledger, doubleVote(ledger, REG));
@@ -268,7 +268,7 @@ describe("against keys on their way", () => {
     expect(recordOf(ledger, keyOf("new"))).toBeUndefined();
   });
 
-  test("G-6 a key that was rotated away because it was stolen doesn't harm its owner", () => {
+  test("G-6 evidence against a key that was rotated out is refused", () => {
     const ledger = new Ledger();
     rotate(ledger, "Reg", "new");
     ledger.wait(READY_AFTER);

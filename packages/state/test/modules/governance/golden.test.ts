@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { bytesToHex, decode, encode, hexToBytes, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { ACTION_KINDS, ACTION_RULES, actionSchema } from "../../../src/modules/governance/actions.ts";
-import { proofSchema } from "../../../src/modules/governance/evidence.ts";
+import { evidenceSchema } from "../../../src/modules/governance/evidence.ts";
 import { ACTION_SAMPLES, PROOF_SAMPLES } from "../../wire/samples/governance.ts";
 
 const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as Readonly<
@@ -11,8 +11,8 @@ const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), 
 
 test.each([
   ["actions", ACTION_SAMPLES, actionSchema],
-  ["proofs", PROOF_SAMPLES, proofSchema],
-] as const)("L-2 the bytes of the %s within operations are what they were", (table, samples, schema) => {
+  ["proofs", PROOF_SAMPLES, evidenceSchema],
+] as const)("L-2 the encoding of %s matches the golden vectors", (table, samples, schema) => {
   const pinned = GOLDEN[table];
   expect(Object.fromEntries(samples.map((it) => [it.kind, bytesToHex(encode<unknown>(schema, it))]))).toEqual(
     pinned,
@@ -23,7 +23,7 @@ test.each([
   }
 });
 
-test("G-1 every kind of action is pinned and has its rule", () => {
+test("G-1 every action kind has a golden vector and a rule", () => {
   const kinds = Object.keys(ACTION_KINDS).sort();
   expect(ACTION_SAMPLES.map((it) => it.kind).sort()).toEqual(kinds);
   expect(Object.keys(ACTION_RULES).sort()).toEqual(kinds);

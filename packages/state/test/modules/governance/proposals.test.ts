@@ -1,19 +1,19 @@
 import { addNanos, DAY, HOUR, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { validatorSet } from "../../../src/engine/validators.ts";
-import { ONLY_KEY } from "../../../src/engine/versions.ts";
 import type { Action } from "../../../src/modules/governance/actions.ts";
 import { openProposals, proposals } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { participants } from "../../../src/modules/identity/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { registration } from "../identity/world.ts";
 import {
-  addition,
+  addValidatorAction,
   doubleVote,
   enact,
   open,
@@ -37,7 +37,7 @@ function fundAction(ledger: Ledger): Action {
 }
 
 describe("opening", () => {
-  test("G-1 a validator's proposal is open with its own vote for it", () => {
+  test("G-1 a new proposal is open and has the proposer's approval", () => {
     const ledger = new Ledger();
     const receipt = open(ledger, "Reg", WITHDRAW);
     expect(eventsOf(receipt)).toEqual(["proposal.opened", "proposal.voted"]);
@@ -45,21 +45,21 @@ describe("opening", () => {
     expect([status, votes]).toEqual(["OPEN", [{ participant: proposer, approves: true }]]);
   });
 
-  test("G-1 nobody but a validator opens or votes", () => {
+  test("G-1 only validators can open or vote on proposals", () => {
     const ledger = new Ledger();
     expect(codeOf(open(ledger, "Ada", WITHDRAW))).toBe("NOT_A_VALIDATOR");
     const id = openedBy(open(ledger, "Reg", WITHDRAW));
     expect(codeOf(vote(ledger, "Ada", id))).toBe("NOT_A_VALIDATOR");
   });
 
-  test("G-1 of one kind and target only one is open", () => {
+  test("G-1 only one proposal per kind and target can be open", () => {
     const ledger = new Ledger();
     open(ledger, "Reg", WITHDRAW);
     expect(codeOf(open(ledger, "Reg2", WITHDRAW))).toBe("DUPLICATE");
     expect(codeOf(open(ledger, "Reg2", { kind: "kind.withdraw", operation: 501 }))).toBe("ok");
   });
 
-  test("G-1 it closes after now, and no later than proposalTerm from now", () => {
+  test("G-1 closesAt must be in the future and within proposalTerm", () => {
     const ledger = new Ledger();
     const soon = addNanos(ledger.now, Nanos.of(1_000_000_000n));
     expect(codeOf(open(ledger, "Reg", WITHDRAW, soon))).toBe("DEADLINE_PASSED");
@@ -72,13 +72,13 @@ describe("opening", () => {
     expect(codeOf(open(ledger, "Reg", WITHDRAW, latest))).toBe("ok");
   });
 
-  test("G-1 a payload that wouldn't be good now isn't opened, and its rehearsal leaves nothing", () => {
+  test("G-1 an invalid action cannot be proposed, and the dry run changes no state", () => {
     const ledger = new Ledger();
     expect(codeOf(open(ledger, "Reg", { kind: "currency.resume", currency: "EUR" }))).toBe("WRONG_STATUS");
     expect(codeOf(open(ledger, "Reg", { kind: "currency.pause", currency: "USD" }))).toBe("NOT_FOUND");
-    open(ledger, "Reg", addition(ledger, "Ada", "x"));
+    open(ledger, "Reg", addValidatorAction(ledger, "Ada", "x"));
     expect([...readAll(ledger.store, openProposals)]).toEqual([]);
-    // A rehearsal: the kind isn't withdrawn by being proposed.
+    // Opening is only a dry run, so the operation is not withdrawn yet.
     open(ledger, "Reg", WITHDRAW);
     expect(
       codeOf(
@@ -92,7 +92,7 @@ describe("opening", () => {
   });
 });
 
-test("G-1 what one participant keeps open is capped, and what has ended makes room", () => {
+test("G-1 open proposals count towards openObjectsMax until they close", () => {
   const cap = [{ number: 7, value: { kind: "number" as const, value: 100 } }];
   const ledger = new Ledger({ genesis: { parameters: cap } });
   const closesAt = addNanos(ledger.now, HOUR);
@@ -111,7 +111,7 @@ test("G-1 what one participant keeps open is capped, and what has ended makes ro
 });
 
 describe("counting", () => {
-  test("G-2 at n = 4 the third vote passes it, and it takes effect as a timer", () => {
+  test("G-2 with 4 validators the third vote passes a proposal, and a timer executes it", () => {
     const ledger = new Ledger();
     const id = openedBy(open(ledger, "Reg", WITHDRAW));
     expect(eventsOf(vote(ledger, "Reg2", id))).toEqual(["proposal.voted"]);
@@ -127,7 +127,7 @@ describe("counting", () => {
     [2, 2],
     [3, 2],
     [4, 3],
-  ])("G-2 at n = %i it takes %i votes", (n, needed) => {
+  ])("G-2 with %i validators a quorum proposal needs %i votes", (n, needed) => {
     const names = ["Reg", "Reg2", "Cert", "Cert2"].slice(0, n);
     const ledger = new Ledger(validatedBy(...names));
     const id = openedBy(open(ledger, "Reg", WITHDRAW));
@@ -138,7 +138,7 @@ describe("counting", () => {
     expect(statusOf(ledger, id)).toBe("PASSED");
   });
 
-  test("G-1 the same vote twice is refused; another one takes its place", () => {
+  test("G-1 a repeated vote is refused, and a changed vote replaces the earlier one", () => {
     const ledger = new Ledger();
     const id = openedBy(open(ledger, "Reg", WITHDRAW));
     expect(codeOf(vote(ledger, "Reg", id))).toBe("DUPLICATE");
@@ -149,24 +149,24 @@ describe("counting", () => {
     expect(statusOf(ledger, id)).toBe("OPEN");
   });
 
-  test("G-1 what can't pass any more is rejected, and the right one fits the same transaction", () => {
+  test("G-1 a proposal that can no longer pass is rejected, and can be replaced in the same transaction", () => {
     const ledger = new Ledger();
-    const nonsense: Action = { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } };
-    const id = openedBy(open(ledger, "Reg", nonsense));
+    const junk: Action = { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } };
+    const id = openedBy(open(ledger, "Reg", junk));
     vote(ledger, "Reg2", id, false);
-    const right: Action = { ...nonsense, value: { kind: "nanos", value: Nanos.of(60n * DAY) } };
+    const replacement: Action = { ...junk, value: { kind: "nanos", value: Nanos.of(60n * DAY) } };
     const closesAt = addNanos(ledger.now, DAY);
     const receipt = ledger.send(
       "Cert",
       { kind: "proposal.vote", proposal: id, approves: false },
-      { kind: "proposal.open", action: right, closesAt },
+      { kind: "proposal.open", action: replacement, closesAt },
     );
     expect(eventsOf(receipt)).toContain("proposal.rejected");
     expect([statusOf(ledger, id), statusOf(ledger, openedBy(receipt))]).toEqual(["REJECTED", "OPEN"]);
     expect(codeOf(vote(ledger, "Cert2", id))).toBe("WRONG_STATUS");
   });
 
-  test("G-1 votes count up to closesAt, and not a nanosecond longer", () => {
+  test("G-1 votes are accepted through closesAt and not after", () => {
     const ledger = new Ledger();
     const closesAt = addNanos(ledger.now, HOUR);
     const id = openedBy(open(ledger, "Reg", WITHDRAW, closesAt));
@@ -178,7 +178,7 @@ describe("counting", () => {
     expect([statusOf(ledger, id), statusOf(ledger, other)]).toEqual(["REJECTED", "REJECTED"]);
   });
 
-  test("G-1 a guard keeps the deadline where the timer is late", () => {
+  test("G-1 a late vote is refused even if the closing timer has not run", () => {
     const ledger = new Ledger({ blockTimersMax: 0 });
     const closesAt = addNanos(ledger.now, HOUR);
     const id = openedBy(open(ledger, "Reg", WITHDRAW, closesAt));
@@ -190,7 +190,7 @@ describe("counting", () => {
     expect(codeOf(late)).toBe("DEADLINE_PASSED");
   });
 
-  test("G-1 unknown proposals can't be voted on", () => {
+  test("G-1 a vote on an unknown proposal is refused", () => {
     const ledger = new Ledger();
     const id = openedBy(open(ledger, "Reg", WITHDRAW));
     const unknown = new Uint8Array(id).fill(1) as typeof id;
@@ -201,8 +201,8 @@ describe("counting", () => {
   });
 });
 
-describe("the set of now", () => {
-  test("G-2 a seat that rotates votes once, whatever key it has", () => {
+describe("changes to the validator set", () => {
+  test("G-2 rotating a validator key does not give a second vote", () => {
     const ledger = new Ledger();
     const id = openedBy(open(ledger, "Reg", WITHDRAW));
     rotate(ledger, "Reg", "Reg's new key");
@@ -215,17 +215,17 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("OPEN");
   });
 
-  test("G-2 a removed validator has no vote, and the one that it gave is gone", () => {
+  test("G-2 a removed validator cannot vote, and its earlier vote is dropped", () => {
     const ledger = new Ledger();
     const id = openedBy(open(ledger, "Cert2", WITHDRAW));
     expect(enact(ledger, { kind: "validator.remove", participant: ledger.id("Cert2") })).toBe("EXECUTED");
-    // Until the epoch ends it has its seat.
+    // It remains a validator until the epoch ends.
     expect(codeOf(vote(ledger, "Cert2", id, false))).toBe("ok");
     expect(codeOf(vote(ledger, "Cert2", id, true))).toBe("ok");
     ledger.newEpoch();
     ledger.wait(1n);
     expect(codeOf(vote(ledger, "Cert2", id, false))).toBe("NOT_A_VALIDATOR");
-    // n = 3 now: two are enough, and the one that left is none of them.
+    // With n = 3 two votes are enough, and the removed validator's does not count.
     vote(ledger, "Reg", id);
     expect(statusOf(ledger, id)).toBe("OPEN");
     expect(proposalOf(ledger, id).votes).toHaveLength(1);
@@ -233,7 +233,7 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("PASSED");
   });
 
-  test("G-2 one suspended by evidence has no vote from then on", () => {
+  test("G-2 a validator suspended by evidence loses its vote", () => {
     const ledger = new Ledger();
     const id = openedBy(open(ledger, "Cert2", WITHDRAW));
     const votes = doubleVote(ledger, "validator of Cert2");
@@ -247,7 +247,7 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("PASSED");
   });
 
-  test("G-2 passed by one, it takes no effect among four that aren't for it", () => {
+  test("G-2 a proposal passed by a single validator fails once the set has grown to four", () => {
     const ledger = new Ledger(validatedBy("Reg"));
     const id = pass(ledger, { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } }, [
       "Reg",
@@ -255,15 +255,15 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("PASSED");
     for (const [i, name] of ["Reg2", "Cert", "Cert2"].entries()) {
       const key = `new ${name}`;
-      expect(enact(ledger, addition(ledger, name, key), ["Reg", "Reg2", "Cert"].slice(0, i + 1))).toBe(
-        "EXECUTED",
-      );
+      expect(
+        enact(ledger, addValidatorAction(ledger, name, key), ["Reg", "Reg2", "Cert"].slice(0, i + 1)),
+      ).toBe("EXECUTED");
       ledger.wait(READY_AFTER);
       expect(codeOf(ready(ledger, name, key))).toBe("ok");
       ledger.newEpoch();
       ledger.wait(1n);
     }
-    expect(must(ledger.view.get(validatorSet, ONLY_KEY), "set").current).toHaveLength(4);
+    expect(must(ledger.view.get(validatorSet, SINGLETON_KEY), "set").current).toHaveLength(4);
     const { receipts } = ledger.wait(7n * DAY);
     expect(receipts.flatMap((it) => it.events)).toContainEqual({
       kind: "proposal.failed",
@@ -273,12 +273,12 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("FAILED");
   });
 
-  test("G-2 who came later may help a passed one to take effect", () => {
+  test("G-2 a new validator's vote counts for a proposal that has already passed", () => {
     const ledger = new Ledger(validatedBy("Reg"));
     const id = pass(ledger, { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } }, [
       "Reg",
     ]);
-    enact(ledger, addition(ledger, "Reg2", "new Reg2"), ["Reg"]);
+    enact(ledger, addValidatorAction(ledger, "Reg2", "new Reg2"), ["Reg"]);
     ledger.wait(READY_AFTER);
     ready(ledger, "Reg2", "new Reg2");
     ledger.newEpoch();
@@ -288,7 +288,7 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("EXECUTED");
   });
 
-  test("G-2 who changes its vote while the proposal waits stops it", () => {
+  test("G-2 changing a vote during the delay can make a passed proposal fail", () => {
     const ledger = new Ledger();
     const id = pass(ledger, PAUSE);
     vote(ledger, "Reg2", id, false);
@@ -296,7 +296,7 @@ describe("the set of now", () => {
     expect(statusOf(ledger, id)).toBe("FAILED");
   });
 
-  test("G-2 at closesAt it is counted by the set of then: a smaller one may be enough", () => {
+  test("G-2 a proposal can pass at closesAt because the set has shrunk", () => {
     const ledger = new Ledger();
     const closesAt = addNanos(ledger.now, HOUR);
     const id = openedBy(open(ledger, "Reg", WITHDRAW, closesAt));
@@ -315,7 +315,7 @@ describe("members", () => {
     return codeOf(ledger.send(by, { kind: "proposal.memberVote", proposal: id, approves }));
   }
 
-  test("G-3 a majority of members' votes stops what is spent of the fund", () => {
+  test("G-3 a majority of member votes vetoes a fund payment", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     expect(memberVote(ledger, "Ada", id, true)).toBe("ok");
@@ -326,7 +326,7 @@ describe("members", () => {
     expect([statusOf(ledger, id), free(ledger, "Fund")]).toEqual(["VETOED", 100]);
   });
 
-  test("G-3 as many for it as against it don't", () => {
+  test("G-3 a tied member vote does not veto", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     memberVote(ledger, "Ada", id, true);
@@ -335,17 +335,17 @@ describe("members", () => {
     expect([statusOf(ledger, id), free(ledger, "Fund"), free(ledger, "Ada")]).toEqual(["EXECUTED", 60, 40]);
   });
 
-  test("G-3 a legal person votes once, and only where there is a veto", () => {
+  test("G-3 a member votes once, and only on actions that can be vetoed", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     memberVote(ledger, "Ben", id, false);
     expect(memberVote(ledger, "Ben", id, false)).toBe("DUPLICATE");
     expect(memberVote(ledger, "Ben", id, true)).toBe("DUPLICATE");
     const other = pass(ledger, PAUSE);
-    expect(memberVote(ledger, "Ben", other, false)).toBe("NO_VETO");
+    expect(memberVote(ledger, "Ben", other, false)).toBe("NOT_VETOABLE");
   });
 
-  test("G-3 two accounts of one legal person are one voice, and one that isn't verified is none", () => {
+  test("G-3 accounts of one legal entity share a vote, and unverified accounts have none", () => {
     const cast = genesisBodyOf().participants.map((it) =>
       it.name === "Mia" ? { ...it, legalDigest: digestOf("register entry of Ben") } : it,
     );
@@ -357,23 +357,23 @@ describe("members", () => {
     const id = pass(ledger, fundAction(ledger));
     expect(memberVote(ledger, "Ben", id, false)).toBe("ok");
     expect(memberVote(ledger, "Mia", id, false)).toBe("DUPLICATE");
-    const legalDigest = digestOf("a stranger's register entry");
-    const proof = signerOf("Stranger").sign(
-      possessionDigest(ledger.chain, "participant", keyOf("Stranger"), legalDigest),
+    const legalDigest = digestOf("register entry of Newcomer");
+    const proof = signerOf("Newcomer").sign(
+      possessionDigest(ledger.chain, "participant", keyOf("Newcomer"), legalDigest),
     );
     const register = {
       kind: "participant.register",
-      key: keyOf("Stranger"),
+      key: keyOf("Newcomer"),
       legalDigest,
       name: undefined,
       country: "DE",
       proof,
     };
-    expect(codeOf(ledger.sendAny({ by: "Stranger", ops: [register] }))).toBe("ok");
-    expect(memberVote(ledger, "Stranger", id, true)).toBe("NOT_VERIFIED");
+    expect(codeOf(ledger.sendAny({ by: "Newcomer", ops: [register] }))).toBe("ok");
+    expect(memberVote(ledger, "Newcomer", id, true)).toBe("NOT_VERIFIED");
   });
 
-  test("G-3 nobody is rid of a veto by suspending those who would give it", () => {
+  test("G-3 suspended members can still veto", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     expect(enact(ledger, { kind: "participant.suspend", participant: ledger.id("Ben") })).toBe("EXECUTED");
@@ -382,14 +382,14 @@ describe("members", () => {
     expect(statusOf(ledger, id)).toBe("VETOED");
   });
 
-  test("G-3 who has become a member since it was opened has no voice in it", () => {
+  test("G-3 a participant verified after the proposal opened cannot vote on it", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const nia = registration(ledger, "Nia", "Reg");
     const [before, max] = [registration(ledger, "Ned", "Reg"), registration(ledger, "Max II", "Reg")];
     expect(codeOf(ledger.send("Reg", before))).toBe("ok");
     const closesAt = addNanos(ledger.now, DAY);
     const opening = { kind: "proposal.open", action: fundAction(ledger), closesAt } as const;
-    // Neither in the same transaction nor later.
+    // This includes a participant registered in the same transaction.
     const id = openedBy(ledger.send("Reg", max, opening));
     expect(codeOf(ledger.send("Reg", nia))).toBe("ok");
     expect(memberVote(ledger, "Max II", id, true)).toBe("MEMBER_TOO_NEW");
@@ -397,7 +397,7 @@ describe("members", () => {
     expect(memberVote(ledger, "Ned", id, true)).toBe("ok");
   });
 
-  test("G-3 members vote up to the nanosecond at which it takes effect", () => {
+  test("G-3 members can vote through the execution time", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     const at = must(proposalOf(ledger, id).executesAt, "a time");
@@ -408,7 +408,7 @@ describe("members", () => {
   });
 });
 
-test("G-1 a payload that is good no more when it takes effect changes nothing, and says why", () => {
+test("G-1 an action that is no longer valid at execution fails and changes nothing", () => {
   const ledger = fundedLedger({ Fund: 100 });
   const spend = pass(ledger, fundAction(ledger));
   const other = pass(ledger, { ...fundAction(ledger), to: ledger.id("Ben"), amount: 70 } as Action);

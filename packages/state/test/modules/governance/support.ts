@@ -13,24 +13,24 @@ import {
   View,
 } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
-import { setOf, validators } from "../../../src/engine/validators.ts";
+import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
 import type { Action } from "../../../src/modules/governance/actions.ts";
-import { type Proposal, proposals } from "../../../src/modules/governance/records.ts";
 import {
   batchDigest,
   type DoubleVote,
   type SignedBatch,
   voteDigest,
-} from "../../../src/modules/governance/statements.ts";
+} from "../../../src/modules/governance/consensus-messages.ts";
+import { type Proposal, proposals } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 
-/** Those of genesis, in the order in which the tests let them vote. */
+/** The genesis validators, in the order in which tests have them vote. */
 const VOTERS = ["Reg", "Reg2", "Cert", "Cert2"] as const;
 
-/** A genesis in which only these validate. */
+/** Ledger options for a genesis with only these validators. */
 export function validatedBy(...names: readonly string[]) {
   const all = genesisBodyOf().validators;
   const keys = new Set(names.map((it) => Buffer.from(keyOf(it)).toString("hex")));
@@ -52,11 +52,11 @@ export function open(
   return ledger.send(by, { kind: "proposal.open", action, closesAt });
 }
 
-/** The id of the proposal that this receipt has opened. */
+/** The id of the proposal opened in this receipt. */
 export function openedBy(receipt: Receipt): Id<"prop"> {
   const event = must(
     receipt.events.find((it) => it.kind === "proposal.opened"),
-    `a proposal, and not ${codeOf(receipt)}`,
+    `a proposal.opened event (result: ${codeOf(receipt)})`,
   );
   return event["proposal"] as Id<"prop">;
 }
@@ -73,7 +73,7 @@ export function statusOf(ledger: Ledger, id: Id<"prop">): Proposal["status"] {
   return proposalOf(ledger, id).status;
 }
 
-/** Opened by the first, voted for by the others in turn until it has passed. */
+/** The first voter opens a proposal and the others approve in turn until it passes. */
 export function pass(ledger: Ledger, action: Action, voters: readonly string[] = VOTERS): Id<"prop"> {
   const [first = "Reg", ...others] = voters;
   const id = openedBy(open(ledger, first, action));
@@ -81,7 +81,7 @@ export function pass(ledger: Ledger, action: Action, voters: readonly string[] =
   return id;
 }
 
-/** Passed, and its delay waited for: gives what came of it, and the code where it failed. */
+/** Passes a proposal and waits for its delay. Returns its status, or the refusal code if it failed. */
 export function enact(ledger: Ledger, action: Action, voters: readonly string[] = VOTERS): string {
   const id = pass(ledger, action, voters);
   const { executesAt } = proposalOf(ledger, id);
@@ -91,8 +91,8 @@ export function enact(ledger: Ledger, action: Action, voters: readonly string[] 
   return failed === undefined ? statusOf(ledger, id) : String(failed["code"]);
 }
 
-/** `validator.add` with the proof that the key's holder wants it. */
-export function addition(ledger: Ledger, participant: string, key: string): Action {
+/** A `validator.add` action with a valid proof of possession. */
+export function addValidatorAction(ledger: Ledger, participant: string, key: string): Action {
   const id = ledger.id(participant);
   return { kind: "validator.add", participant: id, key: keyOf(key), proof: proofOf(ledger, key, id) };
 }
@@ -115,10 +115,10 @@ export function recordOf(ledger: Ledger, key: Uint8Array) {
 }
 
 export function currentSet(ledger: Ledger): readonly Uint8Array[] {
-  return setOf(ledger.view).current;
+  return readValidatorSet(ledger.view).current;
 }
 
-/** Five minutes, so that a joiner may declare itself ready. */
+/** How long a joining validator must run before it can declare itself ready. */
 export const READY_AFTER = Nanos.of(300n * SECOND);
 
 export function signedBatch(
@@ -139,7 +139,7 @@ export function signedBatch(
   return { ...body, signature: signerOf(signer).sign(batchDigest(ledger.chain, unsigned)) };
 }
 
-/** A batch with so many sightings, their stamps so far apart. */
+/** `count` sightings with timestamps starting at `first`, `step` nanoseconds apart. */
 export function sightings(count: number, first: bigint, step = 1n): SignedBatch["sightings"] {
   return Array.from({ length: count }, (_, i) => ({
     txid: toTxid(digestOf(`sighted ${i}`)),
@@ -152,16 +152,21 @@ export function doubleVote(
   signer: string,
   changes: Partial<Pick<DoubleVote, "phase" | "epoch" | "view" | "height">> = {},
 ): DoubleVote {
-  const at = {
+  const position = {
     phase: "prepare",
     epoch: Epoch.of(0),
     view: View.of(1),
     height: Height.of(12),
     ...changes,
   } as const;
-  const side = (digest: Digest) => ({
+  const signVote = (digest: Digest) => ({
     digest,
-    signature: signerOf(signer).sign(voteDigest(ledger.chain, at, digest)),
+    signature: signerOf(signer).sign(voteDigest(ledger.chain, position, digest)),
   });
-  return { key: keyOf(signer), ...at, first: side(digestOf("one cut")), second: side(digestOf("another")) };
+  return {
+    key: keyOf(signer),
+    ...position,
+    first: signVote(digestOf("one cut")),
+    second: signVote(digestOf("another")),
+  };
 }

@@ -1,11 +1,11 @@
 import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { validatorSet, validators } from "../../../src/engine/validators.ts";
-import { ONLY_KEY } from "../../../src/engine/versions.ts";
 import { ACTION_RULES, type Action, type ActionKind } from "../../../src/modules/governance/actions.ts";
-import { majorityOf, quorumOf, tallyOf } from "../../../src/modules/governance/thresholds.ts";
+import { majorityOf, quorumOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { Overlay } from "../../../src/store/overlay.ts";
-import { MemoryStore } from "../../../src/store/reader.ts";
+import { MemoryStore } from "../../../src/store/store.ts";
 import { keyOf } from "../../support/parties.ts";
 
 const START = Nanos.of(1_790_000_000_000_000_000n);
@@ -16,7 +16,7 @@ function participant(i: number): Id<"acct"> {
   return toId("acct", new Uint8Array(20).fill(i + 1));
 }
 
-/** So many validators; of those the last `suspended` by evidence. */
+/** A state with `n` validators, of which the last `suspended` are suspended by evidence. */
 function stateOf(n: number, suspended = 0): Overlay {
   const overlay = new Overlay(new MemoryStore());
   for (let i = 0; i < n; i++) {
@@ -31,7 +31,7 @@ function stateOf(n: number, suspended = 0): Overlay {
     });
   }
   const keys = Array.from({ length: n }, (_, i) => keyOf(`v${i}`)).sort(Buffer.compare);
-  overlay.put(validatorSet, ONLY_KEY, { epoch: Epoch.of(0), current: keys, members: keys });
+  overlay.put(validatorSet, SINGLETON_KEY, { epoch: Epoch.of(0), current: keys, members: keys });
   return overlay;
 }
 
@@ -51,7 +51,7 @@ test.each([
   [7, 5, 4],
   [10, 7, 6],
   [31, 21, 16],
-])("G-2 of %i validators a quorum is %i, and more than half %i", (n, quorum, majority) => {
+])("G-2 with %i validators a quorum is %i and a majority is %i", (n, quorum, majority) => {
   expect([quorumOf(n), majorityOf(n)]).toEqual([quorum, majority]);
   const state = stateOf(n);
   for (const [action, needed] of [
@@ -60,45 +60,45 @@ test.each([
   ] as const) {
     expect(tallyOf(state, { action, votes: votes(needed) }).isPassed).toBe(true);
     expect(tallyOf(state, { action, votes: votes(needed - 1) }).isPassed).toBe(false);
-    expect(tallyOf(state, { action, votes: votes(0, n - needed) }).isLost).toBe(false);
-    expect(tallyOf(state, { action, votes: votes(0, n - needed + 1) }).isLost).toBe(true);
+    expect(tallyOf(state, { action, votes: votes(0, n - needed) }).cannotPass).toBe(false);
+    expect(tallyOf(state, { action, votes: votes(0, n - needed + 1) }).cannotPass).toBe(true);
   }
 });
 
-test("G-2 f validators alone neither pass nor reject anything, whatever n", () => {
+test("G-2 f validators alone can neither pass nor reject a proposal, for any n", () => {
   for (let n = 1; n <= 31; n++) {
     const f = Math.floor((n - 1) / 3);
     const state = stateOf(n);
     for (const action of [QUORUM, MAJORITY]) {
       expect(tallyOf(state, { action, votes: votes(f) }).isPassed).toBe(false);
-      expect(tallyOf(state, { action, votes: votes(0, f) }).isLost).toBe(false);
-      // The others can do without them.
+      expect(tallyOf(state, { action, votes: votes(0, f) }).cannotPass).toBe(false);
+      // The other validators can pass it without them.
       expect(tallyOf(state, { action, votes: votes(n - f) }).isPassed).toBe(true);
     }
   }
 });
 
-test("G-2 votes of those outside the set count for nothing", () => {
+test("G-2 votes from outside the validator set do not count", () => {
   const state = stateOf(4);
   expect(tallyOf(state, { action: QUORUM, votes: votes(3, 0, 2) }).isPassed).toBe(false);
-  expect(tallyOf(state, { action: QUORUM, votes: votes(0, 2, 3) }).isLost).toBe(false);
+  expect(tallyOf(state, { action: QUORUM, votes: votes(0, 2, 3) }).cannotPass).toBe(false);
 });
 
-test("G-2 who is suspended by evidence has no vote, and n stays what it is", () => {
+test("G-2 a validator suspended by evidence has no vote but still counts towards n", () => {
   const state = stateOf(4, 1);
   expect(tallyOf(state, { action: QUORUM, votes: votes(2) }).isPassed).toBe(false);
   expect(tallyOf(state, { action: QUORUM, votes: votes(3) }).isPassed).toBe(true);
   expect(tallyOf(state, { action: QUORUM, votes: votes(3, 0, 1) }).isPassed).toBe(false);
 });
 
-test("G-2 of 31 with ten proven faulty the others are still a quorum", () => {
+test("G-2 with 10 of 31 validators suspended the rest still form a quorum", () => {
   const state = stateOf(31, 10);
   expect(tallyOf(state, { action: QUORUM, votes: votes(21) }).isPassed).toBe(true);
   expect(tallyOf(state, { action: QUORUM, votes: votes(31) }).isPassed).toBe(true);
   expect(tallyOf(state, { action: QUORUM, votes: votes(20) }).isPassed).toBe(false);
 });
 
-test("G-2 each kind has the threshold and the delay of 2b §11", () => {
+test("G-2 each action kind has the threshold, delay and veto rule listed in G-5", () => {
   const quorum: ActionKind[] = [
     "validator.add",
     "validator.remove",

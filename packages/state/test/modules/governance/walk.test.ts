@@ -13,42 +13,42 @@ import {
 import { expect, test } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
-import { membersOf } from "../../../src/engine/validators.ts";
+import { readMembers } from "../../../src/engine/validators.ts";
 import type { Action, ActionKind } from "../../../src/modules/governance/actions.ts";
 import { governanceViolations } from "../../../src/modules/governance/invariants.ts";
 import { proposals } from "../../../src/modules/governance/records.ts";
 import type { Role } from "../../../src/modules/identity/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import type { Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
-import { addition, currentSet, doubleVote, proofOf, validatorKey } from "./support.ts";
+import { addValidatorAction, currentSet, doubleVote, proofOf, validatorKey } from "./support.ts";
 
 const PEOPLE = ["Reg", "Reg2", "Cert", "Cert2", "Ada", "Ben", "Mia"] as const;
 const EXTRA: Readonly<Record<string, readonly Role[]>> = { Ada: ["certifier"], Ben: ["registrar"] };
 
-/** Names of keys, so that whoever draws can sign with them; a new one for each rotation. */
+/** Maps public keys back to their test names, so that the walk can sign with them. */
 class Keys {
-  private made = 0;
+  private count = 0;
   readonly names = new Map<string, string>();
 
   constructor() {
-    for (const name of PEOPLE) this.know(`validator of ${name}`);
+    for (const name of PEOPLE) this.register(`validator of ${name}`);
   }
 
-  private know(name: string): string {
+  private register(name: string): string {
     this.names.set(bytesToHex(keyOf(name)), name);
     return name;
   }
 
   fresh(): string {
-    this.made++;
-    return this.know(`node ${this.made}`);
+    this.count++;
+    return this.register(`node ${this.count}`);
   }
 }
 
-function nameOf(bytes: unknown): string {
+function hexOf(bytes: unknown): string {
   if (!(bytes instanceof Uint8Array)) throw new Error("bytes");
   return bytesToHex(bytes);
 }
@@ -62,8 +62,8 @@ const QUORUM: readonly ActionKind[] = [
   "kind.restore",
 ];
 
-/** A plain count from the events alone, with none of the machine's code: who was for it when it took effect. */
-class Count {
+/** An independent tally built from events alone. It checks that every executed proposal had enough votes. */
+class ReferenceTally {
   private readonly kinds = new Map<string, ActionKind>();
   private readonly votes = new Map<string, Map<string, boolean>>();
   private readonly holders = new Map<string, string>();
@@ -73,11 +73,11 @@ class Count {
 
   constructor(ledger: Ledger) {
     for (const name of ["Reg", "Reg2", "Cert", "Cert2"])
-      this.holders.set(nameOf(validatorKey(name)), nameOf(ledger.id(name)));
+      this.holders.set(hexOf(validatorKey(name)), hexOf(ledger.id(name)));
   }
 
-  note(receipts: readonly Receipt[], set: readonly string[]): void {
-    for (const { events } of receipts) for (const it of events) this.noteEvent(it, set);
+  record(receipts: readonly Receipt[], set: readonly string[]): void {
+    for (const { events } of receipts) for (const it of events) this.recordEvent(it, set);
   }
 
   private votersOf(set: readonly string[]): Set<string> {
@@ -86,36 +86,36 @@ class Count {
     );
   }
 
-  private noteEvent(event: Named, set: readonly string[]): void {
+  private recordEvent(event: Named, set: readonly string[]): void {
     switch (event.kind) {
       case "validator.admitted":
-        this.holders.set(nameOf(event["key"]), nameOf(event["participant"]));
+        this.holders.set(hexOf(event["key"]), hexOf(event["participant"]));
         break;
       case "validator.suspended":
-        this.suspended.add(nameOf(event["key"]));
+        this.suspended.add(hexOf(event["key"]));
         break;
       case "proposal.opened":
-        this.kinds.set(nameOf(event["proposal"]), (event["action"] as Action).kind);
-        this.votes.set(nameOf(event["proposal"]), new Map());
+        this.kinds.set(hexOf(event["proposal"]), (event["action"] as Action).kind);
+        this.votes.set(hexOf(event["proposal"]), new Map());
         break;
       case "proposal.voted":
-        this.noteVote(event, this.votersOf(set));
+        this.recordVote(event, this.votersOf(set));
         break;
       case "proposal.executed":
-        this.judge(nameOf(event["proposal"]), set);
+        this.checkExecution(hexOf(event["proposal"]), set);
         break;
       default:
     }
   }
 
-  private noteVote(event: Named, voters: ReadonlySet<string>): void {
-    const votes = must(this.votes.get(nameOf(event["proposal"])), "votes");
+  private recordVote(event: Named, voters: ReadonlySet<string>): void {
+    const votes = must(this.votes.get(hexOf(event["proposal"])), "votes");
     for (const by of [...votes.keys()]) if (!voters.has(by)) votes.delete(by);
-    if (!voters.has(nameOf(event["by"]))) this.faults.push("a vote by one that has none");
-    votes.set(nameOf(event["by"]), event["approves"] === true);
+    if (!voters.has(hexOf(event["by"]))) this.faults.push("a participant without a vote voted");
+    votes.set(hexOf(event["by"]), event["approves"] === true);
   }
 
-  private judge(id: string, set: readonly string[]): void {
+  private checkExecution(id: string, set: readonly string[]): void {
     this.executed++;
     const voters = this.votersOf(set);
     const votes = must(this.votes.get(id), "votes");
@@ -124,7 +124,7 @@ class Count {
     const faulty = Math.floor((n - 1) / 3);
     const isQuorum = QUORUM.includes(must(this.kinds.get(id), "kind"));
     const enough = isQuorum ? 2 * approving >= n + faulty + 1 : 2 * approving > n;
-    if (!enough) this.faults.push(`${this.kinds.get(id)} with ${approving} of ${n}`);
+    if (!enough) this.faults.push(`${this.kinds.get(id)} was executed with ${approving} of ${n} votes`);
   }
 }
 
@@ -132,9 +132,9 @@ function drawAction(prng: Prng, ledger: Ledger, keys: Keys): Action {
   const participant = ledger.id(prng.pick(PEOPLE));
   const days = Nanos.of(BigInt(prng.between(0, 100)) * DAY);
   return prng.pick<() => Action>([
-    () => addition(ledger, prng.pick(PEOPLE), keys.fresh()),
-    () => addition(ledger, prng.pick(PEOPLE), keys.fresh()),
-    () => addition(ledger, prng.pick(PEOPLE), keys.fresh()),
+    () => addValidatorAction(ledger, prng.pick(PEOPLE), keys.fresh()),
+    () => addValidatorAction(ledger, prng.pick(PEOPLE), keys.fresh()),
+    () => addValidatorAction(ledger, prng.pick(PEOPLE), keys.fresh()),
     () => ({ kind: "validator.remove", participant }),
     () => ({
       kind: "params.set",
@@ -177,19 +177,19 @@ function drawAction(prng: Prng, ledger: Ledger, keys: Keys): Action {
   ])();
 }
 
-interface Drawn {
+interface Move {
   readonly by: string;
   readonly op: Named;
 }
 
-function drawOp(prng: Prng, ledger: Ledger, keys: Keys): Drawn {
+function drawOp(prng: Prng, ledger: Ledger, keys: Keys): Move {
   const open = [...readAll(ledger.store, proposals)].filter(([, it]) =>
     ["OPEN", "PASSED"].includes(it.status),
   );
-  const members = membersOf(ledger.view);
+  const members = readMembers(ledger.view);
   const member = prng.pick(members);
   const owner = PEOPLE.find((it) => equalBytes(ledger.id(it), member.participant)) ?? "Mia";
-  // Mostly by one that may; the others try too.
+  // Usually sent by a validator, sometimes by any participant.
   const by = prng.chance(0.8) ? owner : prng.pick(PEOPLE);
   const draw = prng.below(100);
   if (open.length > 0 && draw < 55) {
@@ -211,15 +211,15 @@ function drawOp(prng: Prng, ledger: Ledger, keys: Keys): Drawn {
     const proof = proofOf(ledger, key, ledger.id(by));
     return { by, op: { kind: "validator.rotate", key: member.key, newKey: keyOf(key), proof } };
   }
-  // More than f proven faulty are past what any rule bears: nobody is left to vote.
-  const isBorne = members.length >= 4 && members.every((it) => it.suspendedAt === undefined);
-  const signer = isBorne ? must(keys.names.get(bytesToHex(member.key)), "a key's name") : "nobody";
+  // Suspend at most f validators. Beyond that, no proposal could pass.
+  const canTolerateFault = members.length >= 4 && members.every((it) => it.suspendedAt === undefined);
+  const signer = canTolerateFault ? must(keys.names.get(bytesToHex(member.key)), "a key's name") : "nobody";
   const votes = doubleVote(ledger, signer);
   return { by, op: { kind: "evidence.submit", proof: { kind: "votes", votes } } };
 }
 
 test.each([1, 2, 3, 4, 5, 6])(
-  "G-1, G-2, G-4 the rules hold in every state, and whatever took effect had the votes, walk %i",
+  "G-1, G-2, G-4 the invariants hold and every executed proposal had enough votes (seed %i)",
   (seed) => {
     const prng = new Prng(seed);
     const keys = new Keys();
@@ -228,7 +228,7 @@ test.each([1, 2, 3, 4, 5, 6])(
       roles: EXTRA[it.name ?? ""] ?? it.roles,
     }));
     const ledger = fundedLedger({ Fund: 500 }, { genesis: { participants } });
-    const count = new Count(ledger);
+    const count = new ReferenceTally(ledger);
     for (let i = 0; i < 400; i++) {
       const step = prng.chance(0.1)
         ? BigInt(prng.between(1, 4)) * DAY
@@ -238,13 +238,13 @@ test.each([1, 2, 3, 4, 5, 6])(
       const { by, op } = drawOp(prng, ledger, keys);
       const { receipts } = ledger.block([{ by, ops: [op], time }]);
       const set = currentSet(ledger).map((it) => bytesToHex(it));
-      count.note(receipts, set);
+      count.record(receipts, set);
       expect(governanceViolations(ledger.store)).toEqual([]);
       expect(count.faults).toEqual([]);
       expectMoneyConserved(ledger);
     }
-    const ran = ledger.blocks.flatMap((it) => it.receipts);
-    expect(ran.filter((it) => it.kind === "timer" && it.refusal !== undefined)).toEqual([]);
+    const allReceipts = ledger.blocks.flatMap((it) => it.receipts);
+    expect(allReceipts.filter((it) => it.kind === "timer" && it.refusal !== undefined)).toEqual([]);
     expect(count.executed).toBeGreaterThan(3);
   },
 );

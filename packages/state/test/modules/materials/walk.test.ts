@@ -1,9 +1,9 @@
 import { test } from "vitest";
-import { walkThrough } from "./walk.ts";
+import { runWalks } from "./walk.ts";
 
 test.each([undefined, 0])(
-  "B-1, B-2, B-3, B-4, Q-3 the ledger does what the slow model does (timers a block: %s)",
+  "B-1, B-2, B-3, B-4, Q-3 the ledger matches the reference model (timers per block: %s)",
   (blockTimersMax) => {
-    walkThrough(1, 8, { ops: 500, blockTimersMax });
+    runWalks(1, 8, { ops: 500, blockTimersMax });
   },
 );

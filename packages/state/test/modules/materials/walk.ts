@@ -15,19 +15,19 @@ import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { lots } from "../../../src/modules/materials/records.ts";
 import { free } from "../../support/money.ts";
-import { Certified, idIn, plantRole, quantity, REASON } from "../certification/certified.ts";
-import { type SlowLot, SlowMaterials, type Try } from "./slow-materials.ts";
+import { CertificationWorld, idIn, plantRole, quantity, REASON } from "../certification/world.ts";
+import { type Action, MaterialsModel, type ModelLot } from "./model.ts";
 import { workshopRegistry } from "./workshop.ts";
 
 const OWNERS = ["Sue", "Moe", "Mia"] as const;
-const ANYBODY = [...OWNERS, "Cert", "Otto"] as const;
+const SENDERS = [...OWNERS, "Cert", "Otto"] as const;
 const PROGRAMMES = ["first", "second"] as const;
-const MOST = BigInt(Number.MAX_SAFE_INTEGER);
+const QUANTITY_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** One ledger and its slow twin, driven by the same tries. */
+/** Drives a ledger and the reference model with the same random actions. */
 class Walk {
-  readonly world: Certified;
-  readonly slow = new SlowMaterials();
+  readonly world: CertificationWorld;
+  readonly model = new MaterialsModel();
   readonly random: Prng;
   private readonly seed: number;
   private readonly ids = new Map<string, Id<"lot">>();
@@ -40,7 +40,7 @@ class Walk {
     this.counts = counts;
     this.seed = seed;
     this.random = new Prng(seed);
-    this.world = new Certified({
+    this.world = new CertificationWorld({
       registry: workshopRegistry,
       ...(blockTimersMax === undefined ? {} : { blockTimersMax }),
     });
@@ -52,7 +52,7 @@ class Walk {
       const id = this.world.programme({ capacity: capacities[name], from, to });
       this.programmes.set(name, id);
       const capacity = BigInt(capacities[name]);
-      this.slow.programmes.set(name, {
+      this.model.programmes.set(name, {
         producer: "Sue",
         kind: "PA12",
         capacity,
@@ -62,48 +62,56 @@ class Walk {
         stopped: false,
       });
     }
-    for (const name of OWNERS) this.slow.money.set(name, BigInt(free(this.world.ledger, name)));
+    for (const name of OWNERS) this.model.money.set(name, BigInt(free(this.world.ledger, name)));
   }
 
   private newName(): string {
     this.names++;
-    return `thing ${this.names}`;
+    return `item ${this.names}`;
   }
 
-  private number(lot: SlowLot | undefined): bigint {
+  private drawQuantity(lot: ModelLot | undefined): bigint {
     const { random } = this;
-    const near =
+    const boundaries =
       lot === undefined ? [100n] : [lot.left, lot.left - lot.reserved, lot.reserved, lot.left + 1n];
-    const some = BigInt(random.between(1, 300));
-    const picked = random.pick([0n, 1n, some, some, ...near, ...near, random.chance(0.1) ? MOST : some]);
-    return picked > MOST ? MOST : picked;
+    const arbitrary = BigInt(random.between(1, 300));
+    const picked = random.pick([
+      0n,
+      1n,
+      arbitrary,
+      arbitrary,
+      ...boundaries,
+      ...boundaries,
+      random.chance(0.1) ? QUANTITY_MAX : arbitrary,
+    ]);
+    return picked > QUANTITY_MAX ? QUANTITY_MAX : picked;
   }
 
-  private anyLot(): string {
-    const all = [...this.slow.lots];
+  private drawLot(): string {
+    const all = [...this.model.lots];
     const live = all.filter(([, lot]) => lot.left > 0n && !lot.withdrawn);
     const from = live.length > 0 && this.random.chance(0.9) ? live : all;
-    // Mostly the newest, so that some are walked far.
+    // Prefer recent lots, so that some get a long history.
     const [name] = from[Math.max(0, from.length - 1 - this.random.below(8))] ?? ["none"];
     return name;
   }
 
-  private alike(lot: SlowLot | undefined): string {
-    const others = [...this.slow.lots].filter(
+  private drawSimilarLot(lot: ModelLot | undefined): string {
+    const others = [...this.model.lots].filter(
       ([, it]) => it.left > 0n && it.reserved === 0n && isAlike(it, lot),
     );
     const [name] =
-      this.random.chance(0.3) || others.length === 0 ? [this.anyLot()] : this.random.pick(others);
+      this.random.chance(0.3) || others.length === 0 ? [this.drawLot()] : this.random.pick(others);
     return name;
   }
 
-  draw(): Try {
+  draw(): Action {
     const { random } = this;
-    const lot = this.anyLot();
-    const record = this.slow.lots.get(lot);
-    const owner = record !== undefined && random.chance(0.8) ? record.owner : random.pick(ANYBODY);
+    const lot = this.drawLot();
+    const record = this.model.lots.get(lot);
+    const owner = record !== undefined && random.chance(0.8) ? record.owner : random.pick(SENDERS);
     const by = owner;
-    const n = this.number(record);
+    const n = this.drawQuantity(record);
     const programme = random.pick([...PROGRAMMES, undefined]);
     const now = this.world.ledger.now;
     const until = now + random.pick([1n, 2n, HOUR, DAY]) * 1n + 1_000_000_000n;
@@ -114,16 +122,16 @@ class Walk {
       return { do: "accept", by: offer.to, lot, n: record.left, price: offer.price };
     }
     if (record !== undefined && record.reserved > 0n && random.chance(0.3)) {
-      const all = random.pick(["consume", "release"] as const);
+      const action = random.pick(["consume", "release"] as const);
       return {
-        do: all,
+        do: action,
         by,
         lot,
         n: random.pick([record.reserved, record.reserved, 1n, record.reserved + 1n]),
       };
     }
     if (record?.blocked === true && random.chance(0.4)) return { do: "unblock", by: "Cert", lot };
-    return random.pick<() => Try>([
+    return random.pick<() => Action>([
       () => ({
         do: "register",
         by: random.pick(OWNERS),
@@ -142,14 +150,14 @@ class Walk {
       }),
       () => {
         const parts = Array.from({ length: random.between(1, 4) }, () =>
-          random.chance(0.7) ? n / 4n : this.number(record),
+          random.chance(0.7) ? n / 4n : this.drawQuantity(record),
         );
         return { do: "split", by, lot, parts, names: parts.map(() => this.newName()) };
       },
       () => ({
         do: "merge",
         by,
-        lots: [lot, ...Array.from({ length: random.between(1, 3) }, () => this.alike(record))],
+        lots: [lot, ...Array.from({ length: random.between(1, 3) }, () => this.drawSimilarLot(record))],
         name: this.newName(),
       }),
       () => ({ do: "offer", by, lot, to: random.pick(OWNERS), price, until }),
@@ -181,7 +189,7 @@ class Walk {
         do: "amend",
         by: random.pick(["Cert", "Sue"]),
         programme: random.pick(PROGRAMMES),
-        n: n > MOST - 300n ? MOST : n + 300n,
+        n: n > QUANTITY_MAX - 300n ? QUANTITY_MAX : n + 300n,
       }),
       () => ({
         do: random.pick(["stop", "start", "start"]),
@@ -195,18 +203,18 @@ class Walk {
     return must(this.ids.get(lot), lot);
   }
 
-  private opOf(it: Try): Named {
+  private opOf(action: Action): Named {
     const { world } = this;
     const programmeOf = (name: string) => must(this.programmes.get(name), "a programme");
     const priceOf = (n: bigint) => (n === 0n ? undefined : { currency: "EUR", amount: Amount.of(Number(n)) });
-    switch (it.do) {
+    switch (action.do) {
       case "register": {
-        const programme = it.programme === undefined ? undefined : programmeOf(it.programme);
+        const programme = action.programme === undefined ? undefined : programmeOf(action.programme);
         const producedAt = world.ledger.now;
         const goods = {
-          class: it.kind,
+          class: action.kind,
           unit: "mg",
-          quantity: q(it.n),
+          quantity: toQuantity(action.n),
           programme,
           producedAt,
           bestBefore: undefined,
@@ -214,69 +222,74 @@ class Walk {
         return { kind: "lot.register", ...goods, digest: REASON };
       }
       case "split":
-        return { kind: "lot.split", lot: this.idOf(it.lot), quantities: it.parts.map(q) };
+        return { kind: "lot.split", lot: this.idOf(action.lot), quantities: action.parts.map(toQuantity) };
       case "merge":
-        return { kind: "lot.merge", lots: it.lots.map((lot) => this.idOf(lot)), digest: REASON };
+        return { kind: "lot.merge", lots: action.lots.map((lot) => this.idOf(lot)), digest: REASON };
       case "offer": {
-        const to = world.ledger.id(it.to);
+        const to = world.ledger.id(action.to);
         return {
           kind: "lot.offer",
-          lot: this.idOf(it.lot),
+          lot: this.idOf(action.lot),
           to,
-          price: priceOf(it.price),
-          until: Nanos.of(it.until),
+          price: priceOf(action.price),
+          until: Nanos.of(action.until),
         };
       }
       case "accept":
-        return { kind: "lot.accept", lot: this.idOf(it.lot), quantity: q(it.n), price: priceOf(it.price) };
+        return {
+          kind: "lot.accept",
+          lot: this.idOf(action.lot),
+          quantity: toQuantity(action.n),
+          price: priceOf(action.price),
+        };
       case "certify":
-        return world.certificateOf(this.idOf(it.lot), it.passes ? "PASS" : "FAIL");
+        return world.certificateOp(this.idOf(action.lot), action.passes ? "PASS" : "FAIL");
       case "amend": {
-        const programme = programmeOf(it.programme);
+        const programme = programmeOf(action.programme);
         return {
           kind: "programme.amend",
           programme,
-          capacity: q(it.n),
+          capacity: toQuantity(action.n),
           audit: undefined,
         };
       }
       case "stop":
-        return { kind: "programme.suspend", programme: programmeOf(it.programme), reason: REASON };
+        return { kind: "programme.suspend", programme: programmeOf(action.programme), reason: REASON };
       case "start":
-        return { kind: "programme.reinstate", programme: programmeOf(it.programme) };
+        return { kind: "programme.reinstate", programme: programmeOf(action.programme) };
       case "rescind":
       case "withdraw":
-        return { kind: `lot.${it.do}`, lot: this.idOf(it.lot) };
+        return { kind: `lot.${action.do}`, lot: this.idOf(action.lot) };
       case "block":
-        return { kind: "lot.block", lot: this.idOf(it.lot), reason: REASON };
+        return { kind: "lot.block", lot: this.idOf(action.lot), reason: REASON };
       case "unblock":
-        return { kind: "lot.unblock", lot: this.idOf(it.lot) };
+        return { kind: "lot.unblock", lot: this.idOf(action.lot) };
       case "lose":
-        return { kind: "lot.lose", lot: this.idOf(it.lot), quantity: q(it.n) };
+        return { kind: "lot.lose", lot: this.idOf(action.lot), quantity: toQuantity(action.n) };
       default:
-        return { kind: `workshop.${it.do}`, lot: this.idOf(it.lot), quantity: q(it.n) };
+        return { kind: `workshop.${action.do}`, lot: this.idOf(action.lot), quantity: toQuantity(action.n) };
     }
   }
 
-  private learn(it: Try, receipt: Receipt): void {
-    const one = (event: Named) => ({ ...receipt, events: [event] });
-    switch (it.do) {
+  private recordIds(action: Action, receipt: Receipt): void {
+    const receiptWith = (event: Named) => ({ ...receipt, events: [event] });
+    switch (action.do) {
       case "register":
-        this.ids.set(it.name, idIn(receipt, "lot.registered", "lot", "lot"));
+        this.ids.set(action.name, idIn(receipt, "lot.registered", "lot", "lot"));
         return;
       case "merge":
-        this.ids.set(it.name, idIn(receipt, "lot.merged", "lot", "lot"));
+        this.ids.set(action.name, idIn(receipt, "lot.merged", "lot", "lot"));
         return;
       case "split": {
         const events = receipt.events.filter((event) => event.kind === "lot.split");
         for (const [i, event] of events.entries())
-          this.ids.set(must(it.names[i], "a name"), idIn(one(event), "lot.split", "lot", "part"));
+          this.ids.set(must(action.names[i], "a name"), idIn(receiptWith(event), "lot.split", "lot", "part"));
         return;
       }
       case "certify":
         this.certificates.set(
           bytesToHex(idIn(receipt, "certificate.issued", "cert", "certificate")),
-          it.name,
+          action.name,
         );
         return;
       default:
@@ -284,32 +297,30 @@ class Walk {
   }
 
   step(): void {
-    const it = this.draw();
-    if ("lot" in it && !this.ids.has(it.lot)) return;
-    if (it.do === "merge" && it.lots.some((lot) => !this.ids.has(lot))) return;
+    const action = this.draw();
+    if ("lot" in action && !this.ids.has(action.lot)) return;
+    if (action.do === "merge" && action.lots.some((lot) => !this.ids.has(lot))) return;
     const { ledger } = this.world;
-    const offer = "lot" in it ? this.slow.lots.get(it.lot)?.offer : undefined;
-    // Now and then just at the end of an offer, or one nanosecond behind it.
+    const offer = "lot" in action ? this.model.lots.get(action.lot)?.offer : undefined;
+    // Sometimes act exactly at an offer's deadline, or one nanosecond after it.
     const isAtEdge = offer !== undefined && offer.until > ledger.now && this.random.chance(0.3);
     const time = isAtEdge
       ? Nanos.of(offer.until + BigInt(this.random.below(2)))
       : addNanos(ledger.now, Nanos.of(this.random.pick([1n, 1n, 1_000_000_000n, HOUR])));
-    // What the operation says of now is said for its own time.
-    const op = this.opOf(it);
-    const timestamped = it.do === "offer" && it.until <= time ? { ...it, until: it.until } : it;
-    const may = this.slow.try(timestamped, time);
-    const receipt = ledger.sendAny({ by: it.by, ops: [op], time });
-    const what = `seed ${this.seed}: ${JSON.stringify(it, (_, value) => (typeof value === "bigint" ? `${value}` : value))} ${receipt.refusal?.code}`;
-    expect(receipt.refusal === undefined, what).toBe(may);
-    const counted = `${it.do} ${may ? "taken" : "refused"}`;
-    this.counts.set(counted, (this.counts.get(counted) ?? 0) + 1);
-    if (may) this.learn(it, receipt);
+    const op = this.opOf(action);
+    const isAllowed = this.model.apply(action, time);
+    const receipt = ledger.sendAny({ by: action.by, ops: [op], time });
+    const description = `seed ${this.seed}: ${JSON.stringify(action, (_, value) => (typeof value === "bigint" ? `${value}` : value))} ${receipt.refusal?.code}`;
+    expect(receipt.refusal === undefined, description).toBe(isAllowed);
+    const outcome = `${action.do} ${isAllowed ? "accepted" : "refused"}`;
+    this.counts.set(outcome, (this.counts.get(outcome) ?? 0) + 1);
+    if (isAllowed) this.recordIds(action, receipt);
   }
 
-  /** Everything that both know. */
+  /** Asserts that the ledger and the model agree on every lot, programme and balance. */
   compare(): void {
-    const { world, slow, seed } = this;
-    for (const [name, lot] of slow.lots) {
+    const { world, model, seed } = this;
+    for (const [name, lot] of model.lots) {
       const record = must(world.view.get(lots, must(this.ids.get(name), name)), name);
       const { registered, left, reserved, consumed, moved, lost } = record;
       expect(
@@ -323,7 +334,7 @@ class Walk {
       expect(namesOf(record.certificates), `${name}, seed ${seed}`).toEqual([...lot.passed].sort());
       expect(namesOf(record.findings), `${name}, seed ${seed}`).toEqual([...lot.failed].sort());
     }
-    for (const [name, programme] of slow.programmes) {
+    for (const [name, programme] of model.programmes) {
       const record = world.programmeRecord(must(this.programmes.get(name), name));
       expect([BigInt(record.used), BigInt(record.capacity)], `${name}, seed ${seed}`).toEqual([
         programme.used,
@@ -331,20 +342,20 @@ class Walk {
       ]);
     }
     for (const name of OWNERS)
-      expect(BigInt(free(world.ledger, name)), `${name}, seed ${seed}`).toBe(slow.money.get(name));
-    world.expectSound();
+      expect(BigInt(free(world.ledger, name)), `${name}, seed ${seed}`).toBe(model.money.get(name));
+    world.expectInvariants();
   }
 }
 
-function isAlike(a: SlowLot, b: SlowLot | undefined): boolean {
+function isAlike(a: ModelLot, b: ModelLot | undefined): boolean {
   return a.owner === b?.owner && a.kind === b.kind && a.programme === b.programme;
 }
 
-function q(n: bigint): Quantity {
+function toQuantity(n: bigint): Quantity {
   return quantity(Number(n));
 }
 
-const KINDS: readonly Try["do"][] = [
+const KINDS: readonly Action["do"][] = [
   "register",
   "split",
   "merge",
@@ -364,8 +375,11 @@ const KINDS: readonly Try["do"][] = [
   "start",
 ];
 
-/** So many walks from this seed on; each kind of try happened now and then, and was refused now and then. */
-export function walkThrough(
+/**
+ * Runs `walks` walks with consecutive seeds, and asserts that every kind of action was both accepted and
+ * refused.
+ */
+export function runWalks(
   seed: number,
   walks: number,
   { ops, blockTimersMax }: { readonly ops: number; readonly blockTimersMax: number | undefined },
@@ -378,9 +392,9 @@ export function walkThrough(
       if (step % 50 === 0) walk.compare();
     }
   }
-  // A walk on which all is refused, or nothing is, would show nothing.
+  // A walk that refuses everything, or nothing, would test little.
   for (const kind of KINDS) {
-    expect(counts.get(`${kind} taken`) ?? 0, kind).toBeGreaterThan(4);
+    expect(counts.get(`${kind} accepted`) ?? 0, kind).toBeGreaterThan(4);
     expect(counts.get(`${kind} refused`) ?? 0, kind).toBeGreaterThan(4);
   }
 }

@@ -1,7 +1,7 @@
 import { Nanos, Quantity } from "@touchmark/core";
-import { type Machine, operation, timer } from "../../../src/engine/module.ts";
+import { type Module, operation, timer } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
-import { MACHINES } from "../../../src/modules/all.ts";
+import { MODULES } from "../../../src/modules/all.ts";
 import { lotId } from "../../../src/modules/materials/records.ts";
 import {
   consumeLot,
@@ -12,14 +12,14 @@ import {
 } from "../../../src/modules/materials/stock.ts";
 
 /**
- * What jobs will do with lots, as bare operations: fabrication is a machine of its own, and only its rules say when a
- * job may. Numbers are far from those of the ledger's machines.
+ * A test module that exposes the stock functions as operations, without the fabrication module's rules. Its
+ * numbers are far from those of real modules.
  */
-const taken = { lot: lotId, quantity: Quantity.schema } as const;
+const stockFields = { lot: lotId, quantity: Quantity.schema } as const;
 const common = {
-  fields: taken,
+  fields: stockFields,
   who: "maker",
-  guard: "as the stock functions say",
+  guard: "Call the stock function of the same name.",
   codes: STOCK_CODES,
   events: STOCK_EVENTS,
   since: 1,
@@ -44,12 +44,12 @@ const consume = operation({
   run: (ctx, { lot, quantity }) => consumeLot(ctx, { lot, quantity }),
 });
 
-/** A job that is over gives back what it reserved: in a timer, which must never refuse. */
-const over = timer({
+/** Releases a reservation from a timer, as a job's end does. Timers must never be refused. */
+const jobEnds = timer({
   name: "workshop.over",
   number: 60_001,
-  fields: taken,
-  guard: "reservation back",
+  fields: stockFields,
+  guard: "Release the reservation.",
   codes: STOCK_CODES,
   events: STOCK_EVENTS,
   run: (ctx, { lot, quantity }) => releaseLot(ctx, { lot, quantity }),
@@ -58,10 +58,10 @@ const open = operation({
   ...common,
   name: "workshop.open",
   number: 60_004,
-  fields: { ...taken, due: Nanos.schema },
+  fields: { ...stockFields, due: Nanos.schema },
   run(ctx, { lot, quantity, due }) {
     reserveLot(ctx, { lot, quantity, owner: ctx.acting });
-    ctx.setTimer(over, due, { lot, quantity });
+    ctx.setTimer(jobEnds, due, { lot, quantity });
   },
 });
 
@@ -73,7 +73,7 @@ const workshop = {
     "workshop.consume": consume,
     "workshop.open": open,
   },
-  timers: [over],
-} as const satisfies Machine;
+  timers: [jobEnds],
+} as const satisfies Module;
 
-export const workshopRegistry = createRegistry([...MACHINES, workshop]);
+export const workshopRegistry = createRegistry([...MODULES, workshop]);

@@ -1,9 +1,9 @@
 import { addNanos, DAY, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PARAMETERS } from "../../../src/engine/parameters.ts";
 import { participants } from "../../../src/modules/identity/records.ts";
 import { currencies, holds } from "../../../src/modules/payments/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { PARAMETERS } from "../../../src/records/parameters.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -28,7 +28,7 @@ function supplyOf(ledger: Ledger): number {
   return must(ledger.view.get(currencies, "EUR"), "EUR").supply;
 }
 
-test("L-22 nothing is minted before reserves are attested, beyond them, or after the attestor's word has ended", () => {
+test("L-22 minting needs an unexpired attestation and cannot exceed the attested reserves", () => {
   const ledger = new Ledger();
   expect(codeOf(ledger.send("Iss", mint(ledger, 1)))).toBe("ATTESTATION_EXPIRED");
   const until = addNanos(ledger.now, Nanos.of(100n * SECOND));
@@ -37,32 +37,32 @@ test("L-22 nothing is minted before reserves are attested, beyond them, or after
   expect(codeOf(ledger.send("Iss", mint(ledger, 400), mint(ledger, 601)))).toBe("RESERVES_EXCEEDED");
   expect(supplyOf(ledger)).toBe(0);
   expect(codeOf(ledger.sendAny({ by: "Iss", ops: [mint(ledger, 1_000)], time: until }))).toBe("ok");
-  const behind = addNanos(until, Nanos.of(1n));
-  expect(codeOf(ledger.sendAny({ by: "Iss", ops: [mint(ledger, 1)], time: behind }))).toBe(
+  const afterExpiry = addNanos(until, Nanos.of(1n));
+  expect(codeOf(ledger.sendAny({ by: "Iss", ops: [mint(ledger, 1)], time: afterExpiry }))).toBe(
     "ATTESTATION_EXPIRED",
   );
   expect([supplyOf(ledger), free(ledger, "Cy")]).toEqual([1_000, 1_000]);
   expectMoneyConserved(ledger);
 });
 
-test("L-22 only the currency's attestor attests, within the longest term, and for a time to come", () => {
+test("L-22 only the currency's attestor can attest, with an expiry in the future and within attestationMax", () => {
   const ledger = new Ledger();
   expect(codeOf(ledger.send("Iss", attest(ledger, 1)))).toBe("NOT_YOURS");
   expect(codeOf(ledger.send("Att", attest(ledger, 1, ledger.now)))).toBe("DEADLINE_PASSED");
   const next = addNanos(ledger.now, Nanos.of(SECOND));
-  const most = addNanos(next, PARAMETERS.attestationMax.standard);
-  const over = attest(ledger, 1, addNanos(most, Nanos.of(1n)));
-  expect(codeOf(ledger.sendAny({ by: "Att", ops: [over], time: next }))).toBe("DEADLINE_OUT_OF_BOUNDS");
+  const latest = addNanos(next, PARAMETERS.attestationMax.defaultValue);
+  const tooLong = attest(ledger, 1, addNanos(latest, Nanos.of(1n)));
+  expect(codeOf(ledger.sendAny({ by: "Att", ops: [tooLong], time: next }))).toBe("DEADLINE_OUT_OF_BOUNDS");
   const time = addNanos(next, Nanos.of(0n));
   expect(
     codeOf(
-      ledger.sendAny({ by: "Att", ops: [attest(ledger, 1, most)], time, at: addNanos(time, Nanos.of(1n)) }),
+      ledger.sendAny({ by: "Att", ops: [attest(ledger, 1, latest)], time, at: addNanos(time, Nanos.of(1n)) }),
     ),
   ).toBe("ok");
   expect(codeOf(ledger.send("Att", { ...attest(ledger, 1), currency: "USD" }))).toBe("NOT_FOUND");
 });
 
-test("L-22 an attestor that has become the issuer's affiliate, or has lost its role, attests no more", () => {
+test("L-22 an attestor must be verified, hold the role and be independent of the issuer", () => {
   const ledger = new Ledger();
   const id = ledger.id("Att");
   const attestor = must(ledger.view.get(participants, id), "Att");
@@ -79,7 +79,7 @@ test("L-22 an attestor that has become the issuer's affiliate, or has lost its r
   expect(codeOf(ledger.send("Att", attest(ledger, 1)))).toBe("NOT_VERIFIED");
 });
 
-test("L-22 only the issuer mints and burns, and burns only what it has", () => {
+test("L-22 only the issuer can mint and burn, and it can burn only its own money", () => {
   const ledger = fundedLedger({ Iss: 50 });
   expect(codeOf(ledger.send("Cy", mint(ledger, 1)))).toBe("NOT_YOURS");
   expect(codeOf(ledger.send("Iss", mint(ledger, 0)))).toBe("AMOUNT_ZERO");
@@ -101,7 +101,7 @@ function redeem(ledger: Ledger, value: number) {
   return must([...readAll(ledger.store, holds)][0], "a hold")[0];
 }
 
-test("L-22 a redemption that the issuer honours burns the money", () => {
+test("L-22 honouring a redemption burns the money", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const hold = redeem(ledger, 60);
   expect([free(ledger, "Cy"), held(ledger, "Cy")]).toEqual([40, 60]);
@@ -116,7 +116,7 @@ test("L-22 a redemption that the issuer honours burns the money", () => {
   expectMoneyConserved(ledger);
 });
 
-test("L-22 a redemption that nobody honours comes back after its term, and the default is on record", () => {
+test("L-22 a redemption that is not honoured is refunded after its term and records a default", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const hold = redeem(ledger, 60);
   const until = must(ledger.view.get(holds, hold)?.until, "until");
@@ -128,7 +128,7 @@ test("L-22 a redemption that nobody honours comes back after its term, and the d
   expectMoneyConserved(ledger);
 });
 
-test("L-22 the issuer may honour up to the nanosecond at which it is due", () => {
+test("L-22 the issuer can honour a redemption through its deadline", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const hold = redeem(ledger, 60);
   const until = must(ledger.view.get(holds, hold)?.until, "until");
@@ -137,7 +137,7 @@ test("L-22 the issuer may honour up to the nanosecond at which it is due", () =>
   );
 });
 
-test("L-22 a paused currency has no minting and no debits of free money; holds and honouring run on", () => {
+test("L-22 a paused currency blocks minting and debits but not honouring", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const hold = redeem(ledger, 10);
   ledger.plant(currencies, "EUR", { ...must(ledger.view.get(currencies, "EUR"), "EUR"), paused: true });

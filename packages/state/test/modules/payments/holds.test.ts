@@ -1,8 +1,14 @@
 import { type Id, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Context } from "../../../src/engine/module.ts";
-import { licenseCurrency, pauseCurrency, resumeCurrency } from "../../../src/modules/payments/currency.ts";
-import { licensed, paused, resumed } from "../../../src/modules/payments/events.ts";
+import {
+  currencyLicensed,
+  currencyPaused,
+  currencyResumed,
+  licenseCurrency,
+  pauseCurrency,
+  resumeCurrency,
+} from "../../../src/modules/payments/currency.ts";
 import {
   addToHold,
   DEBIT_CODES,
@@ -11,18 +17,18 @@ import {
   takeHold,
 } from "../../../src/modules/payments/money.ts";
 import { currencies, holds } from "../../../src/modules/payments/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 
-const registry = probeRegistry(DEBIT_CODES, [licensed, paused, resumed]);
+const registry = probeRegistry(DEBIT_CODES, [currencyLicensed, currencyPaused, currencyResumed]);
 
 function funded(): Ledger {
   return fundedLedger({ Cy: 1_000, Mia: 50 }, { registry });
 }
 
-/** A hold of 600 by Cy that belongs to a thing. */
+/** Creates a hold of 600 by Cy that is owned by another module's entity. */
 function escrow(ledger: Ledger): Id<"hold"> {
   const owner = { kind: "object", id: new Uint8Array(20).fill(3) } as const;
   const take = (ctx: Context) =>
@@ -31,7 +37,7 @@ function escrow(ledger: Ledger): Id<"hold"> {
   return must([...readAll(ledger.store, holds)][0], "a hold")[0];
 }
 
-test("L-22 a thing's hold is posted in parts, added to and released by its machine, to whomever it says", () => {
+test("L-22 a module can add to its hold, post parts of it to any payee and release the rest", () => {
   const ledger = funded();
   const hold = escrow(ledger);
   const [mia, max] = [ledger.id("Mia"), ledger.id("Max")];
@@ -48,7 +54,7 @@ test("L-22 a thing's hold is posted in parts, added to and released by its machi
   expectMoneyConserved(ledger);
 });
 
-test("L-22 nobody moves a thing's hold by an operation of payments", () => {
+test("L-22 payment operations cannot move a hold owned by another module", () => {
   const ledger = funded();
   const hold = escrow(ledger);
   for (const by of ["Cy", "Iss"]) {
@@ -58,7 +64,7 @@ test("L-22 nobody moves a thing's hold by an operation of payments", () => {
   }
 });
 
-test("L-22 a hold of a frozen payer runs on, and is not added to", () => {
+test("L-22 a frozen payer's hold can be posted but not increased", () => {
   const ledger = funded();
   const hold = escrow(ledger);
   const order = ledger.blocks[0]?.receiptsRoot;
@@ -74,7 +80,7 @@ test("L-22 a hold of a frozen payer runs on, and is not added to", () => {
   expectMoneyConserved(ledger);
 });
 
-test("L-22 governance licenses a currency once, to an issuer and an attestor who are independent, and pauses it", () => {
+test("L-22 a currency is licensed once, to an issuer and an attestor, and can be paused and resumed", () => {
   const ledger = funded();
   const [issuer, attestor] = [ledger.id("Iss"), ledger.id("Att")];
   const terms = { code: "USD", issuer, attestor, decimals: 2 };
@@ -95,10 +101,10 @@ test("L-22 governance licenses a currency once, to an issuer and an attestor who
   expect(probe(ledger, "Reg", (ctx) => resumeCurrency(ctx, "USD"))).toBe("ok");
 });
 
-test("L-15 a transaction with more events than a receipt has room for is refused", () => {
+test("L-15 a transaction with more events than fit in a receipt is refused", () => {
   const ledger = funded();
   const emit = (count: number) => (ctx: Context) => {
-    for (let i = 0; i < count; i++) ctx.emit(paused, { currency: "EUR" });
+    for (let i = 0; i < count; i++) ctx.emit(currencyPaused, { currency: "EUR" });
   };
   expect(probe(ledger, "Cy", emit(16_000))).toBe("ok");
   expect(probe(ledger, "Cy", emit(16_001))).toBe("OVERFLOW");

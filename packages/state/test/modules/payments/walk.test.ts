@@ -2,18 +2,18 @@ import { addNanos, Nanos, Prng, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { currencies, holds } from "../../../src/modules/payments/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import type { Ledger, Sent } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 
-/** A plain account of who has what, from the events alone: bigints by name, and nothing of the machine's code. */
-class Book {
+/** Balances rebuilt from events alone, sharing no code with the payments module. */
+class ReferenceBalances {
   readonly free = new Map<string, bigint>();
   readonly held = new Map<string, bigint>();
   supply = 0n;
 
-  note(event: Named): void {
+  record(event: Named): void {
     const sum = BigInt(Number(event["amount"] ?? 0));
     switch (event.kind) {
       case "currency.minted":
@@ -31,13 +31,13 @@ class Book {
       case "pay.held":
       case "pay.redeeming": {
         const payer = event["payer"] ?? event["holder"];
-        this.payers.set(nameOf(event["hold"]), payer);
+        this.payers.set(hexOf(event["hold"]), payer);
         this.move(this.free, payer, -sum);
         this.move(this.held, payer, sum);
         break;
       }
       case "pay.posted":
-        this.move(this.held, this.payers.get(nameOf(event["hold"])), -sum);
+        this.move(this.held, this.payers.get(hexOf(event["hold"])), -sum);
         this.move(this.free, event["payee"], sum);
         break;
       case "pay.released":
@@ -53,14 +53,14 @@ class Book {
 
   private readonly payers = new Map<string, unknown>();
 
-  private move(book: Map<string, bigint>, whom: unknown, sum: bigint): void {
-    const name = nameOf(whom);
-    book.set(name, (book.get(name) ?? 0n) + sum);
+  private move(reference: Map<string, bigint>, account: unknown, sum: bigint): void {
+    const name = hexOf(account);
+    reference.set(name, (reference.get(name) ?? 0n) + sum);
   }
 }
 
-function nameOf(id: unknown): string {
-  if (!(id instanceof Uint8Array)) throw new Error("an id");
+function hexOf(id: unknown): string {
+  if (!(id instanceof Uint8Array)) throw new Error("expected an id");
   return Buffer.from(id).toString("hex");
 }
 
@@ -88,7 +88,7 @@ function drawOp(prng: Prng, ledger: Ledger): Named {
 }
 
 test.each([1, 2, 3])(
-  "L-22 money is conserved and equal to a plain account of the events, walk %i",
+  "L-22 money is conserved and balances match those rebuilt from events (seed %i)",
   (seed) => {
     const prng = new Prng(seed);
     const ledger = fundedLedger({ Cy: 2_000, Mia: 500, Iss: 300 });
@@ -102,18 +102,18 @@ test.each([1, 2, 3])(
       ledger.block([sent(0n), sent(1n)], addNanos(time, Nanos.of(prng.chance(0.5) ? SECOND : 1n)));
       expectMoneyConserved(ledger);
     }
-    const book = new Book();
+    const reference = new ReferenceBalances();
     for (const { receipts } of ledger.blocks)
-      for (const { events } of receipts) for (const it of events) book.note(it);
+      for (const { events } of receipts) for (const it of events) reference.record(it);
     for (const name of PEOPLE) {
-      const id = nameOf(ledger.id(name));
-      expect(BigInt(free(ledger, name))).toBe(book.free.get(id) ?? 0n);
-      expect(BigInt(held(ledger, name))).toBe(book.held.get(id) ?? 0n);
+      const id = hexOf(ledger.id(name));
+      expect(BigInt(free(ledger, name))).toBe(reference.free.get(id) ?? 0n);
+      expect(BigInt(held(ledger, name))).toBe(reference.held.get(id) ?? 0n);
     }
-    expect(BigInt(ledger.view.get(currencies, "EUR")?.supply ?? -1)).toBe(book.supply);
-    const ran = ledger.blocks.flatMap((it) => it.receipts);
-    expect(ran.filter((it) => it.kind === "timer" && it.refusal !== undefined)).toEqual([]);
-    expect(ran.filter((it) => it.kind === "timer").length).toBeGreaterThan(5);
-    expect(ran.filter((it) => it.refusal === undefined).length).toBeGreaterThan(50);
+    expect(BigInt(ledger.view.get(currencies, "EUR")?.supply ?? -1)).toBe(reference.supply);
+    const allReceipts = ledger.blocks.flatMap((it) => it.receipts);
+    expect(allReceipts.filter((it) => it.kind === "timer" && it.refusal !== undefined)).toEqual([]);
+    expect(allReceipts.filter((it) => it.kind === "timer").length).toBeGreaterThan(5);
+    expect(allReceipts.filter((it) => it.refusal === undefined).length).toBeGreaterThan(50);
   },
 );

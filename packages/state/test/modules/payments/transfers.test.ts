@@ -1,9 +1,9 @@
 import { addNanos, HOUR, must, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PARAMETERS } from "../../../src/engine/parameters.ts";
 import { participants } from "../../../src/modules/identity/records.ts";
 import { balances, holds } from "../../../src/modules/payments/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { PARAMETERS } from "../../../src/records/parameters.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -12,7 +12,7 @@ function transferOp(ledger: Ledger, to: string, value: number) {
   return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;
 }
 
-test("L-22 a transfer moves free money from the sender to the payee, and says so", () => {
+test("L-22 a transfer moves free money to the payee and emits an event", () => {
   const ledger = fundedLedger({ Cy: 30_000 });
   const receipt = ledger.send("Cy", transferOp(ledger, "Mia", 12_000));
   expect(codeOf(receipt)).toBe("ok");
@@ -21,7 +21,7 @@ test("L-22 a transfer moves free money from the sender to the payee, and says so
   expectMoneyConserved(ledger);
 });
 
-test("L-5 of two transfers in one transaction, neither happens where the second can't", () => {
+test("L-5 if the second transfer in a transaction is refused, the first is rolled back", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const receipt = ledger.send("Cy", transferOp(ledger, "Mia", 60), transferOp(ledger, "Max", 60));
   expect(codeOf(receipt)).toBe("INSUFFICIENT_FUNDS");
@@ -34,7 +34,7 @@ function holdOf(ledger: Ledger) {
   return must([...readAll(ledger.store, holds)][0], "a hold")[0];
 }
 
-test("L-10 a hold is posted in parts up to and with its deadline, and its timer gives the rest back", () => {
+test("L-10 a hold can be posted in parts through its deadline, and the timer refunds the rest", () => {
   const ledger = fundedLedger({ Cy: 1_000 });
   const until = addNanos(ledger.now, Nanos.of(HOUR));
   const receipt = ledger.send("Cy", {
@@ -58,20 +58,20 @@ test("L-10 a hold is posted in parts up to and with its deadline, and its timer 
   expect(codeOf(ledger.send("Ivo", post))).toBe("NOT_FOUND");
 });
 
-test("L-22 a transfer of nothing, to oneself, to nobody, of too much or of no currency is refused", () => {
+test("L-22 a transfer is refused if it is zero, too large, to oneself, or names an unknown payee or currency", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const op = transferOp(ledger, "Mia", 10);
-  const nobody = toId("acct", new Uint8Array(20));
-  const refused = (changes: object) => codeOf(ledger.send("Cy", { ...op, ...changes }));
-  expect(refused({ amount: amount(0) })).toBe("AMOUNT_ZERO");
-  expect(refused({ amount: amount(101) })).toBe("INSUFFICIENT_FUNDS");
-  expect(refused({ to: ledger.id("Cy") })).toBe("SAME_PARTY");
-  expect(refused({ to: nobody })).toBe("NOT_FOUND");
-  expect(refused({ currency: "USD" })).toBe("NOT_FOUND");
+  const unknownAccount = toId("acct", new Uint8Array(20));
+  const codeWith = (changes: object) => codeOf(ledger.send("Cy", { ...op, ...changes }));
+  expect(codeWith({ amount: amount(0) })).toBe("AMOUNT_ZERO");
+  expect(codeWith({ amount: amount(101) })).toBe("INSUFFICIENT_FUNDS");
+  expect(codeWith({ to: ledger.id("Cy") })).toBe("SAME_PARTY");
+  expect(codeWith({ to: unknownAccount })).toBe("NOT_FOUND");
+  expect(codeWith({ currency: "USD" })).toBe("NOT_FOUND");
   expect(free(ledger, "Cy")).toBe(100);
 });
 
-test("L-22 money for the closed is refused", () => {
+test("L-22 a transfer to a closed account is refused", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const id = ledger.id("Mia");
   ledger.plant(participants, id, { ...must(ledger.view.get(participants, id), "Mia"), status: "CLOSED" });
@@ -80,7 +80,7 @@ test("L-22 money for the closed is refused", () => {
   ).toBe("CLOSED");
 });
 
-test("L-22 a sum past the largest amount is refused", () => {
+test("L-22 a transfer that would overflow the payee's balance is refused", () => {
   const ledger = fundedLedger({ Cy: 100 });
   const key = { account: ledger.id("Mia"), currency: "EUR" };
   ledger.plant(balances, key, { free: amount(Number.MAX_SAFE_INTEGER), held: amount(0), frozen: undefined });
@@ -99,20 +99,20 @@ function holdOp(ledger: Ledger, changes: object = {}) {
   return { ...op, ...changes };
 }
 
-test("L-22 a hold needs another payee, parties that there are, and a deadline within bounds", () => {
+test("L-22 a hold needs another payee, existing parties, sufficient funds and a deadline within bounds", () => {
   const ledger = fundedLedger({ Cy: 100 });
-  const refused = (changes: object) => codeOf(ledger.send("Cy", holdOp(ledger, changes)));
-  expect(refused({ payee: ledger.id("Cy") })).toBe("SAME_PARTY");
-  expect(refused({ releaser: toId("acct", new Uint8Array(20)) })).toBe("NOT_FOUND");
-  expect(refused({ until: ledger.now })).toBe("DEADLINE_PASSED");
-  expect(refused({ until: addNanos(ledger.now, Nanos.of(731n * 24n * HOUR)) })).toBe(
+  const codeWith = (changes: object) => codeOf(ledger.send("Cy", holdOp(ledger, changes)));
+  expect(codeWith({ payee: ledger.id("Cy") })).toBe("SAME_PARTY");
+  expect(codeWith({ releaser: toId("acct", new Uint8Array(20)) })).toBe("NOT_FOUND");
+  expect(codeWith({ until: ledger.now })).toBe("DEADLINE_PASSED");
+  expect(codeWith({ until: addNanos(ledger.now, Nanos.of(731n * 24n * HOUR)) })).toBe(
     "DEADLINE_OUT_OF_BOUNDS",
   );
-  expect(refused({ amount: amount(0) })).toBe("AMOUNT_ZERO");
-  expect(refused({ amount: amount(101) })).toBe("INSUFFICIENT_FUNDS");
+  expect(codeWith({ amount: amount(0) })).toBe("AMOUNT_ZERO");
+  expect(codeWith({ amount: amount(101) })).toBe("INSUFFICIENT_FUNDS");
 });
 
-test("L-22 releaser and payee may void a hold at any time, and its timer goes with it", () => {
+test("L-22 the releaser or payee can void a hold at any time, which cancels its timer", () => {
   for (const by of ["Ivo", "Mia"]) {
     const ledger = fundedLedger({ Cy: 100 });
     ledger.send("Cy", holdOp(ledger));
@@ -123,7 +123,7 @@ test("L-22 releaser and payee may void a hold at any time, and its timer goes wi
   }
 });
 
-test("L-22 a payer that names itself as releaser takes nothing back before the deadline", () => {
+test("L-22 a payer that is its own releaser cannot void the hold before the deadline", () => {
   const ledger = fundedLedger({ Cy: 100 });
   ledger.send("Cy", holdOp(ledger, { releaser: ledger.id("Cy") }));
   const hold = holdOf(ledger);
@@ -133,7 +133,7 @@ test("L-22 a payer that names itself as releaser takes nothing back before the d
   expect([free(ledger, "Cy"), free(ledger, "Mia")]).toEqual([99, 1]);
 });
 
-test("L-22 the payer may void once the deadline has passed and the timer still waits for its block", () => {
+test("L-22 the payer can void an expired hold whose timer has not run", () => {
   const ledger = fundedLedger({ Cy: 100 }, { blockTimersMax: 0 });
   const op = holdOp(ledger);
   ledger.send("Cy", op);
@@ -142,14 +142,14 @@ test("L-22 the payer may void once the deadline has passed and the timer still w
     "HOLD_NOT_DUE",
   );
   const post = { kind: "pay.post", hold, amount: amount(1) };
-  const behind = addNanos(op.until, Nanos.of(1n));
-  expect(codeOf(ledger.sendAny({ by: "Ivo", ops: [post], time: behind }))).toBe("DEADLINE_PASSED");
+  const afterDeadline = addNanos(op.until, Nanos.of(1n));
+  expect(codeOf(ledger.sendAny({ by: "Ivo", ops: [post], time: afterDeadline }))).toBe("DEADLINE_PASSED");
   expect(codeOf(ledger.sendAny({ by: "Max", ops: [{ kind: "pay.void", hold }] }))).toBe("NOT_RELEASER");
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "pay.void", hold }] }))).toBe("ok");
   expect(free(ledger, "Cy")).toBe(100);
 });
 
-test("L-22 a post is of something, of no more than is left, and with the last unit the hold and its timer are gone", () => {
+test("L-22 a post must be positive and within the hold, and posting the rest deletes the hold and its timer", () => {
   const ledger = fundedLedger({ Cy: 100 });
   ledger.send("Cy", holdOp(ledger));
   const hold = holdOf(ledger);
@@ -168,7 +168,7 @@ test("L-22 a post is of something, of no more than is left, and with the last un
   expect(ledger.wait(2n * HOUR).receipts).toEqual([]);
 });
 
-test("L-22 what somebody keeps open is capped", () => {
+test("L-22 holds count towards openObjectsMax", () => {
   const parameters = [
     { number: PARAMETERS.openObjectsMax.number, value: { kind: "number", value: 100 } as const },
   ];
@@ -179,7 +179,7 @@ test("L-22 what somebody keeps open is capped", () => {
   expect(codeOf(ledger.send("Cy", holdOp(ledger)))).toBe("TOO_MANY_OPEN");
 });
 
-test("L-22 a frozen account is credited and its holds run on, but no free money leaves it", () => {
+test("L-22 a frozen account cannot be debited, but credits and existing holds still work", () => {
   const ledger = fundedLedger({ Cy: 100, Max: 10 });
   ledger.send("Cy", holdOp(ledger));
   const freeze = {

@@ -17,7 +17,7 @@ import { participants, type Role } from "../../../src/modules/identity/records.t
 import { materialViolations } from "../../../src/modules/materials/invariants.ts";
 import { lots } from "../../../src/modules/materials/records.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -30,7 +30,7 @@ export function nanos(value: bigint): Nanos {
   return Nanos.of(value);
 }
 
-/** The id that an event of the receipt names. */
+/** The id in a field of the receipt's first event of this name. Fails unless the transaction succeeded. */
 export function idIn<Kind extends IdKind>(
   receipt: Receipt,
   event: string,
@@ -43,11 +43,11 @@ export function idIn<Kind extends IdKind>(
     event,
   );
   const id = found[field];
-  if (!(id instanceof Uint8Array)) throw new Error(`${event} has no ${field}`);
+  if (!(id instanceof Uint8Array)) throw new Error(`event ${event} has no field ${field}`);
   return toId(kind, id);
 }
 
-/** What a test wants of a participant and no operation of this machine gives. */
+/** Writes participant fields directly, bypassing the identity module. */
 export function plantParticipant(
   ledger: Ledger,
   name: string,
@@ -67,17 +67,20 @@ export function plantRole(ledger: Ledger, name: string, role: Role): void {
   }));
 }
 
-/** One legal person with two names. */
-export function plantSameLegalPerson(ledger: Ledger, name: string, as: string): void {
-  const legalDigest = must(participantOf(ledger, as), as).legalDigest;
+/** Gives both participants the same legal digest. */
+export function plantSameLegalEntity(ledger: Ledger, name: string, other: string): void {
+  const legalDigest = must(participantOf(ledger, other), other).legalDigest;
   plantParticipant(ledger, name, () => ({ legalDigest }));
 }
 
 export const REASON = digestOf("reason");
 export const YEAR = 365n * DAY;
 
-/** A ledger with a standard of Std, for which Cert, Cert2, Aud, Ivo and Otto (a laboratory) are accredited. */
-export class Certified {
+/**
+ * A ledger with one standard published by Std. Cert and Cert2 are accredited as certifiers, Aud and Ivo as
+ * auditors, and Otto as a laboratory. Methods ending in `Op` build an operation without sending it.
+ */
+export class CertificationWorld {
   readonly ledger: Ledger;
   readonly standard: Id<"stnd">;
   readonly accreditations: Readonly<Record<string, Id<"accr">>>;
@@ -113,17 +116,17 @@ export class Certified {
     return idIn(this.ledger.send("Std", op), "standard.published", "stnd", "standard");
   }
 
-  grantOf(who: string, office: "certifier" | "auditor" | "lab", until = this.after(3n * YEAR)) {
+  grantOp(holder: string, office: "certifier" | "auditor" | "lab", until = this.after(3n * YEAR)) {
     const { standard, ledger } = this;
-    return { kind: "accreditation.grant", standard, who: ledger.id(who), office, until } as const;
+    return { kind: "accreditation.grant", standard, holder: ledger.id(holder), office, until } as const;
   }
 
-  accredit(who: string, office: "certifier" | "auditor" | "lab", until?: Nanos): Id<"accr"> {
-    const receipt = this.ledger.send("Std", this.grantOf(who, office, until));
+  accredit(holder: string, office: "certifier" | "auditor" | "lab", until?: Nanos): Id<"accr"> {
+    const receipt = this.ledger.send("Std", this.grantOp(holder, office, until));
     return idIn(receipt, "accreditation.granted", "accr", "accreditation");
   }
 
-  applyOf(
+  applyOp(
     changes: { capacity?: number; from?: Nanos; to?: Nanos; class?: string; standard?: Id<"stnd"> } = {},
   ) {
     const { capacity = 1_000, from = this.ledger.now, to = this.after(YEAR) } = changes;
@@ -132,21 +135,21 @@ export class Certified {
     return { kind: "programme.apply", standard, ...goods, from, to } as const;
   }
 
-  apply(changes: Parameters<Certified["applyOf"]>[0] = {}, by = "Sue"): Id<"prog"> {
-    const receipt = this.ledger.send(by, this.applyOf(changes));
+  apply(changes: Parameters<CertificationWorld["applyOp"]>[0] = {}, by = "Sue"): Id<"prog"> {
+    const receipt = this.ledger.send(by, this.applyOp(changes));
     return idIn(receipt, "programme.applied", "prog", "programme");
   }
 
-  auditOf(programme: Id<"prog">, verdict: "PASS" | "FAIL" = "PASS") {
+  auditOp(programme: Id<"prog">, verdict: "PASS" | "FAIL" = "PASS") {
     return { kind: "audit.record", programme, verdict, digest: digestOf("findings") } as const;
   }
 
   audit(programme: Id<"prog">, by = "Aud", verdict: "PASS" | "FAIL" = "PASS"): Id<"audt"> {
-    return idIn(this.ledger.send(by, this.auditOf(programme, verdict)), "audit.recorded", "audt", "audit");
+    return idIn(this.ledger.send(by, this.auditOp(programme, verdict)), "audit.recorded", "audt", "audit");
   }
 
-  /** A programme of Sue, audited by Aud, certified by Cert. */
-  programme(changes: Parameters<Certified["applyOf"]>[0] = {}, by = "Sue"): Id<"prog"> {
+  /** Creates an active programme, audited by Aud and certified by Cert. */
+  programme(changes: Parameters<CertificationWorld["applyOp"]>[0] = {}, by = "Sue"): Id<"prog"> {
     const programme = this.apply(changes, by);
     const audit = this.audit(programme);
     expect(this.code("Cert", { kind: "programme.certify", programme, audit })).toBe("ok");
@@ -157,7 +160,7 @@ export class Certified {
     return must(this.view.get(programmes, id), "a programme");
   }
 
-  registerOf(count: number, changes: { programme?: Id<"prog">; class?: string; bestBefore?: Nanos } = {}) {
+  registerOp(count: number, changes: { programme?: Id<"prog">; class?: string; bestBefore?: Nanos } = {}) {
     const { programme, class: name = "PA12", bestBefore } = changes;
     const { now } = this.ledger;
     const digest = digestOf("analysis");
@@ -165,12 +168,16 @@ export class Certified {
     return { kind: "lot.register", ...goods, producedAt: now, bestBefore, digest } as const;
   }
 
-  register(count: number, changes: Parameters<Certified["registerOf"]>[1] = {}, by = "Sue"): Id<"lot"> {
-    const receipt = this.ledger.send(by, this.registerOf(count, changes));
+  register(
+    count: number,
+    changes: Parameters<CertificationWorld["registerOp"]>[1] = {},
+    by = "Sue",
+  ): Id<"lot"> {
+    const receipt = this.ledger.send(by, this.registerOp(count, changes));
     return idIn(receipt, "lot.registered", "lot", "lot");
   }
 
-  certificateOf(lot: Id<"lot">, verdict: "PASS" | "FAIL" = "PASS", until?: Nanos) {
+  certificateOp(lot: Id<"lot">, verdict: "PASS" | "FAIL" = "PASS", until?: Nanos) {
     const subject = { kind: "lot", id: lot } as const;
     const values = [{ code: "melt", value: 178, unit: "C" }];
     const { standard } = this;
@@ -179,11 +186,11 @@ export class Certified {
   }
 
   issue(lot: Id<"lot">, verdict: "PASS" | "FAIL" = "PASS", by = "Otto", until?: Nanos): Id<"cert"> {
-    const receipt = this.ledger.send(by, this.certificateOf(lot, verdict, until));
+    const receipt = this.ledger.send(by, this.certificateOp(lot, verdict, until));
     return idIn(receipt, "certificate.issued", "cert", "certificate");
   }
 
-  /** From now on `to` may do this for `from`, on these things, for at most so much EUR. */
+  /** Creates an accepted delegation with a spending limit in EUR. */
   delegate(
     from: string,
     to: string,
@@ -204,26 +211,26 @@ export class Certified {
     return codeOf(this.ledger.send(by, ...ops));
   }
 
-  /** At just this time. */
+  /** Like `code`, at the given consensus time. */
   codeAt(time: Nanos, by: string, op: Parameters<Ledger["send"]>[1]): string {
     return codeOf(this.ledger.sendAny({ by, ops: [op], time }));
   }
 
-  /** Q-1 to Q-4, B-1, B-2, L-22; and no timer was ever refused (L-10). */
-  expectSound(): void {
+  /** Asserts Q-1 to Q-4, B-1, B-2 and L-22, and that no timer was refused (L-10). */
+  expectInvariants(): void {
     expect(certificationViolations(this.ledger.store)).toEqual([]);
     expect(materialViolations(this.ledger.store)).toEqual([]);
     expectMoneyConserved(this.ledger);
-    this.expectPlaces();
+    this.expectOpenObjectCounts();
     const timers = this.ledger.blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "timer");
     expect(timers.filter((it) => it.refusal !== undefined)).toEqual([]);
   }
 
-  /** What everybody has open: accreditations granted, programmes and lots that aren't over. */
-  private expectPlaces(): void {
+  /** Asserts that `openObjects` equals each participant's live accreditations, programmes and lots. */
+  private expectOpenObjectCounts(): void {
     const { store } = this.ledger;
-    const places = new Map<string, number>();
-    const add = (id: Uint8Array) => places.set(bytesToHex(id), (places.get(bytesToHex(id)) ?? 0) + 1);
+    const counts = new Map<string, number>();
+    const add = (id: Uint8Array) => counts.set(bytesToHex(id), (counts.get(bytesToHex(id)) ?? 0) + 1);
     for (const [, it] of readAll(store, accreditations)) {
       const { body } = must(this.view.get(standards, it.standard), "a standard");
       if (it.status === "ACTIVE" || it.status === "SUSPENDED") add(body);
@@ -235,6 +242,6 @@ export class Certified {
       if (["OPEN", "OFFERED", "BLOCKED"].includes(it.status)) add(it.owner);
     }
     const open = [...readAll(store, participants)].filter(([, it]) => it.openObjects > 0);
-    expect(new Map(open.map(([id, it]) => [bytesToHex(id), it.openObjects]))).toEqual(places);
+    expect(new Map(open.map(([id, it]) => [bytesToHex(id), it.openObjects]))).toEqual(counts);
   }
 }
