@@ -2,23 +2,27 @@
  * Building blocks for the simulator and for forks that replace part of the protocol. Unlike the main entry
  * point, these exports may change in any release.
  */
-export { Ballot, FinalBallot } from "./agreement/ballots.ts";
+
 export { Complaints } from "./agreement/complaints.ts";
 export { Inclusion } from "./agreement/inclusion.ts";
-export { Instance } from "./agreement/instance.ts";
+export { Ballot, FinalBallot, Instance } from "./agreement/instance.ts";
 export { OpenChain } from "./agreement/open-chain.ts";
 export { Pacemaker } from "./agreement/pacemaker.ts";
-export { Resend } from "./agreement/resend.ts";
-export { Stragglers } from "./agreement/stragglers.ts";
-export { chooseForView, claimOf, sameChoice, type ViewChoice } from "./agreement/view-choice.ts";
-export { Views } from "./agreement/views.ts";
+export { Resend, Stragglers } from "./agreement/retransmit.ts";
+export {
+  chooseForView,
+  highestViewClaimedBy,
+  sameChoice,
+  ViewChanger,
+  type ViewChoice,
+} from "./agreement/view-change.ts";
+export { Sightings } from "./intake/sightings.ts";
 export { Lane } from "./lanes/lane.ts";
 export { PeerClocks } from "./lanes/peer-clocks.ts";
-export { Sightings } from "./lanes/sightings.ts";
-export { FAIR_ORDER, type OrderRules } from "./order/rules.ts";
-export { Outbox } from "./outbox.ts";
-export { ReplicaState } from "./replica-state.ts";
-export { Restore } from "./restore.ts";
+export { TransactionRecord } from "./order/transaction-table.ts";
+export { FAIR_ORDER, type OrderRules } from "./protocol/rules.ts";
+export { WalRecovery } from "./replica/wal-recovery.ts";
+export { Outbox } from "./state/io.ts";
+export { ReplicaState } from "./state/replica-state.ts";
 export { Archive } from "./sync/archive.ts";
 export { Requests } from "./sync/requests.ts";
-export { TransactionRecord } from "./transactions.ts";

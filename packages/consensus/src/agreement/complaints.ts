@@ -1,26 +1,26 @@
 import { Nanos, type View } from "@touchmark/core";
-import type { ValidatorIndex } from "../committee.ts";
-import type { MessageOf } from "../messages.ts";
-import type { Shared } from "../replica-state.ts";
-import { complaintDigest } from "../signing.ts";
-import type { TransactionRecord } from "../transactions.ts";
+import type { TransactionRecord } from "../order/transaction-table.ts";
+import type { ValidatorIndex } from "../protocol/committee.ts";
+import type { MessageOf } from "../protocol/messages.ts";
+import { complaintDigest } from "../protocol/signing.ts";
+import { maxTime } from "../protocol/time.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
 
-/** P-8: so many slow heights */
+/** P-8: a replica complains after `SLOW_HEIGHTS` slow heights within `SLOW_WINDOW` inclusion delays. */
 const SLOW_HEIGHTS = 3;
-/** within so many times Λ are one's own complaint. */
-const SLOW_WITHIN = 40n;
+const SLOW_WINDOW = 40n;
 
 /**
- * P-8: a leader that never lets a timer run out, and still keeps transactions waiting. Each validator looks
- * at the oldest transaction that it has known as due in this view; three slow heights within a while make it
- * complain, and f+1 complaints change the view.
+ * P-8: detects a leader that avoids the view timeout but still delays transactions. Each validator tracks the
+ * age of its oldest due transaction and complains after repeated slow heights. f + 1 complaints start a view
+ * change.
  */
 export class Complaints {
-  private readonly shared: Shared;
-  /** Since when each due transaction has been known as due in this view. */
+  private readonly context: ReplicaContext;
+  /** When each transaction was first known to be due in this view. */
   private readonly dueSince = new Map<TransactionRecord, Nanos>();
   private readonly complainers = new Map<ValidatorIndex, View>();
-  /** When the last slow heights were delivered, the latest last. */
+  /** Delivery times of the most recent slow heights, oldest first. */
   private slowAt: readonly Nanos[] = [];
   private complainedIn: View | undefined;
   private own: MessageOf<"complaint"> | undefined;
@@ -28,10 +28,10 @@ export class Complaints {
   private closedAt: Nanos | undefined;
   private lastClosed: Nanos;
 
-  constructor(shared: Shared) {
-    this.shared = shared;
-    this.lastDelivery = shared.state.now;
-    this.lastClosed = shared.state.now;
+  constructor(context: ReplicaContext) {
+    this.context = context;
+    this.lastDelivery = context.state.now;
+    this.lastClosed = context.state.now;
   }
 
   enterView(): void {
@@ -39,11 +39,11 @@ export class Complaints {
     this.slowAt = [];
   }
 
-  /** Time with a closed window doesn't count: it is the state machine's, not the leader's. */
+  /** Excludes time with a closed window. That delay is caused by execution, not by the leader. */
   tick(): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const isOpen =
-      state.windowOpen(state.delivered.height + 1) || !state.rules.agreement.forgivesClosedWindow;
+      state.windowOpen(state.delivered.height + 1) || !state.rules.agreement.excludesClosedWindow;
     if (isOpen) {
       if (this.closedAt !== undefined) this.windowOpened(state.now - this.closedAt);
       this.closedAt = undefined;
@@ -55,55 +55,52 @@ export class Complaints {
 
   private windowOpened(closedFor: bigint): void {
     for (const [record, since] of this.dueSince) this.dueSince.set(record, Nanos.of(since + closedFor));
-    this.lastClosed = this.shared.state.now;
+    this.lastClosed = this.context.state.now;
   }
 
-  /** These are due by what this replica holds. */
-  noteDue(records: Iterable<TransactionRecord>): void {
+  trackDue(records: Iterable<TransactionRecord>): void {
     for (const record of records)
-      if (!this.dueSince.has(record)) this.dueSince.set(record, this.shared.state.now);
+      if (!this.dueSince.has(record)) this.dueSince.set(record, this.context.state.now);
   }
 
   /**
-   * A height was delivered; `inclusionDelay` is Λ, `cameAt` is when the PRE-PREPARE and all that it hangs on had
-   * come: what can't be judged yet hasn't come yet, for the leader has all of it, and must give it.
+   * Evaluates the leader after a delivery. `completedAt` is when the PRE-PREPARE and all data it depends on
+   * had arrived, so withholding batches counts the same as proposing late.
    */
-  delivered(isFull: boolean, cameAt: Nanos | undefined, inclusionDelay: Nanos): void {
-    const { state } = this.shared;
-    const { countsAgainstLeader, forgivesAfterQuick } = state.rules.agreement;
+  onDelivered(isFull: boolean, completedAt: Nanos | undefined, inclusionDelay: Nanos): void {
+    const { state } = this.context;
+    const { countsAgainstLeader, resetsAfterFastHeight: forgivesAfterQuick } = state.rules.agreement;
     const oldest = this.oldest();
     const isLate = oldest !== undefined && state.now - oldest > 2n * inclusionDelay;
-    if (isLate && countsAgainstLeader(isFull, this.isLateProposal(cameAt, inclusionDelay)))
+    if (isLate && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
       this.slowAt = [...this.slowAt, state.now].slice(-SLOW_HEIGHTS);
     else if (!isLate && forgivesAfterQuick) this.slowAt = [];
-    for (const record of this.dueSince.keys()) if (this.isOver(record)) this.dueSince.delete(record);
+    for (const record of this.dueSince.keys()) if (this.isResolved(record)) this.dueSince.delete(record);
     this.lastDelivery = state.now;
-    // Quick heights make up for nothing: a leader could put one behind every slow one.
-    const since = state.now - SLOW_WITHIN * inclusionDelay;
+    // Only time clears slow heights. Otherwise a leader could alternate slow and fast heights forever.
+    const since = state.now - SLOW_WINDOW * inclusionDelay;
     if (this.slowAt.filter((at) => at >= since).length === SLOW_HEIGHTS) this.complain();
   }
 
-  /** Ordered, or past its window: no leader keeps it waiting any more. */
-  private isOver(record: TransactionRecord): boolean {
-    const { horizon } = this.shared.state.delivered;
-    // What no lane and no order names any more was never due.
-    if (record.uses === 0 || record.orderedAt !== undefined) return true;
-    return record.facts !== undefined && horizon >= record.facts.validUntil;
+  /** Whether the transaction is ordered, expired or unreferenced, and so not delayed by the leader. */
+  private isResolved(record: TransactionRecord): boolean {
+    return record.refCount === 0 || this.context.state.isFinished(record);
   }
 
-  private isLateProposal(cameAt: Nanos | undefined, inclusionDelay: Nanos): boolean {
-    const since = this.lastDelivery > this.lastClosed ? this.lastDelivery : this.lastClosed;
-    return cameAt !== undefined && cameAt - since > inclusionDelay;
+  private isLateProposal(completedAt: Nanos | undefined, inclusionDelay: Nanos): boolean {
+    const since = maxTime(this.lastDelivery, this.lastClosed);
+    return completedAt !== undefined && completedAt - since > inclusionDelay;
   }
 
   private oldest(): Nanos | undefined {
-    let oldest: Nanos | undefined;
-    for (const since of this.dueSince.values()) if (oldest === undefined || since < oldest) oldest = since;
-    return oldest;
+    let oldestDueSince: Nanos | undefined;
+    for (const since of this.dueSince.values())
+      if (oldestDueSince === undefined || since < oldestDueSince) oldestDueSince = since;
+    return oldestDueSince;
   }
 
   private complain(): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const { view } = state;
     if (state.self === undefined || this.complainedIn === view || !state.viewActive) return;
     this.complainedIn = view;
@@ -114,9 +111,9 @@ export class Complaints {
     state.out.broadcast(this.own);
   }
 
-  /** Whether f+1 validators complain of the present view; only its complaints count. */
+  /** Returns true once f + 1 validators have complained about the current view. */
   onComplaint(message: MessageOf<"complaint">): boolean {
-    const { state } = this.shared;
+    const { state } = this.context;
     const known = this.complainers.get(message.validator);
     if (known === undefined || message.view > known) this.complainers.set(message.validator, message.view);
     let count = 0;
@@ -124,9 +121,9 @@ export class Complaints {
     return count > state.committee.f;
   }
 
-  /** P-6: the own complaint about the present view, for it may have been lost. */
-  get standing(): MessageOf<"complaint"> | undefined {
-    return this.own?.view === this.shared.state.view ? this.own : undefined;
+  /** P-6: this replica's complaint about the current view, for retransmission. */
+  get ownComplaint(): MessageOf<"complaint"> | undefined {
+    return this.own?.view === this.context.state.view ? this.own : undefined;
   }
 
   reset(): void {

@@ -1,131 +1,116 @@
 import { bytesToHex, type Digest, equalBytes, Height, must } from "@touchmark/core";
-import type { Block } from "../block.ts";
-import type { Executed } from "../input.ts";
 import { Lane } from "../lanes/lane.ts";
-import type { FinalBody, FinalityCertificate, MessageOf } from "../messages.ts";
-import type { OrderPoint } from "../order/order-point.ts";
-import type { FinalSnapshot } from "../recovery.ts";
-import type { Shared } from "../replica-state.ts";
-import { blockHash, finalDigest, validatorsHash } from "../signing.ts";
-import type { Archive } from "../sync/archive.ts";
-import type { Checkpoints } from "../sync/checkpoints.ts";
-import type { Requests } from "../sync/requests.ts";
-import type { Instance, Instances } from "./instance.ts";
-import type { OpenChain, OpenCut } from "./open-chain.ts";
-import { isSameState, SplitAlarm, splitDiagnosis } from "./state-split.ts";
+import type { OrderPoint } from "../order/point.ts";
+import type { Block, ExecutionResult } from "../protocol/block.ts";
+import type { FinalBody, FinalityCertificate, MessageOf } from "../protocol/messages.ts";
+import { blockHash, finalDigest, validatorsHash } from "../protocol/signing.ts";
+import type { FinalSnapshot } from "../protocol/snapshot.ts";
+import type { AgreementContext } from "./context.ts";
+import type { Instance } from "./instance.ts";
+import type { OpenCut } from "./open-chain.ts";
+import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
-/** Y-1: heights above the delivered one whose certificates are kept beside the highest. */
+/** Y-1: beyond this many heights above the delivered one, only the highest certificate is stored. */
 const CERTIFICATES_AHEAD = 64;
 
 export interface DeliveryListener {
   delivered(height: Height, point: OrderPoint): void;
-  /** A height was delivered, or became final: timers restart, votes may go on. */
-  moved(): void;
-  /** Y-1: a replica can start from here. */
+  /** Called when a higher finality certificate arrives or a height becomes final. */
+  progressed(): void;
+  /** Y-1: called when a snapshot becomes final, so that a replica can start from it. */
   checkpoint(snapshot: FinalSnapshot): void;
 }
 
 /**
- * From committed cuts to final blocks. Delivery is in order of height; what was committed is executed; what
- * was executed is signed by FINAL; q equal FINALs make the height final. A wrong state can't fork the order,
- * since PREPARE and COMMIT never sign it (P-3).
+ * Turns committed cuts into final blocks. Blocks are delivered in height order, the host executes them, and
+ * the replica signs the result in a FINAL vote. A quorum of identical FINAL votes makes the height final.
+ * PREPARE and COMMIT never sign the state, so an execution bug cannot fork the order (P-3).
  */
 export class Delivery {
-  private readonly shared: Shared;
-  private readonly open: OpenChain;
-  private readonly instances: Instances;
-  private readonly requests: Requests;
-  private readonly archive: Archive;
-  private readonly checkpoints: Checkpoints;
+  private readonly context: AgreementContext;
   private readonly listener: DeliveryListener;
-  private readonly splits: SplitAlarm;
-  /** Blocks delivered and not yet final: FINAL needs what they were. */
+  private readonly splits: SplitDetector;
+  /** Blocks that are delivered but not yet final. */
   private readonly blocks = new Map<number, Block>();
 
-  constructor(
-    shared: Shared,
-    open: OpenChain,
-    instances: Instances,
-    sync: { readonly requests: Requests; readonly archive: Archive; readonly checkpoints: Checkpoints },
-    listener: DeliveryListener,
-  ) {
-    this.shared = shared;
-    this.open = open;
-    this.instances = instances;
-    this.requests = sync.requests;
-    this.archive = sync.archive;
-    this.checkpoints = sync.checkpoints;
+  constructor(context: AgreementContext, listener: DeliveryListener) {
+    this.context = context;
     this.listener = listener;
-    this.splits = new SplitAlarm(shared.state);
+    this.splits = new SplitDetector(context.state);
   }
 
-  /** Delivers every height that is committed, or final elsewhere, and whose order can be computed. */
+  /** Delivers every consecutive height that is decided and whose order can be computed. */
   deliverReady(): void {
-    while (!this.shared.state.halted && this.deliverNext());
+    while (!this.context.state.halted && this.deliverNext());
   }
 
   /**
-   * Y-1: a certificate decides its height, and through the parents of its cut every height below. So a height
-   * that has no certificate of its own, since another one overtook it, is found by the digests of its children.
+   * Y-1: a finality certificate also decides all lower heights, through the parent digests of the cuts. This
+   * walks down from the nearest certificate to a height that has none of its own.
    */
   private decideFromAbove(next: Height): void {
     let { height, digest } = this.nearestCertificate(next) ?? { height: next, digest: undefined };
     while (digest !== undefined && height > next) {
-      const cut = this.open.find(digest)?.cut;
+      const cut = this.context.open.find(digest)?.cut;
       if (cut === undefined) {
-        this.requests.cut(height, digest, []);
+        this.context.requests.cut(height, digest, []);
         return;
       }
       height = Height.of(height - 1);
       digest = cut.parent;
-      this.instances.at(height).implied = digest;
+      this.context.instances.at(height).implied = digest;
     }
   }
 
-  /** From the highest one, thousands of heights may have to be gone through. */
+  /** Prefers a nearby certificate, because the highest one may be thousands of heights away. */
   private nearestCertificate(above: Height): FinalityCertificate | undefined {
-    const { highest } = this.shared.state;
+    const { highestFinality: highest } = this.context.state;
     const last = Math.min(above + CERTIFICATES_AHEAD, highest?.height ?? 0);
     for (let height = above + 1; height <= last; height++) {
-      const finality = this.instances.find(height)?.finality;
+      const finality = this.context.instances.find(height)?.finality;
       if (finality !== undefined) return finality;
     }
     return highest;
   }
 
   private deliverNext(): boolean {
-    const { state } = this.shared;
+    const { state } = this.context;
     const height = Height.of(state.delivered.height + 1);
-    if (this.instances.find(height)?.decided === undefined) this.decideFromAbove(height);
-    const digest = this.instances.find(height)?.decided;
+    if (this.context.instances.find(height)?.decided === undefined) this.decideFromAbove(height);
+    const digest = this.context.instances.find(height)?.decided;
     if (digest === undefined || height > state.epochEnd) return false;
-    const open = this.open.find(digest);
+    const open = this.context.open.find(digest);
     if (open === undefined) {
-      this.requests.cut(height, digest, []);
+      this.context.requests.cut(height, digest, []);
       return false;
     }
-    // P-1: a committed cut that doesn't extend the delivered parent can't be; if it is, more than f are faulty.
+    // P-1: this can only happen if more than f validators are faulty.
     if (!equalBytes(open.cut.parent, state.delivered.digest) || open.cut.height !== height) {
-      return this.halt(`a committed cut at height ${height} does not extend the delivered parent`);
+      return this.halt(
+        `The committed cut at height ${height} does not extend the delivered parent. More than f validators may be faulty.`,
+      );
     }
-    const evaluation = this.open.evaluate(open);
+    const evaluation = this.context.open.evaluate(open);
     if (evaluation.kind === "invalid")
-      return this.halt(`the committed cut at ${height} breaks ${evaluation.why}`);
-    if (evaluation.kind === "needsBatches") this.requests.batchesOfBlock(height, evaluation.names);
-    if (evaluation.kind === "needsContent") this.requests.contents(evaluation.records, () => [], 0n, true);
+      return this.halt(
+        `The committed cut at height ${height} violates ${evaluation.reason}. More than f validators may be faulty.`,
+      );
+    if (evaluation.kind === "needsBatches") this.context.requests.batchesOfBlock(height, evaluation.ids);
+    if (evaluation.kind === "needsBodies")
+      this.context.requests.bodies(evaluation.records, () => [], 0n, true);
     if (evaluation.kind !== "ready") return false;
     this.deliver(open, evaluation.point);
     return true;
   }
 
   private halt(diagnosis: string): false {
-    this.shared.state.halted = true;
-    this.shared.state.out.halt(diagnosis);
+    this.context.state.halted = true;
+    this.context.state.out.halt(diagnosis);
     return false;
   }
 
   private deliver(open: OpenCut, point: OrderPoint): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const { epoch } = state.committee;
     const parentBlockHash = state.delivered.blockHash;
     const hash = blockHash(state.chain, epoch, open.digest, parentBlockHash, point.transactions);
@@ -142,13 +127,13 @@ export class Delivery {
       transactions: point.transactions,
     };
     this.blocks.set(height, block);
-    this.archive.add(open);
-    this.open.settle(open, point);
+    this.context.archive.add(open);
+    this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
-    this.checkpoints.delivered(state.delivered, this.open.order);
+    this.context.checkpoints.delivered(state.delivered, this.context.open.order);
     state.out.push({ kind: "deliver", block });
     state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });
-    this.raiseFinal();
+    this.advanceFinalHeight();
     this.listener.delivered(height, point);
   }
 
@@ -156,223 +141,225 @@ export class Delivery {
     return this.blocks.get(height);
   }
 
-  /** The state machine's answer: the state after the height can be signed. False if it isn't the next height's. */
-  executed(executed: Executed): boolean {
-    const { state } = this.shared;
-    if (executed.height !== state.executedHeight + 1) return false;
-    state.executedHeight = executed.height;
-    state.executed.set(executed.height, executed);
-    this.setEpochEnd(executed);
-    this.admitJoiners(executed);
-    this.checkpoints.executed(executed.height);
-    if (executed.height === state.finalHeight) this.checkBeginning(executed);
-    const instance = this.instances.at(executed.height);
-    const body = this.bodyOf(executed.height);
+  /** Records an execution result and signs FINAL. Returns false unless the result is for the next height. */
+  onExecuted(onExecuted: ExecutionResult): boolean {
+    const { state } = this.context;
+    if (onExecuted.height !== state.executedHeight + 1) return false;
+    state.executedHeight = onExecuted.height;
+    state.executed.set(onExecuted.height, onExecuted);
+    this.setEpochEnd(onExecuted);
+    this.admitJoiners(onExecuted);
+    this.context.checkpoints.executed(onExecuted.height);
+    if (onExecuted.height === state.finalHeight) this.checkAdoptedState(onExecuted);
+    const instance = this.context.instances.at(onExecuted.height);
+    const body = this.finalBodyAt(onExecuted.height);
     instance.body = body;
-    if (body !== undefined) this.splits.note(body);
+    if (body !== undefined) this.splits.compare(body);
     this.checkFinality(instance);
-    // What is final already needs no more signatures: a replica that catches up doesn't send old FINALs.
+    // A replica that is catching up does not sign heights that are already final.
     if (instance.finality === undefined) this.signFinal(instance);
     this.countFinals(instance);
-    this.raiseFinal();
+    this.advanceFinalHeight();
     return true;
   }
 
-  /** Y-1: the state behind which this replica began is the one that was signed. */
-  private checkBeginning({ height, stateRoot }: Executed): void {
-    const { finality } = this.shared.state;
+  /** Y-1: checks that the state adopted with a checkpoint matches its finality certificate. */
+  private checkAdoptedState({ height, stateRoot }: ExecutionResult): void {
+    const { finality } = this.context.state;
     if (finality !== undefined && !equalBytes(finality.stateRoot, stateRoot)) {
       this.haltOnState(height, stateRoot, finality.stateRoot);
     }
   }
 
-  /** E-1: W heights after a change of the set is due, or at the fixed end; nobody votes beyond without knowing. */
-  private setEpochEnd(executed: Executed): void {
-    const { state } = this.shared;
-    if (!executed.suspends && executed.nextValidators === undefined) return;
-    const end = executed.height + state.params.window;
+  /**
+   * E-1: a suspension or a pending validator change ends the epoch W heights later. Voting at that height
+   * requires this execution result (P-2), so no replica votes past the end.
+   */
+  private setEpochEnd(onExecuted: ExecutionResult): void {
+    const { state } = this.context;
+    if (!onExecuted.suspends && onExecuted.nextValidators === undefined) return;
+    const end = onExecuted.height + state.params.window;
     if (end < state.epochEnd) state.epochEnd = Height.of(end);
   }
 
-  /** E-1: a joiner's lane runs in the cuts from its admission, from its own beginning. */
-  private admitJoiners(executed: Executed): void {
-    const { state, lanes } = this.shared;
-    for (const key of executed.joiners) lanes.admit(key, Lane.beginning(state.config.genesis.time));
-    state.admitJoiners(executed.height, executed.joiners);
+  private admitJoiners(onExecuted: ExecutionResult): void {
+    const { state, lanes } = this.context;
+    for (const key of onExecuted.joiners) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
+    state.admitJoiners(onExecuted.height, onExecuted.joiners);
   }
 
-  private bodyOf(height: Height): FinalBody | undefined {
-    const { state } = this.shared;
+  private finalBodyAt(height: Height): FinalBody | undefined {
+    const { state } = this.context;
     const block = this.blocks.get(height);
-    const executed = state.executed.get(height);
-    if (block === undefined || executed === undefined) return undefined;
-    // Y-1: the set of the next height, so that any certificate tells whom to believe behind it.
+    const onExecuted = state.executed.get(height);
+    if (block === undefined || onExecuted === undefined) return undefined;
+    // Y-1: FINAL signs the validator set of the next height, so any certificate identifies the signers of
+    // later ones.
     const isLast = height === state.epochEnd;
-    const next = (isLast ? executed.nextValidators : undefined) ?? state.committee.keys;
+    const next = (isLast ? onExecuted.nextValidators : undefined) ?? state.committee.keys;
     return {
       epoch: block.epoch,
       height,
       digest: block.digest,
       blockHash: block.blockHash,
-      stateRoot: executed.stateRoot,
+      stateRoot: onExecuted.stateRoot,
       nextValidatorsHash: validatorsHash(state.chain, block.epoch, next),
-      liveHash: this.checkpoints.digestAt(height),
+      liveHash: this.context.checkpoints.digestAt(height),
     };
   }
 
   private signFinal(instance: Instance): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const { body } = instance;
     if (state.self === undefined || body === undefined || instance.finalSent !== undefined) return;
     const signature = state.signer.sign(finalDigest(state.chain, body));
     const message = { kind: "final" as const, ...body, validator: state.self, signature };
     instance.finalSent = message;
-    state.out.signedOnce(message);
+    state.out.persistAndBroadcast(message);
   }
 
-  /** P-3: what somebody says of the state after a height, also of one that is final here. */
-  compare(said: FinalBody): void {
-    if (said.epoch === this.shared.state.committee.epoch) this.splits.note(said);
+  /** P-3: compares a FINAL vote with earlier ones for its height, even if that is already final. */
+  compare(finalVote: FinalBody): void {
+    if (finalVote.epoch === this.context.state.committee.epoch) this.splits.compare(finalVote);
   }
 
-  /** True if it makes a quorum. */
+  /** Returns true if the vote completes a quorum. */
   onFinal(message: MessageOf<"final">): boolean {
-    const { finalHeight, params } = this.shared.state;
-    // P-6: heights in (final, final + 2W] are kept.
+    const { finalHeight, params } = this.context.state;
+    // P-6: only heights in (final, final + 2W] are buffered.
     if (message.height > finalHeight + 2 * params.window) return false;
-    const instance = this.instances.at(message.height);
+    const instance = this.context.instances.at(message.height);
     return instance.finals.add(message) && this.countFinals(instance);
   }
 
   private countFinals(instance: Instance): boolean {
-    const { state } = this.shared;
+    const { state } = this.context;
     this.checkContradiction(instance);
     const certificate = instance.finals.certificate(state.committee.quorum);
     if (certificate !== undefined) this.adoptFinality(certificate);
     return certificate !== undefined;
   }
 
-  /** P-3: a state that f+1 others contradict is wrong here, or there; either way this replica must not go on. */
+  /** P-3: halts if f + 1 validators sign a different state, because at least one of them is correct. */
   private checkContradiction({ height, finals, body }: Instance): void {
-    const said = finals.saidBy(this.shared.state.committee.f + 1);
-    if (said.length === 0) return;
-    const own = body ?? this.bodyOf(height);
-    const other = own === undefined ? undefined : said.find((it) => !isSameState(it, own));
+    const finalVotes = finals.signedByAtLeast(this.context.state.committee.f + 1);
+    if (finalVotes.length === 0) return;
+    const own = body ?? this.finalBodyAt(height);
+    const other = own === undefined ? undefined : finalVotes.find((it) => !isSameState(it, own));
     if (own !== undefined && other !== undefined) this.halt(splitDiagnosis(own, other));
   }
 
   private haltOnState(height: Height, ours: Digest, theirs: Digest): void {
     const [our, their] = [ours, theirs].map(bytesToHex);
-    this.halt(`state differs after height ${height}: our root ${our}, theirs ${their}`);
+    this.halt(`State divergence after height ${height}: our root ${our}, theirs ${their}`);
   }
 
-  /** P-6: any valid certificate forces state. */
+  /** P-6: accepts a verified finality certificate from any source. */
   adoptFinality(finality: FinalityCertificate): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     if (finality.height <= state.finalHeight || finality.epoch !== state.committee.epoch) return;
-    // Y-1: nothing follows from it that doesn't from the highest.
-    if (finality.height > this.keptUpTo && finality.height < state.heightKnown) return;
-    const instance = this.instances.at(finality.height);
+    // Y-1: the highest certificate already implies this one.
+    if (finality.height > this.maxStoredHeight && finality.height < state.highestFinalHeight) return;
+    const instance = this.context.instances.at(finality.height);
     if (instance.finality === undefined) {
-      this.splits.note(finality);
+      this.splits.compare(finality);
       instance.finality = finality;
-      if (finality.height > state.heightKnown) this.rise(finality);
+      if (finality.height > state.highestFinalHeight) this.setHighestFinality(finality);
       state.out.persist({ kind: "finality", finality });
       this.checkFinality(instance);
     }
-    this.raiseFinal();
+    this.advanceFinalHeight();
     this.deliverReady();
   }
 
-  /** P-5: the others get on, whoever leads them. */
-  private rise(finality: FinalityCertificate): void {
-    this.shared.state.highest = finality;
-    this.instances.forgetBetween(this.keptUpTo, finality.height);
-    this.listener.moved();
+  /** P-5: a higher certificate shows that the chain is making progress, so the view timer restarts. */
+  private setHighestFinality(finality: FinalityCertificate): void {
+    this.context.state.highestFinality = finality;
+    this.context.instances.forgetBetween(this.maxStoredHeight, finality.height);
+    this.listener.progressed();
   }
 
-  private get keptUpTo(): number {
-    return this.shared.state.delivered.height + CERTIFICATES_AHEAD;
+  private get maxStoredHeight(): number {
+    return this.context.state.delivered.height + CERTIFICATES_AHEAD;
   }
 
-  /** P-7: a certificate from the log. */
+  /** P-7: restores a certificate from the WAL. */
   restoreFinality(finality: FinalityCertificate): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     if (finality.height <= state.finalHeight || finality.epoch !== state.committee.epoch) return;
-    this.instances.at(finality.height).finality = finality;
-    if (finality.height > state.heightKnown) state.highest = finality;
+    this.context.instances.at(finality.height).finality = finality;
+    if (finality.height > state.highestFinalHeight) state.highestFinality = finality;
   }
 
-  /** E-1: what was kept of the epoch that has ended. */
   epochStarted(): void {
-    this.shared.state.highest = undefined;
+    this.context.state.highestFinality = undefined;
     this.blocks.clear();
   }
 
   private checkFinality(instance: Instance): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const { finality, height } = instance;
-    const body = instance.body ?? this.bodyOf(height);
+    const body = instance.body ?? this.finalBodyAt(height);
     if (finality === undefined || body === undefined) return;
     if (!isSameState(body, finality)) this.halt(splitDiagnosis(body, finality));
     if (state.halted) instance.finality = undefined;
   }
 
-  /** The last final height is the highest with a certificate that has been delivered and executed here. */
-  private raiseFinal(): void {
-    const { state } = this.shared;
+  /** Advances to the highest height that has a finality certificate and has been executed locally. */
+  private advanceFinalHeight(): void {
+    const { state } = this.context;
     for (let height = state.executedHeight; height > state.finalHeight; height = Height.of(height - 1)) {
-      const finality = this.instances.find(height)?.finality;
+      const finality = this.context.instances.find(height)?.finality;
       if (finality === undefined) continue;
       const snapshots: FinalSnapshot[] = [];
-      for (let h = state.finalHeight + 1; h <= height; h++) snapshots.push(...this.announce(h, finality));
+      for (let h = state.finalHeight + 1; h <= height; h++) snapshots.push(...this.emitFinal(h, finality));
       state.finalHeight = height;
       state.finality = finality;
       this.forgetFinal(height);
       for (const snapshot of snapshots) this.listener.checkpoint(snapshot);
-      this.passed(height);
-      this.listener.moved();
+      this.compactJournal(height);
+      this.listener.progressed();
       return;
     }
   }
 
-  /** P-7: no checkpoint will be of this height or one below it, so the journal may shrink before it is much. */
-  private passed(height: Height): void {
-    const { state } = this.shared;
-    const block = state.out.journal.isLong ? this.blocks.get(height) : undefined;
+  /** P-7: no future checkpoint can be at or below this height, so a long journal can be compacted now. */
+  private compactJournal(height: Height): void {
+    const { state } = this.context;
+    const block = state.out.journal.needsCompaction ? this.blocks.get(height) : undefined;
     if (block === undefined) return;
     const { epoch, cut } = block;
     const roster = state.rosterAt(height);
-    const lanes = cut.tips.map((tip, i) => ({ key: must(roster[i], "a lane"), tip, dead: false }));
-    this.checkpoints.keepBehind({ epoch, height, lanes });
+    const lanes = cut.tips.map((tip, i) => ({ key: must(roster[i], "lane of a tip"), tip, dead: false }));
+    this.context.checkpoints.compactJournal({ epoch, height, lanes });
   }
 
-  /** A certificate makes every height below it final too. */
-  private announce(height: number, above: FinalityCertificate): readonly FinalSnapshot[] {
-    const finality = this.instances.find(height)?.finality ?? above;
-    this.archive.final(height, finality);
-    this.shared.state.out.push({ kind: "final", height: Height.of(height), finality });
-    return this.checkpoints.final(height, finality);
+  /** A height without its own certificate is final through the certificate of a later height. */
+  private emitFinal(height: number, above: FinalityCertificate): readonly FinalSnapshot[] {
+    const finality = this.context.instances.find(height)?.finality ?? above;
+    this.context.archive.final(height, finality);
+    this.context.state.out.push({ kind: "final", height: Height.of(height), finality });
+    return this.context.checkpoints.final(height, finality);
   }
 
   private forgetFinal(height: Height): void {
-    const { state } = this.shared;
-    this.instances.forgetThrough(height);
+    const { state } = this.context;
+    this.context.instances.forgetThrough(height);
     for (const map of [this.blocks, state.executed]) {
       for (const known of map.keys()) if (known < height) map.delete(known);
     }
   }
 
   /**
-   * P-1: where votes begin: the highest certificate held, delivered here or not. Below it everything is decided,
-   * and whoever votes there again helps a leader that doesn't know it to a fork.
+   * P-1: the highest known final height, whether or not it is delivered. Votes start above it, because voting
+   * again on a decided height could help an uninformed leader create a fork.
    */
   get base(): { readonly height: Height; readonly digest: Digest } {
-    const { state } = this.shared;
+    const { state } = this.context;
     const finality = state.newestFinality;
     if (
       finality === undefined ||
-      !state.rules.agreement.votesAboveHeld ||
+      !state.rules.agreement.votesAboveHighestFinality ||
       finality.height < state.finalHeight ||
       finality.epoch < state.committee.epoch
     ) {

@@ -1,211 +1,213 @@
 import { bytesToKey, Nanos } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
-import type { HeldBatch } from "../lanes/held-batch.ts";
-import type { Lane, LanePlace } from "../lanes/lane.ts";
-import { BATCH_NAMES_MAX, type BatchName, type Cut, type Tip } from "../messages.ts";
-import type { OrderPoint } from "../order/order-point.ts";
-import type { Shared } from "../replica-state.ts";
+import type { HeldBatch, Lane, LanePosition } from "../lanes/lane.ts";
+import type { OrderPoint } from "../order/point.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import { BATCH_IDS_MAX, type BatchId, type Cut, type Tip } from "../protocol/messages.ts";
+import { maxTime, minTime } from "../protocol/time.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
 import type { OpenCut } from "./open-chain.ts";
 
-/** Below every number of a batch. */
-const NOTHING = -1;
+/** Lower than every batch sequence number. */
+const NO_SEQ = -1;
 
 interface Offered {
   readonly seq: number;
   readonly at: Nanos;
 }
 
-/** What this view's leader has been shown of a lane, or has shown itself. */
-interface Shown {
-  /** By ascending number. */
+/** A cached result, with the versions and the roster it was computed from. */
+interface NextOffer {
+  readonly at: bigint | undefined;
+  readonly lanes: number;
+  readonly offers: number;
+  readonly roster: readonly ValidatorKey[];
+}
+
+/** What the current leader is known to have of one lane, from offers or from its own proposals. */
+interface LaneOffers {
+  /** In ascending sequence order. */
   readonly offered: Offered[];
-  /** Up to where offers went out, lately: they are repeated, since a message may be lost. */
+  /** The highest sequence number offered since the last retransmission. */
   sentUpTo: number;
-  /** The number up to which this view's proposals cover the lane. */
+  /** The highest sequence number covered by a proposal in this view. */
   covered: number;
 }
 
 /**
- * V-2: what a leader must include. A validator that holds a batch offers it to the leader, and from Λ later
- * on refuses cuts without it. So two faulty lanes that show their newest batch to one leader each can't
- * make every leader look unfair, and no leader can leave out what a correct validator holds for long.
+ * V-2: censorship resistance. A validator offers each batch it holds to the leader and, one inclusion delay
+ * (Λ) later, rejects cuts that omit it. The offer is required because a Byzantine lane could otherwise hide a
+ * batch from the leader and make an honest leader look unfair.
  */
 export class Inclusion {
-  private readonly shared: Shared;
-  /** Of this view. */
-  private readonly shown = new Map<Lane, Shown>();
-  /** Λ: doubles with each failed view, halves with calm. */
+  private readonly context: ReplicaContext;
+  private readonly offersByLane = new Map<Lane, LaneOffers>();
+  /** Λ. It doubles after each failed view and halves every `backoffDecayHeights` heights. */
   private delay: Nanos;
-  /** Rises with everything here on which the oldest batch to be offered hangs. */
-  private shownOnes = 0;
-  /** It is asked for with every input. */
-  private oldest:
-    | {
-        readonly lanes: number;
-        readonly shown: number;
-        readonly roster: readonly ValidatorKey[];
-        readonly at: bigint | undefined;
-      }
-    | undefined;
+  /** Incremented on every change that invalidates `nextOfferCache`. */
+  private version = 0;
+  /** Cached because `nextOffer` is read after every input. */
+  private nextOfferCache: NextOffer | undefined;
   private lastOfferAt = 0n;
-  private calmSince = 0;
+  private lastDelayChangeHeight = 0;
   private failedViews = 0;
-  /** After so many failed views at one height inclusion is waived, until this height. */
+  /** After 2n failed views at one height, the inclusion rule is waived until this height. */
   private waivedUntil = -1;
 
-  constructor(shared: Shared) {
-    this.shared = shared;
-    this.delay = shared.state.params.inclusionDelay;
+  constructor(context: ReplicaContext) {
+    this.context = context;
+    this.delay = context.state.params.inclusionDelay;
   }
 
-  /** P-9: Λ as others are judged by it. */
+  /** P-9: Λ plus an allowance for local lag. */
   get inclusionDelay(): Nanos {
-    const { lateness, now } = this.shared.state;
+    const { lag: lateness, now } = this.context.state;
     return Nanos.of(this.delay + lateness.grace(now));
   }
 
   enterView(): void {
-    this.shownOnes++;
-    this.shown.clear();
+    this.version++;
+    this.offersByLane.clear();
   }
 
-  /** P-6: what the leader still doesn't cover is offered again. */
+  /** P-6: makes batches that no proposal covers eligible to be offered again. */
   offerAgain(): void {
-    this.shownOnes++;
-    for (const shown of this.shown.values()) shown.sentUpTo = NOTHING;
+    this.version++;
+    for (const offers of this.offersByLane.values()) offers.sentUpTo = NO_SEQ;
   }
 
   viewFailed(): void {
-    this.shownOnes++;
-    const { params, committee, delivered } = this.shared.state;
-    const doubled = this.delay * 2n;
-    this.delay = Nanos.of(doubled < params.inclusionDelayMax ? doubled : params.inclusionDelayMax);
+    this.version++;
+    const { params, committee, delivered } = this.context.state;
+    this.delay = Nanos.of(minTime(this.delay * 2n, params.inclusionDelayMax));
     this.failedViews++;
-    if (this.failedViews >= 2 * committee.n) this.waivedUntil = delivered.height + params.calmHeights;
-    this.calmSince = delivered.height;
+    if (this.failedViews >= 2 * committee.n) this.waivedUntil = delivered.height + params.backoffDecayHeights;
+    this.lastDelayChangeHeight = delivered.height;
   }
 
-  deliveredOne(): void {
-    this.shownOnes++;
-    const { params, delivered } = this.shared.state;
+  onDelivered(): void {
+    this.version++;
+    const { params, delivered } = this.context.state;
     this.failedViews = 0;
-    for (const [lane, { offered }] of this.shown) {
+    for (const [lane, { offered }] of this.offersByLane) {
       while ((offered[0]?.seq ?? Number.POSITIVE_INFINITY) <= lane.settled.seq) offered.shift();
     }
-    if (delivered.height - this.calmSince < params.calmHeights) return;
-    this.calmSince = delivered.height;
-    const halved = this.delay / 2n;
-    this.delay = Nanos.of(halved > params.inclusionDelay ? halved : params.inclusionDelay);
+    if (delivered.height - this.lastDelayChangeHeight < params.backoffDecayHeights) return;
+    this.lastDelayChangeHeight = delivered.height;
+    this.delay = Nanos.of(maxTime(this.delay / 2n, params.inclusionDelay));
   }
 
-  private shownOf(lane: Lane): Shown {
-    let shown = this.shown.get(lane);
-    if (shown === undefined) {
-      shown = { offered: [], sentUpTo: NOTHING, covered: NOTHING };
-      this.shown.set(lane, shown);
+  private offersFor(lane: Lane): LaneOffers {
+    let offers = this.offersByLane.get(lane);
+    if (offers === undefined) {
+      offers = { offered: [], sentUpTo: NO_SEQ, covered: NO_SEQ };
+      this.offersByLane.set(lane, offers);
     }
-    return shown;
+    return offers;
   }
 
   /**
-   * A proposal of this view shows that its leader holds what its tips cover. Tips whose batch isn't held here show
-   * nothing: with numbers of batches that nobody has, one proposal would end all offers, and all blame.
+   * Records that the leader holds the batches its proposal covers. Tips of unknown batches are ignored.
+   * Otherwise one proposal with invented sequence numbers would suppress all further offers.
    */
-  seen(cut: Cut): void {
-    this.shownOnes++;
-    const { state, lanes } = this.shared;
+  onProposal(cut: Cut): void {
+    this.version++;
+    const { state, lanes } = this.context;
     state.rosterAt(cut.height).forEach((key, i) => {
       const tip = cut.tips[i];
       const lane = lanes.get(key);
       if (tip === undefined || lane === undefined) return;
       if (lane.find(bytesToKey(tip.digest))?.batch.seq !== tip.seq) return;
-      const shown = this.shownOf(lane);
-      shown.covered = Math.max(shown.covered, tip.seq);
-      this.note(shown, tip.seq);
+      const offers = this.offersFor(lane);
+      offers.covered = Math.max(offers.covered, tip.seq);
+      this.recordOffer(offers, tip.seq);
     });
   }
 
-  private note({ offered }: Shown, seq: number): void {
+  private recordOffer({ offered }: LaneOffers, seq: number): void {
     const last = offered[offered.length - 1];
-    if (last === undefined || seq > last.seq) offered.push({ seq, at: this.shared.state.now });
+    if (last === undefined || seq > last.seq) offered.push({ seq, at: this.context.state.now });
   }
 
-  /** The batches to offer now: held for Λ/4, covered by no proposal of this view, and not offered in it. */
-  offersDue(): readonly BatchName[] {
-    const { state, lanes } = this.shared;
-    const names: BatchName[] = [];
+  /** Returns the batches held for at least Λ/4 that have been neither proposed nor offered in this view. */
+  offersDue(): readonly BatchId[] {
+    const { state, lanes } = this.context;
+    const ids: BatchId[] = [];
     const next = this.nextOffer;
-    if (next === undefined || next > state.now) return names;
+    if (next === undefined || next > state.now) return ids;
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined || lane.forked) continue;
       for (const held of this.toOffer(lane)) {
-        if (names.length >= BATCH_NAMES_MAX) break;
-        names.push({ lane: key, seq: held.batch.seq, digest: held.digest });
-        const shown = this.shownOf(lane);
-        this.note(shown, held.batch.seq);
-        shown.sentUpTo = held.batch.seq;
+        if (ids.length >= BATCH_IDS_MAX) break;
+        ids.push({ lane: key, seq: held.batch.seq, digest: held.digest });
+        const offers = this.offersFor(lane);
+        this.recordOffer(offers, held.batch.seq);
+        offers.sentUpTo = held.batch.seq;
       }
     }
     this.lastOfferAt = state.now;
-    this.shownOnes++;
-    return names;
+    this.version++;
+    return ids;
   }
 
   private toOffer(lane: Lane): readonly HeldBatch[] {
-    const { now } = this.shared.state;
-    const shown = this.shown.get(lane);
-    const known = Math.max(shown?.sentUpTo ?? NOTHING, shown?.covered ?? NOTHING);
+    const { now } = this.context.state;
+    const offers = this.offersByLane.get(lane);
+    const known = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ);
     if (lane.newestSeq <= known) return [];
     const heldBefore = now - this.delay / 4n;
     return lane.beyond(lane.settled).filter((held) => held.batch.seq > known && held.heldAt <= heldBefore);
   }
 
-  /** When the next batch is old enough to be offered. */
+  /** When the next batch becomes old enough to be offered. */
   get nextOffer(): Nanos | undefined {
-    const { state, lanes } = this.shared;
-    const known = this.oldest;
-    const stands =
-      known?.lanes === lanes.version && known.shown === this.shownOnes && known.roster === state.roster;
-    const next = stands ? known.at : this.oldestUnoffered();
-    if (!stands)
-      this.oldest = { lanes: lanes.version, shown: this.shownOnes, roster: state.roster, at: next };
+    const { state, lanes } = this.context;
+    const known = this.nextOfferCache;
+    const isCached =
+      known?.lanes === lanes.version && known.offers === this.version && known.roster === state.roster;
+    const next = isCached ? known.at : this.oldestUnoffered();
+    if (!isCached)
+      this.nextOfferCache = {
+        lanes: lanes.version,
+        offers: this.version,
+        roster: state.roster,
+        at: next,
+      };
     if (next === undefined) return undefined;
-    // Offers gather for a while: in an outage every heartbeat would otherwise be an offer of its own.
-    const paced = this.lastOfferAt + this.delay / 8n;
-    return Nanos.of(next > paced ? next : paced);
+    // Offers are grouped. Otherwise every heartbeat during an outage would produce its own offer.
+    return Nanos.of(maxTime(next, this.lastOfferAt + this.delay / 8n));
   }
 
   private oldestUnoffered(): bigint | undefined {
-    const { state, lanes } = this.shared;
-    let oldest: bigint | undefined;
+    const { state, lanes } = this.context;
+    let nextOfferCache: bigint | undefined;
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined || lane.forked) continue;
       const at = this.firstUnoffered(lane);
-      if (at !== undefined && (oldest === undefined || at < oldest)) oldest = at;
+      if (at !== undefined && (nextOfferCache === undefined || at < nextOfferCache)) nextOfferCache = at;
     }
-    return oldest;
+    return nextOfferCache;
   }
 
   private firstUnoffered(lane: Lane): bigint | undefined {
-    const shown = this.shown.get(lane);
-    const known = Math.max(shown?.sentUpTo ?? NOTHING, shown?.covered ?? NOTHING, lane.settled.seq);
+    const offers = this.offersByLane.get(lane);
+    const known = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ, lane.settled.seq);
     if (lane.newestSeq <= known) return undefined;
-    const first = lane.firstOf(known + 1);
+    const first = lane.firstAt(known + 1);
     return first === undefined ? undefined : first.heldAt + this.delay / 4n;
   }
 
-  /** V-2: the lane whose tip falls short of what was held and offered Λ before this arrived. */
-  shortfall(open: OpenCut, point: OrderPoint, arrivedAt: Nanos): ValidatorKey | undefined {
-    const { state, lanes } = this.shared;
+  /** V-2: finds a lane whose tip omits a batch held and offered Λ before the proposal arrived. */
+  findOmittedLane(open: OpenCut, point: OrderPoint, arrivedAt: Nanos): ValidatorKey | undefined {
+    const { state, lanes } = this.context;
     if (point.full || state.delivered.height < this.waivedUntil) return undefined;
     const before = arrivedAt - this.inclusionDelay;
     return state.rosterAt(open.cut.height).find((key, i) => {
       const lane = lanes.get(key);
       const tip = open.cut.tips[i];
       const from = open.from[i];
-      // Joiners' lanes are bound by C-1 and C-3 alone (E-1), forked ones by nothing (V-2).
+      // Joiners' lanes (E-1) and forked lanes are exempt.
       if (lane === undefined || tip === undefined || from === undefined) return false;
       if (lane.forked || i >= state.committee.n) return false;
       if (this.dueBefore(lane, before) <= tip.seq) return false;
@@ -213,35 +215,34 @@ export class Inclusion {
     });
   }
 
-  /** The highest number that was both held and offered (or shown) by then. */
+  /** The highest sequence number that was both held locally and known to the leader at time `before`. */
   private dueBefore(lane: Lane, before: bigint): number {
-    if (!this.shared.state.rules.agreement.blamesAfterOffer) return newestHeldBy(lane, before);
-    const offered = this.shown.get(lane)?.offered ?? [];
+    if (!this.context.state.rules.agreement.blamesAfterOffer) return newestHeldBy(lane, before);
+    const offered = this.offersByLane.get(lane)?.offered ?? [];
     for (let i = offered.length - 1; i >= 0; i--) {
       const entry = offered[i];
       if (entry === undefined || entry.at > before) continue;
-      const held = lane.firstOf(entry.seq);
+      const held = lane.firstAt(entry.seq);
       if (held !== undefined && held.heldAt <= before) return entry.seq;
     }
-    return NOTHING;
+    return NO_SEQ;
   }
 
-  /** C-3: a tip that may go no further. */
-  private atLimit(lane: Lane, from: LanePlace, tip: Tip, live: number): boolean {
-    const { laneAheadBatches, laneAheadBytes, liveMax } = this.shared.state.params;
-    const passed = lane.path(from, tip) ?? [];
-    const bytes = passed.reduce((sum, held) => sum + held.bytes, 0);
-    const next = lane.firstOf(tip.seq + 1);
+  /** C-3: whether the per-cut limits prevent this tip from advancing further. */
+  private atLimit(lane: Lane, from: LanePosition, tip: Tip, live: number): boolean {
+    const { laneAheadBatches, laneAheadBytes, liveMax } = this.context.state.params;
+    const covered = lane.path(from, tip) ?? [];
+    const bytes = covered.reduce((sum, held) => sum + held.bytes, 0);
+    const next = lane.firstAt(tip.seq + 1);
     return (
-      passed.length >= laneAheadBatches ||
+      covered.length >= laneAheadBatches ||
       bytes + (next?.bytes ?? 0) > laneAheadBytes ||
       live + (next?.records.length ?? 0) > liveMax
     );
   }
 }
 
-/** The highest number that was held by then, whoever knows of it. */
 function newestHeldBy(lane: Lane, before: bigint): number {
   const held = lane.beyond(lane.settled).filter((it) => it.heldAt <= before);
-  return held.at(-1)?.batch.seq ?? NOTHING;
+  return held.at(-1)?.batch.seq ?? NO_SEQ;
 }

@@ -1,46 +1,52 @@
-import { type Digest, equalBytes, type Height, type Nanos, type View } from "@touchmark/core";
-import type { ValidatorIndex } from "../committee.ts";
-import type { FinalBody, FinalityCertificate, MessageOf } from "../messages.ts";
-import { Ballot, Certificates, FinalBallot } from "./ballots.ts";
+import { bytesToKey, type Digest, equalBytes, type Height, type Nanos, type View } from "@touchmark/core";
+import type { Committee, ValidatorIndex } from "../protocol/committee.ts";
+import type {
+  FinalBody,
+  FinalityCertificate,
+  MessageOf,
+  PrepareCertificate,
+  Signer,
+  Vote,
+} from "../protocol/messages.ts";
+import { isSameState } from "./state-split.ts";
 
 export interface Proposal {
   readonly message: MessageOf<"preprepare">;
   readonly digest: Digest;
-  /** V-2: what had to be in the cut is judged by this moment. */
+  /** V-2: inclusion is evaluated as of this time. */
   readonly arrivedAt: Nanos;
-  /** P-8: when something that it hangs on was still missing here. */
-  lackedAt: Nanos | undefined;
-  /** V-2: a refusal is final for this PRE-PREPARE. */
-  refused: string | undefined;
+  /** P-8: the last time a batch or body that the cut depends on was found missing. */
+  incompleteAt: Nanos | undefined;
+  /** V-2: set at most once. A rejected proposal is never reconsidered. */
+  rejection: string | undefined;
 }
 
-/** All that is known of one open height. */
+/** Consensus state of one height that is not yet final. */
 export class Instance {
   readonly height: Height;
-  /** P-6: one for each leader, that of the highest view. */
+  /** P-6: one proposal per leader, from its highest view. */
   private readonly proposals = new Map<ValidatorIndex, Proposal>();
   readonly prepares = new Ballot();
   readonly commits = new Ballot();
   readonly finals = new FinalBallot();
   readonly certificates = new Certificates();
-  /** What q validators committed in one view: the CC. */
+  /** The commit certificate: a quorum of COMMIT votes in one view. */
   committed: MessageOf<"committed"> | undefined;
   finality: FinalityCertificate | undefined;
-  /** Y-1: the parent of a decided cut one above. */
+  /** Y-1: the parent digest of the decided cut at the next height. */
   implied: Digest | undefined;
-  /** The own votes: the views of the last PREPARE and COMMIT, after a restart too (P-7). */
+  /** The views of this replica's last PREPARE and COMMIT. They are restored after a restart (P-7). */
   preparedIn: View | undefined;
   committedIn: View | undefined;
-  /** What this replica finds after the height, in this life. */
+  /** The FINAL body computed from local execution since the last start. */
   body: FinalBody | undefined;
-  /** The own FINAL went out. */
   finalSent: MessageOf<"final"> | undefined;
 
   constructor(height: Height) {
     this.height = height;
   }
 
-  /** What can't be otherwise at this height any more. */
+  /** The digest of the cut decided at this height, if known. */
   get decided(): Digest | undefined {
     return this.committed?.digest ?? this.finality?.digest ?? this.implied;
   }
@@ -52,9 +58,9 @@ export class Instance {
     return known === undefined ? "first" : "replaced";
   }
 
-  /** P-6: whether a proposal that is kept, a certificate or a decision of this height is of that cut. */
-  names(digest: Digest): boolean {
-    if (this.certificates.names(digest)) return true;
+  /** P-6: whether a stored proposal, certificate or decision at this height refers to the cut. */
+  references(digest: Digest): boolean {
+    if (this.certificates.references(digest)) return true;
     const decided = [this.committed?.digest, this.finality?.digest, this.implied];
     for (const proposal of this.proposals.values()) decided.push(proposal.digest);
     return decided.some((it) => it !== undefined && equalBytes(it, digest));
@@ -66,7 +72,7 @@ export class Instance {
   }
 }
 
-/** P-6: instances for the heights in (final, final + 2W], made on demand. */
+/** P-6: instances for the heights in (final, final + 2W], created on demand. */
 export class Instances {
   private readonly byHeight = new Map<number, Instance>();
 
@@ -97,5 +103,143 @@ export class Instances {
 
   clear(): void {
     this.byHeight.clear();
+  }
+}
+
+/** Returns a sorted copy, because more signers may still be appended to the original. */
+function sortedByValidator(signers: readonly Signer[]): readonly Signer[] {
+  return [...signers].sort((a, b) => a.validator - b.validator);
+}
+
+/** The votes of one phase at one height. P-6: only each validator's highest view is stored. */
+export class Ballot {
+  private readonly byValidator = new Map<ValidatorIndex, Vote>();
+  /** Vote counts by view and digest. They avoid scanning all votes until a quorum exists. */
+  private readonly counts = new Map<View, Map<string, number>>();
+
+  /** Returns false if the validator has already voted in this view or a later one. */
+  add(vote: Vote): boolean {
+    const known = this.byValidator.get(vote.validator);
+    if (known !== undefined && known.view >= vote.view) return false;
+    if (known !== undefined) this.count(known, -1);
+    this.count(vote, 1);
+    this.byValidator.set(vote.validator, vote);
+    return true;
+  }
+
+  private count({ view, digest }: Vote, change: 1 | -1): void {
+    const viewCounts = this.counts.get(view) ?? new Map<string, number>();
+    const key = bytesToKey(digest);
+    const remaining = (viewCounts.get(key) ?? 0) + change;
+    if (remaining > 0) viewCounts.set(key, remaining);
+    else viewCounts.delete(key);
+    if (viewCounts.size > 0) this.counts.set(view, viewCounts);
+    else this.counts.delete(view);
+  }
+
+  /** Returns the digest and its signers if a quorum voted for one digest in this view. */
+  quorum(
+    committee: Committee,
+    view: View,
+    quorum: number,
+  ): { digest: Digest; signers: readonly Signer[] } | undefined {
+    for (const [key, count] of this.counts.get(view) ?? []) {
+      if (count < quorum) continue;
+      const votes = [...this.byValidator.values()].filter(
+        (it) => it.view === view && committee.isIndex(it.validator) && bytesToKey(it.digest) === key,
+      );
+      const [first] = votes;
+      if (first === undefined || votes.length < quorum) continue;
+      return { digest: first.digest, signers: sortedByValidator(votes.slice(0, quorum)).map(signerOf) };
+    }
+    return undefined;
+  }
+}
+
+function signerOf({ validator, signature }: Signer): Signer {
+  return { validator, signature };
+}
+
+type Final = MessageOf<"final">;
+
+/** Validators whose FINAL votes are identical. */
+interface Group {
+  readonly final: Final;
+  readonly signers: Signer[];
+}
+
+/** The FINAL votes for one height, grouped by the state they sign. */
+export class FinalBallot {
+  private readonly voters = new Set<ValidatorIndex>();
+  private readonly groups: Group[] = [];
+
+  add(final: Final): boolean {
+    if (this.voters.has(final.validator)) return false;
+    this.voters.add(final.validator);
+    const signer = signerOf(final);
+    const group = this.groups.find((it) => isSameState(it.final, final));
+    if (group === undefined) this.groups.push({ final, signers: [signer] });
+    else group.signers.push(signer);
+    return true;
+  }
+
+  has(validator: ValidatorIndex): boolean {
+    return this.voters.has(validator);
+  }
+
+  certificate(quorum: number): FinalityCertificate | undefined {
+    const group = this.groups.find((it) => it.signers.length >= quorum);
+    if (group === undefined) return undefined;
+    const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash } = group.final;
+    const signers = sortedByValidator(group.signers);
+    return { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash, signers };
+  }
+
+  /** Returns one FINAL from each group with at least `minSigners` votes. */
+  signedByAtLeast(minSigners: number): readonly Final[] {
+    return this.groups.filter((it) => it.signers.length >= minSigners).map((it) => it.final);
+  }
+}
+
+/** P-1, P-4: the prepare certificates of one height, by view. */
+export class Certificates {
+  private readonly byView = new Map<View, PrepareCertificate>();
+
+  add(certificate: PrepareCertificate): boolean {
+    if (this.byView.has(certificate.view)) return false;
+    this.byView.set(certificate.view, certificate);
+    return true;
+  }
+
+  highestBelow(view: number): PrepareCertificate | undefined {
+    let highest: PrepareCertificate | undefined;
+    for (const certificate of this.byView.values()) {
+      if (certificate.view < view && (highest === undefined || certificate.view > highest.view))
+        highest = certificate;
+    }
+    return highest;
+  }
+
+  get highest(): PrepareCertificate | undefined {
+    return this.highestBelow(Number.POSITIVE_INFINITY);
+  }
+
+  forView(view: View): PrepareCertificate | undefined {
+    return this.byView.get(view);
+  }
+
+  /**
+   * P-4: of the views below `view`, only the highest certificate is still needed. Later certificates stay.
+   * Creating one takes a quorum, so Byzantine validators cannot flood this map.
+   */
+  forgetBelow(view: number): void {
+    const highest = this.highestBelow(view)?.view;
+    for (const known of this.byView.keys()) if (known < view && known !== highest) this.byView.delete(known);
+  }
+
+  /** Whether any view certified this digest. */
+  references(digest: Digest): boolean {
+    for (const certificate of this.byView.values()) if (equalBytes(certificate.digest, digest)) return true;
+    return false;
   }
 }

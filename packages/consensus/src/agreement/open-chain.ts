@@ -7,42 +7,42 @@ import {
   isRejection,
   type Nanos,
 } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
-import { type LanePlace, placeOf } from "../lanes/lane.ts";
+import { type LanePosition, positionOf } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
-import type { BatchName, Cut, Tip } from "../messages.ts";
-import type { LaneAdvance, OrderBook } from "../order/order-book.ts";
-import type { OrderPoint } from "../order/order-point.ts";
-import type { ReplicaState } from "../replica-state.ts";
-import { cutDigest } from "../signing.ts";
-import { lacksContent, type TransactionRecord } from "../transactions.ts";
+import type { OrderEngine } from "../order/order-engine.ts";
+import type { LaneAdvance, OrderPoint } from "../order/point.ts";
+import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import type { BatchId, Cut, Tip } from "../protocol/messages.ts";
+import { cutDigest } from "../protocol/signing.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 
-/** A cut above the last delivered one, and the order that follows from it once everything for it is held. */
+/** A cut above the delivered height, with its order once that can be computed. */
 export interface OpenCut {
   readonly cut: Cut;
   readonly digest: Digest;
   readonly key: string;
-  /** Set once: the order after this cut, and how far each lane has got with it. */
+  /** Set once the cut is found valid, together with the three fields below. */
   point: OrderPoint | undefined;
-  places: readonly LanePlace[];
-  /** Where its parent had got to. */
-  from: readonly LanePlace[];
-  /** V-3: by how much the lane moves that moves by most, as a part of what C-3 allows. */
+  positions: readonly LanePosition[];
+  /** Lane positions at the parent cut. */
+  from: readonly LanePosition[];
+  /** V-3: the largest advance of any lane, as a fraction of the C-3 limit. */
   tipsAdvance: number;
-  /** What was missing last time, and as of what: nothing else can be missing until that has changed. */
+  /** The last incomplete evaluation. It stays valid until the version string `since` changes. */
   missing: { readonly since: string; readonly evaluation: Evaluation } | undefined;
-  /** Set once: it breaks a rule that every correct replica judges alike. */
+  /** The rule that the cut violates. Every correct replica reaches the same result. */
   invalid: string | undefined;
 }
 
 export type Evaluation =
   | { readonly kind: "ready"; readonly point: OrderPoint }
   | { readonly kind: "needsParent" }
-  | { readonly kind: "needsBatches"; readonly names: readonly BatchName[] }
-  | { readonly kind: "needsContent"; readonly records: readonly TransactionRecord[] }
-  | { readonly kind: "invalid"; readonly why: string };
+  | { readonly kind: "needsBatches"; readonly ids: readonly BatchId[] }
+  | { readonly kind: "needsBodies"; readonly records: readonly TransactionRecord[] }
+  | { readonly kind: "invalid"; readonly reason: string };
 
-/** A cut that could be proposed now. */
+/** A cut that the leader could propose now. */
 export interface Candidate {
   readonly cut: Cut;
   readonly point: OrderPoint;
@@ -54,29 +54,29 @@ interface Parent {
   readonly digest: Digest;
   readonly horizon: Nanos;
   readonly point: OrderPoint;
-  readonly places: readonly LanePlace[];
+  readonly positions: readonly LanePosition[];
 }
 
 /**
- * The cuts that are open: proposed, re-proposed or certified, not delivered. Whether a cut is valid (C-1,
- * C-2, C-3) follows from the cut, its parents and the lanes, so every correct replica judges it alike.
+ * Stores and validates open cuts: those that are proposed or certified but not yet delivered. Validity (C-1,
+ * C-2, C-3) depends only on the cut, its ancestors and the lanes, so all correct replicas agree on it.
  */
 export class OpenChain {
   private readonly state: ReplicaState;
   private readonly lanes: LaneSet;
-  private readonly book: OrderBook;
+  private readonly engine: OrderEngine;
   private readonly cuts = new Map<string, OpenCut>();
-  /** Rises whenever a cut comes or goes. */
+  /** Incremented when a cut is added or discarded. */
   private version = 0;
 
-  constructor(state: ReplicaState, lanes: LaneSet, book: OrderBook) {
+  constructor(state: ReplicaState, lanes: LaneSet, engine: OrderEngine) {
     this.state = state;
     this.lanes = lanes;
-    this.book = book;
+    this.engine = engine;
   }
 
-  get order(): OrderBook {
-    return this.book;
+  get order(): OrderEngine {
+    return this.engine;
   }
 
   add(cut: Cut, digest: Digest = this.digestOf(cut)): OpenCut {
@@ -88,7 +88,7 @@ export class OpenChain {
       digest,
       key,
       point: undefined,
-      places: [],
+      positions: [],
       from: [],
       tipsAdvance: 0,
       missing: undefined,
@@ -99,7 +99,6 @@ export class OpenChain {
     return open;
   }
 
-  /** The digest of a cut that may or may not be worth keeping. */
   digestOf(cut: Cut): Digest {
     return cutDigest(this.state.chain, this.state.committee.epoch, cut);
   }
@@ -110,21 +109,21 @@ export class OpenChain {
 
   private get settledParent(): Parent {
     const { height, digest, horizon } = this.state.delivered;
-    const places = this.state.rosterAt(height).map((key) => this.settledPlace(key));
-    return { height, digest, horizon, point: this.book.settled, places };
+    const positions = this.state.rosterAt(height).map((key) => this.settledPosition(key));
+    return { height, digest, horizon, point: this.engine.settled, positions };
   }
 
-  private settledPlace(key: ValidatorKey): LanePlace {
+  private settledPosition(key: ValidatorKey): LanePosition {
     const lane = this.lanes.get(key);
-    assert(lane !== undefined, "a lane of the roster is admitted");
+    assert(lane !== undefined, "every lane in the roster must be admitted");
     return lane.settled;
   }
 
-  /** Where the parent left this lane; rosters differ where joiners were admitted between the two. */
-  private placeIn(parent: Parent, key: ValidatorKey, i: number): LanePlace {
+  /** The lane's position at the parent. Its index there may differ if joiners were admitted in between. */
+  private positionAtParent(parent: Parent, key: ValidatorKey, i: number): LanePosition {
     const roster = this.state.rosterAt(parent.height);
     const at = roster[i] === key ? i : roster.findIndex((other) => equalBytes(other, key));
-    return parent.places[at] ?? this.settledPlace(key);
+    return parent.positions[at] ?? this.settledPosition(key);
   }
 
   private parentOf(height: number, digest: Digest): Parent | undefined {
@@ -138,150 +137,166 @@ export class OpenChain {
     const { kind } = this.evaluate(open);
     if (kind !== "ready" || open.point === undefined || open.cut.height !== height - 1) return undefined;
     const { horizon } = open.cut;
-    return { height: open.cut.height, digest: open.digest, horizon, point: open.point, places: open.places };
+    return {
+      height: open.cut.height,
+      digest: open.digest,
+      horizon,
+      point: open.point,
+      positions: open.positions,
+    };
   }
 
-  /** C-1, C-2, C-3, and what is missing to judge them (V-1). */
+  /** Validates the cut (C-1, C-2, C-3), or reports the data needed to do so (V-1). */
   evaluate(open: OpenCut): Evaluation {
     if (open.point !== undefined) return { kind: "ready", point: open.point };
-    if (open.invalid !== undefined) return { kind: "invalid", why: open.invalid };
-    const since = `${this.state.executedHeight}/${this.state.delivered.height}/${this.lanes.version}/${this.state.table.contents}/${this.version}`;
+    if (open.invalid !== undefined) return { kind: "invalid", reason: open.invalid };
+    const since = `${this.state.executedHeight}/${this.state.delivered.height}/${this.lanes.version}/${this.state.table.bodyVersion}/${this.version}`;
     if (open.missing?.since === since) return open.missing.evaluation;
-    // A cut's order is computed again once nothing is missing that it needs, and not for each content that comes in.
+    // Recompute the order only when all missing bodies have arrived, not after each one.
     const known = open.missing?.evaluation;
-    if (known?.kind === "needsContent" && known.records.some(lacksContent)) return known;
-    const evaluation = this.judge(open);
+    if (known?.kind === "needsBodies" && known.records.some(isBodyMissing)) return known;
+    const evaluation = this.validate(open);
     const isMissing = evaluation.kind !== "ready" && evaluation.kind !== "invalid";
     open.missing = isMissing ? { since, evaluation } : undefined;
     return evaluation;
   }
 
-  private judge(open: OpenCut): Evaluation {
+  private validate(open: OpenCut): Evaluation {
     const { cut } = open;
-    // E-1: which lanes run at this height is known W heights after the one that says so was executed.
+    // E-1: the roster of a height is known only after executing the height W below it.
     if (this.state.executedHeight < cut.height - this.state.params.window) return { kind: "needsParent" };
     const parent = this.parentOf(cut.height, cut.parent);
     if (parent === undefined) return { kind: "needsParent" };
-    // C-1: one tip for each lane of the roster, in its order.
+    // C-1: exactly one tip per roster lane, in roster order.
     const roster = this.state.rosterAt(cut.height);
-    if (cut.tips.length !== roster.length) return this.refuse(open, "C-1 TIPS");
+    if (cut.tips.length !== roster.length) return this.reject(open, "C-1 TIPS");
     const advances = this.advances(roster, parent, cut.tips);
-    if (Array.isArray(advances.missing)) return { kind: "needsBatches", names: advances.missing };
-    if (advances.why !== undefined) return this.refuse(open, advances.why);
+    if (Array.isArray(advances.missing)) return { kind: "needsBatches", ids: advances.missing };
+    if (advances.reason !== undefined) return this.reject(open, advances.reason);
     const point = this.extend(parent, cut.height, advances.lanes);
-    if (isRejection(point)) return this.refuse(open, `C-2 ${point}`);
-    if ("missing" in point) return { kind: "needsContent", records: point.missing };
-    // C-2: the horizon follows from the tips; the leader has no say in it.
-    if (point.horizon !== cut.horizon) return this.refuse(open, "C-2 HORIZON");
-    if (this.tooManyLive(point)) return this.refuse(open, "C-3 LIVE");
+    if (isRejection(point)) return this.reject(open, `C-2 ${point}`);
+    if ("missing" in point) return { kind: "needsBodies", records: point.missing };
+    // C-2: the horizon is determined by the tips. The leader cannot choose it.
+    if (point.horizon !== cut.horizon) return this.reject(open, "C-2 HORIZON");
+    if (this.tooManyLive(point)) return this.reject(open, "C-3 LIVE");
     open.point = point;
-    open.places = advances.places;
+    open.positions = advances.positions;
     open.tipsAdvance = advances.farthest;
-    open.from = roster.map((key, i) => this.placeIn(parent, key, i));
+    open.from = roster.map((key, i) => this.positionAtParent(parent, key, i));
     return { kind: "ready", point };
   }
 
-  private refuse(open: OpenCut, why: string): Evaluation {
-    open.invalid = why;
-    return { kind: "invalid", why };
+  private reject(open: OpenCut, reason: string): Evaluation {
+    open.invalid = reason;
+    return { kind: "invalid", reason };
   }
 
   private extend(
     parent: Parent,
     height: Height,
     lanes: readonly LaneAdvance[],
-  ): ReturnType<OrderBook["extend"]> {
+  ): ReturnType<OrderEngine["extend"]> {
     const { f } = this.state.committee;
-    return this.book.extend(parent.point, { height, parentDigest: parent.digest, f, lanes });
+    return this.engine.extend(parent.point, { height, parentDigest: parent.digest, f, lanes });
   }
 
-  /** C-3: no lane keeps more live sightings than it may. */
+  /** C-3 */
   private tooManyLive(point: OrderPoint): boolean {
     return point.liveCounts.some((count) => count > this.state.params.liveMax);
   }
 
   private advances(roster: readonly ValidatorKey[], parent: Parent, tips: readonly Tip[]): Advances {
     const lanes: LaneAdvance[] = [];
-    const places: LanePlace[] = [];
-    const missing: BatchName[] = [];
-    let why: string | undefined;
+    const positions: LanePosition[] = [];
+    const missing: BatchId[] = [];
+    let reason: string | undefined;
     let farthest = 0;
     roster.forEach((key, i) => {
       const tip = tips[i];
-      const from = this.placeIn(parent, key, i);
+      const from = this.positionAtParent(parent, key, i);
       const lane = this.lanes.get(key);
       if (tip === undefined || lane === undefined) return;
-      // C-3: by its number alone, before anything for it is asked for.
+      // C-3: reject by sequence number alone, before requesting any batch.
       if (tip.seq > from.seq + this.state.params.laneAheadBatches) {
-        why = "C-3 AHEAD";
+        reason = "C-3 AHEAD";
         return;
       }
       const path = lane.path(from, tip);
       if (path === undefined) {
-        const name = tip.seq > from.seq ? lane.need(tip) : undefined;
-        // C-1: what is all held and yet no chain from the parent's tip never will be one.
-        if (name === undefined) why = "C-1 CHAIN";
-        else missing.push(name);
+        const id = tip.seq > from.seq ? lane.markNeeded(tip) : undefined;
+        // C-1: no batch is missing, so the tip can never extend the parent's tip.
+        if (id === undefined) reason = "C-1 CHAIN";
+        else missing.push(id);
         return;
       }
-      const share = this.shareOf(path);
+      const share = this.fractionOfLimit(path);
       farthest = Math.max(farthest, share);
-      if (share > 1) why = "C-3 AHEAD";
+      if (share > 1) reason = "C-3 AHEAD";
       const last = path[path.length - 1];
-      const place = last === undefined ? from : placeOf(last);
-      places.push(place);
+      const position = last === undefined ? from : positionOf(last);
+      positions.push(position);
       const counts = i < this.state.committee.n && !lane.dead;
-      if (lane.dead && path.length > 0) why = "E-1 DEAD LANE";
-      lanes.push({ key, tip, head: place.head, batches: path, counts });
+      if (lane.dead && path.length > 0) reason = "E-1 DEAD LANE";
+      lanes.push({ key, tip, head: position.head, batches: path, counts });
     });
-    return { lanes, places, missing: missing.length > 0 ? missing : undefined, why, farthest };
+    return { lanes, positions, missing: missing.length > 0 ? missing : undefined, reason, farthest };
   }
 
-  /** C-3: how much of what a lane may move by this is. */
-  private shareOf(path: readonly { readonly bytes: number }[]): number {
+  /** C-3: the fraction of a lane's per-cut limit that these batches use. */
+  private fractionOfLimit(path: readonly { readonly bytes: number }[]): number {
     const { laneAheadBatches, laneAheadBytes } = this.state.params;
     const bytes = path.reduce((sum, held) => sum + held.bytes, 0);
     return Math.max(path.length / laneAheadBatches, bytes / laneAheadBytes);
   }
 
-  /** O-5: the cut that a leader would propose on this parent: every lane as far as it is held and allowed. */
+  /**
+   * O-5: builds the cut to propose on this parent, advancing every lane as far as held batches and limits
+   * allow. Returns the transactions whose bodies are missing if the order cannot be computed.
+   */
   candidate(height: Height, parentDigest: Digest): Candidate | readonly TransactionRecord[] | undefined {
     const parent = this.parentOf(height, parentDigest);
     if (parent === undefined) return undefined;
     const roster = this.state.rosterAt(height);
-    const tips = roster.map((key, i) => this.farthestTip(key, this.placeIn(parent, key, i)));
-    const whole = this.candidateOf(parent, height, tips);
-    if (whole === undefined || "length" in whole || !this.tooManyLive(whole.point)) return whole;
-    this.discard(whole.point);
-    // C-3: a lane with more live sightings than it may have goes as far as they fit, by the same count that judges it.
-    const { liveCounts } = whole.point;
+    const tips = roster.map((key, i) => this.farthestTip(key, this.positionAtParent(parent, key, i)));
+    const full = this.candidateOf(parent, height, tips);
+    if (full === undefined || "length" in full || !this.tooManyLive(full.point)) return full;
+    this.discard(full.point);
+    // C-3: shorten each lane that exceeds the live sighting limit.
+    const { liveCounts } = full.point;
     const shorter = roster.map((key, i) =>
-      this.tipWithout(key, this.placeIn(parent, key, i), tips[i], parent.point, liveCounts[i] ?? 0),
+      this.tipWithinLiveLimit(
+        key,
+        this.positionAtParent(parent, key, i),
+        tips[i],
+        parent.point,
+        liveCounts[i] ?? 0,
+      ),
     );
     return this.candidateOf(parent, height, shorter);
   }
 
   /**
-   * O-5: the same up to where these are named, so that what is here needn't wait for what isn't. None where a lane
-   * would fall short of what was held before `insisted`: others may refuse a cut without it (V-2).
+   * O-5: builds a shorter cut that stops before the batches containing `missing` transactions. Returns
+   * undefined if that would omit a batch held before `requiredBefore`, because validators may reject such a
+   * cut (V-2).
    */
   candidateBefore(
-    lacked: readonly TransactionRecord[],
+    missing: readonly TransactionRecord[],
     height: Height,
     parentDigest: Digest,
-    insisted: bigint,
+    requiredBefore: bigint,
   ): Candidate | undefined {
     const parent = this.parentOf(height, parentDigest);
     if (parent === undefined) return undefined;
-    const isLacked = new Set(lacked);
+    const missingSet = new Set(missing);
     const tips: Tip[] = [];
     for (const [i, key] of this.state.rosterAt(height).entries()) {
-      const from = this.placeIn(parent, key, i);
+      const from = this.positionAtParent(parent, key, i);
       const path = this.lanes.get(key)?.path(from, this.farthestTip(key, from)) ?? [];
-      const end = path.findIndex(({ records }) => records.some((it) => isLacked.has(it)));
-      if ((path[end]?.heldAt ?? insisted) < insisted) return undefined;
+      const end = path.findIndex(({ records }) => records.some((it) => missingSet.has(it)));
+      if ((path[end]?.heldAt ?? requiredBefore) < requiredBefore) return undefined;
       const last = end < 0 ? path.at(-1) : path[end - 1];
-      const { seq, digest } = last === undefined ? from : placeOf(last);
+      const { seq, digest } = last === undefined ? from : positionOf(last);
       tips.push({ seq, digest });
     }
     const shorter = this.candidateOf(parent, height, tips);
@@ -291,10 +306,10 @@ export class OpenChain {
     return undefined;
   }
 
-  /** The tip, or the farthest one before it up to which the lane's live sightings fit. */
-  private tipWithout(
+  /** Moves the tip back until the lane's live sightings fit the limit. */
+  private tipWithinLiveLimit(
     key: ValidatorKey,
-    from: LanePlace,
+    from: LanePosition,
     farthest: Tip | undefined,
     parent: OrderPoint,
     live: number,
@@ -304,10 +319,10 @@ export class OpenChain {
     while (excess > 0) {
       const last = path.pop();
       if (last === undefined) break;
-      excess -= this.book.countLive(parent, [last]);
+      excess -= this.engine.countLive(parent, [last]);
     }
     const last = path[path.length - 1];
-    const { seq, digest } = last === undefined ? from : placeOf(last);
+    const { seq, digest } = last === undefined ? from : positionOf(last);
     return { seq, digest };
   }
 
@@ -317,7 +332,7 @@ export class OpenChain {
     tips: readonly Tip[],
   ): Candidate | readonly TransactionRecord[] | undefined {
     const advances = this.advances(this.state.rosterAt(height), parent, tips);
-    if (advances.missing !== undefined || advances.why !== undefined) return undefined;
+    if (advances.missing !== undefined || advances.reason !== undefined) return undefined;
     const point = this.extend(parent, height, advances.lanes);
     if (isRejection(point)) return undefined;
     if ("missing" in point) return point.missing;
@@ -325,33 +340,33 @@ export class OpenChain {
     return { cut, point, tipsAdvance: advances.farthest };
   }
 
-  private farthestTip(key: ValidatorKey, from: LanePlace): Tip {
+  private farthestTip(key: ValidatorKey, from: LanePosition): Tip {
     const lane = this.lanes.get(key);
-    assert(lane !== undefined, "a lane of the roster is admitted");
+    assert(lane !== undefined, "every lane in the roster must be admitted");
     const { laneAheadBatches, laneAheadBytes } = this.state.params;
-    let place = from;
+    let position = from;
     let bytes = 0;
     let count = 0;
     for (const held of lane.dead ? [] : lane.beyond(from)) {
       bytes += held.bytes;
       count++;
       if (count > laneAheadBatches || bytes > laneAheadBytes) break;
-      place = placeOf(held);
+      position = positionOf(held);
     }
-    return { seq: place.seq, digest: place.digest };
+    return { seq: position.seq, digest: position.digest };
   }
 
-  /** A candidate that nobody proposes: the order needn't keep what follows from it. */
+  /** Frees the order computed for a candidate, unless an open cut uses it. */
   discard(point: OrderPoint): void {
     for (const open of this.cuts.values()) if (open.point === point) return;
-    this.book.drop(point);
+    this.engine.drop(point);
   }
 
-  /** P-6: lets go of the cuts that nothing names, and that none of those hangs on which something names. */
-  retain(isNamed: (open: OpenCut) => boolean): void {
+  /** P-6: discards every cut that is neither referenced nor an ancestor of a referenced cut. */
+  retain(isReferenced: (open: OpenCut) => boolean): void {
     const needed = new Set<string>();
     for (const open of [...this.cuts.values()].sort((a, b) => b.cut.height - a.cut.height)) {
-      if (needed.has(open.key) || isNamed(open)) {
+      if (needed.has(open.key) || isReferenced(open)) {
         needed.add(bytesToKey(open.cut.parent));
         continue;
       }
@@ -364,14 +379,14 @@ export class OpenChain {
 
   private tipsOn(key: ValidatorKey): readonly Tip[] {
     return [...this.cuts.values()].flatMap(({ cut }) => {
-      const place = this.state.rosterAt(cut.height).findIndex((other) => equalBytes(other, key));
-      return cut.tips[place] ?? [];
+      const index = this.state.rosterAt(cut.height).findIndex((other) => equalBytes(other, key));
+      return cut.tips[index] ?? [];
     });
   }
 
-  /** The cut was delivered: what was open on another parent, or lower, is gone. */
+  /** Applies a delivered cut and discards all open cuts at or below its height. */
   settle(open: OpenCut, point: OrderPoint): void {
-    this.book.settle(point);
+    this.engine.settle(point);
     for (const { txid } of point.transactions) {
       const record = this.state.table.find(txid);
       if (record !== undefined) record.orderedAt = open.cut.height;
@@ -383,7 +398,7 @@ export class OpenChain {
     for (const [key, other] of this.cuts) if (other.cut.height <= open.cut.height) this.cuts.delete(key);
   }
 
-  /** At an epoch's end nothing is open, and cuts of the old epoch mean nothing in the new one. */
+  /** Called at the end of an epoch. */
   clear(): void {
     this.cuts.clear();
     this.lanes.trim(() => []);
@@ -392,9 +407,40 @@ export class OpenChain {
 
 interface Advances {
   readonly lanes: readonly LaneAdvance[];
-  readonly places: readonly LanePlace[];
-  readonly missing: readonly BatchName[] | undefined;
-  readonly why: string | undefined;
-  /** V-3: of the lane that moves by most, as a part of what C-3 allows. */
+  readonly positions: readonly LanePosition[];
+  readonly missing: readonly BatchId[] | undefined;
+  readonly reason: string | undefined;
+  /** V-3: see `OpenCut.tipsAdvance`. */
   readonly farthest: number;
+}
+
+/** V-3: an empty block is useful if it advances a lane by this fraction of the C-3 limit. */
+const CATCH_UP_FRACTION = 1 / 4;
+
+/** V-3: whether any state from the last final height on has a timer due in (from, to]. */
+function timerDue(state: ReplicaState, parentHeight: number, from: bigint, to: bigint): boolean {
+  for (const { height, due: nextTimerDue } of state.timersDue) {
+    if (height < state.finalHeight) continue;
+    // A timer still overdue in the parent's state exceeded that block's budget and runs in the next block.
+    if (nextTimerDue <= to && (nextTimerDue > from || height === parentHeight)) return true;
+  }
+  return false;
+}
+
+/**
+ * V-3: an empty block needs a reason, or a leader could fill the chain with empty blocks. `tipsAdvance` is
+ * the largest advance of any lane, as a fraction of the C-3 limit.
+ */
+export function isUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
+  if (isPermanentlyUseful(state, point, tipsAdvance)) return true;
+  return timerDue(state, point.height - 1, point.parentHorizon, point.horizon);
+}
+
+/** V-3: the reasons that hold for a given parent regardless of later inputs or execution. */
+export function isPermanentlyUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
+  // C-2: a full block may be empty and still be needed to advance the horizon.
+  if (point.transactions.length > 0 || point.full) return true;
+  if (point.horizon - point.parentHorizon >= state.params.idleInterval) return true;
+  // After an outage, transactions at the end of a long lane backlog would otherwise never be reached.
+  return state.rules.agreement.acceptsLaneCatchUp && tipsAdvance >= CATCH_UP_FRACTION;
 }

@@ -1,170 +1,169 @@
 import { type Digest, Height, Nanos } from "@touchmark/core";
-import type { Shared } from "../replica-state.ts";
-import { lacksContent, type TransactionRecord } from "../transactions.ts";
+import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import { maxTime, minTime } from "../protocol/time.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
 import type { Instances } from "./instance.ts";
-import type { OpenChain } from "./open-chain.ts";
-import { isLastinglyUseful, isUseful } from "./usefulness.ts";
+import { isPermanentlyUseful, isUseful, type OpenChain } from "./open-chain.ts";
 
 /**
- * How long an answer holds. What makes a block useful mostly only grows with the lanes; but a timer of the state
- * may have run meanwhile, and content that was missing may turn out to be expired. If those answers were kept
- * until the next delivery, every honest leader would be given up for a block that nobody needs.
+ * How long a cached `Prospect` stays valid: until the next delivery, the next execution or finality, any
+ * change, or the arrival of the listed bodies. A pending state timer may run, and a missing body may turn out
+ * to be expired. Caching those results until the next delivery would time out honest leaders over a block
+ * that is not needed.
  */
-type Until = "delivery" | "states" | "anything" | readonly TransactionRecord[];
+type ValidUntil = "delivery" | "states" | "anything" | readonly TransactionRecord[];
 
 interface Prospect {
   readonly isUseful: boolean;
-  /** Records: as long as the content of one of them is missing. */
-  readonly until: Until;
+  readonly until: ValidUntil;
 }
 
 /**
- * What a leader who does his work delivers next comes within a small part of the timeout. To look more often
- * for what it could be costs as much as the height itself, each time; a timer that starts so much later gives up
- * nothing.
+ * Computing a prospect costs as much as ordering a block, so under load it is done at most once per this
+ * fraction of the view timeout. A working leader delivers the next block sooner than that.
  */
-const LOOKS_AFTER = 16n;
+const CHECKS_PER_TIMEOUT = 16n;
 
-/** Of each lane. */
+/** Up to this many unsettled batches per lane, a prospect is cheap enough to compute on every input. */
 const CHEAP_BATCHES = 8;
 
-/** All that a prospect can hang on, as numbers that rise. */
-interface Ground {
+/** Monotonic counters of everything that a prospect depends on. */
+interface Versions {
   readonly epoch: number;
-  readonly delivered: number;
-  readonly contents: number;
+  readonly onDelivered: number;
+  readonly bodies: number;
   readonly executed: number;
   readonly final: number;
   readonly lanes: number;
 }
 
 /**
- * P-5: when to give a view up. The timer runs only while something useful waits and the window is open; so a
- * quiet network never changes views, and a slow state machine is nobody's fault.
+ * P-5: the view timer. It runs only while a useful block is pending and the window is open, so neither an
+ * idle network nor slow execution causes a view change.
  */
 export class Pacemaker {
-  private readonly shared: Shared;
+  private readonly context: ReplicaContext;
   private readonly open: OpenChain;
   private readonly instances: Instances;
   private timeout: Nanos;
   private deadline: Nanos | undefined;
-  private calmSince = 0;
-  private prospect: (Prospect & { readonly ground: Ground }) | undefined;
-  /** Until then nobody looks what the next height could be: the last one was delivered, or looked for, just now. */
-  private looksAt = 0n;
+  private lastTimeoutChangeHeight = 0;
+  private prospect: (Prospect & { readonly versions: Versions }) | undefined;
+  /** The prospect is not recomputed before this time. */
+  private nextCheckAt = 0n;
 
-  constructor(shared: Shared, open: OpenChain, instances: Instances) {
-    this.shared = shared;
+  constructor(context: ReplicaContext, open: OpenChain, instances: Instances) {
+    this.context = context;
     this.open = open;
     this.instances = instances;
-    this.timeout = shared.state.params.viewTimeout;
+    this.timeout = context.state.params.viewTimeout;
   }
 
   get deadlineAt(): Nanos | undefined {
     return this.deadline;
   }
 
-  /** When time alone may change something here. */
+  /** The next time at which the pacemaker needs a tick. */
   get nextAt(): Nanos | undefined {
-    const { now, viewActive } = this.shared.state;
-    // A timer that runs, too, must end with what it runs for: whatever waits next has its own time.
-    const isNext = this.deadline === undefined || this.looksAt < this.deadline;
-    return viewActive && now < this.looksAt && isNext ? Nanos.of(this.looksAt) : this.deadline;
+    const { now, viewActive } = this.context.state;
+    // Recheck a running timer too. It must stop when its work is done, or later work would inherit its
+    // deadline.
+    const isNext = this.deadline === undefined || this.nextCheckAt < this.deadline;
+    return viewActive && now < this.nextCheckAt && isNext ? Nanos.of(this.nextCheckAt) : this.deadline;
   }
 
   restart(): void {
-    if (this.deadline !== undefined) this.deadline = this.after();
+    if (this.deadline !== undefined) this.deadline = this.newDeadline();
   }
 
-  /** P-9: on busy machines a height takes longer, whoever leads. */
-  private after(): Nanos {
-    const { lateness, now } = this.shared.state;
+  /** P-9: the timeout is extended by an allowance for local lag. */
+  private newDeadline(): Nanos {
+    const { lag: lateness, now } = this.context.state;
     return Nanos.of(now + this.timeout + lateness.grace(now));
   }
 
   viewLeft(): void {
-    const { viewTimeoutMax } = this.shared.state.params;
-    const doubled = this.timeout * 2n;
-    this.timeout = Nanos.of(doubled < viewTimeoutMax ? doubled : viewTimeoutMax);
+    this.timeout = Nanos.of(minTime(this.timeout * 2n, this.context.state.params.viewTimeoutMax));
     this.deadline = undefined;
-    this.calmSince = this.shared.state.delivered.height;
+    this.lastTimeoutChangeHeight = this.context.state.delivered.height;
   }
 
   viewEntered(): void {
     this.deadline = undefined;
-    this.looksAt = 0n;
+    this.nextCheckAt = 0n;
   }
 
-  /** A timeout that worked is kept, and halves after calm heights. */
-  delivered(): void {
-    const { now, params, delivered } = this.shared.state;
+  /** A doubled timeout is kept after progress resumes, and halves every `backoffDecayHeights` heights. */
+  onDelivered(): void {
+    const { now, params, delivered: onDelivered } = this.context.state;
     this.restart();
-    this.looksAt = now + params.viewTimeout / LOOKS_AFTER;
-    if (delivered.height - this.calmSince < params.calmHeights) return;
-    this.calmSince = delivered.height;
-    const halved = this.timeout / 2n;
-    this.timeout = Nanos.of(halved > params.viewTimeout ? halved : params.viewTimeout);
+    this.nextCheckAt = now + params.viewTimeout / CHECKS_PER_TIMEOUT;
+    if (onDelivered.height - this.lastTimeoutChangeHeight < params.backoffDecayHeights) return;
+    this.lastTimeoutChangeHeight = onDelivered.height;
+    this.timeout = Nanos.of(maxTime(this.timeout / 2n, params.viewTimeout));
   }
 
-  /** Starts or stops the timer; true if the view is to be given up now. */
+  /** Starts or stops the timer. Returns true if the view has timed out. */
   tick(quorumHasLeft: boolean): boolean {
-    const { state } = this.shared;
+    const { state } = this.context;
     const runs = state.viewActive
-      ? this.somethingSeemsToWait && state.windowOpen(state.delivered.height + 1)
+      ? this.shouldTimerRun && state.windowOpen(state.delivered.height + 1)
       : quorumHasLeft;
     if (!runs) {
       this.deadline = undefined;
       return false;
     }
-    this.deadline ??= this.after();
+    this.deadline ??= this.newDeadline();
     return state.now >= this.deadline;
   }
 
-  /** Whether a due transaction, a timer of the state or an idle block waits for a leader. */
-  get somethingWaits(): boolean {
-    return this.isIdleOver || this.isTimerDue || this.hasProspect;
+  /** Whether a due transaction, a state timer or an idle block is waiting for the leader. */
+  get hasPendingWork(): boolean {
+    return this.isIdleBlockDue || this.isTimerDue || this.hasProspect;
   }
 
-  /** The same for the timer, which goes on as it was until it is time to look. */
-  private get somethingSeemsToWait(): boolean {
-    const { now } = this.shared.state;
-    const looks = now >= this.looksAt || (this.deadline !== undefined && now >= this.deadline);
-    return this.isIdleOver || this.isTimerDue || (looks ? this.hasProspect : this.deadline !== undefined);
+  /** Like `hasPendingWork`, but keeps the timer's current state until the next scheduled check. */
+  private get shouldTimerRun(): boolean {
+    const { now } = this.context.state;
+    const isCheckDue = now >= this.nextCheckAt || (this.deadline !== undefined && now >= this.deadline);
+    return (
+      this.isIdleBlockDue || this.isTimerDue || (isCheckDue ? this.hasProspect : this.deadline !== undefined)
+    );
   }
 
-  /** Idle time counts by the others' clocks: one's own may be wrong, and the others' heads stand still. */
-  get isIdleOver(): boolean {
-    const { state, clocks } = this.shared;
+  /** Uses peers' clocks: the local clock may be wrong, and lane heads stand still on an idle chain. */
+  get isIdleBlockDue(): boolean {
+    const { state, clocks } = this.context;
     const { f, n } = state.committee;
     if (clocks.ahead(f, state.now) !== undefined) return false;
     const reference = n === 1 ? state.now : clocks.reference(f, state.now);
     return reference !== undefined && reference - state.delivered.horizon >= state.params.idleInterval;
   }
 
-  /** While S-7 stops the own lane the own clock says nothing. */
+  /** The local clock is not trusted while S-7 has paused the lane. */
   get isTimerDue(): boolean {
-    const { state, clocks } = this.shared;
+    const { state, clocks } = this.context;
     const due = state.timerDueAt(state.executedHeight);
     return due !== undefined && due <= state.now && clocks.ahead(state.committee.f, state.now) === undefined;
   }
 
-  /** Whether this replica itself could propose something useful on the last delivered height. */
+  /** Whether this replica could itself propose a useful cut on the last delivered height. */
   private get hasProspect(): boolean {
-    const { state } = this.shared;
-    // V-3: what this replica has voted for in this view is useful, and waits.
+    const { state } = this.context;
+    // V-3: a cut that this replica voted for in this view is useful.
     if (this.instances.find(state.delivered.height + 1)?.preparedIn === state.view) return true;
     const known = this.prospect;
-    if (known !== undefined && this.stands(known.until, known.ground)) return known.isUseful;
+    if (known !== undefined && this.isCacheValid(known.until, known.versions)) return known.isUseful;
     const { height, digest } = state.delivered;
-    const judged = this.judge(Height.of(height + 1), digest);
-    if (this.isMuch) this.looksAt = state.now + state.params.viewTimeout / LOOKS_AFTER;
-    this.prospect = { ...judged, ground: this.ground };
-    return judged.isUseful;
+    const prospect = this.computeProspect(Height.of(height + 1), digest);
+    if (this.isCheckExpensive) this.nextCheckAt = state.now + state.params.viewTimeout / CHECKS_PER_TIMEOUT;
+    this.prospect = { ...prospect, versions: this.versions };
+    return prospect.isUseful;
   }
 
-  /** A look costs as much as what the lanes have said since the last height. */
-  private get isMuch(): boolean {
-    const { state, lanes } = this.shared;
+  /** The cost of computing a prospect grows with the number of unsettled batches. */
+  private get isCheckExpensive(): boolean {
+    const { state, lanes } = this.context;
     let batches = 0;
     for (const key of state.roster) {
       const lane = lanes.get(key);
@@ -173,34 +172,33 @@ export class Pacemaker {
     return batches > CHEAP_BATCHES * state.roster.length;
   }
 
-  private get ground(): Ground {
-    const { state, lanes } = this.shared;
+  private get versions(): Versions {
+    const { state, lanes } = this.context;
     return {
       epoch: state.committee.epoch,
-      delivered: state.delivered.height,
-      contents: state.table.contents,
+      onDelivered: state.delivered.height,
+      bodies: state.table.bodyVersion,
       executed: state.executedHeight,
       final: state.finalHeight,
       lanes: lanes.version,
     };
   }
 
-  /** Whether nothing has changed that could change the answer. */
-  private stands(until: Until, then: Ground): boolean {
-    const { state, lanes } = this.shared;
-    if (state.committee.epoch !== then.epoch || state.delivered.height !== then.delivered) return false;
+  private isCacheValid(until: ValidUntil, cached: Versions): boolean {
+    const { state, lanes } = this.context;
+    if (state.committee.epoch !== cached.epoch || state.delivered.height !== cached.onDelivered) return false;
     if (until === "delivery") return true;
-    if (typeof until === "object") return until.some(lacksContent);
-    const sameContents = state.table.contents === then.contents;
-    const sameStates = state.executedHeight === then.executed && state.finalHeight === then.final;
-    return sameStates && (until === "states" || (sameContents && lanes.version === then.lanes));
+    if (typeof until === "object") return until.some(isBodyMissing);
+    const sameBodies = state.table.bodyVersion === cached.bodies;
+    const sameStates = state.executedHeight === cached.executed && state.finalHeight === cached.final;
+    return sameStates && (until === "states" || (sameBodies && lanes.version === cached.lanes));
   }
 
-  private judge(height: Height, digest: Digest): Prospect {
-    const { state } = this.shared;
+  private computeProspect(height: Height, digest: Digest): Prospect {
+    const { state } = this.context;
     const candidate = this.open.candidate(height, digest);
     if (candidate === undefined) return { isUseful: false, until: "anything" };
-    // Content that f+1 lanes name and that isn't here is due somewhere, as far as one can tell without it.
+    // f + 1 lanes have sighted a transaction whose body is missing. Assume that it is due.
     if (!("cut" in candidate)) {
       return candidate.length > 0
         ? { isUseful: true, until: candidate }
@@ -208,7 +206,7 @@ export class Pacemaker {
     }
     const { point, tipsAdvance } = candidate;
     this.open.discard(point);
-    if (isLastinglyUseful(state, point, tipsAdvance)) return { isUseful: true, until: "delivery" };
+    if (isPermanentlyUseful(state, point, tipsAdvance)) return { isUseful: true, until: "delivery" };
     return isUseful(state, point, tipsAdvance)
       ? { isUseful: true, until: "states" }
       : { isUseful: false, until: "anything" };

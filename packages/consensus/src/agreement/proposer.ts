@@ -1,56 +1,30 @@
 import { type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
-import type { Cut, MessageOf, PrepareCertificate } from "../messages.ts";
-import type { Shared } from "../replica-state.ts";
-import { cutDigest, voteDigest } from "../signing.ts";
-import type { Requests } from "../sync/requests.ts";
-import { lacksContent, type TransactionRecord } from "../transactions.ts";
-import type { Delivery } from "./delivery.ts";
-import type { Instances } from "./instance.ts";
-import type { Candidate, OpenChain } from "./open-chain.ts";
-import { isUseful } from "./usefulness.ts";
-import type { Views } from "./views.ts";
+import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import type { Cut, MessageOf, PrepareCertificate } from "../protocol/messages.ts";
+import { cutDigest, voteDigest } from "../protocol/signing.ts";
+import { minTime } from "../protocol/time.ts";
+import type { AgreementContext } from "./context.ts";
+import { type Candidate, isUseful } from "./open-chain.ts";
 
-interface Ground {
+interface Slot {
   readonly height: Height;
   readonly parent: Digest;
   readonly certificate: PrepareCertificate | undefined;
 }
 
-/** The leader's part: first what the view change chose (P-4), then a new cut whenever one is useful (O-5). */
+/** The leader re-proposes the cuts chosen by the view change (P-4), then proposes new ones (O-5). */
 export class Proposer {
-  private readonly shared: Shared;
-  private readonly open: OpenChain;
-  private readonly instances: Instances;
-  private readonly views: Views;
-  private readonly delivery: Delivery;
-  private readonly requests: Requests;
-  /** The own PRE-PREPAREs of this view, by height; after a restart too (P-7). */
+  private readonly context: AgreementContext;
+  /** This replica's PRE-PREPAREs in the current view, by height. They are restored after a restart (P-7). */
   private readonly proposed = new Map<number, MessageOf<"preprepare">>();
   private lastAt: Nanos | undefined;
-  /** What the last candidate lacked. */
-  private lacking:
+  /** The transactions whose bodies the last candidate was missing. */
+  private missingBodies:
     | { readonly parent: Digest; readonly records: readonly TransactionRecord[]; readonly until: bigint }
     | undefined;
 
-  constructor(parts: {
-    readonly shared: Shared;
-    readonly open: OpenChain;
-    readonly instances: Instances;
-    readonly views: Views;
-    readonly delivery: Delivery;
-    readonly requests: Requests;
-  }) {
-    this.shared = parts.shared;
-    this.open = parts.open;
-    this.instances = parts.instances;
-    this.views = parts.views;
-    this.delivery = parts.delivery;
-    this.requests = parts.requests;
-  }
-
-  /** What the leader has proposed in this view and may have to send again. */
-  get sent(): Iterable<MessageOf<"preprepare">> {
-    return this.proposed.values();
+  constructor(context: AgreementContext) {
+    this.context = context;
   }
 
   restore(message: MessageOf<"preprepare">): void {
@@ -63,30 +37,30 @@ export class Proposer {
   }
 
   proposeReady(): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     if (!state.isLeader || !state.viewActive || state.halted) return;
     for (const height of this.proposed.keys()) if (height <= state.finalHeight) this.proposed.delete(height);
-    const ground = this.ground();
-    if (ground === undefined) return;
-    const chosen = this.views.chosenAt(ground.height);
+    const slot = this.slot();
+    if (slot === undefined) return;
+    const chosen = this.context.views.chosenAt(slot.height);
     if (chosen !== undefined) {
-      const cut = this.open.find(chosen)?.cut ?? this.delivery.blockAt(ground.height)?.cut;
-      if (cut !== undefined) this.propose(cut, ground.certificate);
+      const cut = this.context.open.find(chosen)?.cut ?? this.context.delivery.blockAt(slot.height)?.cut;
+      if (cut !== undefined) this.propose(cut, slot.certificate);
       return;
     }
-    const candidate = this.candidate(ground);
-    if (candidate !== undefined) this.propose(candidate.cut, ground.certificate);
+    const candidate = this.candidate(slot);
+    if (candidate !== undefined) this.propose(candidate.cut, slot.certificate);
   }
 
-  /** The lowest height not proposed in this view, if what lies below it is certified in this view (P-1). */
-  private ground(): Ground | undefined {
-    const { state } = this.shared;
-    const { base } = this.delivery;
+  /** The lowest unproposed height, provided all lower heights are certified in this view (P-1). */
+  private slot(): Slot | undefined {
+    const { state } = this.context;
+    const { base } = this.context.delivery;
     let height = Height.of(base.height + 1);
     let parent = base.digest;
     let certificate: PrepareCertificate | undefined;
     while (state.windowOpen(height)) {
-      const known = this.instances.find(height)?.certificates.ofView(state.view);
+      const known = this.context.instances.find(height)?.certificates.forView(state.view);
       if (known === undefined) {
         return this.proposed.has(height) ? undefined : { height, parent, certificate };
       }
@@ -97,68 +71,73 @@ export class Proposer {
     return undefined;
   }
 
-  private candidate(ground: Ground): Candidate | undefined {
-    const { state } = this.shared;
-    if (state.now < this.restsUntil || this.lacksContent(ground)) return undefined;
-    const whole = this.open.candidate(ground.height, ground.parent);
-    const candidate = whole === undefined || "cut" in whole ? whole : this.without(whole, ground);
+  private candidate(slot: Slot): Candidate | undefined {
+    const { state } = this.context;
+    if (state.now < this.pausedUntil || this.isWaitingForBodies(slot)) return undefined;
+    const full = this.context.open.candidate(slot.height, slot.parent);
+    const candidate = full === undefined || "cut" in full ? full : this.candidateWithout(full, slot);
     if (candidate === undefined) return undefined;
     const { point, tipsAdvance } = candidate;
-    if (isUseful(state, point, tipsAdvance) && this.isTime(ground.height, point.full)) return candidate;
-    this.open.discard(point);
+    if (isUseful(state, point, tipsAdvance) && this.isTime(slot.height, point.full)) return candidate;
+    this.context.open.discard(point);
     return undefined;
   }
 
   /**
-   * What the whole cut lacks is asked for. Most of it is on its way and here in a moment; from then on as much of the
-   * cut as lacks nothing may do.
+   * Requests the missing bodies. They are usually in transit, so the first attempt waits one batch interval.
+   * Later attempts build a shorter cut without them.
    */
-  private without(lacked: readonly TransactionRecord[], { height, parent }: Ground): Candidate | undefined {
-    const { now, params } = this.shared.state;
-    const isFirst = this.lacking === undefined || !equalBytes(this.lacking.parent, parent);
-    this.lacking = { parent, records: lacked, until: now + params.batchInterval };
-    this.requests.contents(lacked, () => [], params.fetchAfter);
+  private candidateWithout(
+    missing: readonly TransactionRecord[],
+    { height, parent }: Slot,
+  ): Candidate | undefined {
+    const { now, params } = this.context.state;
+    const isFirst = this.missingBodies === undefined || !equalBytes(this.missingBodies.parent, parent);
+    this.missingBodies = { parent, records: missing, until: now + params.batchInterval };
+    this.context.requests.bodies(missing, () => [], params.fetchAfter);
     if (isFirst) return undefined;
-    return this.open.candidateBefore(lacked, height, parent, now - params.inclusionDelay / 2n);
+    return this.context.open.candidateBefore(missing, height, parent, now - params.inclusionDelay / 2n);
   }
 
-  /** A cut is as much work where contents are missing, and what a longer one needs is missing too. */
-  private lacksContent({ parent }: Ground): boolean {
-    const { lacking } = this;
+  /** Avoids rebuilding a candidate that is known to be missing bodies. */
+  private isWaitingForBodies({ parent }: Slot): boolean {
+    const { missingBodies } = this;
     if (
-      lacking === undefined ||
-      !equalBytes(lacking.parent, parent) ||
-      this.shared.state.now >= lacking.until
+      missingBodies === undefined ||
+      !equalBytes(missingBodies.parent, parent) ||
+      this.context.state.now >= missingBodies.until
     )
       return false;
-    return lacking.records.some(lacksContent);
+    return missingBodies.records.some(isBodyMissing);
   }
 
-  /** P-9: a busy leader doesn't even look before. */
-  private get restsUntil(): bigint {
-    const { lateness, now, params } = this.shared.state;
+  /** P-9: a lagging leader pauses between proposals. */
+  private get pausedUntil(): bigint {
+    const { lag: lateness, now, params } = this.context.state;
     return this.lastAt === undefined ? 0n : this.lastAt + lateness.pause(params.proposalInterval, now);
   }
 
-  /** O-5: at once while no height is open, else at a pace, unless the block is full. */
+  /** O-5: the proposal interval applies only while a height is open and the block is not full. */
   private isTime(height: number, isFull: boolean): boolean {
-    const { state } = this.shared;
+    const { state } = this.context;
     if (height === state.delivered.height + 1 || isFull || this.lastAt === undefined) return true;
-    return state.now >= this.restsUntil + state.params.proposalInterval;
+    return state.now >= this.pausedUntil + state.params.proposalInterval;
   }
 
-  /** O-5: when time alone may allow the next proposal. */
+  /** O-5: the next time at which the proposer needs a tick. */
   get nextAt(): Nanos | undefined {
-    const { state } = this.shared;
+    const { state } = this.context;
     if (!state.isLeader || !state.viewActive) return undefined;
-    const { restsUntil } = this;
-    const paced = restsUntil + state.params.proposalInterval;
-    const times = [restsUntil, paced, this.lacking?.until ?? 0n].filter((at) => at > state.now);
-    return times.length === 0 ? undefined : Nanos.of(times.reduce((a, b) => (a < b ? a : b)));
+    const { pausedUntil } = this;
+    const afterInterval = pausedUntil + state.params.proposalInterval;
+    const times = [pausedUntil, afterInterval, this.missingBodies?.until ?? 0n].filter(
+      (at) => at > state.now,
+    );
+    return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
   }
 
   private propose(cut: Cut, parentCertificate: PrepareCertificate | undefined): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const { epoch } = state.committee;
     const { view } = state;
     const digest = cutDigest(state.chain, epoch, cut);
@@ -168,6 +147,6 @@ export class Proposer {
     this.proposed.set(cut.height, message);
     this.lastAt = state.now;
     state.out.observe({ kind: "proposed", view, height: cut.height, digest });
-    state.out.signedOnce(message);
+    state.out.persistAndBroadcast(message);
   }
 }

@@ -1,71 +1,58 @@
 import { bytesToHex, type Digest, equalBytes, type Height } from "@touchmark/core";
-import type { FinalBody } from "../messages.ts";
-import type { ReplicaState } from "../replica-state.ts";
+import type { FinalBody } from "../protocol/messages.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 
-/** Final heights whose FINALs are still compared when they come late. */
+/** Late FINAL votes are still compared for this many final heights. */
 const LATE_HEIGHTS = 64;
 
 function sameDigest(a: Digest | undefined, b: Digest | undefined): boolean {
   return a === undefined || b === undefined ? a === b : equalBytes(a, b);
 }
 
-/** Whether two say the same of the state after a height. */
+const SIGNED_FIELDS = ["digest", "blockHash", "stateRoot", "nextValidatorsHash", "liveHash"] as const;
+
 export function isSameState(a: FinalBody, b: FinalBody): boolean {
-  return (
-    equalBytes(a.digest, b.digest) &&
-    equalBytes(a.blockHash, b.blockHash) &&
-    equalBytes(a.stateRoot, b.stateRoot) &&
-    equalBytes(a.nextValidatorsHash, b.nextValidatorsHash) &&
-    sameDigest(a.liveHash, b.liveHash)
-  );
+  return SIGNED_FIELDS.every((field) => sameDigest(a[field], b[field]));
 }
 
-/** What FINAL says of a height, by name, where two of them say different things. */
 function differingFields(a: FinalBody, b: FinalBody): readonly string[] {
-  const pairs = [
-    ["digest", a.digest, b.digest],
-    ["blockHash", a.blockHash, b.blockHash],
-    ["stateRoot", a.stateRoot, b.stateRoot],
-    ["nextValidatorsHash", a.nextValidatorsHash, b.nextValidatorsHash],
-    ["liveHash", a.liveHash, b.liveHash],
-  ] as const;
-  return pairs.flatMap(([name, one, other]) => (sameDigest(one, other) ? [] : [name]));
+  return SIGNED_FIELDS.filter((field) => !sameDigest(a[field], b[field]));
 }
 
-/** P-3: why this replica must not go on, in words that lead to the first differing key. */
+/** P-3: the halt message for a state divergence. */
 export function splitDiagnosis(ours: FinalBody, theirs: FinalBody): string {
   const [our, their] = [ours.stateRoot, theirs.stateRoot].map(bytesToHex);
   const fields = differingFields(ours, theirs).join(", ");
-  return `state differs after height ${ours.height} in ${fields}: our root ${our}, theirs ${their}`;
+  return `State divergence after height ${ours.height} in ${fields}: our root ${our}, theirs ${their}`;
 }
 
 /**
- * P-3: whatever is said of the state after a height, by FINALs, by certificates and by this replica itself, is
- * compared with what was said first; a difference is an alarm on every node, whoever is wrong.
+ * P-3: compares every FINAL vote, certificate and local result for a height with the first one seen. Any
+ * difference raises a `stateSplit` event, regardless of which side is wrong.
  */
-export class SplitAlarm {
+export class SplitDetector {
   private readonly state: ReplicaState;
-  /** P-6: heights in (final - LATE_HEIGHTS, final + 2W]; nothing once the alarm was raised. */
+  /** P-6: covers (final - LATE_HEIGHTS, final + 2W]. Undefined once a split was reported. */
   private readonly first = new Map<Height, FinalBody | undefined>();
 
   constructor(state: ReplicaState) {
     this.state = state;
   }
 
-  note(said: FinalBody): void {
+  compare(body: FinalBody): void {
     const { finalHeight, params, out } = this.state;
-    const { height } = said;
+    const { height } = body;
     const oldest = finalHeight - LATE_HEIGHTS;
     if (height <= oldest || height > finalHeight + 2 * params.window) return;
     if (!this.first.has(height)) {
       for (const known of this.first.keys()) if (known <= oldest) this.first.delete(known);
-      this.first.set(height, said);
+      this.first.set(height, body);
       return;
     }
     const first = this.first.get(height);
     if (first === undefined) return;
-    if (isSameState(first, said)) return;
-    const fields = differingFields(first, said);
+    if (isSameState(first, body)) return;
+    const fields = differingFields(first, body);
     this.first.set(height, undefined);
     out.observe({ kind: "stateSplit", height, fields });
   }

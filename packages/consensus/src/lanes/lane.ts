@@ -1,58 +1,59 @@
 import { bytesToKey, type Digest, equalBytes, type Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
-import type { BatchName, LaneBatch, Tip } from "../messages.ts";
-import type { Params } from "../params.ts";
-import type { NamedBatch } from "../signing.ts";
-import type { HeldBatch } from "./held-batch.ts";
-import { SettledBatches } from "./settled-batches.ts";
+import type { SightedBatch } from "../order/point.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import type { BatchId, LaneBatch, Tip } from "../protocol/messages.ts";
+import type { Params } from "../protocol/params.ts";
+import type { BatchInfo } from "../protocol/signing.ts";
 
-/** Batches that wait for one before them, for each lane; the farthest from the settled tip go first. */
+/** A verified batch that is linked to its predecessors, with its txids resolved to records. */
+export interface HeldBatch extends BatchInfo, SightedBatch {
+  readonly batch: LaneBatch;
+  /** V-2: when the batch was linked. */
+  readonly heldAt: Nanos;
+}
+
+/** The limit per lane on batches waiting for a predecessor. The highest are evicted first. */
 export const UNLINKED_MAX = 1_024;
 
-/** S-5: one lane's share of what is kept of delivered heights: a faulty one must not have all of it. */
-const LANES_WORTH_KEEPING = 8;
+/** S-5: one lane may use at most `retainedBytes` divided by this for its settled batches. */
+const SETTLED_BYTES_DIVISOR = 8;
 
-/** How much of one lane is held, so that its owner can't fill anybody's memory. */
-export interface LaneRoom {
-  /** Beyond the settled place, on all branches together; as many bytes again may wait for one before them. */
+/** Memory limits for one lane, so that its owner cannot exhaust other replicas' memory. */
+export interface LaneCapacity {
+  /** Limits on unsettled batches across all branches. Unlinked batches have a separate budget of `bytes`. */
   readonly batches: number;
   readonly bytes: number;
-  /** S-5: delivered heights whose settled batches late ones are compared with. */
+  /** S-5: limits on the settled batches retained to detect late equivocation. */
   readonly heights: number;
-  /** And so many bytes of them. */
   readonly settledBytes: number;
 }
 
-/**
- * What W open heights can take (C-3), and as much again as one of them. What an open cut hangs on is held beyond
- * that (V-1), and so is what this replica itself signed.
- */
-export function laneRoom(params: Params): LaneRoom {
-  const { window, laneAheadBatches, laneAheadBytes, keptHeights, keptBytes } = params;
+/** Covers W + 1 maximal cuts (C-3). Own batches and those an open cut needs (V-1) may exceed it. */
+export function laneCapacity(params: Params): LaneCapacity {
+  const { window, laneAheadBatches, laneAheadBytes, retainedHeights, retainedBytes } = params;
   const heights = window + 1;
-  const room = { batches: heights * laneAheadBatches, bytes: heights * laneAheadBytes };
-  return { ...room, heights: keptHeights, settledBytes: keptBytes / LANES_WORTH_KEEPING };
+  const capacity = { batches: heights * laneAheadBatches, bytes: heights * laneAheadBytes };
+  return { ...capacity, heights: retainedHeights, settledBytes: retainedBytes / SETTLED_BYTES_DIVISOR };
 }
 
-/** A place in a lane: where a cut's tip stands, or where a lane has got to. */
-export interface LanePlace {
+export interface LanePosition {
   readonly seq: Seq;
   readonly digest: Digest;
   readonly key: string;
   readonly head: Nanos;
 }
 
-export function placeOf(held: HeldBatch): LanePlace {
+export function positionOf(held: HeldBatch): LanePosition {
   return { seq: held.batch.seq, digest: held.digest, key: held.key, head: held.batch.head };
 }
 
-/** What has come of a batch that was offered to a lane. */
-export type Added =
+/** The result of adding a batch to a lane. */
+export type AddResult =
   | { readonly kind: "held"; readonly held: HeldBatch }
   | { readonly kind: "known" }
-  /** S-3: it waits for the batch before it. */
+  /** S-3: the batch is waiting for its predecessor. */
   | { readonly kind: "unlinked"; readonly lane: Lane }
-  | { readonly kind: "invalid"; readonly why: string };
+  | { readonly kind: "invalid"; readonly reason: string };
 
 interface Unlinked {
   readonly batch: LaneBatch;
@@ -61,42 +62,42 @@ interface Unlinked {
 }
 
 /**
- * One validator's lane as this replica holds it: a tree of batches, since a faulty owner may sign two of one
- * number; everything hangs on the settled place, which the delivered cuts have fixed.
+ * The local copy of one validator's lane. The batches form a tree, because a Byzantine owner may sign two
+ * with the same sequence number. The root is the settled position, fixed by delivered cuts.
  */
 export class Lane {
   readonly key: ValidatorKey;
-  /** Where the delivered cuts have got to. */
-  settled: LanePlace;
-  /** S-5: the owner was proven to have signed two of one number, or one that breaks S-1. */
+  /** The lane's tip in the last delivered cut. */
+  settled: LanePosition;
+  /** S-5: this replica has evidence that the owner is faulty. */
   private proven = false;
-  /** E-1: nothing of it counts from this epoch on. */
+  /** E-1: the chain has suspended the owner, and the lane no longer counts. */
   dead = false;
   private readonly byKey = new Map<string, HeldBatch>();
-  /** The first batch that was held of each number: a second one with another digest is evidence (S-5). */
+  /** The first batch held for each sequence number. A different second one is evidence (S-5). */
   private readonly bySeq = new Map<number, HeldBatch>();
-  /** S-3: batches that wait, by the one before them and by themselves. */
+  /** S-3: batches waiting for a predecessor, indexed by the predecessor's digest and by their own. */
   private readonly unlinked = new Map<string, Unlinked>();
   private readonly unlinkedByKey = new Map<string, LaneBatch>();
-  /** V-1: what open cuts hang on, held or not, with its number: at most what their tips advance by (C-3). */
+  /** V-1: the digests and sequence numbers of batches that open cuts depend on. Bounded by C-3. */
   private readonly needed = new Map<string, number>();
-  private readonly room: LaneRoom;
+  private readonly capacity: LaneCapacity;
   private heldBytes = 0;
   private waitingBytes = 0;
-  /** None that waits, and could be dropped, has a higher number. */
+  /** An upper bound on the sequence numbers of evictable unlinked batches. */
   private farthestWaiting = 0;
-  private readonly past: SettledBatches;
-  /** The branch of the newest batch, from behind the settled place on: almost always all there is. */
-  private line: HeldBatch[] = [];
+  private readonly settledBatches: SettledBatches;
+  /** The path from the settled position to the newest batch. Without a fork, it contains every held batch. */
+  private mainBranch: HeldBatch[] = [];
 
-  constructor(key: ValidatorKey, settled: LanePlace, room: LaneRoom) {
+  constructor(key: ValidatorKey, settled: LanePosition, capacity: LaneCapacity) {
     this.key = key;
     this.settled = settled;
-    this.room = room;
-    this.past = new SettledBatches(room.heights, room.settledBytes);
+    this.capacity = capacity;
+    this.settledBatches = new SettledBatches(capacity.heights, capacity.settledBytes);
   }
 
-  /** S-5: proven here, or by the chain. */
+  /** S-5: whether the owner is proven faulty, locally or on chain. */
   get forked(): boolean {
     return this.proven || this.dead;
   }
@@ -105,73 +106,74 @@ export class Lane {
     this.proven = true;
   }
 
-  static beginning(time: Nanos): LanePlace {
+  static genesisPosition(time: Nanos): LanePosition {
     return { seq: Seq.of(0), digest: ZERO_DIGEST, key: bytesToKey(ZERO_DIGEST), head: time };
   }
 
-  /** The farthest batch held, first come where there are two; the settled place if none is beyond it. */
-  get newest(): LanePlace {
-    const last = this.line[this.line.length - 1];
-    return last === undefined ? this.settled : placeOf(last);
+  /** The position of the highest held batch (the first received, if tied), or the settled position. */
+  get newest(): LanePosition {
+    const last = this.mainBranch[this.mainBranch.length - 1];
+    return last === undefined ? this.settled : positionOf(last);
   }
 
   get newestSeq(): Seq {
-    return this.line[this.line.length - 1]?.batch.seq ?? this.settled.seq;
+    return this.mainBranch[this.mainBranch.length - 1]?.batch.seq ?? this.settled.seq;
   }
 
   find(key: string): HeldBatch | undefined {
     return this.byKey.get(key);
   }
 
-  firstOf(seq: number): HeldBatch | undefined {
+  firstAt(seq: number): HeldBatch | undefined {
     return this.bySeq.get(seq);
   }
 
-  /** S-5: the batch of the same number that delivered cuts have settled, if it is another one. */
+  /** S-5: returns the settled batch with the same sequence number, if it differs. */
   contradictedBy(batch: LaneBatch, key: string): LaneBatch | undefined {
-    return this.past.contradictedBy(batch, key);
+    return this.settledBatches.contradictedBy(batch, key);
   }
 
-  /** V-1: whether an open cut hangs on this batch. */
+  /** V-1: whether an open cut depends on this batch. */
   isNeeded(key: string): boolean {
     return this.needed.has(key);
   }
 
-  /** Whether a batch may be held. */
-  takes({ key, bytes }: Pick<NamedBatch, "key" | "bytes">): boolean {
+  hasCapacityFor({ key, bytes }: Pick<BatchInfo, "key" | "bytes">): boolean {
     if (this.needed.has(key)) return true;
-    return this.byKey.size < this.room.batches && this.heldBytes + bytes <= this.room.bytes;
+    return this.byKey.size < this.capacity.batches && this.heldBytes + bytes <= this.capacity.bytes;
   }
 
-  /** S-3: whether a gap is worth filling: what comes beyond the room was sent and checked for nothing. */
+  /** S-3: gaps are filled only while this holds. Otherwise most fetched batches would be dropped. */
   get isHalfFree(): boolean {
-    return 2 * this.byKey.size <= this.room.batches && 2 * this.heldBytes <= this.room.bytes;
+    return 2 * this.byKey.size <= this.capacity.batches && 2 * this.heldBytes <= this.capacity.bytes;
   }
 
-  /** The place that a batch would follow, if it is held. */
-  placeAt(key: string): LanePlace | undefined {
+  positionAt(key: string): LanePosition | undefined {
     if (key === this.settled.key) return this.settled;
     const held = this.byKey.get(key);
-    return held === undefined ? undefined : placeOf(held);
+    return held === undefined ? undefined : positionOf(held);
   }
 
   hold(held: HeldBatch): void {
     this.byKey.set(held.key, held);
     this.heldBytes += held.bytes;
     if (!this.bySeq.has(held.batch.seq)) this.bySeq.set(held.batch.seq, held);
-    const last = this.line[this.line.length - 1];
-    if (held.prevKey === (last?.key ?? this.settled.key)) this.line.push(held);
-    else if (held.batch.seq > this.newest.seq) this.line = this.lineTo(held);
+    const last = this.mainBranch[this.mainBranch.length - 1];
+    if (held.prevKey === (last?.key ?? this.settled.key)) this.mainBranch.push(held);
+    else if (held.batch.seq > this.newest.seq) this.mainBranch = this.branchTo(held);
   }
 
-  /** Gives another one that waits behind the same batch: the first stays, unless a cut needs the second. */
-  wait(batch: LaneBatch, { key, prevKey, bytes }: NamedBatch): LaneBatch | undefined {
+  /**
+   * Queues an unlinked batch. Returns any different batch with the same predecessor, as possible evidence.
+   * The first of the two stays queued unless a cut needs the second.
+   */
+  addUnlinked(batch: LaneBatch, { key, prevKey, bytes }: BatchInfo): LaneBatch | undefined {
     const known = this.unlinked.get(prevKey);
     const isNeeded = this.needed.has(key);
     if (isNeeded) this.needed.set(prevKey, batch.seq - 1);
     if (known?.key === key) return undefined;
     if (known !== undefined && (!isNeeded || this.needed.has(known.key))) return known.batch;
-    this.takeFollower(prevKey);
+    this.takeSuccessor(prevKey);
     while (!isNeeded && this.isWaitingFull(bytes)) if (!this.dropFartherThan(batch.seq)) return undefined;
     this.farthestWaiting = Math.max(this.farthestWaiting, batch.seq);
     this.unlinked.set(prevKey, { batch, key, bytes });
@@ -180,12 +182,12 @@ export class Lane {
     return known?.batch;
   }
 
-  private isWaitingFull(more: number): boolean {
-    return this.unlinked.size >= UNLINKED_MAX || this.waitingBytes + more > this.room.bytes;
+  private isWaitingFull(extraBytes: number): boolean {
+    return this.unlinked.size >= UNLINKED_MAX || this.waitingBytes + extraBytes > this.capacity.bytes;
   }
 
-  /** The batch that the lowest of those that wait hangs on. */
-  lowestGap(): BatchName | undefined {
+  /** The missing predecessor of the lowest unlinked batch. */
+  lowestGap(): BatchId | undefined {
     let lowest: LaneBatch | undefined;
     for (const { batch } of this.unlinked.values()) {
       if (lowest === undefined || batch.seq < lowest.seq) lowest = batch;
@@ -194,45 +196,45 @@ export class Lane {
     return { lane: this.key, seq: Seq.of(lowest.seq - 1), digest: lowest.prev };
   }
 
-  /** False if nothing waits that is farther and that no cut needs. */
+  /** Evicts the highest unlinked batch above `seq` that no cut needs. Returns false if there is none. */
   private dropFartherThan(seq: number): boolean {
-    // A replica that is far behind hears of one after the other, each farther than all before.
+    // Fast path for a replica that is far behind, where each new batch is higher than all queued ones.
     if (seq >= this.farthestWaiting) return false;
     let farthest: string | undefined;
-    let most = 0;
+    let highestSeq = 0;
     for (const [prevKey, { batch, key }] of this.unlinked) {
-      if (batch.seq > most && !this.needed.has(key)) [farthest, most] = [prevKey, batch.seq];
+      if (batch.seq > highestSeq && !this.needed.has(key)) [farthest, highestSeq] = [prevKey, batch.seq];
     }
-    this.farthestWaiting = most;
-    return farthest !== undefined && most > seq && this.takeFollower(farthest) !== undefined;
+    this.farthestWaiting = highestSeq;
+    return farthest !== undefined && highestSeq > seq && this.takeSuccessor(farthest) !== undefined;
   }
 
-  /** The batch that waited for this one. */
-  takeFollower(prevKey: string): LaneBatch | undefined {
-    const follower = this.unlinked.get(prevKey);
-    if (follower === undefined) return undefined;
+  /** Removes and returns the unlinked batch that follows `prevKey`. */
+  takeSuccessor(prevKey: string): LaneBatch | undefined {
+    const successor = this.unlinked.get(prevKey);
+    if (successor === undefined) return undefined;
     this.unlinked.delete(prevKey);
-    this.unlinkedByKey.delete(follower.key);
-    this.waitingBytes -= follower.bytes;
-    return follower.batch;
+    this.unlinkedByKey.delete(successor.key);
+    this.waitingBytes -= successor.bytes;
+    return successor.batch;
   }
 
-  /** The batches after `from` up to and with `to`, ascending; none where they are not one held chain. */
+  /** The batches in (from, to] in ascending order, or undefined if they are not all held on one branch. */
   path(from: Tip, to: Tip): readonly HeldBatch[] | undefined {
-    return this.onLine(from, to) ?? this.walk(from, to);
+    return this.pathOnMainBranch(from, to) ?? this.walk(from, to);
   }
 
-  /** The same where both stand on the line. */
-  private onLine(from: Tip, to: Tip): readonly HeldBatch[] | undefined {
+  /** Fast path for two tips on the main branch. */
+  private pathOnMainBranch(from: Tip, to: Tip): readonly HeldBatch[] | undefined {
     const start = from.seq - this.settled.seq;
     const end = to.seq - this.settled.seq;
     if (start < 0 || end < start) return undefined;
-    if (!this.isOnLine(start, from) || !this.isOnLine(end, to)) return undefined;
-    return this.line.slice(start, end);
+    if (!this.isOnMainBranch(start, from) || !this.isOnMainBranch(end, to)) return undefined;
+    return this.mainBranch.slice(start, end);
   }
 
-  private isOnLine(place: number, tip: Tip): boolean {
-    const digest = place === 0 ? this.settled.digest : this.line[place - 1]?.digest;
+  private isOnMainBranch(offset: number, tip: Tip): boolean {
+    const digest = offset === 0 ? this.settled.digest : this.mainBranch[offset - 1]?.digest;
     return digest !== undefined && equalBytes(digest, tip.digest);
   }
 
@@ -246,16 +248,16 @@ export class Lane {
       path.push(held);
       key = held.prevKey;
     }
-    const whole = path.length === 0 ? to.seq === from.seq : path[0]?.batch.seq === to.seq;
-    return whole ? path.reverse() : undefined;
+    const isComplete = path.length === 0 ? to.seq === from.seq : path[0]?.batch.seq === to.seq;
+    return isComplete ? path.reverse() : undefined;
   }
 
-  private lineTo(held: HeldBatch): HeldBatch[] {
-    return [...(this.walk(this.settled, placeOf(held)) ?? [])];
+  private branchTo(held: HeldBatch): HeldBatch[] {
+    return [...(this.walk(this.settled, positionOf(held)) ?? [])];
   }
 
-  /** V-1: a cut needs the lane up to `to`. Gives the first missing one on the way back, to be asked for. */
-  need(to: Tip): BatchName | undefined {
+  /** V-1: marks the batches up to `to` as needed. Returns the highest missing one, to be requested. */
+  markNeeded(to: Tip): BatchId | undefined {
     let { seq, digest } = to;
     while (seq > this.settled.seq) {
       const key = bytesToKey(digest);
@@ -268,66 +270,66 @@ export class Lane {
     return undefined;
   }
 
-  /** P-6: cuts that have hung on batches are gone; what those that are left hang on, they say again. */
+  /** P-6: called after cuts are discarded. Remaining cuts mark their batches again when evaluated. */
   forgetNeeds(): void {
     this.needed.clear();
     this.farthestWaiting = Number.POSITIVE_INFINITY;
   }
 
   /**
-   * S-5: a forked lane may hold more than its room, for cuts that have come to nothing. What is left over goes,
-   * except what these tips stand on, and the line as far as there is room.
+   * S-5: a forked lane may have exceeded its capacity for cuts that were since discarded. Removes and returns
+   * all batches except the ancestors of `tips` and as much of the main branch as fits.
    */
   trim(tips: readonly Tip[]): readonly HeldBatch[] {
-    const { room } = this;
-    if (!this.forked || (this.byKey.size <= room.batches && this.heldBytes <= room.bytes)) return [];
-    const kept = new Set(tips.flatMap((tip) => this.path(this.settled, tip) ?? []));
+    const { capacity } = this;
+    if (!this.forked || (this.byKey.size <= capacity.batches && this.heldBytes <= capacity.bytes)) return [];
+    const retained = new Set(tips.flatMap((tip) => this.path(this.settled, tip) ?? []));
     let bytes = 0;
-    for (const held of this.line.slice(0, room.batches)) {
+    for (const held of this.mainBranch.slice(0, capacity.batches)) {
       bytes += held.bytes;
-      if (bytes <= room.bytes) kept.add(held);
+      if (bytes <= capacity.bytes) retained.add(held);
     }
-    const dropped = [...this.byKey.values()].filter((held) => !kept.has(held));
-    for (const held of dropped) this.letGo(held);
-    const gone = this.line.findIndex((held) => !kept.has(held));
-    if (gone >= 0) this.line.length = gone;
+    const dropped = [...this.byKey.values()].filter((held) => !retained.has(held));
+    for (const held of dropped) this.remove(held);
+    const firstDropped = this.mainBranch.findIndex((held) => !retained.has(held));
+    if (firstDropped >= 0) this.mainBranch.length = firstDropped;
     return dropped;
   }
 
-  private letGo(held: HeldBatch): void {
+  private remove(held: HeldBatch): void {
     this.byKey.delete(held.key);
     this.heldBytes -= held.bytes;
     if (this.bySeq.get(held.batch.seq) === held) this.bySeq.delete(held.batch.seq);
   }
 
-  /** A cut was delivered: what it covers goes to the archive, what contradicts it goes away. */
+  /** Settles the lane up to a delivered tip. Removes and returns covered and conflicting batches. */
   settle(tip: Tip): readonly HeldBatch[] {
-    const passed = this.path(this.settled, tip);
-    if (passed === undefined) return [];
-    this.past.add(passed);
-    const last = passed[passed.length - 1];
-    if (last !== undefined) this.settled = placeOf(last);
+    const covered = this.path(this.settled, tip);
+    if (covered === undefined) return [];
+    this.settledBatches.add(covered);
+    const last = covered[covered.length - 1];
+    if (last !== undefined) this.settled = positionOf(last);
     for (const [key, seq] of this.needed) if (seq <= tip.seq) this.needed.delete(key);
-    const dropped = this.forked ? this.leftBehind(tip) : passed;
-    for (const held of dropped) this.letGo(held);
+    const dropped = this.forked ? this.obsoleteBatches(tip) : covered;
+    for (const held of dropped) this.remove(held);
     for (const [prevKey, { batch }] of this.unlinked) {
-      // The next one hangs on the tip, or on another branch for good.
-      if (batch.seq <= tip.seq + 1) this.takeFollower(prevKey);
+      // The batch at tip + 1 is still unlinked, so it belongs to a conflicting branch.
+      if (batch.seq <= tip.seq + 1) this.takeSuccessor(prevKey);
     }
-    const isPrefix = passed.every((held, i) => this.line[i] === held);
+    const isPrefix = covered.every((held, i) => this.mainBranch[i] === held);
     const farthest = isPrefix ? undefined : this.farthest();
-    this.line = isPrefix
-      ? this.line.slice(passed.length)
+    this.mainBranch = isPrefix
+      ? this.mainBranch.slice(covered.length)
       : farthest === undefined
         ? []
-        : this.lineTo(farthest);
+        : this.branchTo(farthest);
     return dropped;
   }
 
-  /** S-5: where the owner signed two of one number, also what can't follow any more. */
-  private leftBehind(tip: Tip): readonly HeldBatch[] {
-    const following = this.following();
-    return [...this.byKey.values()].filter((held) => held.batch.seq <= tip.seq || !following.has(held.key));
+  /** S-5: the batches of a forked lane that are covered by `tip` or do not descend from it. */
+  private obsoleteBatches(tip: Tip): readonly HeldBatch[] {
+    const descendants = this.descendants();
+    return [...this.byKey.values()].filter((held) => held.batch.seq <= tip.seq || !descendants.has(held.key));
   }
 
   private farthest(): HeldBatch | undefined {
@@ -338,16 +340,60 @@ export class Lane {
     return farthest;
   }
 
-  /** S-5: what hangs on the settled place, in one pass: a walk for each would be a day's work on many branches. */
-  private following(): ReadonlySet<string> {
-    const following = new Set([this.settled.key]);
+  /** S-5: finds the settled position's descendants in one pass. A walk per batch would be quadratic. */
+  private descendants(): ReadonlySet<string> {
+    const descendants = new Set([this.settled.key]);
     const ascending = [...this.byKey.values()].sort((a, b) => a.batch.seq - b.batch.seq);
-    for (const held of ascending) if (following.has(held.prevKey)) following.add(held.key);
-    return following;
+    for (const held of ascending) if (descendants.has(held.prevKey)) descendants.add(held.key);
+    return descendants;
   }
 
-  /** Batches held beyond a place, along the branch of the newest. */
+  /** The batches after `from` on the main branch. */
   beyond(from: Tip): readonly HeldBatch[] {
     return this.path(from, this.newest) ?? [];
+  }
+}
+
+type SettledBatch = Pick<HeldBatch, "key" | "batch" | "bytes">;
+
+/**
+ * S-5: the recently settled batches of one lane, used to detect a conflicting batch that arrives late. The
+ * archive retains the same batch objects (Y-1), so this costs little extra memory.
+ */
+export class SettledBatches {
+  private readonly heightsMax: number;
+  private readonly bytesMax: number;
+  private bytes = 0;
+  /** Consecutive batches in ascending order. */
+  private readonly chain: SettledBatch[] = [];
+  /** The number of batches settled at each retained height. */
+  private readonly counts: number[] = [];
+
+  constructor(heightsMax: number, bytesMax: number) {
+    this.heightsMax = heightsMax;
+    this.bytesMax = bytesMax;
+  }
+
+  /** Appends the batches settled by one height. */
+  add(batches: readonly HeldBatch[]): void {
+    for (const { key, batch, bytes } of batches) {
+      this.chain.push({ key, batch, bytes });
+      this.bytes += bytes;
+    }
+    this.counts.push(batches.length);
+    while (this.counts.length > this.heightsMax || this.bytes > this.bytesMax) {
+      for (const { bytes } of this.chain.splice(0, this.counts.shift())) this.bytes -= bytes;
+    }
+  }
+
+  find(seq: number): SettledBatch | undefined {
+    const [first] = this.chain;
+    return first === undefined ? undefined : this.chain[seq - first.batch.seq];
+  }
+
+  /** S-5: returns the settled batch with the same sequence number, if it differs. */
+  contradictedBy(batch: LaneBatch, key: string): LaneBatch | undefined {
+    const settled = this.find(batch.seq);
+    return settled === undefined || settled.key === key ? undefined : settled.batch;
   }
 }

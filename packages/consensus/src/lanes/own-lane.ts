@@ -1,11 +1,12 @@
 import { assert, type Digest, type Epoch, Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
-import { isValidatorKey, type ValidatorKey } from "../committee.ts";
-import type { LaneBatch } from "../messages.ts";
-import type { Params } from "../params.ts";
-import { batchDigest, type Chain, type DigestSigner } from "../signing.ts";
-import type { TransactionRecord } from "../transactions.ts";
+import type { TransactionRecord } from "../order/transaction-table.ts";
+import { isValidatorKey, type ValidatorKey } from "../protocol/committee.ts";
+import type { LaneBatch } from "../protocol/messages.ts";
+import type { Params } from "../protocol/params.ts";
+import { batchDigest, type Chain, type DigestSigner } from "../protocol/signing.ts";
+import { maxTime, minTime } from "../protocol/time.ts";
 
-export interface Ready {
+export interface ReadySighting {
   readonly record: TransactionRecord;
   readonly timestamp: Nanos;
 }
@@ -13,31 +14,31 @@ export interface Ready {
 const SIGHTING_BYTES_MAX = 45;
 
 /**
- * The lane that this replica signs: the log of "I first held this transaction in full at that stamp".
+ * Builds and signs this replica's lane: the record of when it first held each transaction.
  *
- * A stamp is taken on arrival, before verification; a sighting goes out after it. So the lane's promise (its
- * head) must stay below every arrival that is still being verified, or a slow verification would turn into
- * a broken promise.
+ * A timestamp is assigned on arrival, but the sighting is published only after verification. A batch's head
+ * promises that no later sighting has a timestamp at or below it, so the head must stay below every arrival
+ * that is still being verified.
  */
 export class OwnLane {
   private readonly chain: Chain;
   private readonly params: Params;
   private readonly signer: DigestSigner;
   readonly key: ValidatorKey;
-  /** S-1: no later stamp may be at or below this. */
+  /** S-1: every future timestamp must be greater than this. */
   private last: Nanos;
   private seq = Seq.of(0);
   private tip: Digest = ZERO_DIGEST;
   private head: Nanos;
-  /** The stamps of what arrived and isn't judged yet, in their order. */
+  /** Timestamps of bodies under verification, in arrival order. */
   private readonly pending = new Map<number, Nanos>();
-  /** Judged good, not yet in a batch. */
-  private readonly ready: Ready[] = [];
+  /** Sightings not yet in a batch, sorted by timestamp. */
+  private readonly ready: ReadySighting[] = [];
   lastSentAt: Nanos | undefined;
 
   constructor(chain: Chain, params: Params, signer: DigestSigner, genesisTime: Nanos) {
     const key = signer.publicKey;
-    assert(isValidatorKey(key), "a lane's key is 32 bytes");
+    assert(isValidatorKey(key), "a lane key must be 32 bytes");
     this.chain = chain;
     this.params = params;
     this.signer = signer;
@@ -46,7 +47,7 @@ export class OwnLane {
     this.head = genesisTime;
   }
 
-  /** S-3: goes on behind the newest batch that was signed before the restart. */
+  /** S-3: continues after the newest batch signed before a restart. */
   resume(newest: LaneBatch): void {
     this.seq = newest.seq;
     this.tip = batchDigest(this.chain, newest);
@@ -54,17 +55,16 @@ export class OwnLane {
     if (newest.head > this.last) this.last = newest.head;
   }
 
-  /** What arrived and isn't judged yet counts as never held. */
+  /** Discards all pending arrivals and returns their references. */
   abandon(): readonly number[] {
     const refs = [...this.pending.keys()];
     this.pending.clear();
     return refs;
   }
 
-  /** S-1: the stamp of something that arrives now. */
+  /** S-1: assigns the next timestamp. */
   timestamp(now: Nanos): Nanos {
-    const next = this.last + 1n;
-    this.last = now > next ? now : Nanos.of(next);
+    this.last = Nanos.of(maxTime(now, this.last + 1n));
     return this.last;
   }
 
@@ -72,18 +72,18 @@ export class OwnLane {
     this.pending.set(ref, this.timestamp(now));
   }
 
-  /** The stamp of what was under verification; none if it took too long and was dropped. */
-  judged(ref: number): Nanos | undefined {
+  /** Ends verification of an arrival and returns its timestamp, or undefined if it timed out. */
+  finishVerification(ref: number): Nanos | undefined {
     const timestamp = this.pending.get(ref);
     this.pending.delete(ref);
     return timestamp;
   }
 
-  /** S-1: what is unverified for too long counts as never held, so that it can't hold the promise back. */
+  /** S-1: discards arrivals whose verification timed out, so that they cannot hold back the head. */
   dropOverdue(now: Nanos): readonly number[] {
     const overdue: number[] = [];
     for (const [ref, timestamp] of this.pending) {
-      if (now - timestamp <= this.params.verifyHold) break;
+      if (now - timestamp <= this.params.verifyTimeout) break;
       overdue.push(ref);
       this.pending.delete(ref);
     }
@@ -95,29 +95,29 @@ export class OwnLane {
     return undefined;
   }
 
-  /** When the oldest unverified arrival is dropped. */
+  /** When the oldest pending arrival times out. */
   get nextOverdue(): Nanos | undefined {
     const oldest = this.oldestPending;
-    return oldest === undefined ? undefined : Nanos.of(oldest + this.params.verifyHold + 1n);
+    return oldest === undefined ? undefined : Nanos.of(oldest + this.params.verifyTimeout + 1n);
   }
 
   sight(record: TransactionRecord, timestamp: Nanos): void {
-    // Verification may finish out of order; a batch goes by stamps.
+    // Verification can finish out of order.
     let at = this.ready.length;
     while (at > 0 && (this.ready[at - 1]?.timestamp ?? 0n) > timestamp) at--;
     this.ready.splice(at, 0, { record, timestamp });
   }
 
-  /** The last arrival that is fully judged: nothing at or below it is open. */
-  private get judgedUntil(): Nanos | undefined {
+  /** All arrivals up to this timestamp are verified. Undefined if none are pending. */
+  private get verifiedUntil(): Nanos | undefined {
     const oldest = this.oldestPending;
     return oldest === undefined ? undefined : Nanos.of(oldest - 1n);
   }
 
-  /** Whether a sighting could go out now. */
+  /** Whether a sighting can be published now. */
   get hasSightings(): boolean {
     const [first] = this.ready;
-    const until = this.judgedUntil;
+    const until = this.verifiedUntil;
     return first !== undefined && (until === undefined || first.timestamp <= until);
   }
 
@@ -137,41 +137,41 @@ export class OwnLane {
   }
 
   /**
-   * S-1, S-7: the next batch, signed; none if the promise can't move. The head is the time, or what the
-   * others have promised already if that is later, but below whatever is still under verification.
+   * S-1, S-7: signs the next batch, or returns undefined if the head cannot advance. The head is the later of
+   * the local time and `foreignHead`, but stays below every pending arrival.
    */
   seal(
     epoch: Epoch,
     now: Nanos,
     foreignHead: Nanos,
-  ): { batch: LaneBatch; sighted: readonly Ready[] } | undefined {
-    const until = this.judgedUntil;
-    const taken: Ready[] = [];
+  ): { batch: LaneBatch; sighted: readonly ReadySighting[] } | undefined {
+    const until = this.verifiedUntil;
+    const included: ReadySighting[] = [];
     for (const it of this.ready) {
-      if (taken.length >= this.sightingsMax || (until !== undefined && it.timestamp > until)) break;
-      taken.push(it);
+      if (included.length >= this.sightingsMax || (until !== undefined && it.timestamp > until)) break;
+      included.push(it);
     }
-    const rest = this.ready[taken.length];
-    let head = now > foreignHead ? now : foreignHead;
-    if (this.last > head) head = this.last;
-    if (until !== undefined && until < head) head = until;
-    // A batch that is full leaves sightings behind, whose stamps the head may not pass.
-    if (rest !== undefined && rest.timestamp <= head) head = Nanos.of(rest.timestamp - 1n);
+    const firstExcluded = this.ready[included.length];
+    let head = maxTime(maxTime(now, foreignHead), this.last);
+    if (until !== undefined) head = minTime(head, until);
+    // The head must stay below the sightings that did not fit in this batch.
+    if (firstExcluded !== undefined && firstExcluded.timestamp <= head)
+      head = Nanos.of(firstExcluded.timestamp - 1n);
     if (head <= this.head) return undefined;
-    this.ready.splice(0, taken.length);
-    const sightings = taken.map((it) => ({ txid: it.record.txid, timestamp: it.timestamp }));
+    this.ready.splice(0, included.length);
+    const sightings = included.map((it) => ({ txid: it.record.txid, timestamp: it.timestamp }));
     const body = { epoch, lane: this.key, seq: Seq.of(this.seq + 1), prev: this.tip, head, sightings };
     const digest = batchDigest(this.chain, body);
     const batch: LaneBatch = { ...body, signature: this.signer.sign(digest) };
     assert(
-      taken.every((it) => it.timestamp > this.head && it.timestamp <= head),
-      "S-1: stamps lie between the heads",
+      included.every((it) => it.timestamp > this.head && it.timestamp <= head),
+      "S-1: timestamps must be above the previous head and at most the new head",
     );
     this.seq = body.seq;
     this.tip = digest;
     this.head = head;
     if (head > this.last) this.last = head;
     this.lastSentAt = now;
-    return { batch, sighted: taken };
+    return { batch, sighted: included };
   }
 }

@@ -1,105 +1,94 @@
 import { bytesToKey, Nanos } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
-import type { Params } from "../params.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import type { Params } from "../protocol/params.ts";
+import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
 
 interface Offset {
-  /** The peer's clock less the own one; may be negative. */
+  /** The peer's clock minus the local clock. */
   readonly offset: bigint;
   readonly measuredAt: Nanos;
 }
 
-interface Asked {
-  readonly nonce: Nanos;
-  readonly at: Nanos;
-}
-
-/** A reply that took longer says too little about the peer's clock. */
+/** A slower round trip gives too imprecise an offset. */
 const ROUND_TRIP_MAX = 2_000_000_000n;
 
-const LAST = 0xffff_ffff_ffff_ffffn;
-
 /**
- * S-7: what the other validators' clocks show, by signed replies to pings. Heads of lanes would not do: they
- * stand still while nothing happens, and then every clock looks ahead of all of them.
+ * S-7: estimates other validators' clocks from signed responses to pings. Lane heads cannot be used for this,
+ * because they do not advance while the chain is idle.
  */
 export class PeerClocks {
   private readonly params: Params;
   private readonly offsets = new Map<string, Offset>();
-  private asked: Asked | undefined;
-  /** The offset asked for last, for as long as it is the same: it is asked for with every input. */
-  private middle:
-    | {
-        readonly f: number;
-        readonly from: bigint;
-        readonly until: bigint;
-        readonly offset: bigint | undefined;
-      }
-    | undefined;
+  /** The send time of the last ping, which is also its nonce. */
+  private lastPing: Nanos | undefined;
+  /** Caches the reference offset, which is read after every input. */
+  private cached: { f: number; from: bigint; until: bigint; offset: bigint | undefined } | undefined;
 
   constructor(params: Params) {
     this.params = params;
   }
 
-  /** The nonce of the ping that is due now, if one is. */
+  /** Returns the nonce for a new ping if one is due. */
   pingDue(now: Nanos): Nanos | undefined {
-    if (this.asked !== undefined && now < this.asked.at + this.params.pingInterval) return undefined;
-    this.asked = { nonce: now, at: now };
+    if (this.lastPing !== undefined && now < this.lastPing + this.params.pingInterval) return undefined;
+    this.lastPing = now;
     return now;
   }
 
   get nextPing(): Nanos {
-    return this.asked === undefined ? Nanos.of(0n) : Nanos.of(this.asked.at + this.params.pingInterval);
+    return this.lastPing === undefined ? Nanos.of(0n) : Nanos.of(this.lastPing + this.params.pingInterval);
   }
 
-  /** E-1: another set: who has left it says nothing more, for the new f takes no account of him. */
+  /** E-1: drops the samples of validators that left, because the new f does not account for them. */
   keepOnly(keys: readonly ValidatorKey[]): void {
-    const kept = new Set(keys.map(bytesToKey));
-    for (const key of this.offsets.keys()) if (!kept.has(key)) this.offsets.delete(key);
-    this.middle = undefined;
+    const members = new Set(keys.map(bytesToKey));
+    for (const key of this.offsets.keys()) if (!members.has(key)) this.offsets.delete(key);
+    this.cached = undefined;
   }
 
-  answered(peer: ValidatorKey, nonce: Nanos, time: Nanos, now: Nanos): void {
-    if (this.asked === undefined || this.asked.nonce !== nonce) return;
-    const roundTrip = now - this.asked.at;
+  onPong(peer: ValidatorKey, nonce: Nanos, time: Nanos, now: Nanos): void {
+    if (this.lastPing !== nonce) return;
+    const roundTrip = now - nonce;
     if (roundTrip < 0n || roundTrip > ROUND_TRIP_MAX) return;
     const key = bytesToKey(peer);
-    // The first answer counts: a copy that somebody held back would make the peer's clock look late.
-    if ((this.offsets.get(key)?.measuredAt ?? -1n) >= this.asked.at) return;
-    this.middle = undefined;
+    // Only the first response counts. A delayed replay would make the peer's clock appear slow.
+    if ((this.offsets.get(key)?.measuredAt ?? -1n) >= nonce) return;
+    this.cached = undefined;
     this.offsets.set(key, { offset: time + roundTrip / 2n - now, measuredAt: now });
   }
 
-  /** The (f+1)-th highest fresh peer clock: at most f lie, so a correct one is at least that high. */
+  /** The (f + 1)-th highest fresh peer clock. Some correct clock is at least this high. */
   reference(f: number, now: Nanos): Nanos | undefined {
-    const offset = this.middleOffset(f, now);
+    const offset = this.referenceOffset(f, now);
     if (offset === undefined) return undefined;
-    // A liar's clock may lie outside of all time.
-    const reference = now + offset;
-    return Nanos.of(reference < 0n ? 0n : reference < LAST ? reference : LAST);
+    // A Byzantine peer's offset may overflow the range of `Nanos`.
+    return Nanos.of(minTime(maxTime(now + offset, 0n), Nanos.max));
   }
 
-  private middleOffset(f: number, now: Nanos): bigint | undefined {
-    const { middle } = this;
-    if (middle !== undefined && middle.f === f && now >= middle.from && now <= middle.until) {
-      return middle.offset;
+  private referenceOffset(f: number, now: Nanos): bigint | undefined {
+    const { cached } = this;
+    if (cached !== undefined && cached.f === f && now >= cached.from && now <= cached.until) {
+      return cached.offset;
     }
     const fresh: bigint[] = [];
     let oldest: bigint = now;
-    let isWhole = true;
+    let isCacheable = true;
     for (const { offset, measuredAt } of this.offsets.values()) {
       const age = now - measuredAt;
-      if (age < 0n) isWhole = false;
-      if (age < 0n || age > this.params.clockFresh) continue;
+      if (age < 0n) isCacheable = false;
+      if (age < 0n || age > this.params.clockSampleTtl) continue;
       fresh.push(offset);
       if (measuredAt < oldest) oldest = measuredAt;
     }
-    fresh.sort((a, b) => (a < b ? 1 : a > b ? -1 : 0));
+    fresh.sort((a, b) => compareTimes(b, a));
     const offset = fresh[f];
-    this.middle = isWhole ? { f, from: now, until: oldest + this.params.clockFresh, offset } : undefined;
+    this.cached = isCacheable
+      ? { f, from: now, until: oldest + this.params.clockSampleTtl, offset }
+      : undefined;
     return offset;
   }
 
-  /** By how much the own clock is ahead of what S-7 allows. */
+  /** How far the local clock is ahead of the reference, if that exceeds the S-7 limit. */
   ahead(f: number, now: Nanos): Nanos | undefined {
     const reference = this.reference(f, now);
     if (reference === undefined || now <= reference + this.params.clockAheadMax) return undefined;

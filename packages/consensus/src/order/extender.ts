@@ -1,166 +1,168 @@
-import { must, Nanos } from "@touchmark/core";
-import type { OrderedTransaction } from "../block.ts";
-import { type Entry, NONE } from "./entries.ts";
-import { type BlockLimits, chooseHorizon, type HorizonChoice, prefixThatFits } from "./horizon.ts";
-import type { CutAdvance, MissingContent } from "./order-point.ts";
-import type { Point, PointLane, PointResult } from "./point.ts";
-import type { Ranked, Ranking } from "./ranking.ts";
-import type { OrderRules } from "./rules.ts";
-import { LANE_IDS_MAX } from "./sighting-pool.ts";
-import type { Departure, Step, View } from "./view.ts";
+import { assert, must, Nanos } from "@touchmark/core";
+import type { OrderedTransaction } from "../protocol/block.ts";
+import type { OrderRules } from "../protocol/rules.ts";
+import type { Cursor, Departure, Step } from "./cursor.ts";
+import type { CutAdvance, LaneAdvance, MissingBodies, Point, PointLane, PointResult } from "./point.ts";
+import { type Ranked, type Ranking, sortByTimestamp } from "./ranking.ts";
+import { type Entry, LANE_IDS_MAX, NONE } from "./sighting-pool.ts";
 
 export interface ExtenderLimits extends BlockLimits {
   readonly ttl: Nanos;
 }
 
-/** The lanes of a new point, before it is known what stays live. */
+/** A lane of a new point, before its live count is known. */
 export type NewLane = Omit<PointLane, "live">;
 
-/** A cut that is being ordered. */
-interface Work {
+/** The inputs for ordering one cut. */
+interface OrderJob {
   readonly from: Point;
   readonly advance: CutAdvance;
-  /** The horizon that the tips allow. */
-  readonly ofTips: bigint;
+  /** The horizon that the tips allow, before block limits apply. */
+  readonly tipsHorizon: bigint;
   readonly step: Step;
   readonly ranked: Ranked;
 }
 
-interface Chosen extends HorizonChoice {
-  /** The block, by indexes into what is ranked. */
-  readonly taken: Int32Array;
+interface BlockChoice extends HorizonChoice {
+  /** The block's transactions, as indexes into `Ranked`. */
+  readonly included: Int32Array;
 }
 
-/** What is within the horizon of the tips, by indexes into what is ranked. */
-class Sifted {
+/** The ranked transactions within the tips' horizon, as indexes into `Ranked`. */
+class DueSet {
   readonly due: Int32Array;
   count = 0;
-  /** Of those that are due. */
+  /** The sizes of the due transactions. */
   readonly bytes: Float64Array;
-  /** Whether these are due nobody knows without their content. */
+  /** Transactions whose bodies are missing, so that it is unknown whether they are due. */
   readonly unknown: number[] = [];
 
-  constructor(most: number) {
-    this.due = new Int32Array(most);
-    this.bytes = new Float64Array(most);
+  constructor(capacity: number) {
+    this.due = new Int32Array(capacity);
+    this.bytes = new Float64Array(capacity);
   }
 }
 
 interface Leftover {
-  readonly ripe: readonly Entry[];
+  readonly timestamped: readonly Entry[];
   readonly stillDue: number;
 }
 
-/** O-1 to O-4 and C-2 for one cut: its horizon, its block, and what stays live. */
+/** Computes one cut's horizon, its block and the sightings that stay live (C-2, O-1 to O-4). */
 export class Extender {
   private readonly limits: ExtenderLimits;
   private readonly rules: OrderRules;
-  private readonly view: View;
+  private readonly cursor: Cursor;
   private readonly ranking: Ranking;
 
-  constructor(limits: ExtenderLimits, rules: OrderRules, view: View, ranking: Ranking) {
+  constructor(limits: ExtenderLimits, rules: OrderRules, cursor: Cursor, ranking: Ranking) {
     this.limits = limits;
     this.rules = rules;
-    this.view = view;
+    this.cursor = cursor;
     this.ranking = ranking;
   }
 
-  /** Of the cut whose sightings were just entered; `named` are the transactions that these name. */
+  /** Orders the cut whose sightings the cursor has just entered. `sighted` lists their transactions. */
   extend(
     from: Point,
     advance: CutAdvance,
-    ofTips: bigint,
+    tipsHorizon: bigint,
     step: Step,
     lanes: readonly NewLane[],
-    named: readonly Entry[],
-  ): PointResult | MissingContent {
+    sighted: readonly Entry[],
+  ): PointResult | MissingBodies {
     const counting = lanes.filter(({ counts }) => counts).map(({ lane }) => lane);
     this.ranking.setUp(counting, advance.f, this.ignoredUpTo(from.horizon));
-    const ranked = this.ranking.rank(this.candidates(from, advance.f, lanes, named));
-    const work: Work = { from, advance, ofTips, step, ranked };
-    const chosen = this.choose(work);
+    const ranked = this.ranking.rank(this.candidates(from, advance.f, lanes, sighted));
+    const job: OrderJob = { from, advance, tipsHorizon, step, ranked };
+    const chosen = this.choose(job);
     if ("missing" in chosen) return chosen;
-    return this.result(work, chosen, lanes);
+    return this.result(job, chosen, lanes);
   }
 
   private ignoredUpTo(horizon: bigint): bigint {
     return this.rules.ignoredUpTo(horizon, this.limits.ttl);
   }
 
-  /** All whose c may be finite: where the lanes count as before, those that had one and those named anew. */
+  /** The transactions that had a consensus timestamp at the parent, plus those just sighted. */
   private candidates(
     from: Point,
     f: number,
     lanes: readonly NewLane[],
-    named: readonly Entry[],
+    sighted: readonly Entry[],
   ): readonly Entry[] {
-    if (from.ripe === undefined || from.countsOtherwise(f, lanes)) return this.everyEntry(lanes);
-    const [first] = named;
-    if (first === undefined) return from.ripe;
-    return [...from.ripe.filter(({ seenBy }) => seenBy !== first.seenBy), ...named];
+    if (from.timestamped === undefined || from.countsDifferently(f, lanes)) return this.everyEntry(lanes);
+    const [first] = sighted;
+    if (first === undefined) return from.timestamped;
+    return [...from.timestamped.filter(({ visitedBy }) => visitedBy !== first.visitedBy), ...sighted];
   }
 
-  /** E-1: with other lanes, or another f, any c may be another. */
+  /** E-1: if the counting lanes or f changed, every consensus timestamp must be recomputed. */
   private everyEntry(lanes: readonly NewLane[]): readonly Entry[] {
-    const { sightings } = this.view;
-    const visit = this.view.nextVisit();
+    const { sightings } = this.cursor;
+    const visit = this.cursor.nextVisit();
     const entries: Entry[] = [];
     for (const { lane } of lanes) {
-      for (let at = lane.oldest; at !== NONE; at = sightings.afterOf(at)) {
+      for (let at = lane.oldest; at !== NONE; at = sightings.nextInLane(at)) {
         const entry = sightings.entryOf(at);
-        if (entry.seenBy === visit) continue;
-        entry.seenBy = visit;
+        if (entry.visitedBy === visit) continue;
+        entry.visitedBy = visit;
         entries.push(entry);
       }
     }
     return entries;
   }
 
-  /** C-2, O-2, O-3. */
-  private choose({ from, advance, ofTips, ranked }: Work): Chosen | MissingContent {
+  /** Chooses the horizon and the block's transactions (C-2, O-2, O-3). */
+  private choose({ from, advance, tipsHorizon, ranked }: OrderJob): BlockChoice | MissingBodies {
     const { entries, timestamps } = ranked;
-    const sifted = new Sifted(entries.length);
+    const dueSet = new DueSet(entries.length);
     for (let i = 0; i < entries.length; i++) {
-      if ((timestamps[i] ?? 0n) <= ofTips) this.sift(ranked, i, from.horizon, sifted);
+      if ((timestamps[i] ?? 0n) <= tipsHorizon) this.classify(ranked, i, from.horizon, dueSet);
     }
-    const order = this.ranking.byConsensusTimestamp(ranked, sifted.due.subarray(0, sifted.count));
-    const bytesAt = (place: number): number => sifted.bytes[order[place] ?? NONE] ?? 0;
-    const timestampAt = (place: number): bigint => timestamps[order[place] ?? NONE] ?? 0n;
+    const order = sortByTimestamp(dueSet.due.subarray(0, dueSet.count), timestamps);
+    const bytesAt = (position: number): number => dueSet.bytes[order[position] ?? NONE] ?? 0;
+    const timestampAt = (position: number): bigint => timestamps[order[position] ?? NONE] ?? 0n;
     const list = { length: order.length, timestampAt, bytesAt };
-    // C-2: where the horizon can't move, nothing is ordered, since too few lanes may be complete through it.
+    // C-2: if the horizon cannot advance, the block is empty, because too few lanes may be complete up to it.
     const choice =
-      ofTips > from.horizon
-        ? chooseHorizon(list, from.horizon, ofTips, this.limits)
-        : { horizon: ofTips, due: 0, full: false };
-    // V-1: without its content nobody can tell whether a transaction is due. Were more of them due, the
-    // horizon could only be lower, so those past this one change nothing.
-    const missing = sifted.unknown.filter((i) => must(timestamps[i], "timestamp") <= choice.horizon);
+      tipsHorizon > from.horizon
+        ? chooseHorizon(list, from.horizon, tipsHorizon, this.limits)
+        : { horizon: tipsHorizon, due: 0, full: false };
+    // V-1: whether a transaction is due depends on its body. More due transactions could only lower the
+    // horizon, so bodies beyond the chosen horizon are not needed.
+    const missing = dueSet.unknown.filter((i) => must(timestamps[i], "timestamp") <= choice.horizon);
     if (missing.length > 0) return { missing: missing.map((i) => must(entries[i], "entry").record) };
     this.ranking.breakTies(ranked, order, choice.due, advance.parentDigest);
     const fitting = prefixThatFits(choice.due, bytesAt, this.limits);
-    const taken = order.subarray(0, fitting < choice.due && !this.rules.takesPrefix ? 0 : fitting);
-    return { ...choice, taken };
+    const included = order.subarray(0, fitting < choice.due && !this.rules.takesPrefix ? 0 : fitting);
+    return { ...choice, included };
   }
 
-  /** O-2 */
-  private sift({ entries, timestamps }: Ranked, index: number, parentHorizon: bigint, sifted: Sifted): void {
-    const facts = entries[index]?.record.facts;
-    if (facts === undefined) {
-      sifted.unknown.push(index);
+  /** O-2: classifies a transaction as due, not due or unknown. */
+  private classify(
+    { entries, timestamps }: Ranked,
+    index: number,
+    parentHorizon: bigint,
+    dueSet: DueSet,
+  ): void {
+    const metadata = entries[index]?.record.metadata;
+    if (metadata === undefined) {
+      dueSet.unknown.push(index);
       return;
     }
     const timestamp = must(timestamps[index], "timestamp");
-    if (!this.rules.isInTime(timestamp, parentHorizon, facts.validUntil, this.limits.ttl)) return;
-    sifted.bytes[index] = facts.bytes;
-    sifted.due[sifted.count++] = index;
+    if (!this.rules.isInTime(timestamp, parentHorizon, metadata.validUntil, this.limits.ttl)) return;
+    dueSet.bytes[index] = metadata.bytes;
+    dueSet.due[dueSet.count++] = index;
   }
 
-  private result(work: Work, chosen: Chosen, lanes: readonly NewLane[]): PointResult {
-    const { from, advance, step, ranked } = work;
+  private result(job: OrderJob, chosen: BlockChoice, lanes: readonly NewLane[]): PointResult {
+    const { from, advance, step, ranked } = job;
     const departures: Departure[] = [];
-    const transactions = this.block(work, chosen.taken, departures);
+    const transactions = this.block(job, chosen.included, departures);
     const horizon = asNanos(chosen.horizon);
-    const { ripe, stillDue } = this.leftover(ranked, chosen, departures);
+    const { timestamped, stillDue } = this.leftover(ranked, chosen, departures);
     const live = this.liveCounts(from, step);
     const liveCounts = lanes.map(({ lane }) => live[lane.id] ?? 0);
     this.depart(from, horizon, step, departures, live);
@@ -177,18 +179,18 @@ export class Extender {
       liveCounts,
       lanes: lanes.map((it) => ({ ...it, live: live[it.lane.id] ?? 0 })),
       f: advance.f,
-      ripe,
+      timestamped,
     };
   }
 
-  /** O-4 */
-  private block(work: Work, taken: Int32Array, departures: Departure[]): readonly OrderedTransaction[] {
-    const { from, ranked } = work;
+  /** O-4: assigns times to the block's transactions. */
+  private block(job: OrderJob, included: Int32Array, departures: Departure[]): readonly OrderedTransaction[] {
+    const { from, ranked } = job;
     const transactions: OrderedTransaction[] = [];
     let time: bigint = from.lastTime;
-    for (const index of taken) {
+    for (const index of included) {
       const entry = must(ranked.entries[index], "entry");
-      const { txid, validUntil } = must(entry.record.facts, "content of what is due");
+      const { txid, validUntil } = must(entry.record.metadata, "metadata of a due transaction");
       time = this.rules.time(must(ranked.timestamps[index], "timestamp"), from.horizon, time);
       transactions.push({ txid, time: asNanos(time), expired: time > validUntil });
       departures.push({ entry, orderedUntil: validUntil, newest: NONE, orderedBefore: undefined });
@@ -196,36 +198,33 @@ export class Extender {
     return transactions;
   }
 
-  /**
-   * S-6: of what is within the horizon and in no block, only what is due in the new state is live; the rest
-   * never will be in a block.
-   */
-  private leftover({ entries, timestamps }: Ranked, chosen: Chosen, departures: Departure[]): Leftover {
-    const { horizon, taken } = chosen;
-    const isTaken = new Uint8Array(entries.length);
-    for (const index of taken) isTaken[index] = 1;
+  /** S-6: an unordered transaction within the horizon stays live only if it is still due. */
+  private leftover({ entries, timestamps }: Ranked, chosen: BlockChoice, departures: Departure[]): Leftover {
+    const { horizon, included } = chosen;
+    const isIncluded = new Uint8Array(entries.length);
+    for (const index of included) isIncluded[index] = 1;
     this.ranking.ignore(this.ignoredUpTo(horizon));
-    const ripe: Entry[] = [];
+    const timestamped: Entry[] = [];
     let stillDue = 0;
     entries.forEach((entry, i) => {
-      if (isTaken[i] === 1) return;
-      // What is ignored from now on can only make c later.
+      if (isIncluded[i] === 1) return;
+      // Ignoring more timestamps can only make the consensus timestamp later.
       const timestamp =
         must(timestamps[i], "timestamp") > horizon ? undefined : this.ranking.consensusTimestamp(entry);
       if (timestamp === undefined || timestamp > horizon) {
-        ripe.push(entry);
+        timestamped.push(entry);
         return;
       }
-      const { validUntil } = must(entry.record.facts, "content of what is within the horizon");
+      const { validUntil } = must(entry.record.metadata, "metadata of a transaction within the horizon");
       if (this.rules.isInTime(timestamp, horizon, validUntil, this.limits.ttl)) {
         stillDue++;
-        ripe.push(entry);
+        timestamped.push(entry);
       } else departures.push({ entry, orderedUntil: undefined, newest: NONE, orderedBefore: undefined });
     });
-    return { ripe, stillDue };
+    return { timestamped, stillDue };
   }
 
-  /** C-3: by lane id, what is live in the parent's state, and the cut's own sightings. */
+  /** C-3: by lane id, the parent's live sightings plus those that this cut adds. */
   private liveCounts(from: Point, step: Step): Int32Array {
     const live = new Int32Array(LANE_IDS_MAX);
     for (const { lane, live: before } of from.lanes) live[lane.id] = before;
@@ -233,7 +232,7 @@ export class Extender {
     return live;
   }
 
-  /** S-6: what is ordered, dead, or ignored from now on is live no more. */
+  /** S-6: subtracts the sightings that are now ordered, dead or ignored from the live counts. */
   private depart(
     from: Point,
     horizon: bigint,
@@ -243,14 +242,85 @@ export class Extender {
   ): void {
     const [before, after] = [this.ignoredUpTo(from.horizon), this.ignoredUpTo(horizon)];
     step.departures = departures;
-    for (const departure of departures) this.view.depart(departure, live, before);
+    for (const departure of departures) this.cursor.depart(departure, live, before);
     for (const { lane } of step.lanes) {
-      live[lane.id] = (live[lane.id] ?? 0) - this.view.sightings.countBetween(lane, before, after);
+      live[lane.id] = (live[lane.id] ?? 0) - this.cursor.sightings.countBetween(lane, before, after);
     }
   }
 }
 
-/** No horizon that a correct lane vouches for is near the end of the range; a wrong one must not stop the node. */
+/** Clamps instead of throwing, so that a Byzantine head near the end of the range cannot crash the node. */
 function asNanos(value: bigint): Nanos {
-  return Nanos.is(value) ? value : Nanos.most;
+  return Nanos.is(value) ? value : Nanos.max;
+}
+
+export interface BlockLimits {
+  readonly blockTransactionsMax: number;
+  readonly blockBytesMax: number;
+}
+
+/** C-2: the time up to which at least n − f lanes are complete. f slow lanes cannot hold it back. */
+export function horizonOf(lanes: readonly LaneAdvance[], f: number, rules: OrderRules): bigint {
+  const heads = new BigUint64Array(lanes.filter(({ counts }) => counts).map(({ head }) => head));
+  assert(heads.length > f, "C-2: more than f lanes must count");
+  return must(heads.sort()[rules.lanesBehind(heads.length, f)], "head");
+}
+
+/** The transactions due at the tips' horizon, by ascending consensus timestamp. */
+interface DueList {
+  readonly length: number;
+  timestampAt(position: number): bigint;
+  bytesAt(position: number): number;
+}
+
+interface HorizonChoice {
+  readonly horizon: bigint;
+  /** The length of the list prefix that is due at that horizon. */
+  readonly due: number;
+  readonly full: boolean;
+}
+
+/** The length of the longest prefix that fits in a block. */
+function prefixThatFits(length: number, bytesAt: (position: number) => number, limits: BlockLimits): number {
+  let bytes = 0;
+  for (let position = 0; position < length; position++) {
+    bytes += bytesAt(position);
+    if (position >= limits.blockTransactionsMax || bytes > limits.blockBytesMax) return position;
+  }
+  return length;
+}
+
+/**
+ * C-2: chooses the horizon deterministically. It is the tips' horizon if all due transactions fit in a block,
+ * and otherwise the largest horizon at which they do. If even the parent's horizon + 1 has too many, that
+ * value is used and the block takes the prefix that fits (O-3).
+ */
+function chooseHorizon(
+  list: DueList,
+  parentHorizon: bigint,
+  tipsHorizon: bigint,
+  limits: BlockLimits,
+): HorizonChoice {
+  const fits = prefixThatFits(list.length, (position) => list.bytesAt(position), limits);
+  if (fits === list.length) {
+    return { horizon: tipsHorizon, due: list.length, full: false };
+  }
+  // The first timestamp that overflows the block. All transactions with this timestamp are excluded together.
+  const overflowAt = list.timestampAt(fits);
+  const minHorizon = parentHorizon + 1n;
+  if (overflowAt > minHorizon) {
+    return { horizon: overflowAt - 1n, due: countBelow(list, overflowAt), full: true };
+  }
+  return { horizon: minHorizon, due: countBelow(list, minHorizon + 1n), full: true };
+}
+
+function countBelow(list: DueList, timestamp: bigint): number {
+  let low = 0;
+  let high = list.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (list.timestampAt(middle) < timestamp) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -1,27 +1,25 @@
 import { compareBytes, concatBytes, type Hasher, must } from "@touchmark/core";
-import { type Entry, NONE } from "./entries.ts";
-import type { OrderRules } from "./rules.ts";
-import { LANE_IDS_MAX, type OrderLane, type SightingPool } from "./sighting-pool.ts";
-import { sortByTimestamp } from "./stamp-sort.ts";
+import type { OrderRules } from "../protocol/rules.ts";
+import { type Entry, LANE_IDS_MAX, NONE, type OrderLane, type SightingPool } from "./sighting-pool.ts";
 
-/** O-3: stands for a stamp that isn't there. */
+/** O-3: a missing timestamp sorts last. */
 const NO_TIMESTAMP = 0xffff_ffff_ffff_ffffn;
 
-/** Transactions, each with its c at the same place. */
+/** Transactions and their consensus timestamps, as parallel arrays. */
 export interface Ranked {
   readonly entries: readonly Entry[];
   readonly timestamps: BigUint64Array;
 }
 
-/** One of several whose c is the same. */
+/** A transaction that shares its consensus timestamp with another. */
 interface Tied {
   readonly index: number;
   readonly entry: Entry;
-  readonly rest: BigUint64Array;
+  readonly sortKey: BigUint64Array;
   salted: Uint8Array | undefined;
 }
 
-/** O-1, O-3: what the lanes' stamps say of a transaction, for one cut at a time. */
+/** O-1, O-3: computes consensus timestamps and sorts transactions, for one cut at a time. */
 export class Ranking {
   private readonly sightings: SightingPool;
   private readonly rules: OrderRules;
@@ -29,13 +27,13 @@ export class Ranking {
   private readonly counts = new Uint8Array(LANE_IDS_MAX);
   private f = 0;
   private ignoredUpTo = 0n;
-  /** The stamps of the transaction last looked at, ascending, one for each lane. */
+  /** Scratch space: the current transaction's timestamps in ascending order, one per lane. */
   private readonly sorted = new BigUint64Array(LANE_IDS_MAX);
   private present = 0;
-  /** The stamp that each lane gave it, and in which look. */
-  private readonly ofLane = new BigUint64Array(LANE_IDS_MAX);
-  private readonly lookOfLane = new Float64Array(LANE_IDS_MAX);
-  private look = 0;
+  /** Scratch space: each lane's timestamp, valid if `passOfLane` equals the current pass. */
+  private readonly timestampOfLane = new BigUint64Array(LANE_IDS_MAX);
+  private readonly passOfLane = new Float64Array(LANE_IDS_MAX);
+  private pass = 0;
 
   constructor(sightings: SightingPool, rules: OrderRules, hasher: Hasher) {
     this.sightings = sightings;
@@ -43,7 +41,7 @@ export class Ranking {
     this.hasher = hasher;
   }
 
-  /** Which lanes count, how many of them may lie, and which stamps are too old. */
+  /** Sets the counting lanes, the fault threshold and the cutoff for ignored timestamps. */
   setUp(lanes: readonly OrderLane[], f: number, ignoredUpTo: bigint): void {
     this.counts.fill(0);
     for (const lane of lanes) this.counts[lane.id] = 1;
@@ -55,7 +53,7 @@ export class Ranking {
     this.ignoredUpTo = upTo;
   }
 
-  /** Those with a finite c. */
+  /** Returns the candidates that have a consensus timestamp. */
   rank(candidates: readonly Entry[]): Ranked {
     const timestamps = new BigUint64Array(candidates.length);
     const entries: Entry[] = [];
@@ -64,39 +62,40 @@ export class Ranking {
   }
 
   private rankOne(entry: Entry, entries: Entry[], timestamps: BigUint64Array): void {
-    const at = this.place(entry);
+    const at = this.locateConsensusTimestamp(entry);
     if (at < 0) return;
     timestamps[entries.length] = must(this.sorted[at], "timestamp");
     entries.push(entry);
   }
 
-  /** O-1: c; none where too few lanes have stamped it. */
+  /** O-1: undefined if too few lanes have sighted the transaction. */
   consensusTimestamp(entry: Entry): bigint | undefined {
-    const at = this.place(entry);
+    const at = this.locateConsensusTimestamp(entry);
     return at < 0 ? undefined : this.sorted[at];
   }
 
-  /** Where in `sorted` its c stands; -1 if it has none. */
-  private place(entry: Entry): number {
-    // No chain is longer than its uses, so most of what few lanes have seen is not even looked at.
-    if (this.rules.timestampsBelow(entry.uses, this.f) >= entry.uses) return -1;
+  /** Loads the entry's timestamps into `sorted`. Returns the index of its consensus timestamp, or -1. */
+  private locateConsensusTimestamp(entry: Entry): number {
+    // An entry has at most `refCount` sightings, which rules out most rarely sighted transactions cheaply.
+    if (this.rules.timestampsBelow(entry.refCount, this.f) >= entry.refCount) return -1;
     this.gather(entry);
     const at = this.rules.timestampsBelow(this.present, this.f);
     return at < this.present ? at : -1;
   }
 
   private gather(entry: Entry): void {
-    const { timestamps, lanes, older } = this.sightings;
-    const look = ++this.look;
+    const { timestamps, laneIds: lanes, older } = this.sightings;
+    const pass = ++this.pass;
     this.present = 0;
     for (let at = entry.newest; at !== NONE; at = older[at] ?? NONE) {
       const lane = lanes[at] ?? 0;
       const timestamp = timestamps[at] ?? NO_TIMESTAMP;
       if (this.counts[lane] === 0 || timestamp <= this.ignoredUpTo) continue;
-      // O-1: of two by one lane the smaller counts, which is the older one, for stamps of a lane increase.
-      if (this.lookOfLane[lane] === look) this.remove(this.ofLane[lane] ?? NO_TIMESTAMP);
-      this.lookOfLane[lane] = look;
-      this.ofLane[lane] = timestamp;
+      // O-1: if a lane sighted it twice, the smaller timestamp counts. That is the older one, which is
+      // visited last.
+      if (this.passOfLane[lane] === pass) this.remove(this.timestampOfLane[lane] ?? NO_TIMESTAMP);
+      this.passOfLane[lane] = pass;
+      this.timestampOfLane[lane] = timestamp;
       this.insert(timestamp);
     }
   }
@@ -119,19 +118,14 @@ export class Ranking {
     this.present--;
   }
 
-  /** O-3, as far as c decides: the indexes of `chosen`, by ascending c. */
-  byConsensusTimestamp(ranked: Ranked, chosen: Int32Array): Int32Array {
-    return sortByTimestamp(chosen, ranked.timestamps);
-  }
-
-  /** O-3: settles, in place, the order of those of the first `count` whose c is the same. */
+  /** O-3: breaks ties in place among the first `count` indexes. */
   breakTies(ranked: Ranked, order: Int32Array, count: number, parentDigest: Uint8Array): void {
     let start = 0;
     while (start < count) {
       const timestamp = ranked.timestamps[order[start] ?? 0];
       let end = start + 1;
       while (end < count && ranked.timestamps[order[end] ?? 0] === timestamp) end++;
-      // One lane gives one stamp once, so no more than n share a c.
+      // A lane never repeats a timestamp, so a tie has at most n members.
       if (end - start > 1) order.set(this.tieOrder(ranked, order.subarray(start, end), parentDigest), start);
       start = end;
     }
@@ -140,20 +134,20 @@ export class Ranking {
   private tieOrder(ranked: Ranked, tied: Int32Array, parentDigest: Uint8Array): readonly number[] {
     const members = Array.from(tied, (index): Tied => {
       const entry = must(ranked.entries[index], "tied transaction");
-      return { index, entry, rest: this.timestampsFromC(entry), salted: undefined };
+      return { index, entry, sortKey: this.sortKey(entry), salted: undefined };
     });
-    // O-3: only those whose stamps are all the same are worth a hash.
+    // O-3: hash lazily, since it is needed only if all timestamps are equal.
     const salted = (member: Tied): Uint8Array => {
       member.salted ??= this.hasher.sha256(concatBytes(parentDigest, member.entry.record.txid));
       return member.salted;
     };
-    members.sort((a, b) => compareTimestamps(a.rest, b.rest) || compareBytes(salted(a), salted(b)));
+    members.sort((a, b) => compareTimestamps(a.sortKey, b.sortKey) || compareBytes(salted(a), salted(b)));
     return members.map(({ index }) => index);
   }
 
-  /** O-3: the list that a transaction is sorted by. */
-  private timestampsFromC(entry: Entry): BigUint64Array {
-    const at = this.place(entry);
+  /** O-3: the sort key: the timestamps from the consensus timestamp upwards. */
+  private sortKey(entry: Entry): BigUint64Array {
+    const at = this.locateConsensusTimestamp(entry);
     return this.sorted.slice(at, this.present);
   }
 }
@@ -165,4 +159,56 @@ function compareTimestamps(a: BigUint64Array, b: BigUint64Array): number {
     if (x !== y) return x < y ? -1 : 1;
   }
   return 0;
+}
+
+/** Runs up to this length use insertion sort. */
+const RUN = 8;
+
+/** A stable merge sort. The built-in sort's comparison callback would dominate the cost of ordering. */
+export function sortByTimestamp(indexes: Int32Array, timestamps: BigUint64Array): Int32Array {
+  let from = indexes.slice();
+  for (let start = 0; start < from.length; start += RUN) {
+    insertRun(from, timestamps, start, Math.min(start + RUN, from.length));
+  }
+  let to = new Int32Array(from.length);
+  for (let width = RUN; width < from.length; width *= 2) {
+    for (let start = 0; start < from.length; start += 2 * width) {
+      mergeRuns(from, to, timestamps, start, width);
+    }
+    [from, to] = [to, from];
+  }
+  return from;
+}
+
+function insertRun(indexes: Int32Array, timestamps: BigUint64Array, start: number, end: number): void {
+  for (let i = start + 1; i < end; i++) {
+    const index = indexes[i] ?? 0;
+    const timestamp = timestamps[index] ?? 0n;
+    let at = i;
+    while (at > start && (timestamps[indexes[at - 1] ?? 0] ?? 0n) > timestamp) {
+      indexes[at] = indexes[at - 1] ?? 0;
+      at--;
+    }
+    indexes[at] = index;
+  }
+}
+
+function mergeRuns(
+  from: Int32Array,
+  to: Int32Array,
+  timestamps: BigUint64Array,
+  start: number,
+  width: number,
+): void {
+  const middle = Math.min(start + width, from.length);
+  const end = Math.min(middle + width, from.length);
+  let [left, right] = [start, middle];
+  for (let at = start; at < end; at++) {
+    const a = from[left] ?? 0;
+    const b = from[right] ?? 0;
+    const takesLeft = right >= end || (left < middle && (timestamps[a] ?? 0n) <= (timestamps[b] ?? 0n));
+    to[at] = takesLeft ? a : b;
+    if (takesLeft) left++;
+    else right++;
+  }
 }

@@ -1,34 +1,35 @@
-import { CHUNK_ENTRIES_MAX } from "../messages.ts";
-import type { RememberedChunk } from "../recovery.ts";
-import type { Entries, Entry } from "./entries.ts";
-import type { OrderRules } from "./rules.ts";
-import type { Departure } from "./view.ts";
+import { CHUNK_ENTRIES_MAX } from "../protocol/messages.ts";
+import type { OrderRules } from "../protocol/rules.ts";
+import type { RememberedChunk } from "../protocol/snapshot.ts";
+import { maxTime } from "../protocol/time.ts";
+import type { Departure } from "./cursor.ts";
+import type { Entries, Entry } from "./sighting-pool.ts";
 
-/** What left the live ones with one block. */
+/** The transactions that stopped being live with one block. */
 interface Group {
   readonly ordered: readonly Entry[];
-  /** Those that can't be ordered any more. Nothing hangs on them; their content may still be asked for. */
+  /** Transactions that can no longer be ordered. Peers may still request their bodies. */
   readonly dead: readonly Entry[];
-  /** The horizon at which all of it may go. */
+  /** The horizon at which the group can be released. */
   readonly until: bigint;
 }
 
-/** Small blocks share a piece, or a leader in a hurry could make more of them than a snapshot can list. */
-const CHUNK_ENTRIES_LEAST = 1_024;
+/** Small blocks share a chunk. Otherwise a leader could create more chunks than a manifest can list. */
+const CHUNK_ENTRIES_MIN = 1_024;
 
-/** Y-1: a piece stands in snapshots, always the same, until the last of its transactions is forgotten. */
+/** Y-1: a chunk appears unchanged in every snapshot until its last transaction is forgotten. */
 interface TimedChunk {
   readonly chunk: RememberedChunk;
   readonly until: bigint;
 }
 
 /**
- * O-2: what is ordered is remembered until every stamp that a correct lane may have given it is ignored; and
- * what died is kept as long, since lanes that saw it in time may still bring it up, and then whoever sighted
- * it must show its content.
+ * O-2: replay protection. An ordered transaction is remembered until every timestamp that a correct lane
+ * could have given it is ignored. A dead transaction is retained too, because a slow lane may still report it
+ * and peers then need its body.
  *
- * Groups go in the order of their blocks, at the latest 2 TTL after: c ≤ T and validUntil ≤ c + TTL, so
- * validUntil + TTL ≤ T + 2 TTL. Forgetting is exact nonetheless, for whoever asks says as of which horizon.
+ * Groups are released in block order, at most 2 TTL after their block. The timing of the release does not
+ * affect the order, because every lookup specifies the horizon it applies to.
  */
 export class Remembered {
   private readonly entries: Entries;
@@ -43,24 +44,24 @@ export class Remembered {
     this.ttl = ttl;
   }
 
-  /** A block is settled. */
+  /** Adds the departures of a settled block. */
   add(departures: readonly Departure[], horizon: bigint): void {
     this.extendChunks(this.hold(departures, horizon), horizon);
   }
 
-  /** Y-1: a piece of a memory stays what it is there. */
+  /** Y-1: restores one chunk of an exported state, preserving its boundaries. */
   restore(departures: readonly Departure[], horizon: bigint): void {
     this.chunks.push(this.timed(this.hold(departures, horizon)));
   }
 
-  /** Gives what of these is ordered. */
+  /** Retains the departed entries and returns the ordered ones. */
   private hold(departures: readonly Departure[], horizon: bigint): RememberedChunk {
     const ordered: Entry[] = [];
     const dead: Entry[] = [];
     const transactions: RememberedChunk[number][] = [];
     let latest = 0n;
     for (const { entry, orderedUntil } of departures) {
-      entry.uses++;
+      entry.refCount++;
       if (orderedUntil === undefined) {
         dead.push(entry);
         continue;
@@ -69,21 +70,16 @@ export class Remembered {
       transactions.push({ txid: entry.record.txid, validUntil: orderedUntil });
       if (orderedUntil > latest) latest = orderedUntil;
     }
-    const ofOrdered = this.rules.rememberedUntil(latest, this.ttl);
-    const ofDead = horizon + this.ttl;
-    const until = ofOrdered > ofDead ? ofOrdered : ofDead;
+    const until = maxTime(this.rules.rememberedUntil(latest, this.ttl), horizon + this.ttl);
     if (departures.length > 0) this.groups.push({ ordered, dead, until });
     return transactions;
   }
 
-  /**
-   * Y-1: which transactions share a piece follows from the chain alone. A piece that is forgotten by now is out
-   * of every memory, so it takes nothing more in.
-   */
+  /** Y-1: boundaries must depend only on the chain. Snapshots omit expired chunks, so none is extended. */
   private extendChunks(transactions: RememberedChunk, horizon: bigint): void {
     if (transactions.length === 0) return;
     const last = this.chunks[this.chunks.length - 1];
-    const isOpen = last !== undefined && last.chunk.length < CHUNK_ENTRIES_LEAST && last.until > horizon;
+    const isOpen = last !== undefined && last.chunk.length < CHUNK_ENTRIES_MIN && last.until > horizon;
     if (isOpen) this.chunks.pop();
     const all = isOpen ? [...last.chunk, ...transactions] : transactions;
     for (let at = 0; at < all.length; at += CHUNK_ENTRIES_MAX) {
@@ -97,18 +93,21 @@ export class Remembered {
     return { chunk, until: this.rules.rememberedUntil(latest, this.ttl) };
   }
 
-  /** Pieces that take nothing more in, the newest first. */
-  *whole(): Iterable<RememberedChunk> {
+  /** The chunks that will not be extended, newest first. */
+  *completeChunks(): Iterable<RememberedChunk> {
     for (let at = this.chunks.length - 1; at >= 0; at--) {
       const chunk = this.chunks[at]?.chunk ?? [];
-      if (at < this.chunks.length - 1 || chunk.length >= CHUNK_ENTRIES_LEAST) yield chunk;
+      if (at < this.chunks.length - 1 || chunk.length >= CHUNK_ENTRIES_MIN) yield chunk;
     }
   }
 
-  /** The horizon has moved on. */
+  /** Releases everything that has expired at this horizon. */
   forget(horizon: bigint): void {
-    const stays = this.groups.findIndex(({ until }) => until > horizon);
-    for (const { ordered, dead } of this.groups.splice(0, stays < 0 ? this.groups.length : stays)) {
+    const firstUnexpired = this.groups.findIndex(({ until }) => until > horizon);
+    for (const { ordered, dead } of this.groups.splice(
+      0,
+      firstUnexpired < 0 ? this.groups.length : firstUnexpired,
+    )) {
       for (const entry of ordered) this.entries.drop(entry);
       for (const entry of dead) this.entries.drop(entry);
     }
@@ -117,7 +116,7 @@ export class Remembered {
     }
   }
 
-  /** Y-1: all that is remembered at this horizon, in the order of the chain, and what stands in one piece with it. */
+  /** Y-1: the chunks that contain a transaction still remembered at this horizon, in chain order. */
   at(horizon: bigint): readonly RememberedChunk[] {
     return this.chunks.filter(({ until }) => horizon < until).map(({ chunk }) => chunk);
   }

@@ -1,45 +1,108 @@
-import { assert, must } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
-import { type Entries, type Entry, NONE } from "./entries.ts";
+import { assert, must, type Nanos } from "@touchmark/core";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import type { TransactionRecord, TransactionTable } from "./transaction-table.ts";
 
-/** Lanes that are told apart at one time: those of the newest points, and those that are going. */
+/** The null value for sighting indexes. */
+export const NONE = -1;
+
+/** The order's state for one transaction, as of the cursor's current point. */
+export class Entry {
+  readonly record: TransactionRecord;
+  /** The index of its newest sighting, which links to the older ones. */
+  newest = NONE;
+  /** O-2: its `validUntil`, if a block contains it. Valid only while the transaction is remembered. */
+  orderedUntil: Nanos | undefined;
+  /** References from sightings (active or parked) and from `Remembered`. The entry is removed at zero. */
+  refCount = 0;
+  /** The number of the last traversal that visited it. */
+  visitedBy = 0;
+  readonly owner: Entries;
+
+  constructor(record: TransactionRecord, owner: Entries) {
+    this.record = record;
+    this.owner = owner;
+  }
+}
+
+/**
+ * Manages the lifetime of entries. Each entry is stored on its transaction record and holds one reference to
+ * it, because lookups in a separate map with millions of keys would dominate the cost of ordering.
+ */
+export class Entries {
+  private readonly table: TransactionTable;
+  private released: TransactionRecord[] = [];
+
+  constructor(table: TransactionTable) {
+    this.table = table;
+  }
+
+  /** Finds or creates the record's entry. The caller must add a reference, or a new entry leaks. */
+  at(record: TransactionRecord): Entry {
+    const known = record.entry;
+    if (known !== undefined) {
+      assert(known.owner === this, "a transaction table cannot be shared between order engines");
+      return known;
+    }
+    const entry = new Entry(record, this);
+    record.entry = entry;
+    // Calling `table.use` would repeat the txid lookup.
+    record.refCount++;
+    return entry;
+  }
+
+  /** Releases one reference, and removes the entry with the last one. */
+  drop(entry: Entry): void {
+    if (--entry.refCount > 0) return;
+    const { record } = entry;
+    record.entry = undefined;
+    this.table.release(record);
+    if (record.refCount === 0) this.released.push(record);
+  }
+
+  /** Returns the records whose last reference was released here since the previous call. */
+  takeReleased(): readonly TransactionRecord[] {
+    const { released } = this;
+    if (released.length > 0) this.released = [];
+    return released;
+  }
+}
+
+/** The maximum number of lanes at once, including departed lanes that still have sightings. */
 export const LANE_IDS_MAX = 256;
 
-const FIRST_CAPACITY = 1_024;
+const INITIAL_CAPACITY = 1_024;
 
-/** A lane in the order: its sightings that are held, oldest first, as a chain. */
+/** A lane's stored sightings, as a linked list from oldest to newest. */
 export class OrderLane {
   readonly key: ValidatorKey;
-  /** Small, and of no other lane that is held. */
+  /** A small integer, unique among the lanes in use. */
   readonly id: number;
   oldest = NONE;
   newest = NONE;
 
   constructor(key: ValidatorKey, id: number) {
-    assert(id < LANE_IDS_MAX, "more lanes than the order can tell apart");
+    assert(id < LANE_IDS_MAX, `too many lanes: the limit is ${LANE_IDS_MAX}`);
     this.key = key;
     this.id = id;
   }
 }
 
 /**
- * All sightings that the order holds, in columns of numbers: a sighting is an index. Each hangs in two
- * chains: that of its lane, in the lane's order and so by ascending stamp (S-1), and that of its transaction,
- * newest first.
+ * Stores sightings in typed-array columns, so that a sighting is just an index. Each sighting is in two
+ * linked lists: its lane's, by ascending timestamp (S-1), and its transaction's, newest first.
  *
- * Objects would cost a hundred bytes for each sighting and hours of collecting them; a table of lanes by
- * transactions would cost its full width for each junk id that one faulty lane names.
+ * One object per sighting would cost about 100 bytes and heavy garbage collection. A lanes × transactions
+ * matrix would cost a full row for every junk txid that a Byzantine lane reports.
  */
 export class SightingPool {
-  timestamps = new BigUint64Array(FIRST_CAPACITY);
-  /** The lane's id. */
-  lanes = new Uint8Array(FIRST_CAPACITY);
-  /** The next older one of the same transaction; of a free place, the next free one. */
-  older = new Int32Array(FIRST_CAPACITY);
-  /** Its transaction has left the live ones at some point that is in view, and not settled yet. */
-  gone = new Uint8Array(FIRST_CAPACITY);
-  private beforeInLane = new Int32Array(FIRST_CAPACITY);
-  private afterInLane = new Int32Array(FIRST_CAPACITY);
+  timestamps = new BigUint64Array(INITIAL_CAPACITY);
+  laneIds = new Uint8Array(INITIAL_CAPACITY);
+  /** The next older sighting of the same transaction. For a free slot, the next free slot. */
+  older = new Int32Array(INITIAL_CAPACITY);
+  /** 1 if the transaction stopped being live at an unsettled point on the cursor's path. */
+  departed = new Uint8Array(INITIAL_CAPACITY);
+  private beforeInLane = new Int32Array(INITIAL_CAPACITY);
+  private afterInLane = new Int32Array(INITIAL_CAPACITY);
   private readonly entries: (Entry | undefined)[] = [];
   private readonly laneById: OrderLane[] = [];
   private firstFree = NONE;
@@ -53,19 +116,19 @@ export class SightingPool {
     return this.older[at] ?? NONE;
   }
 
-  afterOf(at: number): number {
+  nextInLane(at: number): number {
     return this.afterInLane[at] ?? NONE;
   }
 
-  isGone(at: number): boolean {
-    return this.gone[at] === 1;
+  isDeparted(at: number): boolean {
+    return this.departed[at] === 1;
   }
 
   entryOf(at: number): Entry {
     return must(this.entries[at], "entry");
   }
 
-  /** A lane with the smallest id that none of the lanes in use has. */
+  /** Creates a lane with the smallest unused id. */
   openLane(key: ValidatorKey, inUse: Iterable<OrderLane>): OrderLane {
     const ids = new Set(Array.from(inUse, (it) => it.id));
     let id = 0;
@@ -75,18 +138,18 @@ export class SightingPool {
     return lane;
   }
 
-  /** A new sighting, the newest of its lane and of its transaction. */
+  /** Appends a sighting to its lane's and its transaction's lists. */
   push(entry: Entry, lane: OrderLane, timestamp: bigint): void {
-    const at = this.place();
+    const at = this.allocate();
     const before = lane.newest;
-    // S-1: whoever holds a lane's batches has checked this; that old sightings end first hangs on it.
+    // S-1: `LaneSet` has already checked this. Freeing old sightings in list order depends on it.
     assert(
       before === NONE || timestamp > this.timestampOf(before),
-      "S-1: stamps of a lane strictly increase",
+      "S-1: timestamps in a lane must strictly increase",
     );
     this.timestamps[at] = timestamp;
-    this.lanes[at] = lane.id;
-    this.gone[at] = 0;
+    this.laneIds[at] = lane.id;
+    this.departed[at] = 0;
     this.entries[at] = entry;
     this.older[at] = entry.newest;
     this.beforeInLane[at] = before;
@@ -95,10 +158,10 @@ export class SightingPool {
     else this.afterInLane[before] = at;
     lane.newest = at;
     entry.newest = at;
-    entry.uses++;
+    entry.refCount++;
   }
 
-  private place(): number {
+  private allocate(): number {
     const free = this.firstFree;
     if (free !== NONE) {
       this.firstFree = this.olderOf(free);
@@ -110,29 +173,29 @@ export class SightingPool {
 
   private grow(): void {
     const capacity = 2 * this.timestamps.length;
-    const wider = (column: Int32Array): Int32Array<ArrayBuffer> => {
+    const widen = (column: Int32Array): Int32Array<ArrayBuffer> => {
       const copy = new Int32Array(capacity);
       copy.set(column);
       return copy;
     };
     const timestamps = new BigUint64Array(capacity);
     timestamps.set(this.timestamps);
-    const [lanes, gone] = [new Uint8Array(capacity), new Uint8Array(capacity)];
-    lanes.set(this.lanes);
-    gone.set(this.gone);
+    const [laneIds, departed] = [new Uint8Array(capacity), new Uint8Array(capacity)];
+    laneIds.set(this.laneIds);
+    departed.set(this.departed);
     this.timestamps = timestamps;
-    this.lanes = lanes;
-    this.gone = gone;
-    this.older = wider(this.older);
-    this.beforeInLane = wider(this.beforeInLane);
-    this.afterInLane = wider(this.afterInLane);
+    this.laneIds = laneIds;
+    this.departed = departed;
+    this.older = widen(this.older);
+    this.beforeInLane = widen(this.beforeInLane);
+    this.afterInLane = widen(this.afterInLane);
   }
 
-  /** Takes the last `push` of this lane back. Its transaction keeps the use: the caller has it now. */
+  /** Undoes the lane's last `push`. The sighting's reference to the entry passes to the caller. */
   pop(lane: OrderLane): Entry {
     const at = lane.newest;
     const entry = this.entryOf(at);
-    assert(entry.newest === at, "sightings are taken back in the reverse of their order");
+    assert(entry.newest === at, "sightings must be popped in reverse order");
     entry.newest = this.olderOf(at);
     this.free(at, lane);
     return entry;
@@ -140,7 +203,7 @@ export class SightingPool {
 
   private free(at: number, lane: OrderLane): void {
     const before = this.beforeInLane[at] ?? NONE;
-    const after = this.afterOf(at);
+    const after = this.nextInLane(at);
     if (before === NONE) lane.oldest = after;
     else this.afterInLane[before] = after;
     if (after === NONE) lane.newest = before;
@@ -150,54 +213,54 @@ export class SightingPool {
     this.firstFree = at;
   }
 
-  /** The chain's transaction is live no more; `live` counts, by lane, its sightings above `ignoredUpTo`. */
-  markGone(newest: number, live: Int32Array, ignoredUpTo: bigint): void {
+  /** Marks a transaction's sightings as departed, and decrements `live` for each one above `ignoredUpTo`. */
+  markDeparted(newest: number, live: Int32Array, ignoredUpTo: bigint): void {
     for (let at = newest; at !== NONE; at = this.olderOf(at)) {
-      this.gone[at] = 1;
+      this.departed[at] = 1;
       if (this.timestampOf(at) <= ignoredUpTo) continue;
-      const lane = this.lanes[at] ?? 0;
+      const lane = this.laneIds[at] ?? 0;
       live[lane] = (live[lane] ?? 0) - 1;
     }
   }
 
-  markBack(newest: number): void {
-    for (let at = newest; at !== NONE; at = this.olderOf(at)) this.gone[at] = 0;
+  unmarkDeparted(newest: number): void {
+    for (let at = newest; at !== NONE; at = this.olderOf(at)) this.departed[at] = 0;
   }
 
-  /** How many of the lane's live sightings have stamps above `from` and up to `to`. */
+  /** Counts the lane's live sightings with timestamps in (from, to]. */
   countBetween(lane: OrderLane, from: bigint, to: bigint): number {
     let count = 0;
-    for (let at = lane.oldest; at !== NONE; at = this.afterOf(at)) {
+    for (let at = lane.oldest; at !== NONE; at = this.nextInLane(at)) {
       const timestamp = this.timestampOf(at);
       if (timestamp > to) break;
-      if (timestamp > from && !this.isGone(at)) count++;
+      if (timestamp > from && !this.isDeparted(at)) count++;
     }
     return count;
   }
 
-  /** Lets go of every sighting in a chain that no entry holds any more. */
+  /** Frees a list of sightings that has been detached from its entry. */
   freeChain(newest: number, entries: Entries): void {
     let at = newest;
     while (at !== NONE) {
       const older = this.olderOf(at);
       const entry = this.entryOf(at);
-      this.free(at, must(this.laneById[this.lanes[at] ?? NONE], "lane"));
+      this.free(at, must(this.laneById[this.laneIds[at] ?? NONE], "lane"));
       entries.drop(entry);
       at = older;
     }
   }
 
   /**
-   * Lets go of the lane's sightings up to a stamp. What is gone at some point in view stays: it hangs in a
-   * chain of that point, and goes with it when the point settles, or here, later, when the point is dropped.
+   * Frees the lane's sightings up to `timestamp`. Departed sightings are skipped because an open point owns
+   * them. They are freed when that point settles, or by a later call if it is dropped.
    */
   freeUpTo(lane: OrderLane, timestamp: bigint, entries: Entries): void {
     let at = lane.oldest;
     while (at !== NONE && this.timestampOf(at) <= timestamp) {
-      const after = this.afterOf(at);
-      if (!this.isGone(at)) {
+      const after = this.nextInLane(at);
+      if (!this.isDeparted(at)) {
         const entry = this.entryOf(at);
-        this.unchain(entry, at);
+        this.unlink(entry, at);
         this.free(at, lane);
         entries.drop(entry);
       }
@@ -205,7 +268,7 @@ export class SightingPool {
     }
   }
 
-  private unchain(entry: Entry, at: number): void {
+  private unlink(entry: Entry, at: number): void {
     const older = this.olderOf(at);
     if (entry.newest === at) {
       entry.newest = older;

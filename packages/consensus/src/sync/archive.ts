@@ -1,16 +1,19 @@
 import { bytesToKey, type Digest, type Epoch, equalBytes, type Height, type Txid } from "@touchmark/core";
-import type { OpenCut } from "../agreement/open-chain.ts";
+import type { TransactionRecord } from "../order/transaction-table.ts";
+import type { ArchivedBlock } from "../protocol/block.ts";
 import {
   BLOCK_BATCHES_MAX,
   type Cut,
   type FinalityCertificate,
   type LaneBatch,
+  type Message,
   type MessageOf,
-} from "../messages.ts";
-import type { Shared } from "../replica-state.ts";
-import type { TransactionRecord } from "../transactions.ts";
+  type Tip,
+} from "../protocol/messages.ts";
+import type { ArchiveRequest } from "../state/io.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
 
-interface Kept {
+interface RetainedHeight {
   readonly cut: Cut;
   readonly digest: Digest;
   readonly epoch: Epoch;
@@ -19,25 +22,25 @@ interface Kept {
   finality: FinalityCertificate | undefined;
 }
 
-/** Y-1: the last delivered heights with all it takes to compute their order, for those that are behind. */
+/** Y-1: retains recently delivered cuts and their batches in memory, for peers that are behind. */
 export class Archive {
-  private readonly shared: Shared;
-  private readonly byHeight = new Map<number, Kept>();
+  private readonly context: ReplicaContext;
+  private readonly byHeight = new Map<number, RetainedHeight>();
   private readonly batchByKey = new Map<string, LaneBatch>();
-  /** Content that no block holds, by the height at which it ceased to count. */
+  /** Unordered transactions whose bodies are still retained, by the height at which they were released. */
   private readonly expired = new Map<number, readonly Txid[]>();
-  private outlived: Txid[] = [];
-  /** What isn't forgotten yet begins here. */
+  private releasable: Txid[] = [];
+  /** The lowest height not yet pruned. */
   private oldest: number | undefined;
   private bytes = 0;
 
-  constructor(shared: Shared) {
-    this.shared = shared;
+  constructor(context: ReplicaContext) {
+    this.context = context;
   }
 
-  /** Called before the lanes let go of what the cut covers. */
-  add(open: OpenCut): void {
-    const { state, lanes } = this.shared;
+  /** Must be called before the lanes settle the cut and drop its batches. */
+  add(open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] }): void {
+    const { state, lanes } = this.context;
     const batches = new Map<string, LaneBatch>();
     let bytes = 0;
     state.rosterAt(open.cut.height).forEach((key, i) => {
@@ -54,16 +57,16 @@ export class Archive {
     const { epoch } = state.committee;
     this.byHeight.set(cut.height, { cut, digest, epoch, batches, bytes, finality: undefined });
     this.bytes += bytes;
-    this.forgetOld(cut.height);
+    this.prune(cut.height);
   }
 
-  /** A lane that says as much as C-3 lets through would else fill the memory; its last heights stay all the same. */
-  private forgetOld(height: number): void {
-    const { keptHeights, keptBytes, window } = this.shared.state.params;
+  /** The byte limit bounds memory against oversized lanes. The last 2W heights always stay. */
+  private prune(height: number): void {
+    const { retainedHeights, retainedBytes, window } = this.context.state.params;
     this.oldest ??= height - 1;
     while (
-      this.oldest <= height - keptHeights ||
-      (this.bytes > keptBytes && this.oldest <= height - 2 * window)
+      this.oldest <= height - retainedHeights ||
+      (this.bytes > retainedBytes && this.oldest <= height - 2 * window)
     ) {
       this.forget(this.oldest);
       this.oldest++;
@@ -71,40 +74,40 @@ export class Archive {
   }
 
   private forget(height: number): void {
-    this.outlived = this.outlived.concat(this.expired.get(height) ?? []);
+    this.releasable = this.releasable.concat(this.expired.get(height) ?? []);
     this.expired.delete(height);
-    const kept = this.byHeight.get(height);
-    if (kept === undefined) return;
-    for (const key of kept.batches.keys()) this.batchByKey.delete(key);
+    const retained = this.byHeight.get(height);
+    if (retained === undefined) return;
+    for (const key of retained.batches.keys()) this.batchByKey.delete(key);
     this.byHeight.delete(height);
-    this.bytes -= kept.bytes;
+    this.bytes -= retained.bytes;
   }
 
   /**
-   * Of content that counts no longer here, and what did so before: what nobody can need any more. A block's
-   * content is kept with the block; what cuts cover and no block holds is asked for by whoever is behind, since
-   * only its validUntil tells that it is not due (O-2).
+   * Returns the bodies that the host can now delete. An ordered body is stored with its block. A body that a
+   * cut covers but no block contains is retained until its height is pruned, because a peer that is catching
+   * up needs its `validUntil` to see that it is not due (O-2).
    */
   release(forgotten: readonly TransactionRecord[]): readonly Txid[] {
-    const { outlived } = this;
-    this.outlived = [];
-    if (forgotten.length === 0) return outlived;
+    const { releasable } = this;
+    this.releasable = [];
+    if (forgotten.length === 0) return releasable;
     const isNeeded = (it: TransactionRecord): boolean => it.isCovered && it.orderedAt === undefined;
-    const { height } = this.shared.state.delivered;
+    const { height } = this.context.state.delivered;
     const needed = forgotten.filter(isNeeded).map((it) => it.txid);
     if (needed.length > 0) this.expired.set(height, [...(this.expired.get(height) ?? []), ...needed]);
-    return [...outlived, ...forgotten.filter((it) => !isNeeded(it)).map((it) => it.txid)];
+    return [...releasable, ...forgotten.filter((it) => !isNeeded(it)).map((it) => it.txid)];
   }
 
-  /** The height is final, by its own certificate or by that of a later one. */
+  /** Records the certificate that makes a height final, which may be that of a later height. */
   final(height: number, finality: FinalityCertificate): void {
-    const kept = this.byHeight.get(height);
-    if (kept === undefined) return;
-    kept.finality = finality;
-    const { config, out } = this.shared.state;
+    const retained = this.byHeight.get(height);
+    if (retained === undefined) return;
+    retained.finality = finality;
+    const { config, out } = this.context.state;
     if (config.archives !== true) return;
-    const batches = [...kept.batches.values()];
-    out.push({ kind: "archive", block: { cut: kept.cut, finality, batches } });
+    const batches = [...retained.batches.values()];
+    out.push({ kind: "archive", block: { cut: retained.cut, finality, batches } });
   }
 
   findBatch(key: string): LaneBatch | undefined {
@@ -115,22 +118,60 @@ export class Archive {
     return this.batchByKey.has(bytesToKey(digest));
   }
 
-  /** Of whatever epoch: a replica that is still in an older one asks for cuts of that. */
+  /** Also finds cuts of earlier epochs, for peers that are still in them. */
   findCut(height: Height, digest: Digest): MessageOf<"cut"> | undefined {
-    const kept = this.byHeight.get(height);
-    if (kept === undefined || !equalBytes(kept.digest, digest)) return undefined;
-    return { kind: "cut", epoch: kept.epoch, cut: kept.cut };
+    const retained = this.byHeight.get(height);
+    if (retained === undefined || !equalBytes(retained.digest, digest)) return undefined;
+    return { kind: "cut", epoch: retained.epoch, cut: retained.cut };
   }
 
   /**
-   * The height's block, or the next one above that has a certificate of its own: the asker finds those between
-   * by their digests. Batches beyond the format's bound are asked for by name.
+   * Returns the block at this height, or the nearest later one that has its own certificate. The requester
+   * fetches the cuts in between by digest, and any batches beyond the message limit by id.
    */
   block(height: Height): MessageOf<"block"> | undefined {
     const at = this.byHeight.get(height)?.finality?.height;
-    const kept = at === undefined ? undefined : this.byHeight.get(at);
-    if (kept?.finality === undefined || kept.finality.height !== kept.cut.height) return undefined;
-    const batches = [...kept.batches.values()].slice(0, BLOCK_BATCHES_MAX);
-    return { kind: "block", cut: kept.cut, finality: kept.finality, batches };
+    const retained = at === undefined ? undefined : this.byHeight.get(at);
+    if (retained?.finality === undefined || retained.finality.height !== retained.cut.height)
+      return undefined;
+    const batches = [...retained.batches.values()].slice(0, BLOCK_BATCHES_MAX);
+    return { kind: "block", cut: retained.cut, finality: retained.finality, batches };
+  }
+}
+
+/** The host's store of archived blocks. */
+export interface ArchiveStore {
+  block(height: Height): ArchivedBlock | undefined;
+  batch(digest: Digest): LaneBatch | undefined;
+}
+
+/** The maximum number of batches in one response. */
+const RESPONSE_BATCHES_MAX = 512;
+
+/** Y-1: builds an archive node's response to a request for data that its replica has pruned. */
+export function serveFromArchive(store: ArchiveStore, request: ArchiveRequest): readonly Message[] {
+  switch (request.kind) {
+    case "getBlock": {
+      // For a height without its own certificate, send the later block whose certificate covers it.
+      const certifiedHeight = store.block(request.height)?.finality.height;
+      const found = certifiedHeight === undefined ? undefined : store.block(certifiedHeight);
+      if (found === undefined) return [];
+      const { cut, finality, batches } = found;
+      return [{ kind: "block", cut, finality, batches: batches.slice(0, BLOCK_BATCHES_MAX) }];
+    }
+    case "getCut": {
+      const found = store.block(request.height);
+      if (found === undefined) return [];
+      const { cut, finality } = found;
+      // The digest can be checked here only if the certificate is for this height. The requester always
+      // checks it.
+      const isOther = finality.height === request.height && !equalBytes(finality.digest, request.digest);
+      return isOther ? [] : [{ kind: "cut", epoch: finality.epoch, cut }];
+    }
+    case "getBatches":
+      return request.batches.slice(0, RESPONSE_BATCHES_MAX).flatMap(({ id }): readonly Message[] => {
+        const batch = store.batch(id.digest);
+        return batch === undefined ? [] : [{ kind: "batch", batch }];
+      });
   }
 }

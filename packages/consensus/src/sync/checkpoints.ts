@@ -1,123 +1,127 @@
 import { bytesToKey, compareBytes, type Digest } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
-import type { JournalPoint } from "../journal.ts";
-import { type FinalityCertificate, type LaneEnd, PAST_LANES_MAX, type SetChange } from "../messages.ts";
-import type { OrderBook } from "../order/order-book.ts";
-import type { Checkpoint, FinalSnapshot, LogRecord, OrderMemory, Snapshot } from "../recovery.ts";
-import type { Delivered, Shared } from "../replica-state.ts";
-import { SnapshotMaker } from "./snapshot.ts";
+import type { OrderEngine } from "../order/order-engine.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import {
+  type FinalityCertificate,
+  type LaneEnd,
+  PAST_LANES_MAX,
+  type SetChange,
+} from "../protocol/messages.ts";
+import { type FinalSnapshot, type OrderState, type Snapshot, SnapshotMaker } from "../protocol/snapshot.ts";
+import type { Delivered, ReplicaContext } from "../state/replica-state.ts";
+import type { Checkpoint, JournalPoint, WalEntry } from "../wal/records.ts";
 
-/** The order after a height whose state is not known yet. */
+/** The order state of a snapshot height that is delivered but not yet executed. */
 interface Draft {
-  readonly order: OrderMemory;
+  readonly order: OrderState;
   readonly past: readonly LaneEnd[];
 }
 
-/** Snapshots that are kept for those that are behind: the newest, */
+/** The newest snapshots are always served. */
 const NEWEST_SERVED = 2;
-/** and as many again that somebody was fetching so long ago at most. */
+/** Older snapshots are still served if a peer fetched from them within `FETCHED_WITHIN`. */
 const FETCHED_SERVED = 2;
 const FETCHED_WITHIN = 5_000_000_000n;
 
 /**
- * Y-1: at every height divisible by `snapshotEvery`, what later heights follow from. It is drawn up when the
- * height is delivered, for the order moves on; FINAL signs its digest once the state is known; and when the
- * height is final, a replica can start from it: this one after a crash, or another one that is behind.
+ * Y-1: creates a snapshot at every height divisible by `snapshotEvery`. The order state is captured on
+ * delivery, the snapshot is completed after execution, and FINAL signs its digest. Once final, it is a
+ * starting point for crash recovery and for peers that are behind.
  */
 export class Checkpoints {
-  private readonly shared: Shared;
+  private readonly context: ReplicaContext;
   private readonly maker: SnapshotMaker;
   private readonly drafts = new Map<number, Draft>();
-  private readonly made = new Map<number, Snapshot>();
-  /** Ascending. */
+  private readonly pending = new Map<number, Snapshot>();
+  /** In height order. */
   private served: readonly FinalSnapshot[] = [];
   private readonly fetchedAt = new WeakMap<FinalSnapshot, bigint>();
 
-  constructor(shared: Shared) {
-    this.shared = shared;
-    this.maker = new SnapshotMaker(shared.state.chain);
+  constructor(context: ReplicaContext) {
+    this.context = context;
+    this.maker = new SnapshotMaker(context.state.chain);
   }
 
-  delivered(delivered: Delivered, order: OrderBook): void {
-    const { state, lanes } = this.shared;
+  delivered(delivered: Delivered, order: OrderEngine): void {
+    const { state, lanes } = this.context;
     const { height, digest, blockHash } = delivered;
-    this.maker.prepare(order.rememberedWhole);
+    this.maker.prepare(order.completeChunks);
     if (height % state.params.snapshotEvery !== 0) return;
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
-    const memory = order.toMemory({ epoch: state.committee.epoch, digest, blockHash, isDead });
-    const running = new Set(memory.lanes.map(({ key }) => bytesToKey(key)));
-    this.drafts.set(height, { order: memory, past: this.past(running) });
+    const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });
+    const running = new Set(orderState.lanes.map(({ key }) => bytesToKey(key)));
+    this.drafts.set(height, { order: orderState, past: this.pastLanes(running) });
   }
 
   /**
-   * Where lanes stand that are in no cut any more; what stands at its beginning is what a start takes it for,
-   * known or not. Of too many those that left first are forgotten, here as in whatever begins behind this.
+   * The tips of lanes that have left the roster. Empty lanes are omitted, since unknown lanes start empty.
+   * Beyond the limit, the oldest are dropped here too, to match a replica that starts from this snapshot.
    */
-  private past(running: ReadonlySet<string>): readonly LaneEnd[] {
-    const { lanes } = this.shared;
-    const ends = [...lanes.all]
+  private pastLanes(running: ReadonlySet<string>): readonly LaneEnd[] {
+    const { lanes } = this.context;
+    const laneEnds = [...lanes.all]
       .filter((lane) => (lane.settled.seq > 0 || lane.dead) && !running.has(bytesToKey(lane.key)))
       .map(({ key, settled: { seq, digest, head }, dead }) => ({ key, tip: { seq, digest }, head, dead }))
       .sort((a, b) => (a.head === b.head ? compareBytes(a.key, b.key) : a.head < b.head ? 1 : -1));
-    for (const { key } of ends.slice(PAST_LANES_MAX)) lanes.forget(key);
-    return ends.slice(0, PAST_LANES_MAX).sort((a, b) => compareBytes(a.key, b.key));
+    for (const { key } of laneEnds.slice(PAST_LANES_MAX)) lanes.forget(key);
+    return laneEnds.slice(0, PAST_LANES_MAX).sort((a, b) => compareBytes(a.key, b.key));
   }
 
-  /** The state after the height says when its epoch ends, and whose lanes run beside the set's. */
+  /** Completes the snapshot with the epoch end and the joiners, which are known only after execution. */
   executed(height: number): void {
     const draft = this.drafts.get(height);
     if (draft === undefined) return;
     this.drafts.delete(height);
-    const { state } = this.shared;
+    const { state } = this.context;
     const { epochEnd, committee } = state;
-    const joiners = state.joinersBehind(height);
-    this.made.set(height, this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners }));
+    const joiners = state.joinersAfter(height);
+    this.pending.set(height, this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners }));
   }
 
   digestAt(height: number): Digest | undefined {
-    return this.made.get(height)?.digest;
+    return this.pending.get(height)?.digest;
   }
 
-  /** The height is final by its own certificate: what a replica can start from, if it is such a height. */
+  /** Returns the snapshot of a height that has just become final, if there is one. */
   final(height: number, finality: FinalityCertificate): readonly FinalSnapshot[] {
-    const snapshot = this.made.get(height);
-    this.made.delete(height);
-    // A later certificate doesn't say what this height's does; the next snapshot will do.
+    const snapshot = this.pending.get(height);
+    this.pending.delete(height);
+    // Only the height's own certificate signs the snapshot. Without it, wait for the next snapshot height.
     return snapshot === undefined || finality.height !== height
       ? []
       : [this.serve({ ...snapshot, finality })];
   }
 
   private serve(snapshot: FinalSnapshot): FinalSnapshot {
-    const { now } = this.shared.state;
+    const { now } = this.context.state;
     const newest = this.served.slice(1 - NEWEST_SERVED);
     const older = this.served.slice(0, 1 - NEWEST_SERVED);
-    // The pieces of all of them are mostly the same ones.
+    // Consecutive snapshots share most chunks, so serving several is cheap.
     const fetched = older.filter((it) => now < (this.fetchedAt.get(it) ?? 0n) + FETCHED_WITHIN);
     this.served = [...fetched.slice(-FETCHED_SERVED), ...newest, snapshot];
     return snapshot;
   }
 
-  /** A start went from this one, so others may. */
-  begunFrom({ memory, manifest, digest, chunks, finality }: FinalSnapshot): void {
-    this.serve({ memory, manifest, digest, chunks, finality });
+  /** Serves the checkpoint that this replica started from. */
+  serveRestored({ data, manifest, digest, chunks, finality }: FinalSnapshot): void {
+    this.serve({ data, manifest, digest, chunks, finality });
   }
 
-  /** P-7, S-3: with whatever in the log still matters behind the height. */
-  record(snapshot: FinalSnapshot, ends: readonly SetChange[]): Checkpoint {
-    const { epoch, height, lanes } = snapshot.memory.order;
-    const kept = this.keepBehind({ epoch, height, lanes: [...lanes, ...snapshot.memory.past] });
-    return { ...snapshot, ends, kept };
+  /** P-7, S-3: builds a checkpoint from a snapshot and the WAL records still needed after its height. */
+  record(snapshot: FinalSnapshot, epochEnds: readonly SetChange[]): Checkpoint {
+    const { epoch, height, lanes } = snapshot.data.order;
+    const retained = this.compactJournal({ epoch, height, lanes: [...lanes, ...snapshot.data.past] });
+    return { ...snapshot, epochEnds, retained };
   }
 
-  /** What of the journal matters behind this height: it goes on with that alone. */
-  keepBehind(at: JournalPoint): readonly LogRecord[] {
-    const { state } = this.shared;
-    return state.out.journal.keepBehind(at, {
+  /** Compacts the journal and returns the records still needed after this height. */
+  compactJournal(at: JournalPoint): readonly WalEntry[] {
+    const { state } = this.context;
+    return state.out.journal.compact(at, {
       isSelf: (key) => state.isSelf(key),
-      needsContent: (txid) => {
+      needsBody: (txid) => {
         const record = state.table.find(txid);
-        return record?.facts !== undefined && (record.orderedAt ?? at.height + 1) > at.height;
+        return record?.metadata !== undefined && (record.orderedAt ?? at.height + 1) > at.height;
       },
     });
   }
@@ -126,10 +130,10 @@ export class Checkpoints {
     return this.served[this.served.length - 1];
   }
 
-  /** For somebody who fetches it. */
+  /** Returns a served snapshot and marks it as recently fetched. */
   fetch(height: number): FinalSnapshot | undefined {
     const snapshot = this.served.find((it) => it.manifest.height === height);
-    if (snapshot !== undefined) this.fetchedAt.set(snapshot, this.shared.state.now);
+    if (snapshot !== undefined) this.fetchedAt.set(snapshot, this.context.state.now);
     return snapshot;
   }
 }

@@ -1,239 +1,313 @@
 import { bytesToKey, type Digest, equalBytes, Height, Nanos, Seq, type Txid } from "@touchmark/core";
-import type { ValidatorKey } from "../committee.ts";
 import type { Lane } from "../lanes/lane.ts";
-import { BATCH_NAMES_MAX, type BatchName } from "../messages.ts";
-import type { Shared } from "../replica-state.ts";
-import type { TransactionRecord } from "../transactions.ts";
-import { Givers, isAmong } from "./givers.ts";
-import {
-  ASK_AGAIN_AFTER,
-  attemptsMax,
-  batchOf,
-  budgetOf,
-  isUrgent,
-  keyOf,
-  type Open,
-  paced,
-  patienceOf,
-  URGENT_PATIENCE,
-  type What,
-} from "./wanted.ts";
+import type { TransactionRecord } from "../order/transaction-table.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import { BATCH_IDS_MAX, type BatchId } from "../protocol/messages.ts";
+import type { ReplicaContext, ReplicaState } from "../state/replica-state.ts";
 
-/** How long a batch may be missing before it is asked for: links reorder. */
-const GAP_PATIENCE = 50_000_000n;
-/** A final block that everyone was asked for so many times may be gone: that takes some twenty seconds. */
-const ROUNDS_BEFORE_TOLD = 5;
-const TXIDS_PER_FETCH_MAX = 512;
+/** The time to wait for a response before trying the next peer. It doubles after each unsuccessful round. */
+const RETRY_TIMEOUT = 200_000_000n;
+const RETRY_DOUBLINGS_MAX = 4;
+/** Attempts per offering validator. Offers are repeated, and may refer to batches that do not exist. */
+const OFFERED_ATTEMPTS_MAX = 2;
+/** The first timeout for data that blocks a height. After it, f + 1 peers are tried at once. */
+const URGENT_TIMEOUT = 50_000_000n;
+/** The limit on pending requests caused by one validator's offers, or by one lane's sightings. */
+const PENDING_PER_VALIDATOR_MAX = 1_024;
+/** Attempts for a speculative request for a block that may not exist yet. */
+const NEXT_BLOCK_ATTEMPTS_MAX = 2;
+/** Send times are rounded up to this granularity, so that requests can share a message. */
+const SEND_GRANULARITY = 10_000_000n;
+/** Attempts before a body is considered junk. */
+const BODY_ATTEMPTS_MAX = 64;
+/** The limit on pending requests of one kind. Further requests are dropped until they are made again. */
+const PENDING_MAX = 4_096;
 
-/** What doesn't fit into one message goes with the next: left out, it would be left out every time. */
-function partsOf<T>(items: readonly T[], most: number): readonly (readonly T[])[] {
-  const parts = Math.ceil(items.length / most);
-  return Array.from({ length: parts }, (_, i) => items.slice(i * most, (i + 1) * most));
+type RequestTarget =
+  | { readonly kind: "batch"; readonly id: BatchId }
+  | { readonly kind: "offered"; readonly id: BatchId; readonly by: ValidatorKey }
+  | { readonly kind: "gap"; readonly lane: Lane; requestedAbove: Seq | undefined }
+  | { readonly kind: "cut"; readonly height: Height; readonly digest: Digest }
+  | { readonly kind: "block"; readonly height: Height }
+  /** `lane` is the lane whose sighting prompted the request, or undefined if a cut needs the body. */
+  | { readonly kind: "body"; readonly record: TransactionRecord; readonly lane: ValidatorKey | undefined };
+
+interface PendingRequest {
+  readonly target: RequestTarget;
+  /** Likely sources, best first. */
+  peers: readonly ValidatorKey[];
+  /** Y-1: the data belongs to a final block, so every validator should have it. */
+  isFinalData: boolean;
+  /** The peers tried in the current round. */
+  tried: readonly ValidatorKey[];
+  attempts: number;
+  /** The number of completed rounds over all peers. */
+  rounds: number;
+  sendAt: bigint;
 }
 
-/** What is missing and asked for: from one peer after the other, until it is there or wanted no more. */
+function roundUpSendTime(at: bigint): bigint {
+  return (at / SEND_GRANULARITY + 1n) * SEND_GRANULARITY;
+}
+
+function attemptsMax({ target, peers, isFinalData }: PendingRequest): number {
+  if (target.kind === "body") return BODY_ATTEMPTS_MAX;
+  if (target.kind === "block" && !isFinalData) return NEXT_BLOCK_ATTEMPTS_MAX;
+  return target.kind === "offered" ? OFFERED_ATTEMPTS_MAX * peers.length : Number.POSITIVE_INFINITY;
+}
+
+/** Budgets are per kind, and per validator for unconfirmed data, so junk crowds out nothing else. */
+function budgetOf(target: RequestTarget): { readonly name: string; readonly max: number } {
+  const source = target.kind === "offered" ? target.by : target.kind === "body" ? target.lane : undefined;
+  if (source === undefined) return { name: target.kind, max: PENDING_MAX };
+  return { name: `${target.kind} ${bytesToKey(source)}`, max: PENDING_PER_VALIDATOR_MAX };
+}
+
+/** Uses the full id, so that a digest reported with a wrong lane or number cannot mask the real batch. */
+function keyOf(kind: string, { lane, seq, digest }: BatchId): string {
+  return `${kind}${bytesToKey(lane)}/${seq}/${bytesToKey(digest)}`;
+}
+
+function batchOf(target: RequestTarget): BatchId | undefined {
+  if (target.kind === "gap") return target.lane.lowestGap();
+  return target.kind === "batch" || target.kind === "offered" ? target.id : undefined;
+}
+
+/** V-1, V-2: small data that blocks a height. */
+function isUrgent({ kind }: RequestTarget): boolean {
+  return kind === "batch" || kind === "offered" || kind === "cut";
+}
+
+function timeoutOf({ target, rounds }: PendingRequest): bigint {
+  if (isUrgent(target) && rounds === 0) return URGENT_TIMEOUT;
+  const doublings = isUrgent(target) ? rounds - 1 : rounds;
+  return RETRY_TIMEOUT << BigInt(Math.min(doublings, RETRY_DOUBLINGS_MAX));
+}
+
+/** The delay before a missing batch is requested, to allow for network reordering. */
+const GAP_DELAY = 50_000_000n;
+/** The next block is reported as unavailable after this many rounds over all peers (about 20 seconds). */
+const ROUNDS_BEFORE_UNAVAILABLE = 5;
+const TXIDS_PER_FETCH_MAX = 512;
+
+/** Splits a list across messages. Truncating it instead would drop the same items on every retry. */
+function splitInto<T>(items: readonly T[], maxSize: number): readonly (readonly T[])[] {
+  const parts = Math.ceil(items.length / maxSize);
+  return Array.from({ length: parts }, (_, i) => items.slice(i * maxSize, (i + 1) * maxSize));
+}
+
+/**
+ * Tracks missing batches, cuts, blocks and bodies, and requests each from one peer after another until it
+ * arrives or is no longer needed.
+ */
 export class Requests {
-  private readonly shared: Shared;
-  private readonly open = new Map<string, Open>();
-  /** How many are open, by budget. */
+  private readonly context: ReplicaContext;
+  private readonly pending = new Map<string, PendingRequest>();
+  /** The number of pending requests per budget. */
   private readonly counts = new Map<string, number>();
-  private readonly givers: Givers;
-  /** No request is due before. */
+  private readonly syncPeers: SyncPeers;
+  /** No request is due before this time. */
   private earliest: bigint | undefined;
-  /** When a list of missing contents is asked for again. */
-  private readonly goneThrough = new WeakMap<readonly TransactionRecord[], bigint>();
+  /** When each list of missing bodies may be processed again. */
+  private readonly nextScanAt = new WeakMap<readonly TransactionRecord[], bigint>();
 
-  constructor(shared: Shared) {
-    this.shared = shared;
-    this.givers = new Givers(shared.state);
+  constructor(context: ReplicaContext) {
+    this.context = context;
+    this.syncPeers = new SyncPeers(context.state);
   }
 
-  batches(names: readonly BatchName[], from: readonly ValidatorKey[], after = 0n): void {
-    for (const name of names) {
-      const what = { kind: "batch" as const, name };
-      if (!this.isDone(what)) this.want(keyOf("b", name), what, [...from, name.lane], after);
+  batches(ids: readonly BatchId[], from: readonly ValidatorKey[], delay = 0n): void {
+    for (const id of ids) {
+      const target = { kind: "batch" as const, id };
+      if (!this.isDone(target)) this.add(keyOf("b", id), target, [...from, id.lane], delay);
     }
   }
 
-  /** V-2: what a validator says it holds. */
-  offered(names: readonly BatchName[], by: ValidatorKey): void {
-    for (const name of names) {
-      const what = { kind: "offered" as const, name, by };
-      if (this.isDone(what)) continue;
-      const key = keyOf("o", name);
-      const known = this.open.get(key);
-      if (known === undefined) this.want(key, what, [by], 0n);
-      else this.alsoOffered(known, by);
+  /** V-2: requests batches that a validator has offered. */
+  offered(ids: readonly BatchId[], by: ValidatorKey): void {
+    for (const id of ids) {
+      const target = { kind: "offered" as const, id, by };
+      if (this.isDone(target)) continue;
+      const key = keyOf("o", id);
+      const known = this.pending.get(key);
+      if (known === undefined) this.add(key, target, [by], 0n);
+      else this.addOfferer(known, by);
     }
   }
 
-  /** V-2: the first one may have offered what it doesn't give, so that the leader is blamed for it. */
-  private alsoOffered(known: Open, by: ValidatorKey): void {
-    if (isAmong(known.peers, by)) return;
+  /** V-2: adds a source. The first validator may withhold the batch to get the leader blamed. */
+  private addOfferer(known: PendingRequest, by: ValidatorKey): void {
+    if (includesKey(known.peers, by)) return;
     known.attempts = Math.min(known.attempts, known.peers.length);
     known.rounds = 0;
     known.peers = [...known.peers, by];
-    const askAt = paced(this.shared.state.now + URGENT_PATIENCE);
-    if (askAt < known.askAt) this.schedule(known, askAt);
+    const sendAt = roundUpSendTime(this.context.state.now + URGENT_TIMEOUT);
+    if (sendAt < known.sendAt) this.schedule(known, sendAt);
   }
 
-  /** S-3: a lane's lowest gap, one for each lane: what is held beyond it hangs on it anyway. False if it is open already. */
+  /** S-3: requests a lane's lowest gap. Returns false if such a request is already pending. */
   gap(lane: Lane, from: readonly ValidatorKey[]): boolean {
-    const what = { kind: "gap" as const, lane, askedAbove: undefined };
-    const { size } = this.open;
-    this.want(`g${bytesToKey(lane.key)}`, what, [...from, lane.key], GAP_PATIENCE);
-    return this.open.size > size;
+    const target = { kind: "gap" as const, lane, requestedAbove: undefined };
+    const { size } = this.pending;
+    this.add(`g${bytesToKey(lane.key)}`, target, [...from, lane.key], GAP_DELAY);
+    return this.pending.size > size;
   }
 
   cut(height: Height, digest: Digest, from: readonly ValidatorKey[]): void {
-    this.want(`c${bytesToKey(digest)}`, { kind: "cut", height, digest }, from, 0n);
+    this.add(`c${bytesToKey(digest)}`, { kind: "cut", height, digest }, from, 0n);
   }
 
   block(height: Height, isFinal: boolean): void {
     const key = `h${height}`;
-    const known = this.open.get(key);
-    // Whoever was asked for it too early has said nothing.
-    if (isFinal && known?.isOwed === false) this.close(key);
+    const known = this.pending.get(key);
+    // Restart a speculative request once the block is known to be final. Peers did not respond while it was
+    // not.
+    if (isFinal && known?.isFinalData === false) this.close(key);
     else if (known !== undefined && !isFinal) known.attempts = 0;
-    this.want(key, { kind: "block", height }, [], 0n, isFinal);
+    this.add(key, { kind: "block", height }, [], 0n, isFinal);
   }
 
-  /** False if nobody had asked for it. */
-  gotBlock(height: Height, from: ValidatorKey): boolean {
-    const wasOpen = this.open.has(`h${height}`);
+  /** Returns false if the block was not requested. */
+  onBlock(height: Height, from: ValidatorKey): boolean {
+    const wasOpen = this.pending.has(`h${height}`);
     this.close(`h${height}`);
-    if (wasOpen) this.givers.gave(height, from);
+    if (wasOpen) this.syncPeers.onServed(height, from);
     return wasOpen;
   }
 
-  /** What the next height, which is decided, lacks. */
-  batchesOfBlock(height: Height, names: readonly BatchName[]): void {
-    this.givers.gaveTooLittle(height);
-    this.batches(names, []);
+  /** Requests the batches that are missing for a decided height. */
+  batchesOfBlock(height: Height, ids: readonly BatchId[]): void {
+    this.syncPeers.onIncomplete(height);
+    this.batches(ids, []);
   }
 
-  /** S-2 (d): content that a lane names is usually on its way; it is asked for after a while. */
-  named(record: TransactionRecord, lane: ValidatorKey): void {
-    if (record.facts !== undefined) return;
-    const what = { kind: "content" as const, record, lane };
-    this.want(`t${record.key}`, what, [lane], this.shared.state.params.fetchAfter);
+  /** S-2 (d): requests a sighted transaction's body after a delay, since it is usually in transit. */
+  sightedBody(record: TransactionRecord, lane: ValidatorKey): void {
+    if (record.metadata !== undefined) return;
+    const target = { kind: "body" as const, record, lane };
+    this.add(`t${record.key}`, target, [lane], this.context.state.params.fetchAfter);
   }
 
-  /** Y-1: what a final block names nobody sends any more. */
-  hurry(records: readonly TransactionRecord[]): void {
+  /** Y-1: requests these bodies immediately. Bodies of final blocks are no longer gossiped. */
+  expedite(records: readonly TransactionRecord[]): void {
     for (const { key } of records) {
-      const known = this.open.get(`t${key}`);
-      if (known?.attempts === 0) this.schedule(known, this.shared.state.now);
+      const known = this.pending.get(`t${key}`);
+      if (known?.attempts === 0) this.schedule(known, this.context.state.now);
     }
   }
 
-  /** V-1: content that a cut hangs on. Until now it may have been asked for as what might be junk, ever more slowly. */
-  content(record: TransactionRecord, from: readonly ValidatorKey[], after: bigint, isOwed = false): void {
-    if (record.facts !== undefined) return;
+  /** V-1: requests a body that a cut needs, replacing any earlier request that has backed off. */
+  body(record: TransactionRecord, from: readonly ValidatorKey[], delay: bigint, isFinalData = false): void {
+    if (record.metadata !== undefined) return;
     const key = `t${record.key}`;
-    const known = this.open.get(key)?.what;
-    if (known?.kind === "content" && known.lane !== undefined) this.close(key);
-    this.want(key, { kind: "content", record, lane: undefined }, from, after, isOwed);
+    const known = this.pending.get(key)?.target;
+    if (known?.kind === "body" && known.lane !== undefined) this.close(key);
+    this.add(key, { kind: "body", record, lane: undefined }, from, delay, isFinalData);
   }
 
   /**
-   * V-1: all that a cut lacks. Whoever waits for it asks anew with every input, and may lack thousands, so the same list
-   * is gone through once in a while only.
+   * V-1: requests all bodies that a cut needs. Callers pass the same list, possibly of thousands, after every
+   * input, so each list is processed at most once per batch interval.
    */
-  contents(
+  bodies(
     records: readonly TransactionRecord[],
-    fromOf: (record: TransactionRecord) => readonly ValidatorKey[],
-    after: bigint,
-    isOwed = false,
+    sourcesOf: (record: TransactionRecord) => readonly ValidatorKey[],
+    delay: bigint,
+    isFinalData = false,
   ): void {
-    const { now, params } = this.shared.state;
-    const again = this.goneThrough.get(records);
-    if (again !== undefined && now < again) return;
-    this.goneThrough.set(records, now + params.batchInterval);
-    for (const record of records) this.content(record, fromOf(record), after, isOwed);
+    const { now, params } = this.context.state;
+    const scanAt = this.nextScanAt.get(records);
+    if (scanAt !== undefined && now < scanAt) return;
+    this.nextScanAt.set(records, now + params.batchInterval);
+    for (const record of records) this.body(record, sourcesOf(record), delay, isFinalData);
   }
 
-  private want(key: string, what: What, from: readonly ValidatorKey[], after: bigint, isOwed = false): void {
-    const { now } = this.shared.state;
-    const known = this.open.get(key);
+  private add(
+    key: string,
+    target: RequestTarget,
+    from: readonly ValidatorKey[],
+    delay: bigint,
+    isFinalData = false,
+  ): void {
+    const { now } = this.context.state;
+    const known = this.pending.get(key);
     const peers = this.othersIn(from);
-    const askAt = after === 0n ? now : paced(now + after);
+    const sendAt = delay === 0n ? now : roundUpSendTime(now + delay);
     if (known !== undefined) {
       if (peers.length > 0) known.peers = peers;
-      known.isOwed ||= isOwed;
-      if (askAt < known.askAt && known.attempts === 0) this.schedule(known, askAt);
+      known.isFinalData ||= isFinalData;
+      if (sendAt < known.sendAt && known.attempts === 0) this.schedule(known, sendAt);
       return;
     }
-    const budget = budgetOf(what);
+    const budget = budgetOf(target);
     const count = this.counts.get(budget.name) ?? 0;
-    if (count >= budget.most) return;
+    if (count >= budget.max) return;
     this.counts.set(budget.name, count + 1);
-    const request = { what, peers, isOwed, asked: [], attempts: 0, rounds: 0, askAt };
-    this.open.set(key, request);
-    this.schedule(request, askAt);
+    const request = { target, peers, isFinalData, tried: [], attempts: 0, rounds: 0, sendAt };
+    this.pending.set(key, request);
+    this.schedule(request, sendAt);
   }
 
-  /** Each once, and never oneself. */
+  /** Removes duplicates and this replica's own key. */
   private othersIn(peers: readonly ValidatorKey[]): readonly ValidatorKey[] {
     const isFirst = (peer: ValidatorKey, i: number) => peers.findIndex((it) => equalBytes(it, peer)) === i;
-    return peers.filter((peer, i) => !this.shared.state.isSelf(peer) && isFirst(peer, i));
+    return peers.filter((peer, i) => !this.context.state.isSelf(peer) && isFirst(peer, i));
   }
 
-  private schedule(request: Open, askAt: bigint): void {
-    request.askAt = askAt;
-    if (this.earliest === undefined || askAt < this.earliest) this.earliest = askAt;
+  private schedule(request: PendingRequest, sendAt: bigint): void {
+    request.sendAt = sendAt;
+    if (this.earliest === undefined || sendAt < this.earliest) this.earliest = sendAt;
   }
 
-  private isDone(what: What): boolean {
-    const { state, lanes } = this.shared;
-    switch (what.kind) {
+  private isDone(target: RequestTarget): boolean {
+    const { state, lanes } = this.context;
+    switch (target.kind) {
       case "gap":
-        return what.lane.dead || what.lane.lowestGap() === undefined;
+        return target.lane.dead || target.lane.lowestGap() === undefined;
       case "batch":
       case "offered": {
-        const lane = lanes.get(what.name.lane);
-        if (lane === undefined || lane.settled.seq >= what.name.seq) return true;
-        return lane.find(bytesToKey(what.name.digest)) !== undefined;
+        const lane = lanes.get(target.id.lane);
+        if (lane === undefined || lane.settled.seq >= target.id.seq) return true;
+        return lane.find(bytesToKey(target.id.digest)) !== undefined;
       }
       case "cut":
       case "block":
-        return state.delivered.height >= what.height;
-      case "content":
-        return what.record.facts !== undefined || what.record.uses === 0;
+        return state.delivered.height >= target.height;
+      case "body":
+        return target.record.metadata !== undefined || target.record.refCount === 0;
     }
   }
 
   private close(key: string): void {
-    const what = this.open.get(key)?.what;
-    if (what === undefined) return;
-    this.open.delete(key);
-    const { name } = budgetOf(what);
-    const left = (this.counts.get(name) ?? 1) - 1;
-    if (left > 0) this.counts.set(name, left);
+    const target = this.pending.get(key)?.target;
+    if (target === undefined) return;
+    this.pending.delete(key);
+    const { name } = budgetOf(target);
+    const remaining = (this.counts.get(name) ?? 1) - 1;
+    if (remaining > 0) this.counts.set(name, remaining);
     else this.counts.delete(name);
   }
 
-  /** The cut has come. */
-  gotCut(digest: Digest): void {
+  onCut(digest: Digest): void {
     this.close(`c${bytesToKey(digest)}`);
   }
 
-  /** Sends what is due, and forgets what has come. */
+  /** Sends the requests that are due and closes those that are finished. */
   tick(): void {
-    const { now } = this.shared.state;
+    const { now } = this.context.state;
     if (this.earliest === undefined || now < this.earliest) return;
-    const batches = new Map<string, { to: ValidatorKey; names: BatchName[] }>();
-    const contents = new Map<string, { to: ValidatorKey; txids: Txid[] }>();
-    this.givers.tick();
-    for (const [key, it] of this.open) {
-      if (it.askAt > now) continue;
-      // What nobody has is junk; whoever needs it for a cut asks anew.
-      if (this.isDone(it.what) || it.attempts >= attemptsMax(it)) {
+    const batches = new Map<string, { to: ValidatorKey; ids: BatchId[] }>();
+    const bodies = new Map<string, { to: ValidatorKey; txids: Txid[] }>();
+    this.syncPeers.tick();
+    for (const [key, it] of this.pending) {
+      if (it.sendAt > now) continue;
+      // A body that no peer serves is probably junk. It is requested again if a cut needs it.
+      if (this.isDone(it.target) || it.attempts >= attemptsMax(it)) {
         this.close(key);
         continue;
       }
-      if (it.what.kind === "gap" && !this.mayFill(it.what.lane)) {
-        it.askAt = paced(now + ASK_AGAIN_AFTER);
+      if (it.target.kind === "gap" && !this.mayFill(it.target.lane)) {
+        it.sendAt = roundUpSendTime(now + RETRY_TIMEOUT);
         continue;
       }
       const peers = this.nextPeers(it);
@@ -241,101 +315,156 @@ export class Requests {
         this.close(key);
         continue;
       }
-      it.askAt = paced(now + patienceOf(it));
-      for (const to of peers) this.ask(it.what, to, batches, contents);
+      it.sendAt = roundUpSendTime(now + timeoutOf(it));
+      for (const to of peers) this.send(it.target, to, batches, bodies);
     }
     this.earliest = undefined;
-    for (const { askAt } of this.open.values()) {
-      if (this.earliest === undefined || askAt < this.earliest) this.earliest = askAt;
+    for (const { sendAt } of this.pending.values()) {
+      if (this.earliest === undefined || sendAt < this.earliest) this.earliest = sendAt;
     }
-    const { out } = this.shared.state;
-    for (const { to, names } of batches.values()) {
-      const wanted = names.map((name) => ({ above: this.heldUpTo(name), name }));
-      for (const part of partsOf(wanted, BATCH_NAMES_MAX))
-        out.send(to, { kind: "askBatches", batches: part });
+    const { out } = this.context.state;
+    for (const { to, ids } of batches.values()) {
+      const wanted = ids.map((id) => ({ above: this.heldUpTo(id), id }));
+      for (const part of splitInto(wanted, BATCH_IDS_MAX))
+        out.send(to, { kind: "getBatches", batches: part });
     }
-    for (const { to, txids } of contents.values())
-      for (const part of partsOf(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
+    for (const { to, txids } of bodies.values())
+      for (const part of splitInto(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
   }
 
-  /** S-3; Y-1: to whoever is far behind, blocks bring those batches. */
+  /** S-3, Y-1: a replica that is far behind receives the batches with the blocks instead. */
   private mayFill(lane: Lane): boolean {
-    return lane.isHalfFree && !this.shared.state.isFarBehind;
+    return lane.isHalfFree && !this.context.state.isFarBehind;
   }
 
-  private ask(
-    what: What,
+  private send(
+    target: RequestTarget,
     to: ValidatorKey,
-    batches: Map<string, { to: ValidatorKey; names: BatchName[] }>,
-    contents: Map<string, { to: ValidatorKey; txids: Txid[] }>,
+    batches: Map<string, { to: ValidatorKey; ids: BatchId[] }>,
+    bodies: Map<string, { to: ValidatorKey; txids: Txid[] }>,
   ): void {
-    const { out } = this.shared.state;
-    const name = bytesToKey(to);
-    const batch = batchOf(what);
+    const { out } = this.context.state;
+    const peerKey = bytesToKey(to);
+    const batch = batchOf(target);
     if (batch !== undefined) {
-      const entry = batches.get(name) ?? { to, names: [] };
-      batches.set(name, entry);
-      entry.names.push(batch);
-    } else if (what.kind === "content") {
-      const entry = contents.get(name) ?? { to, txids: [] };
-      contents.set(name, entry);
-      entry.txids.push(what.record.txid);
-    } else if (what.kind === "cut")
-      out.send(to, { kind: "askCut", height: what.height, digest: what.digest });
-    else if (what.kind === "block") out.send(to, { kind: "askBlock", height: what.height });
+      const entry = batches.get(peerKey) ?? { to, ids: [] };
+      batches.set(peerKey, entry);
+      entry.ids.push(batch);
+    } else if (target.kind === "body") {
+      const entry = bodies.get(peerKey) ?? { to, txids: [] };
+      bodies.set(peerKey, entry);
+      entry.txids.push(target.record.txid);
+    } else if (target.kind === "cut")
+      out.send(to, { kind: "getCut", height: target.height, digest: target.digest });
+    else if (target.kind === "block") out.send(to, { kind: "getBlock", height: target.height });
   }
 
-  /** Up to where a gap need not be filled: what is missing below the newest batch stands on another branch. */
-  private heldUpTo({ lane: key, seq }: Pick<BatchName, "lane" | "seq">): Seq {
-    const lane = this.shared.lanes.get(key);
+  /** How far the lane is already held. A missing batch below the newest one is on another branch. */
+  private heldUpTo({ lane: key, seq }: Pick<BatchId, "lane" | "seq">): Seq {
+    const lane = this.context.lanes.get(key);
     if (lane === undefined) return Seq.of(0);
     return lane.forked || seq <= lane.newest.seq ? lane.settled.seq : lane.newest.seq;
   }
 
-  /** The likeliest first, then everyone, each once before anybody is asked again. */
-  private nextPeers(it: Open): readonly ValidatorKey[] {
-    const { committee } = this.shared.state;
-    if (it.what.kind === "gap") this.noteProgress(it, it.what);
-    const last = it.asked[it.asked.length - 1];
-    if (last !== undefined && it.isOwed) this.givers.failed(last);
+  /** Picks the next peers: likely sources first, then all others, each once per round. */
+  private nextPeers(it: PendingRequest): readonly ValidatorKey[] {
+    const { committee } = this.context.state;
+    if (it.target.kind === "gap") this.trackGapProgress(it, it.target);
+    const last = it.tried[it.tried.length - 1];
+    if (last !== undefined && it.isFinalData) this.syncPeers.onFailed(last);
     const all = this.peersFor(it);
-    const rest = all.filter((peer) => !isAmong(it.asked, peer));
-    const left = rest.length > 0 ? rest : all;
-    // Of f + 1 one at least tells the truth: a faulty leader that keeps back what its cut hangs on gains 50 ms.
-    const now = left.slice(0, isUrgent(it.what) && it.attempts > 0 ? committee.f + 1 : 1);
-    it.asked = rest.length > 0 ? [...it.asked, ...now] : now;
-    it.attempts += now.length;
-    if (now.length === left.length) this.askedAll(it);
-    return now;
+    const untried = all.filter((peer) => !includesKey(it.tried, peer));
+    const candidates = untried.length > 0 ? untried : all;
+    // Any f + 1 peers include a correct one, so a leader that withholds a batch gains only one short timeout.
+    const selected = candidates.slice(0, isUrgent(it.target) && it.attempts > 0 ? committee.f + 1 : 1);
+    it.tried = untried.length > 0 ? [...it.tried, ...selected] : selected;
+    it.attempts += selected.length;
+    if (selected.length === candidates.length) this.finishRound(it);
+    return selected;
   }
 
-  private askedAll(it: Open): void {
+  private finishRound(it: PendingRequest): void {
     it.rounds++;
-    const { state } = this.shared;
-    const isNext = it.what.kind === "block" && it.isOwed && it.what.height === state.delivered.height + 1;
-    if (isNext && it.rounds === ROUNDS_BEFORE_TOLD)
-      state.out.observe({ kind: "unserved", height: Height.of(state.delivered.height + 1) });
+    const { state } = this.context;
+    const isNext =
+      it.target.kind === "block" && it.isFinalData && it.target.height === state.delivered.height + 1;
+    if (isNext && it.rounds === ROUNDS_BEFORE_UNAVAILABLE)
+      state.out.observe({ kind: "blockUnavailable", height: Height.of(state.delivered.height + 1) });
   }
 
-  private peersFor({ what, peers }: Open): readonly ValidatorKey[] {
-    // V-2: whoever offers it says that it has it.
-    if (what.kind === "offered") return peers;
-    const { state } = this.shared;
-    // V-1: content of the present is asked first of whom the cut and the lane name.
-    if (what.kind === "block" || (what.kind === "content" && state.isFarBehind)) return this.givers.all;
-    const isOther = (key: ValidatorKey) => !state.isSelf(key) && !isAmong(peers, key);
+  private peersFor({ target, peers }: PendingRequest): readonly ValidatorKey[] {
+    // V-2: an offered batch is requested only from the validators that offered it.
+    if (target.kind === "offered") return peers;
+    const { state } = this.context;
+    // V-1: bodies for current heights are requested first from the leader and the lanes that carry them.
+    if (target.kind === "block" || (target.kind === "body" && state.isFarBehind))
+      return this.syncPeers.ranked;
+    const isOther = (key: ValidatorKey) => !state.isSelf(key) && !includesKey(peers, key);
     return [...peers, ...state.roster.filter(isOther)];
   }
 
-  /** A gap that has become smaller is being answered: there is no reason to slow down. */
-  private noteProgress(it: Open, gap: Extract<What, { readonly kind: "gap" }>): void {
+  /** Resets the backoff while a gap is shrinking. */
+  private trackGapProgress(it: PendingRequest, gap: Extract<RequestTarget, { readonly kind: "gap" }>): void {
     const above = gap.lane.newest.seq;
-    if (gap.askedAbove !== undefined && above > gap.askedAbove) it.rounds = 0;
-    gap.askedAbove = above;
+    if (gap.requestedAbove !== undefined && above > gap.requestedAbove) it.rounds = 0;
+    gap.requestedAbove = above;
   }
 
   /** When the next request is due. */
   get next(): Nanos | undefined {
     return this.earliest === undefined ? undefined : Nanos.of(this.earliest);
+  }
+}
+
+function includesKey(peers: readonly ValidatorKey[], key: ValidatorKey): boolean {
+  return peers.some((it) => equalBytes(it, key));
+}
+
+/**
+ * Y-1: ranks peers for block requests. The peer that failed most recently comes last, so that an offline or
+ * withholding peer does not cost a timeout for every block.
+ */
+class SyncPeers {
+  private readonly state: ReplicaState;
+  /** When each peer last failed to serve a request. */
+  private readonly failedAt = new Map<string, number>();
+  /** The peer that served each undelivered block. */
+  private readonly byHeight = new Map<number, ValidatorKey>();
+  private order: readonly ValidatorKey[] | undefined;
+
+  constructor(state: ReplicaState) {
+    this.state = state;
+  }
+
+  /** Drops stale data, since heights may have been delivered and the roster may have changed. */
+  tick(): void {
+    this.order = undefined;
+    for (const height of this.byHeight.keys())
+      if (height <= this.state.delivered.height) this.byHeight.delete(height);
+  }
+
+  onServed(height: Height, peer: ValidatorKey): void {
+    if (includesKey(this.ranked, peer)) this.byHeight.set(height, peer);
+  }
+
+  /** Penalises the peer that served this block, because it may have omitted batches. */
+  onIncomplete(height: Height): void {
+    const peer = this.byHeight.get(height);
+    this.byHeight.delete(height);
+    if (peer !== undefined) this.onFailed(peer);
+  }
+
+  onFailed(peer: ValidatorKey): void {
+    this.failedAt.set(bytesToKey(peer), Number(this.state.now));
+    this.order = undefined;
+  }
+
+  get ranked(): readonly ValidatorKey[] {
+    this.order ??= this.state.roster
+      .filter((key) => !this.state.isSelf(key))
+      .map((key) => ({ key, at: this.failedAt.get(bytesToKey(key)) ?? 0 }))
+      .sort((a, b) => a.at - b.at)
+      .map(({ key }) => key);
+    return this.order;
   }
 }

@@ -1,128 +1,126 @@
 import { bytesToKey, type Digest, equalBytes, must } from "@touchmark/core";
-import type { PeerKey } from "../input.ts";
-import { CHUNKS_ASKED_MAX, type Chunk, type MessageOf, type SetChange } from "../messages.ts";
-import type { FinalSnapshot } from "../recovery.ts";
-import type { Shared } from "../replica-state.ts";
-import { chunkDigest } from "../signing.ts";
-import { chunkDigests, snapshotOf } from "./snapshot.ts";
+import { CHUNKS_PER_REQUEST_MAX, type Chunk, type MessageOf, type SetChange } from "../protocol/messages.ts";
+import { chunkDigest } from "../protocol/signing.ts";
+import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
+import { maxTime, minTime } from "../protocol/time.ts";
+import type { PeerKey } from "../state/io.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
 
-/** Without progress for so long a replica asks whether others are further; doubled once all were asked in vain. */
-const PATIENCE = 5_000_000_000n;
-const PATIENCE_MAX = 60_000_000_000n;
-/** How long a peer has for what it was asked. */
-const ANSWER_WITHIN = 1_000_000_000n;
-/** So many peers in a row gave nothing: the snapshot is no longer served anywhere. */
-const FRUITLESS_MAX = 4;
+/** A replica that is behind requests a snapshot after stalling this long. Doubles after each round. */
+const STALL_TIMEOUT = 5_000_000_000n;
+const STALL_TIMEOUT_MAX = 60_000_000_000n;
+const RESPONSE_TIMEOUT = 1_000_000_000n;
+/** After this many consecutive failures, assume that no peer serves the snapshot any more. */
+const FAILURES_MAX = 4;
 
-/** What a replica can begin behind. */
-export interface Fetched {
+/** A fetched snapshot and the validator set changes that prove it. */
+export interface FetchedSnapshot {
   readonly snapshot: FinalSnapshot;
   readonly changes: readonly SetChange[];
 }
 
-interface Fetch {
-  readonly contents: MessageOf<"snapshot">;
+interface Download {
+  readonly response: MessageOf<"snapshot">;
   readonly digests: readonly Digest[];
-  /** By digest; what an earlier snapshot had too is here already. */
+  /** Received chunks by digest, including those reused from an abandoned download. */
   readonly chunks: Map<string, Chunk>;
-  /** The numbers of those that aren't, ascending. */
+  /** The indexes of the missing chunks, in ascending order. */
   readonly missing: Set<number>;
   peer: PeerKey;
-  /** What the peer was asked for and hasn't sent yet. */
-  asked: Set<number>;
-  askedAt: bigint;
-  fruitless: number;
+  /** The indexes requested from `peer` and not yet received. */
+  requested: Set<number>;
+  requestedAt: bigint;
+  failures: number;
 }
 
 /**
- * Y-1: the way back for a replica that blocks don't help: it is too far behind, or has got no further for long,
- * or begins with nothing. What it takes is signed by q validators of a set that it knows, or that those name
- * one after another; and each piece is checked when it comes in, so a liar costs one question.
+ * Y-1: snapshot sync, for a replica that is too far behind for blocks or has stalled. The manifest is signed
+ * by a quorum that the replica can trace from its own validator set. Each chunk is checked against the
+ * manifest on arrival, so a Byzantine peer can waste only one request.
  */
 export class SnapshotFetch {
-  private readonly shared: Shared;
-  private readonly done: (fetched: Fetched) => void;
+  private readonly context: ReplicaContext;
+  private readonly done: (fetched: FetchedSnapshot) => void;
   private height: number;
   private progressAt: bigint;
-  private askedAt: bigint | undefined;
-  private patience = PATIENCE;
-  /** Peers that are still to be asked before patience is due again. */
-  private toAsk = 0;
-  /** The highest height that anybody says is final; nobody has to prove it, for all that it does is to make us ask. */
+  private requestedAt: bigint | undefined;
+  private stallTimeout = STALL_TIMEOUT;
+  /** The number of peers left to try in this round. */
+  private peersLeft = 0;
+  /** The highest final height that any peer has reported. It is unverified, and only triggers requests. */
   private claimed = 0;
   private turn = 0;
-  private fetch: Fetch | undefined;
-  /** What came of a snapshot that nobody serves any more: the next one has most of it. */
+  private download: Download | undefined;
+  /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
   private leftover: ReadonlyMap<string, Chunk> = new Map();
 
-  constructor(shared: Shared, done: (fetched: Fetched) => void) {
-    this.shared = shared;
+  constructor(context: ReplicaContext, done: (fetched: FetchedSnapshot) => void) {
+    this.context = context;
     this.done = done;
-    this.height = shared.state.delivered.height;
+    this.height = context.state.delivered.height;
     this.progressAt = 0n;
   }
 
   tick(): void {
-    const { state } = this.shared;
-    // Its own time begins with the first input.
+    const { state } = this.context;
+    // The stall timer starts with the first input.
     if (this.progressAt === 0n || state.delivered.height > this.height) this.progressed();
-    if (this.fetch !== undefined) {
-      this.askChunks(this.fetch);
+    if (this.download !== undefined) {
+      this.requestChunks(this.download);
       return;
     }
-    if (!this.isBehind || state.now < this.askAt) return;
-    if (this.toAsk === 0) this.beginRound();
+    if (!this.isBehind || state.now < this.nextRequestAt) return;
+    if (this.peersLeft === 0) this.beginRound();
     const peer = this.nextPeer();
-    this.toAsk--;
-    this.askedAt = state.now;
+    this.peersLeft--;
+    this.requestedAt = state.now;
     if (peer === undefined) return;
     const { epoch } = state.committee;
-    state.out.send(peer, { kind: "askSnapshot", epoch, height: state.delivered.height });
+    state.out.send(peer, { kind: "getSnapshot", epoch, height: state.delivered.height });
   }
 
   private beginRound(): void {
-    this.toAsk = Math.max(this.others.length, 1);
-    if (this.askedAt === undefined || this.askedAt < this.progressAt) return;
-    const doubled = this.patience * 2n;
-    this.patience = doubled < PATIENCE_MAX ? doubled : PATIENCE_MAX;
+    this.peersLeft = Math.max(this.others.length, 1);
+    if (this.requestedAt === undefined || this.requestedAt < this.progressAt) return;
+    this.stallTimeout = minTime(this.stallTimeout * 2n, STALL_TIMEOUT_MAX);
   }
 
   private progressed(): void {
-    const { state } = this.shared;
-    this.toAsk = 0;
+    const { state } = this.context;
+    this.peersLeft = 0;
     this.height = state.delivered.height;
     this.progressAt = state.now;
-    this.patience = PATIENCE;
-    if (this.fetch !== undefined && this.fetch.contents.manifest.height <= this.height)
-      this.fetch = undefined;
+    this.stallTimeout = STALL_TIMEOUT;
+    if (this.download !== undefined && this.download.response.manifest.height <= this.height)
+      this.download = undefined;
   }
 
-  /** P-6: a peer says in its pings how far it is. */
-  heardOf(height: number): void {
+  /** P-6: records the final height from a peer's ping. */
+  onPeerHeight(height: number): void {
     this.claimed = Math.max(this.claimed, height);
   }
 
-  /** Where everybody is in step, nobody asks for anything. */
   private get isBehind(): boolean {
-    const { state } = this.shared;
-    return Math.max(state.heightKnown, this.claimed) > state.delivered.height;
+    const { state } = this.context;
+    return Math.max(state.highestFinalHeight, this.claimed) > state.delivered.height;
   }
 
-  /** When to ask whether there is a snapshot. */
-  private get askAt(): bigint {
-    const since = this.askedAt ?? 0n;
-    if (this.isTooFar(this.shared.state.heightKnown) || this.toAsk > 0) return since + ANSWER_WITHIN;
-    return (since > this.progressAt ? since : this.progressAt) + this.patience;
+  /** When to request a snapshot next. */
+  private get nextRequestAt(): bigint {
+    const since = this.requestedAt ?? 0n;
+    if (this.isTooFar(this.context.state.highestFinalHeight) || this.peersLeft > 0)
+      return since + RESPONSE_TIMEOUT;
+    return maxTime(since, this.progressAt) + this.stallTimeout;
   }
 
-  /** Nobody is bound to hold the blocks that it takes to get there. */
+  /** Whether peers may have pruned the blocks needed to reach this height. */
   private isTooFar(height: number): boolean {
-    const { delivered, params } = this.shared.state;
-    return height > delivered.height + params.keptHeights;
+    const { delivered, params } = this.context.state;
+    return height > delivered.height + params.retainedHeights;
   }
 
   private get others(): readonly PeerKey[] {
-    const { state } = this.shared;
+    const { state } = this.context;
     return state.roster.filter((key) => !state.isSelf(key));
   }
 
@@ -132,13 +130,15 @@ export class SnapshotFetch {
   }
 
   onSnapshot(from: PeerKey, message: MessageOf<"snapshot">): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     const { height } = message.manifest;
-    if (this.askedAt === undefined || this.fetch !== undefined || height <= state.delivered.height) return;
-    // Y-1: a set that is in force no more may have lost its keys since; what is known of the newest one counts.
+    if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height)
+      return;
+    // Y-1: accept only proofs that start from the current committee. The keys of an earlier one may have been
+    // compromised since.
     if (message.knownEpoch !== state.committee.epoch) return;
-    // Blocks are the way for whoever gets on with them.
-    if (!this.isTooFar(height) && state.now < this.progressAt + PATIENCE) return;
+    // Prefer block sync while it is making progress.
+    if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
     const digests = chunkDigests(message.manifest);
     const chunks = new Map<string, Chunk>();
     const missing = new Set<number>();
@@ -149,61 +149,66 @@ export class SnapshotFetch {
       else chunks.set(key, known);
     });
     this.leftover = new Map();
-    const asked = new Set<number>();
-    const begun = { contents: message, digests, chunks, missing, asked };
-    this.fetch = { ...begun, peer: from, askedAt: state.now, fruitless: 0 };
-    this.askChunks(this.fetch);
+    const requested = new Set<number>();
+    const initial = { response: message, digests, chunks, missing, requested };
+    this.download = { ...initial, peer: from, requestedAt: state.now, failures: 0 };
+    this.requestChunks(this.download);
   }
 
-  private askChunks(fetch: Fetch): void {
-    const { state } = this.shared;
-    if (fetch.missing.size === 0) {
-      this.complete(fetch);
+  private requestChunks(download: Download): void {
+    const { state } = this.context;
+    if (download.missing.size === 0) {
+      this.complete(download);
       return;
     }
-    if (fetch.asked.size > 0) {
-      if (state.now < fetch.askedAt + ANSWER_WITHIN) return;
-      this.turnAway(fetch);
-      if (this.fetch !== fetch) return;
+    if (download.requested.size > 0) {
+      if (state.now < download.requestedAt + RESPONSE_TIMEOUT) return;
+      this.switchPeer(download);
+      if (this.download !== download) return;
     }
-    const indexes = [...fetch.missing].slice(0, CHUNKS_ASKED_MAX);
-    fetch.asked = new Set(indexes);
-    fetch.askedAt = state.now;
-    state.out.send(fetch.peer, { kind: "askChunks", height: fetch.contents.manifest.height, indexes });
+    const indexes = [...download.missing].slice(0, CHUNKS_PER_REQUEST_MAX);
+    download.requested = new Set(indexes);
+    download.requestedAt = state.now;
+    state.out.send(download.peer, { kind: "getChunks", height: download.response.manifest.height, indexes });
   }
 
-  /** The peer lied, or has nothing: the next one is asked; after some, for another snapshot. */
-  private turnAway(fetch: Fetch): void {
-    fetch.peer = this.nextPeer() ?? fetch.peer;
-    fetch.asked.clear();
-    if (++fetch.fruitless < FRUITLESS_MAX) return;
-    this.fetch = undefined;
-    this.leftover = fetch.chunks;
-    this.patience = PATIENCE;
+  /** Switches to the next peer, and abandons the snapshot after repeated failures. */
+  private switchPeer(download: Download): void {
+    download.peer = this.nextPeer() ?? download.peer;
+    download.requested.clear();
+    if (++download.failures < FAILURES_MAX) return;
+    this.download = undefined;
+    this.leftover = download.chunks;
+    this.stallTimeout = STALL_TIMEOUT;
   }
 
   onChunk(from: PeerKey, { height, index, entries }: MessageOf<"chunk">): void {
-    const { fetch } = this;
-    const { state } = this.shared;
-    if (fetch === undefined || fetch.contents.manifest.height !== height || !fetch.asked.has(index)) return;
-    if (bytesToKey(from) !== bytesToKey(fetch.peer)) return;
-    const digest = fetch.digests[index];
+    const { download } = this;
+    const { state } = this.context;
+    if (
+      download === undefined ||
+      download.response.manifest.height !== height ||
+      !download.requested.has(index)
+    )
+      return;
+    if (bytesToKey(from) !== bytesToKey(download.peer)) return;
+    const digest = download.digests[index];
     if (digest === undefined || !equalBytes(digest, chunkDigest(state.chain, entries))) {
-      state.out.observe({ kind: "ignored", message: "chunk", why: "Y-1 DIGEST" });
-      this.turnAway(fetch);
+      state.out.observe({ kind: "ignored", message: "chunk", reason: "Y-1 DIGEST" });
+      this.switchPeer(download);
       return;
     }
-    fetch.chunks.set(bytesToKey(digest), entries);
-    fetch.missing.delete(index);
-    fetch.asked.delete(index);
-    fetch.fruitless = 0;
+    download.chunks.set(bytesToKey(digest), entries);
+    download.missing.delete(index);
+    download.requested.delete(index);
+    download.failures = 0;
   }
 
-  private complete({ contents, digests, chunks }: Fetch): void {
-    this.fetch = undefined;
-    const { finality, manifest, changes } = contents;
+  private complete({ response, digests, chunks }: Download): void {
+    this.download = undefined;
+    const { finality, manifest, changes } = response;
     const inOrder = digests.map((digest) => must(chunks.get(bytesToKey(digest)), "chunk"));
-    const snapshot = snapshotOf(this.shared.state.chain, manifest, inOrder);
+    const snapshot = snapshotOf(this.context.state.chain, manifest, inOrder);
     this.done({ snapshot: { ...snapshot, finality }, changes });
   }
 }

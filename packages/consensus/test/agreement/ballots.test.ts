@@ -1,9 +1,8 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { Ballot, Certificates, FinalBallot } from "../../src/agreement/ballots.ts";
-import { Instance, type Proposal } from "../../src/agreement/instance.ts";
-import { Committee, isValidatorKey } from "../../src/committee.ts";
-import type { MessageOf, PrepareCertificate, Vote } from "../../src/messages.ts";
+import { Ballot, Certificates, FinalBallot, Instance, type Proposal } from "../../src/agreement/instance.ts";
+import { Committee, isValidatorKey } from "../../src/protocol/committee.ts";
+import type { MessageOf, PrepareCertificate, Vote } from "../../src/protocol/messages.ts";
 
 const digestOf = (name: string): core.Digest => core.portableHasher.sha256(core.utf8ToBytes(name));
 const KEYS = [1, 2, 3, 4, 5, 6, 7].map((i): Uint8Array => new Uint8Array(32).fill(i)).filter(isValidatorKey);
@@ -145,10 +144,10 @@ describe("FINALs of one height", () => {
       const ballot = new FinalBallot();
       ballot.add(final(0));
       ballot.add(final(1, change));
-      expect(ballot.saidBy(2)).toEqual([]);
+      expect(ballot.signedByAtLeast(2)).toEqual([]);
       ballot.add(final(2, change));
-      expect(ballot.saidBy(2)).toEqual([expect.objectContaining(change)]);
-      expect(ballot.saidBy(1)).toHaveLength(2);
+      expect(ballot.signedByAtLeast(2)).toEqual([expect.objectContaining(change)]);
+      expect(ballot.signedByAtLeast(1)).toHaveLength(2);
     },
   );
 });
@@ -168,17 +167,17 @@ describe("certificates of one height", () => {
     for (const v of [2, 5, 3]) expect(certificates.add(certificate(v))).toBe(true);
     expect(certificates.add(certificate(3, "b"))).toBe(false);
     expect(certificates.highest?.view).toBe(5);
-    expect(certificates.ofView(view(3))?.digest).toEqual(digestOf("a"));
-    expect(certificates.ofView(view(4))).toBe(undefined);
+    expect(certificates.forView(view(3))?.digest).toEqual(digestOf("a"));
+    expect(certificates.forView(view(4))).toBe(undefined);
   });
 
   test("P-4, P-6 of lower views only the highest stays; this view's and later ones stay, for VIEW-CHANGE carries them", () => {
     const certificates = new Certificates();
     for (const v of [0, 2, 5, 6, 8]) certificates.add(certificate(v, `cut ${v}`));
     certificates.forgetBelow(6);
-    expect([0, 2, 5, 6, 8].filter((v) => certificates.ofView(view(v)) !== undefined)).toEqual([5, 6, 8]);
+    expect([0, 2, 5, 6, 8].filter((v) => certificates.forView(view(v)) !== undefined)).toEqual([5, 6, 8]);
     expect(certificates.highestBelow(6)?.view).toBe(5);
-    expect(certificates.names(digestOf("cut 2"))).toBe(false);
+    expect(certificates.references(digestOf("cut 2"))).toBe(false);
   });
 });
 
@@ -187,8 +186,8 @@ describe("P-6 one height", () => {
     message: { view: view(v) } as Proposal["message"],
     digest: digestOf(digest),
     arrivedAt: core.Nanos.of(0n),
-    lackedAt: undefined,
-    refused: undefined,
+    incompleteAt: undefined,
+    rejection: undefined,
   });
 
   test("P-6 keeps one proposal of each leader, and names its cut until a later one replaces it", () => {
@@ -198,7 +197,7 @@ describe("P-6 one height", () => {
     expect(instance.addProposal(core.must(second, "index"), proposal(1, "b"))).toBe("first");
     expect(instance.addProposal(core.must(first, "index"), proposal(0, "c"))).toBe("older");
     expect(instance.addProposal(core.must(first, "index"), proposal(4, "d"))).toBe("replaced");
-    expect(["a", "b", "c", "d"].filter((it) => instance.names(digestOf(it)))).toEqual(["b", "d"]);
+    expect(["a", "b", "c", "d"].filter((it) => instance.references(digestOf(it)))).toEqual(["b", "d"]);
     const point = {
       epoch: core.Epoch.of(0),
       view: view(0),
@@ -207,6 +206,11 @@ describe("P-6 one height", () => {
     };
     instance.committed = { kind: "committed", ...point, signers: [] };
     instance.implied = digestOf("c");
-    expect(["a", "b", "c", "d"].filter((it) => instance.names(digestOf(it)))).toEqual(["a", "b", "c", "d"]);
+    expect(["a", "b", "c", "d"].filter((it) => instance.references(digestOf(it)))).toEqual([
+      "a",
+      "b",
+      "c",
+      "d",
+    ]);
   });
 });

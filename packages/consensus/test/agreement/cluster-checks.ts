@@ -71,12 +71,12 @@ export function signedTwice(node: SmallNode): readonly string[] {
   return twice;
 }
 
-export function factsOf<K extends consensus.Fact["kind"]>(
+export function factsOf<K extends consensus.ReplicaEvent["kind"]>(
   node: SmallNode,
   kind: K,
-): readonly { readonly at: bigint; readonly fact: Extract<consensus.Fact, { kind: K }> }[] {
+): readonly { readonly at: bigint; readonly fact: Extract<consensus.ReplicaEvent, { kind: K }> }[] {
   return node.facts.filter(
-    (it): it is { at: bigint; fact: Extract<consensus.Fact, { kind: K }> } => it.fact.kind === kind,
+    (it): it is { at: bigint; fact: Extract<consensus.ReplicaEvent, { kind: K }> } => it.fact.kind === kind,
   );
 }
 

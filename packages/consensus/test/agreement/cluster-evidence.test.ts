@@ -60,7 +60,7 @@ test("S-5, S-3 a gap is served oldest first, of a forked lane newest first: each
     const batch = core.must(batchesOf(index).at(-1), "batch");
     const name = { lane: batch.lane, seq: batch.seq, digest: batchDigest(CHAIN, batch) };
     const since = cluster.now;
-    cluster.inject(asker, node, { kind: "askBatches", batches: [{ above: core.Seq.of(0), name }] });
+    cluster.inject(asker, node, { kind: "getBatches", batches: [{ above: core.Seq.of(0), id: name }] });
     cluster.run(since + 10n * MS);
     const sent = node.sent.filter(({ at, message }) => at >= since && message.kind === "batch");
     return sent.flatMap(({ message }) =>

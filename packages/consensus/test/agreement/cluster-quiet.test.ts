@@ -7,7 +7,7 @@ const MS = core.MILLISECOND;
 
 function kindsSent(node: SmallNode, since: bigint): readonly string[] {
   return [...new Set(node.sent.filter(({ at }) => at >= since).map(({ message }) => message.kind))]
-    .filter((kind) => kind !== "askSnapshot") // Y-1: whoever gets no further asks now and then.
+    .filter((kind) => kind !== "getSnapshot") // Y-1: whoever gets no further asks now and then.
     .toSorted();
 }
 

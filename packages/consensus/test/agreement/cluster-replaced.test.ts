@@ -41,7 +41,7 @@ test("P-6 the cut of a PRE-PREPARE that its leader has replaced is kept no longe
   const isKept = (cut: Cut): boolean => {
     const since = cluster.now;
     const digest = cutDigest(CHAIN, EPOCH, cut);
-    cluster.inject(asker, node, { kind: "askCut", height: cut.height, digest });
+    cluster.inject(asker, node, { kind: "getCut", height: cut.height, digest });
     cluster.run(since + MS);
     return node.sent.some(({ at, message }) => at >= since && message.kind === "cut");
   };

@@ -27,7 +27,7 @@ describe("a perfect network", () => {
       expect(hashesOf(node)).toEqual(hashesOf(cluster.at(0)));
       expect(node.finalAt.size).toBe(node.blocks.size);
       expect(factsOf(node, "viewChange")).toEqual([]);
-      expect(factsOf(node, "refusedCut")).toEqual([]);
+      expect(factsOf(node, "rejectedCut")).toEqual([]);
       expect(signedTwice(node)).toEqual([]);
       expect(node.halted).toBe(undefined);
     }

@@ -1,9 +1,9 @@
 import * as core from "@touchmark/core";
 import { expect, test } from "vitest";
-import { checkExecuted, type Executed } from "../../src/input.ts";
-import { JOINERS_MAX } from "../../src/messages.ts";
-import { VALIDATORS_MAX } from "../../src/params.ts";
-import { Replica } from "../../src/replica.ts";
+import { checkExecutionResult, type ExecutionResult } from "../../src/protocol/block.ts";
+import { JOINERS_MAX } from "../../src/protocol/messages.ts";
+import { VALIDATORS_MAX } from "../../src/protocol/params.ts";
+import { Replica } from "../../src/replica/replica.ts";
 import { keyOf, signerOf } from "../lanes/lane-world.ts";
 import { MS, submitMany } from "./cluster-checks.ts";
 import { SmallCluster, T0 } from "./small-cluster.ts";
@@ -12,11 +12,11 @@ const KEYS = Array.from({ length: VALIDATORS_MAX + 1 }, (_, i) => keyOf(signerOf
   core.compareBytes,
 );
 
-function answer(change: Partial<Executed>): () => void {
+function answer(change: Partial<ExecutionResult>): () => void {
   const nothing = { nextTimerDue: undefined, nextValidators: undefined, suspends: false };
   const executed = { height: core.Height.of(1), stateRoot: core.ZERO_DIGEST, ...nothing };
   const admission = { accepts: () => true };
-  return () => checkExecuted({ ...executed, joiners: [], suspended: [], admission, ...change });
+  return () => checkExecutionResult({ ...executed, joiners: [], suspended: [], admission, ...change });
 }
 
 test("E-1 what no format takes of a state machine is an assertion where it comes in, and says what is wrong", () => {
@@ -54,7 +54,7 @@ test("S-2 a start sights what its log holds only if the state that it finds acce
   const sightings = (accepts: boolean): number => {
     const replica = new Replica(config);
     const recovered = {
-      records: [{ kind: "content", transaction, arrived: core.Nanos.of(T0 + MS) } as const],
+      records: [{ kind: "body", transaction, arrived: core.Nanos.of(T0 + MS) } as const],
       stateHeight: core.Height.of(0),
       admission: { accepts: () => accepts },
       observeOnly: false,

@@ -1,9 +1,9 @@
 import { type Digest, Height, type Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
 import { type Candidate, OpenChain } from "../../src/agreement/open-chain.ts";
-import { OrderBook } from "../../src/order/order-book.ts";
-import type { OrderPoint } from "../../src/order/order-point.ts";
-import type { Shared } from "../../src/replica-state.ts";
-import type { TransactionRecord } from "../../src/transactions.ts";
+import { OrderEngine } from "../../src/order/order-engine.ts";
+import type { OrderPoint } from "../../src/order/point.ts";
+import type { TransactionRecord } from "../../src/order/transaction-table.ts";
+import type { ReplicaContext } from "../../src/state/replica-state.ts";
 import { T0, txidOf } from "../lanes/lane-world.ts";
 
 /** A point of the order with nothing in it but what a test says. */
@@ -20,10 +20,10 @@ export class FakeChain extends OpenChain {
   /** Content without which nothing can be proposed. */
   missing: readonly TransactionRecord[] = [];
 
-  constructor({ state, lanes }: Shared) {
+  constructor({ state, lanes }: ReplicaContext) {
     const { genesis, params } = state.config;
     const setting = { limits: params, table: state.table, hasher: state.chain.hasher };
-    super(state, lanes, OrderBook.atGenesis(setting, genesis.time, genesis.validators));
+    super(state, lanes, OrderEngine.atGenesis(setting, genesis.time, genesis.validators));
   }
 
   override candidate(height: Height, parent: Digest): Candidate | readonly TransactionRecord[] {
@@ -34,7 +34,7 @@ export class FakeChain extends OpenChain {
       time: T0,
       expired: false,
     }));
-    const cut = { height, parent, horizon, tips: [{ seq: Seq.least, digest: ZERO_DIGEST }] };
+    const cut = { height, parent, horizon, tips: [{ seq: Seq.min, digest: ZERO_DIGEST }] };
     return { cut, point: pointOf({ height, transactions, horizon }), tipsAdvance: 0 };
   }
 

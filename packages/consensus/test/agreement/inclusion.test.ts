@@ -1,12 +1,12 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { Inclusion } from "../../src/agreement/inclusion.ts";
-import { Lane, laneRoom } from "../../src/lanes/lane.ts";
+import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import type { Cut, LaneBatch } from "../../src/messages.ts";
-import { defaultParams, type Params } from "../../src/params.ts";
-import { ReplicaState, type Shared } from "../../src/replica-state.ts";
+import type { Cut, LaneBatch } from "../../src/protocol/messages.ts";
+import { defaultParams, type Params } from "../../src/protocol/params.ts";
+import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
 import { at, CHAIN, chainOf, EPOCH, keyOf, placeOf, signerOf, T0 } from "../lanes/lane-world.ts";
 import { FakeChain, pointOf } from "./fakes.ts";
 
@@ -16,7 +16,7 @@ const signer = (i: number) => core.must(SIGNERS[i], "signer");
 const nth = (chain: readonly LaneBatch[], i: number): LaneBatch => core.must(chain[i], "batch");
 
 class Rig {
-  readonly shared: Shared;
+  readonly shared: ReplicaContext;
   readonly inclusion: Inclusion;
   readonly params: Params;
   readonly chain = chainOf(signer(1), 12);
@@ -26,11 +26,11 @@ class Rig {
     const validators = SIGNERS.map(keyOf);
     const genesis = { digest: core.ZERO_DIGEST, time: T0, stateRoot: core.ZERO_DIGEST, validators };
     const state = new ReplicaState({ chain: CHAIN, params: this.params, genesis, signer: signer(0) });
-    const lanes = new LaneSet(CHAIN, state.table, laneRoom(state.params), {
+    const lanes = new LaneSet(CHAIN, state.table, laneCapacity(state.params), {
       held: () => undefined,
       forked: () => undefined,
     });
-    for (const key of validators) lanes.admit(key, Lane.beginning(T0));
+    for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
     this.shared = { state, lanes, clocks: new PeerClocks(this.params) };
     this.inclusion = new Inclusion(this.shared);
   }
@@ -63,12 +63,12 @@ class Rig {
 
   /** Whether a PRE-PREPARE with this tip, that arrives now, leaves out what had to be in it. */
   fallsShort(seq: number, point: { readonly full?: boolean; readonly live?: number } = {}): boolean {
-    const from = SIGNERS.map(() => Lane.beginning(T0));
+    const from = SIGNERS.map(() => Lane.genesisPosition(T0));
     const open = new FakeChain(this.shared).add(this.cut(seq));
     open.from = from;
     const live = SIGNERS.map(() => point.live ?? 0);
     const after = pointOf({ full: point.full ?? false, liveCounts: live });
-    return this.inclusion.shortfall(open, after, this.shared.state.now) !== undefined;
+    return this.inclusion.findOmittedLane(open, after, this.shared.state.now) !== undefined;
   }
 }
 
@@ -81,7 +81,7 @@ describe("offers", () => {
     expect(rig.inclusion.nextOffer).toBe(at(LAMBDA / 4n));
     expect(rig.at(LAMBDA / 4n).offered()).toEqual([1, 2]);
     expect(rig.at(LAMBDA).offered()).toEqual([]);
-    rig.hold(5).inclusion.seen(rig.cut(4));
+    rig.hold(5).inclusion.onProposal(rig.cut(4));
     expect(rig.at(2n * LAMBDA).offered()).toEqual([5]);
     expect(rig.inclusion.nextOffer).toBe(undefined);
   });
@@ -93,7 +93,7 @@ describe("offers", () => {
     rig.inclusion.offerAgain();
     expect(rig.inclusion.nextOffer).toBeLessThanOrEqual(at(2n * LAMBDA));
     expect(rig.offered()).toEqual([1, 2]);
-    rig.inclusion.seen(rig.cut(2));
+    rig.inclusion.onProposal(rig.cut(2));
     rig.inclusion.offerAgain();
     expect(rig.inclusion.nextOffer).toBe(undefined);
   });
@@ -121,8 +121,8 @@ describe("what must be in a cut", () => {
   test("P-9 is less by four times what this replica itself is woken late", () => {
     const rig = new Rig().at(0n).hold(2);
     rig.at(LAMBDA / 4n).offered();
-    const { lateness, now } = rig.shared.state;
-    lateness.woken(core.Nanos.of(now + 30n * MS), now);
+    const { lag: lateness, now } = rig.shared.state;
+    lateness.onWake(core.Nanos.of(now + 30n * MS), now);
     expect(rig.at(LAMBDA / 4n + LAMBDA + 120n * MS - 1n).fallsShort(0)).toBe(false);
     expect(rig.at(LAMBDA / 4n + LAMBDA + 120n * MS).fallsShort(0)).toBe(true);
   });
@@ -137,7 +137,7 @@ describe("what must be in a cut", () => {
 
   test("V-2 what this view's leader has shown in a cut counts as offered", () => {
     const rig = new Rig().at(0n).hold(3);
-    rig.inclusion.seen(rig.cut(3));
+    rig.inclusion.onProposal(rig.cut(3));
     rig.at(LAMBDA);
     expect([2, 3].map((seq) => rig.fallsShort(seq))).toEqual([true, false]);
   });
@@ -145,7 +145,7 @@ describe("what must be in a cut", () => {
   test("V-2 a cut with tips that nobody has shows nothing: what is held is offered, and blamed for, all the same", () => {
     const rig = new Rig().at(0n).hold(3);
     const bogus = { seq: core.Seq.of(2 ** 53 - 1), digest: core.ZERO_DIGEST };
-    rig.inclusion.seen({ ...rig.cut(0), tips: SIGNERS.map(() => bogus) });
+    rig.inclusion.onProposal({ ...rig.cut(0), tips: SIGNERS.map(() => bogus) });
     expect(rig.at(LAMBDA).offered()).toEqual([1, 2, 3]);
     expect(rig.at(3n * LAMBDA).fallsShort(2)).toBe(true);
   });
@@ -180,7 +180,7 @@ describe("Λ", () => {
     let last: bigint = rig.inclusion.inclusionDelay;
     for (let height = 1; height <= 900; height++) {
       state.delivered = { ...state.delivered, height: core.Height.of(height) };
-      rig.inclusion.deliveredOne();
+      rig.inclusion.onDelivered();
       if (rig.inclusion.inclusionDelay < last) halvings.push(height);
       last = rig.inclusion.inclusionDelay;
     }
@@ -203,7 +203,7 @@ describe("Λ", () => {
     expect(isShort()).toBe(false);
     const reach = (height: number) => {
       state.delivered = { ...state.delivered, height: core.Height.of(height) };
-      rig.inclusion.deliveredOne();
+      rig.inclusion.onDelivered();
     };
     reach(99);
     expect(isShort()).toBe(false);

@@ -107,7 +107,7 @@ describe("with a dead first leader", () => {
   test.each([4, 7])("P-5 %i change the view once in each epoch, and all else is as fast as before", (n) => {
     const md = 10n * MS;
     // P-5: a timeout that was doubled halves after so many heights; epochs of 10,000 leave time for that.
-    const params = { epochHeights: 8, calmHeights: 4 };
+    const params = { epochHeights: 8, backoffDecayHeights: 4 };
     const cluster = new SmallCluster(n, { delay: md, params });
     cluster.crash(cluster.at(0));
     const sent = Array.from({ length: 40 }, (_, i) => {

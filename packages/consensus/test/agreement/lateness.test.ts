@@ -1,24 +1,24 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { Lateness } from "../../src/lateness.ts";
+import { LagMonitor } from "../../src/state/lag-monitor.ts";
 import { factsOf, submitMany } from "./cluster-checks.ts";
 import { SmallCluster, T0 } from "./small-cluster.ts";
 
 const MS = core.MILLISECOND;
 const at = (ms: number) => core.Nanos.of(T0 + BigInt(ms) * MS);
 
-function lateBy(ms: number): Lateness {
-  const lateness = new Lateness();
-  lateness.woken(at(ms), at(0));
+function lateBy(ms: number): LagMonitor {
+  const lateness = new LagMonitor();
+  lateness.onWake(at(ms), at(0));
   return lateness;
 }
 
 describe("a busy machine", () => {
   test("P-9 is known by the latest wake of this second and the one before, and no longer", () => {
     const lateness = lateBy(40);
-    lateness.woken(at(920), at(900));
+    lateness.onWake(at(920), at(900));
     expect(lateness.at(at(920))).toBe(40n * MS);
-    lateness.woken(at(1_030), at(1_000));
+    lateness.onWake(at(1_030), at(1_000));
     expect([1_030, 1_999, 2_000, 2_999, 3_000].map((ms) => lateness.at(at(ms)) / MS)).toEqual([
       40n,
       40n,
@@ -26,19 +26,19 @@ describe("a busy machine", () => {
       30n,
       0n,
     ]);
-    lateness.woken(at(5_020), at(5_000));
+    lateness.onWake(at(5_020), at(5_000));
     expect(lateness.at(at(5_020))).toBe(20n * MS);
   });
 
   test("P-9 is known by how long an own batch takes to come back, the first one of those that haven't", () => {
-    const lateness = new Lateness();
-    lateness.said(7, at(0));
-    lateness.said(8, at(20));
-    lateness.heard(6, at(30));
+    const lateness = new LagMonitor();
+    lateness.onBatchSent(7, at(0));
+    lateness.onBatchSent(8, at(20));
+    lateness.onBatchReturned(6, at(30));
     // Whoever still waits has waited for so long.
     expect(lateness.at(at(40))).toBe(40n * MS);
-    lateness.heard(7, at(60));
-    lateness.heard(8, at(200));
+    lateness.onBatchReturned(7, at(60));
+    lateness.onBatchReturned(8, at(200));
     expect(lateness.at(at(200))).toBe(60n * MS);
     // A slow disk has no less to do.
     expect(lateness.pause(core.Nanos.of(10n * MS), at(200))).toBe(0n);

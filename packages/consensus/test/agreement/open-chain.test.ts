@@ -1,12 +1,12 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { OpenChain } from "../../src/agreement/open-chain.ts";
-import { Lane, laneRoom } from "../../src/lanes/lane.ts";
+import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
-import type { Cut, LaneBatch } from "../../src/messages.ts";
-import { OrderBook } from "../../src/order/order-book.ts";
-import { defaultParams, type Params } from "../../src/params.ts";
-import { ReplicaState } from "../../src/replica-state.ts";
+import { OrderEngine } from "../../src/order/order-engine.ts";
+import type { Cut, LaneBatch } from "../../src/protocol/messages.ts";
+import { defaultParams, type Params } from "../../src/protocol/params.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import {
   BEGINNING,
   batchOf,
@@ -35,10 +35,13 @@ class Rig {
     const all = { ...defaultParams(4), ...params };
     this.state = new ReplicaState({ chain: CHAIN, params: all, genesis, signer: signer(0) });
     const { table } = this.state;
-    this.lanes = new LaneSet(CHAIN, table, laneRoom(all), { held: () => undefined, forked: () => undefined });
-    for (const key of validators) this.lanes.admit(key, Lane.beginning(T0));
+    this.lanes = new LaneSet(CHAIN, table, laneCapacity(all), {
+      held: () => undefined,
+      forked: () => undefined,
+    });
+    for (const key of validators) this.lanes.admit(key, Lane.genesisPosition(T0));
     const setting = { limits: all, table, hasher: CHAIN.hasher };
-    this.open = new OpenChain(this.state, this.lanes, OrderBook.atGenesis(setting, T0, validators));
+    this.open = new OpenChain(this.state, this.lanes, OrderEngine.atGenesis(setting, T0, validators));
   }
 
   /** Batches of one lane, each with so many sightings of transactions that nobody else names. */

@@ -1,7 +1,7 @@
 import { bytesToKey, Seq } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { LaneBatch } from "../../src/index.ts";
-import { batchDigest } from "../../src/signing.ts";
+import { batchDigest } from "../../src/protocol/signing.ts";
 import { MS, submitMany } from "./cluster-checks.ts";
 import { SmallCluster, T0 } from "./small-cluster.ts";
 import { CHAIN } from "./small-node.ts";
@@ -19,10 +19,10 @@ test("S-3 who names every batch of a gap gets each of them once, in the lane's o
   expect(lane.size).toBeGreaterThan(20);
   const batches = [...lane.values()].map((batch) => ({
     above: Seq.of(0),
-    name: { lane: owner.key, seq: batch.seq, digest: batchDigest(CHAIN, batch) },
+    id: { lane: owner.key, seq: batch.seq, digest: batchDigest(CHAIN, batch) },
   }));
   const before = owner.sent.length;
-  cluster.inject(asker, owner, { kind: "askBatches", batches });
+  cluster.inject(asker, owner, { kind: "getBatches", batches });
   cluster.run(cluster.now + 2n * MS);
   const served = owner.sent
     .slice(before)

@@ -12,7 +12,7 @@ test("P-6 who is epochs behind gets the cut that it asks for, as one of its own 
   expect(must([...server.blocks.values()].at(-1), "the newest block").epoch).toBeGreaterThan(block.epoch);
   const ask = (digest: typeof block.digest) => {
     const before = server.sent.length;
-    cluster.inject(asker, server, { kind: "askCut", height: Height.of(3), digest });
+    cluster.inject(asker, server, { kind: "getCut", height: Height.of(3), digest });
     cluster.run(cluster.now + 2n * MS);
     return server.sent.slice(before).flatMap(({ message }) => (message.kind === "cut" ? [message] : []));
   };
@@ -21,8 +21,8 @@ test("P-6 who is epochs behind gets the cut that it asks for, as one of its own 
 });
 
 test("Y-1 blocks are kept as far as their bytes have room, and the last ones always", () => {
-  const servedWith = (keptBytes: number): readonly string[] => {
-    const cluster = new SmallCluster(4, { params: { keptBytes } });
+  const servedWith = (retainedBytes: number): readonly string[] => {
+    const cluster = new SmallCluster(4, { params: { retainedBytes: retainedBytes } });
     const [server, asker] = [cluster.at(0), cluster.at(1)];
     submitMany(cluster, 60, T0 + 10n * MS, 10n * MS);
     cluster.run(T0 + 2_000n * MS);
@@ -31,7 +31,7 @@ test("Y-1 blocks are kept as far as their bytes have room, and the last ones alw
     expect(newest).toBeGreaterThan(15);
     const before = server.sent.length;
     for (const height of [1, newest - 2]) {
-      cluster.inject(asker, server, { kind: "askBlock", height: Height.of(height) });
+      cluster.inject(asker, server, { kind: "getBlock", height: Height.of(height) });
     }
     cluster.run(cluster.now + 2n * MS);
     return server.sent.slice(before).flatMap(({ message }) => {

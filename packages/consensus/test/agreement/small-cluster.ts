@@ -38,7 +38,7 @@ export class SmallCluster {
   private readonly verifier: consensus.MessageVerifier;
   /** A message is one object wherever it goes, and is judged once. */
   private readonly verified = new WeakMap<consensus.Message, consensus.Verified>();
-  readonly contents = new Map<string, consensus.TransactionFacts>();
+  readonly contents = new Map<string, consensus.TransactionMetadata>();
   private readonly delay: bigint;
   private readonly late: bigint;
   private readonly waits: bigint;
@@ -120,7 +120,7 @@ export class SmallCluster {
     this.queue.put(at, {
       to: node,
       life: undefined,
-      input: { kind: "checked", contents: [{ ref, transaction }] },
+      input: { kind: "checked", bodies: [{ ref, transaction }] },
     });
   }
 
@@ -212,13 +212,13 @@ export class SmallCluster {
         node.halted = effect.diagnosis;
         break;
       case "observe":
-        node.facts.push({ at, fact: effect.fact });
+        node.facts.push({ at, fact: effect.event });
         break;
       case "archive":
         node.shelf.keep(effect.block);
         break;
       case "serve":
-        for (const message of consensus.answerFrom(node.shelf, effect.ask))
+        for (const message of consensus.serveFromArchive(node.shelf, effect.request))
           this.reply(node, effect.to, message);
         break;
       case "release":

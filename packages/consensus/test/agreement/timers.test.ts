@@ -4,13 +4,13 @@ import { describe, expect, test } from "vitest";
 import { Complaints } from "../../src/agreement/complaints.ts";
 import { Instances } from "../../src/agreement/instance.ts";
 import { Pacemaker } from "../../src/agreement/pacemaker.ts";
-import { laneRoom } from "../../src/lanes/lane.ts";
+import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import type { MessageOf } from "../../src/messages.ts";
-import { defaultParams } from "../../src/params.ts";
-import { ReplicaState, type Shared } from "../../src/replica-state.ts";
-import type { TransactionRecord } from "../../src/transactions.ts";
+import type { TransactionRecord } from "../../src/order/transaction-table.ts";
+import type { MessageOf } from "../../src/protocol/messages.ts";
+import { defaultParams } from "../../src/protocol/params.ts";
+import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
 import { at, CHAIN, keyOf, signerOf, T0, txidOf } from "../lanes/lane-world.ts";
 import { FakeChain } from "./fakes.ts";
 
@@ -19,7 +19,7 @@ const SIGNERS = [1, 2, 3, 4].map(signerOf).sort((a, b) => core.compareBytes(a.pu
 const PARAMS = defaultParams(4);
 
 class Rig {
-  readonly shared: Shared;
+  readonly shared: ReplicaContext;
   readonly pacemaker: Pacemaker;
   readonly complaints: Complaints;
   readonly instances = new Instances();
@@ -31,7 +31,7 @@ class Rig {
     const genesis = { digest: core.ZERO_DIGEST, time: T0, stateRoot: core.ZERO_DIGEST, validators, ...timer };
     const signer = core.must(SIGNERS[0], "signer");
     const state = new ReplicaState({ chain: CHAIN, params: PARAMS, genesis, signer });
-    const lanes = new LaneSet(CHAIN, state.table, laneRoom(state.params), {
+    const lanes = new LaneSet(CHAIN, state.table, laneCapacity(state.params), {
       held: () => undefined,
       forked: () => undefined,
     });
@@ -108,7 +108,7 @@ describe("the view timer", () => {
     const rig = new Rig().at(0n).due(1);
     rig.tick();
     rig.at(900n * MS).deliver(1);
-    rig.pacemaker.delivered();
+    rig.pacemaker.onDelivered();
     expect(rig.pacemaker.deadlineAt).toBe(at(1_900n * MS));
     rig.at(1_000n * MS).pacemaker.restart();
     expect(rig.pacemaker.deadlineAt).toBe(at(2_000n * MS));
@@ -121,7 +121,7 @@ describe("the view timer", () => {
     const rig = new Rig().at(0n).due(0);
     rig.tick();
     rig.at(100n * MS).deliver(1);
-    rig.pacemaker.delivered();
+    rig.pacemaker.onDelivered();
     rig.due(1).tick();
     const looksAt = 100n * MS + core.SECOND / 16n;
     expect([rig.pacemaker.deadlineAt, rig.pacemaker.nextAt]).toEqual([undefined, at(looksAt)]);
@@ -134,7 +134,7 @@ describe("the view timer", () => {
     const rig = new Rig().at(0n).due(1);
     rig.tick();
     rig.at(900n * MS).deliver(1);
-    rig.pacemaker.delivered();
+    rig.pacemaker.onDelivered();
     rig
       .due(0)
       .at(910n * MS)
@@ -189,7 +189,7 @@ describe("the view timer", () => {
     expect(length()).toBe(30n * core.SECOND);
     const after = [99, 100, 199, 200, 300, 400, 500, 600].map((height) => {
       rig.deliver(height);
-      rig.pacemaker.delivered();
+      rig.pacemaker.onDelivered();
       return length() / MS;
     });
     expect(after).toEqual([30_000n, 15_000n, 15_000n, 7_500n, 3_750n, 1_875n, 1_000n, 1_000n]);
@@ -201,24 +201,24 @@ describe("what waits", () => {
     const { clocks, state } = rig.shared;
     const nonce = core.must(clocks.pingDue(state.now), "ping");
     for (const signer of SIGNERS.slice(1)) {
-      clocks.answered(keyOf(signer), nonce, core.Nanos.of(state.now + offset), state.now);
+      clocks.onPong(keyOf(signer), nonce, core.Nanos.of(state.now + offset), state.now);
     }
   };
 
   test("V-3, P-5 idle time is over by the (f+1)-th highest peer clock, not by the own one", () => {
     const rig = new Rig().at(61_000n * MS);
-    expect(rig.pacemaker.isIdleOver).toBe(false);
+    expect(rig.pacemaker.isIdleBlockDue).toBe(false);
     answered(rig, -900n * MS);
-    expect(rig.pacemaker.isIdleOver).toBe(true);
+    expect(rig.pacemaker.isIdleBlockDue).toBe(true);
     const slow = new Rig().at(40_000n * MS);
     answered(slow, 20_000n * MS);
-    expect(slow.pacemaker.isIdleOver).toBe(true);
+    expect(slow.pacemaker.isIdleBlockDue).toBe(true);
   });
 
   test("P-5, S-7 while the own clock is ahead of the others an idle block doesn't count as waiting", () => {
     const rig = new Rig().at(90_000n * MS);
     answered(rig, -1_001n * MS);
-    expect(rig.pacemaker.isIdleOver).toBe(false);
+    expect(rig.pacemaker.isIdleBlockDue).toBe(false);
     expect(rig.tick()).toBe(false);
   });
 
@@ -290,7 +290,7 @@ describe("what waits", () => {
     rig.shared.state.executed.set(0, executed);
     expect(rig.pacemaker.isTimerDue).toBe(false);
     expect(rig.at(101n).pacemaker.isTimerDue).toBe(true);
-    expect(rig.pacemaker.somethingWaits).toBe(true);
+    expect(rig.pacemaker.hasPendingWork).toBe(true);
   });
 });
 
@@ -298,12 +298,12 @@ describe("complaints", () => {
   const LAMBDA = PARAMS.inclusionDelay;
   const waiting = () => {
     const rig = new Rig().at(0n);
-    rig.complaints.noteDue([rig.shared.state.table.use(txidOf("old"))]);
+    rig.complaints.trackDue([rig.shared.state.table.use(txidOf("old"))]);
     return rig;
   };
   const slow = (rig: Rig, height: number, isFull = false, arrivedAt: bigint | undefined = undefined) => {
     rig.deliver(height);
-    rig.complaints.delivered(isFull, arrivedAt === undefined ? undefined : at(arrivedAt), LAMBDA);
+    rig.complaints.onDelivered(isFull, arrivedAt === undefined ? undefined : at(arrivedAt), LAMBDA);
   };
 
   test("P-8 three slow heights with something due for more than 2Λ make one complaint", () => {
@@ -328,7 +328,7 @@ describe("complaints", () => {
       const rig = new Rig().at(0n);
       for (let height = 1; height < 12; height += 2) {
         const record = rig.shared.state.table.use(txidOf(`old ${height}`));
-        rig.complaints.noteDue([record]);
+        rig.complaints.trackDue([record]);
         rig.at(BigInt(height) * apart);
         record.orderedAt = core.Height.of(height);
         slow(rig, height);

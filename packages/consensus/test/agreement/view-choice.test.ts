@@ -1,7 +1,12 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { chooseForView, claimOf, highestFinality, sameChoice } from "../../src/agreement/view-choice.ts";
-import type { FinalityCertificate, Prepared, ViewChange } from "../../src/messages.ts";
+import {
+  chooseForView,
+  highestFinality,
+  highestViewClaimedBy,
+  sameChoice,
+} from "../../src/agreement/view-change.ts";
+import type { FinalityCertificate, Prepared, ViewChange } from "../../src/protocol/messages.ts";
 
 /** Here the digest of a cut is its name, so that a world of cuts can be written down. */
 const named = (name: string): core.Digest => {
@@ -167,12 +172,12 @@ describe("any set of view changes", () => {
 
 describe("claims", () => {
   test("P-5 the claim to follow is the highest that f + 1 make, or more", () => {
-    expect(claimOf([], 1)).toBe(undefined);
-    expect(claimOf([7], 2)).toBe(undefined);
-    expect(claimOf([7, 3], 2)).toBe(3);
-    expect(claimOf([1, 9_000, 8_640, 2], 2)).toBe(8_640);
-    expect(claimOf([5, 5, 5], 3)).toBe(5);
-    expect(claimOf([Number.MAX_SAFE_INTEGER, 4, 4], 2)).toBe(4);
+    expect(highestViewClaimedBy([], 1)).toBe(undefined);
+    expect(highestViewClaimedBy([7], 2)).toBe(undefined);
+    expect(highestViewClaimedBy([7, 3], 2)).toBe(3);
+    expect(highestViewClaimedBy([1, 9_000, 8_640, 2], 2)).toBe(8_640);
+    expect(highestViewClaimedBy([5, 5, 5], 3)).toBe(5);
+    expect(highestViewClaimedBy([Number.MAX_SAFE_INTEGER, 4, 4], 2)).toBe(4);
   });
 });
 

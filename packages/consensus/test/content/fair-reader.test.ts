@@ -1,6 +1,6 @@
 import { Nanos, Prng, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { FairReader, type ReaderLimits, type Unread } from "../../src/content/fair-reader.ts";
+import { FairReader, type QueuedBody, type ReaderLimits } from "../../src/intake/fair-reader.ts";
 
 const KIB = 1_024;
 const LIMITS: ReaderLimits = {
@@ -13,12 +13,16 @@ const LIMITS: ReaderLimits = {
 };
 const at = (ms: number): Nanos => Nanos.of(BigInt(ms) * 1_000_000n);
 
-function unread(introducer: string, bytes: number, more: Partial<Unread<string>> = {}): Unread<string> {
+function unread(
+  introducer: string,
+  bytes: number,
+  more: Partial<QueuedBody<string>> = {},
+): QueuedBody<string> {
   return { item: introducer, bytes, peer: `peer of ${introducer}`, introducer, isKnown: true, ...more };
 }
 
-function takeAll(reader: FairReader<string>, now: Nanos): Unread<string>[] {
-  const taken: Unread<string>[] = [];
+function takeAll(reader: FairReader<string>, now: Nanos): QueuedBody<string>[] {
+  const taken: QueuedBody<string>[] = [];
   for (let it = reader.take(now); it !== undefined; it = reader.take(now)) taken.push(it);
   return taken;
 }
@@ -120,7 +124,7 @@ describe("S-1 what isn't read needs no room", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const prng = new Prng(seed);
       const reader = new FairReader<string>({ ...LIMITS, checkingBytesMax: 256 * KIB });
-      const checking: Unread<string>[] = [];
+      const checking: QueuedBody<string>[] = [];
       let [put, taken, now] = [0, 0, 0];
       for (let i = 0; i < 2_000; i++) {
         now += prng.below(5);

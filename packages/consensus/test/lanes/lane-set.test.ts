@@ -1,8 +1,8 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { Lane, UNLINKED_MAX } from "../../src/lanes/lane.ts";
-import { keepsPromises } from "../../src/lanes/lane-set.ts";
-import type { LaneBatch } from "../../src/messages.ts";
+import { hasValidTimestamps } from "../../src/lanes/lane-set.ts";
+import type { LaneBatch } from "../../src/protocol/messages.ts";
 import {
   BEGINNING,
   batchOf,
@@ -79,9 +79,9 @@ describe("linking", () => {
   test("S-3 a batch of no lane here, or of an epoch far ahead, is not kept", () => {
     const world = laneWorld();
     const stranger = batchOf(signerOf(9), BEGINNING, 10);
-    expect(world.add(stranger)).toEqual({ kind: "invalid", why: "UNKNOWN_LANE" });
+    expect(world.add(stranger)).toEqual({ kind: "invalid", reason: "UNKNOWN_LANE" });
     const early = batchOf(world.signer, BEGINNING, 10, [], core.Epoch.of(2));
-    expect(world.add(early)).toEqual({ kind: "invalid", why: "LATER_EPOCH" });
+    expect(world.add(early)).toEqual({ kind: "invalid", reason: "LATER_EPOCH" });
     expect(world.add(batchOf(world.signer, BEGINNING, 10, [], core.Epoch.of(1))).kind).toBe("held");
   });
 
@@ -94,7 +94,7 @@ describe("linking", () => {
     const headStands = batchOf(world.signer, place, 100);
     const timestampTooLow = batchOf(world.signer, place, 200, [["b", 100]]);
     for (const batch of [wrongSeq, headStands, timestampTooLow])
-      expect(world.add(batch)).toEqual({ kind: "invalid", why: "DOES_NOT_FOLLOW" });
+      expect(world.add(batch)).toEqual({ kind: "invalid", reason: "DOES_NOT_FOLLOW" });
     expect(world.lane.newest.seq).toBe(1);
     expect(world.add(batchOf(world.signer, place, 200, [["b", 101]])).kind).toBe("held");
   });
@@ -141,8 +141,8 @@ describe("evidence", () => {
     for (const make of [past, back, same]) {
       const world = laneWorld();
       const batch = make(world.signer);
-      expect(keepsPromises(batch)).toBe(false);
-      expect(world.add(batch)).toEqual({ kind: "invalid", why: "BREAKS_ITS_PROMISE" });
+      expect(hasValidTimestamps(batch)).toBe(false);
+      expect(world.add(batch)).toEqual({ kind: "invalid", reason: "INVALID_TIMESTAMPS" });
       expect(world.evidence).toEqual([{ first: batch, second: undefined }]);
       world.add(batch);
       expect(world.evidence.length).toBe(1);
@@ -166,8 +166,8 @@ describe("evidence", () => {
     settled.lanes.settle(settled.lane.key, placeOf(nth(chain, 2)));
     const other = batchOf(settled.signer, placeOf(nth(chain, 0)), 25);
     for (const world of [settled, laneWorld()]) {
-      world.lanes.accuse({ first: nth(chain, 1), second: other });
-      world.lanes.accuse({ first: other, second: nth(chain, 1) });
+      world.lanes.addEvidence({ first: nth(chain, 1), second: other });
+      world.lanes.addEvidence({ first: other, second: nth(chain, 1) });
       expect(world.evidence).toEqual([{ first: nth(chain, 1), second: other }]);
     }
   });
@@ -199,15 +199,15 @@ describe("evidence", () => {
     for (const batch of chain.slice(0, 10)) world.add(batch);
     for (let i = 0; i < 50; i++) world.add(batchOf(world.signer, BEGINNING, 1_000 + i));
     expect(world.held.length).toBe(20);
-    expect(world.add(nth(chain, 10))).toEqual({ kind: "invalid", why: "NO_ROOM" });
+    expect(world.add(nth(chain, 10))).toEqual({ kind: "invalid", reason: "LANE_FULL" });
     // V-1: a cut goes up to the thirtieth. From behind, each that comes makes the one before it needed.
     for (const batch of chain.slice(10).reverse()) {
-      expect(world.lane.need(placeOf(nth(chain, 29)))).toEqual({ lane: batch.lane, ...placeOf(batch) });
+      expect(world.lane.markNeeded(placeOf(nth(chain, 29)))).toEqual({ lane: batch.lane, ...placeOf(batch) });
       const { version } = world.lanes;
       world.add(batch);
       expect(world.lanes.version).toBeGreaterThan(version);
     }
-    expect(world.lane.need(placeOf(nth(chain, 29)))).toBe(undefined);
+    expect(world.lane.markNeeded(placeOf(nth(chain, 29)))).toBe(undefined);
     expect(world.lane.path(BEGINNING_TIP, placeOf(nth(chain, 29)))?.length).toBe(30);
     world.lanes.settle(world.lane.key, placeOf(nth(chain, 29)));
     expect(world.table.size).toBe(0);
@@ -252,9 +252,9 @@ describe("evidence", () => {
     const chain = chainOf(world.signer, 3);
     const other = batchOf(world.signer, placeOf(nth(chain, 0)), 27);
     world.add(other);
-    expect(world.lane.need(placeOf(nth(chain, 1)))).toMatchObject(placeOf(nth(chain, 1)));
+    expect(world.lane.markNeeded(placeOf(nth(chain, 1)))).toMatchObject(placeOf(nth(chain, 1)));
     world.add(nth(chain, 1));
-    expect(world.lane.need(placeOf(nth(chain, 1)))).toMatchObject(placeOf(nth(chain, 0)));
+    expect(world.lane.markNeeded(placeOf(nth(chain, 1)))).toMatchObject(placeOf(nth(chain, 0)));
     world.add(other);
     world.add(nth(chain, 0));
     expect(world.lane.newest).toMatchObject(placeOf(nth(chain, 1)));
@@ -266,7 +266,7 @@ describe("evidence", () => {
     for (const batch of line) world.add(batch);
     const needAll = (batches: readonly LaneBatch[]) => {
       for (const batch of [...batches].reverse()) {
-        world.lane.need(placeOf(nth(batches, batches.length - 1)));
+        world.lane.markNeeded(placeOf(nth(batches, batches.length - 1)));
         world.add(batch);
       }
     };
@@ -283,7 +283,7 @@ describe("evidence", () => {
     expect(world.table.size).toBe(8);
     expect(world.lane.newest.seq).toBe(8);
     // It has all that it may have; what a cut needs comes back.
-    expect(world.add(nth(branch, 8))).toEqual({ kind: "invalid", why: "NO_ROOM" });
+    expect(world.add(nth(branch, 8))).toEqual({ kind: "invalid", reason: "LANE_FULL" });
     needAll(branch.slice(8));
     expect(world.lane.path(BEGINNING_TIP, placeOf(nth(branch, 11)))?.length).toBe(12);
     world.lanes.settle(world.lane.key, placeOf(nth(branch, 11)));
@@ -296,7 +296,7 @@ describe("evidence", () => {
     world.add(nth(chain, 0));
     world.lane.dead = true;
     expect(world.lane.forked).toBe(true);
-    expect(world.add(nth(chain, 1))).toEqual({ kind: "invalid", why: "DEAD_LANE" });
+    expect(world.add(nth(chain, 1))).toEqual({ kind: "invalid", reason: "DEAD_LANE" });
   });
 
   test("S-5 what proves nothing accuses nobody", () => {
@@ -310,7 +310,7 @@ describe("evidence", () => {
       { first: nth(chain, 0), second: nth(stranger, 0) },
       { first: nth(stranger, 0), second: batchOf(signerOf(9), BEGINNING, 77) },
     ];
-    for (const evidence of innocent) world.lanes.accuse(evidence);
+    for (const evidence of innocent) world.lanes.addEvidence(evidence);
     expect(world.evidence).toEqual([]);
     expect(world.lane.forked).toBe(false);
   });
@@ -342,9 +342,9 @@ describe("records", () => {
     ]);
     const second = batchOf(world.signer, placeOf(first), 20, [["a", 11]]);
     for (const batch of [first, second]) world.add(batch);
-    expect(world.table.find(txidOf("a"))?.uses).toBe(2);
+    expect(world.table.find(txidOf("a"))?.refCount).toBe(2);
     world.lanes.settle(world.lane.key, placeOf(first));
-    expect(world.table.find(txidOf("a"))?.uses).toBe(1);
+    expect(world.table.find(txidOf("a"))?.refCount).toBe(1);
     expect(world.table.find(txidOf("b"))).toBe(undefined);
   });
 
@@ -367,7 +367,7 @@ describe("a lane that is admitted again", () => {
   test("E-1 stays as it is", () => {
     const world = laneWorld();
     for (const batch of chainOf(world.signer, 2)) world.add(batch);
-    expect(world.lanes.admit(world.lane.key, Lane.beginning(T0))).toBe(world.lane);
+    expect(world.lanes.admit(world.lane.key, Lane.genesisPosition(T0))).toBe(world.lane);
     expect(world.lane.newest.seq).toBe(2);
   });
 });

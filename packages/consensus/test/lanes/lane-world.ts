@@ -1,13 +1,12 @@
 import * as core from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
-import { isValidatorKey, type ValidatorKey } from "../../src/committee.ts";
-import type { HeldBatch } from "../../src/lanes/held-batch.ts";
-import { Lane, type LaneRoom, laneRoom } from "../../src/lanes/lane.ts";
+import { type HeldBatch, Lane, type LaneCapacity, laneCapacity } from "../../src/lanes/lane.ts";
 import { type Evidence, LaneSet } from "../../src/lanes/lane-set.ts";
-import type { LaneBatch, Sighting } from "../../src/messages.ts";
-import { defaultParams } from "../../src/params.ts";
-import { batchDigest, type Chain } from "../../src/signing.ts";
-import { TransactionTable } from "../../src/transactions.ts";
+import { TransactionTable } from "../../src/order/transaction-table.ts";
+import { isValidatorKey, type ValidatorKey } from "../../src/protocol/committee.ts";
+import type { LaneBatch, Sighting } from "../../src/protocol/messages.ts";
+import { defaultParams } from "../../src/protocol/params.ts";
+import { batchDigest, type Chain } from "../../src/protocol/signing.ts";
 
 export const CHAIN: Chain = { chainId: "lanes", hasher: nativeHasher };
 export const T0 = core.Nanos.of(1_000_000_000_000n);
@@ -90,7 +89,7 @@ export interface LaneWorld {
 }
 
 /** One lane among the admitted ones, and what was told about it. */
-export function laneWorld(room: LaneRoom = laneRoom(defaultParams(4))): LaneWorld {
+export function laneWorld(room: LaneCapacity = laneCapacity(defaultParams(4))): LaneWorld {
   const signer = signerOf(1);
   const table = new TransactionTable();
   const held: HeldBatch[] = [];
@@ -99,7 +98,7 @@ export function laneWorld(room: LaneRoom = laneRoom(defaultParams(4))): LaneWorl
     held: (_, it) => held.push(it),
     forked: (_, it) => evidence.push(it),
   });
-  const lane = lanes.admit(keyOf(signer), Lane.beginning(T0));
+  const lane = lanes.admit(keyOf(signer), Lane.genesisPosition(T0));
   return { signer, lane, lanes, table, held, evidence, add: (batch) => lanes.add(batch, EPOCH, at(0)) };
 }
 

@@ -1,6 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { LaneBatch, Tip } from "../../src/messages.ts";
+import type { LaneBatch, Tip } from "../../src/protocol/messages.ts";
 import { BEGINNING, chainOf, laneWorld, placeOf } from "./lane-world.ts";
 
 const START: Tip = { seq: core.Seq.of(0), digest: core.ZERO_DIGEST };
@@ -50,16 +50,16 @@ describe("what is missing", () => {
     const chain = chainOf(world.signer, 6);
     for (const i of [0, 1, 4]) world.add(nth(chain, i));
     const name = (i: number) => ({ lane: world.lane.key, ...placeOf(nth(chain, i)) });
-    expect(world.lane.need(placeOf(nth(chain, 5)))).toEqual(name(5));
-    expect(world.lane.need(placeOf(nth(chain, 2)))).toEqual(name(2));
-    expect(world.lane.need(placeOf(nth(chain, 1)))).toBe(undefined);
-    expect(world.lane.need(START)).toBe(undefined);
+    expect(world.lane.markNeeded(placeOf(nth(chain, 5)))).toEqual(name(5));
+    expect(world.lane.markNeeded(placeOf(nth(chain, 2)))).toEqual(name(2));
+    expect(world.lane.markNeeded(placeOf(nth(chain, 1)))).toBe(undefined);
+    expect(world.lane.markNeeded(START)).toBe(undefined);
   });
 
   test("S-3 is nothing of what a delivered cut has ruled out", () => {
     const { lane, lanes, trunk, branch } = forkedWorld();
     lanes.settle(lane.key, placeOf(nth(trunk, 3)));
-    expect(lane.need(placeOf(nth(branch, 1)))).toBe(undefined);
+    expect(lane.markNeeded(placeOf(nth(branch, 1)))).toBe(undefined);
   });
 });
 

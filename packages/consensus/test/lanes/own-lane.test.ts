@@ -2,10 +2,10 @@ import * as core from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 import { OwnLane } from "../../src/lanes/own-lane.ts";
-import type { LaneBatch } from "../../src/messages.ts";
-import { defaultParams, type Params } from "../../src/params.ts";
-import { batchDigest } from "../../src/signing.ts";
-import { TransactionTable } from "../../src/transactions.ts";
+import { TransactionTable } from "../../src/order/transaction-table.ts";
+import type { LaneBatch } from "../../src/protocol/messages.ts";
+import { defaultParams, type Params } from "../../src/protocol/params.ts";
+import { batchDigest } from "../../src/protocol/signing.ts";
 import { at, brokenPromises, CHAIN, EPOCH, signerOf, T0, txidOf } from "./lane-world.ts";
 
 const NOWHERE = core.Nanos.of(0n);
@@ -24,7 +24,7 @@ class Rig {
 
   /** Verification of what arrived came out good. */
   good(ref: number): core.Nanos | undefined {
-    const timestamp = this.lane.judged(ref);
+    const timestamp = this.lane.finishVerification(ref);
     if (timestamp !== undefined) this.lane.sight(this.table.use(txidOf(this.names++)), timestamp);
     return timestamp;
   }
@@ -88,14 +88,14 @@ describe("promises", () => {
     rig.lane.arrived(1, at(10));
     rig.lane.arrived(2, at(20));
     rig.good(2);
-    expect(rig.lane.judged(1)).toBe(at(10));
-    expect(rig.lane.judged(1)).toBe(undefined);
+    expect(rig.lane.finishVerification(1)).toBe(at(10));
+    expect(rig.lane.finishVerification(1)).toBe(undefined);
     expect(timestampsOf(rig.seal(30))).toEqual([20n]);
   });
 
   test("S-1 what is unverified for longer than the verify hold is dropped, and counts as never held", () => {
     const rig = new Rig();
-    const hold = rig.params.verifyHold;
+    const hold = rig.params.verifyTimeout;
     rig.lane.arrived(1, at(10));
     rig.lane.arrived(2, at(20));
     expect(rig.lane.nextOverdue).toBe(at(10n + hold + 1n));
@@ -190,7 +190,7 @@ function runSchedule(seed: number): number {
   const prng = new core.Prng(seed);
   const small = {
     batchSightingsMax: prng.between(1, 6),
-    verifyHold: core.Nanos.of(BigInt(prng.between(5, 80))),
+    verifyTimeout: core.Nanos.of(BigInt(prng.between(5, 80))),
   };
   const signed: LaneBatch[] = [];
   let rig = new Rig(small);
@@ -210,7 +210,7 @@ function runSchedule(seed: number): number {
         const chosen = prng.pick([...pending.keys()]);
         const arrivedAt = pending.get(chosen) ?? 0n;
         pending.delete(chosen);
-        if (prng.chance(0.2)) rig.lane.judged(chosen);
+        if (prng.chance(0.2)) rig.lane.finishVerification(chosen);
         // S-1: the stamp is never before the arrival.
         else if ((rig.good(chosen) ?? arrivedAt) < arrivedAt) throw new Error(`seed ${seed}: an early stamp`);
         break;
@@ -238,5 +238,5 @@ function runSchedule(seed: number): number {
 /** The stamp of the oldest arrival that is still open, by when it would be dropped. */
 function oldestOpen(rig: Rig): bigint {
   const overdue = rig.lane.nextOverdue;
-  return overdue === undefined ? core.Nanos.most : overdue - rig.params.verifyHold - 1n;
+  return overdue === undefined ? core.Nanos.max : overdue - rig.params.verifyTimeout - 1n;
 }

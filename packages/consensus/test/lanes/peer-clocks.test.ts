@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import { defaultParams } from "../../src/params.ts";
+import { defaultParams } from "../../src/protocol/params.ts";
 import { at, keyOf, signerOf } from "./lane-world.ts";
 
 const S = core.SECOND;
@@ -18,7 +18,7 @@ function measured(
 ): PeerClocks {
   const nonce = core.must(clocks.pingDue(at(sentAt)), "ping");
   offsets.forEach((offset, i) => {
-    clocks.answered(peer(i), nonce, at(sentAt + roundTrip / 2n + offset), at(sentAt + roundTrip));
+    clocks.onPong(peer(i), nonce, at(sentAt + roundTrip / 2n + offset), at(sentAt + roundTrip));
   });
   return clocks;
 }
@@ -45,8 +45,8 @@ describe("the reference", () => {
     const end = 2n ** 64n - 1n;
     const clocks = new PeerClocks(PARAMS);
     const nonce = core.must(clocks.pingDue(at(0)), "ping");
-    clocks.answered(peer(0), nonce, core.Nanos.of(end), at(0));
-    clocks.answered(peer(1), nonce, core.Nanos.of(0n), at(0));
+    clocks.onPong(peer(0), nonce, core.Nanos.of(end), at(0));
+    clocks.onPong(peer(1), nonce, core.Nanos.of(0n), at(0));
     expect(clocks.reference(0, at(S))).toBe(end);
     expect(clocks.ahead(0, at(S))).toBe(undefined);
     expect(clocks.reference(1, at(0))).toBe(0n);
@@ -62,8 +62,8 @@ describe("the reference", () => {
   test("S-7 goes on with the own clock between pings, for as long as the answers are fresh", () => {
     const clocks = measured([5n * S, 5n * S, 5n * S], 0n);
     expect(clocks.reference(2, at(7n * S))).toBe(at(12n * S));
-    expect(clocks.reference(2, at(PARAMS.clockFresh))).not.toBe(undefined);
-    expect(clocks.reference(2, at(PARAMS.clockFresh + 1n))).toBe(undefined);
+    expect(clocks.reference(2, at(PARAMS.clockSampleTtl))).not.toBe(undefined);
+    expect(clocks.reference(2, at(PARAMS.clockSampleTtl + 1n))).toBe(undefined);
   });
 
   test("S-7 allows half of the round trip", () => {
@@ -74,7 +74,7 @@ describe("the reference", () => {
   test("S-7 does not fall below zero where a peer's clock stands at the beginning of time", () => {
     const clocks = new PeerClocks(PARAMS);
     const nonce = core.must(clocks.pingDue(at(0)), "ping");
-    clocks.answered(peer(0), nonce, core.Nanos.of(0n), at(0));
+    clocks.onPong(peer(0), nonce, core.Nanos.of(0n), at(0));
     expect(clocks.reference(0, at(0))).toBe(0n);
     expect(clocks.reference(0, core.Nanos.of(at(0) - 1n))).toBe(undefined);
   });
@@ -84,10 +84,10 @@ describe("answers", () => {
   test("S-7 an answer that took more than two seconds, to no ping or to an older one, says nothing", () => {
     const clocks = measured([9n * S], 0n, 2n * S + 1n);
     expect(clocks.reference(0, at(3n * S))).toBe(undefined);
-    clocks.answered(peer(0), at(12_345), at(0), at(3n * S));
+    clocks.onPong(peer(0), at(12_345), at(0), at(3n * S));
     const old = at(0);
     core.must(clocks.pingDue(at(3n * S)), "second ping");
-    clocks.answered(peer(0), old, at(3n * S), at(3n * S));
+    clocks.onPong(peer(0), old, at(3n * S), at(3n * S));
     expect(clocks.reference(0, at(3n * S))).toBe(undefined);
     expect(new PeerClocks(PARAMS).reference(0, at(0))).toBe(undefined);
   });
@@ -95,7 +95,7 @@ describe("answers", () => {
   test("S-7 the first answer to a ping counts: one that is sent again later can't shift a peer's clock", () => {
     const clocks = measured([0n, 0n, 0n], 0n);
     const replayedAt = at(1_900_000_000n);
-    for (const i of [0, 1, 2]) clocks.answered(peer(i), at(0), at(0), replayedAt);
+    for (const i of [0, 1, 2]) clocks.onPong(peer(i), at(0), at(0), replayedAt);
     expect(clocks.reference(2, replayedAt)).toBe(replayedAt);
   });
 

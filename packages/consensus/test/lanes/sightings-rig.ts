@@ -1,14 +1,13 @@
 import * as core from "@touchmark/core";
-import type { Effect } from "../../src/effect.ts";
-import type { Fact } from "../../src/facts.ts";
-import type { TransactionFacts } from "../../src/input.ts";
-import { Lane, laneRoom } from "../../src/lanes/lane.ts";
+import { type HeartbeatMode, Sightings } from "../../src/intake/sightings.ts";
+import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import { type Pulse, Sightings } from "../../src/lanes/sightings.ts";
-import type { LaneBatch } from "../../src/messages.ts";
-import { defaultParams, type Params } from "../../src/params.ts";
-import { ReplicaState, type Shared } from "../../src/replica-state.ts";
+import type { TransactionMetadata } from "../../src/protocol/block.ts";
+import type { LaneBatch } from "../../src/protocol/messages.ts";
+import { defaultParams, type Params } from "../../src/protocol/params.ts";
+import type { Effect, ReplicaEvent } from "../../src/state/io.ts";
+import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
 import { at, BEGINNING, batchOf, CHAIN, EPOCH, keyOf, placeOf, signerOf, T0, txidOf } from "./lane-world.ts";
 
 export const MS = core.MILLISECOND;
@@ -17,12 +16,12 @@ export const signer = (i: number) => core.must(SIGNERS[i], "signer");
 
 /** The own lane's part of a replica of four, without the rest of it. The own lane is number 0. */
 export class Rig {
-  readonly shared: Shared;
+  readonly shared: ReplicaContext;
   readonly sightings: Sightings;
   readonly params: Params;
   readonly batches: LaneBatch[] = [];
   readonly effects: Effect[] = [];
-  pulse: Pulse = "forTransactions";
+  pulse: HeartbeatMode = "forTransactions";
   private readonly tips = new Map<number, LaneBatch>();
   private refs = 0;
 
@@ -31,11 +30,11 @@ export class Rig {
     const validators = SIGNERS.map(keyOf);
     const genesis = { digest: core.ZERO_DIGEST, time: T0, stateRoot: core.ZERO_DIGEST, validators };
     const state = new ReplicaState({ chain: CHAIN, params: this.params, genesis, signer: signer(0) });
-    const lanes: LaneSet = new LaneSet(CHAIN, state.table, laneRoom(this.params), {
-      held: (lane, held) => this.sightings.held(lane, held),
+    const lanes: LaneSet = new LaneSet(CHAIN, state.table, laneCapacity(this.params), {
+      held: (lane, held) => this.sightings.onBatchHeld(lane, held),
       forked: () => undefined,
     });
-    for (const key of validators) lanes.admit(key, Lane.beginning(T0));
+    for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
     this.shared = { state, lanes, clocks: new PeerClocks(this.params) };
     this.sightings = new Sightings(this.shared);
     this.sightings.setAdmission({ accepts: () => true });
@@ -72,7 +71,7 @@ export class Rig {
     this.sightings.checked({ ref, transaction: this.facts(name, validFor, sender) });
   }
 
-  facts(name: string, validFor: bigint = core.MINUTE, sender = 1): TransactionFacts {
+  facts(name: string, validFor: bigint = core.MINUTE, sender = 1): TransactionMetadata {
     const validUntil = core.Nanos.of(this.shared.state.now + validFor);
     return { txid: txidOf(name), sender: new Uint8Array(32).fill(sender), validUntil, bytes: 100 };
   }
@@ -93,7 +92,7 @@ export class Rig {
       const record = this.shared.state.table.find(txidOf(name));
       if (record !== undefined) record.orderedAt = core.Height.of(1);
     }
-    this.sightings.settled();
+    this.sightings.onDelivered();
   }
 
   get sighted(): readonly string[] {
@@ -106,9 +105,9 @@ export class Rig {
   }
 
   declined(name: string): readonly string[] {
-    const facts: Fact[] = this.effects.flatMap((it) => (it.kind === "observe" ? [it.fact] : []));
+    const facts: ReplicaEvent[] = this.effects.flatMap((it) => (it.kind === "observe" ? [it.event] : []));
     return facts.flatMap((it) =>
-      it.kind === "declined" && core.equalBytes(it.txid, txidOf(name)) ? [it.why] : [],
+      it.kind === "declined" && core.equalBytes(it.txid, txidOf(name)) ? [it.reason] : [],
     );
   }
 }

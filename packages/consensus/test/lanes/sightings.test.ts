@@ -40,14 +40,14 @@ describe("what is sighted", () => {
 
   test("S-2 the fewer lanes carry it, the longer it must stay valid, and what f + 1 carry need only be valid", () => {
     const rig = new Rig().to(MS);
-    const { leastValidity } = rig.params;
+    const { minValidity } = rig.params;
     // n = 4, so f + 1 = 2. Each stamp is one past the one before.
-    rig.arrive("too short", leastValidity);
-    rig.arrive("shortest", leastValidity + 2n);
+    rig.arrive("too short", minValidity);
+    rig.arrive("shortest", minValidity + 2n);
     for (const name of ["half", "less than half", "two carry"]) rig.carried(1, name);
     rig.carried(2, "two carry");
-    rig.arrive("half", leastValidity / 2n + 10n);
-    rig.arrive("less than half", leastValidity / 2n - 10n);
+    rig.arrive("half", minValidity / 2n + 10n);
+    rig.arrive("less than half", minValidity / 2n - 10n);
     rig.arrive("two carry", 20n * MS);
     rig.to(10n * MS);
     const names = ["too short", "shortest", "half", "less than half", "two carry"];
@@ -57,7 +57,7 @@ describe("what is sighted", () => {
 
   test("S-2 what came before the batch that carries it is taken up with that batch, and isn't fetched again", () => {
     const rig = new Rig().to(MS);
-    rig.arrive("first", rig.params.leastValidity - 10n * MS);
+    rig.arrive("first", rig.params.minValidity - 10n * MS);
     expect(rig.to(10n * MS).has("first")).toBe(false);
     rig.carried(1, "first");
     expect(rig.to(20n * MS).has("first")).toBe(true);
@@ -84,19 +84,19 @@ describe("what is sighted", () => {
     rig.arrive("poor");
     rig.to(10n * MS);
     rig.sightings.setAdmission({ accepts: () => true });
-    rig.sightings.settled();
+    rig.sightings.onDelivered();
     expect(rig.to(30n * MS).has("poor")).toBe(true);
   });
 
   test("S-2 what waited past its validUntil is never sighted, and its record goes", () => {
     const rig = new Rig().to(MS);
     rig.sightings.setAdmission({ accepts: () => false });
-    const { leastValidity } = rig.params;
-    rig.arrive("poor", leastValidity + 10n * MS);
-    rig.to(leastValidity + 20n * MS);
+    const { minValidity } = rig.params;
+    rig.arrive("poor", minValidity + 10n * MS);
+    rig.to(minValidity + 20n * MS);
     rig.sightings.setAdmission({ accepts: () => true });
-    rig.sightings.settled();
-    rig.to(leastValidity + 40n * MS);
+    rig.sightings.onDelivered();
+    rig.to(minValidity + 40n * MS);
     expect(rig.has("poor")).toBe(false);
     expect(rig.shared.state.table.find(txidOf("poor"))).toBe(undefined);
   });
@@ -105,13 +105,13 @@ describe("what is sighted", () => {
 describe("what expires unshared", () => {
   test("S-6 takes room in the lane until it is ignored, as the order counts it, and not only until it expires", () => {
     const rig = new Rig({ liveMax: 8, batchSightingsMax: 8 }).to(MS);
-    for (const name of ["a", "b", "c", "d"]) rig.arrive(name, rig.params.leastValidity + 10n * MS);
+    for (const name of ["a", "b", "c", "d"]) rig.arrive(name, rig.params.minValidity + 10n * MS);
     const horizon = (time: bigint): void => {
       const { state } = rig.shared;
       state.delivered = { ...state.delivered, horizon: at(time) };
-      rig.sightings.settled();
+      rig.sightings.onDelivered();
     };
-    const over = rig.params.leastValidity + 20n * MS;
+    const over = rig.params.minValidity + 20n * MS;
     rig.to(over);
     horizon(over);
     rig.arrive("e");
@@ -131,7 +131,7 @@ describe("what expires unshared", () => {
     rig.arrive("a");
     expect(rig.to(10n * MS).has("a")).toBe(false);
     rig.sightings.coveredLive = 3;
-    rig.sightings.settled();
+    rig.sightings.onDelivered();
     expect(rig.to(30n * MS).has("a")).toBe(true);
   });
 });
@@ -156,10 +156,10 @@ describe("pace", () => {
 
   test("S-4, P-9 from a busy machine batches go out less often", () => {
     const rig = new Rig().to(MS);
-    const { lateness, now } = rig.shared.state;
+    const { lag: lateness, now } = rig.shared.state;
     rig.arrive("a");
     rig.to(2n * MS).arrive("b");
-    lateness.woken(core.Nanos.of(now + 40n * MS), now);
+    lateness.onWake(core.Nanos.of(now + 40n * MS), now);
     rig.to(MS + rig.params.batchInterval + 15n * MS - 1n);
     expect(rig.batches.length).toBe(1);
     rig.to(MS + rig.params.batchInterval + 15n * MS);
@@ -250,11 +250,11 @@ describe("clocks", () => {
     expect(rig.batches.length).toBe(1);
     const nonce = core.must(clocks.pingDue(state.now), "ping");
     for (const i of [1, 2, 3])
-      clocks.answered(keyOf(signer(i)), nonce, core.Nanos.of(T0 - 3_000n * MS), state.now);
+      clocks.onPong(keyOf(signer(i)), nonce, core.Nanos.of(T0 - 3_000n * MS), state.now);
     rig.arrive("a");
     rig.to(500n * MS);
     expect(rig.batches.length).toBe(1);
-    const ahead = rig.effects.filter((it) => it.kind === "observe" && it.fact.kind === "clockAhead");
+    const ahead = rig.effects.filter((it) => it.kind === "observe" && it.event.kind === "clockAhead");
     expect(ahead.length).toBe(1);
     // After ten seconds what was measured is fresh no more.
     rig.to(11_000n * MS);
@@ -332,7 +332,7 @@ describe("who makes up the f + 1", () => {
     const rig = new Rig().to(MS);
     const joiner = signerOf(9);
     const { lanes, state } = rig.shared;
-    lanes.admit(keyOf(joiner), Lane.beginning(T0));
+    lanes.admit(keyOf(joiner), Lane.genesisPosition(T0));
     lanes.add(batchOf(joiner, BEGINNING, 1_000, [["a", 999]]), EPOCH, state.now);
     rig.carried(1, "a");
     expect(dueSoon(rig)).toEqual([]);
@@ -340,7 +340,7 @@ describe("who makes up the f + 1", () => {
     const full = new Rig({ liveMax: 2 }).to(MS);
     full.arrive("t");
     full.arrive("a");
-    full.shared.lanes.admit(keyOf(joiner), Lane.beginning(T0));
+    full.shared.lanes.admit(keyOf(joiner), Lane.genesisPosition(T0));
     full.shared.lanes.add(batchOf(joiner, BEGINNING, 1_000, [["a", 999]]), EPOCH, state.now);
     expect(full.to(30n * MS).has("a")).toBe(false);
     const keys = [...state.committee.keys.slice(0, 3), keyOf(joiner)].sort(core.compareBytes);

@@ -10,9 +10,9 @@ import {
   toDigest,
   toTxid,
 } from "@touchmark/core";
-import { isValidatorKey, type ValidatorKey } from "../../src/committee.ts";
-import type { LaneAdvance, OrderPoint, SightedBatch } from "../../src/order/order-book.ts";
-import type { TransactionRecord, TransactionTable } from "../../src/transactions.ts";
+import type { LaneAdvance, OrderPoint, SightedBatch } from "../../src/order/point.ts";
+import type { TransactionRecord, TransactionTable } from "../../src/order/transaction-table.ts";
+import { isValidatorKey, type ValidatorKey } from "../../src/protocol/committee.ts";
 
 /** What the tests of the order need to make cuts by hand: keys, ids, batches, facts. */
 export const hasher: Hasher = portableHasher;
@@ -50,7 +50,7 @@ export function releaseBatch(table: TransactionTable, batch: SightedBatch): void
 }
 
 export function giveContent(record: TransactionRecord, validUntil: bigint, bytes: number): void {
-  record.facts = { txid: record.txid, sender: record.txid, validUntil: Nanos.of(validUntil), bytes };
+  record.metadata = { txid: record.txid, sender: record.txid, validUntil: Nanos.of(validUntil), bytes };
 }
 
 export function toAdvance(

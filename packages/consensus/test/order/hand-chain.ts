@@ -1,8 +1,9 @@
 import { bytesToHex, Epoch, isRejection, must, Nanos, toDigest } from "@touchmark/core";
-import { type Extension, OrderBook, type OrderPoint } from "../../src/order/order-book.ts";
-import { FAIR_ORDER, type OrderRules } from "../../src/order/rules.ts";
-import type { OrderMemory } from "../../src/recovery.ts";
-import { TransactionTable } from "../../src/transactions.ts";
+import { OrderEngine } from "../../src/order/order-engine.ts";
+import type { Extension, OrderPoint } from "../../src/order/point.ts";
+import { TransactionTable } from "../../src/order/transaction-table.ts";
+import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
+import type { OrderState } from "../../src/protocol/snapshot.ts";
 import {
   giveContent,
   hasher,
@@ -52,7 +53,7 @@ const GENESIS = named("genesis");
 /** Cuts by hand, with names for lanes and transactions. */
 export class HandChain {
   readonly table = new TransactionTable();
-  book: OrderBook;
+  book: OrderEngine;
   readonly limits: HandLimits;
   private readonly rules: OrderRules;
   private readonly at = new Map<OrderPoint, PointAt>();
@@ -63,7 +64,7 @@ export class HandChain {
     this.limits = { ttl: 1_000n, transactions: 1_000, bytes: 1_000_000, ...limits };
     this.rules = rules;
     const names = Array.from({ length: lanes }, (_, i) => `lane ${i}`);
-    this.book = OrderBook.atGenesis(this.setting(this.table), Nanos.of(genesis), names.map(keyOf));
+    this.book = OrderEngine.atGenesis(this.setting(this.table), Nanos.of(genesis), names.map(keyOf));
     const start = names.map((name) => [name, { seq: 0, head: genesis, counts: true }] as const);
     this.at.set(this.book.settled, { lanes: new Map(start), digest: GENESIS });
   }
@@ -94,7 +95,7 @@ export class HandChain {
   }
 
   usesOf(name: string): number {
-    return this.table.find(this.idOf(name))?.uses ?? 0;
+    return this.table.find(this.idOf(name))?.refCount ?? 0;
   }
 
   tryExtend(parent: OrderPoint, cut: HandCut): Extension {
@@ -147,19 +148,19 @@ export class HandChain {
     );
   }
 
-  memory(): OrderMemory {
+  memory(): OrderState {
     const digest = toDigest(must(this.at.get(this.book.settled), "settled").digest);
-    return this.book.toMemory({ epoch: Epoch.of(0), digest, blockHash: digest });
+    return this.book.exportState({ epoch: Epoch.of(0), digest, blockHash: digest });
   }
 
   /** The same chain, gone on with from the memory alone. */
   restart(): HandChain {
     const { lanes, digest } = must(this.at.get(this.book.settled), "settled");
     const other = new HandChain(0, { ...this.limits, rules: this.rules });
-    other.book = OrderBook.fromMemory(other.setting(other.table), this.memory());
+    other.book = OrderEngine.fromState(other.setting(other.table), this.memory());
     other.at.set(other.book.settled, { lanes, digest });
     for (const [txid, name] of this.names) {
-      const facts = this.table.find(txidOf(txid))?.facts;
+      const facts = this.table.find(txidOf(txid))?.metadata;
       if (facts !== undefined) other.content(name, facts.validUntil, facts.bytes);
     }
     return other;

@@ -1,7 +1,7 @@
 import { bytesToHex, isRejection, must, Prng } from "@touchmark/core";
-import { JOINER_RESIGHTS } from "@touchmark/simulator";
+import { JOINER_LANE_RESET } from "@touchmark/simulator";
 import { expect, test } from "vitest";
-import type { OrderPoint } from "../../src/order/order-book.ts";
+import type { OrderPoint } from "../../src/order/point.ts";
 import { plain } from "./book-world.ts";
 import { everyone, HandChain, type HandCut } from "./hand-chain.ts";
 
@@ -145,7 +145,7 @@ test("E-1, trace (p): what a joiner has sighted before its epoch counts from its
     return chain.block(point);
   };
   expect(run(new HandChain(3))).toEqual(["A@11", "B@20"]);
-  expect(run(new HandChain(3, { rules: JOINER_RESIGHTS }))).toEqual(["B@21"]);
+  expect(run(new HandChain(3, { rules: JOINER_LANE_RESET }))).toEqual(["B@21"]);
 });
 
 test("E-1 a lane that doesn't count moves neither c nor the horizon, and is held to S-6 all the same", () => {
@@ -341,7 +341,7 @@ test("S-3 the book holds one use of a record as long as it is live, remembered, 
   expect(uses()).toEqual(before.map((it) => it + 2));
   chain.book.settle(left);
   expect(uses()).toEqual([(before[0] ?? 0) + 2, (before[1] ?? 0) + 1]);
-  for (const record of [a, b]) if (record !== undefined) record.uses = record === a ? 1 : 0;
+  for (const record of [a, b]) if (record !== undefined) record.refCount = record === a ? 1 : 0;
   expect(chain.book.settle(chain.extend(chain.book.settled, everyone(1, 189n)))).toEqual([]);
   const released = chain.book.settle(chain.extend(chain.book.settled, everyone(1, 190n)));
   expect(released.map(({ txid }) => bytesToHex(txid))).toEqual([chain.txid("A")]);

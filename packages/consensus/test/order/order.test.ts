@@ -1,5 +1,5 @@
 import { bytesToHex, concatBytes, isRejection, Prng } from "@touchmark/core";
-import { LITERAL_TTL, PRESENT_MEDIAN, TIME_BEFORE_TIMER } from "@touchmark/simulator";
+import { MEDIAN_TIMESTAMP, ORDER_AFTER_EXPIRY, TIME_BEFORE_TIMER } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import { hasher, named, txidOf } from "./book-world.ts";
 import { everyone, HandChain, type Said } from "./hand-chain.ts";
@@ -55,7 +55,7 @@ test("O-1 of two stamps by one lane the smaller counts, and once it is ignored t
 test("O-1, PRESENT_MEDIAN without a minimum count one liar orders what nobody else has seen", () => {
   const cut = everyone(4, 100n, (lane) => (lane === 0 ? [["A", 5n]] : [["B", 50n]]));
   const fair = new HandChain(4);
-  const broken = new HandChain(4, { rules: PRESENT_MEDIAN });
+  const broken = new HandChain(4, { rules: MEDIAN_TIMESTAMP });
   for (const chain of [fair, broken]) for (const name of ["A", "B"]) chain.content(name, 500n);
   expect(fair.block(fair.deliver(cut))).toEqual(["B@50"]);
   expect(broken.block(broken.deliver(cut))).toEqual(["A@5", "B@50"]);
@@ -149,7 +149,7 @@ test("O-2, LITERAL_TTL without the parent's horizon, what had expired for ever i
     return chain.block(late);
   };
   expect(run(new HandChain(4))).toEqual([]);
-  expect(run(new HandChain(4, { rules: LITERAL_TTL }))).toEqual(["A@41!"]);
+  expect(run(new HandChain(4, { rules: ORDER_AFTER_EXPIRY }))).toEqual(["A@41!"]);
 });
 
 test("O-2 what is in a block is remembered until T ≥ validUntil + TTL, and not longer", () => {

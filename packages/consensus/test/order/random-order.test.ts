@@ -1,13 +1,13 @@
 import { Prng } from "@touchmark/core";
 import {
-  FORGETS_AT_VALID_UNTIL,
-  JOINER_RESIGHTS,
-  LITERAL_TTL,
-  PRESENT_MEDIAN,
+  FORGET_AT_EXPIRY,
+  JOINER_LANE_RESET,
+  MEDIAN_TIMESTAMP,
+  ORDER_AFTER_EXPIRY,
   TIME_BEFORE_TIMER,
 } from "@touchmark/simulator";
 import { expect, test } from "vitest";
-import { FAIR_ORDER, type OrderRules } from "../../src/order/rules.ts";
+import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import { Difference, drawShape, RandomWorld, type WorldShape } from "./random-world.ts";
 
 const WORLDS = 600;
@@ -59,11 +59,11 @@ test("S-6, O-2 under S-2, dropping what is dead and forgetting what is ordered c
 });
 
 test.each<[string, OrderRules]>([
-  ["O-1 PRESENT_MEDIAN", PRESENT_MEDIAN],
-  ["O-2 FORGETS_AT_VALID_UNTIL", FORGETS_AT_VALID_UNTIL],
-  ["O-2 LITERAL_TTL", LITERAL_TTL],
+  ["O-1 PRESENT_MEDIAN", MEDIAN_TIMESTAMP],
+  ["O-2 FORGETS_AT_VALID_UNTIL", FORGET_AT_EXPIRY],
+  ["O-2 LITERAL_TTL", ORDER_AFTER_EXPIRY],
   ["O-4 TIME_BEFORE_TIMER", TIME_BEFORE_TIMER],
-  ["E-1 JOINER_RESIGHTS", JOINER_RESIGHTS],
+  ["E-1 JOINER_RESIGHTS", JOINER_LANE_RESET],
 ])("%s: the oracle catches the flaw", (_, rules) => {
   const caught = Array.from({ length: WORLDS_FOR_A_FLAW }, (__, seed) => {
     try {

@@ -1,8 +1,9 @@
 import { bytesToHex, Epoch, isRejection, must, Nanos, Prng, toDigest } from "@touchmark/core";
-import { OrderBook, type OrderPoint, type SightedBatch } from "../../src/order/order-book.ts";
-import { FAIR_ORDER, type OrderRules } from "../../src/order/rules.ts";
-import type { OrderMemory } from "../../src/recovery.ts";
-import { TransactionTable } from "../../src/transactions.ts";
+import { OrderEngine } from "../../src/order/order-engine.ts";
+import type { OrderPoint, SightedBatch } from "../../src/order/point.ts";
+import { TransactionTable } from "../../src/order/transaction-table.ts";
+import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
+import type { OrderState } from "../../src/protocol/snapshot.ts";
 import {
   giveContent,
   hasher,
@@ -113,7 +114,7 @@ export class RandomWorld {
   private readonly rules: OrderRules;
   private readonly limits: OracleLimits;
   private table = new TransactionTable();
-  private book: OrderBook;
+  private book: OrderEngine;
   private root: Node;
   private readonly all = new Map<string, Transaction>();
   /** Those that lanes name now and then. */
@@ -133,7 +134,7 @@ export class RandomWorld {
     const lanes = Array.from({ length: this.shape.lanes }, (_, i): LaneState => {
       return { name: `lane ${i}`, named: new Set(), seq: 0, head: genesisTime, counts: true };
     });
-    this.book = OrderBook.atGenesis(
+    this.book = OrderEngine.atGenesis(
       this.setting(),
       Nanos.of(genesisTime),
       lanes.map(({ name }) => keyOf(name)),
@@ -443,12 +444,12 @@ export class RandomWorld {
     for (const child of node.children) this.releaseTree(child);
   }
 
-  private memory(): OrderMemory {
+  private memory(): OrderState {
     const digest = toDigest(this.root.digest);
-    return this.book.toMemory({ epoch: Epoch.of(1), digest, blockHash: digest });
+    return this.book.exportState({ epoch: Epoch.of(1), digest, blockHash: digest });
   }
 
-  private checkMemory(memory: OrderMemory): void {
+  private checkMemory(memory: OrderState): void {
     const answer = this.oracle(this.root.history);
     if (answer.kind !== "block" || this.shape.keepsS2 === true) return;
     const live = memory.lanes.map((lane) =>
@@ -469,7 +470,7 @@ export class RandomWorld {
     const memory = this.memory();
     this.checkMemory(memory);
     this.table = new TransactionTable();
-    this.book = OrderBook.fromMemory(this.setting(), memory);
+    this.book = OrderEngine.fromState(this.setting(), memory);
     for (const txid of this.known.keys()) this.learn(txid);
     this.root.point = this.book.settled;
     this.note("from memory");

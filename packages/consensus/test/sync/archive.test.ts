@@ -9,7 +9,7 @@ const ARCHIVE = 0;
 const COUNT = 40;
 
 function clusterOf(params: Partial<consensus.Params> = {}): SmallCluster {
-  const small = { snapshotEvery: 6, keptHeights: 8, epochHeights: 9, ...params };
+  const small = { snapshotEvery: 6, retainedHeights: 8, epochHeights: 9, ...params };
   return new SmallCluster(4, { params: small, archives: [ARCHIVE] });
 }
 
@@ -24,7 +24,7 @@ function sighted(
     records: sightings.map(({ txid }) => {
       const record = table.use(txid);
       const facts = core.must(cluster.contents.get(core.bytesToKey(txid)), "archived content");
-      if (record.facts === undefined) table.hold(record, facts, cluster.config.genesis.time);
+      if (record.metadata === undefined) table.hold(record, facts, cluster.config.genesis.time);
       return record;
     }),
   }));
@@ -35,7 +35,7 @@ function recomputed(cluster: SmallCluster, archive: SmallNode): readonly string[
   const { genesis, params } = cluster.config;
   const table = new consensus.TransactionTable();
   const setting = { limits: params, table, hasher: CHAIN.hasher };
-  const book = consensus.OrderBook.atGenesis(setting, genesis.time, genesis.validators);
+  const book = consensus.OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
   const heads = new Map(genesis.validators.map((key) => [core.bytesToKey(key), genesis.time]));
   const hashes: string[] = [];
   let [digest, blockHash] = [genesis.digest, genesis.digest];
@@ -109,6 +109,6 @@ describe("an archive node", () => {
     cluster.restart(archive);
     const sent = archive.sent.length;
     cluster.run(T0 + 15_000n * MS);
-    expect(archive.sent.slice(sent).some(({ message }) => message.kind === "askSnapshot")).toBe(false);
+    expect(archive.sent.slice(sent).some(({ message }) => message.kind === "getSnapshot")).toBe(false);
   });
 });

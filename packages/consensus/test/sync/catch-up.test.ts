@@ -1,9 +1,8 @@
 import * as core from "@touchmark/core";
 import { expect, test } from "vitest";
-import { Instances } from "../../src/agreement/instance.ts";
-import type { FinalityCertificate } from "../../src/messages.ts";
-import { defaultParams } from "../../src/params.ts";
-import { ReplicaState } from "../../src/replica-state.ts";
+import type { FinalityCertificate } from "../../src/protocol/messages.ts";
+import { defaultParams } from "../../src/protocol/params.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { BLOCKS_AHEAD, CatchUp } from "../../src/sync/catch-up.ts";
 import { CHAIN, keyOf, signerOf, T0 } from "../lanes/lane-world.ts";
 
@@ -25,12 +24,7 @@ class Rig {
     };
     this.state = new ReplicaState({ chain: CHAIN, params: defaultParams(1), genesis, signer });
     this.deliver(10);
-    this.catchUp = new CatchUp({
-      state: this.state,
-      open: { find: () => undefined },
-      instances: new Instances(),
-      requests: { block: (height, isFinal) => this.asked.push(`${height}${isFinal ? "" : "?"}`) },
-    });
+    this.catchUp = new CatchUp(this.state, { block: (height, isFinal) => this.asked.push(`${height}${isFinal ? "" : "?"}`) }, () => false);
   }
 
   deliver(height: number): void {
@@ -48,7 +42,7 @@ class Rig {
       liveHash: core.ZERO_DIGEST,
       signers: [],
     };
-    this.state.highest = finality;
+    this.state.highestFinality = finality;
   }
 
   /** What one tick asks for. */
@@ -63,7 +57,7 @@ test("Y-1 who hears of each height and is given it asks for nothing that may not
   const rig = new Rig();
   rig.know(11);
   expect(rig.asks).toEqual(["11"]);
-  rig.catchUp.got(core.Height.of(11), 1_000);
+  rig.catchUp.onBlock(core.Height.of(11), 1_000);
   rig.deliver(11);
   expect(rig.asks).toEqual([]);
 });
@@ -75,7 +69,7 @@ test("Y-1 who has got all that it knew of asks for what may have come after it, 
   rig.deliver(12);
   expect(rig.asks).toEqual(Array.from({ length: BLOCKS_AHEAD }, (_, i) => `${13 + i}?`));
   expect(rig.asks).toEqual([]);
-  rig.catchUp.got(core.Height.of(13), 1_000);
+  rig.catchUp.onBlock(core.Height.of(13), 1_000);
   rig.know(13);
   rig.deliver(13);
   expect(rig.asks[0]).toBe("14?");
@@ -96,8 +90,8 @@ test("Y-1 of large blocks fewer are on their way, and never less than eight", ()
   const rig = new Rig();
   rig.know(100);
   expect(rig.asks.length).toBe(BLOCKS_AHEAD);
-  for (let i = 0; i < 40; i++) rig.catchUp.got(core.Height.of(11), MIB / 2);
+  for (let i = 0; i < 40; i++) rig.catchUp.onBlock(core.Height.of(11), MIB / 2);
   expect(rig.asks.length).toBe(16);
-  for (let i = 0; i < 40; i++) rig.catchUp.got(core.Height.of(11), 16 * MIB);
+  for (let i = 0; i < 40; i++) rig.catchUp.onBlock(core.Height.of(11), 16 * MIB);
   expect(rig.asks.length).toBe(8);
 });

@@ -1,11 +1,11 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { DurableRecord } from "../../src/index.ts";
+import type { WalRecord } from "../../src/index.ts";
 import { assertOneChain, MS, orderOf, signedTwice, submitMany } from "../agreement/cluster-checks.ts";
 import { SmallCluster, T0 } from "../agreement/small-cluster.ts";
 import type { SmallNode } from "../agreement/small-node.ts";
 
-const PARAMS = { snapshotEvery: 3, keptHeights: 40 };
+const PARAMS = { snapshotEvery: 3, retainedHeights: 40 };
 const COUNT = 14;
 const SUBMITTED_BY = T0 + 10n * MS + BigInt(COUNT) * 10n * MS;
 
@@ -21,12 +21,12 @@ function truncate(node: SmallNode): void {
   if (newest > 0) node.records.splice(0, newest);
 }
 
-function kindsOf(records: readonly DurableRecord[]): ReadonlySet<string> {
+function kindsOf(records: readonly WalRecord[]): ReadonlySet<string> {
   return new Set(records.map((it) => (it.kind === "sent" ? it.message.kind : it.kind)));
 }
 
 /** The log of a run without faults, as long as the crashes below are tried. */
-function recordsOf(index: number): readonly DurableRecord[] {
+function recordsOf(index: number): readonly WalRecord[] {
   const cluster = clusterOf();
   cluster.run(SUBMITTED_BY + 100n * MS);
   return cluster.at(index).records;
@@ -41,7 +41,7 @@ describe("a start behind a checkpoint", () => {
     expect(heights.length).toBeGreaterThan(2);
     expect(heights).toEqual(heights.map((_, i) => core.Height.of(3 * (i + 1))));
     const [, second] = records.filter((it) => it.kind === "checkpoint");
-    const kept = second?.kind === "checkpoint" ? second.checkpoint.kept : [];
+    const kept = second?.kind === "checkpoint" ? second.checkpoint.retained : [];
     const before = records.indexOf(core.must(second, "checkpoint"));
     expect(kept.length).toBeGreaterThan(0);
     expect(kept.length).toBeLessThan(before / 2);
@@ -78,7 +78,7 @@ describe("a start behind a checkpoint", () => {
       }
       for (const kind of [
         "batch",
-        "content",
+        "body",
         "prepare",
         "commit",
         "final",

@@ -2,12 +2,12 @@ import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Effect, Manifest, MessageOf } from "../../src/index.ts";
 import * as consensus from "../../src/index.ts";
-import { laneRoom } from "../../src/lanes/lane.ts";
+import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import { ReplicaState, type Shared } from "../../src/replica-state.ts";
-import { SnapshotMaker } from "../../src/sync/snapshot.ts";
-import { type Fetched, SnapshotFetch } from "../../src/sync/snapshot-fetch.ts";
+import { SnapshotMaker } from "../../src/protocol/snapshot.ts";
+import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
+import { type FetchedSnapshot, SnapshotFetch } from "../../src/sync/snapshot-fetch.ts";
 import * as world from "../wire/signed-world.ts";
 
 const { CHAIN, EPOCH, KEYS } = world;
@@ -95,17 +95,17 @@ describe("the chain of sets", () => {
 describe("chunks", () => {
   const [self, liar, honest] = [world.signerAt(0), core.must(KEYS[1], "key"), core.must(KEYS[2], "key")];
 
-  function sharedOf(): Shared {
-    const params = { ...consensus.defaultParams(4), keptHeights: 8 };
+  function sharedOf(): ReplicaContext {
+    const params = { ...consensus.defaultParams(4), retainedHeights: 8 };
     const digest = world.digestOf("genesis");
     const genesis = { digest, time: world.at(0), stateRoot: digest, validators: KEYS };
     const state = new ReplicaState({ chain: CHAIN, params, genesis, signer: self });
     const listener = { held: () => undefined, forked: () => undefined };
-    const lanes = new LaneSet(CHAIN, state.table, laneRoom(params), listener);
+    const lanes = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
     return { state, lanes, clocks: new PeerClocks(params) };
   }
 
-  const memory: consensus.ChainMemory = {
+  const memory: consensus.SnapshotData = {
     order: {
       epoch: core.Epoch.of(0),
       height: core.Height.of(40),
@@ -131,10 +131,10 @@ describe("chunks", () => {
 
   function stage() {
     const shared = sharedOf();
-    const done: Fetched[] = [];
+    const done: FetchedSnapshot[] = [];
     const fetching = new SnapshotFetch(shared, (it) => done.push(it));
     const { state } = shared;
-    const sent: (readonly [to: string, MessageOf<"askSnapshot"> | MessageOf<"askChunks">])[] = [];
+    const sent: (readonly [to: string, MessageOf<"getSnapshot"> | MessageOf<"getChunks">])[] = [];
     const after = (seconds: bigint): void => {
       state.now = core.Nanos.of(state.now + seconds * core.SECOND);
       fetching.tick();
@@ -144,7 +144,7 @@ describe("chunks", () => {
       for (const effect of effects) {
         if (effect.kind !== "send") continue;
         const { message, to } = effect;
-        if (message.kind === "askSnapshot" || message.kind === "askChunks")
+        if (message.kind === "getSnapshot" || message.kind === "getChunks")
           sent.push([core.bytesToHex(to), message]);
       }
     };
@@ -166,22 +166,22 @@ describe("chunks", () => {
       collect(state.out.take());
     };
     after(0n);
-    fetching.heardOf(40);
+    fetching.onPeerHeight(40);
     return { after, answer, give, sent, done, state: shared.state };
   }
 
   const good = snapshot.chunks;
-  const asked = (sent: ReturnType<typeof stage>["sent"]) => sent.filter(([, it]) => it.kind === "askChunks");
+  const asked = (sent: ReturnType<typeof stage>["sent"]) => sent.filter(([, it]) => it.kind === "getChunks");
 
   test("Y-1 make the memory that they were made of", () => {
     const { after, answer, give, sent, done } = stage();
     answer(honest);
     expect(sent).toEqual([]);
     after(6n);
-    expect(sent.map(([, it]) => it.kind)).toEqual(["askSnapshot"]);
+    expect(sent.map(([, it]) => it.kind)).toEqual(["getSnapshot"]);
     answer(honest);
     for (const [index, entries] of good.entries()) give(honest, index, entries);
-    expect(done.map((it) => it.snapshot.memory)).toEqual([memory]);
+    expect(done.map((it) => it.snapshot.data)).toEqual([memory]);
   });
 
   test("Y-1 of a chain of sets that begins before the asker's own one none are asked for", () => {
@@ -189,7 +189,7 @@ describe("chunks", () => {
     state.startEpoch(KEYS);
     after(6n);
     answer(liar);
-    expect(sent.map(([, it]) => it.kind)).toEqual(["askSnapshot"]);
+    expect(sent.map(([, it]) => it.kind)).toEqual(["getSnapshot"]);
   });
 
   test("Y-1 that lie are not kept, and the next peer is asked", () => {
@@ -219,13 +219,13 @@ describe("chunks", () => {
     give(honest, 0, core.must(good[0], "chunk"));
     for (let second = 0; second < 12; second++) after(1n);
     expect(new Set(asked(sent).map(([to]) => to)).size).toBe(3);
-    expect(sent.filter(([, it]) => it.kind === "askSnapshot").length).toBeGreaterThan(1);
+    expect(sent.filter(([, it]) => it.kind === "getSnapshot").length).toBeGreaterThan(1);
     // Piece 0 is here already.
     answer(liar);
     const last = core.must(asked(sent).at(-1), "question")[1];
-    expect(last.kind === "askChunks" && last.indexes).toEqual([1]);
+    expect(last.kind === "getChunks" && last.indexes).toEqual([1]);
     give(liar, 1, core.must(good[1], "chunk"));
-    expect(done.map((it) => it.snapshot.memory)).toEqual([memory]);
+    expect(done.map((it) => it.snapshot.data)).toEqual([memory]);
   });
 
   test("Y-1 of one that is too large there are none: the format refuses it", () => {

@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { ChainMemory, LogRecord, SignedOnce } from "../../src/index.ts";
-import { Journal } from "../../src/journal.ts";
+import type { SignedOnce, SnapshotData, WalEntry } from "../../src/index.ts";
+import { Journal } from "../../src/wal/records.ts";
 import * as world from "../wire/signed-world.ts";
 
 const { EPOCH, KEYS } = world;
@@ -9,7 +9,7 @@ const OWN = core.must(KEYS[0], "key");
 const H = 10;
 
 const tip = { seq: core.Seq.of(5), digest: world.digestOf("tip") };
-const memory: ChainMemory = {
+const memory: SnapshotData = {
   order: {
     epoch: EPOCH,
     height: core.Height.of(H),
@@ -26,50 +26,50 @@ const memory: ChainMemory = {
   past: [{ key: core.must(KEYS[3], "key"), tip, head: world.at(50), dead: false }],
 };
 
-function content(name: string): LogRecord {
+function content(name: string): WalEntry {
   const txid = core.toTxid(world.digestOf(name));
   const transaction = { txid, sender: new Uint8Array(32), validUntil: world.at(99), bytes: 1 };
-  return { kind: "content", transaction, arrived: world.at(1) };
+  return { kind: "body", transaction, arrived: world.at(1) };
 }
 
-const sent = (message: SignedOnce): LogRecord => ({ kind: "sent", message });
-const batch = (owner: number, seq: number): LogRecord => ({ kind: "batch", batch: world.batch(owner, seq) });
-const vote = (kind: "prepare" | "commit", h: number): LogRecord =>
+const sent = (message: SignedOnce): WalEntry => ({ kind: "sent", message });
+const batch = (owner: number, seq: number): WalEntry => ({ kind: "batch", batch: world.batch(owner, seq) });
+const vote = (kind: "prepare" | "commit", h: number): WalEntry =>
   sent({ ...world.vote(kind), kind, height: core.Height.of(h) });
-const viewChange = (v: number, epoch = EPOCH): LogRecord =>
+const viewChange = (v: number, epoch = EPOCH): WalEntry =>
   sent({ kind: "viewChange", ...world.viewChange(0, v), epoch });
-const accepted = (v: number): LogRecord => ({
+const accepted = (v: number): WalEntry => ({
   kind: "acceptedView",
   newView: { ...world.newView(), view: world.view(v) },
 });
-const proposal = (h: number): LogRecord => sent({ ...world.preprepare(), cut: world.cutAt(h) });
-const final = (h: number): LogRecord => {
+const proposal = (h: number): WalEntry => sent({ ...world.preprepare(), cut: world.cutAt(h) });
+const final = (h: number): WalEntry => {
   const signature = new Uint8Array(64);
   return sent({ kind: "final", ...world.finalBody(h), validator: world.indexAt(0), signature });
 };
 
 function keptOf(
-  records: readonly LogRecord[],
+  records: readonly WalEntry[],
   needed: readonly string[] = [],
-  of: ChainMemory = memory,
-): readonly LogRecord[] {
+  of: SnapshotData = memory,
+): readonly WalEntry[] {
   const journal = new Journal();
-  for (const record of records) journal.note(record);
+  for (const record of records) journal.append(record);
   const wanted = new Set(needed.map((name) => core.bytesToHex(world.digestOf(name))));
   const keeper = {
-    needsContent: (txid: core.Txid) => wanted.has(core.bytesToHex(txid)),
+    needsBody: (txid: core.Txid) => wanted.has(core.bytesToHex(txid)),
     isSelf: (key: Uint8Array) => core.equalBytes(key, OWN),
   };
   const at = { epoch: EPOCH, height: H, lanes: [...of.order.lanes, ...of.past] };
-  const kept = journal.keepBehind(at, keeper);
+  const kept = journal.compact(at, keeper);
   // What is kept is what the next checkpoint chooses from.
-  expect(journal.keepBehind(at, keeper)).toEqual(kept);
+  expect(journal.compact(at, keeper)).toEqual(kept);
   return kept;
 }
 
 describe("what a checkpoint takes over", () => {
   test("S-5 evidence, until the lane that it is against is dead", () => {
-    const against = (owner: number): LogRecord => {
+    const against = (owner: number): WalEntry => {
       const [first, second] = [world.batch(owner), world.batch(owner, 7, 901)];
       return { kind: "evidence", evidence: { kind: "evidence", first, second } };
     };
@@ -79,7 +79,7 @@ describe("what a checkpoint takes over", () => {
     expect(keptOf(records, [], { ...memory, order: { ...memory.order, lanes } })).toEqual([against(2)]);
   });
 
-  test.each<readonly [string, (h: number) => LogRecord]>([
+  test.each<readonly [string, (h: number) => WalEntry]>([
     ["PRE-PREPAREs", proposal],
     ["PREPAREs", (h) => vote("prepare", h)],
     ["COMMITs", (h) => vote("commit", h)],
@@ -118,7 +118,7 @@ describe("what a checkpoint takes over", () => {
   test("S-3 batches beyond the lanes' tips, also of lanes that have left or are to come", () => {
     const records = [batch(1, 5), batch(1, 6), batch(3, 5), batch(3, 6)];
     expect(keptOf(records)).toEqual([batch(1, 6), batch(3, 6)]);
-    const stranger: LogRecord = {
+    const stranger: WalEntry = {
       kind: "batch",
       batch: { ...world.batch(1, 1), lane: core.must(memory.past[0], "lane").key, seq: core.Seq.of(6) },
     };
@@ -137,15 +137,15 @@ describe("what a checkpoint takes over", () => {
 });
 
 describe("a journal that grows", () => {
-  const nobody = { needsContent: () => false, isSelf: () => false };
+  const nobody = { needsBody: () => false, isSelf: () => false };
 
   test("P-7 is long once most of it can't matter any more", () => {
     const journal = new Journal();
-    for (let h = 1; !journal.isLong; h++) journal.note(vote("commit", h));
+    for (let h = 1; !journal.needsCompaction; h++) journal.append(vote("commit", h));
     const lanes = [...memory.order.lanes];
-    const kept = journal.keepBehind({ epoch: EPOCH, height: 50, lanes }, nobody);
+    const kept = journal.compact({ epoch: EPOCH, height: 50, lanes }, nobody);
     expect(kept.length).toBeGreaterThan(100);
-    expect(journal.isLong).toBe(false);
+    expect(journal.needsCompaction).toBe(false);
   });
 
   test("P-7 has the same for a checkpoint, however often it was looked through on the way there", () => {
@@ -164,12 +164,12 @@ describe("a journal that grows", () => {
     };
     const [once, often] = [new Journal(), new Journal()];
     for (const [i, record] of records.entries()) {
-      once.note(record);
-      often.note(record);
-      if (i % 7 === 0) often.keepBehind(behind(Math.floor(i / 10)), keeper);
+      once.append(record);
+      often.append(record);
+      if (i % 7 === 0) often.compact(behind(Math.floor(i / 10)), keeper);
     }
-    const kept = once.keepBehind(behind(2 * H), keeper);
+    const kept = once.compact(behind(2 * H), keeper);
     expect(kept.length).toBeGreaterThan(3 * H);
-    expect(often.keepBehind(behind(2 * H), keeper)).toEqual(kept);
+    expect(often.compact(behind(2 * H), keeper)).toEqual(kept);
   });
 });

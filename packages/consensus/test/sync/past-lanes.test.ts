@@ -1,13 +1,13 @@
 import * as core from "@touchmark/core";
 import { expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
-import { laneRoom } from "../../src/lanes/lane.ts";
+import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import { ReplicaState } from "../../src/replica-state.ts";
-import { beginFrom } from "../../src/restore.ts";
+import { SnapshotMaker } from "../../src/protocol/snapshot.ts";
+import { initializeFrom } from "../../src/replica/wal-recovery.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { Checkpoints } from "../../src/sync/checkpoints.ts";
-import { SnapshotMaker } from "../../src/sync/snapshot.ts";
 import * as world from "../wire/signed-world.ts";
 
 const { CHAIN, KEYS } = world;
@@ -24,8 +24,8 @@ test("Y-1, E-1 lanes that left are remembered, the last 4,096 of them, and a sta
   const genesis = { digest, time: world.at(0), stateRoot: digest, validators: KEYS };
   const state = new ReplicaState({ chain: CHAIN, params, genesis, signer: world.signerAt(0) });
   const listener = { held: () => undefined, forked: () => undefined };
-  const lanes = new LaneSet(CHAIN, state.table, laneRoom(params), listener);
-  const book = beginFrom(undefined, state, lanes);
+  const lanes = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
+  const book = initializeFrom(undefined, state, lanes);
   const checkpoints = new Checkpoints({ state, lanes, clocks: new PeerClocks(params) });
   const keys = Array.from({ length: consensus.PAST_LANES_MAX + 2 }, (_, number) => keyOf(number));
   for (const [number, key] of keys.entries()) {
@@ -44,16 +44,16 @@ test("Y-1, E-1 lanes that left are remembered, the last 4,096 of them, and a sta
   checkpoints.executed(1);
   const finality = { ...world.finality(1), height: core.Height.of(1) };
   const [made] = checkpoints.final(1, finality);
-  const { past } = core.must(made, "snapshot").memory;
+  const { past } = core.must(made, "snapshot").data;
   expect(past.length).toBe(consensus.PAST_LANES_MAX);
   expect(past.map(({ key }) => core.bytesToHex(key))).toEqual(keys.slice(2).map(core.bytesToHex).sort());
   expect(keys.slice(0, 3).map((key) => lanes.get(key)?.settled.seq)).toEqual([undefined, undefined, 3]);
-  const other = new LaneSet(CHAIN, state.table, laneRoom(params), listener);
+  const other = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
   const fresh = new ReplicaState({ chain: CHAIN, params, genesis, signer: world.signerAt(0) });
-  const { memory: whole } = core.must(made, "snapshot");
+  const { data: whole } = core.must(made, "snapshot");
   const memory = { ...whole, order: { ...whole.order, height: core.Height.of(1) } };
   const snapshot = new SnapshotMaker(CHAIN).make(memory);
-  beginFrom({ ...snapshot, finality, ends: [], kept: [] }, fresh, other);
+  initializeFrom({ ...snapshot, finality, epochEnds: [], retained: [] }, fresh, other);
   for (const key of keys) {
     const [known, begun] = [lanes.get(key), other.get(key)];
     expect([begun?.settled.seq, begun?.dead]).toEqual([known?.settled.seq, known?.dead]);

@@ -1,14 +1,14 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import type { Effect } from "../../src/effect.ts";
-import { Lane, laneRoom } from "../../src/lanes/lane.ts";
+import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
-import { BATCH_NAMES_MAX, type BatchName } from "../../src/messages.ts";
-import { defaultParams } from "../../src/params.ts";
-import { ReplicaState } from "../../src/replica-state.ts";
+import type { TransactionRecord } from "../../src/order/transaction-table.ts";
+import { BATCH_IDS_MAX, type BatchId } from "../../src/protocol/messages.ts";
+import { defaultParams } from "../../src/protocol/params.ts";
+import type { Effect } from "../../src/state/io.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { Requests } from "../../src/sync/requests.ts";
-import type { TransactionRecord } from "../../src/transactions.ts";
 import { at, CHAIN, chainOf, EPOCH, keyOf, placeOf, signerOf, T0 } from "../lanes/lane-world.ts";
 
 const MS = core.MILLISECOND;
@@ -34,15 +34,15 @@ class Rig {
     };
     const signer = core.must(SIGNERS[0], "signer");
     this.state = new ReplicaState({ chain: CHAIN, params, genesis, signer });
-    this.lanes = new LaneSet(CHAIN, this.state.table, laneRoom(params), {
+    this.lanes = new LaneSet(CHAIN, this.state.table, laneCapacity(params), {
       held: () => undefined,
       forked: () => undefined,
     });
-    for (const lane of KEYS) this.lanes.admit(lane, Lane.beginning(T0));
+    for (const lane of KEYS) this.lanes.admit(lane, Lane.genesisPosition(T0));
     this.requests = new Requests({ state: this.state, lanes: this.lanes, clocks: new PeerClocks(params) });
   }
 
-  get name(): BatchName {
+  get name(): BatchId {
     return { lane: key(3), ...placeOf(core.must(this.chain[0], "batch")) };
   }
 
@@ -61,23 +61,23 @@ class Rig {
   asks(until: bigint): readonly string[] {
     const asked: string[] = [];
     for (const effect of this.effects(until)) {
-      if (effect.kind !== "send" || effect.message.kind !== "askBatches") continue;
-      for (const { name } of effect.message.batches) asked.push(`${placeIn(effect.to)}: ${name.seq}`);
+      if (effect.kind !== "send" || effect.message.kind !== "getBatches") continue;
+      for (const { id: name } of effect.message.batches) asked.push(`${placeIn(effect.to)}: ${name.seq}`);
     }
     return asked;
   }
 
   /** Which blocks it says by then that nobody gives. */
-  unserved(until: bigint): readonly number[] {
+  blockUnavailable(until: bigint): readonly number[] {
     return [...this.effects(until)].flatMap((it) =>
-      it.kind === "observe" && it.fact.kind === "unserved" ? [it.fact.height] : [],
+      it.kind === "observe" && it.event.kind === "blockUnavailable" ? [it.event.height] : [],
     );
   }
 
   /** Whom it asks for which blocks by then. */
   blocksAsked(until: bigint): readonly string[] {
     return [...this.effects(until)].flatMap((effect) =>
-      effect.kind === "send" && effect.message.kind === "askBlock"
+      effect.kind === "send" && effect.message.kind === "getBlock"
         ? [`${placeIn(effect.to)}: ${effect.message.height}`]
         : [],
     );
@@ -102,8 +102,8 @@ function recordsOf(rig: Rig, count: number, salt: number): TransactionRecord[] {
 }
 
 /** Names of batches that don't exist. */
-function junk(from: number): BatchName[] {
-  return Array.from({ length: BATCH_NAMES_MAX }, (_, i) => ({
+function junk(from: number): BatchId[] {
+  return Array.from({ length: BATCH_IDS_MAX }, (_, i) => ({
     lane: key(3),
     seq: core.Seq.of(1_000 + from + i),
     digest: core.toDigest(new Uint8Array(32).fill(1 + (i % 200))),
@@ -130,7 +130,7 @@ describe("what is offered", () => {
 
   test("V-2 a flood of offers crowds out nobody else's", () => {
     const rig = new Rig();
-    for (let from = 0; from < 8 * BATCH_NAMES_MAX; from += BATCH_NAMES_MAX)
+    for (let from = 0; from < 8 * BATCH_IDS_MAX; from += BATCH_IDS_MAX)
       rig.requests.offered(junk(from), key(3));
     rig.requests.offered([rig.name], key(1));
     expect(rig.asks(0n)).toContain("1: 1");
@@ -168,10 +168,10 @@ describe("content", () => {
   test("V-1, S-2 what a lane alone names crowds out neither what a cut hangs on nor what another lane names", () => {
     const rig = new Rig();
     const junked = recordsOf(rig, 8_192, 1);
-    for (const record of junked) rig.requests.named(record, key(3));
+    for (const record of junked) rig.requests.sightedBody(record, key(3));
     const [needed, named] = [recordsOf(rig, 3, 2), recordsOf(rig, 2, 3)];
-    for (const record of needed) rig.requests.content(record, [key(1)], 0n);
-    for (const record of named) rig.requests.named(record, key(2));
+    for (const record of needed) rig.requests.body(record, [key(1)], 0n);
+    for (const record of named) rig.requests.sightedBody(record, key(2));
     expect(rig.fetched(150n * MS, [...needed, ...named])).toBe(5);
     expect(rig.fetched(160n * MS, junked)).toBeLessThanOrEqual(1_024);
   });
@@ -179,7 +179,7 @@ describe("content", () => {
   test("S-2 all that a lane names is asked for, also where it is more than one request takes", () => {
     const rig = new Rig();
     const named = recordsOf(rig, 1_000, 1);
-    for (const record of named) rig.requests.named(record, key(3));
+    for (const record of named) rig.requests.sightedBody(record, key(3));
     expect(rig.fetched(150n * MS, named)).toBe(1_000);
   });
 
@@ -187,16 +187,16 @@ describe("content", () => {
     const rig = new Rig();
     const [record] = recordsOf(rig, 1, 1);
     const wanted = core.must(record, "record");
-    rig.requests.named(wanted, key(3));
+    rig.requests.sightedBody(wanted, key(3));
     expect(rig.fetched(60_000n * MS, [wanted])).toBeGreaterThan(10);
-    rig.requests.content(wanted, [key(1)], 0n);
+    rig.requests.body(wanted, [key(1)], 0n);
     expect(rig.fetched(60_010n * MS, [wanted])).toBe(1);
   });
 });
 
 test("S-3 a gap isn't asked for while the lane holds more than half of what it may", () => {
   const rig = new Rig();
-  const { batches } = laneRoom(rig.state.params);
+  const { batches } = laneCapacity(rig.state.params);
   const chain = chainOf(core.must(SIGNERS[3], "signer"), batches / 2 + 4);
   const lane = core.must(rig.lanes.get(key(3)), "lane");
   const add = (from: number, to: number) => {
@@ -240,7 +240,7 @@ test("Y-1 a block that may not be there yet is asked for anew as soon as it is f
 test("Y-1 who gives blocks and keeps back what is in them is asked last, too", () => {
   const rig = new Rig();
   const [record] = recordsOf(rig, 1, 7);
-  rig.requests.contents([core.must(record, "a record")], () => [], 0n, true);
+  rig.requests.bodies([core.must(record, "a record")], () => [], 0n, true);
   rig.fetched(250n * MS, []);
   rig.requests.block(core.Height.of(1), true);
   expect(rig.blocksAsked(260n * MS)).toEqual(["2: 1"]);
@@ -257,6 +257,6 @@ test("P-6 where there is nobody to ask, nothing is waited for", () => {
 test("Y-1 that nobody gives the next final block is told once, and of none behind it", () => {
   const rig = new Rig();
   for (const height of [1, 2]) rig.requests.block(core.Height.of(height), true);
-  expect(rig.unserved(5_000n * MS)).toEqual([]);
-  expect(rig.unserved(60_000n * MS)).toEqual([1]);
+  expect(rig.blockUnavailable(5_000n * MS)).toEqual([]);
+  expect(rig.blockUnavailable(60_000n * MS)).toEqual([1]);
 });

@@ -4,7 +4,7 @@ import { assertOneChain, hashesOf, MS, signedTwice } from "../agreement/cluster-
 import { SmallCluster } from "../agreement/small-cluster.ts";
 import type { SmallNode } from "../agreement/small-node.ts";
 
-const PARAMS = { snapshotEvery: 4, keptHeights: 8 };
+const PARAMS = { snapshotEvery: 4, retainedHeights: 8 };
 
 function clusterOf(params: { readonly epochHeights?: number } = {}): SmallCluster {
   return new SmallCluster(4, { params: { ...PARAMS, ...params } });
@@ -42,7 +42,7 @@ describe("a replica that blocks don't help", () => {
     order(cluster, 5);
     cluster.crash(away);
     order(cluster, 20);
-    expect(highestOf(cluster.at(0)) - highestOf(away)).toBeGreaterThan(PARAMS.keptHeights);
+    expect(highestOf(cluster.at(0)) - highestOf(away)).toBeGreaterThan(PARAMS.retainedHeights);
     cluster.restart(away);
     order(cluster, 5);
     cluster.run(cluster.now + 2_000n * MS);
@@ -128,7 +128,7 @@ describe("a replica that blocks don't help", () => {
     const sent = asked.sent.length;
     for (let i = 0; i < 200; i++) {
       cluster.inject(asker, asked, {
-        kind: "askSnapshot",
+        kind: "getSnapshot",
         epoch: core.Epoch.of(0),
         height: core.Height.of(0),
       });

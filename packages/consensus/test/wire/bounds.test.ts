@@ -54,7 +54,7 @@ function mostBytes(): Readonly<Record<string, number>> {
     newView: 2 * number + header + 31 * (header + viewChangeFields) + chosen + signature,
     evidence: 2 * batchBytes,
     offer: 2 * number + names,
-    askBatches: names + 1_024 * (header + number),
+    getBatches: names + 1_024 * (header + number),
     cut: number + cut,
     block: cut + finality + header + 512 * batchBytes,
     finality,
@@ -109,7 +109,7 @@ describe("bounds", () => {
 
     const entry = core.must(CHUNK[0], "entry");
     const withEntries = (count: number) => ({ ...SAMPLES["chunk"], entries: many(count, entry) });
-    const withIndexes = (count: number) => ({ ...SAMPLES["askChunks"], indexes: many(count, 1) });
+    const withIndexes = (count: number) => ({ ...SAMPLES["getChunks"], indexes: many(count, 1) });
     const withSets = (count: number) => ({ ...snapshot(), changes: many(count, changeTo(KEYS)) });
     const withChunks = (count: number) => snapshot({ remembered: many(count, digestOf("chunk")) });
     const limits = [

@@ -3,7 +3,7 @@ import * as core from "@touchmark/core";
 import { Cluster, quietPlan } from "@touchmark/simulator";
 import { describe, expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
-import { Replica } from "../../src/replica.ts";
+import { Replica } from "../../src/replica/replica.ts";
 import { at, batch, CHAIN, cutAt, digestOf, EPOCH, SAMPLES } from "./signed-world.ts";
 
 const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as {
@@ -36,12 +36,12 @@ const order = {
 const memory = { order, validators: [lane.key], epochEnd: core.Height.of(99), joiners: [], past: [] };
 const snapshot = new consensus.SnapshotMaker(CHAIN).make(memory);
 const content = {
-  kind: "content",
+  kind: "body",
   transaction: { txid: TXID, sender: lane.key, validUntil: at(9_000), bytes: 300 },
   arrived: at(5),
 } as const;
 
-const RECORDS: Readonly<Record<string, consensus.DurableRecord>> = {
+const RECORDS: Readonly<Record<string, consensus.WalRecord>> = {
   content,
   batch: { kind: "batch", batch: batch() },
   evidence: { kind: "evidence", evidence: sample("evidence") },
@@ -50,16 +50,19 @@ const RECORDS: Readonly<Record<string, consensus.DurableRecord>> = {
   finality: { kind: "finality", finality },
   sent: { kind: "sent", message: sample("prepare") },
   acceptedView: { kind: "acceptedView", newView: sample("newView") },
-  checkpoint: { kind: "checkpoint", checkpoint: { ...snapshot, finality, ends: [], kept: [content] } },
+  checkpoint: {
+    kind: "checkpoint",
+    checkpoint: { ...snapshot, finality, epochEnds: [], retained: [content] },
+  },
 };
 
-const format = new consensus.LogFormat(CHAIN);
+const format = new consensus.WalCodec(CHAIN);
 
 /** Stores like a log does: pieces by their digests. */
 class Stored {
   readonly chunks = new Map<string, Uint8Array>();
 
-  encode(record: consensus.DurableRecord): readonly Uint8Array[] {
+  encode(record: consensus.WalRecord): readonly Uint8Array[] {
     const { records, chunks } = format.encode(record);
     for (const chunk of chunks) this.chunks.set(core.bytesToKey(chunk.digest), chunk.bytes());
     return records;
@@ -67,7 +70,7 @@ class Stored {
 
   decode(
     ...entries: readonly Uint8Array[]
-  ): core.Result<readonly consensus.DurableRecord[], consensus.LogCode> {
+  ): core.Result<readonly consensus.WalRecord[], consensus.WalErrorCode> {
     return format.decode(entries, (digest) => this.chunks.get(core.bytesToKey(digest)));
   }
 }
@@ -89,9 +92,9 @@ describe("the log's records", () => {
     expect(format.chunksOf(header).map(core.bytesToKey)).toEqual([...stored.chunks.keys()]);
     const [[key, chunk] = ["", header]] = stored.chunks;
     stored.chunks.set(key, header);
-    expect(stored.decode(...records)).toMatchObject({ code: "LOG_PIECE" });
+    expect(stored.decode(...records)).toMatchObject({ code: "WAL_CHUNK_INVALID" });
     stored.chunks.delete(key);
-    expect(stored.decode(...records)).toMatchObject({ code: "LOG_PIECE_MISSING" });
+    expect(stored.decode(...records)).toMatchObject({ code: "WAL_CHUNK_MISSING" });
     stored.chunks.set(key, chunk);
     expect(core.isRejection(stored.decode(...records))).toBe(false);
     expect(stored.encode(content).flatMap((it) => format.chunksOf(it))).toEqual([]);
@@ -103,8 +106,11 @@ describe("the log's records", () => {
       core.must(RECORDS["checkpoint"], "checkpoint"),
     );
     expect(kept.length).toBe(1);
-    expect(stored.decode(header)).toMatchObject({ code: "LOG_RECORD", data: { code: "CHECKPOINT_CUT_OFF" } });
-    expect(stored.decode(header, header)).toMatchObject({ code: "LOG_RECORD" });
+    expect(stored.decode(header)).toMatchObject({
+      code: "WAL_RECORD_INVALID",
+      data: { code: "CHECKPOINT_TRUNCATED" },
+    });
+    expect(stored.decode(header, header)).toMatchObject({ code: "WAL_RECORD_INVALID" });
   });
 
   test("P-7 bytes of anything else are refused", () => {
@@ -116,13 +122,15 @@ describe("the log's records", () => {
       core.concatBytes(bytes, bytes),
       new Uint8Array(),
     ]) {
-      expect(stored.decode(bad)).toMatchObject({ code: "LOG_RECORD" });
+      expect(stored.decode(bad)).toMatchObject({ code: "WAL_RECORD_INVALID" });
     }
     const other = core.encode(consensus.message, sample("ping"));
     const prepare = core.encode(consensus.message, sample("prepare"));
     const [sent = bytes] = stored.encode(core.must(RECORDS["sent"], "sent"));
     const swapped = core.bytesToHex(sent).replace(core.bytesToHex(prepare), core.bytesToHex(other));
-    expect(stored.decode(core.must(core.hexToBytes(swapped), "hex"))).toMatchObject({ code: "LOG_RECORD" });
+    expect(stored.decode(core.must(core.hexToBytes(swapped), "hex"))).toMatchObject({
+      code: "WAL_RECORD_INVALID",
+    });
   });
 
   test("P-7, Y-1 all that a cluster's machines put into their logs comes back, checkpoints too", () => {
@@ -130,9 +138,9 @@ describe("the log's records", () => {
     const plan = { ...quiet, params: { ...quiet.params, snapshotEvery: 5 } };
     const cluster = new Cluster({ plan, createReplica: (config, rules) => new Replica(config, rules) });
     cluster.runToEnd();
-    const ours = new consensus.LogFormat(cluster.world.chain);
-    for (const machine of cluster.machines) {
-      const log = machine.disk.read();
+    const ours = new consensus.WalCodec(cluster.world.chain);
+    for (const host of cluster.hosts) {
+      const log = host.disk.read();
       const logged = log.map((record) => ours.encode(record));
       const chunks = logged
         .flatMap((it) => it.chunks)
@@ -141,7 +149,7 @@ describe("the log's records", () => {
       const entries = logged.flatMap((it) => it.records);
       expect(ours.decode(entries, (digest) => byDigest.get(core.bytesToKey(digest)))).toEqual(log);
       const kinds = new Set(log.map(({ kind }) => kind));
-      for (const kind of ["content", "batch", "cut", "sent", "checkpoint"] as const)
+      for (const kind of ["body", "batch", "cut", "sent", "checkpoint"] as const)
         expect(kinds).toContain(kind);
     }
   });

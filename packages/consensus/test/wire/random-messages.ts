@@ -16,17 +16,17 @@ const KINDS = [
   "complaint",
   "evidence",
   "offer",
-  "askBatches",
-  "askCut",
+  "getBatches",
+  "getCut",
   "cut",
-  "askBlock",
+  "getBlock",
   "block",
   "finality",
   "ping",
   "pong",
-  "askSnapshot",
+  "getSnapshot",
   "snapshot",
-  "askChunks",
+  "getChunks",
   "chunk",
   "committed",
 ] as const;
@@ -181,13 +181,13 @@ export class RandomMessages {
         return { kind, first: this.batch(), second: this.maybe(this.batch) };
       case "offer":
         return { kind, epoch, view, batches: this.names() };
-      case "askBatches":
-        return { kind, batches: this.names().map((name) => ({ above: this.seq(), name })) };
-      case "askCut":
+      case "getBatches":
+        return { kind, batches: this.names().map((id) => ({ above: this.seq(), id })) };
+      case "getCut":
         return { kind, height, digest };
       case "cut":
         return { kind, epoch, cut: this.cut() };
-      case "askBlock":
+      case "getBlock":
         return { kind, height };
       case "block":
         return { kind, cut: this.cut(), finality: this.finality(), batches: this.some(0, 9, this.batch) };
@@ -197,13 +197,13 @@ export class RandomMessages {
         return { kind, nonce: this.nanos(), epoch, view, height };
       case "pong":
         return { kind, nonce: this.nanos(), time: this.nanos(), validator, epoch, signature };
-      case "askSnapshot":
+      case "getSnapshot":
         return { kind, epoch, height };
       case "snapshot": {
         const changes = this.some(0, 128, () => ({ finality: this.finality(), validators: this.keys() }));
         return { kind, knownEpoch: epoch, changes, finality: this.finality(), manifest: this.manifest() };
       }
-      case "askChunks":
+      case "getChunks":
         return { kind, height, indexes: this.some(1, 16, () => this.prng.below(60_000)) };
       case "chunk":
         return { kind, height, index: this.prng.below(60_000), entries: this.chunk() };

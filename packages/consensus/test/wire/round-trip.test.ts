@@ -8,8 +8,8 @@ import { SAMPLES } from "./signed-world.ts";
 
 const KIND_NUMBERS = [
   "batch preprepare prepare commit final viewChange newView complaint evidence",
-  "offer askBatches askCut cut askBlock block finality ping pong",
-  "askSnapshot snapshot askPieces piece committed",
+  "offer getBatches getCut cut getBlock block finality ping pong",
+  "getSnapshot snapshot askPieces piece committed",
 ]
   .join(" ")
   .split(" ");

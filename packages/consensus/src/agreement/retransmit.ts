@@ -1,0 +1,177 @@
+import { bytesToKey, Height, Nanos, View } from "@touchmark/core";
+import type { ValidatorIndex } from "../protocol/committee.ts";
+import type { FinalityCertificate, LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
+import type { PeerKey } from "../state/io.ts";
+import type { AgreementContext } from "./context.ts";
+import type { Instance } from "./instance.ts";
+
+interface LastResponse {
+  readonly at: Nanos;
+  /** The peer's epoch at the time. */
+  readonly epoch: number;
+}
+
+/**
+ * P-6: retransmission. The network may lose any message, so messages that still matter are sent again every
+ * `resendInterval`. A peer that is behind receives the latest finality certificate and NEW-VIEW.
+ */
+export class Resend {
+  private readonly context: AgreementContext;
+  /** This replica's votes and proposals at open heights, by kind and height. */
+  private readonly votes = new Map<string, { readonly height: number; readonly message: Message }>();
+  private newestBatch: LaneBatch | undefined;
+  private lastAt: Nanos;
+  private isNewEpoch = false;
+  private readonly lastResponses = new Map<string, LastResponse>();
+
+  constructor(context: AgreementContext) {
+    this.context = context;
+    this.lastAt = context.state.now;
+  }
+
+  /** Tracks a sent message for retransmission, replacing an earlier one of the same kind and height. */
+  track(message: Message): void {
+    // S-3: an observer's WAL may be incomplete, so it never retransmits the signed messages found there.
+    if (this.context.state.observing) return;
+    if (message.kind === "batch") this.newestBatch = message.batch;
+    else if (message.kind === "preprepare") this.trackVote(message, message.cut.height);
+    else if (message.kind === "prepare" || message.kind === "commit" || message.kind === "final") {
+      this.trackVote(message, message.height);
+    }
+  }
+
+  private trackVote(message: Message, height: number): void {
+    this.votes.set(`${message.kind}/${height}`, { height, message });
+  }
+
+  get nextAt(): Nanos {
+    return Nanos.of(this.lastAt + this.context.state.params.resendInterval);
+  }
+
+  tick(isBusy: () => boolean): boolean {
+    const { state } = this.context;
+    if (state.now < this.nextAt) return false;
+    this.lastAt = state.now;
+    const before = state.now - state.params.resendInterval;
+    for (const [peer, { at }] of this.lastResponses) if (at <= before) this.lastResponses.delete(peer);
+    // Votes at final heights are obsolete. The WAL can hold thousands of them after a restart.
+    for (const [key, { height }] of this.votes)
+      if (height <= state.highestFinalHeight) this.votes.delete(key);
+    // A follower is never quiet: its retransmitted certificate is how it polls for newer ones.
+    const isQuiet = state.self !== undefined && state.viewActive && this.votes.size === 0 && !isBusy();
+    if (isQuiet && !this.isNewEpoch) return false;
+    this.isNewEpoch = false;
+    const { isResent, repeatsNewView } = state.rules.agreement;
+    for (const { message } of this.votes.values()) if (isResent(message.kind)) state.out.broadcast(message);
+    const finality = state.newestFinality;
+    if (finality !== undefined) state.out.broadcast({ kind: "finality", finality });
+    if (state.observing) return true;
+    if (!state.viewActive && this.context.views.ownViewChange !== undefined)
+      state.out.broadcast(this.context.views.ownViewChange);
+    if (repeatsNewView && this.context.views.ownNewView?.view === state.view)
+      state.out.broadcast(this.context.views.ownNewView);
+    if (this.newestBatch !== undefined && isResent("batch"))
+      state.out.broadcast({ kind: "batch", batch: this.newestBatch });
+    return true;
+  }
+
+  /** S-7: pings measure clock offsets. On an idle network they also reveal peers that are behind. */
+  ping(): void {
+    const { state, clocks } = this.context;
+    const nonce = this.sendsPings ? clocks.pingDue(state.now) : undefined;
+    if (nonce === undefined) return;
+    const { epoch } = state.committee;
+    // During a view change, report the previous view.
+    const view = state.viewActive ? state.view : View.of(state.view - 1);
+    const height = Height.of(state.highestFinalHeight);
+    state.out.broadcast({ kind: "ping", nonce, epoch, view, height });
+  }
+
+  get nextPing(): Nanos | undefined {
+    return this.sendsPings ? this.context.clocks.nextPing : undefined;
+  }
+
+  private get sendsPings(): boolean {
+    const { state } = this.context;
+    return state.committee.n > 1 || state.self === undefined;
+  }
+
+  /** Whether the sender of a ping is missing a finality certificate or the current NEW-VIEW. */
+  isBehind({ epoch, view, height }: MessageOf<"ping">): boolean {
+    const { state } = this.context;
+    if (epoch !== state.committee.epoch) return epoch < state.committee.epoch;
+    return height < state.highestFinalHeight || (state.viewActive && view < state.view);
+  }
+
+  /**
+   * Sends the latest finality certificate and NEW-VIEW to a peer that is behind. Each peer gets at most one
+   * response per `resendInterval`, plus one whenever it reaches a new epoch.
+   */
+  sendProgress(peer: PeerKey, epoch: number, epochEnd: FinalityCertificate | undefined): void {
+    const { state } = this.context;
+    if (state.isSelf(peer)) return;
+    const key = bytesToKey(peer);
+    const last = this.lastResponses.get(key);
+    const isRecent = last !== undefined && state.now < last.at + state.params.resendInterval;
+    if (isRecent && epoch <= last.epoch) return;
+    this.lastResponses.set(key, { at: state.now, epoch });
+    // A peer in an older epoch can only verify a certificate signed by that epoch's validators.
+    const finality = epochEnd ?? state.newestFinality;
+    if (finality !== undefined) state.out.send(peer, { kind: "finality", finality });
+    const { accepted } = this.context.views;
+    // NEW-VIEW is by far the largest message, so only validators receive it.
+    const isVoter = state.committee.indexOf(peer) !== undefined;
+    if (isVoter && state.viewActive && accepted !== undefined && state.rules.agreement.repeatsNewView)
+      state.out.send(peer, accepted);
+  }
+
+  /** E-1: sends immediately, so that a replica several epochs behind quickly learns the next end. */
+  reset(): void {
+    this.votes.clear();
+    this.lastAt = Nanos.of(0n);
+    this.isNewEpoch = true;
+  }
+}
+
+/**
+ * P-6: sends commit certificates to validators whose FINAL votes are overdue. A validator that missed a
+ * PRE-PREPARE and a faulty peer's COMMIT cannot reach a quorum on its own. The others would fill the window
+ * and wait for its FINAL forever, because view timers stop while the window is closed.
+ */
+export class Stragglers {
+  private readonly context: AgreementContext;
+  /** The height that is waiting for other validators' FINAL votes, and when to send its certificate next. */
+  private awaited: { readonly height: Height; sendAt: bigint } | undefined;
+
+  constructor(context: AgreementContext) {
+    this.context = context;
+  }
+
+  tick(): void {
+    const { finalHeight, now, params, rules } = this.context.state;
+    const instance = this.context.instances.find(finalHeight + 1);
+    if (instance?.finalSent === undefined || !rules.agreement.sendsCommitCertificates) {
+      this.awaited = undefined;
+      return;
+    }
+    if (this.awaited?.height !== instance.height)
+      this.awaited = { height: instance.height, sendAt: now + params.fetchAfter };
+    if (now < this.awaited.sendAt) return;
+    this.awaited.sendAt = now + params.resendInterval;
+    this.sendCertificates(instance);
+  }
+
+  private sendCertificates({ height: first, finals }: Instance): void {
+    const { committee, delivered, out, self } = this.context.state;
+    const isSilent = (index: ValidatorIndex) => index !== self && !finals.has(index);
+    const silent = committee.indexes.filter(isSilent).map((index) => committee.keyOf(index));
+    for (let height: number = first; height <= delivered.height; height++) {
+      const committed = this.context.instances.find(height)?.committed;
+      if (committed !== undefined) for (const key of silent) out.send(key, committed);
+    }
+  }
+
+  get nextAt(): Nanos | undefined {
+    return this.awaited === undefined ? undefined : Nanos.of(this.awaited.sendAt);
+  }
+}

@@ -1,0 +1,231 @@
+import { type Digest, equalBytes, type Height, View } from "@touchmark/core";
+import type { ValidatorIndex } from "../protocol/committee.ts";
+import type { FinalityCertificate, MessageOf, Prepared, ViewChange } from "../protocol/messages.ts";
+import { newViewDigest, viewChangeDigest } from "../protocol/signing.ts";
+import type { AgreementContext } from "./context.ts";
+
+type NewView = MessageOf<"newView">;
+
+export interface ViewListener {
+  /** Called after this replica leaves a view. */
+  left(): void;
+  /** Called after this replica accepts a NEW-VIEW. */
+  entered(): void;
+}
+
+/**
+ * P-4: view change. A replica that leaves a view broadcasts VIEW-CHANGE with its certificates. The next
+ * leader collects a quorum of them into NEW-VIEW, from which every replica computes the cuts that must be
+ * re-proposed.
+ */
+export class ViewChanger {
+  private readonly context: AgreementContext;
+  private readonly listener: ViewListener;
+  /** P-5: each validator's VIEW-CHANGE for the highest view. */
+  private readonly claims = new Map<ValidatorIndex, ViewChange>();
+  private chosen = new Map<number, Digest>();
+  /** The NEW-VIEW of the current view. View 0 has none. */
+  accepted: NewView | undefined;
+  ownViewChange: MessageOf<"viewChange"> | undefined;
+  ownNewView: NewView | undefined;
+
+  constructor(context: AgreementContext, listener: ViewListener) {
+    this.context = context;
+    this.listener = listener;
+  }
+
+  /** P-4: the digest of the cut that this view must re-propose at the height. */
+  chosenAt(height: number): Digest | undefined {
+    return this.chosen.get(height);
+  }
+
+  /** P-5: the number of validators that have requested this view or a later one. */
+  private countRequesting(view: number): number {
+    let count = 0;
+    for (const claim of this.claims.values()) if (claim.view >= view) count++;
+    return count;
+  }
+
+  /** P-5: the timer for a pending view starts only once a quorum has requested that view. */
+  get quorumHasLeft(): boolean {
+    const { state } = this.context;
+    return this.countRequesting(state.view) >= state.committee.quorum;
+  }
+
+  /** Leaves the current view for a later one. */
+  leaveFor(view: View, reason: string): void {
+    const { state } = this.context;
+    if (view <= state.view || state.halted) return;
+    state.view = view;
+    state.viewActive = false;
+    this.chosen.clear();
+    state.out.observe({ kind: "viewChange", view, reason });
+    if (state.self !== undefined) this.sendViewChange(state.self);
+    this.listener.left();
+  }
+
+  private sendViewChange(self: ValidatorIndex): void {
+    const { state } = this.context;
+    const body = {
+      epoch: state.committee.epoch,
+      view: state.view,
+      finality: state.newestFinality,
+      prepared: this.context.voting.prepared,
+    };
+    const signature = state.signer.sign(viewChangeDigest(state.chain, body));
+    const message = { kind: "viewChange" as const, ...body, validator: self, signature };
+    this.ownViewChange = message;
+    state.out.persistAndBroadcast(message);
+  }
+
+  onViewChange(message: ViewChange): void {
+    const { state } = this.context;
+    this.adoptCertificates(message);
+    const known = this.claims.get(message.validator);
+    if (known !== undefined && known.view >= message.view) return;
+    this.claims.set(message.validator, message);
+    // P-5: f + 1 requests include a correct validator's. The jump is unlimited so that a replica far behind
+    // can catch up.
+    const claim = highestViewClaimedBy(
+      [...this.claims.values()].map((it) => it.view),
+      state.committee.f + 1,
+    );
+    if (claim !== undefined && claim > state.view) {
+      const view = state.rules.agreement.viewOnClaims(claim, state.view);
+      this.leaveFor(View.of(view), "P-5 CLAIMS");
+    }
+    this.sendNewViewIfReady();
+  }
+
+  private adoptCertificates(message: ViewChange): void {
+    if (message.finality !== undefined) this.context.delivery.adoptFinality(message.finality);
+    for (const { cut, certificate } of message.prepared) {
+      if (cut.height <= this.context.state.delivered.height) continue;
+      this.context.open.add(cut, certificate.digest);
+      this.context.voting.adoptCertificate(certificate);
+    }
+  }
+
+  /** P-4: as the leader of the pending view, sends NEW-VIEW once a quorum has requested exactly that view. */
+  private sendNewViewIfReady(): void {
+    const { state } = this.context;
+    if (state.viewActive || !state.isLeader || this.ownNewView?.view === state.view) return;
+    const changes = [...this.claims.values()]
+      .filter((it) => it.view === state.view)
+      .sort((a, b) => a.validator - b.validator)
+      .slice(0, state.committee.quorum);
+    if (changes.length < state.committee.quorum) return;
+    const { chosen } = chooseForView(changes, state.config.genesis.digest);
+    const body = {
+      epoch: state.committee.epoch,
+      view: state.view,
+      viewChanges: changes,
+      chosen: chosen.map((it) => ({ height: it.cut.height, digest: it.certificate.digest })),
+    };
+    const signature = state.signer.sign(newViewDigest(state.chain, body));
+    const message: NewView = { kind: "newView", ...body, signature };
+    this.ownNewView = message;
+    state.out.persistAndBroadcast(message);
+  }
+
+  onNewView(message: NewView): void {
+    const { state } = this.context;
+    if (message.view < state.view || (message.view === state.view && state.viewActive)) return;
+    const choice = chooseForView(message.viewChanges, state.config.genesis.digest);
+    // P-4: recompute the choice and ignore a leader that chose differently.
+    if (!sameChoice(message.chosen, choice.chosen)) {
+      state.out.observe({ kind: "ignored", message: "newView", reason: "P-4 CHOICE" });
+      return;
+    }
+    for (const change of message.viewChanges) this.adoptCertificates(change);
+    this.accept(message);
+    state.out.persist({ kind: "acceptedView", newView: message });
+    state.out.observe({ kind: "newView", view: message.view });
+    this.listener.entered();
+  }
+
+  /** Enters the view of a NEW-VIEW received from a peer or restored from the WAL. */
+  accept(message: NewView): void {
+    const { state } = this.context;
+    state.view = message.view;
+    state.viewActive = true;
+    this.accepted = message;
+    this.chosen = new Map(message.chosen.map((it) => [it.height, it.digest]));
+  }
+
+  /** E-1: every epoch starts at view 0. */
+  reset(): void {
+    this.claims.clear();
+    this.chosen.clear();
+    this.accepted = undefined;
+    this.ownViewChange = undefined;
+    this.ownNewView = undefined;
+    this.context.state.view = View.of(0);
+    this.context.state.viewActive = true;
+  }
+}
+
+export interface ViewChoice {
+  /** The highest finality certificate among the VIEW-CHANGE messages, or undefined at genesis. */
+  readonly base: FinalityCertificate | undefined;
+  /** The cuts that the new view must re-propose, at consecutive ascending heights. */
+  readonly chosen: readonly Prepared[];
+}
+
+/**
+ * P-4: computes where a new view starts, deterministically from a quorum of VIEW-CHANGE messages. Starting
+ * above the highest finality certificate, each height takes the cut with the highest-view prepare certificate
+ * among those that extend the cut chosen below. The first height without such a cut ends the list.
+ */
+export function chooseForView(viewChanges: readonly ViewChange[], genesis: Uint8Array): ViewChoice {
+  const base = highestFinality(viewChanges);
+  const chosen: Prepared[] = [];
+  let height: number = base?.height ?? 0;
+  let parent: Uint8Array = base?.digest ?? genesis;
+  for (;;) {
+    const next = bestAt(viewChanges, height + 1, parent);
+    if (next === undefined) return { base, chosen };
+    chosen.push(next);
+    height = next.cut.height;
+    parent = next.certificate.digest;
+  }
+}
+
+export function highestFinality(viewChanges: readonly ViewChange[]): FinalityCertificate | undefined {
+  let highest: FinalityCertificate | undefined;
+  for (const { finality } of viewChanges) {
+    if (finality !== undefined && (highest === undefined || finality.height > highest.height))
+      highest = finality;
+  }
+  return highest;
+}
+
+function bestAt(
+  viewChanges: readonly ViewChange[],
+  height: number,
+  parent: Uint8Array,
+): Prepared | undefined {
+  let best: Prepared | undefined;
+  for (const { prepared } of viewChanges) {
+    for (const candidate of prepared) {
+      if (candidate.cut.height !== height || !equalBytes(candidate.cut.parent, parent)) continue;
+      // A view certifies at most one cut per height, so there are no ties.
+      if (best === undefined || candidate.certificate.view > best.certificate.view) best = candidate;
+    }
+  }
+  return best;
+}
+
+/** P-5: the highest view such that at least `count` validators have requested it or a later one. */
+export function highestViewClaimedBy(claims: Iterable<number>, count: number): number | undefined {
+  return [...claims].sort((a, b) => b - a)[count - 1];
+}
+
+export function sameChoice(
+  a: readonly { readonly height: Height; readonly digest: Uint8Array }[],
+  b: readonly Prepared[],
+): boolean {
+  const isSame = (it: (typeof a)[number], other: Prepared | undefined) =>
+    it.height === other?.cut.height && equalBytes(it.digest, other.certificate.digest);
+  return a.length === b.length && a.every((it, i) => isSame(it, b[i]));
+}

@@ -1,0 +1,463 @@
+import { compareBytes, type Epoch, Nanos } from "@touchmark/core";
+import type { HeldBatch, Lane } from "../lanes/lane.ts";
+import { OwnLane } from "../lanes/own-lane.ts";
+import type { TransactionRecord } from "../order/transaction-table.ts";
+import type { Admission, TransactionMetadata } from "../protocol/block.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import type { LaneBatch } from "../protocol/messages.ts";
+import { mayBeSighted } from "../protocol/rules.ts";
+import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
+import type { CheckedBody } from "../state/io.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
+
+/** A verified transaction that cannot be sighted yet. */
+interface Waiting {
+  readonly record: TransactionRecord;
+  /** The sender is not accepted, the lane is at capacity, or the validity is too short. */
+  readonly reason: "sender" | "capacity" | "validity";
+}
+
+/** S-4: when heartbeats are sent. */
+export type HeartbeatMode = "always" | "forTransactions" | "never";
+
+const WAITING_CODES = { sender: "SENDER", capacity: "ROOM", validity: "WINDOW" } as const;
+
+/** Decides what enters this replica's lane (S-2, S-6) and when its batches are sent (S-4). */
+export class Sightings {
+  private readonly context: ReplicaContext;
+  private readonly own: OwnLane;
+  /** S-2 (b): replaced by the `start` input. */
+  private admission: Admission = { accepts: () => false };
+  /** Transactions in the local lane or queued for it. Each enters the lane once. */
+  private readonly sighted = new Set<TransactionRecord>();
+  /** S-6: local sightings that no delivered cut covers yet, with their timestamps. */
+  private readonly uncovered = new Map<TransactionRecord, bigint>();
+  /** S-6: local live sightings that delivered cuts cover. Expired ones count until the order ignores them. */
+  coveredLive = 0;
+  private readonly waiting = new Map<TransactionRecord, Waiting>();
+  private readonly carriers: Carriers;
+  private heartbeats = 0;
+  private heartbeatGap: Nanos;
+  /** The last time heartbeats were suppressed. */
+  private suppressedAt = 0n;
+  private stoppedAhead = false;
+  /** After a failed attempt to seal a batch, the earliest time to wake for another. */
+  private retryAt = 0n;
+
+  constructor(context: ReplicaContext) {
+    const { state } = context;
+    this.context = context;
+    const { chain, params, signer, config } = state;
+    this.carriers = new Carriers(context);
+    this.own = new OwnLane(chain, params, signer, config.genesis.time);
+    this.heartbeatGap = params.batchInterval;
+  }
+
+  resume(newest: LaneBatch): void {
+    this.own.resume(newest);
+  }
+
+  setAdmission(admission: Admission): void {
+    this.admission = admission;
+  }
+
+  arrived(refs: readonly number[]): void {
+    for (const ref of refs) this.own.arrived(ref, this.context.state.now);
+  }
+
+  /** Stores a verified body and sights it if S-2 allows. */
+  checked({ ref, transaction: metadata }: CheckedBody): void {
+    const { state } = this.context;
+    const timestamp = this.own.finishVerification(ref);
+    // S-1: an arrival without a timestamp has timed out.
+    if (metadata === undefined || timestamp === undefined) return;
+    const record = state.table.use(metadata.txid);
+    if (record.metadata === undefined && record.orderedAt === undefined) {
+      state.table.hold(record, metadata, timestamp);
+      state.out.persist({ kind: "body", transaction: metadata, arrived: timestamp });
+      this.consider(record, timestamp);
+    }
+    state.table.release(record);
+  }
+
+  /** Sights a body recovered from the WAL with a new timestamp, unless the lane already contains it. */
+  sightRecovered(record: TransactionRecord): void {
+    if (!this.sighted.has(record)) this.consider(record, this.own.timestamp(this.context.state.now));
+  }
+
+  /** Applies S-2 (a), S-2 (b) and S-6. */
+  private consider(record: TransactionRecord, timestamp: Nanos): void {
+    const { metadata } = record;
+    if (metadata === undefined || this.sighted.has(record) || record.orderedAt !== undefined) return;
+    if (!this.context.state.runsLane) return;
+    // O-2: a finished transaction may already be in a part of this lane that a checkpoint pruned.
+    if (
+      this.context.state.isFinished(record) ||
+      !this.isTimely(metadata, timestamp, this.context.state.committee.n)
+    ) {
+      this.decline(record, "WINDOW");
+      return;
+    }
+    const carriers = this.carriers.countOf(record);
+    if (!this.isTimely(metadata, timestamp, carriers)) {
+      // S-2 (a): a batch that carries the transaction is usually about to arrive.
+      this.wait(record, "validity");
+      return;
+    }
+    const isShared = carriers > this.context.state.committee.f;
+    if (!isShared && !this.admission.accepts(metadata.sender)) this.wait(record, "sender");
+    else if (this.hasCapacityFor(record)) this.sight(record, timestamp);
+    else this.wait(record, "capacity");
+  }
+
+  private isTimely({ validUntil }: TransactionMetadata, timestamp: bigint, carriers: number): boolean {
+    const { rules, params, committee } = this.context.state;
+    return mayBeSighted(validUntil, timestamp, rules.lanes.validity(params), { carriers, f: committee.f });
+  }
+
+  ownersOf(record: TransactionRecord): readonly ValidatorKey[] {
+    return this.carriers.ownersOf(record);
+  }
+
+  /** S-6: above half its capacity, the lane accepts only transactions that another lane carries. */
+  private hasCapacityFor(record: TransactionRecord): boolean {
+    const { liveMax } = this.context.state.params;
+    const live = this.coveredLive + this.uncovered.size;
+    if (live < this.context.state.rules.lanes.unsharedCapacity(liveMax)) return true;
+    return live < liveMax && this.carriers.countOf(record) > 0;
+  }
+
+  private wait(record: TransactionRecord, reason: Waiting["reason"]): void {
+    const { state } = this.context;
+    if (this.waiting.has(record)) return;
+    // Carried transactions get a higher limit. They are bounded by the carrying lanes, and would not be sent
+    // again if dropped.
+    const lanes = this.carriers.countOf(record) > 0 ? state.committee.n : 1;
+    if (this.waiting.size >= lanes * state.params.liveMax) {
+      this.decline(record, "BUSY");
+      return;
+    }
+    this.waiting.set(record, { record, reason });
+    record.refCount++;
+    this.decline(record, WAITING_CODES[reason]);
+  }
+
+  private decline(record: TransactionRecord, reason: string): void {
+    this.context.state.out.observe({ kind: "declined", txid: record.txid, reason });
+  }
+
+  private sight(record: TransactionRecord, timestamp: Nanos): void {
+    this.sighted.add(record);
+    record.refCount++;
+    this.noteUncovered(record, timestamp);
+    this.own.sight(record, timestamp);
+    this.resetBackoff();
+    this.context.state.out.observe({ kind: "sighted", txid: record.txid, timestamp });
+  }
+
+  /** Records a new batch's sightings. Returns the transactions that just reached f + 1 lanes. */
+  onBatchHeld(
+    lane: Lane,
+    onBatchHeld: Pick<HeldBatch, "records" | "timestamps">,
+  ): readonly TransactionRecord[] {
+    const { f } = this.context.state.committee;
+    const newlyShared: TransactionRecord[] = [];
+    const isOwn = this.context.state.isSelf(lane.key);
+    onBatchHeld.records.forEach((record, i) => {
+      const timestamp = onBatchHeld.timestamps[i] ?? Nanos.max;
+      if (isOwn) this.noteUncovered(record, timestamp);
+      if (this.context.state.isFinished(record)) return;
+      if (isOwn) this.markSighted(record);
+      const isShared = this.carriers.add(lane, record, timestamp);
+      if (isShared === undefined) return;
+      if (isShared) newlyShared.push(record);
+      const waiting = this.waiting.get(record);
+      // S-2 (b): f + 1 carriers override the sender check. S-6: one carrier unlocks the reserved capacity.
+      const isEligible =
+        waiting !== undefined && (waiting.reason !== "sender" || this.carriers.countOf(record) > f);
+      if (isEligible && this.hasCapacityFor(record)) this.sightWaiting(record);
+    });
+    if (newlyShared.length > 0) this.resetBackoff();
+    return newlyShared;
+  }
+
+  /** E-1: a new committee changes which lanes count, and possibly f. */
+  epochStarted(): void {
+    this.carriers.recount();
+    this.retryWaiting();
+  }
+
+  /** S-4: new work resets the heartbeat backoff. */
+  private resetBackoff(): void {
+    this.heartbeats = 0;
+    this.heartbeatGap = this.context.state.params.batchInterval;
+  }
+
+  /** Prevents a second sighting of transactions in own batches replayed from the WAL. */
+  private markSighted(record: TransactionRecord): void {
+    if (this.sighted.has(record)) return;
+    this.sighted.add(record);
+    record.refCount++;
+  }
+
+  private noteUncovered(record: TransactionRecord, timestamp: bigint): void {
+    if (this.uncovered.has(record) || record.orderedAt !== undefined || timestamp <= this.settledUntil())
+      return;
+    this.uncovered.set(record, timestamp);
+    record.refCount++;
+  }
+
+  /** C-3: local timestamps up to this one are either in `coveredLive` or ignored (O-2). */
+  private settledUntil(): bigint {
+    const { state, lanes } = this.context;
+    const covered = lanes.get(this.own.key)?.settled.head ?? 0n;
+    return maxTime(covered, state.delivered.horizon - state.params.ttl);
+  }
+
+  private sightWaiting(record: TransactionRecord): void {
+    this.waiting.delete(record);
+    this.consider(record, this.own.timestamp(this.context.state.now));
+    this.context.state.table.release(record);
+  }
+
+  /** Releases transactions that delivered heights have ordered or expired, then retries the waiting ones. */
+  onDelivered(): void {
+    const { table } = this.context.state;
+    const until = this.settledUntil();
+    for (const [record, timestamp] of this.uncovered) {
+      if (record.orderedAt === undefined && timestamp > until) continue;
+      this.uncovered.delete(record);
+      table.release(record);
+    }
+    for (const record of this.sighted) {
+      if (!this.context.state.isFinished(record)) continue;
+      this.sighted.delete(record);
+      table.release(record);
+    }
+    this.carriers.forget((record) => this.context.state.isFinished(record));
+    this.retryWaiting();
+  }
+
+  /** S-6: sights eligible waiting transactions, lowest timestamp first, while capacity lasts. */
+  retryWaiting(): void {
+    const { state } = this.context;
+    const { table } = state;
+    const ready: { readonly record: TransactionRecord; readonly timestamp: bigint }[] = [];
+    for (const { record, reason } of this.waiting.values()) {
+      const { metadata } = record;
+      if (
+        metadata === undefined ||
+        this.context.state.isFinished(record) ||
+        state.now >= metadata.validUntil
+      ) {
+        this.waiting.delete(record);
+        table.release(record);
+      } else if (this.hasCapacityFor(record) && this.isReady(record, metadata, reason)) {
+        ready.push({ record, timestamp: this.lowestTimestamp(record) });
+      }
+    }
+    ready.sort(
+      (a, b) => compareTimes(a.timestamp, b.timestamp) || compareBytes(a.record.txid, b.record.txid),
+    );
+    for (const { record } of ready) if (this.hasCapacityFor(record)) this.sightWaiting(record);
+  }
+
+  private isReady(
+    record: TransactionRecord,
+    metadata: TransactionMetadata,
+    reason: Waiting["reason"],
+  ): boolean {
+    if (reason === "sender") return this.isAccepted(record, metadata);
+    return (
+      reason === "capacity" || this.isTimely(metadata, this.context.state.now, this.carriers.countOf(record))
+    );
+  }
+
+  private isAccepted(record: TransactionRecord, metadata: TransactionMetadata): boolean {
+    return (
+      this.carriers.countOf(record) > this.context.state.committee.f ||
+      this.admission.accepts(metadata.sender)
+    );
+  }
+
+  /** The lowest of the local arrival time and the timestamps from counting lanes. */
+  private lowestTimestamp(record: TransactionRecord): bigint {
+    return minTime(record.arrived ?? Nanos.max, this.carriers.lowestOf(record));
+  }
+
+  /** S-4: whether any transaction sighted locally or by f + 1 lanes is still unordered. */
+  get hasUnordered(): boolean {
+    return this.sighted.size > 0 || this.carriers.widelyCarried.size > 0;
+  }
+
+  /** S-4: returns the next batch if one is due. */
+  batchDue(epoch: Epoch, mode: HeartbeatMode): LaneBatch | undefined {
+    const { state, clocks } = this.context;
+    this.dropOverdue();
+    if (mode === "never") this.suppressedAt = state.now;
+    if (!this.isTime(mode)) return undefined;
+    this.retryAt = state.now + state.params.batchInterval;
+    const measured = clocks.ahead(state.committee.f, state.now);
+    const ahead = state.rules.lanes.clockAhead(measured, state.now - this.foreignHead());
+    if (ahead !== undefined) {
+      // S-7: a head in the future would force late timestamps on all later transactions.
+      if (!this.stoppedAhead) state.out.observe({ kind: "clockAhead", by: ahead });
+      this.stoppedAhead = true;
+      return undefined;
+    }
+    this.stoppedAhead = false;
+    const sealed = this.own.seal(epoch, state.now, this.foreignHead());
+    if (sealed === undefined) return undefined;
+    this.retryAt = 0n;
+    if (sealed.sighted.length > 0) this.heartbeats = 0;
+    else this.backOff();
+    return sealed.batch;
+  }
+
+  /** Y-1: discards pending arrivals when the incarnation ends. */
+  abandon(): void {
+    const refs = this.own.abandon();
+    if (refs.length > 0) this.context.state.out.push({ kind: "dropped", refs });
+  }
+
+  private dropOverdue(): void {
+    const { now, out } = this.context.state;
+    const refs = this.own.dropOverdue(now);
+    if (refs.length > 0) out.push({ kind: "dropped", refs });
+  }
+
+  private backOff(): void {
+    const { params } = this.context.state;
+    this.heartbeats++;
+    if (this.heartbeats < params.heartbeatsBeforeBackoff) return;
+    this.heartbeatGap = Nanos.of(minTime(this.heartbeatGap * 2n, params.heartbeatGapMax));
+  }
+
+  private isTime(mode: HeartbeatMode): boolean {
+    const { now } = this.context.state;
+    const last = this.own.lastSentAt;
+    if (last === undefined) return this.own.hasSightings || this.wantsHeartbeat(mode);
+    if (this.own.isFull) return true;
+    if (this.own.hasSightings) return now >= last + this.interval;
+    return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last);
+  }
+
+  /** S-4: the batch interval δ, extended under lag (P-9). */
+  private get interval(): bigint {
+    const { lag: lateness, now, params } = this.context.state;
+    return params.batchInterval + lateness.pause(params.batchInterval, now);
+  }
+
+  private heartbeatAt(last: bigint): bigint {
+    const { interval } = this;
+    return maxTime(last + maxTime(this.heartbeatGap, interval), this.suppressedAt + interval);
+  }
+
+  /** S-4: a lane far ahead of the delivered cuts sends no heartbeats. Peers would have to fetch them. */
+  private wantsHeartbeat(mode: HeartbeatMode): boolean {
+    if (mode === "never" || (mode === "forTransactions" && !this.hasUnordered)) return false;
+    const { state, lanes } = this.context;
+    const own = lanes.get(this.own.key);
+    return own === undefined || own.newest.seq - own.settled.seq < state.params.laneAheadBatches / 2;
+  }
+
+  /** The next time at which a batch may be due or an arrival times out. */
+  nextBatch(mode: HeartbeatMode): Nanos | undefined {
+    const last = this.own.lastSentAt ?? this.context.state.now;
+    const times: bigint[] = [];
+    const overdue = this.own.nextOverdue;
+    if (overdue !== undefined) times.push(overdue);
+    if (this.own.hasSightings) times.push(maxTime(this.retryAt, last + this.interval));
+    else if (this.wantsHeartbeat(mode)) times.push(maxTime(this.retryAt, this.heartbeatAt(last)));
+    return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
+  }
+
+  /** S-7: the (f + 1)-th highest head of the other lanes. It is the lower bound for a new head. */
+  private foreignHead(): Nanos {
+    const { state, lanes } = this.context;
+    const heads: Nanos[] = [];
+    for (const key of state.committee.keys) {
+      const lane = lanes.get(key);
+      if (lane !== undefined && !state.isSelf(key)) heads.push(lane.newest.head);
+    }
+    heads.sort((a, b) => compareTimes(b, a));
+    return heads[state.committee.f] ?? Nanos.of(0n);
+  }
+
+  /** Unordered transactions that f + 1 lanes carry. They become due once the horizon passes them. */
+  get dueSoon(): ReadonlySet<TransactionRecord> {
+    return this.carriers.widelyCarried;
+  }
+}
+
+/** The lanes that carry a transaction. */
+interface CarrierEntry {
+  readonly lanes: Set<Lane>;
+  /** How many of the lanes count (O-1). Joiners' lanes and dead lanes do not (E-1). */
+  counting: number;
+  /** S-6: the lowest timestamp from a counting lane. */
+  lowest: bigint;
+}
+
+/** S-2, S-6: tracks which lanes, including the local one, carry each unordered transaction. */
+class Carriers {
+  private readonly context: ReplicaContext;
+  private readonly entries = new Map<TransactionRecord, CarrierEntry>();
+  /** Transactions carried by at least f + 1 counting lanes. They will become due. */
+  readonly widelyCarried = new Set<TransactionRecord>();
+
+  constructor(context: ReplicaContext) {
+    this.context = context;
+  }
+
+  /** Returns whether this is the (f + 1)-th counting sighting, or undefined if it does not count. */
+  add(lane: Lane, record: TransactionRecord, timestamp: bigint): boolean | undefined {
+    const entry = this.entries.get(record) ?? { lanes: new Set<Lane>(), counting: 0, lowest: Nanos.max };
+    this.entries.set(record, entry);
+    if (entry.lanes.has(lane)) return undefined;
+    entry.lanes.add(lane);
+    if (!this.counts(lane)) return undefined;
+    entry.counting++;
+    if (timestamp < entry.lowest) entry.lowest = timestamp;
+    const isShared = entry.counting === this.context.state.committee.f + 1;
+    if (isShared) this.widelyCarried.add(record);
+    return isShared;
+  }
+
+  /** O-1, E-1: joiners and validators proven faulty cannot contribute to the f + 1. */
+  private counts(lane: Lane): boolean {
+    return !lane.dead && this.context.state.committee.indexOf(lane.key) !== undefined;
+  }
+
+  countOf(record: TransactionRecord): number {
+    return this.entries.get(record)?.counting ?? 0;
+  }
+
+  lowestOf(record: TransactionRecord): bigint {
+    return this.entries.get(record)?.lowest ?? Nanos.max;
+  }
+
+  /** The owners of the lanes that carry the transaction. They should all have its body. */
+  ownersOf(record: TransactionRecord): readonly ValidatorKey[] {
+    return [...(this.entries.get(record)?.lanes ?? [])].map((lane) => lane.key);
+  }
+
+  /** E-1: a new committee changes which lanes count, and possibly f. */
+  recount(): void {
+    const { f } = this.context.state.committee;
+    this.widelyCarried.clear();
+    for (const [record, entry] of this.entries) {
+      entry.counting = [...entry.lanes].filter((lane) => this.counts(lane)).length;
+      if (entry.counting > f) this.widelyCarried.add(record);
+    }
+  }
+
+  /** Removes transactions that are finished or no longer referenced. */
+  forget(isFinished: (record: TransactionRecord) => boolean): void {
+    for (const record of this.entries.keys()) {
+      if (!isFinished(record) && record.refCount > 0) continue;
+      this.entries.delete(record);
+      this.widelyCarried.delete(record);
+    }
+  }
+}

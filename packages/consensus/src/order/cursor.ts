@@ -1,0 +1,188 @@
+import { must, type Nanos } from "@touchmark/core";
+import type { OrderRules } from "../protocol/rules.ts";
+import type { Point, SightedBatch } from "./point.ts";
+import {
+  type Entries,
+  type Entry,
+  LANE_IDS_MAX,
+  NONE,
+  type OrderLane,
+  type SightingPool,
+} from "./sighting-pool.ts";
+import type { TransactionRecord } from "./transaction-table.ts";
+
+/** The state of one `enter` call. */
+interface Pass {
+  readonly horizon: bigint;
+  readonly ignoredUpTo: bigint;
+  readonly visit: number;
+  readonly sighted: Entry[];
+}
+
+/** The batches that a cut adds to one lane. `added` counts the sightings stored from them. */
+export interface LaneStep {
+  readonly lane: OrderLane;
+  readonly batches: readonly SightedBatch[];
+  added: number;
+}
+
+/** A transaction that stops being live, because it is ordered or can never be ordered. */
+export interface Departure {
+  readonly entry: Entry;
+  /** Its `validUntil`, if the block contains it. */
+  readonly orderedUntil: Nanos | undefined;
+  /** The entry's previous values, for undoing the step. */
+  newest: number;
+  orderedBefore: Nanos | undefined;
+}
+
+/** The reversible changes that one cut makes to the order state. */
+export class Step {
+  readonly parentHorizon: bigint;
+  readonly lanes: readonly LaneStep[];
+  departures: readonly Departure[] = [];
+  /** While the step is undone: one entry reference for each of its sightings, to keep the entries alive. */
+  parked: Entry[] = [];
+
+  constructor(parentHorizon: bigint, lanes: readonly LaneStep[]) {
+    this.parentHorizon = parentHorizon;
+    this.lanes = lanes;
+  }
+}
+
+/**
+ * Holds the order state at one point at a time. Moving to another point undoes and replays the steps in
+ * between. Normally the cursor only moves forward. It moves back when a candidate is dropped or two cuts
+ * compete for a height.
+ */
+export class Cursor {
+  readonly sightings: SightingPool;
+  readonly entries: Entries;
+  private readonly rules: OrderRules;
+  private readonly ttl: bigint;
+  private point: Point;
+  private visit = 0;
+
+  constructor(sightings: SightingPool, entries: Entries, rules: OrderRules, ttl: bigint, point: Point) {
+    this.sightings = sightings;
+    this.entries = entries;
+    this.rules = rules;
+    this.ttl = ttl;
+    this.point = point;
+  }
+
+  get current(): Point {
+    return this.point;
+  }
+
+  /** Returns a number that no entry's `visitedBy` has yet. */
+  nextVisit(): number {
+    return ++this.visit;
+  }
+
+  moveTo(target: Point): void {
+    const forward: Point[] = [];
+    let source = this.point;
+    let destination = target;
+    while (source !== destination) {
+      if (source.height >= destination.height) {
+        const { parent, step } = must(source.link, "parent of the current point");
+        this.undo(step);
+        source = parent;
+      } else {
+        forward.push(destination);
+        destination = must(destination.link, "parent of the target point").parent;
+      }
+    }
+    for (const { link } of forward.reverse()) this.replay(must(link, "link of the target point").step);
+    this.point = target;
+  }
+
+  /** Sets the current point to the result of the step just entered. */
+  arrive(point: Point): void {
+    this.point = point;
+  }
+
+  /** Stores the step's sightings. Returns their transactions, each once and marked as visited. */
+  enter(step: Step): readonly Entry[] {
+    const ignoredUpTo = this.rules.ignoredUpTo(step.parentHorizon, this.ttl);
+    const pass: Pass = { horizon: step.parentHorizon, ignoredUpTo, visit: this.nextVisit(), sighted: [] };
+    for (const lane of step.lanes) {
+      lane.added = 0;
+      for (const batch of lane.batches) this.enterBatch(lane, batch, pass);
+    }
+    return pass.sighted;
+  }
+
+  // Hot loop bodies in `order/` are separate functions. V8 optimises a long loop poorly in a function that
+  // runs only once per cut.
+  private enterBatch(step: LaneStep, { records, timestamps }: SightedBatch, pass: Pass): void {
+    for (let i = 0; i < records.length; i++) {
+      // O-2: a timestamp ignored now is ignored by every later cut.
+      if ((timestamps[i] ?? 0n) > pass.ignoredUpTo)
+        this.enterOne(step, must(records[i], "record"), timestamps, i, pass);
+    }
+  }
+
+  private enterOne(
+    step: LaneStep,
+    record: TransactionRecord,
+    timestamps: BigUint64Array,
+    index: number,
+    pass: Pass,
+  ): void {
+    const entry = this.entries.at(record);
+    if (this.isRemembered(entry, pass.horizon)) return;
+    this.sightings.push(entry, step.lane, must(timestamps[index], "timestamp"));
+    step.added++;
+    if (entry.visitedBy === pass.visit) return;
+    entry.visitedBy = pass.visit;
+    pass.sighted.push(entry);
+  }
+
+  /** O-2: whether an earlier block contains the transaction and it is still remembered at this horizon. */
+  isRemembered({ orderedUntil }: Entry, horizon: bigint): boolean {
+    return orderedUntil !== undefined && horizon < this.rules.rememberedUntil(orderedUntil, this.ttl);
+  }
+
+  private replay(step: Step): void {
+    this.enter(step);
+    this.unpark(step);
+    // The point's live counts are already known, so these are discarded.
+    const uncounted = new Int32Array(LANE_IDS_MAX);
+    for (const departure of step.departures) this.depart(departure, uncounted, 0n);
+  }
+
+  /** Detaches the transaction's sightings and subtracts them from `live`. */
+  depart(departure: Departure, live: Int32Array, ignoredUpTo: bigint): void {
+    const { entry, orderedUntil } = departure;
+    departure.newest = entry.newest;
+    departure.orderedBefore = entry.orderedUntil;
+    this.sightings.markDeparted(entry.newest, live, ignoredUpTo);
+    entry.newest = NONE;
+    if (orderedUntil !== undefined) entry.orderedUntil = orderedUntil;
+  }
+
+  /** Undoes a step, last change first. */
+  undo(step: Step): void {
+    for (const { entry, newest, orderedBefore } of step.departures) {
+      entry.newest = newest;
+      entry.orderedUntil = orderedBefore;
+      this.sightings.unmarkDeparted(newest);
+    }
+    for (const { lane, added } of step.lanes.toReversed()) {
+      for (let i = 0; i < added; i++) step.parked.push(this.sightings.pop(lane));
+    }
+  }
+
+  /** Undoes a step that produced no point. */
+  abandon(step: Step): void {
+    this.undo(step);
+    this.unpark(step);
+  }
+
+  unpark(step: Step): void {
+    for (const entry of step.parked) this.entries.drop(entry);
+    step.parked = [];
+  }
+}

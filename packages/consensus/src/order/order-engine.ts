@@ -1,0 +1,329 @@
+import {
+  assert,
+  type Digest,
+  type Epoch,
+  type Hasher,
+  Height,
+  must,
+  Nanos,
+  reject,
+  Seq,
+  type Txid,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import { FAIR_ORDER, type OrderRules } from "../protocol/rules.ts";
+import type { LaneState, OrderState, RememberedChunk } from "../protocol/snapshot.ts";
+import { Cursor, type Departure, Step } from "./cursor.ts";
+import { Extender, type ExtenderLimits, horizonOf, type NewLane } from "./extender.ts";
+import {
+  type CutAdvance,
+  type Extension,
+  type LaneAdvance,
+  type OrderPoint,
+  Point,
+  type PointLane,
+  type SightedBatch,
+} from "./point.ts";
+import { Ranking } from "./ranking.ts";
+import { Remembered } from "./remembered.ts";
+import { Entries, type Entry, NONE, type OrderLane, SightingPool } from "./sighting-pool.ts";
+import type { TransactionRecord, TransactionTable } from "./transaction-table.ts";
+
+export interface OrderOptions {
+  readonly limits: ExtenderLimits;
+  readonly table: TransactionTable;
+  readonly hasher: Hasher;
+  readonly rules?: OrderRules;
+}
+
+/**
+ * Computes the transaction order as a pure function of the chain of cuts (docs/spec/order.md).
+ *
+ * Up to W cuts can be open at once, and any of them may be replaced. Copying the state for each would be too
+ * slow, so it is stored once, at the point that the `Cursor` is on. Each cut is a reversible `Step`. The cost
+ * of a cut is proportional to the sightings it adds plus the transactions that have a consensus timestamp.
+ *
+ * Memory is freed only when a point settles. The settled state holds at most `liveMax` sightings per lane
+ * (C-3) and one entry per transaction ordered or expired within the last 2 TTL. Each open point adds its
+ * cut's sightings.
+ */
+export class OrderEngine {
+  private readonly limits: ExtenderLimits;
+  private readonly rules: OrderRules;
+  private readonly stores: OrderStores;
+  private readonly cursor: Cursor;
+  private readonly extender: Extender;
+  private settledPoint: Point;
+  /** Lanes that have left the settled point but whose sightings open points still hold. */
+  private leaving: readonly OrderLane[] = [];
+
+  private constructor(options: OrderOptions, initialize: (stores: OrderStores) => Point) {
+    const { limits, table, hasher, rules = FAIR_ORDER } = options;
+    const sightings = new SightingPool();
+    const entries = new Entries(table);
+    this.limits = limits;
+    this.rules = rules;
+    this.stores = { sightings, entries, remembered: new Remembered(entries, rules, limits.ttl) };
+    this.settledPoint = initialize(this.stores);
+    this.cursor = new Cursor(sightings, entries, rules, limits.ttl, this.settledPoint);
+    this.extender = new Extender(limits, rules, this.cursor, new Ranking(sightings, rules, hasher));
+  }
+
+  static atGenesis(options: OrderOptions, time: Nanos, lanes: readonly ValidatorKey[]): OrderEngine {
+    return new OrderEngine(options, ({ sightings }) => {
+      const opened: OrderLane[] = [];
+      for (const key of lanes) opened.push(sightings.openLane(key, opened));
+      const tip = { seq: Seq.min, digest: ZERO_DIGEST };
+      const at = { height: Height.min, horizon: time, lastTime: time };
+      return settledPoint(
+        at,
+        opened.map((lane) => ({ lane, tip, head: time, counts: true, live: 0 })),
+      );
+    });
+  }
+
+  static fromState(options: OrderOptions, state: OrderState): OrderEngine {
+    return new OrderEngine(options, (stores) => importState(stores, options.table, state));
+  }
+
+  /** Y-1: the remembered chunks that will not change any more, newest first. */
+  get completeChunks(): Iterable<RememberedChunk> {
+    return this.stores.remembered.completeChunks();
+  }
+
+  /** Y-1: exports the settled state for `fromState`. The cost is proportional to its size. */
+  exportState(id: SettledId): OrderState {
+    this.moveToSettled();
+    return exportState(this.stores, this.settledPoint, id);
+  }
+
+  /** Moves the cursor to the settled point, so that only its live sightings remain. */
+  private moveToSettled(): void {
+    this.cursor.moveTo(this.settledPoint);
+    this.freeIgnored(this.settledPoint);
+  }
+
+  /** The point after the last delivered cut. */
+  get settled(): OrderPoint {
+    return this.settledPoint;
+  }
+
+  /** Applies a cut to a parent point. Applying the same cut again returns the same point. */
+  extend(parent: OrderPoint, advance: CutAdvance): Extension {
+    assert(parent instanceof Point, "the point must come from an order engine");
+    if (!this.isOpen(parent)) return reject("PARENT_GONE", { height: parent.height });
+    assert(advance.height === parent.height + 1, "a cut's height must be its parent's height plus one");
+    const known = parent.findChild(advance);
+    if (known !== undefined) return known;
+    // C-2: the horizon must advance, unless the cut lets slower lanes catch up.
+    const reached = horizonOf(advance.lanes, advance.f, this.rules);
+    const moves = this.rules.catchesUp && advance.lanes.some(({ batches }) => batches.length > 0);
+    if (reached <= parent.horizon && !moves) {
+      return reject("HORIZON_NOT_LATER", { got: reached, parent: parent.horizon });
+    }
+    const tipsHorizon = reached > parent.horizon ? reached : parent.horizon;
+    this.cursor.moveTo(parent);
+    const lanes = this.lanesOf(parent, advance.lanes);
+    const step = this.stepOf(parent, lanes, advance.lanes);
+    const result = this.extender.extend(parent, advance, tipsHorizon, step, lanes, this.cursor.enter(step));
+    if ("missing" in result) {
+      this.cursor.abandon(step);
+      return result;
+    }
+    const point = new Point(result, { parent, parentDigest: advance.parentDigest, step });
+    this.cursor.arrive(point);
+    return point;
+  }
+
+  /** Whether the point is the settled point or a descendant of it. */
+  private isOpen(point: Point): boolean {
+    return point.descendsFrom(this.settledPoint);
+  }
+
+  private lanesOf(parent: Point, advances: readonly LaneAdvance[]): readonly NewLane[] {
+    const opened: OrderLane[] = [];
+    return advances.map(({ key, tip, head, counts }, i) => {
+      let lane = parent.laneOf(key, i);
+      if (lane === undefined) {
+        lane = this.stores.sightings.openLane(key, [...this.lanesInUse(), ...opened]);
+        opened.push(lane);
+      }
+      return { lane, tip, head, counts };
+    });
+  }
+
+  private *lanesInUse(): Iterable<OrderLane> {
+    yield* this.leaving;
+    const points = [this.settledPoint];
+    for (const point of points) {
+      for (const { lane } of point.lanes) yield lane;
+      points.push(...point.children);
+    }
+  }
+
+  private stepOf(parent: Point, lanes: readonly NewLane[], advances: readonly LaneAdvance[]): Step {
+    const steps = lanes.map(({ lane, counts }, i) => {
+      // E-1: a joiner's sightings are stored so that they count once it becomes a validator.
+      const batches = counts || this.rules.keepsUncounted ? (advances[i]?.batches ?? []) : [];
+      return { lane, batches, added: 0 };
+    });
+    return new Step(parent.horizon, steps);
+  }
+
+  /** C-3: counts the sightings in these batches that would be live at the point. */
+  countLive(point: OrderPoint, batches: readonly SightedBatch[]): number {
+    assert(point instanceof Point && this.isOpen(point), "the point must be open in this order engine");
+    this.cursor.moveTo(point);
+    const ignoredUpTo = this.rules.ignoredUpTo(point.horizon, this.limits.ttl);
+    let count = 0;
+    for (const { records, timestamps } of batches) {
+      records.forEach((record, i) => {
+        if (must(timestamps[i], "timestamp") <= ignoredUpTo) return;
+        const { entry } = record;
+        if (entry === undefined || !this.cursor.isRemembered(entry, point.horizon)) count++;
+      });
+    }
+    return count;
+  }
+
+  /** Settles a delivered cut's point and discards its siblings. Returns the released records. */
+  settle(point: OrderPoint): readonly TransactionRecord[] {
+    assert(point instanceof Point, "the point must come from an order engine");
+    const { parent, step } = must(point.link, "parent link of the point being settled");
+    assert(parent === this.settledPoint, "points must settle in order");
+    if (!this.cursor.current.descendsFrom(point)) this.cursor.moveTo(point);
+    for (const sibling of parent.children) if (sibling !== point) this.release(sibling);
+    const { sightings, entries, remembered } = this.stores;
+    remembered.add(step.departures, point.horizon);
+    for (const { newest } of step.departures) sightings.freeChain(newest, entries);
+    const remaining = new Set(point.lanes.map(({ lane }) => lane));
+    const departed = parent.lanes.map(({ lane }) => lane).filter((lane) => !remaining.has(lane));
+    this.leaving = [...this.leaving, ...departed];
+    this.freeIgnored(point);
+    remembered.forget(point.horizon);
+    point.link = undefined;
+    this.settledPoint = point;
+    return entries.takeReleased();
+  }
+
+  /** O-2: frees sightings that all later cuts ignore, and those of lanes that have left. */
+  private freeIgnored(point: Point): void {
+    const { sightings, entries } = this.stores;
+    const ignoredUpTo = this.rules.ignoredUpTo(point.horizon, this.limits.ttl);
+    for (const { lane } of point.lanes) sightings.freeUpTo(lane, ignoredUpTo, entries);
+    for (const lane of this.leaving) sightings.freeUpTo(lane, Nanos.max, entries);
+    this.leaving = this.leaving.filter((lane) => lane.oldest !== NONE);
+  }
+
+  /** Discards an open point and its descendants. */
+  drop(point: OrderPoint): void {
+    assert(point instanceof Point, "the point must come from an order engine");
+    if (!this.isOpen(point) || point.link === undefined) return;
+    const { parent } = point.link;
+    if (this.cursor.current.descendsFrom(point)) this.cursor.moveTo(parent);
+    parent.children.splice(parent.children.indexOf(point), 1);
+    this.release(point);
+    point.link = undefined;
+  }
+
+  /** Releases the parked entries of a point and its descendants. The cursor must not be on any of them. */
+  private release(point: Point): void {
+    for (const child of point.children) this.release(child);
+    if (point.link !== undefined) this.cursor.unpark(point.link.step);
+  }
+}
+
+/** Identifies the settled point in the chain. Ordering itself does not use these values. */
+export interface SettledId {
+  readonly epoch: Epoch;
+  readonly digest: Digest;
+  readonly blockHash: Digest;
+  /** S-5: whether the lane's owner was proven faulty on chain. */
+  readonly isDead?: (lane: ValidatorKey) => boolean;
+}
+
+/** The data structures of an order engine. */
+interface OrderStores {
+  readonly sightings: SightingPool;
+  readonly entries: Entries;
+  readonly remembered: Remembered;
+}
+
+/** Y-1, S-6: each lane's live sightings in lane order, with lanes in tip order. */
+function liveLanes(
+  { sightings }: OrderStores,
+  settled: Point,
+  isDead: (lane: ValidatorKey) => boolean,
+): readonly LaneState[] {
+  return settled.lanes.map(({ lane, tip, head }) => {
+    const live: LaneState["live"][number][] = [];
+    for (let at = lane.oldest; at !== NONE; at = sightings.nextInLane(at)) {
+      live.push({ txid: sightings.entryOf(at).record.txid, timestamp: Nanos.of(sightings.timestampOf(at)) });
+    }
+    return { key: lane.key, tip, head, live, dead: isDead(lane.key) };
+  });
+}
+
+/**
+ * Y-1: exports all state that later blocks depend on. Remembered transactions are listed in chain order, so
+ * the result is identical on every replica.
+ */
+function exportState(stores: OrderStores, settled: Point, id: SettledId): OrderState {
+  const { horizon, height, lastTime } = settled;
+  const remembered = stores.remembered.at(horizon);
+  const { epoch, digest, blockHash, isDead = () => false } = id;
+  const lanes = liveLanes(stores, settled, isDead);
+  return { epoch, height, digest, blockHash, horizon, lastTime, lanes, remembered };
+}
+
+/** Loads an exported state into empty data structures and returns its settled point. */
+function importState(stores: OrderStores, table: TransactionTable, state: OrderState): Point {
+  const entryOf = (txid: Txid): Entry => {
+    const record = table.use(txid);
+    const entry = stores.entries.at(record);
+    // The entry now holds its own reference to the record.
+    table.release(record);
+    return entry;
+  };
+  const lanes: PointLane[] = [];
+  for (const { key, tip, head, live } of state.lanes) {
+    const lane = stores.sightings.openLane(
+      key,
+      lanes.map((it) => it.lane),
+    );
+    for (const { txid, timestamp } of live) stores.sightings.push(entryOf(txid), lane, timestamp);
+    lanes.push({ lane, tip, head, counts: true, live: live.length });
+  }
+  for (const chunk of state.remembered) {
+    const departures = chunk.map(({ txid, validUntil }): Departure => {
+      const entry = entryOf(txid);
+      entry.orderedUntil = validUntil;
+      return { entry, orderedUntil: validUntil, newest: NONE, orderedBefore: undefined };
+    });
+    stores.remembered.restore(departures, state.horizon);
+  }
+  return settledPoint(state, lanes);
+}
+
+/** A point created from genesis or an exported state. The next cut supplies f and the counting lanes. */
+function settledPoint(
+  { height, horizon, lastTime }: Pick<OrderState, "height" | "horizon" | "lastTime">,
+  lanes: readonly PointLane[],
+): Point {
+  const result = {
+    height,
+    horizon,
+    parentHorizon: horizon,
+    full: false,
+    transactions: [],
+    lastTime,
+    timersUntil: lastTime > horizon ? lastTime : horizon,
+    stillDue: 0,
+    liveCounts: lanes.map(({ live }) => live),
+    lanes,
+    f: undefined,
+    timestamped: undefined,
+  };
+  return new Point(result, undefined);
+}

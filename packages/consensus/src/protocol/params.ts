@@ -1,0 +1,143 @@
+import { assert, MILLISECOND, MINUTE, Nanos, SECOND } from "@touchmark/core";
+import { maxTime } from "./time.ts";
+
+/** Protocol parameters. Those that affect validity must be identical on all validators. */
+export interface Params {
+  /** S-4 (δ): the interval between batches under load. */
+  readonly batchInterval: Nanos;
+  /** S-4: the number of consecutive heartbeats before their interval starts doubling. */
+  readonly heartbeatsBeforeBackoff: number;
+  /** S-4: the maximum interval between heartbeats while work is pending. */
+  readonly heartbeatGapMax: Nanos;
+  readonly batchSightingsMax: number;
+  readonly batchBytesMax: number;
+  /** O-2: how long a timestamp counts. Also the maximum validity of a transaction. */
+  readonly ttl: Nanos;
+  /** S-2 (a): the minimum remaining validity of a transaction that no lane carries yet. */
+  readonly minValidity: Nanos;
+  /** C-3: how far one cut may advance a lane. */
+  readonly laneAheadBatches: number;
+  readonly laneAheadBytes: number;
+  /** S-6: the maximum number of live sightings per lane. */
+  readonly liveMax: number;
+  readonly blockTransactionsMax: number;
+  readonly blockBytesMax: number;
+  readonly transactionBytesMax: number;
+  /** V-3: an empty block is useful after this long without a block. */
+  readonly idleInterval: Nanos;
+  /** S-1: an arrival loses its timestamp if verification takes longer than this. */
+  readonly verifyTimeout: Nanos;
+  /** S-2 (d): how long a body may be missing before it is fetched. */
+  readonly fetchAfter: Nanos;
+  /** V-2 (Λ): a batch offered to the leader this long ago must be in its cut. */
+  readonly inclusionDelay: Nanos;
+  readonly inclusionDelayMax: Nanos;
+  /** P-5: how long useful work may wait before a view change. */
+  readonly viewTimeout: Nanos;
+  readonly viewTimeoutMax: Nanos;
+  /** V-2, P-5: delays doubled by failures halve after this many delivered heights. */
+  readonly backoffDecayHeights: number;
+  /** P-6: the retransmission interval. */
+  readonly resendInterval: Nanos;
+  /** O-5: the minimum interval between proposals while a height is open. */
+  readonly proposalInterval: Nanos;
+  /** P-2 (W): the maximum number of open heights above the last final one. */
+  readonly window: number;
+  /** S-7: a replica pauses its lane if its clock is this far ahead of its peers. */
+  readonly clockAheadMax: Nanos;
+  readonly clockSampleTtl: Nanos;
+  readonly pingInterval: Nanos;
+  /** E-1: the maximum number of heights in an epoch. */
+  readonly epochHeights: number;
+  /** Y-1: FINAL signs a snapshot at every height divisible by this. */
+  readonly snapshotEvery: number;
+  /** Y-1: how many recent heights a replica retains for peers that are behind. */
+  readonly retainedHeights: number;
+  /** Y-1: the byte limit for the batches of those heights. */
+  readonly retainedBytes: number;
+}
+
+/** The largest validator set that the wire formats and tests support. */
+export const VALIDATORS_MAX = 31;
+/** The wire format's limit on sightings per batch. */
+export const BATCH_SIGHTINGS_FORMAT_MAX = 1_024;
+/** The wire format's limit on open heights in a view change. */
+export const WINDOW_FORMAT_MAX = 16;
+
+/** The default parameters for `n` validators. */
+export function defaultParams(n: number): Params {
+  const params: Params = {
+    batchInterval: Nanos.of(maxTime(10n * MILLISECOND, BigInt(n) * MILLISECOND)),
+    heartbeatsBeforeBackoff: 10,
+    heartbeatGapMax: SECOND,
+    batchSightingsMax: 1_024,
+    batchBytesMax: 64 * 1024,
+    ttl: Nanos.of(5n * MINUTE),
+    // Half a second for each of the f + 1 lanes that must sight the transaction.
+    minValidity: Nanos.of(maxTime(2n * SECOND, BigInt(Math.floor((n - 1) / 3) + 1) * 500n * MILLISECOND)),
+    laneAheadBatches: 512,
+    laneAheadBytes: 4 * 1024 * 1024,
+    liveMax: 32_768,
+    blockTransactionsMax: 10_000,
+    blockBytesMax: 8 * 1024 * 1024,
+    transactionBytesMax: 64 * 1024,
+    idleInterval: Nanos.of(60n * SECOND),
+    verifyTimeout: Nanos.of(100n * MILLISECOND),
+    fetchAfter: Nanos.of(100n * MILLISECOND),
+    inclusionDelay: Nanos.of(250n * MILLISECOND),
+    inclusionDelayMax: Nanos.of(16n * SECOND),
+    viewTimeout: SECOND,
+    viewTimeoutMax: Nanos.of(30n * SECOND),
+    backoffDecayHeights: 100,
+    resendInterval: SECOND,
+    proposalInterval: Nanos.of(maxTime(20n * MILLISECOND, 2n * BigInt(n) * MILLISECOND)),
+    window: 4,
+    clockAheadMax: SECOND,
+    clockSampleTtl: Nanos.of(10n * SECOND),
+    pingInterval: Nanos.of(3n * SECOND),
+    epochHeights: 10_000,
+    snapshotEvery: 1_000,
+    retainedHeights: 2_000,
+    retainedBytes: 128 * 1024 * 1024,
+  };
+  checkParams(params);
+  return params;
+}
+
+/** Asserts the relations between parameters that the rules depend on. */
+export function checkParams(params: Params): void {
+  assert(params.window <= WINDOW_FORMAT_MAX, `P-4: window must be at most ${WINDOW_FORMAT_MAX}`);
+  assert(
+    params.batchSightingsMax <= BATCH_SIGHTINGS_FORMAT_MAX,
+    `S-4: batchSightingsMax must be at most ${BATCH_SIGHTINGS_FORMAT_MAX}`,
+  );
+  assert(params.window >= 1, "P-2: window must be at least 1");
+  assert(
+    params.viewTimeout >= 4n * params.inclusionDelay,
+    "P-5: viewTimeout must be at least 4 × inclusionDelay",
+  );
+  assert(params.viewTimeoutMax >= params.viewTimeout, "P-5: viewTimeoutMax must be at least viewTimeout");
+  assert(
+    params.inclusionDelayMax >= params.inclusionDelay,
+    "V-2: inclusionDelayMax must be at least inclusionDelay",
+  );
+  assert(
+    params.blockBytesMax >= params.transactionBytesMax,
+    "C-2: blockBytesMax must be at least transactionBytesMax",
+  );
+  assert(params.blockTransactionsMax >= 1, "C-2: blockTransactionsMax must be at least 1");
+  assert(params.laneAheadBytes >= params.batchBytesMax, "C-3: laneAheadBytes must be at least batchBytesMax");
+  assert(params.laneAheadBatches >= 4, "V-3: laneAheadBatches must be at least 4");
+  assert(params.batchSightingsMax <= params.liveMax, "S-6: batchSightingsMax must be at most liveMax");
+  assert(
+    params.ttl > params.verifyTimeout + params.inclusionDelayMax,
+    "O-2: ttl must exceed verifyTimeout + inclusionDelayMax",
+  );
+  assert(params.minValidity < params.ttl, "S-2: minValidity must be less than ttl");
+  assert(params.retainedHeights >= 2 * params.window, "Y-1: retainedHeights must be at least 2 × window");
+  assert(
+    params.retainedHeights >= params.snapshotEvery,
+    "Y-1: retainedHeights must be at least snapshotEvery",
+  );
+  assert(params.epochHeights > params.window, "E-1: epochHeights must exceed window");
+}

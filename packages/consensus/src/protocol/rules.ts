@@ -1,0 +1,176 @@
+import type { Nanos, View } from "@touchmark/core";
+import type { Committee } from "./committee.ts";
+import type { Message, PrepareCertificate } from "./messages.ts";
+import type { Params } from "./params.ts";
+import { maxTime } from "./time.ts";
+
+export type Validity = Pick<Params, "ttl" | "minValidity">;
+
+/** The number of lanes that carry a transaction, and the fault threshold. */
+export interface Carried {
+  readonly carriers: number;
+  readonly f: number;
+}
+
+const NO_CARRIERS: Carried = { carriers: 0, f: 0 };
+
+/**
+ * S-2 (a): whether a transaction's validity period allows it to be sighted at `timestamp`.
+ *
+ * A transaction that expires before reaching f + 1 lanes is never ordered or paid for, yet uses lane capacity
+ * for a whole TTL (S-6). It must therefore stay valid long enough to spread. The requirement drops by one
+ * step for each lane that carries it, to zero at f + 1. A step is longer than a batch takes to arrive, so if
+ * one correct lane accepts the transaction, the next one does too.
+ */
+export function mayBeSighted(
+  validUntil: bigint,
+  timestamp: bigint,
+  { ttl, minValidity }: Validity,
+  { carriers, f }: Carried = NO_CARRIERS,
+): boolean {
+  if (validUntil > timestamp + ttl) return false;
+  const steps = BigInt(Math.max(0, f + 1 - carriers));
+  return timestamp + (minValidity * steps) / BigInt(f + 1) < validUntil;
+}
+
+/** Replaceable lane rules. */
+export interface LaneRules {
+  /** S-7: the local clock's excessive lead, if any, given its lead over peers' clocks and lane heads. */
+  clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
+  /** S-6: above this many live sightings, a lane accepts only transactions that another lane carries. */
+  unsharedCapacity(liveMax: number): number;
+  /** S-2 (a): the minimum and maximum validity of a transaction. */
+  validity(params: Validity): Validity;
+}
+
+const LANE_RULES: LaneRules = {
+  // S-7: heads do not advance while the chain is idle, so every clock would appear to be ahead of them.
+  clockAhead: (measured) => measured,
+  // S-6: if lanes filled up with unshared transactions, none would ever collect f + 1 timestamps.
+  unsharedCapacity: (liveMax) => liveMax / 2,
+  validity: (params) => params,
+};
+
+/** Replaceable ordering rules. `c` is a transaction's consensus timestamp. */
+export interface OrderRules {
+  /** O-1: how many sorted timestamps precede c. If there are no others, c is infinite. */
+  timestampsBelow(present: number, f: number): number;
+  /** O-2: timestamps up to the returned value are ignored. */
+  ignoredUpTo(parentHorizon: bigint, ttl: bigint): bigint;
+  /** O-2: whether a transaction with c within the horizon may be ordered. */
+  isInTime(c: bigint, parentHorizon: bigint, validUntil: bigint, ttl: bigint): boolean;
+  /** O-2: an ordered transaction is remembered while the horizon is below the returned value. */
+  rememberedUntil(validUntil: bigint, ttl: bigint): bigint;
+  /** O-4: the transaction's time in the block. */
+  time(c: bigint, parentHorizon: bigint, previousTime: bigint): bigint;
+  /** C-2: how many counting lanes may have heads below the horizon. */
+  lanesBehind(lanes: number, f: number): number;
+  /** C-2: whether an empty cut may keep its parent's horizon while slower lanes catch up. */
+  readonly catchesUp: boolean;
+  /** C-2: whether a block takes a prefix of the due transactions when they do not fit at any horizon. */
+  readonly takesPrefix: boolean;
+  /** E-1: whether the sightings of a lane are stored before the lane counts. */
+  readonly keepsUncounted: boolean;
+}
+
+export const FAIR_ORDER: OrderRules = {
+  // O-1: f lanes may lie, so the f smallest timestamps prove nothing.
+  timestampsBelow: (_present, f) => f,
+  ignoredUpTo: (parentHorizon, ttl) => (parentHorizon > ttl ? parentHorizon - ttl : 0n),
+  // O-2: the first clause makes expiry permanent. Once the horizon reaches `validUntil`, no late sighting
+  // revives the transaction.
+  isInTime: (c, parentHorizon, validUntil, ttl) =>
+    parentHorizon < validUntil && c <= validUntil && validUntil - c <= ttl,
+  // O-2: by then, every timestamp that a correct lane could have given it is ignored.
+  rememberedUntil: (validUntil, ttl) => validUntil + ttl,
+  // O-4: later than every timer in the parent's block and every earlier transaction.
+  time: (c, parentHorizon, previousTime) => maxTime(c, maxTime(parentHorizon, previousTime) + 1n),
+  // C-2: f lanes may have failed permanently. The other n − f include f + 1 correct ones.
+  lanesBehind: (_lanes, f) => f,
+  // C-2: f lanes may have failed at the horizon while another is more than one cut (C-3) behind it.
+  catchesUp: true,
+  // C-2: a slow lane that catches up can make more than a block of transactions due below the parent's
+  // horizon.
+  takesPrefix: true,
+  keepsUncounted: true,
+};
+
+/** The prepare certificates of one height. */
+export interface CertificatesByView {
+  readonly highest: PrepareCertificate | undefined;
+  forView(view: View): PrepareCertificate | undefined;
+}
+
+/** Replaceable agreement rules. */
+export interface AgreementRules {
+  /** The number of votes in one phase that certify a cut. */
+  quorum(committee: Committee): number;
+  /** P-1: selects the certificate at a lower height that a vote in `view` may build on. */
+  certificateOf(certificates: CertificatesByView | undefined, view: View): PrepareCertificate | undefined;
+  /** P-1: whether a vote requires the whole chain of certificates below it. */
+  readonly isChained: boolean;
+  /** P-1: whether votes start above the highest finality certificate, not the executed height. */
+  readonly votesAboveHighestFinality: boolean;
+  /** V-2: whether a cut may be rejected only for omitting batches that were offered to the leader. */
+  readonly blamesAfterOffer: boolean;
+  /** C-2: whether a cut with a horizon of this age is acceptable. */
+  isFreshEnough(age: bigint): boolean;
+  /** V-3: whether an empty block is useful if it covers a large backlog of one lane. */
+  readonly acceptsLaneCatchUp: boolean;
+  /** P-4: the same choice for the heights that VIEW-CHANGE carries. */
+  readonly carriesAboveHighestFinality: boolean;
+  /** P-5: the view to move to when f + 1 validators have requested `claim` or higher. */
+  viewOnClaims(claim: number, view: View): number;
+  /** P-6: whether messages of this kind are retransmitted. */
+  isResent(kind: Message["kind"]): boolean;
+  /** P-6: whether validators with a missing FINAL vote are sent the commit certificate. */
+  readonly sendsCommitCertificates: boolean;
+  /** P-6: whether NEW-VIEW is retransmitted and forwarded to peers that are behind. */
+  readonly repeatsNewView: boolean;
+  /** P-6: whether a peer in a past epoch is sent that epoch's last certificate. */
+  readonly respondsToPastEpochs: boolean;
+  /**
+   * P-8: whether a slow height counts against the leader. `isLate` means that the PRE-PREPARE arrived more
+   * than Λ after the previous delivery.
+   */
+  countsAgainstLeader(isFull: boolean, isLate: boolean): boolean;
+  /** P-8: whether a fast height clears the count of slow ones. */
+  readonly resetsAfterFastHeight: boolean;
+  /** P-8: whether time with a closed window is excluded from the leader's delay. */
+  readonly excludesClosedWindow: boolean;
+}
+
+const AGREEMENT_RULES: AgreementRules = {
+  quorum: (committee) => committee.quorum,
+  // P-1: a certificate from another view may have been superseded by one that this replica never saw.
+  certificateOf: (certificates, view) => certificates?.forView(view),
+  isChained: true,
+  votesAboveHighestFinality: true,
+  blamesAfterOffer: true,
+  // C-2: after an outage, C-3 makes lanes catch up in several cuts with old horizons.
+  isFreshEnough: () => true,
+  acceptsLaneCatchUp: true,
+  carriesAboveHighestFinality: true,
+  // P-5: f + 1 requests include a correct validator's, so the jump needs no limit.
+  viewOnClaims: (claim) => claim,
+  isResent: () => true,
+  sendsCommitCertificates: true,
+  repeatsNewView: true,
+  respondsToPastEpochs: true,
+  // P-8: a full block indicates overload, unless the leader proposed it late.
+  countsAgainstLeader: (isFull, isLate) => !isFull || isLate,
+  resetsAfterFastHeight: false,
+  excludesClosedWindow: true,
+};
+
+/**
+ * The rules that a protocol fork can replace. The simulator plants faults by replacing single rules, to show
+ * that its checker and scenarios detect the result.
+ */
+export interface Rules {
+  readonly lanes: LaneRules;
+  readonly order: OrderRules;
+  readonly agreement: AgreementRules;
+}
+
+export const RULES: Rules = { lanes: LANE_RULES, order: FAIR_ORDER, agreement: AGREEMENT_RULES };

@@ -1,0 +1,194 @@
+import {
+  bytesToKey,
+  concatBytes,
+  DIGEST_BYTES,
+  type Digest,
+  domainDigest,
+  Epoch,
+  encode,
+  type Hasher,
+  type Height,
+  type Nanos,
+  SIGNATURE_BYTES,
+  type Signer as SignerPort,
+  u64ToBytes,
+  type View,
+} from "@touchmark/core";
+import {
+  type Chosen,
+  type Chunk,
+  type Cut,
+  chunk as chunkSchema,
+  cut as cutSchema,
+  type FinalBody,
+  type FinalityCertificate,
+  finalBody,
+  type LaneBatch,
+  laneBatchBody,
+  type Manifest,
+  type MessageOf,
+  manifest as manifestSchema,
+  type ViewChange,
+} from "./messages.ts";
+
+/**
+ * M-1: the signing context. Every signature covers a digest tagged with the message type, chain and epoch, so
+ * it cannot be reused for another purpose.
+ */
+export interface Chain {
+  readonly chainId: string;
+  readonly hasher: Hasher;
+}
+
+/** Signs digests with the validator's key, locally or remotely. */
+export type DigestSigner = SignerPort;
+
+function digestOf(chain: Chain, type: string, epoch: Epoch, fields: Uint8Array): Digest {
+  return domainDigest(chain.hasher, { type, chainId: chain.chainId, epoch }, fields);
+}
+
+function u64(value: number): Uint8Array {
+  return u64ToBytes(BigInt(value));
+}
+
+/** Values derived from a batch, cached because verification, lanes and serving all need them. */
+export interface BatchInfo {
+  readonly digest: Digest;
+  /** The digest as a map key. */
+  readonly key: string;
+  /** The previous batch's digest as a map key. */
+  readonly prevKey: string;
+  /** C-3: the size of the encoded body plus the signature. */
+  readonly bytes: number;
+}
+
+type UnsignedBatch = Omit<LaneBatch, "signature">;
+
+/** Messages are immutable, so results can be cached per object. */
+const batchInfos = new WeakMap<UnsignedBatch, { readonly chain: Chain; readonly info: BatchInfo }>();
+
+/** The digest excludes the signature, so a batch has exactly one identity. */
+export function batchInfo(chain: Chain, batch: UnsignedBatch): BatchInfo {
+  const known = batchInfos.get(batch);
+  if (known?.chain === chain) return known.info;
+  const body = encode(laneBatchBody, batch);
+  const digest = digestOf(chain, "batch", batch.epoch, body);
+  const bytes = body.length + SIGNATURE_BYTES;
+  const info = { digest, key: bytesToKey(digest), prevKey: bytesToKey(batch.prev), bytes };
+  batchInfos.set(batch, { chain, info });
+  return info;
+}
+
+export function batchDigest(chain: Chain, batch: UnsignedBatch): Digest {
+  return batchInfo(chain, batch).digest;
+}
+
+export function cutDigest(chain: Chain, epoch: Epoch, cut: Cut): Digest {
+  return digestOf(chain, "cut", epoch, encode(cutSchema, cut));
+}
+
+export interface VotePoint {
+  readonly epoch: Epoch;
+  readonly view: View;
+  readonly height: Height;
+  readonly digest: Digest;
+}
+
+export type VotePhase = "preprepare" | "prepare" | "commit";
+
+export function voteDigest(chain: Chain, phase: VotePhase, at: VotePoint): Digest {
+  return digestOf(chain, phase, at.epoch, concatBytes(u64(at.view), u64(at.height), at.digest));
+}
+
+export function finalDigest(chain: Chain, body: FinalBody): Digest {
+  return digestOf(chain, "final", body.epoch, encode(finalBody, body));
+}
+
+/** Covers only what each certificate certifies. The certificates carry their own signatures. */
+export function viewChangeDigest(
+  chain: Chain,
+  message: Pick<ViewChange, "epoch" | "view" | "finality" | "prepared">,
+): Digest {
+  const finality = finalityFields(message.finality);
+  const prepared = message.prepared.map(({ certificate }) =>
+    concatBytes(u64(certificate.height), certificate.digest, u64(certificate.view)),
+  );
+  return digestOf(
+    chain,
+    "viewchange",
+    message.epoch,
+    concatBytes(u64(message.view), ...finality, ...prepared),
+  );
+}
+
+function finalityFields(finality: FinalityCertificate | undefined): readonly Uint8Array[] {
+  if (finality === undefined) return [Uint8Array.of(0)];
+  return [Uint8Array.of(1), u64(finality.height), finality.digest];
+}
+
+export function newViewDigest(
+  chain: Chain,
+  message: Pick<MessageOf<"newView">, "epoch" | "view" | "viewChanges" | "chosen">,
+): Digest {
+  const changes = message.viewChanges.map((it) => viewChangeDigest(chain, it));
+  const chosen = message.chosen.map((it: Chosen) => concatBytes(u64(it.height), it.digest));
+  const numbers = [message.view, changes.length, chosen.length].map(u64);
+  return digestOf(chain, "newview", message.epoch, concatBytes(...numbers, ...changes, ...chosen));
+}
+
+export function complaintDigest(chain: Chain, epoch: Epoch, view: View): Digest {
+  return digestOf(chain, "complaint", epoch, u64(view));
+}
+
+export function pongDigest(chain: Chain, pong: { epoch: Epoch; nonce: Nanos; time: Nanos }): Digest {
+  return digestOf(chain, "pong", pong.epoch, concatBytes(u64ToBytes(pong.nonce), u64ToBytes(pong.time)));
+}
+
+/** A txid and a time. */
+const ENTRY_BYTES = DIGEST_BYTES + 8;
+
+/** The block hash covers the cut, the parent block and the ordered transactions, but not the state. */
+export function blockHash(
+  chain: Chain,
+  epoch: Epoch,
+  digest: Digest,
+  parent: Digest,
+  transactions: readonly { readonly txid: Uint8Array; readonly time: Nanos }[],
+): Digest {
+  const entries = new Uint8Array(ENTRY_BYTES * transactions.length);
+  const view = new DataView(entries.buffer);
+  transactions.forEach(({ txid, time }, i) => {
+    entries.set(txid, ENTRY_BYTES * i);
+    view.setBigUint64(ENTRY_BYTES * i + DIGEST_BYTES, time);
+  });
+  const root = digestOf(chain, "order", epoch, concatBytes(u64(transactions.length), entries));
+  return digestOf(chain, "block", epoch, concatBytes(digest, parent, root));
+}
+
+/** Cached because every FINAL vote in an epoch hashes the same list. */
+const setHashes = new WeakMap<
+  readonly Uint8Array[],
+  { readonly chain: Chain; readonly epoch: Epoch; readonly hash: Digest }
+>();
+
+/** The hash with which FINAL commits to the next height's validator set. */
+export function validatorsHash(chain: Chain, epoch: Epoch, keys: readonly Uint8Array[]): Digest {
+  const known = setHashes.get(keys);
+  if (known?.chain === chain && known.epoch === epoch) return known.hash;
+  const hash = digestOf(chain, "validators", epoch, concatBytes(u64(keys.length), ...keys));
+  setHashes.set(keys, { chain, epoch, hash });
+  return hash;
+}
+
+/** Y-1: chunks are reused across epochs, so their digests use a fixed epoch. */
+const NO_EPOCH = Epoch.of(0);
+
+export function chunkDigest(chain: Chain, entries: Chunk): Digest {
+  // The domain tag is part of the wire format, so it differs from the message name.
+  return digestOf(chain, "piece", NO_EPOCH, encode(chunkSchema, entries));
+}
+
+/** Y-1: the digest that FINAL signs at snapshot heights. */
+export function manifestDigest(chain: Chain, manifest: Manifest): Digest {
+  return digestOf(chain, "manifest", manifest.epoch, encode(manifestSchema, manifest));
+}

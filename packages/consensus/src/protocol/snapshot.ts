@@ -1,0 +1,140 @@
+import { type Digest, type Epoch, type Height, must, type Nanos, type Txid } from "@touchmark/core";
+import type { ValidatorKey } from "./committee.ts";
+import {
+  CHUNK_ENTRIES_MAX,
+  type Chunk,
+  type FinalityCertificate,
+  type JoinersFrom,
+  type LaneEnd,
+  type Manifest,
+  type Sighting,
+} from "./messages.ts";
+import { type Chain, chunkDigest, manifestDigest } from "./signing.ts";
+
+/** Y-1: a lane's tip and its live sightings, in lane order. */
+export interface LaneState extends LaneEnd {
+  readonly live: readonly Sighting[];
+}
+
+/** O-2: ordered transactions in chain order, from part of a large block or from several small ones. */
+export type RememberedChunk = readonly { readonly txid: Txid; readonly validUntil: Nanos }[];
+
+/** Y-1: the order engine's state after a height. With later cuts, it determines all later blocks. */
+export interface OrderState {
+  readonly epoch: Epoch;
+  readonly height: Height;
+  readonly digest: Digest;
+  readonly blockHash: Digest;
+  readonly horizon: Nanos;
+  /** O-4: the time of the last transaction. */
+  readonly lastTime: Nanos;
+  readonly lanes: readonly LaneState[];
+  /** O-2: the chunks that contain an ordered transaction that could still be sighted again. */
+  readonly remembered: readonly RememberedChunk[];
+}
+
+/** Y-1: all consensus state that later heights depend on. */
+export interface SnapshotData {
+  readonly order: OrderState;
+  /** The epoch's validators, and its last height as known at this point. */
+  readonly validators: readonly ValidatorKey[];
+  readonly epochEnd: Height;
+  /** E-1: the joiners whose lanes are part of later cuts. */
+  readonly joiners: readonly JoinersFrom[];
+  /** E-1: the tips of lanes that have left the roster, sorted by key. */
+  readonly past: readonly LaneEnd[];
+}
+
+/** Y-1: snapshot data with the manifest and chunks in which it is signed and served. */
+export interface Snapshot {
+  readonly data: SnapshotData;
+  readonly manifest: Manifest;
+  /** The manifest's digest, which FINAL signs as `liveHash`. */
+  readonly digest: Digest;
+  /** In manifest order. */
+  readonly chunks: readonly Chunk[];
+}
+
+/** A snapshot with the finality certificate of its own height. */
+export interface FinalSnapshot extends Snapshot {
+  readonly finality: FinalityCertificate;
+}
+
+/** More chunks than the largest block produces. */
+const PREPARED_AT_ONCE = 4;
+
+/** Builds snapshots. Each chunk of remembered transactions is hashed once and reused in later snapshots. */
+export class SnapshotMaker {
+  private readonly chain: Chain;
+  private readonly remembered = new WeakMap<RememberedChunk, { digest: Digest; chunk: Chunk }>();
+
+  constructor(chain: Chain) {
+    this.chain = chain;
+  }
+
+  /** Hashes a few complete chunks ahead of time, to spread the work over the heights between snapshots. */
+  prepare(completeChunks: Iterable<RememberedChunk>): void {
+    let budget = PREPARED_AT_ONCE;
+    for (const chunk of completeChunks) {
+      if (this.remembered.has(chunk)) continue;
+      this.hashed(chunk);
+      if (--budget === 0) return;
+    }
+  }
+
+  make(data: SnapshotData): Snapshot {
+    const { order, validators, epochEnd, joiners, past } = data;
+    const { epoch, height, digest, blockHash, horizon, lastTime } = order;
+    const chunks: Chunk[] = [];
+    const lanes = order.lanes.map(({ key, tip, head, dead, live }) => {
+      const entries = live.map(({ txid, timestamp }) => ({ txid, at: timestamp }));
+      const laneChunks: Chunk[] = [];
+      for (let at = 0; at < entries.length; at += CHUNK_ENTRIES_MAX) {
+        laneChunks.push(entries.slice(at, at + CHUNK_ENTRIES_MAX));
+      }
+      chunks.push(...laneChunks);
+      return { key, tip, head, dead, chunks: laneChunks.map((it) => chunkDigest(this.chain, it)) };
+    });
+    const remembered = order.remembered.map((it) => {
+      const hashed = this.hashed(it);
+      chunks.push(hashed.chunk);
+      return hashed.digest;
+    });
+    const header = { epoch, height, digest, blockHash, horizon, lastTime };
+    const manifest: Manifest = { ...header, epochEnd, validators, joiners, lanes, past, remembered };
+    return { data, manifest, digest: manifestDigest(this.chain, manifest), chunks };
+  }
+
+  private hashed(remembered: RememberedChunk): { readonly digest: Digest; readonly chunk: Chunk } {
+    const known = this.remembered.get(remembered);
+    if (known !== undefined) return known;
+    const chunk = remembered.map(({ txid, validUntil }) => ({ txid, at: validUntil }));
+    const hashed = { digest: chunkDigest(this.chain, chunk), chunk };
+    this.remembered.set(remembered, hashed);
+    return hashed;
+  }
+}
+
+/** The digests of all chunks, by index. */
+export function chunkDigests(manifest: Manifest): readonly Digest[] {
+  return [...manifest.lanes.flatMap((lane) => lane.chunks), ...manifest.remembered];
+}
+
+/** Rebuilds a snapshot from its manifest and chunks. The caller must have verified the chunk digests. */
+export function snapshotOf(chain: Chain, manifest: Manifest, chunks: readonly Chunk[]): Snapshot {
+  return { data: dataOf(manifest, chunks), manifest, digest: manifestDigest(chain, manifest), chunks };
+}
+
+function dataOf(manifest: Manifest, chunks: readonly Chunk[]): SnapshotData {
+  const { epoch, height, digest, blockHash, horizon, lastTime, validators, epochEnd, joiners, past } =
+    manifest;
+  let next = 0;
+  const take = (): Chunk => must(chunks[next++], "chunk");
+  const lanes = manifest.lanes.map(({ key, tip, head, dead, chunks: digests }) => {
+    const live = digests.flatMap(() => take().map(({ txid, at }) => ({ txid, timestamp: at })));
+    return { key, tip, head, dead, live };
+  });
+  const remembered = manifest.remembered.map(() => take().map(({ txid, at }) => ({ txid, validUntil: at })));
+  const order = { epoch, height, digest, blockHash, horizon, lastTime, lanes, remembered };
+  return { order, validators, epochEnd, joiners, past };
+}

@@ -1,0 +1,308 @@
+import {
+  type Digest,
+  Epoch,
+  equalBytes,
+  type Rejection,
+  type Result,
+  reject,
+  type SignatureVerifier,
+  type SignedItem,
+} from "@touchmark/core";
+import { Committee, isValidatorSet, type ValidatorIndex } from "./committee.ts";
+import type {
+  FinalityCertificate,
+  LaneBatch,
+  Message,
+  MessageOf,
+  PrepareCertificate,
+  Prepared,
+  Signer,
+  Verified,
+  ViewChange,
+} from "./messages.ts";
+import {
+  batchDigest,
+  type Chain,
+  complaintDigest,
+  cutDigest,
+  finalDigest,
+  manifestDigest,
+  newViewDigest,
+  pongDigest,
+  validatorsHash,
+  viewChangeDigest,
+  voteDigest,
+} from "./signing.ts";
+
+export type VerifyCode =
+  | "UNKNOWN_EPOCH"
+  | "UNKNOWN_VALIDATOR"
+  | "BAD_SIGNATURE"
+  | "SHORT_QUORUM"
+  | "SIGNERS_NOT_ASCENDING"
+  | "CERTIFICATE_MISMATCH";
+
+/** Returns the committee of an epoch, if known. */
+export type CommitteeOf = (epoch: Epoch) => Committee | undefined;
+
+/**
+ * M-2: checks all signatures and certificates in a message, using only the committees. The host runs this off
+ * its event loop, before the replica receives the message.
+ */
+export class MessageVerifier {
+  private readonly chain: Chain;
+  private readonly committeeOf: CommitteeOf;
+  private readonly verifier: SignatureVerifier;
+
+  constructor(chain: Chain, committeeOf: CommitteeOf, verifier: SignatureVerifier) {
+    this.chain = chain;
+    this.committeeOf = committeeOf;
+    this.verifier = verifier;
+  }
+
+  verify(message: Message): Result<Verified, VerifyCode> {
+    const items: SignedItem[] = [];
+    const failure = new SignatureCollector(this.chain, this.committeeOf, items).collect(message);
+    if (failure !== undefined) return failure;
+    const [first] = items;
+    const isValid =
+      items.length === 1 && first !== undefined
+        ? this.verifier.verify(first)
+        : this.verifier.verifyBatch(items).every((it) => it === 1);
+    if (!isValid) return reject("BAD_SIGNATURE", { kind: message.kind });
+    // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the Verified brand
+    return message as Verified;
+  }
+}
+
+type Failure = Rejection<VerifyCode> | undefined;
+
+/** Checks a message's structure and collects the signatures to verify. */
+class SignatureCollector {
+  private readonly chain: Chain;
+  private readonly committeeOf: CommitteeOf;
+  private readonly items: SignedItem[];
+
+  constructor(chain: Chain, committeeOf: CommitteeOf, items: SignedItem[]) {
+    this.chain = chain;
+    this.committeeOf = committeeOf;
+    this.items = items;
+  }
+
+  collect(message: Message): Failure {
+    switch (message.kind) {
+      case "batch":
+        return this.batch(message.batch);
+      case "preprepare":
+        return this.preprepare(message);
+      case "prepare":
+      case "commit":
+        return this.byValidator(message, voteDigest(this.chain, message.kind, message));
+      case "final":
+        return this.byValidator(message, finalDigest(this.chain, message));
+      case "viewChange":
+        return this.viewChange(message);
+      case "newView":
+        return this.newView(message);
+      case "complaint":
+        return this.byValidator(message, complaintDigest(this.chain, message.epoch, message.view));
+      case "evidence":
+        return (
+          this.batch(message.first) ?? (message.second === undefined ? undefined : this.batch(message.second))
+        );
+      case "block":
+        return this.block(message);
+      case "finality":
+        return this.finality(message.finality);
+      case "committed":
+        return this.signers(message.epoch, message.signers, voteDigest(this.chain, "commit", message));
+      case "snapshot":
+        return this.snapshot(message);
+      case "pong":
+        return this.byValidator(message, pongDigest(this.chain, message));
+      case "offer":
+      case "getBatches":
+      case "getCut":
+      case "cut":
+      case "getBlock":
+      case "getSnapshot":
+      case "getChunks":
+      case "chunk":
+      case "ping":
+        // Unsigned messages are either requests, or data that the replica checks by digest.
+        return undefined;
+    }
+  }
+
+  private signed(publicKey: Uint8Array, digest: Digest, signature: Uint8Array): void {
+    this.items.push({ algorithm: "ed25519", publicKey, message: digest, signature });
+  }
+
+  private byIndex(epoch: Epoch, index: number, digest: Digest, signature: Uint8Array): Failure {
+    const committee = this.committeeOf(epoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
+    if (!committee.isIndex(index)) return reject("UNKNOWN_VALIDATOR", { index });
+    this.signed(committee.keyOf(index), digest, signature);
+    return undefined;
+  }
+
+  private byValidator(
+    message: { readonly epoch: Epoch; readonly validator: ValidatorIndex; readonly signature: Uint8Array },
+    digest: Digest,
+  ): Failure {
+    return this.byIndex(message.epoch, message.validator, digest, message.signature);
+  }
+
+  /** `LaneSet` checks whether the key owns a lane. */
+  private batch(batch: LaneBatch): Failure {
+    this.signed(batch.lane, batchDigest(this.chain, batch), batch.signature);
+    return undefined;
+  }
+
+  private preprepare(message: MessageOf<"preprepare">): Failure {
+    const { epoch, view, cut, parentCertificate } = message;
+    const committee = this.committeeOf(epoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
+    if (parentCertificate !== undefined) {
+      const failure = this.prepareCertificate(parentCertificate);
+      if (failure !== undefined) return failure;
+      // P-1: the certificate must be for the cut's parent, in the same view.
+      const fits =
+        parentCertificate.epoch === epoch &&
+        parentCertificate.view === view &&
+        parentCertificate.height === cut.height - 1 &&
+        equalBytes(parentCertificate.digest, cut.parent);
+      if (!fits) return reject("CERTIFICATE_MISMATCH", { height: cut.height });
+    }
+    const at = { epoch, view, height: cut.height, digest: cutDigest(this.chain, epoch, cut) };
+    const digest = voteDigest(this.chain, "preprepare", at);
+    return this.byIndex(epoch, committee.leaderOf(view), digest, message.signature);
+  }
+
+  /** A certificate needs a quorum of distinct signers from its own epoch's committee, in ascending order. */
+  private signers(epoch: Epoch, signers: readonly Signer[], digest: Digest): Failure {
+    const committee = this.committeeOf(epoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
+    return this.signersOf(committee, signers, digest);
+  }
+
+  private signersOf(committee: Committee, signers: readonly Signer[], digest: Digest): Failure {
+    if (signers.length < committee.quorum) return reject("SHORT_QUORUM", { got: signers.length });
+    let last = -1;
+    for (const { validator, signature } of signers) {
+      if (validator <= last) return reject("SIGNERS_NOT_ASCENDING", { validator });
+      last = validator;
+      if (!committee.isIndex(validator)) return reject("UNKNOWN_VALIDATOR", { index: validator });
+      this.signed(committee.keyOf(validator), digest, signature);
+    }
+    return undefined;
+  }
+
+  private prepareCertificate(certificate: PrepareCertificate): Failure {
+    const digest = voteDigest(this.chain, "prepare", certificate);
+    return this.signers(certificate.epoch, certificate.signers, digest);
+  }
+
+  private finality(certificate: FinalityCertificate): Failure {
+    return this.signers(certificate.epoch, certificate.signers, finalDigest(this.chain, certificate));
+  }
+
+  private prepared(prepared: Prepared): Failure {
+    const { cut, certificate } = prepared;
+    const matches =
+      certificate.height === cut.height &&
+      equalBytes(certificate.digest, cutDigest(this.chain, certificate.epoch, cut));
+    return matches
+      ? this.prepareCertificate(certificate)
+      : reject("CERTIFICATE_MISMATCH", { height: cut.height });
+  }
+
+  private viewChange(message: ViewChange): Failure {
+    const invalidFinality = message.finality && this.finality(message.finality);
+    if (invalidFinality !== undefined) return invalidFinality;
+    for (const prepared of message.prepared) {
+      const { certificate } = prepared;
+      // P-4: only certificates of this epoch and of lower views are allowed.
+      if (certificate.epoch !== message.epoch || certificate.view >= message.view) {
+        return reject("CERTIFICATE_MISMATCH", { height: certificate.height });
+      }
+      const failure = this.prepared(prepared);
+      if (failure !== undefined) return failure;
+    }
+    return this.byValidator(message, viewChangeDigest(this.chain, message));
+  }
+
+  private newView(message: MessageOf<"newView">): Failure {
+    const committee = this.committeeOf(message.epoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: message.epoch });
+    if (message.viewChanges.length < committee.quorum) {
+      return reject("SHORT_QUORUM", { got: message.viewChanges.length });
+    }
+    let last = -1;
+    for (const change of message.viewChanges) {
+      if (change.validator <= last) return reject("SIGNERS_NOT_ASCENDING", { validator: change.validator });
+      last = change.validator;
+      if (change.epoch !== message.epoch || change.view !== message.view) {
+        return reject("CERTIFICATE_MISMATCH", { validator: change.validator });
+      }
+      const failure = this.viewChange(change);
+      if (failure !== undefined) return failure;
+    }
+    const leader = committee.leaderOf(message.view);
+    return this.byIndex(message.epoch, leader, newViewDigest(this.chain, message), message.signature);
+  }
+
+  private block(message: MessageOf<"block">): Failure {
+    const { cut, finality } = message;
+    const matches =
+      finality.height === cut.height &&
+      equalBytes(finality.digest, cutDigest(this.chain, finality.epoch, cut));
+    if (!matches) return reject("CERTIFICATE_MISMATCH", { height: cut.height });
+    for (const batch of message.batches) this.batch(batch);
+    return this.finality(finality);
+  }
+
+  /**
+   * Y-1: the certificate must sign the manifest, and its signers must follow from a known committee. Each
+   * change names the next validator set under a quorum of the previous one. An unchanged set may sign for any
+   * later epoch.
+   */
+  private snapshot({ knownEpoch, changes, finality, manifest }: MessageOf<"snapshot">): Failure {
+    const matches =
+      finality.liveHash !== undefined &&
+      finality.height === manifest.height &&
+      finality.epoch === manifest.epoch &&
+      equalBytes(finality.digest, manifest.digest) &&
+      equalBytes(finality.blockHash, manifest.blockHash) &&
+      equalBytes(finality.liveHash, manifestDigest(this.chain, manifest));
+    if (!matches) return reject("CERTIFICATE_MISMATCH", { height: manifest.height });
+    let committee = this.committeeOf(knownEpoch);
+    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: knownEpoch });
+    for (const change of changes) {
+      const failure = this.laterFinality(committee, change.finality);
+      if (failure !== undefined) return failure;
+      const { epoch, nextValidatorsHash } = change.finality;
+      const hashMatches = equalBytes(
+        nextValidatorsHash,
+        validatorsHash(this.chain, epoch, change.validators),
+      );
+      if (!hashMatches || !isValidatorSet(change.validators))
+        return reject("CERTIFICATE_MISMATCH", { epoch });
+      committee = new Committee(Epoch.of(epoch + 1), change.validators);
+    }
+    return this.laterFinality(committee, finality);
+  }
+
+  private laterFinality(known: Committee, finality: FinalityCertificate): Failure {
+    const { epoch, height } = finality;
+    if (epoch < known.epoch) return reject("CERTIFICATE_MISMATCH", { height });
+    const committee = epoch === known.epoch ? known : new Committee(epoch, known.keys);
+    return this.signersOf(committee, finality.signers, finalDigest(this.chain, finality));
+  }
+}
+
+/** Marks a message created by this replica as verified. */
+export function ownMessage(message: Message): Verified {
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: its signatures are local or were verified on arrival
+  return message as Verified;
+}

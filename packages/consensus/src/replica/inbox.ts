@@ -1,0 +1,297 @@
+import { bytesToKey, equalBytes, type Nanos, Seq } from "@touchmark/core";
+import type {
+  BatchId,
+  FinalityCertificate,
+  LaneBatch,
+  Message,
+  MessageOf,
+  Verified,
+} from "../protocol/messages.ts";
+import { pongDigest } from "../protocol/signing.ts";
+import type { PeerKey } from "../state/io.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import { BLOCKS_AHEAD } from "../sync/catch-up.ts";
+import { estimateBytes, PeerQuota } from "../sync/server.ts";
+import type { Incarnation } from "./replica.ts";
+
+/** The maximum number of small batches in one response. It matches the default C-3 limit. */
+const SERVED_BATCHES_MAX = 512;
+/** Each group of this many sightings counts as one extra batch. */
+const SERVED_SIGHTINGS = 128;
+/** The maximum number of ancestors visited for one requested batch. */
+const SERVED_WALK_MAX = 1_024;
+/** S-7: the rate limit per peer for pongs, each of which costs a signature. */
+const PONGS_PER_SECOND = 4;
+
+/** Exceeds the request window, because a peer may respond with a later block than was requested. */
+const BLOCKS_ACCEPTED_AHEAD = 2 * BLOCKS_AHEAD;
+
+/** Routes each verified message to the component that handles it, and responds to peers that are behind. */
+export class Inbox {
+  private readonly parts: Incarnation;
+  private readonly pongs = new PeerQuota(PONGS_PER_SECOND);
+
+  constructor(parts: Incarnation) {
+    this.parts = parts;
+  }
+
+  private get state(): ReplicaState {
+    return this.parts.state;
+  }
+
+  /** Returns false if nothing can follow from the message, such as a vote that completes no quorum. */
+  receive(from: PeerKey, message: Verified): boolean {
+    // P-6: the replica's own messages arrive once they are durable, and are then tracked for retransmission.
+    if (this.state.isSelf(from)) this.parts.resend.track(message);
+    switch (message.kind) {
+      case "prepare":
+        return (
+          this.isCurrent(from, message.epoch, message.height, message.view) &&
+          this.parts.voting.onVote(message)
+        );
+      case "commit":
+        // P-6: COMMITs from an earlier view still count. The other validators may have delivered the height
+        // and be waiting only for this replica's FINAL, with their view timers stopped.
+        this.isCurrent(from, message.epoch, message.height, message.view);
+        return message.epoch === this.state.committee.epoch && this.parts.voting.onVote(message);
+      case "final": {
+        const isCounted = this.isCurrent(from, message.epoch, message.height, undefined);
+        const isQuorum = isCounted && this.parts.delivery.onFinal(message);
+        this.parts.delivery.compare(message);
+        return isQuorum;
+      }
+      case "batch":
+        return this.onBatch(from, message.batch);
+      default:
+        this.receiveOther(from, message);
+        return true;
+    }
+  }
+
+  private receiveOther(from: PeerKey, message: Verified): void {
+    switch (message.kind) {
+      case "preprepare":
+        if (this.isCurrent(from, message.epoch, message.cut.height, message.view))
+          this.parts.voting.onPreprepare(message);
+        break;
+      case "committed":
+        if (this.isCurrent(from, message.epoch, message.height, undefined))
+          this.parts.voting.onCommitted(from, message);
+        break;
+      case "viewChange":
+        this.onViewChange(from, message);
+        break;
+      case "newView":
+        if (message.epoch === this.state.committee.epoch) this.parts.views.onNewView(message);
+        break;
+      case "complaint":
+        if (message.epoch === this.state.committee.epoch && this.parts.complaints.onComplaint(message)) {
+          this.parts.leaveView("P-8 COMPLAINTS");
+        }
+        break;
+      case "evidence":
+        this.parts.lanes.addEvidence(message);
+        break;
+      default:
+        this.receiveSync(from, message);
+    }
+  }
+
+  /** Handles synchronisation and clock messages. */
+  private receiveSync(from: PeerKey, message: Message): void {
+    const { committee } = this.state;
+    const { server, snapshotFetch } = this.parts;
+    switch (message.kind) {
+      case "offer":
+        // V-2: only validators may offer batches, so that any f + 1 offers include a correct one.
+        if (committee.indexOf(from) !== undefined) this.parts.requests.offered(message.batches, from);
+        break;
+      case "getBatches":
+        this.serveBatches(from, message);
+        break;
+      case "getCut":
+        this.serveCut(from, message);
+        break;
+      case "cut":
+        this.onCut(message);
+        break;
+      case "getBlock":
+        server.onGetBlock(from, message);
+        break;
+      case "getSnapshot":
+        if (message.height < this.state.finalHeight) this.sendProgress(from, message.epoch);
+        server.onGetSnapshot(from, message);
+        break;
+      case "snapshot":
+        snapshotFetch.onSnapshot(from, message);
+        break;
+      case "getChunks":
+        server.onGetChunks(from, message);
+        break;
+      case "chunk":
+        snapshotFetch.onChunk(from, message);
+        break;
+      case "block":
+        this.onBlock(from, message);
+        break;
+      case "finality":
+        this.onFinality(from, message.finality);
+        break;
+      case "ping":
+        this.pong(from, message.nonce);
+        if (this.parts.resend.isBehind(message)) this.sendProgress(from, message.epoch);
+        snapshotFetch.onPeerHeight(message.height);
+        break;
+      case "pong":
+        // S-7: a pong does not identify its recipient, so it is accepted only directly from its signer.
+        if (message.epoch === committee.epoch && committee.indexOf(from) === message.validator) {
+          this.parts.clocks.onPong(
+            committee.keyOf(message.validator),
+            message.nonce,
+            message.time,
+            this.state.now,
+          );
+        }
+        break;
+      default:
+        break;
+    }
+  }
+
+  private isCurrent(from: PeerKey, epoch: number, height: number, view: number | undefined): boolean {
+    const { state } = this;
+    if (epoch > state.committee.epoch) return false;
+    const isBehind =
+      epoch < state.committee.epoch ||
+      height <= state.finalHeight ||
+      (view !== undefined && view < state.view);
+    // P-6: a message for an older epoch, view or final height shows that its sender is behind.
+    if (isBehind || height <= state.highestFinalHeight) this.sendProgress(from, epoch);
+    return !isBehind;
+  }
+
+  /** A peer in a past epoch receives that epoch's last certificate, which it can verify. */
+  private sendProgress(from: PeerKey, epoch: number): void {
+    const isPast = epoch < this.state.committee.epoch && this.state.rules.agreement.respondsToPastEpochs;
+    const end = isPast ? this.parts.epochs.endOf(epoch) : undefined;
+    this.parts.resend.sendProgress(from, epoch, end);
+  }
+
+  /** Returns false if the batch changes nothing, as is usual for duplicates and out-of-order batches. */
+  private onBatch(from: PeerKey, batch: LaneBatch): boolean {
+    const { state } = this;
+    const { lanes, requests } = this.parts;
+    const { version } = lanes;
+    // P-9: the loopback delay of the replica's own batch measures host lag.
+    if (state.isSelf(from)) state.lag.onBatchReturned(batch.seq, state.now);
+    const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
+    if (added.kind === "invalid")
+      state.out.observe({ kind: "ignored", message: "batch", reason: added.reason });
+    // S-3: request the missing predecessor from the sender, unless it arrives shortly.
+    const isRequested = added.kind === "unlinked" && requests.gap(added.lane, [from]);
+    return isRequested || lanes.version !== version;
+  }
+
+  private onViewChange(from: PeerKey, message: MessageOf<"viewChange">): void {
+    const { state } = this;
+    if (message.epoch > state.committee.epoch) return;
+    const isBehind =
+      message.epoch < state.committee.epoch ||
+      (state.viewActive && message.view <= state.view) ||
+      message.view < state.view;
+    if (isBehind) this.sendProgress(from, message.epoch);
+    if (message.epoch === state.committee.epoch) this.parts.views.onViewChange(message);
+  }
+
+  /** S-3: serves each requested batch with its ancestors, so that a gap closes in a few round trips. */
+  private serveBatches(from: PeerKey, request: MessageOf<"getBatches">): void {
+    let budget = SERVED_BATCHES_MAX;
+    // Requests within one gap share ancestors. Send each batch once.
+    const served = new Set<string>();
+    const pruned = request.batches.filter(({ id }) => this.isPruned(id));
+    if (pruned.length > 0) this.parts.server.forwardToArchive(from, { kind: "getBatches", batches: pruned });
+    for (const { above, id } of request.batches) {
+      const run: LaneBatch[] = [];
+      let key = bytesToKey(id.digest);
+      for (let seq = id.seq; seq > above && run.length < SERVED_WALK_MAX; seq = Seq.of(seq - 1)) {
+        const batch = this.parts.lanes.get(id.lane)?.find(key)?.batch ?? this.parts.archive.findBatch(key);
+        if (batch === undefined || served.has(key)) break;
+        served.add(key);
+        run.push(batch);
+        key = bytesToKey(batch.prev);
+      }
+      // S-5: send a forked lane newest first. The receiver may be at capacity, and accepts a batch only once
+      // it is known to be needed.
+      const isForked = this.parts.lanes.get(id.lane)?.forked === true;
+      for (const batch of isForked ? run : run.reverse()) {
+        if (budget <= 0 || !this.parts.server.sendBatch(from, batch)) return;
+        budget -= 1 + Math.floor(batch.sightings.length / SERVED_SIGHTINGS);
+      }
+    }
+  }
+
+  private isPruned({ lane: key, seq, digest }: BatchId): boolean {
+    const lane = this.parts.lanes.get(key);
+    return lane !== undefined && seq <= lane.settled.seq && !this.parts.archive.holds(digest);
+  }
+
+  private serveCut(from: PeerKey, request: MessageOf<"getCut">): void {
+    const { epoch } = this.state.committee;
+    const open = this.parts.open.find(request.digest)?.cut;
+    const archived = this.parts.archive.findCut(request.height, request.digest);
+    const found = open === undefined ? archived : ({ kind: "cut", epoch, cut: open } as const);
+    if (found !== undefined) this.parts.server.sendCut(from, found);
+    else if (request.height <= this.state.finalHeight) this.parts.server.forwardToArchive(from, request);
+  }
+
+  private onCut(message: MessageOf<"cut">): void {
+    const { state } = this;
+    const { height } = message.cut;
+    if (message.epoch !== state.committee.epoch || height <= state.delivered.height) return;
+    // Cuts are requested only when a certificate refers to them. Ignore any other cut.
+    const instance = this.parts.instances.find(height);
+    const digest = this.parts.open.digestOf(message.cut);
+    const isDecided = [instance?.decided, instance?.finality?.digest, instance?.implied].some(
+      (it) => it !== undefined && equalBytes(it, digest),
+    );
+    if (!isDecided && instance?.certificates.references(digest) !== true) return;
+    this.parts.open.add(message.cut, digest);
+    this.parts.requests.onCut(digest);
+  }
+
+  private onFinality(from: PeerKey, finality: FinalityCertificate): void {
+    // P-6: a peer whose latest certificate is old is behind.
+    if (finality.height < this.state.finalHeight) {
+      // E-1: a peer that has an epoch's last certificate is already in the next epoch.
+      const isEnd = this.parts.epochs.endOf(finality.epoch)?.height === finality.height;
+      this.sendProgress(from, isEnd ? finality.epoch + 1 : finality.epoch);
+    }
+    this.parts.delivery.adoptFinality(finality);
+  }
+
+  /** Y-1: handles a final block fetched during catch-up. */
+  private onBlock(from: PeerKey, message: MessageOf<"block">): void {
+    const { state } = this;
+    const { open, lanes, requests, catchUp } = this.parts;
+    const { height } = message.cut;
+    const isWanted =
+      height > state.delivered.height && height <= state.delivered.height + BLOCKS_ACCEPTED_AHEAD;
+    if (!isWanted || message.finality.epoch !== state.committee.epoch) return;
+    if (requests.onBlock(height, from)) catchUp.onBlock(height, estimateBytes(message.batches));
+    open.add(message.cut, message.finality.digest);
+    for (const batch of message.batches) {
+      this.onBatch(batch.lane, batch);
+      requests.expedite(lanes.get(batch.lane)?.firstAt(batch.seq)?.records ?? []);
+    }
+    this.parts.delivery.adoptFinality(message.finality);
+  }
+
+  private pong(from: PeerKey, nonce: Nanos): void {
+    const { state } = this;
+    if (state.self === undefined || state.isSelf(from) || !this.pongs.trySpend(from, state.now, 1)) return;
+    const { epoch } = state.committee;
+    const time = state.now;
+    const signature = state.signer.sign(pongDigest(state.chain, { epoch, nonce, time }));
+    state.out.send(from, { kind: "pong", nonce, time, validator: state.self, epoch, signature });
+  }
+}

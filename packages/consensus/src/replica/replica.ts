@@ -1,0 +1,395 @@
+import { assertNever, type Height, Nanos, View } from "@touchmark/core";
+import { Complaints } from "../agreement/complaints.ts";
+import type { AgreementContext } from "../agreement/context.ts";
+import { Delivery } from "../agreement/delivery.ts";
+import { Inclusion } from "../agreement/inclusion.ts";
+import { Instances } from "../agreement/instance.ts";
+import { OpenChain } from "../agreement/open-chain.ts";
+import { Pacemaker } from "../agreement/pacemaker.ts";
+import { Proposer } from "../agreement/proposer.ts";
+import { Resend, Stragglers } from "../agreement/retransmit.ts";
+import { ViewChanger } from "../agreement/view-change.ts";
+import { Voting } from "../agreement/voting.ts";
+import { type HeartbeatMode, Sightings } from "../intake/sightings.ts";
+import { type HeldBatch, type Lane, laneCapacity } from "../lanes/lane.ts";
+import { type Evidence, LaneSet } from "../lanes/lane-set.ts";
+import { PeerClocks } from "../lanes/peer-clocks.ts";
+import type { OrderPoint } from "../order/point.ts";
+import { type Admission, checkExecutionResult } from "../protocol/block.ts";
+import type { MessageOf } from "../protocol/messages.ts";
+import { RULES, type Rules } from "../protocol/rules.ts";
+import type { FinalSnapshot } from "../protocol/snapshot.ts";
+import { minTime } from "../protocol/time.ts";
+import { Epochs } from "../state/epochs.ts";
+import type { Effect, Input, ReplicaConfig, StateMachine } from "../state/io.ts";
+import { ReplicaState } from "../state/replica-state.ts";
+import { Archive } from "../sync/archive.ts";
+import { CatchUp } from "../sync/catch-up.ts";
+import { Checkpoints } from "../sync/checkpoints.ts";
+import { Requests } from "../sync/requests.ts";
+import { SyncServer } from "../sync/server.ts";
+import { type FetchedSnapshot, SnapshotFetch } from "../sync/snapshot-fetch.ts";
+import { type Checkpoint, type RecoveredState, type StartingPoint, startingPoint } from "../wal/records.ts";
+import { Inbox } from "./inbox.ts";
+import { initializeFrom, WalRecovery } from "./wal-recovery.ts";
+
+/**
+ * The consensus protocol as a deterministic state machine with no network, disk or clock: `step` takes an
+ * input and returns effects. Validators, joiners and followers all run the same replica.
+ *
+ * Y-1: adopting a snapshot starts a new `Incarnation` from a checkpoint, so snapshot sync and crash recovery
+ * share one code path.
+ */
+export class Replica implements StateMachine<Input, Effect> {
+  private readonly config: ReplicaConfig;
+  private readonly rules: Rules;
+  private incarnation: Incarnation;
+  private isObserver = false;
+  /** S-2 (b): the latest sender check from the host, passed on to the next incarnation. */
+  private admission: Admission = { accepts: () => false };
+
+  constructor(config: ReplicaConfig, rules: Rules = RULES) {
+    this.config = config;
+    this.rules = rules;
+    this.incarnation = new Incarnation(config, rules, { checkpoint: undefined, records: [] });
+  }
+
+  step(input: Input): readonly Effect[] {
+    if (input.kind === "executed") this.admission = input.executed.admission;
+    if (input.kind === "start") {
+      this.isObserver = input.recovered.observeOnly;
+      this.admission = input.recovered.admission;
+      this.startIncarnation(input.recovered);
+    }
+    const effects = this.incarnation.step(input);
+    const { successor } = this.incarnation;
+    if (successor === undefined) return effects;
+    const recovered: RecoveredState = {
+      records: [{ kind: "checkpoint", checkpoint: successor }],
+      stateHeight: successor.data.order.height,
+      admission: this.admission,
+      observeOnly: this.isObserver,
+    };
+    this.startIncarnation(recovered);
+    return [...effects, ...this.incarnation.step({ kind: "start", now: input.now, recovered })];
+  }
+
+  private startIncarnation(recovered: RecoveredState): void {
+    this.incarnation = new Incarnation(this.config, this.rules, startingPoint(recovered));
+  }
+}
+
+/** The delay before an overdue deadline is checked again. */
+const OVERDUE_RETRY = 2_000_000n;
+/** Y-1: a replica that is far behind cleans up its sightings only once per this many heights. */
+const CLEANUP_EVERY = 16;
+
+/**
+ * One run of a replica, from genesis or a checkpoint (Y-1) until it adopts a snapshot or stops. It creates
+ * the protocol components, passes each input to them, and then lets each of them act (`advance`).
+ */
+export class Incarnation implements StateMachine<Input, Effect>, AgreementContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly open: OpenChain;
+  readonly instances = new Instances();
+  readonly requests: Requests;
+  readonly archive: Archive;
+  readonly inclusion: Inclusion;
+  readonly delivery: Delivery;
+  readonly views: ViewChanger;
+  readonly voting: Voting;
+  readonly clocks: PeerClocks;
+  readonly proposer: Proposer;
+  private readonly pacemaker: Pacemaker;
+  readonly complaints: Complaints;
+  readonly sightings: Sightings;
+  readonly resend: Resend;
+  private readonly stragglers: Stragglers;
+  readonly epochs: Epochs;
+  readonly catchUp: CatchUp;
+  readonly checkpoints: Checkpoints;
+  readonly snapshotFetch: SnapshotFetch;
+  readonly server: SyncServer;
+  private readonly recovery: WalRecovery;
+  private readonly inbox: Inbox;
+  private readonly start: StartingPoint;
+  private wakeAt: Nanos | undefined;
+  /** Y-1: set when a snapshot has been fetched. The next incarnation starts from this checkpoint. */
+  successor: Checkpoint | undefined;
+
+  constructor(config: ReplicaConfig, rules: Rules, start: StartingPoint) {
+    const state = new ReplicaState(config, rules);
+    this.state = state;
+    this.start = start;
+    this.lanes = new LaneSet(state.chain, state.table, laneCapacity(state.params), {
+      held: (lane, held) => this.onHeld(lane, held),
+      forked: (lane, evidence) => this.reportEvidence(lane, evidence),
+    });
+    this.clocks = new PeerClocks(state.params);
+    this.open = new OpenChain(state, this.lanes, initializeFrom(start.checkpoint, state, this.lanes));
+    this.requests = new Requests(this);
+    this.archive = new Archive(this);
+    this.inclusion = new Inclusion(this);
+    this.sightings = new Sightings(this);
+    this.pacemaker = new Pacemaker(this, this.open, this.instances);
+    this.complaints = new Complaints(this);
+    this.checkpoints = new Checkpoints(this);
+    this.delivery = new Delivery(this, {
+      checkpoint: (snapshot) => this.persistCheckpoint(snapshot),
+      delivered: (height, point) => this.onDelivered(height, point),
+      progressed: () => this.onProgress(),
+    });
+    this.views = new ViewChanger(this, {
+      left: () => this.onViewLeft(),
+      entered: () => this.onViewEntered(),
+    });
+    this.voting = new Voting(this);
+    this.proposer = new Proposer(this);
+    this.resend = new Resend(this);
+    this.stragglers = new Stragglers(this);
+    this.epochs = new Epochs(this);
+    this.catchUp = new CatchUp(state, this.requests, (height) => this.hasDecidedCut(height));
+    this.snapshotFetch = new SnapshotFetch(this, (fetched) => this.endWithSnapshot(fetched));
+    this.server = new SyncServer(this);
+    this.inbox = new Inbox(this);
+    this.recovery = new WalRecovery(this);
+  }
+
+  step(input: Input): readonly Effect[] {
+    if (this.state.halted) return [];
+    // Protocol time never goes backwards, even if the host's clock does.
+    if (input.now > this.state.now) this.state.now = input.now;
+    if (this.wakeAt !== undefined) this.state.lag.onWake(this.state.now, this.wakeAt);
+    const hasChanged = this.handle(input);
+    if ((hasChanged || this.isDue) && !this.state.halted && this.successor === undefined) this.advance();
+    return this.state.out.take();
+  }
+
+  /** Whether the scheduled wake has been reached, or an earlier one is now needed. */
+  private get isDue(): boolean {
+    const { wakeAt } = this;
+    return wakeAt === undefined || this.state.now >= wakeAt || this.resend.nextAt < wakeAt;
+  }
+
+  /** Returns false if nothing can follow from the input. */
+  private handle(input: Input): boolean {
+    if (input.kind === "message") return this.inbox.receive(input.from, input.message);
+    this.handleLocal(input);
+    return true;
+  }
+
+  private handleLocal(input: Exclude<Input, { readonly kind: "message" }>): void {
+    switch (input.kind) {
+      case "start":
+        this.state.observing = input.recovered.observeOnly;
+        this.sightings.setAdmission(input.recovered.admission);
+        this.recovery.start(this.start);
+        break;
+      case "arrived":
+        this.sightings.arrived(input.refs);
+        break;
+      case "checked":
+        for (const it of input.bodies) this.sightings.checked(it);
+        break;
+      case "tick":
+        break;
+      case "executed":
+        checkExecutionResult(input.executed);
+        if (!this.delivery.onExecuted(input.executed)) break;
+        this.sightings.setAdmission(input.executed.admission);
+        this.recovery.lanesAdmitted();
+        if (!this.state.isFarBehind) this.sightings.retryWaiting();
+        break;
+      default:
+        assertNever(input);
+    }
+  }
+
+  private persistCheckpoint(snapshot: FinalSnapshot): void {
+    const checkpoint = this.checkpoints.record(snapshot, this.epochs.known);
+    this.state.out.persist({ kind: "checkpoint", checkpoint });
+  }
+
+  /** Y-1: ends this incarnation. The next one starts from the fetched snapshot, as after a restart. */
+  private endWithSnapshot({ snapshot, changes }: FetchedSnapshot): void {
+    const checkpoint = this.checkpoints.record(snapshot, this.epochs.knownWith(changes));
+    this.state.out.persist({ kind: "checkpoint", checkpoint });
+    this.sightings.abandon();
+    this.successor = checkpoint;
+  }
+
+  private onHeld(lane: Lane, held: HeldBatch): void {
+    const { out } = this.state;
+    // S-3: a batch must be in the WAL before any vote that depends on it. Own batches already are.
+    if (!this.recovery.isReplaying && !this.state.isSelf(lane.key))
+      out.persist({ kind: "batch", batch: held.batch });
+    this.complaints.trackDue(this.sightings.onBatchHeld(lane, held));
+    // S-2 (d): request missing bodies, from the lane's owner first.
+    for (const record of held.records) this.requests.sightedBody(record, lane.key);
+  }
+
+  /** S-5: persists and broadcasts evidence. The host submits it to the chain. */
+  private reportEvidence(lane: Lane, evidence: Evidence): void {
+    const message: MessageOf<"evidence"> = { kind: "evidence", ...evidence };
+    // A restart reports it again until it is on chain.
+    if (!this.recovery.isReplaying) this.state.out.persist({ kind: "evidence", evidence: message });
+    this.state.out.observe({ kind: "equivocation", lane: this.state.committee.indexOf(lane.key) });
+    this.state.out.push({ kind: "evidence", against: lane.key, evidence: message });
+    if (this.state.self !== undefined) this.state.out.broadcast(message);
+  }
+
+  private onDelivered(height: Height, point: OrderPoint): void {
+    const { state } = this;
+    const instance = this.instances.find(height);
+    const proposal = instance?.proposalOf(state.committee.leaderOf(state.view), state.view);
+    this.inclusion.onDelivered();
+    this.pacemaker.onDelivered();
+    const own = state.rosterAt(height).findIndex((key) => state.isSelf(key));
+    this.sightings.coveredLive = point.liveAfter[own] ?? 0;
+    if (!state.isFarBehind || height % CLEANUP_EVERY === 0) this.sightings.onDelivered();
+    // P-8: heights delivered during catch-up do not reflect on the leader.
+    if (state.highestFinalHeight > height) return;
+    const completedAt = proposal?.incompleteAt ?? proposal?.arrivedAt;
+    this.complaints.onDelivered(point.full, completedAt, this.inclusion.inclusionDelay);
+  }
+
+  private hasDecidedCut(height: number): boolean {
+    const instance = this.instances.find(height);
+    const digest = instance?.finality?.digest ?? instance?.committed?.digest;
+    return digest !== undefined && this.open.find(digest) !== undefined;
+  }
+
+  private onProgress(): void {
+    this.pacemaker.restart();
+    this.voting.forgetFinal(this.state.finalHeight);
+  }
+
+  private onViewLeft(): void {
+    this.pacemaker.viewLeft();
+    this.inclusion.viewFailed();
+    this.complaints.enterView();
+    this.complaints.trackDue(this.sightings.dueSoon);
+  }
+
+  private onViewEntered(): void {
+    this.pacemaker.viewEntered();
+    this.inclusion.enterView();
+    this.proposer.enterView();
+    this.complaints.enterView();
+    this.complaints.trackDue(this.sightings.dueSoon);
+  }
+
+  leaveView(reason: string): void {
+    this.views.leaveFor(View.of(this.state.view + 1), reason);
+  }
+
+  /** Performs all work that has become possible. Each step may enable the next. */
+  private advance(): void {
+    const { state } = this;
+    this.delivery.deliverReady();
+    if (this.epochs.advance()) this.onEpoch();
+    this.proposer.proposeReady();
+    this.voting.voteReady();
+    this.catchUp.tick();
+    this.sendDue();
+    this.runTimers();
+    const released = this.archive.release(state.table.takeForgotten());
+    if (released.length > 0) state.out.push({ kind: "release", txids: released });
+  }
+
+  private onEpoch(): void {
+    this.delivery.epochStarted();
+    this.clocks.keepOnly(this.state.committee.keys);
+    this.instances.clear();
+    this.open.clear();
+    this.views.reset();
+    this.proposer.enterView();
+    this.inclusion.enterView();
+    this.complaints.reset();
+    this.sightings.epochStarted();
+    this.complaints.trackDue(this.sightings.dueSoon);
+    this.pacemaker.viewEntered();
+    this.voting.forgetPersisted();
+    this.resend.reset();
+    this.recovery.apply();
+  }
+
+  /** Sends the next own batch, pings and offers, if due. */
+  private sendDue(): void {
+    const { state } = this;
+
+    const batch = state.runsLane
+      ? this.sightings.batchDue(state.committee.epoch, this.heartbeatMode(this.quietUntil))
+      : undefined;
+    if (batch !== undefined) {
+      state.out.persist({ kind: "batch", batch });
+      state.out.broadcast({ kind: "batch", batch });
+      state.lag.onBatchSent(batch.seq, state.now);
+    }
+    this.resend.ping();
+
+    const batches = this.sendsOffers ? this.inclusion.offersDue() : [];
+    if (batches.length === 0) return;
+    state.out.send(state.leaderKey, {
+      kind: "offer",
+      epoch: state.committee.epoch,
+      view: state.view,
+      batches,
+    });
+  }
+
+  /** V-2: only validators other than the leader send offers, and only in an active view. */
+  private get sendsOffers(): boolean {
+    const { state } = this;
+    return state.self !== undefined && state.viewActive && !state.isLeader;
+  }
+
+  /** S-4: undefined unless heartbeats are currently suppressed. */
+  private get quietUntil(): Nanos | undefined {
+    const until = this.voting.heartbeatsPausedUntil(this.sightings.dueSoon.size);
+    return until !== undefined && until > this.state.now ? until : undefined;
+  }
+
+  private heartbeatMode(quietUntil: Nanos | undefined): HeartbeatMode {
+    if (quietUntil !== undefined) return "never";
+    return this.pacemaker.isTimerDue || this.pacemaker.isIdleBlockDue ? "always" : "forTransactions";
+  }
+
+  private runTimers(): void {
+    const { state } = this;
+    this.requests.tick();
+    // Y-1: an archive node needs every block, so it never fetches a snapshot.
+    if (this.state.config.archives !== true) this.snapshotFetch.tick();
+    this.complaints.tick();
+    this.stragglers.tick();
+    if (state.self !== undefined && this.pacemaker.tick(this.views.quorumHasLeft))
+      this.leaveView("P-5 TIMER");
+    if (this.resend.tick(() => this.pacemaker.hasPendingWork || this.sightings.hasUnordered)) {
+      this.inclusion.offerAgain();
+      const complaint = this.complaints.ownComplaint;
+      if (complaint !== undefined) state.out.broadcast(complaint);
+    }
+    this.scheduleWake();
+  }
+
+  private scheduleWake(): void {
+    const { state } = this;
+    const { quietUntil } = this;
+    const earliest = [
+      this.requests.next,
+      this.pacemaker.nextAt,
+      this.proposer.nextAt,
+      this.sightings.nextBatch(this.heartbeatMode(quietUntil)),
+      quietUntil,
+      this.sendsOffers ? this.inclusion.nextOffer : undefined,
+      this.resend.nextPing,
+      this.stragglers.nextAt,
+    ].reduce<Nanos>((min, at) => minTime(min, at ?? min), this.resend.nextAt);
+    // Overdue work that was not done is blocked on something else. Check again shortly instead of spinning.
+    const at = earliest > state.now ? earliest : Nanos.of(state.now + OVERDUE_RETRY);
+    if (at === this.wakeAt) return;
+    this.wakeAt = at;
+    state.out.push({ kind: "wake", at });
+  }
+}

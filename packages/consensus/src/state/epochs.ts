@@ -1,0 +1,95 @@
+import { equalBytes } from "@touchmark/core";
+import { Lane } from "../lanes/lane.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
+import { type FinalityCertificate, SET_CHANGES_MAX, type SetChange } from "../protocol/messages.ts";
+import type { ReplicaContext } from "./replica-state.ts";
+
+/** How many recent epoch ends are stored. Those that changed the validator set are stored longer. */
+const RECENT_ENDS_MAX = 64;
+
+interface EpochEnd extends SetChange {
+  readonly changesSet: boolean;
+}
+
+/**
+ * E-1: epoch transitions. The validator set changes only between epochs. The next set takes over once the
+ * epoch's last height is final, with a certificate in which the old set signs the hash of the new one.
+ */
+export class Epochs {
+  private readonly context: ReplicaContext;
+  /** In epoch order. */
+  private ends: readonly EpochEnd[] = [];
+
+  constructor(context: ReplicaContext) {
+    this.context = context;
+  }
+
+  /** The certificate that ended an epoch. A peer still in that epoch can verify it. */
+  endOf(epoch: number): FinalityCertificate | undefined {
+    return this.ends.find((it) => it.finality.epoch === epoch)?.finality;
+  }
+
+  /** The stored epoch ends. */
+  get known(): readonly SetChange[] {
+    return this.ends.map(({ finality, validators }) => ({ finality, validators }));
+  }
+
+  /** Y-1: the stored epoch ends, followed by the later changes that came with a snapshot. */
+  knownWith(changes: readonly SetChange[]): readonly SetChange[] {
+    const last = this.ends[this.ends.length - 1]?.finality.epoch ?? -1;
+    return [...this.known, ...changes.filter((it) => it.finality.epoch > last)];
+  }
+
+  /**
+   * Y-1: the validator set changes since `epoch`. Each is signed by the previous set, so they form a chain of
+   * trust. Returns undefined if some of them are no longer stored.
+   */
+  changesSince(epoch: number): readonly SetChange[] | undefined {
+    const stored = this.ends.filter((it) => it.changesSet);
+    const mayBeIncomplete = stored.length >= SET_CHANGES_MAX && epoch <= (stored[0]?.finality.epoch ?? 0);
+    if (mayBeIncomplete) return undefined;
+    const changes = stored.filter((it) => it.finality.epoch >= epoch);
+    return changes.map(({ finality, validators }) => ({ finality, validators }));
+  }
+
+  /** Y-1: restores the epoch ends from a checkpoint. */
+  restore(ends: readonly SetChange[]): void {
+    let keys = this.context.state.config.genesis.validators;
+    for (const end of ends) {
+      this.record(end, !isSameSet(keys, end.validators));
+      keys = end.validators;
+    }
+  }
+
+  private record(end: SetChange, changesSet: boolean): void {
+    const ends = [...this.ends, { ...end, changesSet }];
+    const recent = ends.length - RECENT_ENDS_MAX;
+    const firstChange = ends.filter((it) => it.changesSet).length - SET_CHANGES_MAX;
+    let changes = 0;
+    this.ends = ends.filter((it, i) => i >= recent || (it.changesSet && changes++ >= firstChange));
+  }
+
+  /** Starts the next epoch if the current one has ended, and returns whether it did. */
+  advance(): boolean {
+    const { state, lanes } = this.context;
+    const { finality, finalHeight, epochEnd, committee } = state;
+    if (finalHeight !== epochEnd || finality === undefined) return false;
+    const executed = state.executed.get(finalHeight);
+    // Y-1: after starting from a checkpoint, the execution result may still be pending.
+    if (executed === undefined) return false;
+    const keys = executed.nextValidators ?? committee.keys;
+    this.record({ finality, validators: keys }, !isSameSet(committee.keys, keys));
+    for (const key of keys) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
+    // S-5: only on-chain evidence kills a lane. Local evidence differs between replicas.
+    for (const key of executed.suspended) {
+      const lane = lanes.get(key);
+      if (lane !== undefined) lane.dead = true;
+    }
+    state.startEpoch(keys);
+    return true;
+  }
+}
+
+function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
+  return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? key));
+}

@@ -1,0 +1,174 @@
+import type { Digest, Height, Nanos, Txid, View } from "@touchmark/core";
+import type { ArchivedBlock, Block, ExecutionResult, TransactionMetadata } from "../protocol/block.ts";
+import type { ValidatorIndex, ValidatorKey } from "../protocol/committee.ts";
+import type { FinalityCertificate, Message, MessageOf, Verified } from "../protocol/messages.ts";
+import type { Params } from "../protocol/params.ts";
+import type { Chain, DigestSigner } from "../protocol/signing.ts";
+import { Journal, type RecoveredState, type SignedOnce, type WalRecord } from "../wal/records.ts";
+
+/** The start of the chain: height 0 of epoch 0. */
+export interface Genesis {
+  /** The genesis hash. It serves as both the cut digest and the block hash of height 0. */
+  readonly digest: Digest;
+  /** The initial head of every lane, and the first horizon. */
+  readonly time: Nanos;
+  readonly stateRoot: Digest;
+  /** The validators of epoch 0, sorted by key. */
+  readonly validators: readonly ValidatorKey[];
+  /** V-3: when the earliest timer in the genesis state is due. */
+  readonly nextTimerDue?: Nanos;
+}
+
+export interface ReplicaConfig {
+  readonly chain: Chain;
+  readonly params: Params;
+  readonly genesis: Genesis;
+  /** This replica's key. A replica that is neither a validator nor a joiner signs nothing. */
+  readonly signer: DigestSigner;
+  /** Y-1: pass every final block to the host, and never skip blocks by adopting a snapshot. */
+  readonly archives?: true;
+}
+
+/** A transport peer, identified by its authenticated key. */
+export type PeerKey = ValidatorKey;
+
+/** The verification result for an arrived body. `transaction` is undefined if the body is invalid. */
+export interface CheckedBody {
+  readonly ref: number;
+  readonly transaction: TransactionMetadata | undefined;
+}
+
+/** An input to the replica. `now` is the host's clock, and the replica's only source of time. */
+export type Input = { readonly now: Nanos } & (
+  | { readonly kind: "start"; readonly recovered: RecoveredState }
+  /** S-1: bodies have arrived in full. They are timestamped in this order, before verification. */
+  | { readonly kind: "arrived"; readonly refs: readonly number[] }
+  | { readonly kind: "checked"; readonly bodies: readonly CheckedBody[] }
+  | { readonly kind: "message"; readonly from: PeerKey; readonly message: Verified }
+  | { readonly kind: "tick" }
+  | { readonly kind: "executed"; readonly executed: ExecutionResult }
+);
+
+/** The interface that the node and the simulator drive, and that a protocol fork implements. */
+export interface StateMachine<I, E> {
+  step(input: I): readonly E[];
+}
+
+/**
+ * An action that the replica requires of its host. The host must preserve these guarantees:
+ *
+ * - `persist` appends to the WAL. A `send`, `broadcast`, `adopt` or `deliver` takes effect only after every
+ *   record persisted before it is durable.
+ * - Records before a checkpoint may be deleted once that checkpoint and the state at its height are durable
+ *   (Y-1).
+ * - `broadcast` goes to every validator and joiner, and also returns to this replica as a message. A
+ *   replica's
+ *   own vote therefore counts only once it is durable, through the same path as any other vote.
+ * - `wake` schedules a `tick` input and replaces any earlier `wake`.
+ */
+export type Effect =
+  | { readonly kind: "persist"; readonly record: WalRecord }
+  | { readonly kind: "send"; readonly to: PeerKey; readonly message: Message }
+  | { readonly kind: "broadcast"; readonly message: Message }
+  | { readonly kind: "wake"; readonly at: Nanos }
+  /** Fetch transaction bodies from these peers, in order. Results come back as `arrived` inputs. */
+  | { readonly kind: "fetch"; readonly txids: readonly Txid[]; readonly from: readonly PeerKey[] }
+  /** The replica no longer needs these transaction bodies. */
+  | { readonly kind: "release"; readonly txids: readonly Txid[] }
+  /** S-1: verification of these bodies timed out, so their timestamps were discarded. */
+  | { readonly kind: "dropped"; readonly refs: readonly number[] }
+  /**
+   * Y-1: continue from this final height, and deliver nothing at or below it. If the host lacks that state,
+   * it fetches one with the certificate's root and makes it durable. It responds with the `executed` input
+   * for this height, before that of any later height.
+   */
+  | {
+      readonly kind: "adopt";
+      readonly finality: FinalityCertificate;
+      /** The validators of that height's epoch. */
+      readonly validators: readonly ValidatorKey[];
+    }
+  /** Execute this committed block and respond with an `executed` input. */
+  | { readonly kind: "deliver"; readonly block: Block }
+  /** The height is final, by its own certificate or by that of a descendant. */
+  | { readonly kind: "final"; readonly height: Height; readonly finality: FinalityCertificate }
+  /**
+   * Y-1: store this block permanently, with the bodies that its batches refer to. Emitted only if `archives`
+   * is set. Records before a checkpoint must not be deleted until the blocks up to its height are durable.
+   */
+  | { readonly kind: "archive"; readonly block: ArchivedBlock }
+  /** Y-1: the replica no longer has the requested data. Respond from the archive with `serveFromArchive`. */
+  | { readonly kind: "serve"; readonly to: PeerKey; readonly request: ArchiveRequest }
+  | { readonly kind: "evidence"; readonly against: ValidatorKey; readonly evidence: MessageOf<"evidence"> }
+  | { readonly kind: "observe"; readonly event: ReplicaEvent }
+  /** The replica has stopped permanently because its state or WAL contradicts what a quorum signed. */
+  | { readonly kind: "halt"; readonly diagnosis: string };
+
+/** A request that a host can serve from its archive. */
+export type ArchiveRequest = MessageOf<"getBlock"> | MessageOf<"getBatches"> | MessageOf<"getCut">;
+
+/** An event for logs, metrics and the simulator's checker. Events never affect the protocol. */
+export type ReplicaEvent =
+  | { readonly kind: "sighted"; readonly txid: Txid; readonly timestamp: Nanos }
+  | { readonly kind: "declined"; readonly txid: Txid; readonly reason: string }
+  | { readonly kind: "proposed"; readonly view: View; readonly height: Height; readonly digest: Digest }
+  | { readonly kind: "rejectedCut"; readonly view: View; readonly height: Height; readonly reason: string }
+  | { readonly kind: "prepared"; readonly view: View; readonly height: Height }
+  | { readonly kind: "delivered"; readonly height: Height; readonly transactions: number }
+  | { readonly kind: "viewChange"; readonly view: View; readonly reason: string }
+  | { readonly kind: "newView"; readonly view: View }
+  | { readonly kind: "complained"; readonly view: View }
+  /** P-3: two replicas computed different states for this height. Reported once per height. */
+  | { readonly kind: "stateSplit"; readonly height: Height; readonly fields: readonly string[] }
+  | { readonly kind: "equivocation"; readonly lane: ValidatorIndex | undefined }
+  | { readonly kind: "clockAhead"; readonly by: Nanos }
+  /** Y-1: every peer was repeatedly asked for the next block, and none served it. */
+  | { readonly kind: "blockUnavailable"; readonly height: Height }
+  | { readonly kind: "ignored"; readonly message: string; readonly reason: string };
+
+/** Collects the effects of one step, in order. */
+export class Outbox {
+  readonly journal = new Journal();
+  private effects: Effect[] = [];
+
+  take(): readonly Effect[] {
+    const { effects } = this;
+    this.effects = [];
+    return effects;
+  }
+
+  push(effect: Effect): void {
+    this.effects.push(effect);
+  }
+
+  persist(record: WalRecord): void {
+    this.journal.append(record);
+    this.effects.push({ kind: "persist", record });
+  }
+
+  /** P-7: persisting first ensures that a restart resends the message instead of contradicting it. */
+  persistAndBroadcast(message: SignedOnce): void {
+    this.persist({ kind: "sent", message });
+    this.broadcast(message);
+  }
+
+  broadcast(message: Message): void {
+    this.effects.push({ kind: "broadcast", message });
+  }
+
+  send(to: PeerKey, message: Message): void {
+    this.effects.push({ kind: "send", to, message });
+  }
+
+  fetch(txids: readonly Txid[], from: readonly PeerKey[]): void {
+    this.effects.push({ kind: "fetch", txids, from });
+  }
+
+  observe(event: ReplicaEvent): void {
+    this.effects.push({ kind: "observe", event });
+  }
+
+  halt(diagnosis: string): void {
+    this.effects.push({ kind: "halt", diagnosis });
+  }
+}

@@ -1,0 +1,77 @@
+import { MILLISECOND, Nanos, SECOND } from "@touchmark/core";
+import { maxTime, minTime } from "../protocol/time.ts";
+
+/** Caps the measured lag, so that a suspended process is not mistaken for an overloaded one. */
+const LAG_MAX = 250n * MILLISECOND;
+/** Timer jitter up to this is normal. */
+const NORMAL_JITTER = 10n * MILLISECOND;
+/** A pause is at most this multiple of the interval it extends. */
+const PAUSE_FACTOR_MAX = 3n;
+/** Lag applies four times: a message and its response are each written once and read once. */
+const GRACE_FACTOR = 4n;
+
+/** The maximum delay in the current and the previous second. */
+class RecentMax {
+  private second = 0n;
+  private current = 0n;
+  private previous = 0n;
+
+  record(now: Nanos, delay: bigint): void {
+    const second = now / SECOND;
+    if (second !== this.second) {
+      this.previous = second === this.second + 1n ? this.current : 0n;
+      this.current = 0n;
+      this.second = second;
+    }
+    if (delay > this.current) this.current = minTime(delay, LAG_MAX);
+  }
+
+  at(now: Nanos): bigint {
+    const elapsed = now / SECOND - this.second;
+    if (elapsed > 1n) return 0n;
+    return elapsed === 0n && this.previous > this.current ? this.previous : this.current;
+  }
+}
+
+/**
+ * P-9: measures how overloaded this replica's host is. Under lag, messages wait in local queues and an honest
+ * leader appears slow. The replica then extends its timeouts and sends fewer, larger batches.
+ */
+export class LagMonitor {
+  private readonly wakes = new RecentMax();
+  /** The time the replica's own batches take to loop back through the WAL and the event loop. */
+  private readonly loopbacks = new RecentMax();
+  /** The oldest own batch that has not looped back yet. */
+  private inFlight: { readonly seq: number; readonly since: Nanos } | undefined;
+
+  onWake(now: Nanos, scheduledAt: Nanos): void {
+    this.wakes.record(now, now - scheduledAt);
+  }
+
+  onBatchSent(seq: number, now: Nanos): void {
+    this.inFlight ??= { seq, since: now };
+  }
+
+  onBatchReturned(seq: number, now: Nanos): void {
+    if (this.inFlight === undefined || seq < this.inFlight.seq) return;
+    this.loopbacks.record(now, now - this.inFlight.since);
+    this.inFlight = undefined;
+  }
+
+  /** The extra time allowed to a leader. */
+  grace(now: Nanos): bigint {
+    return GRACE_FACTOR * this.at(now);
+  }
+
+  at(now: Nanos): Nanos {
+    const waited = this.inFlight === undefined ? 0n : now - this.inFlight.since;
+    const worst = [this.wakes.at(now), this.loopbacks.at(now), waited].reduce(maxTime);
+    return Nanos.of(minTime(worst, LAG_MAX));
+  }
+
+  /** Extra time for a send interval. Ignores WAL lag, since pausing does not help a slow disk. */
+  pause(interval: Nanos, now: Nanos): bigint {
+    const lag = this.wakes.at(now);
+    return lag <= NORMAL_JITTER ? 0n : minTime((lag - NORMAL_JITTER) / 2n, PAUSE_FACTOR_MAX * interval);
+  }
+}

@@ -1,0 +1,226 @@
+import { bytesToKey, type Digest, Epoch, equalBytes, Height, type Nanos, View } from "@touchmark/core";
+import type { LaneSet } from "../lanes/lane-set.ts";
+import type { PeerClocks } from "../lanes/peer-clocks.ts";
+import { type TransactionRecord, TransactionTable } from "../order/transaction-table.ts";
+import type { ExecutionResult } from "../protocol/block.ts";
+import { Committee, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
+import type { FinalityCertificate, JoinersFrom } from "../protocol/messages.ts";
+import type { Params } from "../protocol/params.ts";
+import { RULES, type Rules } from "../protocol/rules.ts";
+import type { Chain, DigestSigner } from "../protocol/signing.ts";
+import type { Checkpoint } from "../wal/records.ts";
+import { Outbox, type ReplicaConfig } from "./io.ts";
+import { LagMonitor } from "./lag-monitor.ts";
+
+/** The last delivered height, on which the next cut builds. */
+export interface Delivered {
+  readonly height: Height;
+  readonly digest: Digest;
+  readonly blockHash: Digest;
+  readonly horizon: Nanos;
+}
+
+/**
+ * The state shared by all components of a replica. Each field has one writer: `Incarnation` for `now`,
+ * `Delivery` for the delivered, executed and final heights, `Epochs` for the committee, and `ViewChanger` for
+ * the view.
+ */
+export class ReplicaState {
+  readonly config: ReplicaConfig;
+  readonly params: Params;
+  readonly rules: Rules;
+  readonly chain: Chain;
+  readonly signer: DigestSigner;
+  readonly out = new Outbox();
+  readonly table = new TransactionTable();
+  readonly lag = new LagMonitor();
+
+  now: Nanos;
+  /** P-7, S-3: the replica follows the chain but signs nothing. */
+  observing = false;
+  halted = false;
+
+  private members: Committee;
+  private selfIndex: ValidatorIndex | undefined;
+  private readonly selfKey: string;
+  /** E-1: lanes that are part of the cuts but do not count until their owners become validators. */
+  private joiners: readonly JoinersFrom[] = [];
+  /** E-1: the last height of this epoch, as currently known. */
+  epochEnd: Height;
+
+  delivered: Delivered;
+  /** Execution results by height, from the last final height on. */
+  readonly executed = new Map<number, ExecutionResult>();
+  executedHeight: Height;
+  finalHeight: Height;
+  finality: FinalityCertificate | undefined;
+  /** The highest known finality certificate of this epoch, whether or not its height is delivered. */
+  highestFinality: FinalityCertificate | undefined;
+
+  view: View = View.of(0);
+  /** False from leaving a view until the next NEW-VIEW is accepted. */
+  viewActive = true;
+
+  constructor(config: ReplicaConfig, rules: Rules = RULES) {
+    const { genesis, params } = config;
+    this.config = config;
+    this.params = params;
+    this.rules = rules;
+    this.chain = config.chain;
+    this.signer = config.signer;
+    this.now = genesis.time;
+    this.selfKey = bytesToKey(config.signer.publicKey);
+    this.members = new Committee(Epoch.of(0), genesis.validators);
+    this.selfIndex = this.members.indexOf(config.signer.publicKey);
+    this.epochEnd = Height.of(params.epochHeights);
+    this.delivered = {
+      height: Height.of(0),
+      digest: genesis.digest,
+      blockHash: genesis.digest,
+      horizon: genesis.time,
+    };
+    this.executedHeight = Height.of(0);
+    this.finalHeight = Height.of(0);
+  }
+
+  /** Y-1: starts from a checkpoint. The first `executed` input will be for the checkpoint's height. */
+  startFrom({ data, finality }: Pick<Checkpoint, "data" | "finality">): void {
+    const { epoch, height, digest, blockHash, horizon } = data.order;
+    this.members = new Committee(epoch, data.validators);
+    this.selfIndex = this.members.indexOf(this.signer.publicKey);
+    this.epochEnd = data.epochEnd;
+    this.joiners = data.joiners;
+    this.delivered = { height, digest, blockHash, horizon };
+    this.executedHeight = Height.of(height - 1);
+    this.finalHeight = height;
+    this.finality = finality;
+  }
+
+  get committee(): Committee {
+    return this.members;
+  }
+
+  /** This replica's validator index, or undefined for joiners, followers and observers. */
+  get self(): ValidatorIndex | undefined {
+    return this.observing ? undefined : this.selfIndex;
+  }
+
+  /** E-1: validators and admitted joiners have a lane. Followers do not. */
+  get runsLane(): boolean {
+    return this.self !== undefined || (!this.observing && this.roster.some((key) => this.isSelf(key)));
+  }
+
+  get leaderKey(): ValidatorKey {
+    return this.committee.keyOf(this.committee.leaderOf(this.view));
+  }
+
+  get isLeader(): boolean {
+    return this.self !== undefined && this.self === this.committee.leaderOf(this.view);
+  }
+
+  get newestFinality(): FinalityCertificate | undefined {
+    return this.highestFinality ?? this.finality;
+  }
+
+  /** The highest height known to be final, whether or not it is delivered. */
+  get highestFinalHeight(): number {
+    return this.newestFinality?.height ?? 0;
+  }
+
+  /** Y-1: whether the replica is too far behind to take part in current votes. */
+  get isFarBehind(): boolean {
+    return this.highestFinalHeight > this.delivered.height + this.params.window;
+  }
+
+  /** The cut digest of the last final height. */
+  get finalDigest(): Digest {
+    return this.finality?.digest ?? this.config.genesis.digest;
+  }
+
+  /**
+   * The lanes in the cut at a height, in tip order: the committee, then joiners admitted at least W heights
+   * earlier. Voting at a height requires executing the height W below it (P-2), so all voters agree on the
+   * roster.
+   */
+  rosterAt(height: number): readonly ValidatorKey[] {
+    const admitted = this.joiners.findLast((it) => it.from <= height)?.keys ?? [];
+    return admitted.length === 0 ? this.committee.keys : [...this.committee.keys, ...admitted];
+  }
+
+  /** The roster of the next height to deliver. */
+  get roster(): readonly ValidatorKey[] {
+    return this.rosterAt(this.delivered.height + 1);
+  }
+
+  admitJoiners(height: number, keys: readonly ValidatorKey[]): void {
+    const outside = keys.filter((key) => this.committee.indexOf(key) === undefined);
+    const from = Height.of(height + this.params.window);
+    const last = this.joiners[this.joiners.length - 1]?.keys ?? [];
+    if (last.length === outside.length && outside.every((key, i) => equalBytes(last[i] ?? key, key))) return;
+    // Entries superseded at or below the first open height are no longer needed.
+    const inForce = this.joiners.findLast((it) => it.from <= this.finalHeight + 1)?.from ?? 0;
+    this.joiners = [...this.joiners.filter((it) => it.from >= inForce), { from, keys: outside }];
+  }
+
+  /** Y-1: the joiners for the heights after `height`, as known from execution so far. */
+  joinersAfter(height: number): readonly JoinersFrom[] {
+    const first = Height.of(height + 1);
+    const inForce = this.joiners.findLast((it) => it.from <= first)?.keys ?? [];
+    const later = this.joiners.filter((it) => it.from > first);
+    return inForce.length === 0 ? later : [{ from: first, keys: inForce }, ...later];
+  }
+
+  /** E-1: installs the next committee after the epoch's last height. */
+  startEpoch(keys: readonly ValidatorKey[]): void {
+    this.members = new Committee(Epoch.of(this.committee.epoch + 1), keys);
+    this.selfIndex = this.members.indexOf(this.signer.publicKey);
+    this.epochEnd = Height.of(this.finalHeight + this.params.epochHeights);
+    // A joiner that is not yet in the new committee keeps its lane without interruption.
+    const admitted =
+      this.joiners.at(-1)?.keys.filter((key) => this.committee.indexOf(key) === undefined) ?? [];
+    this.joiners = admitted.length === 0 ? [] : [{ from: Height.of(0), keys: admitted }];
+  }
+
+  /** When the earliest timer is due in the state after this height. Height 0 is genesis. */
+  timerDueAt(height: number): Nanos | undefined {
+    const genesisTimer = height === 0 ? this.config.genesis.nextTimerDue : undefined;
+    return this.executed.get(height)?.nextTimerDue ?? genesisTimer;
+  }
+
+  /** V-3: the earliest timer of each retained state. */
+  get timersDue(): readonly { readonly height: number; readonly due: Nanos }[] {
+    const heights = this.finalHeight === 0 ? new Set([0, ...this.executed.keys()]) : this.executed.keys();
+    return [...heights].flatMap((height) => {
+      const due = this.timerDueAt(height);
+      return due === undefined ? [] : [{ height, due }];
+    });
+  }
+
+  /** P-2: whether finality and local execution have advanced far enough to vote at this height. */
+  windowOpen(height: number): boolean {
+    const { window } = this.params;
+    // Y-1: after starting from a checkpoint, wait for its state before voting.
+    if (this.executedHeight < this.finalHeight) return false;
+    return (
+      height <= this.finalHeight + window && height <= this.epochEnd && this.executedHeight >= height - window
+    );
+  }
+
+  /** O-2: whether the transaction is ordered or expired, so that no future cut can include it. */
+  isFinished({ orderedAt, metadata }: TransactionRecord): boolean {
+    return (
+      orderedAt !== undefined || (metadata !== undefined && this.delivered.horizon >= metadata.validUntil)
+    );
+  }
+
+  isSelf(key: Uint8Array): boolean {
+    return key === this.signer.publicKey || bytesToKey(key) === this.selfKey;
+  }
+}
+
+/** The dependencies common to all protocol components. */
+export interface ReplicaContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly clocks: PeerClocks;
+}

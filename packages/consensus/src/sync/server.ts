@@ -1,0 +1,138 @@
+import { bytesToKey, type Nanos, SECOND } from "@touchmark/core";
+import type { LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
+import type { Epochs } from "../state/epochs.ts";
+import type { ArchiveRequest, PeerKey } from "../state/io.ts";
+import type { ReplicaContext } from "../state/replica-state.ts";
+import type { Archive } from "./archive.ts";
+import type { Checkpoints } from "./checkpoints.ts";
+
+/** P-6: the quota per peer. */
+const BYTES_PER_SECOND = 16 * 1024 * 1024;
+/** Approximate encoded sizes, for quota accounting. */
+const CUT_BYTES = 2_048;
+const DIGEST_BYTES = 34;
+const SIGHTING_BYTES = 43;
+const MESSAGE_BYTES = 4_096;
+/** A flat charge, because the size of the host's response is not known here. */
+const ARCHIVED_BYTES = 256 * 1_024;
+
+type ServerContext = ReplicaContext & { archive: Archive; checkpoints: Checkpoints; epochs: Epochs };
+
+export function estimateBytes(batches: readonly LaneBatch[]): number {
+  return batches.reduce((sum, { sightings }) => sum + 200 + SIGHTING_BYTES * sightings.length, MESSAGE_BYTES);
+}
+
+/** Y-1: serves batches, cuts, blocks and snapshots to peers that are behind, within a per-peer quota. */
+export class SyncServer {
+  private readonly context: ServerContext;
+  private readonly quota = new PeerQuota(BYTES_PER_SECOND);
+  private readonly snapshotSentAt = new Map<string, Nanos>();
+
+  constructor(context: ServerContext) {
+    this.context = context;
+  }
+
+  onGetBlock(from: PeerKey, { height }: MessageOf<"getBlock">): void {
+    const { state } = this.context;
+    if (!this.quota.allows(from, state.now)) return;
+    const block = this.context.archive.block(height);
+    if (block !== undefined) this.send(from, block, estimateBytes(block.batches));
+    else if (height <= state.finalHeight) this.forwardToArchive(from, { kind: "getBlock", height });
+  }
+
+  /** Y-1: passes a request for pruned data to the host's archive, if there is one. */
+  forwardToArchive(from: PeerKey, request: ArchiveRequest): void {
+    const { state } = this.context;
+    if (state.config.archives !== true || !this.quota.trySpend(from, state.now, ARCHIVED_BYTES)) return;
+    state.out.push({ kind: "serve", to: from, request });
+  }
+
+  sendCut(to: PeerKey, cut: MessageOf<"cut">): void {
+    this.send(to, cut, CUT_BYTES);
+  }
+
+  sendBatch(to: PeerKey, batch: LaneBatch): boolean {
+    return this.send(to, { kind: "batch", batch }, estimateBytes([batch]));
+  }
+
+  /** Returns false if the peer's quota is exhausted. */
+  private send(to: PeerKey, message: Message, bytes: number): boolean {
+    const { now, out } = this.context.state;
+    if (!this.quota.trySpend(to, now, bytes)) return false;
+    out.send(to, message);
+    return true;
+  }
+
+  /** Y-1: sends the newest snapshot, with the validator set changes since the peer's epoch. */
+  onGetSnapshot(from: PeerKey, request: MessageOf<"getSnapshot">): void {
+    const { state } = this.context;
+    const snapshot = this.context.checkpoints.newest;
+    if (snapshot === undefined || snapshot.manifest.height <= request.height || state.isSelf(from)) return;
+    if (request.epoch > snapshot.manifest.epoch || !this.quota.allows(from, state.now)) return;
+    if (this.snapshotSentAt.size >= PEERS_MAX) this.snapshotSentAt.clear();
+    const sentAt = this.snapshotSentAt.get(bytesToKey(from));
+    if (sentAt !== undefined && state.now < sentAt + state.params.resendInterval) return;
+    const known = this.context.epochs.changesSince(request.epoch);
+    if (known === undefined) return;
+    this.snapshotSentAt.set(bytesToKey(from), state.now);
+    const { manifest, finality } = snapshot;
+    this.context.checkpoints.fetch(manifest.height);
+    const changes = known.filter((it) => it.finality.height < manifest.height);
+    const bytes = DIGEST_BYTES * manifest.remembered.length + MESSAGE_BYTES * (2 + changes.length);
+    this.send(from, { kind: "snapshot", knownEpoch: request.epoch, changes, finality, manifest }, bytes);
+  }
+
+  onGetChunks(from: PeerKey, { height, indexes }: MessageOf<"getChunks">): void {
+    const snapshot = this.context.checkpoints.fetch(height);
+    for (const index of indexes) {
+      const entries = snapshot?.chunks[index];
+      if (entries === undefined) return;
+      if (!this.send(from, { kind: "chunk", height, index, entries }, SIGHTING_BYTES * entries.length))
+        return;
+    }
+  }
+}
+
+export const PEERS_MAX = 1_024;
+
+interface QuotaWindow {
+  since: Nanos;
+  spent: number;
+}
+
+/** P-6: a per-peer quota with a fixed one-second window. It bounds the cost of serving any one peer. */
+export class PeerQuota {
+  private readonly perSecond: number;
+  private readonly byPeer = new Map<string, QuotaWindow>();
+
+  /** The last response in a window may exceed the quota. */
+  constructor(perSecond: number) {
+    this.perSecond = perSecond;
+  }
+
+  allows(peer: PeerKey, now: Nanos): boolean {
+    return this.windowOf(peer, now).spent < this.perSecond;
+  }
+
+  /** Charges `amount` and returns true, unless the quota is already exhausted. */
+  trySpend(peer: PeerKey, now: Nanos, amount: number): boolean {
+    if (!this.allows(peer, now)) return false;
+    this.windowOf(peer, now).spent += amount;
+    return true;
+  }
+
+  private windowOf(peer: PeerKey, now: Nanos): QuotaWindow {
+    const key = bytesToKey(peer);
+    let window = this.byPeer.get(key);
+    if (window === undefined) {
+      if (this.byPeer.size >= PEERS_MAX) this.byPeer.clear();
+      window = { since: now, spent: 0 };
+      this.byPeer.set(key, window);
+    }
+    if (now - window.since >= SECOND) {
+      window.since = now;
+      window.spent = 0;
+    }
+    return window;
+  }
+}

@@ -1,0 +1,198 @@
+import {
+  binary,
+  bytesToHex,
+  type Digest,
+  decode,
+  Epoch,
+  encode,
+  equalBytes,
+  integer,
+  isRejection,
+  list,
+  must,
+  Nanos,
+  type Result,
+  refine,
+  reject,
+  type Schema,
+  tuple,
+  txidSchema,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import {
+  type Chunk,
+  chunk,
+  cut,
+  finalityCertificate,
+  laneBatch,
+  type Manifest,
+  type Message,
+  type MessageOf,
+  manifest,
+  message,
+  prepareCertificate,
+  SET_CHANGES_MAX,
+  setChange,
+} from "../protocol/messages.ts";
+import { type Chain, chunkDigest } from "../protocol/signing.ts";
+import { chunkDigests, type Snapshot, snapshotOf } from "../protocol/snapshot.ts";
+import type { SignedOnce, WalEntry, WalRecord } from "./records.ts";
+
+/**
+ * P-7: the encoding of WAL records. A checkpoint's order state is large and mostly unchanged from the
+ * previous one, so its record holds only the manifest (Y-1). The chunks are stored next to the WAL, by
+ * digest. The records that a checkpoint retains follow it, and its header gives their number.
+ */
+/** Senders are opaque to consensus. */
+const SENDER_BYTES_MAX = 64;
+const TRANSACTION_BYTES_MAX = 16 * 1024 * 1024;
+/** The maximum number of records that a checkpoint can retain. */
+const RETAINED_MAX = 0xffff_ffff;
+
+const SIGNED_ONCE: ReadonlySet<Message["kind"]> = new Set([
+  "preprepare",
+  "prepare",
+  "commit",
+  "final",
+  "viewChange",
+  "newView",
+]);
+
+function messageOfKind<M extends Message>(is: (it: Message) => it is M): Schema<M> {
+  return refine(message, is);
+}
+
+const transaction = tuple({
+  txid: txidSchema,
+  sender: binary(1, SENDER_BYTES_MAX),
+  validUntil: Nanos.schema,
+  bytes: integer(0, TRANSACTION_BYTES_MAX),
+});
+
+const entryKinds = {
+  body: [1, { transaction, arrived: Nanos.schema }],
+  batch: [2, { batch: laneBatch }],
+  evidence: [3, { evidence: messageOfKind((it): it is MessageOf<"evidence"> => it.kind === "evidence") }],
+  cut: [4, { epoch: Epoch.schema, cut }],
+  certificate: [5, { certificate: prepareCertificate }],
+  finality: [6, { finality: finalityCertificate }],
+  sent: [7, { message: messageOfKind((it): it is SignedOnce => SIGNED_ONCE.has(it.kind)) }],
+  acceptedView: [8, { newView: messageOfKind((it): it is MessageOf<"newView"> => it.kind === "newView") }],
+} as const;
+const storedRecord = variant({
+  ...entryKinds,
+  checkpoint: [
+    9,
+    {
+      finality: finalityCertificate,
+      manifest,
+      ends: list(setChange, 0, SET_CHANGES_MAX),
+      retained: integer(0, RETAINED_MAX),
+    },
+  ],
+});
+type StoredRecord = ValueOf<typeof storedRecord>;
+
+export interface EncodedWalRecord {
+  /** The record, followed by any that it retains. They must become durable atomically. */
+  readonly records: readonly Uint8Array[];
+  /** Chunks to store next to the WAL, unless they are already there. */
+  readonly chunks: readonly WalChunk[];
+}
+
+export interface WalChunk {
+  readonly digest: Digest;
+  /** Encodes the chunk lazily, since most chunks are already stored. */
+  bytes(): Uint8Array;
+}
+
+export type WalErrorCode = "WAL_RECORD_INVALID" | "WAL_CHUNK_MISSING" | "WAL_CHUNK_INVALID";
+
+export class WalCodec {
+  private readonly chain: Chain;
+
+  constructor(chain: Chain) {
+    this.chain = chain;
+  }
+
+  encode(record: WalRecord): EncodedWalRecord {
+    if (record.kind !== "checkpoint") return { records: [encode(storedRecord, record)], chunks: [] };
+    const {
+      finality,
+      manifest: checkpointManifest,
+      epochEnds: ends,
+      retained,
+      chunks: entries,
+    } = record.checkpoint;
+    const header: StoredRecord = {
+      kind: "checkpoint",
+      finality,
+      manifest: checkpointManifest,
+      ends,
+      retained: retained.length,
+    };
+    const digests = chunkDigests(checkpointManifest);
+    const chunks = entries.map((it, i) => ({
+      digest: must(digests[i], "chunk digest"),
+      bytes: () => encode(chunk, it),
+    }));
+    return { records: [header, ...retained].map((it) => encode(storedRecord, it)), chunks };
+  }
+
+  /** The digests of the chunks that a record refers to. They must be stored for as long as the record is. */
+  chunksOf(bytes: Uint8Array): readonly Digest[] {
+    const stored = decode(storedRecord, bytes);
+    return isRejection(stored) || stored.kind !== "checkpoint" ? [] : chunkDigests(stored.manifest);
+  }
+
+  /** Decodes all records of a WAL, in order. */
+  decode(
+    entries: Iterable<Uint8Array>,
+    chunkBytes: (digest: Digest) => Uint8Array | undefined,
+  ): Result<readonly WalRecord[], WalErrorCode> {
+    const records: WalRecord[] = [];
+    let retained: WalEntry[] = [];
+    let retainedLeft = 0;
+    for (const bytes of entries) {
+      const stored = decode(storedRecord, bytes);
+      if (isRejection(stored)) return reject("WAL_RECORD_INVALID", { at: records.length, code: stored.code });
+      if (stored.kind !== "checkpoint") {
+        (retainedLeft > 0 ? retained : records).push(stored);
+        retainedLeft = Math.max(0, retainedLeft - 1);
+        continue;
+      }
+      if (retainedLeft > 0)
+        return reject("WAL_RECORD_INVALID", { at: records.length, code: "CHECKPOINT_TRUNCATED" });
+      const snapshot = this.snapshotOf(stored.manifest, chunkBytes);
+      if (isRejection(snapshot)) return snapshot;
+      const { finality, ends } = stored;
+      retained = [];
+      retainedLeft = stored.retained;
+      records.push({
+        kind: "checkpoint",
+        checkpoint: { ...snapshot, finality, epochEnds: ends, retained },
+      });
+    }
+    return retainedLeft > 0
+      ? reject("WAL_RECORD_INVALID", { at: records.length, code: "CHECKPOINT_TRUNCATED" })
+      : records;
+  }
+
+  private snapshotOf(
+    checkpointManifest: Manifest,
+    chunkBytes: (digest: Digest) => Uint8Array | undefined,
+  ): Result<Snapshot, WalErrorCode> {
+    const chunks: Chunk[] = [];
+    for (const digest of chunkDigests(checkpointManifest)) {
+      const found = chunkBytes(digest);
+      if (found === undefined) return reject("WAL_CHUNK_MISSING", { digest: bytesToHex(digest) });
+      const decoded = decode(chunk, found);
+      if (isRejection(decoded) || !equalBytes(chunkDigest(this.chain, decoded), digest)) {
+        return reject("WAL_CHUNK_INVALID", { digest: bytesToHex(digest) });
+      }
+      chunks.push(decoded);
+    }
+    return snapshotOf(this.chain, checkpointManifest, chunks);
+  }
+}
