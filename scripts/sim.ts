@@ -1,27 +1,25 @@
+/** `pnpm sim`: the command line of the consensus simulator. */
 import { writeFileSync } from "node:fs";
 import { addCounts, NO_COUNTS, type RunListener, runSeed, Timeline, Tracer } from "@touchmark/simulator";
 import { exploreCases } from "./sim/explore.ts";
 import { fairness } from "./sim/fairness.ts";
-import { HELP, type Options, parseOptions } from "./sim/options.ts";
+import { EXIT_OK, EXIT_USAGE, EXIT_VIOLATION, UsageError } from "./sim/flags.ts";
+import { HELP, type Options, parseOptions, toRunOptions } from "./sim/options.ts";
 import { runOnAllCores } from "./sim/pool.ts";
 import {
-  SEEDS_THAT_TRY_ALL,
+  FULL_COVERAGE_SEEDS,
   type Summary,
   summaryJson,
   summaryTable,
-  untried,
+  unexercised,
   violationLines,
 } from "./sim/report.ts";
-import { toRunOptions } from "./sim/run-spec.ts";
-import { showsInScenario, tellScenario } from "./sim/scenario.ts";
+import { failsInScenario, runScenarioFile } from "./sim/scenario.ts";
 
-const EXIT_OK = 0;
-const EXIT_VIOLATION = 1;
-const EXIT_USAGE = 2;
 const PROGRESS_EVERY_MS = 500;
-/** In a file each line stays. */
+/** Progress interval when stderr is not a terminal. */
 const LINE_EVERY_MS = 60_000;
-/** After so many failing seeds more of them tell nothing new. */
+/** Stop after this many failing seeds. */
 const FAILURES_MAX = 20;
 
 function secondsSince(startedAt: number): number {
@@ -32,7 +30,7 @@ function report(summary: Summary, json: boolean): void {
   console.log(json ? summaryJson(summary) : summaryTable(summary));
 }
 
-/** One line that is written over and over where somebody watches, and a line a minute elsewhere. */
+/** Shows progress as one updating line on a terminal, or as one line per minute otherwise. */
 class Progress {
   private readonly startedAt = performance.now();
   private readonly total: number;
@@ -47,7 +45,7 @@ class Progress {
     if (performance.now() - this.shownAt < (isTTY ? PROGRESS_EVERY_MS : LINE_EVERY_MS)) return;
     this.shownAt = performance.now();
     const rate = (done * 60) / secondsSince(this.startedAt);
-    const line = `${done}/${this.total} seeds, ${rate.toFixed(0)} per minute, ${failed} violated`;
+    const line = `${done}/${this.total} seeds, ${rate.toFixed(0)} per minute, ${failed} failed`;
     process.stderr.write(isTTY ? `\r${line} ` : `${line}\n`);
   }
 
@@ -76,7 +74,7 @@ async function runMany(options: Options): Promise<number> {
   const startedAt = performance.now();
   const progress = new Progress(options.seeds);
   const violations: { seed: number; violation: Summary["violations"][number]["violation"] }[] = [];
-  const failuresMax = options.spec.broken === undefined ? FAILURES_MAX : 1;
+  const failuresMax = options.spec.plantedFault === undefined ? FAILURES_MAX : 1;
   let counts = NO_COUNTS;
   let done = 0;
   let failed = 0;
@@ -103,17 +101,23 @@ async function runMany(options: Options): Promise<number> {
   const summary = { seeds: done, counts, violations, seconds: secondsSince(startedAt) };
   report(summary, options.json);
   if (violations.length > 0) return EXIT_VIOLATION;
-  return judgeCoverage(summary, options);
+  return checkCoverage(summary, options);
 }
 
-/** A generator that never crashes anything finds nothing, and would look just as good. */
-function judgeCoverage(summary: Summary, { spec, seeds }: Options): number {
-  const { adversary, broken, validators, protocol } = spec;
+/**
+ * Fails if some kind of fault or attack never occurred, because a broken generator would otherwise look like
+ * success.
+ */
+function checkCoverage(summary: Summary, { spec, seeds }: Options): number {
+  const { adversary, plantedFault, validators, protocol } = spec;
   const isRestricted =
-    adversary !== undefined || broken !== undefined || validators !== undefined || protocol !== "touchmark";
-  const missing = isRestricted || seeds < SEEDS_THAT_TRY_ALL ? [] : untried(summary);
+    adversary !== undefined ||
+    plantedFault !== undefined ||
+    validators !== undefined ||
+    protocol !== "touchmark";
+  const missing = isRestricted || seeds < FULL_COVERAGE_SEEDS ? [] : unexercised(summary);
   if (missing.length === 0) return EXIT_OK;
-  console.error(`untried: ${missing.join(", ")}`);
+  console.error(`Never exercised in these runs: ${missing.join(", ")}. Check the plan generator.`);
   return EXIT_VIOLATION;
 }
 
@@ -121,18 +125,20 @@ async function main(args: readonly string[]): Promise<number> {
   if (args[0] === "fairness") return fairness(args.slice(1));
   if (args[0] === "explore") return exploreCases(args.slice(1));
   const options = parseOptions(args);
-  if ("problem" in options) {
-    console.error(`${options.problem}\npnpm sim --help lists what there is.`);
-    return EXIT_USAGE;
-  }
   if (options.help) {
     console.log(HELP);
     return EXIT_OK;
   }
-  if (options.scenario !== undefined) return tellScenario(options.scenario, options);
+  if (options.scenario !== undefined) return runScenarioFile(options.scenario, options);
   if (options.replay !== undefined) return replay(options.replay, options);
-  if (!options.namesSeeds && showsInScenario(options)) return EXIT_VIOLATION;
+  if (!options.hasSeedRange && failsInScenario(options)) return EXIT_VIOLATION;
   return await runMany(options);
 }
 
-process.exitCode = await main(process.argv.slice(2));
+try {
+  process.exitCode = await main(process.argv.slice(2));
+} catch (error) {
+  if (!(error instanceof UsageError)) throw error;
+  console.error(`${error.message}\nRun the command with --help for usage.`);
+  process.exitCode = EXIT_USAGE;
+}

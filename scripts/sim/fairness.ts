@@ -1,11 +1,10 @@
-import { parseArgs } from "node:util";
-import { nearest } from "@touchmark/core";
 import {
   FAIRNESS_PROTOCOLS,
   type FairnessOptions,
   type FairnessRow,
   measureFairness,
 } from "@touchmark/simulator";
+import { EXIT_OK, EXIT_VIOLATION, integerFlag, parseFlags } from "./flags.ts";
 
 const SIZES: readonly number[] = [4, 7, 10, 16];
 const PAIRS_PER_RUN = 40;
@@ -14,24 +13,17 @@ const RUNS = 2;
 const RUNS_MAX = 1_000;
 const HELP = `Usage: pnpm sim fairness [flags]
 
-What fair order is worth: this protocol beside leader-ordered PBFT, with an honest leader and with a hostile one
-that wants the later of two concurrent transactions first. Everything follows from the seeds.
+Compares Touchmark with leader-ordered PBFT, under an honest leader and under a Byzantine leader that tries to
+reverse pairs of concurrent transactions. Results are deterministic.
 
-  --runs N        seeds, each with ${PAIRS_PER_RUN} pairs of transactions for each size of set (2)
-  --from N        the first seed (1)
-  --validators N  sets of this size only, 4 to 31
-  --json          one object for each row instead of the table
-  --help          this help
+  --runs N        number of seeds, each with ${PAIRS_PER_RUN} pairs per cluster size (default 2)
+  --from N        first seed (default 1)
+  --validators N  use only this cluster size, 4 to 31
+  --json          print one JSON object per row
+  --help          show this help
 
-Exits with 1 if ordering linearizability was violated in this protocol, with 2 for arguments that it doesn't know.
+Exits with 1 if Touchmark violates ordering linearizability, and with 2 on a usage error.
 `;
-
-const FLAGS = ["runs", "from", "validators", "json", "help"] as const;
-const EXIT_OK = 0;
-const EXIT_VIOLATION = 1;
-const EXIT_USAGE = 2;
-
-class Problem extends Error {}
 
 interface Options {
   readonly help: boolean;
@@ -41,39 +33,14 @@ interface Options {
   readonly sizes: readonly number[];
 }
 
-function toWhole(flag: string, value: unknown, least: number, most: number): number | undefined {
-  if (value === undefined) return undefined;
-  const whole = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : Number.NaN;
-  if (whole >= least && whole <= most) return whole;
-  throw new Problem(`--${flag} takes a whole number from ${least} to ${most}.`);
-}
-
 function parse(args: readonly string[]): Options {
-  const { values, tokens } = parseArgs({
-    args: args.filter((arg) => arg !== "--"),
-    options: {
-      runs: { type: "string" },
-      from: { type: "string" },
-      validators: { type: "string" },
-      json: { type: "boolean" },
-      help: { type: "boolean" },
-    },
-    allowPositionals: true,
-    strict: false,
-    tokens: true,
-  });
-  for (const token of tokens) {
-    if (token.kind === "positional") throw new Problem(`sim fairness takes flags only, not ${token.value}.`);
-    if (token.kind !== "option" || FLAGS.some((flag) => flag === token.name)) continue;
-    const meant = nearest(token.name, FLAGS);
-    throw new Problem(`${token.rawName} is not a flag of sim fairness. Did you mean --${meant}?`);
-  }
-  const size = toWhole("validators", values.validators, 4, 31);
+  const flags = parseFlags(args, ["runs", "from", "validators"], ["json", "help"]);
+  const size = integerFlag(flags, "validators", 4, 31);
   return {
-    help: values.help === true,
-    json: values.json === true,
-    runs: toWhole("runs", values.runs, 1, RUNS_MAX) ?? RUNS,
-    seed: toWhole("from", values.from, 0, Number.MAX_SAFE_INTEGER - RUNS_MAX) ?? 1,
+    help: flags.has("help"),
+    json: flags.has("json"),
+    runs: integerFlag(flags, "runs", 1, RUNS_MAX) ?? RUNS,
+    seed: integerFlag(flags, "from", 0, Number.MAX_SAFE_INTEGER - RUNS_MAX) ?? 1,
     sizes: size === undefined ? SIZES : [size],
   };
 }
@@ -89,20 +56,20 @@ function twoPercents(a: number, ofA: number, b: number, ofB: number): string {
 const COLUMNS: readonly (readonly [title: string, cell: (row: FairnessRow) => string])[] = [
   ["protocol", (row) => row.protocol],
   ["n", (row) => String(row.validators)],
-  ["timestamps", ({ hostile }) => String(hostile.timestampViolations ?? "–")],
-  ["arrivals", ({ hostile }) => String(hostile.arrivalViolations)],
+  ["timestamps", ({ byzantine }) => String(byzantine.timestampViolations ?? "–")],
+  ["arrivals", ({ byzantine }) => String(byzantine.arrivalViolations)],
   [
     "flipped",
-    ({ honest, hostile }) => twoPercents(honest.flipped, honest.pairs, hostile.flipped, hostile.pairs),
+    ({ honest, byzantine }) => twoPercents(honest.flipped, honest.pairs, byzantine.flipped, byzantine.pairs),
   ],
   [
     "of overlapping",
-    ({ honest, hostile }) =>
+    ({ honest, byzantine }) =>
       twoPercents(
         honest.overlappingFlipped,
         honest.overlapping,
-        hostile.overlappingFlipped,
-        hostile.overlapping,
+        byzantine.overlappingFlipped,
+        byzantine.overlapping,
       ),
   ],
   ["delivery", ({ latency }) => `${latency.delivery.toFixed(2)} md`],
@@ -111,12 +78,13 @@ const COLUMNS: readonly (readonly [title: string, cell: (row: FairnessRow) => st
   ["per node", ({ bytes, validators }) => (bytes / validators).toFixed(0)],
 ];
 
-const NOTES = `
-stamps, arrivals: violations of ordering linearizability under the hostile leader, over what correct lanes said
-(leader-ordered PBFT has none) and over when content was whole. flipped: pairs, the second submitted less than
-5 md after the first, that end with the second first: with an honest leader → with a hostile one. of overlapping:
-the same among pairs whose correct stamps overlap. md: message delays, idle chain. bytes: all that validators
-send for one transaction of 200 bytes at 1,000 a second, and what each of them sends; bundles count their content.`;
+const NOTES = `timestamps      ordering linearizability violations under the Byzantine leader, by lane timestamps
+arrivals        the same, by arrival times at correct validators
+flipped         pairs submitted less than 5 md apart and ordered in reverse: honest → Byzantine leader
+of overlapping  the same, among pairs whose correct timestamps overlap
+md              message delays, on an idle chain
+bytes/tx        total validator traffic per 200-byte transaction at 1,000 per second, including bodies
+per node        the same, per validator`;
 
 function table(rows: readonly FairnessRow[]): string {
   const cells = [COLUMNS.map(([title]) => title), ...rows.map((row) => COLUMNS.map(([, cell]) => cell(row)))];
@@ -147,24 +115,19 @@ function run({ seed, runs, sizes, json }: Options): number {
     }
   }
   if (!json) console.log(`${table(rows)}\n${NOTES}`);
-  const isBroken = rows.some(
-    ({ honest, hostile }) =>
-      (hostile.timestampViolations ?? 0) + (honest.timestampViolations ?? 0) > 0 ||
-      (hostile.timestampViolations !== undefined && hostile.arrivalViolations + honest.arrivalViolations > 0),
+  const hasViolation = rows.some(
+    ({ honest, byzantine }) =>
+      (byzantine.timestampViolations ?? 0) + (honest.timestampViolations ?? 0) > 0 ||
+      (byzantine.timestampViolations !== undefined &&
+        byzantine.arrivalViolations + honest.arrivalViolations > 0),
   );
-  return isBroken ? EXIT_VIOLATION : EXIT_OK;
+  return hasViolation ? EXIT_VIOLATION : EXIT_OK;
 }
 
-/** `pnpm sim fairness`. */
+/** `pnpm sim fairness`: prints one table row per protocol and cluster size. */
 export function fairness(args: readonly string[]): number {
-  try {
-    const options = parse(args);
-    if (!options.help) return run(options);
-    console.log(HELP);
-    return EXIT_OK;
-  } catch (error) {
-    if (!(error instanceof Problem)) throw error;
-    console.error(`${error.message}\npnpm sim fairness --help lists what there is.`);
-    return EXIT_USAGE;
-  }
+  const options = parse(args);
+  if (!options.help) return run(options);
+  console.log(HELP);
+  return EXIT_OK;
 }

@@ -3,10 +3,14 @@ import { Worker } from "node:worker_threads";
 import type { RunResult } from "@touchmark/simulator";
 import type { RunSpec } from "./options.ts";
 
-/** So many seeds go to a worker at once: enough that the messages cost nothing, few enough to end together. */
+/**
+ * Seeds per worker message: enough to amortize messaging, and few enough for the workers to finish together.
+ */
 const CHUNK = 4;
 
-/** A run makes much that lives for a moment: with the usual young generation a sixth of the time is spent on it. */
+/**
+ * Runs allocate many short-lived objects. With the default young generation, GC takes a sixth of the time.
+ */
 const resourceLimits = { maxYoungGenerationSizeMb: 32 };
 
 export interface PoolRequest {
@@ -14,19 +18,19 @@ export interface PoolRequest {
   readonly from: number;
   readonly seeds: number;
   readonly jobs: number | undefined;
-  /** False ends the work early. */
+  /** Return false to stop early. */
   readonly onResult: (result: RunResult) => boolean;
 }
 
-/** Runs seeds on every core. Results come in any order; each seed's own result depends on nothing else. */
+/** Runs seeds on worker threads. Results arrive in any order, and each depends only on its seed. */
 export function runOnAllCores({ spec, from, seeds, jobs, onResult }: PoolRequest): Promise<void> {
   const workers = Math.min(jobs ?? availableParallelism(), Math.ceil(seeds / CHUNK));
   const end = from + seeds;
   let next = from;
-  let isOver = false;
+  let isStopped = false;
   function takeChunk(): readonly number[] {
     const chunk: number[] = [];
-    while (!isOver && chunk.length < CHUNK && next < end) chunk.push(next++);
+    while (!isStopped && chunk.length < CHUNK && next < end) chunk.push(next++);
     return chunk;
   }
   const runs = Array.from(
@@ -43,7 +47,7 @@ export function runOnAllCores({ spec, from, seeds, jobs, onResult }: PoolRequest
           else void worker.terminate().then(() => resolve());
         }
         worker.on("message", (results: readonly RunResult[]) => {
-          for (const result of results) if (!isOver && !onResult(result)) isOver = true;
+          for (const result of results) if (!isStopped && !onResult(result)) isStopped = true;
           feed();
         });
         worker.on("error", reject);

@@ -1,6 +1,6 @@
 import { ADVERSARIES, type RunCounts, type RunResult, type RunViolation } from "@touchmark/simulator";
 
-/** All the runs of one call. */
+/** The combined result of all runs of one invocation. */
 export interface Summary {
   readonly seeds: number;
   readonly counts: RunCounts;
@@ -10,14 +10,13 @@ export interface Summary {
 
 const NANOS_PER_HOUR = 3.6e12;
 const NANOS_PER_SECOND = 1e9;
-/** From so many unrestricted seeds on, whatever was never tried is a fault of the generator. */
-export const SEEDS_THAT_TRY_ALL = 100;
+/** This many unrestricted seeds must exercise every fault and adversary. */
+export const FULL_COVERAGE_SEEDS = 100;
 
 function perMinute(amount: number, seconds: number): number {
   return (amount * 60) / Math.max(seconds, 1e-9);
 }
 
-/** What a person looks at first; the order is that of the table. */
 function rowsOf({ seeds, counts, violations, seconds }: Summary): readonly (readonly [string, string])[] {
   const faults = counts.crashes + counts.partitions;
   return [
@@ -30,7 +29,9 @@ function rowsOf({ seeds, counts, violations, seconds }: Summary): readonly (read
     ["crashes", String(counts.crashes)],
     ["partitions", String(counts.partitions)],
     ["views per fault", (counts.viewChanges / Math.max(1, faults)).toFixed(2)],
-    ...[...ADVERSARIES.keys()].map((name) => [`acts: ${name}`, String(counts.acts.get(name) ?? 0)] as const),
+    ...[...ADVERSARIES.keys()].map(
+      (name) => [`attacks: ${name}`, String(counts.attacks.get(name) ?? 0)] as const,
+    ),
     ["virtual seconds per seed", (counts.virtualTime / NANOS_PER_SECOND / Math.max(1, seeds)).toFixed(1)],
     ["virtual hours per real minute", perMinute(counts.virtualTime / NANOS_PER_HOUR, seconds).toFixed(2)],
     ["events per second", (counts.entries / Math.max(seconds, 1e-9)).toFixed(0)],
@@ -46,27 +47,29 @@ export function summaryTable(summary: Summary): string {
 
 export function summaryJson(summary: Summary): string {
   const { counts, seeds, seconds, violations } = summary;
-  const acts = Object.fromEntries([...ADVERSARIES.keys()].map((name) => [name, counts.acts.get(name) ?? 0]));
+  const attacks = Object.fromEntries(
+    [...ADVERSARIES.keys()].map((name) => [name, counts.attacks.get(name) ?? 0]),
+  );
   return JSON.stringify({
     seeds,
     seconds,
     ...counts,
-    acts,
+    acts: attacks,
     seedsPerMinute: perMinute(seeds, seconds),
     virtualHoursPerRealMinute: perMinute(counts.virtualTime / NANOS_PER_HOUR, seconds),
     violations: violations.map(({ seed, violation }) => ({ seed, ...violation })),
   });
 }
 
-/** What no run has done. */
-export function untried({ counts }: Summary): readonly string[] {
+/** The faults and attacks that no run exercised. */
+export function unexercised({ counts }: Summary): readonly string[] {
   const all = new Map<string, number>([
     ["heights", counts.heights],
     ["transactions", counts.transactions],
     ["view changes", counts.viewChanges],
     ["crashes", counts.crashes],
     ["partitions", counts.partitions],
-    ...[...ADVERSARIES.keys()].map((name) => [`acts of ${name}`, counts.acts.get(name) ?? 0] as const),
+    ...[...ADVERSARIES.keys()].map((name) => [`attacks by ${name}`, counts.attacks.get(name) ?? 0] as const),
   ]);
   return [...all].filter(([, count]) => count === 0).map(([name]) => name);
 }

@@ -1,9 +1,8 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { type RunResult, runSeed } from "@touchmark/simulator";
-import type { RunSpec } from "./options.ts";
-import { toRunOptions } from "./run-spec.ts";
+import { type RunSpec, toRunOptions } from "./options.ts";
 
-/** Seeds come in, results go out. */
+/** Runs each chunk of seeds from the parent thread and posts the results back. */
 function serve(spec: RunSpec): void {
   const options = toRunOptions(spec);
   parentPort?.on("message", (seeds: readonly number[]) => {
@@ -12,6 +11,6 @@ function serve(spec: RunSpec): void {
   });
 }
 
-// scripts/sim/pool.ts is the only one that starts it, with a RunSpec.
-const given: RunSpec = workerData;
-serve(given);
+// Only scripts/sim/pool.ts starts this worker, and it always passes a RunSpec.
+const workerSpec: RunSpec = workerData;
+serve(workerSpec);

@@ -3,7 +3,7 @@ import { countBids } from "./fair-bids.ts";
 
 const SEEDS = 1_000;
 
-/** The figures that docs/spec/order.md gives. */
+/** Prints the counts, so that they can be quoted in the docs. */
 function countAndShow(protocol: string, validators: number) {
   const counts = countBids(protocol, validators, SEEDS);
   console.log(`${protocol}, ${validators} validators, ${SEEDS} seeds: ${JSON.stringify(counts)}`);
@@ -11,7 +11,7 @@ function countAndShow(protocol: string, validators: number) {
 }
 
 test.each([4, 7])(
-  "R-3 O-3 over 1,000 seeds a hostile leader of %i gets no later bid before one that all saw first",
+  "R-3 O-3 over 1,000 seeds with %i validators, a Byzantine leader never lets a later bid beat one that all saw first",
   (validators) => {
     const { seenFirst, concurrent } = countAndShow("touchmark", validators);
     expect(seenFirst.pairs).toBeGreaterThan(SEEDS);
@@ -21,7 +21,7 @@ test.each([4, 7])(
 );
 
 test.each([4, 7])(
-  "R-3 O-3 over the same seeds a leader of %i that orders by itself does get that",
+  "R-3 O-3 over the same seeds with %i validators, a leader-ordered PBFT leader does",
   (validators) => {
     expect(countAndShow("leader-ordered", validators).seenFirst.overtaken).toBeGreaterThan(0);
   },

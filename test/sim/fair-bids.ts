@@ -1,30 +1,32 @@
 import { equalBytes, Height, HOUR, must, Nanos } from "@touchmark/core";
-import { type OrderedPair, orderHostilePairs, RUN_EPOCH } from "@touchmark/simulator";
+import { type OrderedPair, orderPairsUnderAttack, RUN_EPOCH } from "@touchmark/simulator";
 import { registry } from "@touchmark/state";
 import { expect } from "vitest";
-import { idIn } from "../../packages/state/test/modules/certification/certified.ts";
-import { Market } from "../../packages/state/test/modules/rfqs/market.ts";
+import { idIn } from "../../packages/state/test/modules/certification/world.ts";
+import { RfqFixture } from "../../packages/state/test/modules/rfqs/rfq-fixture.ts";
 import { codeOf } from "../../packages/state/test/support/ledger.ts";
 import { digestOf } from "../../packages/state/test/support/parties.ts";
 
 const PRICE = 5_000;
 const PAIRS_PER_SEED = 4;
 
-/** A request for quotes that is open while the simulator's runs last. Each pair of bids finds it without any. */
+/**
+ * A request for quotes that stays open for the whole simulated run. It has no bids when each pair is applied.
+ */
 class Auction {
-  private readonly market = new Market({ registry, genesis: { time: Nanos.of(RUN_EPOCH - HOUR) } });
+  private readonly market = new RfqFixture({ registry, genesis: { time: Nanos.of(RUN_EPOCH - HOUR) } });
   private readonly closesAt = Nanos.of(RUN_EPOCH + HOUR);
   private readonly rfq = this.market.auction({ closesAt: this.closesAt });
 
-  /** Executes two bids of one price, in the order and at the times of the pair: whether the second one wins. */
+  /** Executes two equal bids with the pair's order and times, and returns whether the second wins. */
   isWonBySecond({ first, second }: OrderedPair): boolean {
     const { market, rfq, closesAt } = this;
     const { ledger } = market;
     const bids = [
       { by: "Mia", ...first },
       { by: "Max", ...second },
-    ].sort((a, b) => a.place - b.place);
-    // Each pair has an engine of its own, whose writes nobody stores: the state stays as it was made.
+    ].sort((a, b) => a.position - b.position);
+    // Each pair uses a new engine whose writes are discarded, so pairs do not affect each other.
     const engine = ledger.open();
     const { receipts } = engine.applyBlock({
       height: Height.of(engine.height + 1),
@@ -32,37 +34,39 @@ class Auction {
       blockHash: digestOf("two bids"),
       timersUntil: closesAt,
       transactions: bids.map(({ by, time }) => {
-        const content = ledger.transaction({ by, time, ops: [market.bidOf(rfq, { price: PRICE })] });
-        return { txid: content.txid, time, content };
+        const body = ledger.transaction({ by, time, ops: [market.bidOp(rfq, { price: PRICE })] });
+        return { txid: body.txid, time, body };
       }),
     });
-    // Both bids and the close: a bid that was refused would lose as well, and say nothing about rank.
+    // Both bids and the close must succeed. A refused bid would lose regardless of order.
     expect(receipts.map(codeOf)).toEqual(["ok", "ok", "ok"]);
     const close = must(receipts.at(-1), "the close");
     return equalBytes(idIn(close, "order.placed", "acct", "maker"), ledger.id("Max"));
   }
 }
 
-/** Pairs of bids, and in how many of them the later one won. */
+/** The number of pairs, and how many of them the later bid won. */
 interface Tally {
   pairs: number;
   overtaken: number;
 }
 
 export interface BidCounts {
-  /** Every correct validator held the first bid before any of them held the second. */
+  /** All correct validators received the first bid before any received the second. */
   readonly seenFirst: Tally;
-  /** The others: nothing is promised of them. */
+  /** All other pairs, for which no order is guaranteed. */
   readonly concurrent: Tally;
 }
 
-/** Bids in pairs from seed 1 on, under a hostile leader that wants the later one of each pair to win. */
+/**
+ * Counts the outcomes of bid pairs under a Byzantine leader that favours the later bid, starting at seed 1.
+ */
 export function countBids(protocol: string, validators: number, seeds: number): BidCounts {
   const auction = new Auction();
   const counts = { seenFirst: { pairs: 0, overtaken: 0 }, concurrent: { pairs: 0, overtaken: 0 } };
   for (let seed = 1; seed <= seeds; seed++) {
-    const pairs = orderHostilePairs(protocol, { seed, validators, pairs: PAIRS_PER_SEED });
-    expect(pairs.length, `pairs that seed ${seed} orders`).toBe(PAIRS_PER_SEED);
+    const pairs = orderPairsUnderAttack(protocol, { seed, validators, pairs: PAIRS_PER_SEED });
+    expect(pairs.length, `pairs ordered with seed ${seed}`).toBe(PAIRS_PER_SEED);
     for (const pair of pairs) {
       const tally = pair.isFirstForAll ? counts.seenFirst : counts.concurrent;
       tally.pairs += 1;

@@ -9,7 +9,7 @@ function fairness(...args: readonly string[]): { status: number | null; stdout: 
   return { status: run.status, stdout: run.stdout, stderr: run.stderr };
 }
 
-test("sim fairness prints a row for each protocol, as one object each where programs read it", () => {
+test("sim fairness --json prints one object per protocol", () => {
   const { status, stdout, stderr } = fairness("--validators", "4", "--runs", "1", "--json");
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   const rows = stdout
@@ -20,7 +20,7 @@ test("sim fairness prints a row for each protocol, as one object each where prog
     {
       protocol: "touchmark",
       validators: 4,
-      hostile: { timestampViolations: 0, arrivalViolations: 0 },
+      byzantine: { timestampViolations: 0, arrivalViolations: 0 },
       seed: 1,
     },
     { protocol: "leader-ordered", validators: 4, honest: { arrivalViolations: 0 }, runs: 1 },
@@ -29,11 +29,11 @@ test("sim fairness prints a row for each protocol, as one object each where prog
 
 test.each([
   [["--rnus", "3"], "Did you mean --runs?"],
-  [["--runs", "0"], "--runs takes a whole number from 1 to 1000."],
-  [["--validators", "3"], "--validators takes a whole number from 4 to 31."],
-  [["fast"], "sim fairness takes flags only, not fast."],
-])("sim fairness %j is refused, and nothing runs", (args, problem) => {
+  [["--runs", "0"], '--runs must be an integer from 1 to 1000, got "0".'],
+  [["--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
+  [["fast"], 'Unexpected argument "fast".'],
+])("sim fairness %j exits with a usage error", (args, message) => {
   const { status, stdout, stderr } = fairness(...args);
   expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
-  expect(stderr).toContain(problem);
+  expect(stderr).toContain(message);
 });

@@ -15,34 +15,34 @@ function scenario(...args: readonly string[]): { status: number | null; stdout: 
   return { status, stdout, stderr };
 }
 
-test("sim --scenario runs a file, shows it line by line and draws it", () => {
+test("sim --scenario runs a file, prints its trace and writes its timeline", () => {
   const directory = mkdtempSync(join(tmpdir(), "scenario-"));
   try {
     const picture = join(directory, "run.html");
     const { status, stdout, stderr } = scenario(LOST_FINALS, "--trace", "--timeline", picture);
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     expect(stdout).toContain("delivered h1");
-    expect(stdout).toContain("i-lost-finals.scenario: 11 steps, all as expected");
+    expect(stdout).toContain("i-lost-finals.scenario: 11 steps passed");
     expect(readFileSync(picture, "utf8")).toContain("i-lost-finals");
   } finally {
     rmSync(directory, { recursive: true });
   }
 });
 
-test("sim --scenario --broken takes a rule out, and says which line got something else", () => {
-  const { status, stderr } = scenario(LOST_FINALS, "--broken", "final-sent-once");
+test("sim --scenario --planted-fault reports the line of the unmet expectation", () => {
+  const { status, stderr } = scenario(LOST_FINALS, "--planted-fault", "final-sent-once");
   expect(status).toBe(1);
   expect(stderr).toContain("violation: expectation: line 15: expect delivered C within 3 s");
 });
 
-test("sim --scenario names the line that it doesn't understand", () => {
+test("sim --scenario reports the line of a syntax error", () => {
   const directory = mkdtempSync(join(tmpdir(), "scenario-"));
   try {
     const file = join(directory, "wrong.scenario");
     writeFileSync(file, "validators 4\n\nflee\n");
     const { status, stderr } = scenario(file);
     expect(status).toBe(2);
-    expect(stderr).toContain("line 3: no step begins like this: flee");
+    expect(stderr).toContain("line 3: unknown statement: flee");
   } finally {
     rmSync(directory, { recursive: true });
   }
@@ -50,10 +50,10 @@ test("sim --scenario names the line that it doesn't understand", () => {
 
 test.each([
   [["nowhere.scenario"], "nowhere.scenario: no such file"],
-  [["nowhere.scenario", "--replay", "3"], "--replay and --scenario are two runs: name one."],
-  [["nowhere.scenario", "--broken", "hope"], "--broken knows no hope."],
-])("sim --scenario %j is refused, and nothing runs", (args, problem) => {
+  [["nowhere.scenario", "--replay", "3"], "--replay and --scenario cannot be combined."],
+  [["nowhere.scenario", "--planted-fault", "hope"], 'Unknown value "hope" for --planted-fault.'],
+])("sim --scenario %j exits with a usage error", (args, message) => {
   const { status, stdout, stderr } = scenario(...args);
   expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
-  expect(stderr).toContain(problem);
+  expect(stderr).toContain(message);
 });

@@ -11,10 +11,10 @@ function sim(...args: readonly string[]): { status: number | null; stdout: strin
 }
 
 test(
-  "three hundred seeds break no property, and leave no fault and no adversary untried",
+  "300 seeds violate no property and exercise every fault and adversary",
   () => {
     const run = sim("--seeds", "300", "--json");
-    // On a slow machine it says there how far it is.
+    // On a slow computer, stderr also contains progress lines.
     expect(run.stderr).not.toContain("violation");
     expect(run.status).toBe(0);
     const { seeds, violations, heights, crashes, partitions } = JSON.parse(run.stdout);
@@ -28,14 +28,14 @@ test(
 );
 
 test(
-  "a negative control ends with the property and the seed that shows it, and that seed shows it again",
+  "a planted fault is reported with a property and a seed, and replaying that seed reproduces it",
   () => {
-    const run = sim("--broken", "present-median", "--seeds", "200");
+    const run = sim("--planted-fault", "median-timestamp", "--seeds", "200");
     expect(run.status).toBe(1);
     const found = /^violation: (?<property>[a-z-]+) seed (?<seed>\d+)$/m.exec(run.stderr);
     const { property = "", seed = "" } = found?.groups ?? {};
     expect(property).not.toBe("");
-    const again = sim("--broken", "present-median", "--replay", seed);
+    const again = sim("--planted-fault", "median-timestamp", "--replay", seed);
     expect(again.status).toBe(1);
     expect(again.stderr).toContain(`violation: ${property} seed ${seed}\n`);
     expect(sim("--replay", seed).status).toBe(0);
@@ -43,17 +43,17 @@ test(
   5 * MINUTES,
 );
 
-test("an argument that makes no sense is named, with what would, and nothing runs", () => {
-  const wrong: readonly (readonly [args: readonly string[], problem: string])[] = [
+test("an invalid argument exits with a usage error that suggests a fix", () => {
+  const wrong: readonly (readonly [args: readonly string[], message: string])[] = [
     [["--sedes", "3"], "Did you mean --seeds?"],
-    [["--seeds", "many"], "--seeds takes a whole number"],
-    [["--validators", "32"], "--validators takes a whole number from 1 to 31"],
+    [["--seeds", "many"], "--seeds must be an integer"],
+    [["--validators", "32"], "--validators must be an integer from 1 to 31"],
     [["--adversary", "slwo"], "Did you mean slow?"],
-    [["--trace"], "name it with --replay"],
+    [["--trace"], "require --replay"],
   ];
-  for (const [args, problem] of wrong) {
+  for (const [args, message] of wrong) {
     const { status, stdout, stderr } = sim(...args);
-    expect(stderr).toContain(problem);
+    expect(stderr).toContain(message);
     expect(stdout).toBe("");
     expect(status).toBe(2);
   }

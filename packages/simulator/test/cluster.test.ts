@@ -1,19 +1,17 @@
 import { bytesToHex, must, utf8ToBytes } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { Cluster } from "../src/cluster.ts";
-import { LeaderOrdered } from "../src/leader-ordered/leader-ordered.ts";
-import type { Plan } from "../src/plan.ts";
-import { planOfSeed } from "../src/plan-of-seed.ts";
-import { PROTOCOLS } from "../src/protocols.ts";
-import { quietPlan } from "../src/quiet-plan.ts";
-import { runSeed } from "../src/run.ts";
-import { simHasher } from "../src/sim-hasher.ts";
-import { eventToText } from "../src/trace.ts";
-import { MILLIS, SECONDS } from "../src/true-time.ts";
+import { LeaderOrdered } from "../src/baseline/leader-ordered.ts";
+import { type Plan, quietPlan } from "../src/plan/plan.ts";
+import { randomPlan } from "../src/plan/random-plan.ts";
+import { eventToText } from "../src/report/trace.ts";
+import { Cluster } from "../src/run/cluster.ts";
+import { PROTOCOLS, runSeed } from "../src/run/run.ts";
+import { simHasher } from "../src/world/crypto.ts";
+import { MILLIS, SECONDS } from "../src/world/time.ts";
 
 const NO_EPOCHS = { epochs: false };
 
-/** A digest over everything that was seen. */
+/** A digest of all events of the run. */
 function fingerprint(plan: Plan): string {
   const cluster = new Cluster({ plan, createReplica: (config) => new LeaderOrdered(config) });
   const lines: string[] = [];
@@ -31,14 +29,14 @@ function runBaseline(plan: Plan): Cluster {
 }
 
 describe("a run", () => {
-  test("follows from its seed, event by event; another seed gives another run", () => {
-    const prints = [11, 12, 13].map((seed) => fingerprint(planOfSeed(seed, NO_EPOCHS)));
-    expect([11, 12, 13].map((seed) => fingerprint(planOfSeed(seed, NO_EPOCHS)))).toEqual(prints);
+  test("is fully determined by its seed", () => {
+    const prints = [11, 12, 13].map((seed) => fingerprint(randomPlan(seed, NO_EPOCHS)));
+    expect([11, 12, 13].map((seed) => fingerprint(randomPlan(seed, NO_EPOCHS)))).toEqual(prints);
     expect(new Set(prints).size).toBe(3);
   });
 
-  test("is the same whether somebody listens or not", () => {
-    const plan = planOfSeed(14, NO_EPOCHS);
+  test("is the same with and without listeners", () => {
+    const plan = randomPlan(14, NO_EPOCHS);
     const silent = runBaseline(plan);
     const watched = new Cluster({ plan, createReplica: (config) => new LeaderOrdered(config) });
     watched.listen({ kinds: "all", observe: () => undefined });
@@ -47,42 +45,42 @@ describe("a run", () => {
     expect(watched.world.scheduler.count).toBe(silent.world.scheduler.count);
   });
 
-  test("comes to the same blocks when messages go through the codec", () => {
+  test("reaches the same state when messages go through the codec", () => {
     const plan = quietPlan({ seed: 3, validators: 4 });
     const [shared, encoded] = [plan, { ...plan, encodes: true }].map(runBaseline);
     expect(encoded?.failures).toEqual([]);
-    expect(encoded?.machines.map((it) => it.executor.newest.root)).toEqual(
-      shared?.machines.map((it) => it.executor.newest.root),
+    expect(encoded?.hosts.map((it) => it.executor.newest.root)).toEqual(
+      shared?.hosts.map((it) => it.executor.newest.root),
     );
   });
 });
 
-describe("a run that wants heights", () => {
+describe("a run with a target height", () => {
   const quiet = quietPlan({ seed: 5, validators: 4 });
   const failuresOf = (plan: Partial<Plan>): readonly string[] =>
     runBaseline({ ...quiet, ...plan }).failures.map(({ property, detail }) => `${property}: ${detail}`);
 
-  test("has failed if it had its time and they aren't there", () => {
-    expect(failuresOf({ heightsWanted: 30, deadline: SECONDS })).toEqual([
-      expect.stringMatching(/^progress: its final height is \d+, where 30 were wanted$/u),
+  test("fails if the deadline passes before the target is reached", () => {
+    expect(failuresOf({ targetHeight: 30, deadline: SECONDS })).toEqual([
+      expect.stringMatching(/^progress: final height is \d+, expected at least 30$/u),
     ]);
-    expect(failuresOf({ heightsWanted: 30, deadline: 30 * SECONDS })).toEqual([]);
+    expect(failuresOf({ targetHeight: 30, deadline: 30 * SECONDS })).toEqual([]);
   });
 
-  test("has not where it ended before its healing, or where too few machines are left to vote", () => {
-    const early = { heightsWanted: 30, deadline: SECONDS };
+  test("does not fail if it ends before healing or without a quorum", () => {
+    const early = { targetHeight: 30, deadline: SECONDS };
     expect(failuresOf({ ...early, healedAt: 2 * SECONDS })).toEqual([]);
-    const faults: Plan["faults"] = [{ kind: "crash", machines: [2, 3], at: 100 * MILLIS }];
+    const faults: Plan["faults"] = [{ kind: "crash", hosts: [2, 3], at: 100 * MILLIS }];
     expect(failuresOf({ ...early, faults })).toEqual([]);
-    const one: Plan["faults"] = [{ kind: "crash", machines: [3], at: 100 * MILLIS }];
+    const one: Plan["faults"] = [{ kind: "crash", hosts: [3], at: 100 * MILLIS }];
     expect(failuresOf({ ...early, faults: one })).toHaveLength(1);
   });
 });
 
-describe("leader-ordered PBFT, the baseline", () => {
-  const quiet = { ...quietPlan({ seed: 5, validators: 4 }), heightsWanted: 30 };
+describe("the leader-ordered PBFT baseline", () => {
+  const quiet = { ...quietPlan({ seed: 5, validators: 4 }), targetHeight: 30 };
 
-  test("reaches its heights where nothing goes wrong, without a view change", () => {
+  test("reaches the target height quickly without faults", () => {
     const cluster = runBaseline(quiet);
     expect(cluster.lowestFinal).toBeGreaterThanOrEqual(30);
     expect(cluster.failures).toEqual([]);
@@ -90,26 +88,26 @@ describe("leader-ordered PBFT, the baseline", () => {
   });
 
   test.each([
-    ["a follower", 2],
+    ["a backup", 2],
     ["the leader", 0],
-  ])("goes on without %s, which catches up when it is back", (_who, machine) => {
+  ])("continues without %s, which catches up after restarting", (_role, host) => {
     const cluster = runBaseline({
       ...quiet,
       healedAt: 4 * SECONDS,
       deadline: 30 * SECONDS,
       faults: [
-        { kind: "crash", machines: [machine], at: 700 * MILLIS },
-        { kind: "restart", machines: [machine], at: 4 * SECONDS },
+        { kind: "crash", hosts: [host], at: 700 * MILLIS },
+        { kind: "restart", hosts: [host], at: 4 * SECONDS },
       ],
     });
     expect(cluster.failures).toEqual([]);
-    const heights = cluster.machines.map((it) => it.finalHeight);
+    const heights = cluster.hosts.map((it) => it.finalHeight);
     expect(Math.min(...heights)).toBeGreaterThanOrEqual(30);
     expect(new Set(heights).size).toBe(1);
     expect(cluster.now).toBeLessThan(10 * SECONDS);
   });
 
-  test("keeps its promises over a mix of faults and adversaries", () => {
+  test("satisfies its properties under random faults and adversaries", () => {
     const protocol = must(PROTOCOLS.get("leader-ordered"), "the baseline");
     for (let seed = 100; seed < 130; seed++) {
       const { violations, counts } = runSeed(seed, { protocol, plan: NO_EPOCHS });

@@ -18,7 +18,7 @@ function run(code: string): string {
   });
 }
 
-test("the README's cluster in ten lines runs as it stands, and all four end at one height", () => {
+test("the README's cluster example runs, and all four hosts end at the same height", () => {
   const [cluster = ""] = blocks;
   const lines = run(cluster).trim().split("\n");
   expect(lines.length).toBeGreaterThan(50);
@@ -30,7 +30,7 @@ test("the README's cluster in ten lines runs as it stands, and all four end at o
   expect(Number(heights?.[0])).toBeGreaterThan(50);
 }, 90_000);
 
-test("O-1 the README's fork, in under 60 lines, is refuted by the same simulator", () => {
+test("O-1 the README's fork example is under 60 lines and the checker finds its bug", () => {
   const [, fork = ""] = blocks;
   expect(fork.split("\n").length).toBeLessThan(60);
   expect(run(fork)).toMatch(/^violation: (ordering-linearizability|bounded-time) seed \d+\n$/);

@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { FLAWS } from "../src/broken.ts";
+import { PLANTED_FAULTS } from "../src/planted-faults/planted-faults.ts";
 import { parseScenario } from "../src/scenario/parse.ts";
 import { runScenario } from "../src/scenario/run.ts";
-import type { Scenario } from "../src/scenario/steps.ts";
-import { ScenarioError } from "../src/scenario/words.ts";
+import type { Scenario } from "../src/scenario/scenario.ts";
+import { ScenarioError } from "../src/scenario/tokens.ts";
 
 const DIRECTORY = join(import.meta.dirname, "scenarios");
 const ENDING = ".scenario";
@@ -25,23 +25,28 @@ function load(name: string): Scenario {
 describe.each(NAMES)("scenario %s", (name) => {
   const scenario = load(name);
 
-  test("goes as it is expected to with the rules", () => {
+  test("passes with correct replicas", () => {
     expect(runScenario(scenario)).toEqual([]);
   });
 
-  test.each(scenario.controls)("shows without its rule: $flaw, by $sign", ({ flaw, sign }) => {
-    const violations = runScenario(scenario, { flaw: must(FLAWS.get(flaw), "a negative control") });
-    const found = violations.map((it) => it.property);
-    expect(found).toContain(sign);
-    // A replica that merely breaks shows nothing about the rule.
-    expect(found).not.toContain("assertion");
-  });
+  test.each(scenario.expectedFailures)(
+    "fails with $plantedFault by $violation",
+    ({ plantedFault, violation }) => {
+      const violations = runScenario(scenario, {
+        plantedFault: must(PLANTED_FAULTS.get(plantedFault), "a planted fault"),
+      });
+      const found = violations.map((it) => it.property);
+      expect(found).toContain(violation);
+      // A failed assertion would not show that the rule is needed.
+      expect(found).not.toContain("assertion");
+    },
+  );
 });
 
-test("every trace of docs/spec/agreement.md is told by a scenario that names the rule which answers it", () => {
-  const told = NAMES.filter((name) => name.charAt(1) === "-");
-  expect(told.map((name) => name.charAt(0)).join("")).toBe(TRACES);
-  for (const name of told) expect(load(name).controls.length, name).toBeGreaterThan(0);
+test("every trace in docs/spec/agreement.md has a scenario that declares a planted fault", () => {
+  const traceNames = NAMES.filter((name) => name.charAt(1) === "-");
+  expect(traceNames.map((name) => name.charAt(0)).join("")).toBe(TRACES);
+  for (const name of traceNames) expect(load(name).expectedFailures.length, name).toBeGreaterThan(0);
   const spec = readFileSync(join(import.meta.dirname, "../../../docs/spec/agreement.md"), "utf8");
-  for (const name of told) expect(spec, name).toContain(`\`${name}\``);
+  for (const name of traceNames) expect(spec, name).toContain(`\`${name}\``);
 });

@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 
 const protocol = PROTOCOLS.get("touchmark");
 
-/** Seeds whose runs once broke a property, in the plans of their time; and a few of every kind beside them. */
+/** Seeds that found bugs with earlier versions of the plan generator, plus a few arbitrary ones. */
 const SEEDS = [119, 134, 300, 301, 302, 303, 304, 305, 306, 317].map((seed) => ({ seed, epochs: false }));
 const SEEDS_WITH_EPOCHS = [4963, 6451, 8893].map((seed) => ({ seed, epochs: true }));
 
 test.each([...SEEDS, ...SEEDS_WITH_EPOCHS])(
-  "P-1, P-4, P-7 seed $seed breaks no property, whatever its faults and adversaries (epochs: $epochs)",
+  "P-1, P-4, P-7 seed $seed violates no property (epochs: $epochs)",
   (run) => {
-    if (protocol === undefined) throw new Error("the protocol of this package");
+    if (protocol === undefined) throw new Error("the touchmark protocol is not registered");
     const { violations, counts } = runSeed(run.seed, { protocol, plan: { epochs: run.epochs } });
     expect(violations).toEqual([]);
     expect(counts.heights).toBeGreaterThanOrEqual(30);

@@ -1,11 +1,10 @@
 import { Replica } from "@touchmark/consensus";
 import { describe, expect, test } from "vitest";
-import { Cluster } from "../src/cluster.ts";
-import type { Plan } from "../src/plan.ts";
-import { quietPlan } from "../src/quiet-plan.ts";
-import { Timeline } from "../src/timeline.ts";
-import { drawTimeline, LINES_MAX } from "../src/timeline-picture.ts";
-import { MILLIS } from "../src/true-time.ts";
+import { type Plan, quietPlan } from "../src/plan/plan.ts";
+import { Timeline } from "../src/report/timeline.ts";
+import { drawTimeline, LINES_MAX } from "../src/report/timeline-picture.ts";
+import { Cluster } from "../src/run/cluster.ts";
+import { MILLIS } from "../src/world/time.ts";
 
 function pageOf(plan: Plan): string {
   const cluster = new Cluster({ plan, createReplica: (config, rules) => new Replica(config, rules) });
@@ -15,12 +14,12 @@ function pageOf(plan: Plan): string {
   return timeline.page("a <run> & its page");
 }
 
-/** Every tag that is opened is closed in its turn. */
+/** Returns the first unbalanced tag, if any. */
 function unbalanced(page: string): string | undefined {
   const open: string[] = [];
-  const alone = new Set(["meta", "input", "hr", "br"]);
+  const voidTags = new Set(["meta", "input", "hr", "br"]);
   for (const [tag, slash = "", name = ""] of page.matchAll(/<(\/?)([a-z0-9]+)\b[^>]*>/g)) {
-    if (alone.has(name)) continue;
+    if (voidTags.has(name)) continue;
     if (slash === "") open.push(name);
     else if (open.pop() !== name) return tag;
   }
@@ -28,23 +27,23 @@ function unbalanced(page: string): string | undefined {
 }
 
 const QUIET = quietPlan({ seed: 1, validators: 4, transactions: 7 });
-const TROUBLED: Plan = {
+const FAULTY: Plan = {
   ...QUIET,
   faults: [
-    { at: 100 * MILLIS, kind: "crash", machines: [0] },
-    { at: 120 * MILLIS, kind: "cut", from: [1], to: [2, 3] },
-    { at: 180 * MILLIS, kind: "mend", from: [1], to: [2, 3] },
-    { at: 1_500 * MILLIS, kind: "restart", machines: [0] },
+    { at: 100 * MILLIS, kind: "crash", hosts: [0] },
+    { at: 120 * MILLIS, kind: "disconnect", from: [1], to: [2, 3] },
+    { at: 180 * MILLIS, kind: "reconnect", from: [1], to: [2, 3] },
+    { at: 1_500 * MILLIS, kind: "restart", hosts: [0] },
   ],
   healedAt: 1_500 * MILLIS,
 };
 
-describe("a timeline's page", () => {
+describe("the timeline page", () => {
   const quiet = pageOf(QUIET);
-  const troubled = pageOf(TROUBLED);
+  const faulty = pageOf(FAULTY);
 
-  test("needs nothing from elsewhere and no script, and is well-formed", () => {
-    for (const page of [quiet, troubled]) {
+  test("is well-formed and has no scripts or external resources", () => {
+    for (const page of [quiet, faulty]) {
       expect(page).not.toMatch(/<script|https?:|url\(|@import|<link|<img/);
       expect(unbalanced(page)).toBe(undefined);
       expect(page).toContain("<title>a &lt;run&gt; &amp; its page</title>");
@@ -52,34 +51,34 @@ describe("a timeline's page", () => {
     }
   });
 
-  test("has a row for each machine, and each machine's deliveries, cuts and messages in it", () => {
-    for (let machine = 0; machine < 4; machine++) expect(quiet).toContain(`machine ${machine}</b>`);
+  test("shows a row for each host, with deliveries, cuts and messages", () => {
+    for (let host = 0; host < 4; host++) expect(quiet).toContain(`host ${host}</b>`);
     for (let height = 1; height <= 7; height++) {
       expect(quiet.split(`<small>h${height}</small>`).length - 1).toBe(4);
       expect(quiet).toContain(`title="cut ${height} orders`);
     }
     expect(quiet.match(/<line class="preprepare"/g)?.length).toBe(7 * 3);
-    expect(quiet).toContain("Nothing out of the ordinary happened");
+    expect(quiet).toContain("No notable events");
   });
 
-  test("tells of crashes, partitions and views, with a link to where each stands", () => {
-    for (const what of [
-      "machine 0 crashed",
-      "cut 1&gt;2,3",
-      "machine 0 started (restart)",
-      "healed: mend 1&gt;2,3",
+  test("lists crashes, partitions and view changes with links into the picture", () => {
+    for (const text of [
+      "host 0 crashed",
+      "disconnect 1&gt;2,3",
+      "host 0 started (restart)",
+      "healed: reconnect 1&gt;2,3",
     ])
-      expect(troubled).toContain(what);
-    expect(troubled).toMatch(/machine \d leaves for view 1: P-5 TIMER/);
-    const links = [...troubled.matchAll(/href="#(at-\d+)"/g)].map(([, id]) => id);
+      expect(faulty).toContain(text);
+    expect(faulty).toMatch(/host \d requests view 1: P-5 TIMER/);
+    const links = [...faulty.matchAll(/href="#(at-\d+)"/g)].map(([, id]) => id);
     expect(links.length).toBeGreaterThan(5);
-    for (const id of links) expect(troubled).toContain(`id="${id}"`);
-    expect(troubled).toMatch(/class="bar condition down"/);
-    expect(troubled).toMatch(/class="bar network partition"/);
-    expect(troubled).toMatch(/class="bar view v1"/);
+    for (const id of links) expect(faulty).toContain(`id="${id}"`);
+    expect(faulty).toMatch(/class="bar condition down"/);
+    expect(faulty).toMatch(/class="bar network partition"/);
+    expect(faulty).toMatch(/class="bar view v1"/);
   });
 
-  test("has a switch for each kind of message and a width for each zoom", () => {
+  test("has a filter for each message kind and a width for each zoom level", () => {
     for (const kind of ["preprepare", "prepare", "commit", "final", "batch"]) {
       expect(quiet).toContain(`id="show-${kind}"`);
       expect(quiet).toContain(`#show-${kind}:not(:checked) ~ .scroll line.${kind} { display: none }`);
@@ -91,14 +90,14 @@ describe("a timeline's page", () => {
   });
 });
 
-test("a timeline draws no more lines than a browser bears, the rare kinds first, and says so", () => {
+test("the timeline limits the number of lines, draws rare kinds first and reports the counts", () => {
   const batch = { kind: "batch", from: 0, to: 1, sentAt: 1, receivedAt: 2, text: "batch" } as const;
-  const strokes = [
+  const messages = [
     ...Array.from({ length: LINES_MAX + 5 }, () => batch),
     { ...batch, kind: "newView" } as const,
   ];
-  const nothing = { marks: [], spans: [], network: [], cuts: [], machines: 2, last: 10 };
-  const { drawn, body, delay } = drawTimeline({ ...nothing, strokes });
+  const nothing = { marks: [], spans: [], network: [], cuts: [], hosts: 2, last: 10 };
+  const { drawn, body, delay } = drawTimeline({ ...nothing, messages });
   expect(drawn.get("newView")).toEqual({ lines: 1, of: 1 });
   expect(drawn.get("batch")).toEqual({ lines: LINES_MAX - 1, of: LINES_MAX + 5 });
   expect(body.match(/<line /g)?.length).toBe(LINES_MAX);

@@ -9,62 +9,67 @@ import {
   voteDigest,
 } from "@touchmark/consensus";
 import { type Digest, Height, Nanos, Seq, toDigest, View } from "@touchmark/core";
-import type { Adversary, HostileWorld } from "../adversary.ts";
-import { isOutgoing, toEach } from "./outgoing.ts";
+import { type Adversary, type AdversaryContext, isOutgoing, toEach } from "../world/adversary.ts";
 
 const DIGEST_BYTES = 32;
-const LEAST_GAP = 20_000_000;
-const MOST_GAP = 700_000_000;
-/** Rounds of its own leadership that are yet to come. */
+const MIN_GAP = 20_000_000;
+const MAX_GAP = 700_000_000;
+/** How many leader rotations ahead a bogus proposal may be. */
 const ROUNDS_MAX = 3;
-/** By how much the number of a tip is beyond what the lane has said, where it is not the last number there is. */
-const LEAPS = [0, 1, 3, 100, 1_000, 1_000_000] as const;
+/** How far a bogus tip's sequence number runs ahead of the real one. */
+const SEQ_JUMPS = [0, 1, 3, 100, 1_000, 1_000_000] as const;
 
 function isProposal(effect: Effect): boolean {
   return isOutgoing(effect) && effect.message.kind === "preprepare";
 }
 
 /**
- * Signs PRE-PREPAREs, of the view that it leads and of views that it would lead, for heights at both ends of
- * the window, whose tips stand for no batch. Nobody will vote for one; whoever takes its word for what the
- * leader holds never offers the leader anything again, and never blames it (V-2).
+ * Signs PRE-PREPAREs whose tips refer to batches that do not exist, for current and future views that it
+ * leads and for heights at both ends of the window. They get no votes. But a replica that took them as proof
+ * of what the leader holds would stop sending offers and never enforce inclusion (V-2).
  */
 class BogusTips implements Adversary {
-  private readonly world: HostileWorld;
-  /** Once in a view that it leads, as far ahead as it is kept, so that what it proposes still stands; and it asks nobody. */
-  private readonly isCareful: boolean;
-  /** What it should propose, it does not. */
-  private readonly isQuiet: boolean;
+  private readonly world: AdversaryContext;
+  /**
+   * Lies once per view, at the highest retained height so that its real proposals still succeed, and never
+   * requests batches.
+   */
+  private readonly isStealthy: boolean;
+  /** Drops its real proposals. */
+  private readonly dropsProposals: boolean;
   private liedIn = -1;
   private epoch = 0;
   private view = 0;
   private final = 0;
-  private known: Cut | undefined;
+  private lastCut: Cut | undefined;
   private nextAt: bigint | undefined;
 
-  constructor(world: HostileWorld) {
+  constructor(world: AdversaryContext) {
     this.world = world;
-    this.isCareful = world.prng.chance(0.5);
-    this.isQuiet = !this.isCareful && world.prng.chance(0.3);
+    this.isStealthy = world.prng.chance(0.5);
+    this.dropsProposals = !this.isStealthy && world.prng.chance(0.3);
   }
 
-  turn(input: Input, effects: readonly Effect[]): readonly Effect[] {
-    if (input.kind === "message") this.watch(input.message);
+  intercept(input: Input, effects: readonly Effect[]): readonly Effect[] {
+    if (input.kind === "message") this.trackView(input.message);
     for (const effect of effects) {
-      if (isOutgoing(effect)) this.watch(effect.message);
+      if (isOutgoing(effect)) this.trackView(effect.message);
       else if (effect.kind === "final") this.final = effect.height;
     }
-    // Before it has proposed anything else: what others have offered until then, they still blame it for.
-    if (this.isCareful)
-      return effects.some(isProposal) ? [...this.lie(), ...this.speak(effects)] : this.speak(effects);
-    if (this.nextAt !== undefined && input.now < this.nextAt) return this.speak(effects);
+    // Lie before the first real proposal: batches offered before the lie are still enforced against the
+    // leader.
+    if (this.isStealthy)
+      return effects.some(isProposal)
+        ? [...this.lie(), ...this.filterOutgoing(effects)]
+        : this.filterOutgoing(effects);
+    if (this.nextAt !== undefined && input.now < this.nextAt) return this.filterOutgoing(effects);
     const { prng } = this.world;
     const isFirst = this.nextAt === undefined;
-    this.nextAt = input.now + BigInt(prng.between(LEAST_GAP, MOST_GAP));
-    return isFirst ? effects : [...this.lie(), ...this.speak(effects)];
+    this.nextAt = input.now + BigInt(prng.between(MIN_GAP, MAX_GAP));
+    return isFirst ? effects : [...this.lie(), ...this.filterOutgoing(effects)];
   }
 
-  private watch(message: Message): void {
+  private trackView(message: Message): void {
     const { epoch } = this.world.committee();
     if (epoch !== this.epoch) {
       this.epoch = epoch;
@@ -74,54 +79,55 @@ class BogusTips implements Adversary {
     if (message.kind !== "newView" && message.kind !== "preprepare") return;
     if (message.epoch !== epoch) return;
     this.view = Math.max(this.view, message.view);
-    if (message.kind === "preprepare") this.known = message.cut;
+    if (message.kind === "preprepare") this.lastCut = message.cut;
   }
 
-  private speak(effects: readonly Effect[]): readonly Effect[] {
-    const dropped = this.isCareful ? "askBatches" : this.isQuiet ? "preprepare" : undefined;
+  private filterOutgoing(effects: readonly Effect[]): readonly Effect[] {
+    const dropped = this.isStealthy ? "getBatches" : this.dropsProposals ? "preprepare" : undefined;
     return effects.filter((it) => !isOutgoing(it) || it.message.kind !== dropped);
   }
 
   private lie(): readonly Effect[] {
-    const { world, known } = this;
+    const { world, lastCut } = this;
     const { prng } = world;
     const committee = world.committee();
     const own = committee.indexOf(world.key);
     const peers = world.peers();
-    if (known === undefined || own === undefined || peers.length === 0) return [];
+    if (lastCut === undefined || own === undefined || peers.length === 0) return [];
     const first = this.view + ((own - (this.view % committee.n) + committee.n) % committee.n);
     const view = View.of(
-      first + (this.isCareful || prng.chance(0.6) ? 0 : committee.n * prng.between(1, ROUNDS_MAX)),
+      first + (this.isStealthy || prng.chance(0.6) ? 0 : committee.n * prng.between(1, ROUNDS_MAX)),
     );
-    if (this.isCareful && (view !== this.view || this.liedIn === view)) return [];
+    if (this.isStealthy && (view !== this.view || this.liedIn === view)) return [];
     this.liedIn = view;
-    const told =
-      this.isCareful || prng.chance(0.6)
+    const recipients =
+      this.isStealthy || prng.chance(0.6)
         ? peers
         : prng.shuffle(peers).slice(0, prng.between(1, peers.length));
-    const cut = this.bogus(known);
-    world.act(`tips that stand for nothing at height ${cut.height} of view ${view}`);
-    return toEach(told, this.sign(view, cut));
+    const cut = this.bogusCut(lastCut);
+    world.reportAttack(`bogus tips at height ${cut.height} of view ${view}`);
+    return toEach(recipients, this.sign(view, cut));
   }
 
-  /** P-6: heights in (final, final + 2W] are kept; one more at each end is not. */
-  private bogus(known: Cut): Cut {
+  /** P-6: replicas retain heights in (final, final + 2W]. This also probes one height outside each end. */
+  private bogusCut(lastCut: Cut): Cut {
     const { prng, params } = this.world;
     const heights = [1, 1, 2, params.window, 2 * params.window - 1, 2 * params.window, 2 * params.window + 1];
-    const ahead = this.isCareful ? 2 * params.window : prng.chance(0.1) ? 0 : prng.pick(heights);
+    const ahead = this.isStealthy ? 2 * params.window : prng.chance(0.1) ? 0 : prng.pick(heights);
     const height = Height.of(this.final + ahead);
-    const parent = prng.chance(0.5) ? known.parent : this.digest();
-    const horizon = Nanos.of(known.horizon + (prng.chance(0.5) ? 1n : 0n));
-    const isAll = this.isCareful || prng.chance(0.6);
-    const tips = known.tips.map((tip) => (isAll || prng.chance(0.5) ? this.bogusTip(tip) : tip));
+    const parent = prng.chance(0.5) ? lastCut.parent : this.digest();
+    const horizon = Nanos.of(lastCut.horizon + (prng.chance(0.5) ? 1n : 0n));
+    const isAll = this.isStealthy || prng.chance(0.6);
+    const tips = lastCut.tips.map((tip) => (isAll || prng.chance(0.5) ? this.bogusTip(tip) : tip));
     return { height, parent, horizon, tips };
   }
 
   private bogusTip({ seq, digest }: Tip): Tip {
     const { prng } = this.world;
-    const least = Math.max(1, seq);
-    const ahead = this.isCareful || prng.chance(0.5) ? Number.MAX_SAFE_INTEGER : least + prng.pick(LEAPS);
-    // A true digest under a wrong number, and a number under which there is nothing.
+    const minSeq = Math.max(1, seq);
+    const ahead =
+      this.isStealthy || prng.chance(0.5) ? Number.MAX_SAFE_INTEGER : minSeq + prng.pick(SEQ_JUMPS);
+    // Either a real digest with the wrong sequence number, or a random digest.
     return { seq: Seq.of(ahead), digest: prng.chance(0.3) ? digest : this.digest() };
   }
 
@@ -138,6 +144,6 @@ class BogusTips implements Adversary {
   }
 }
 
-export function createBogusTips(world: HostileWorld): Adversary {
+export function createBogusTips(world: AdversaryContext): Adversary {
   return new BogusTips(world);
 }

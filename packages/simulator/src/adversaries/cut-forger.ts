@@ -9,24 +9,24 @@ import {
   type Tip,
 } from "@touchmark/consensus";
 import { bytesToKey, type Digest, must, Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
-import type { HostileWorld } from "../adversary.ts";
+import type { AdversaryContext } from "../world/adversary.ts";
 
-interface Known {
+interface KnownBatch {
   readonly tip: Tip;
   readonly prev: Digest;
   readonly head: Nanos;
 }
 
 /**
- * What it takes to make another valid cut out of one: every batch and cut that came by. A tip is moved back
- * along its lane, no further than the parent's, and the horizon is computed anew (C-2).
+ * Records every batch and cut it observes, so that it can derive a different valid cut from a proposal. It
+ * moves tips back along their lanes, no further than the parent's tips, and recomputes the horizon (C-2).
  */
 export class CutForger {
-  private readonly world: HostileWorld;
-  private readonly batches = new Map<string, Known>();
+  private readonly world: AdversaryContext;
+  private readonly batches = new Map<string, KnownBatch>();
   private readonly cuts = new Map<string, Cut>();
 
-  constructor(world: HostileWorld) {
+  constructor(world: AdversaryContext) {
     this.world = world;
   }
 
@@ -54,20 +54,22 @@ export class CutForger {
     });
   }
 
-  /** A cut at the same place whose tips are further back; one that C-2 refuses where no valid one is known. */
-  forge(cut: Cut, back: (lane: number) => number): Cut {
+  /** Returns a cut at the same height with older tips. If no valid one is known, the result violates C-2. */
+  forge(cut: Cut, stepsBack: (lane: number) => number): Cut {
     const parent = this.cuts.get(bytesToKey(cut.parent));
-    const tips = cut.tips.map((tip, lane) => this.moveBack(tip, back(lane), parent?.tips[lane]?.seq ?? 0));
+    const tips = cut.tips.map((tip, lane) =>
+      this.moveBack(tip, stepsBack(lane), parent?.tips[lane]?.seq ?? 0),
+    );
     const horizon = this.horizonOf(tips);
-    const least = parent?.horizon ?? this.world.genesis.time;
+    const parentHorizon = parent?.horizon ?? this.world.genesis.time;
     const isNew = tips.some((tip, lane) => tip !== cut.tips[lane]);
-    if (isNew && horizon !== undefined && horizon > least) return { ...cut, tips, horizon };
+    if (isNew && horizon !== undefined && horizon > parentHorizon) return { ...cut, tips, horizon };
     return { ...cut, horizon: Nanos.of(cut.horizon + 1n) };
   }
 
-  private moveBack(tip: Tip, steps: number, least: number): Tip {
+  private moveBack(tip: Tip, steps: number, minSeq: number): Tip {
     let at = tip;
-    for (let step = 0; step < steps && at.seq > least; step++) {
+    for (let step = 0; step < steps && at.seq > minSeq; step++) {
       const known = this.batches.get(bytesToKey(at.digest));
       if (known === undefined) return at;
       const seq = Seq.of(at.seq - 1);
@@ -76,7 +78,7 @@ export class CutForger {
     return at;
   }
 
-  /** C-2: the (f+1)-th smallest head; joiners' lanes, which stand behind the set's, don't count. */
+  /** C-2: the (f+1)-th smallest head. Joiners' lanes follow the validators' lanes and do not count. */
   private horizonOf(tips: readonly Tip[]): Nanos | undefined {
     const { n, f } = this.world.committee();
     const heads: Nanos[] = [];

@@ -1,27 +1,33 @@
 import { batchDigest, type Effect, type LaneBatch, type ValidatorKey } from "@touchmark/consensus";
 import { type Digest, equalBytes, Nanos, SECOND } from "@touchmark/core";
-import type { Adversary, HostileWorld } from "../adversary.ts";
-import { halves, isOutgoing, toEach, toSelf } from "./outgoing.ts";
+import {
+  type Adversary,
+  type AdversaryContext,
+  isOutgoing,
+  splitPeers,
+  toEach,
+  toSelf,
+} from "../world/adversary.ts";
 
-/** One fork of the lane in so many breaks S-1 by itself. */
-const UNLAWFUL = 0.1;
+/** Probability that a forked batch also violates S-1 on its own. */
+const INVALID_SHARE = 0.1;
 
-/** Signs a second batch with the number of its last one, and tells one part of the peers the one, the rest the other. */
-class Forker {
-  private readonly world: HostileWorld;
+/** Signs two different batches with one sequence number and sends each to a different group of peers. */
+class LaneForker {
+  private readonly world: AdversaryContext;
   private readonly deceived: readonly ValidatorKey[];
-  private readonly told: readonly ValidatorKey[];
+  private readonly informed: readonly ValidatorKey[];
   private readonly forkBySeq = new Map<number, LaneBatch>();
   private forkTip: Digest | undefined;
-  /** Before the first fork both chains are one. */
-  private patience: number;
+  /** Broadcasts left before the first fork. */
+  private honestBatchesLeft: number;
 
-  constructor(world: HostileWorld) {
+  constructor(world: AdversaryContext) {
     this.world = world;
-    const { first, second } = halves(world);
-    this.told = first;
+    const { first, second } = splitPeers(world);
+    this.informed = first;
     this.deceived = second;
-    this.patience = world.prng.below(30);
+    this.honestBatchesLeft = world.prng.below(30);
   }
 
   turn(effects: readonly Effect[]): Effect[] {
@@ -33,36 +39,40 @@ class Forker {
         if (!this.deceived.includes(effect.to)) return [effect];
         return toEach([effect.to], { kind: "batch", batch: this.fork(message.batch) });
       }
-      if (this.patience > 0) {
-        this.patience -= 1;
+      if (this.honestBatchesLeft > 0) {
+        this.honestBatchesLeft -= 1;
         return [effect];
       }
       const other = { kind: "batch", batch: this.fork(message.batch) } as const;
-      return [...toEach(this.told, message), ...toEach(this.deceived, other), toSelf(this.world, message)];
+      return [
+        ...toEach(this.informed, message),
+        ...toEach(this.deceived, other),
+        toSelf(this.world, message),
+      ];
     });
   }
 
   private fork(batch: LaneBatch): LaneBatch {
     const known = this.forkBySeq.get(batch.seq);
     if (known !== undefined) return known;
-    if (this.patience > 0) return batch;
+    if (this.honestBatchesLeft > 0) return batch;
     const { world } = this;
     const { chain, prng } = world;
-    // The stamps move by one, or the sightings are left out: either is another history.
-    const kept = prng.chance(0.5) ? [] : batch.sightings;
-    const unlawful = prng.chance(UNLAWFUL);
-    const head = Nanos.of(unlawful ? batch.head - SECOND : batch.head + 1n);
-    const body = { ...batch, prev: this.forkTip ?? batch.prev, head, sightings: kept };
+    // Shifting the head by 1 ns or dropping the sightings both produce a different batch.
+    const sightings = prng.chance(0.5) ? [] : batch.sightings;
+    const isInvalid = prng.chance(INVALID_SHARE);
+    const head = Nanos.of(isInvalid ? batch.head - SECOND : batch.head + 1n);
+    const body = { ...batch, prev: this.forkTip ?? batch.prev, head, sightings };
     const signature = world.signer.sign(batchDigest(chain, body));
     const forked = { ...body, signature };
     this.forkTip = batchDigest(chain, forked);
     this.forkBySeq.set(batch.seq, forked);
-    world.act(`two batches ${batch.seq}`);
+    world.reportAttack(`equivocated on batch ${batch.seq}`);
     return forked;
   }
 }
 
-export function createEquivocatingLane(world: HostileWorld): Adversary {
-  const forker = new Forker(world);
-  return { turn: (_input, effects) => forker.turn(effects) };
+export function createEquivocatingLane(world: AdversaryContext): Adversary {
+  const forker = new LaneForker(world);
+  return { intercept: (_input, effects) => forker.turn(effects) };
 }

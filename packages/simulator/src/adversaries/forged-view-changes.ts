@@ -11,35 +11,38 @@ import {
   viewChangeDigest,
 } from "@touchmark/consensus";
 import { Epoch, Nanos, SIGNATURE_BYTES, View } from "@touchmark/core";
-import type { Adversary, HostileWorld } from "../adversary.ts";
+import type { Adversary, AdversaryContext } from "../world/adversary.ts";
 
 type ViewChangeMessage = MessageOf<"viewChange">;
 
-const LEAST_GAP = 200_000_000;
-const MOST_GAP = 1_500_000_000;
+const MIN_GAP = 200_000_000;
+const MAX_GAP = 1_500_000_000;
 const JUMPS = [1, 2, 7, 1_000, 1_000_000] as const;
 
-/** Claims views that nobody wants, views that are over, and certificates that nobody signed; hides those it has. */
-class Forger {
-  private readonly world: HostileWorld;
+/**
+ * Sends VIEW-CHANGEs for stale or distant views and with forged certificates, and omits its real
+ * certificates.
+ */
+class ViewChangeForger {
+  private readonly world: AdversaryContext;
   private epoch: Epoch = Epoch.of(0);
   private view = 0;
   private finality: FinalityCertificate | undefined;
   private lastProposal: MessageOf<"preprepare"> | undefined;
   private nextAt: Nanos | undefined;
 
-  constructor(world: HostileWorld) {
+  constructor(world: AdversaryContext) {
     this.world = world;
   }
 
   turn(input: Input, effects: readonly Effect[]): Effect[] {
     if (input.kind === "message") this.watch(input.message);
-    const turned = effects.map((effect) => this.alter(effect));
-    if (this.nextAt !== undefined && input.now < this.nextAt) return turned;
-    const gap = BigInt(this.world.prng.between(LEAST_GAP, MOST_GAP));
+    const altered = effects.map((effect) => this.alter(effect));
+    if (this.nextAt !== undefined && input.now < this.nextAt) return altered;
+    const gap = BigInt(this.world.prng.between(MIN_GAP, MAX_GAP));
     const isFirst = this.nextAt === undefined;
     this.nextAt = Nanos.of(input.now + gap);
-    return isFirst ? turned : [...turned, { kind: "broadcast", message: this.invent() }];
+    return isFirst ? altered : [...altered, { kind: "broadcast", message: this.invent() }];
   }
 
   private watch(message: Message): void {
@@ -56,17 +59,17 @@ class Forger {
     if (effect.kind !== "broadcast") return effect;
     const { message } = effect;
     if (message.kind === "viewChange" && message.prepared.length > 0) {
-      this.world.act(`${message.prepared.length} certificates left out of a view change`);
+      this.world.reportAttack(`omitted ${message.prepared.length} certificates from a VIEW-CHANGE`);
       return { kind: "broadcast", message: this.sign({ ...message, prepared: [] }) };
     }
-    if (message.kind === "newView" && message.chosen.length > 0) return this.misjudge(message);
+    if (message.kind === "newView" && message.chosen.length > 0) return this.dropLastChosen(message);
     return effect;
   }
 
-  /** P-4: a NEW-VIEW that gives up what its own view changes prove. */
-  private misjudge(message: MessageOf<"newView">): Effect {
+  /** P-4: a NEW-VIEW that drops a height which its own VIEW-CHANGEs prove prepared. */
+  private dropLastChosen(message: MessageOf<"newView">): Effect {
     const { chain, signer } = this.world;
-    this.world.act("a new view that leaves out a prepared height");
+    this.world.reportAttack("omitted a prepared height from a NEW-VIEW");
     const body = { ...message, chosen: message.chosen.slice(0, -1) };
     return { kind: "broadcast", message: { ...body, signature: signer.sign(newViewDigest(chain, body)) } };
   }
@@ -76,15 +79,15 @@ class Forger {
     const base = { epoch: this.epoch, finality: this.finality, prepared: [] };
     const kind = prng.below(4);
     if (kind === 0) {
-      this.world.act("a view change for a view that is over");
+      this.world.reportAttack("sent a VIEW-CHANGE for a stale view");
       return this.claim({ ...base, view: View.of(Math.max(0, this.view - prng.below(3))) });
     }
     const view = View.of(this.view + prng.pick(JUMPS));
     if (kind === 1 && this.lastProposal !== undefined) {
-      this.world.act("a view change with an invented certificate");
+      this.world.reportAttack("sent a VIEW-CHANGE with a forged certificate");
       return this.claim({ ...base, view, prepared: [this.inventCertificate(this.lastProposal)] });
     }
-    this.world.act(`a view change for view ${view}`);
+    this.world.reportAttack(`sent a VIEW-CHANGE for view ${view}`);
     return this.claim({ ...base, view });
   }
 
@@ -111,7 +114,7 @@ class Forger {
   }
 }
 
-export function createForgedViewChanges(world: HostileWorld): Adversary {
-  const forger = new Forger(world);
-  return { turn: (input, effects) => forger.turn(input, effects) };
+export function createForgedViewChanges(world: AdversaryContext): Adversary {
+  const forger = new ViewChangeForger(world);
+  return { intercept: (input, effects) => forger.turn(input, effects) };
 }

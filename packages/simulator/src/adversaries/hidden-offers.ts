@@ -1,6 +1,6 @@
 import {
-  BATCH_NAMES_MAX,
-  type BatchName,
+  BATCH_IDS_MAX,
+  type BatchId,
   batchDigest,
   type Effect,
   type LaneBatch,
@@ -8,40 +8,39 @@ import {
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { equalBytes, Seq, toDigest, View } from "@touchmark/core";
-import type { Adversary, HostileWorld } from "../adversary.ts";
-import { isOutgoing, toEach, toSelf } from "./outgoing.ts";
+import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";
 
 const DIGEST_BYTES = 32;
-/** Invented names beside a true one; and the rare offers that name as many as an offer can. */
+/** Fake batch references per offer. A few offers are instead filled to the format's limit. */
 const INVENTED_MAX = 4;
 const FULL_OFFERS_MAX = 4;
 const FULL_OFFER_SHARE = 0.02;
-/** Invented batches stand so far beyond the true ones at most. */
+/** How far a fake sequence number may run ahead of the real one. */
 const AHEAD_MAX = 1_000;
 
 /**
- * Hides the batches of its lane from the leader, is the first to offer them (V-2), among names that stand for
- * nothing, and gives nobody anything: a leader that waits for whoever offered first includes none in time.
+ * Withholds its batches from the leader, offers them first (V-2) among fake references, and then ignores all
+ * requests. A leader that waited for the first offerer would never include them in time.
  */
 class HiddenOffers implements Adversary {
-  private readonly world: HostileWorld;
+  private readonly world: AdversaryContext;
   private epoch = 0;
   private view = 0;
   private fullOffers = 0;
 
-  constructor(world: HostileWorld) {
+  constructor(world: AdversaryContext) {
     this.world = world;
   }
 
-  turn(input: Parameters<Adversary["turn"]>[0], effects: readonly Effect[]): readonly Effect[] {
-    if (input.kind === "message") this.hear(input.message);
-    const isAsked = input.kind === "message" && input.message.kind === "askBatches";
+  intercept(input: Parameters<Adversary["intercept"]>[0], effects: readonly Effect[]): readonly Effect[] {
+    if (input.kind === "message") this.trackView(input.message);
+    const isRequest = input.kind === "message" && input.message.kind === "getBatches";
     const leader = this.leader();
     if (equalBytes(leader, this.world.key)) return effects;
     return effects.flatMap((effect): readonly Effect[] => {
       if (!isOutgoing(effect) || effect.message.kind !== "batch") return [effect];
       const { batch } = effect.message;
-      if (effect.kind === "send" && isAsked) return [];
+      if (effect.kind === "send" && isRequest) return [];
       if (!equalBytes(batch.lane, this.world.key)) return [effect];
       if (effect.kind === "send") return equalBytes(effect.to, leader) ? [] : [effect];
       const others = this.world.peers().filter((key) => !equalBytes(key, leader));
@@ -53,7 +52,7 @@ class HiddenOffers implements Adversary {
     });
   }
 
-  private hear(message: Message): void {
+  private trackView(message: Message): void {
     const { epoch } = this.world.committee();
     if (epoch !== this.epoch) {
       this.epoch = epoch;
@@ -73,21 +72,23 @@ class HiddenOffers implements Adversary {
     const isFull = this.fullOffers < FULL_OFFERS_MAX && prng.chance(FULL_OFFER_SHARE);
     if (isFull) this.fullOffers++;
     const invented = Array.from(
-      { length: isFull ? BATCH_NAMES_MAX - 1 : prng.below(INVENTED_MAX + 1) },
-      (): BatchName => ({
+      { length: isFull ? BATCH_IDS_MAX - 1 : prng.below(INVENTED_MAX + 1) },
+      (): BatchId => ({
         lane: batch.lane,
         seq: Seq.of(batch.seq + prng.between(1, AHEAD_MAX)),
         digest: toDigest(prng.bytes(DIGEST_BYTES)),
       }),
     );
-    const own: BatchName = { lane: batch.lane, seq: batch.seq, digest: batchDigest(chain, batch) };
+    const own: BatchId = { lane: batch.lane, seq: batch.seq, digest: batchDigest(chain, batch) };
     const { epoch } = this.world.committee();
-    this.world.act(`batch ${batch.seq} hidden from the leader and offered, with ${invented.length} invented`);
+    this.world.reportAttack(
+      `withheld batch ${batch.seq} from the leader and offered it with ${invented.length} fakes`,
+    );
     const view = View.of(this.view);
     return { kind: "send", to, message: { kind: "offer", epoch, view, batches: [own, ...invented] } };
   }
 }
 
-export function createHiddenOffers(world: HostileWorld): Adversary {
+export function createHiddenOffers(world: AdversaryContext): Adversary {
   return new HiddenOffers(world);
 }

@@ -1,144 +1,150 @@
 import type { Effect, Input, LaneBatch, ValidatorKey } from "@touchmark/consensus";
 import { addNanos, bytesToKey, equalBytes, Nanos } from "@touchmark/core";
-import type { Adversary, HostileWorld } from "../adversary.ts";
-import { createSender, type SimTransaction } from "../transaction-pool.ts";
-import { MILLIS, toDuration } from "../true-time.ts";
+import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";
+import { MILLIS, toDuration } from "../world/time.ts";
+import { createSender, type SimTransaction } from "../world/transactions.ts";
 import { LaneRewriter, type Rewrite } from "./lane-rewriter.ts";
-import { isOutgoing, toEach, toSelf } from "./outgoing.ts";
 
 const BYTES = 100;
 const BATCH_MAX = 40;
-/** As many as a short lane takes (S-6). */
+/** Enough to fill a short lane (S-6). */
 const TRANSACTIONS_MAX = 512;
-/** How long after the batch the victims are shown the content, so that to each of them a lane carries it already. */
-const SHOWN_AFTER = [0, 8, 8, 30, 90] as const;
-/** S-2 (a): long enough for one more lane, and for no other. */
+/** Milliseconds from the batch until victims receive the bodies, so that they already see them in a lane. */
+const REVEAL_DELAYS = [0, 8, 8, 30, 90] as const;
+/** S-2 (a): extra validity in milliseconds, meant to be enough for just one more lane. */
 const MARGINS = [1, 20, 70, 300] as const;
 /**
- * Whom they are shown to. Apart: each hostile lane has transactions and victims of its own, so that most lanes
- * fill up. Together: f lanes carry the same for the same victims. Around: the same for each one's own victims.
+ * How the colluders choose transactions and victims:
+ * - apart: each has its own transactions and victims, to fill as many lanes as possible;
+ * - together: all f carry the same transactions for the same victims;
+ * - around: all carry the same transactions, and the victims vary by transaction.
  */
-const PLOTS = ["apart", "together", "around"] as const;
+const STRATEGIES = ["apart", "together", "around"] as const;
 
-interface Shown {
+interface PendingReveal {
   readonly at: bigint;
   readonly transactions: readonly SimTransaction[];
 }
 
 /**
- * Carries transactions of its own making, with stamps that are far ahead, so that they are never ordered, and
- * shows them to f victims only: whoever takes what another lane carries keeps them for a TTL, and has no room
- * for anything else (S-6). Hostile lanes carry the same ones, so that f of them vouch for each (S-2 a).
+ * Tries to exhaust the lane capacity of correct validators (S-6). It sights its own transactions with
+ * timestamps so far ahead that they are never ordered, and sends the bodies to only f victims. A victim that
+ * sights them holds them for a full TTL. Colluders can carry the same transactions so that f lanes vouch for
+ * each (S-2 a).
  */
 class LanePoison implements Adversary {
-  private readonly world: HostileWorld;
+  private readonly world: AdversaryContext;
   private readonly lane: LaneRewriter;
   private readonly ahead: Nanos;
   private readonly validFor: bigint;
-  private readonly shownAfter: bigint;
+  private readonly revealDelay: bigint;
   private readonly hidesBatches: boolean;
-  private readonly plot: (typeof PLOTS)[number];
-  private left: number;
+  private readonly strategy: (typeof STRATEGIES)[number];
+  private remaining: number;
   private now = 0n;
-  private plotsSeen = 0;
+  private sharedCursor = 0;
   private firstOwn: SimTransaction | undefined;
-  private readonly shown: Shown[] = [];
+  private readonly pendingReveals: PendingReveal[] = [];
 
-  constructor(world: HostileWorld) {
+  constructor(world: AdversaryContext) {
     const { prng, params } = world;
     const { f } = world.committee();
-    const { ttl, leastValidity, liveMax } = params;
+    const { ttl, minValidity, liveMax } = params;
     this.world = world;
     this.ahead = prng.pick([Nanos.of(0n), Nanos.of(ttl / 2n), Nanos.of((ttl * 4n) / 5n)]);
     const steps = BigInt(prng.chance(0.4) ? 0 : prng.between(0, f + 1));
     const margin = toDuration(prng.pick(MARGINS) * MILLIS);
-    this.validFor = (leastValidity * steps) / BigInt(f + 1) + margin;
-    this.shownAfter = toDuration(prng.pick(SHOWN_AFTER) * MILLIS);
+    this.validFor = (minValidity * steps) / BigInt(f + 1) + margin;
+    this.revealDelay = toDuration(prng.pick(REVEAL_DELAYS) * MILLIS);
     this.hidesBatches = prng.chance(0.4);
-    // All of them must come to the same answer, so it follows from what they have in common.
-    this.plot = PLOTS[(world.genesis.digest[0] ?? 0) % PLOTS.length] ?? "apart";
-    this.left = Math.min(liveMax, TRANSACTIONS_MAX);
+    // Derived from the genesis digest so that all colluders choose the same strategy.
+    this.strategy = STRATEGIES[(world.genesis.digest[0] ?? 0) % STRATEGIES.length] ?? "apart";
+    this.remaining = Math.min(liveMax, TRANSACTIONS_MAX);
     this.lane = new LaneRewriter(world, (batch) => this.rewrite(batch));
   }
 
-  turn(input: Input, effects: readonly Effect[]): readonly Effect[] {
+  intercept(input: Input, effects: readonly Effect[]): readonly Effect[] {
     this.now = input.now;
-    this.show();
-    const turned = this.lane.turn(effects);
-    return this.hidesBatches ? turned.flatMap((effect) => this.hide(effect)) : turned;
+    this.revealDue();
+    const altered = this.lane.turn(effects);
+    return this.hidesBatches ? altered.flatMap((effect) => this.hide(effect)) : altered;
   }
 
-  gives(): boolean {
+  sendsBody(): boolean {
     return false;
   }
 
-  private show(): void {
-    for (let next = this.shown[0]; next !== undefined && next.at <= this.now; next = this.shown[0]) {
-      this.shown.shift();
-      for (const it of next.transactions) this.world.spread(it, this.victimsOf(it));
+  private revealDue(): void {
+    for (
+      let next = this.pendingReveals[0];
+      next !== undefined && next.at <= this.now;
+      next = this.pendingReveals[0]
+    ) {
+      this.pendingReveals.shift();
+      for (const it of next.transactions) this.world.sendBody(it, this.victimsOf(it));
     }
   }
 
   private rewrite({ head }: LaneBatch): ReturnType<Rewrite> {
     const { world } = this;
-    const most = Math.min(this.left, BATCH_MAX, world.params.batchSightingsMax);
-    // What clients and others send it keeps to itself.
-    if (most === 0) return { head, sightings: [] };
-    const count = world.prng.between(1, most);
-    const shared = this.plot === "apart" ? [] : this.plotted(head, count);
+    const maxCount = Math.min(this.remaining, BATCH_MAX, world.params.batchSightingsMax);
+    // Real transactions from clients and peers are never sighted.
+    if (maxCount === 0) return { head, sightings: [] };
+    const count = world.prng.between(1, maxCount);
+    const shared = this.strategy === "apart" ? [] : this.sharedTransactions(head, count);
     const own = Array.from({ length: count - shared.length }, () => this.make(head));
-    this.plotsSeen += own.length;
+    this.sharedCursor += own.length;
     this.firstOwn ??= own[0];
-    this.left -= count;
-    this.shown.push({ at: this.now + this.shownAfter, transactions: [...shared, ...own] });
-    world.act(`${own.length} new transactions, and ${shared.length} of another's, that shall only take room`);
+    this.remaining -= count;
+    this.pendingReveals.push({ at: this.now + this.revealDelay, transactions: [...shared, ...own] });
+    world.reportAttack(`poisoned the lane with ${own.length} new and ${shared.length} shared transactions`);
     const timestamp = addNanos(head, this.ahead);
-    const poison = [...shared, ...own].map(({ facts }) => ({ txid: facts.txid, timestamp }));
+    const poison = [...shared, ...own].map(({ metadata }) => ({ txid: metadata.txid, timestamp }));
     return { head: timestamp, sightings: poison };
   }
 
-  /** What the others of its kind have made lately, and somebody can still take up. */
-  private plotted(head: Nanos, most: number): readonly SimTransaction[] {
-    const { plots } = this.world;
+  /** Recent transactions of other colluders that have not expired yet. */
+  private sharedTransactions(head: Nanos, maxCount: number): readonly SimTransaction[] {
+    const { colluderTransactions } = this.world;
     const fresh: SimTransaction[] = [];
-    while (this.plotsSeen < plots.length && fresh.length < most) {
-      const it = plots[this.plotsSeen];
-      this.plotsSeen += 1;
-      if (it !== undefined && it.facts.validUntil > head) fresh.push(it);
+    while (this.sharedCursor < colluderTransactions.length && fresh.length < maxCount) {
+      const it = colluderTransactions[this.sharedCursor];
+      this.sharedCursor += 1;
+      if (it !== undefined && it.metadata.validUntil > head) fresh.push(it);
     }
     return fresh;
   }
 
   private make(head: Nanos): SimTransaction {
     const sender = createSender(this.world.prng, "known", 0);
-    return this.world.plot(sender, Nanos.of(head + this.validFor), BYTES);
+    return this.world.createTransaction(sender, Nanos.of(head + this.validFor), BYTES);
   }
 
-  private victimsOf({ facts }: SimTransaction): readonly ValidatorKey[] {
-    const { accomplices, committee, genesis, key } = this.world;
+  private victimsOf({ metadata }: SimTransaction): readonly ValidatorKey[] {
+    const { colluders, committee, genesis, key } = this.world;
     const { keys, f } = committee();
-    const isAccomplice = (it: ValidatorKey): boolean => accomplices.some((other) => equalBytes(it, other));
+    const isAccomplice = (it: ValidatorKey): boolean => colluders.some((other) => equalBytes(it, other));
     const correct = keys.filter((it) => !isAccomplice(it));
-    const number = accomplices.findIndex((it) => equalBytes(it, key));
-    const first = (genesis.digest[1] ?? 0) + (this.plot === "apart" ? number * f : 0);
-    const from = (this.plot === "around" ? (facts.txid[0] ?? 0) : first) % Math.max(1, correct.length);
+    const number = colluders.findIndex((it) => equalBytes(it, key));
+    const first = (genesis.digest[1] ?? 0) + (this.strategy === "apart" ? number * f : 0);
+    const from = (this.strategy === "around" ? (metadata.txid[0] ?? 0) : first) % Math.max(1, correct.length);
     return [...correct.slice(from), ...correct.slice(0, from)].slice(0, Math.max(1, f));
   }
 
-  /** Only its victims shall know that it carries what it carries. */
+  /** Sends its own batches to the victims only. */
   private hide(effect: Effect): readonly Effect[] {
     const { world } = this;
-    if (this.firstOwn === undefined || this.plot === "around") return [effect];
+    if (this.firstOwn === undefined || this.strategy === "around") return [effect];
     if (!isOutgoing(effect) || effect.message.kind !== "batch") return [effect];
     if (!equalBytes(effect.message.batch.lane, world.key)) return [effect];
     const victims = this.victimsOf(this.firstOwn);
     if (effect.kind === "broadcast")
       return [...toEach(victims, effect.message), toSelf(world, effect.message)];
-    const told = new Set([...victims, world.key].map(bytesToKey));
-    return told.has(bytesToKey(effect.to)) ? [effect] : [];
+    const recipients = new Set([...victims, world.key].map(bytesToKey));
+    return recipients.has(bytesToKey(effect.to)) ? [effect] : [];
   }
 }
 
-export function createLanePoison(world: HostileWorld): Adversary {
+export function createLanePoison(world: AdversaryContext): Adversary {
   return new LanePoison(world);
 }

@@ -1,27 +1,26 @@
 import { batchDigest, type Effect, type LaneBatch, type Sighting } from "@touchmark/consensus";
 import { type Digest, equalBytes, Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
-import type { HostileWorld } from "../adversary.ts";
+import type { AdversaryContext } from "../world/adversary.ts";
 
-/** What a hostile lane says instead of what its replica saw. */
+/** The head and sightings that a Byzantine lane publishes instead of the real ones. */
 interface Rewritten {
   readonly head: Nanos;
   readonly sightings: readonly Sighting[];
 }
 
-/** What it takes to write a lane. */
-export type LaneOwner = Pick<HostileWorld, "chain" | "genesis" | "key" | "signer">;
+export type LaneOwner = Pick<AdversaryContext, "chain" | "genesis" | "key" | "signer">;
 
-/** Nothing: this batch says what it says. Swallowed: it is never sent, and the next one has its number. */
+/** Returns undefined to keep the batch as it is, or "swallow" to drop it and reuse its sequence number. */
 export type Rewrite = (batch: LaneBatch, prevHead: Nanos) => Rewritten | "swallow" | undefined;
 
 /**
- * Rewrites the batches of a hostile validator's own lane, in its log and in what it sends, so that they are
- * again one chain that S-1 allows, of which its own replica learns like everybody else.
+ * Rewrites a Byzantine validator's own batches, both in its WAL and in outgoing messages, into a hash chain
+ * that still satisfies S-1. The wrapped replica receives the rewritten batches like any other peer.
  */
 export class LaneRewriter {
   private readonly world: LaneOwner;
   private readonly rewrite: Rewrite;
-  /** By the number that the replica inside gave it; none where it was swallowed. */
+  /** Keyed by the original sequence number. Undefined for a dropped batch. */
   private readonly replaced = new Map<number, LaneBatch | undefined>();
   private readonly written = new Set<LaneBatch>();
   private last: { readonly seq: number; readonly digest: Digest; readonly head: Nanos };
@@ -57,7 +56,7 @@ export class LaneRewriter {
     const { chain, signer } = this.world;
     const wanted = this.rewrite(batch, this.last.head) ?? batch;
     if (wanted === "swallow") return undefined;
-    const { head, sightings } = lawful(wanted, this.last.head);
+    const { head, sightings } = enforceAscending(wanted, this.last.head);
     const body = { ...batch, seq: Seq.of(this.last.seq + 1), prev: this.last.digest, head, sightings };
     const digest = batchDigest(chain, body);
     const rewritten: LaneBatch = { ...body, signature: signer.sign(digest) };
@@ -67,13 +66,16 @@ export class LaneRewriter {
   }
 }
 
-/** S-1: the least change after which stamps ascend above the last head, and none is above the new one. */
-function lawful(wanted: Rewritten, prevHead: Nanos): Rewritten {
+/**
+ * S-1: makes the smallest change that keeps timestamps ascending, above the previous head and at most the new
+ * head.
+ */
+function enforceAscending(wanted: Rewritten, prevHead: Nanos): Rewritten {
   let last: bigint = prevHead;
   const sightings = wanted.sightings.map(({ txid, timestamp }) => {
     last = timestamp > last ? timestamp : last + 1n;
     return { txid, timestamp: Nanos.of(last) };
   });
-  const least = sightings.at(-1)?.timestamp ?? Nanos.of(last + 1n);
-  return { head: wanted.head > least ? wanted.head : least, sightings };
+  const minHead = sightings.at(-1)?.timestamp ?? Nanos.of(last + 1n);
+  return { head: wanted.head > minHead ? wanted.head : minHead, sightings };
 }

@@ -1,17 +1,17 @@
 import { cutDigest, type Effect, type MessageOf, voteDigest } from "@touchmark/consensus";
-import type { Adversary, HostileWorld } from "../adversary.ts";
+import type { Adversary, AdversaryContext } from "../world/adversary.ts";
 import { CutForger } from "./cut-forger.ts";
 
 const STEPS_MAX = 8;
 
-/** Leads with cuts that leave out what some lanes have said lately: the only thing that a leader chooses. */
-class Staler {
-  private readonly world: HostileWorld;
+/** Proposes cuts that omit the recent batches of some lanes. The tips are the only choice a leader has. */
+class StaleTipsLeader {
+  private readonly world: AdversaryContext;
   private readonly forger: CutForger;
   private readonly victims: ReadonlySet<number>;
   private readonly replaced = new Map<string, MessageOf<"preprepare">>();
 
-  constructor(world: HostileWorld, forger: CutForger) {
+  constructor(world: AdversaryContext, forger: CutForger) {
     this.world = world;
     this.forger = forger;
     const { indexes, n } = world.committee();
@@ -48,18 +48,18 @@ class Staler {
     const signature = world.signer.sign(voteDigest(world.chain, "preprepare", at));
     const stale = { ...message, cut, signature };
     this.replaced.set(name, stale);
-    world.act(`old tips at height ${cut.height}`);
+    world.reportAttack(`proposed stale tips at height ${cut.height}`);
     return stale;
   }
 }
 
-export function createStaleTips(world: HostileWorld): Adversary {
+export function createStaleTips(world: AdversaryContext): Adversary {
   const forger = new CutForger(world);
-  const staler = new Staler(world, forger);
+  const leader = new StaleTipsLeader(world, forger);
   return {
-    turn(input, effects) {
+    intercept(input, effects) {
       forger.watch(input, effects);
-      return staler.turn(effects);
+      return leader.turn(effects);
     },
   };
 }

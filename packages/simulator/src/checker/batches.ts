@@ -1,26 +1,43 @@
-import type { Chain, LaneBatch, Message } from "@touchmark/consensus";
-import { bytesToKey, type Digest, equalBytes } from "@touchmark/core";
-import { digestOfBatch } from "./digests.ts";
+import {
+  type Block,
+  type Chain,
+  type Cut,
+  cut as cutSchema,
+  type LaneBatch,
+  laneBatchBody,
+  type Message,
+} from "@touchmark/consensus";
+import {
+  bytesToKey,
+  concatBytes,
+  type Digest,
+  domainDigest,
+  type Epoch,
+  encode,
+  equalBytes,
+  type SignatureVerifier,
+  u64ToBytes,
+} from "@touchmark/core";
 
-/** The first time that the owner of a lane, a correct machine, sent this batch. */
+/** The first time that a correct host sent a batch of its own lane. */
 export interface OwnSend {
-  readonly machine: number;
-  readonly life: number;
+  readonly host: number;
+  readonly incarnation: number;
   readonly at: bigint;
   readonly order: number;
-  /** The highest horizon that the machine had delivered by then. */
+  /** The highest horizon that the host had delivered at that time. */
   readonly horizon: bigint;
-  /** The highest that its clock had shown by then. */
+  /** The highest clock reading observed on the host up to that time. */
   readonly clockSeen: bigint;
 }
 
-/** A batch that somebody sent: one object for one content, however often and in whatever message it went. */
+/** A batch observed on the network. Equal batches share one instance. */
 export class SeenBatch {
   readonly batch: LaneBatch;
   readonly lane: string;
   own: OwnSend | undefined;
   private readonly chain: Chain;
-  private computed: Digest | undefined;
+  private cachedDigest: Digest | undefined;
   private txKeys: readonly string[] | undefined;
 
   constructor(chain: Chain, batch: LaneBatch, lane: string) {
@@ -30,18 +47,18 @@ export class SeenBatch {
   }
 
   get digest(): Digest {
-    this.computed ??= digestOfBatch(this.chain, this.batch);
-    return this.computed;
+    this.cachedDigest ??= digestOfBatch(this.chain, this.batch);
+    return this.cachedDigest;
   }
 
-  /** Its transactions as Maps' keys, in its order. */
+  /** The txids of its sightings as map keys, in batch order. */
   get transactions(): readonly string[] {
     this.txKeys ??= this.batch.sightings.map((it) => bytesToKey(it.txid));
     return this.txKeys;
   }
 }
 
-function sameContent(a: LaneBatch, b: LaneBatch): boolean {
+function isSameBatch(a: LaneBatch, b: LaneBatch): boolean {
   if (a.epoch !== b.epoch || a.head !== b.head || a.sightings.length !== b.sightings.length) return false;
   if (!equalBytes(a.prev, b.prev)) return false;
   return a.sightings.every((it, i) => {
@@ -50,7 +67,7 @@ function sameContent(a: LaneBatch, b: LaneBatch): boolean {
   });
 }
 
-/** Every lane batch that was ever sent, by lane and number. */
+/** Every batch sent in the run, indexed by lane and sequence number. */
 export class Batches {
   private readonly chain: Chain;
   private readonly lanes = new Map<string, Map<number, SeenBatch[]>>();
@@ -60,7 +77,7 @@ export class Batches {
     this.chain = chain;
   }
 
-  /** Takes whatever batches a message carries. */
+  /** Records all batches contained in a message. */
   addAll(message: Message): void {
     if (message.kind === "batch") this.add(message.batch);
     else if (message.kind === "block") for (const batch of message.batches) this.add(batch);
@@ -74,11 +91,11 @@ export class Batches {
     const known = this.byObject.get(batch);
     if (known !== undefined) return known;
     const lane = bytesToKey(batch.lane);
-    const numbers = this.lanes.get(lane) ?? new Map<number, SeenBatch[]>();
-    this.lanes.set(lane, numbers);
-    const others = numbers.get(batch.seq) ?? [];
-    numbers.set(batch.seq, others);
-    let seen = others.find((it) => sameContent(it.batch, batch));
+    const bySeq = this.lanes.get(lane) ?? new Map<number, SeenBatch[]>();
+    this.lanes.set(lane, bySeq);
+    const others = bySeq.get(batch.seq) ?? [];
+    bySeq.set(batch.seq, others);
+    let seen = others.find((it) => isSameBatch(it.batch, batch));
     if (seen === undefined) {
       seen = new SeenBatch(this.chain, batch, lane);
       others.push(seen);
@@ -94,19 +111,21 @@ export class Batches {
       ?.find((it) => equalBytes(it.digest, digest));
   }
 
-  /** Whose lane a tip is of: in a cut only the tips of the set have their keys by their places. */
+  /**
+   * Finds the lane of a tip. Needed for joiners, whose keys cannot be derived from their position in a cut.
+   */
   laneOf(seq: number, digest: Uint8Array): string | undefined {
     for (const lane of this.lanes.keys()) if (this.find(lane, seq, digest) !== undefined) return lane;
     return undefined;
   }
 
-  /** The lanes that correct machines sent batches of, in the order of their keys. */
+  /** The lanes for which a correct owner sent batches, sorted by key. */
   get ownLanes(): readonly string[] {
     const isOwned = (lane: string): boolean => this.ownOf(lane).length > 0;
     return [...this.lanes.keys()].filter(isOwned).sort((a, b) => (a < b ? -1 : 1));
   }
 
-  /** What the owner itself sent, ascending; of one number, in the order of sending. */
+  /** The batches that the lane's owner sent, sorted by sequence number and then by send order. */
   ownOf(lane: string): readonly (SeenBatch & { readonly own: OwnSend })[] {
     return [...(this.lanes.get(lane)?.values() ?? [])]
       .flat()
@@ -117,4 +136,41 @@ export class Batches {
 
 function isOwn(seen: SeenBatch): seen is SeenBatch & { readonly own: OwnSend } {
   return seen.own !== undefined;
+}
+
+/** Digests are reimplemented here so that the checker does not inherit a hashing bug from the replica. */
+export function digestOfBatch(chain: Chain, batch: LaneBatch): Digest {
+  const { epoch, lane, seq, prev, head, sightings } = batch;
+  const body = encode(laneBatchBody, { epoch, lane, seq, prev, head, sightings });
+  return domainDigest(chain.hasher, { type: "batch", chainId: chain.chainId, epoch }, body);
+}
+
+/** Whether the lane's owner signed the batch. */
+export function isSigned(chain: Chain, verifier: SignatureVerifier, batch: LaneBatch): boolean {
+  const { lane: publicKey, signature } = batch;
+  return verifier.verify({
+    algorithm: "ed25519",
+    publicKey,
+    message: digestOfBatch(chain, batch),
+    signature,
+  });
+}
+
+export function digestOfCut(chain: Chain, epoch: Epoch, cut: Cut): Digest {
+  return domainDigest(chain.hasher, { type: "cut", chainId: chain.chainId, epoch }, encode(cutSchema, cut));
+}
+
+/** blockHash = H(d ‖ parent blockHash ‖ root of (txid, time)). */
+export function hashOfBlock(
+  chain: Chain,
+  block: Pick<Block, "epoch" | "transactions">,
+  digest: Digest,
+  parent: Digest,
+): Digest {
+  const { epoch, transactions } = block;
+  const { chainId, hasher } = chain;
+  const entries = transactions.flatMap(({ txid, time }) => [txid, u64ToBytes(time)]);
+  const count = u64ToBytes(BigInt(transactions.length));
+  const root = domainDigest(hasher, { type: "order", chainId, epoch }, concatBytes(count, ...entries));
+  return domainDigest(hasher, { type: "block", chainId, epoch }, concatBytes(digest, parent, root));
 }

@@ -1,49 +1,46 @@
 import { assert } from "@touchmark/core";
-import type { RunEvent } from "../run-event.ts";
+import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { Agreement } from "./agreement.ts";
+import { AtMostOnce } from "./at-most-once.ts";
 import { boundedTime } from "./bounded-time.ts";
-import { DefiniteEnd } from "./definite-end.ts";
+import { deterministicOrder } from "./deterministic-order.ts";
 import { EvidenceIsReported } from "./evidence.ts";
 import { inclusion } from "./inclusion.ts";
-import { lanePromises } from "./lane-promises.ts";
+import { laneIntegrity } from "./lane-integrity.ts";
 import { NoDoubleSign } from "./no-double-sign.ts";
-import { oneBlockPerCuts } from "./one-block-per-cuts.ts";
-import { orderingLinearizability } from "./ordering-linearizability.ts";
-import { orderingLinearizabilityArrivals } from "./ordering-linearizability-arrivals.ts";
+import { orderingLinearizability, orderingLinearizabilityArrivals } from "./ordering-linearizability.ts";
 import { Progress } from "./progress.ts";
-import { RunLog } from "./run-log.ts";
 import {
   DETAILS_MAX,
   PROPERTY_NAMES,
   type Property,
   type PropertyName,
   type RunEnd,
-  type RunEventKind,
   type RunSetup,
   type Violation,
-} from "./setup.ts";
+} from "./property.ts";
+import { RunLog } from "./run-log.ts";
 import { validity } from "./validity.ts";
 
 /**
- * The oracle: judges a run by what the world saw, and shares no logic with the replicas that it judges.
+ * The test oracle: checks the properties of a run from its events.
  *
- * The problem. A replica that is tested against its own idea of the rules passes with the idea's mistakes.
- * So every rule that the checker needs is written here a second time, plainly and without a thought for
- * speed, and nothing is imported from lanes/, order/, agreement/ or the replica: only the messages' formats,
- * core's bytes, and the types of what is observed.
+ * The checker shares no protocol logic with the replica, or it would inherit the replica's bugs. Every rule
+ * it needs is reimplemented here, simply and without regard for speed. It imports only message formats and
+ * types from the consensus package.
  *
- * It trusts what the world wrote down, and what correct machines sent. Of what replicas say of themselves
- * (facts) it uses what excuses them from a claim about arrivals or progress, and that evidence was reported.
+ * It trusts events recorded by the simulator and messages sent by correct hosts. It uses a replica's own
+ * events only to exempt the replica from an obligation, or to confirm that evidence was reported.
  */
 export class Checker {
-  /** What the world must emit for it; other kinds may be left out. */
+  /** The event kinds that the checker needs. */
   readonly kinds: ReadonlySet<RunEventKind>;
   private readonly log: RunLog;
   private readonly properties: readonly Property[];
   private readonly observers: ReadonlyMap<RunEventKind, readonly Property[]>;
   private isFinished = false;
 
-  /** Judges all properties, or those that are named, which a research fork may want. */
+  /** Checks all properties by default. A fork can name just those it guarantees. */
   constructor(setup: RunSetup, names: readonly PropertyName[] = PROPERTY_NAMES) {
     this.log = new RunLog(setup);
     this.properties = createProperties(this.log).filter((it) => names.includes(it.name));
@@ -60,9 +57,9 @@ export class Checker {
     for (const property of observers) property.observe(event);
   }
 
-  /** What was broken, the first property of `PROPERTY_NAMES` first; empty after a good run. */
+  /** Returns the violations in the order of `PROPERTY_NAMES`. */
   finish(end: RunEnd): readonly Violation[] {
-    assert(!this.isFinished, "a checker judges one run");
+    assert(!this.isFinished, "finish() is called once per checker");
     this.isFinished = true;
     return this.properties.flatMap((property) =>
       property
@@ -73,25 +70,24 @@ export class Checker {
   }
 }
 
-/** In the order of `PROPERTY_NAMES`. */
 function createProperties(log: RunLog): readonly Property[] {
   const properties: readonly Property[] = [
     new Agreement(log),
     new NoDoubleSign(log),
-    lanePromises(log),
+    laneIntegrity(log),
     orderingLinearizability(log),
     orderingLinearizabilityArrivals(log),
     boundedTime(log),
     inclusion(log),
-    new DefiniteEnd(log),
+    new AtMostOnce(log),
     validity(log),
-    oneBlockPerCuts(log),
+    deterministicOrder(log),
     new EvidenceIsReported(log),
     new Progress(log),
   ];
   assert(
     properties.every((it, i) => it.name === PROPERTY_NAMES[i]),
-    "every property stands in its place",
+    "properties are created in the order of PROPERTY_NAMES",
   );
   return properties;
 }

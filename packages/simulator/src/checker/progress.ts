@@ -1,42 +1,33 @@
-import { bytesToKey } from "@touchmark/core";
-import type { RunEvent } from "../run-event.ts";
-import { latest } from "./bigints.ts";
-import { findForgotten } from "./forgotten.ts";
-import { findHalts } from "./halts.ts";
-import type { Machine } from "./machines.ts";
-import { nameOfTransaction } from "./names.ts";
-import { OwedTransactions } from "./owed-transactions.ts";
-import { defaultProgress } from "./progress-bound.ts";
-import type { RunLog } from "./run-log.ts";
-import type { ProgressBound, Property, PropertyName, RunEnd, RunEventKind, RunEventOf } from "./setup.ts";
+import type { Params } from "@touchmark/consensus";
+import { bytesToKey, MILLISECOND, Nanos } from "@touchmark/core";
+import type { RunEvent, RunEventKind } from "../world/events.ts";
+import { earliest, latest, nameOfTransaction } from "./helpers.ts";
+import { findMissedSightings } from "./missed-sightings.ts";
+import type { ProgressBound, Property, PropertyName, RunEnd, RunEventOf, RunSetup } from "./property.ts";
+import type { HostIncarnation, RunLog } from "./run-log.ts";
 import type { SeenTransaction } from "./transactions.ts";
 
 /**
- * Liveness after `healedAt`, for the correct machines of the newest set:
- * - not more than `views` views are given up by f + 1 of them between healing and the first new height, if
- *   anything was ordered then at all;
- * - a transaction that is owed is delivered by every one that has run for that long, `within` after it was
- *   owed, unless it can have expired by then. Owed, from healing at the earliest, is what a running machine
- *   has sent a sighting of, since that machine keeps the content (S-3); and what has reached all that run,
- *   and one of them at least neither declined (S-2 b, S-6) nor dropped (S-1);
- * - what one correct lane has taken up, the others take up too (`forgotten.ts`), if links are as the setup says;
- * - with a transaction in the lanes of n − f of them, whatever its validity, a new height comes `within`
- *   (`halts.ts`);
- * - at the end each one that has run for `within` has delivered what any other had `lag` before, or is not
- *   more than W heights behind.
+ * Liveness after `healedAt`, for the correct hosts in the newest validator set:
+ * - At most `views` views fail before the first new height.
+ * - Every stable host delivers each guaranteed transaction in time, unless it may have expired
+ *   (`GuaranteedTransactions`).
+ * - All correct lanes sight what one of them has sighted (`findMissedSightings`).
+ * - The chain does not stall while a transaction is in n − f lanes (`findStalls`).
+ * - At the end, each stable host is at most `lag` or W heights behind.
  */
 export class Progress implements Property {
   readonly name: PropertyName = "progress";
   readonly kinds: readonly RunEventKind[] = ["sent", "delivered"];
   private readonly log: RunLog;
   private readonly bound: ProgressBound;
-  /** Views that each correct machine has claimed since healing, until the first new height. */
-  private readonly claimed = new Map<number, number>();
-  private readonly claims = new Map<number, Set<string>>();
+  /** How many view changes each correct host started between healing and the first new height. */
+  private readonly viewChangeCounts = new Map<number, number>();
+  private readonly requestedViews = new Map<number, Set<string>>();
   private readonly heights = new Map<string, number>();
   private heightAtHealing = 0;
-  private isMoving = false;
-  private readonly found: string[] = [];
+  private hasResumed = false;
+  private readonly violations: string[] = [];
 
   constructor(log: RunLog) {
     this.log = log;
@@ -45,101 +36,282 @@ export class Progress implements Property {
 
   observe(event: RunEvent): void {
     const { healedAt } = this.log.setup;
-    if (healedAt === undefined || this.isMoving) return;
+    if (healedAt === undefined || this.hasResumed) return;
     if (event.kind === "sent" && event.message.kind === "viewChange")
       this.viewChange(event, event.at >= healedAt);
-    if (event.kind !== "delivered" || this.log.machines.correct(event.machine) === undefined) return;
+    if (event.kind !== "delivered" || this.log.hosts.correct(event.host) === undefined) return;
     const { height } = event.block;
     if (event.at < healedAt) this.heightAtHealing = Math.max(this.heightAtHealing, height);
-    else if (height > this.heightAtHealing) this.isMoving = true;
+    else if (height > this.heightAtHealing) this.hasResumed = true;
   }
 
-  private viewChange({ machine, message }: RunEventOf<"sent">, isHealed: boolean): void {
-    if (message.kind !== "viewChange" || this.log.machines.correct(machine) === undefined) return;
+  private viewChange({ host, message }: RunEventOf<"sent">, isHealed: boolean): void {
+    if (message.kind !== "viewChange" || this.log.hosts.correct(host) === undefined) return;
     const view = `${message.epoch} ${message.view}`;
-    const claims = this.claims.get(machine) ?? new Set<string>();
-    this.claims.set(machine, claims);
-    // P-6 says it again every second.
-    if (claims.has(view)) return;
-    claims.add(view);
-    if (isHealed) this.claimed.set(machine, (this.claimed.get(machine) ?? 0) + 1);
+    const requestedViews = this.requestedViews.get(host) ?? new Set<string>();
+    this.requestedViews.set(host, requestedViews);
+    // P-6 resends the same VIEW-CHANGE every second.
+    if (requestedViews.has(view)) return;
+    requestedViews.add(view);
+    if (isHealed) this.viewChangeCounts.set(host, (this.viewChangeCounts.get(host) ?? 0) + 1);
   }
 
-  /** Of f + 1 machines one at least gave up its views by its own timers. */
-  private judgeViews(): void {
+  /** Uses the (f + 1)-th highest count, because a few hosts alone may run ahead. */
+  private checkViews(): void {
     const epoch = this.log.deliveries.at(this.heightAtHealing)?.block.epoch ?? 0;
     const { f } = this.log.sets.of(epoch) ?? this.log.sets.newest;
-    const counts = [...this.claimed.values()].sort((a, b) => b - a);
+    const counts = [...this.viewChangeCounts.values()].sort((a, b) => b - a);
     const views = counts[f] ?? 0;
     if (views > this.bound.views) {
-      this.found.push(`${views} views were given up after healing, more than ${this.bound.views}`);
+      this.violations.push(`${views} views failed after healing, more than ${this.bound.views}`);
     }
   }
 
   finish(end: RunEnd): readonly string[] {
     const { healedAt } = this.log.setup;
     if (healedAt === undefined) return [];
-    this.judgeViews();
-    const lastChance = end.at - this.bound.within;
+    this.checkViews();
+    const cutoff = end.at - this.bound.within;
     const { newest } = this.log.sets;
-    const { running } = this.log.machines;
-    const steady = running.filter((it) => it.startedAt <= lastChance && newest.keys.includes(it.key));
+    const { running } = this.log.hosts;
+    const stable = running.filter((it) => it.startedAt <= cutoff && newest.keys.includes(it.key));
     for (const { block } of this.log.deliveries.chain) {
       for (const { txid } of block.transactions) this.heights.set(bytesToKey(txid), block.height);
     }
-    this.found.push(...findForgotten(this.log, this.heights, healedAt + this.bound.lag, end.at));
-    if (healedAt > lastChance) return this.found;
-    const owed = new OwedTransactions(this.log, steady);
+    this.violations.push(...findMissedSightings(this.log, this.heights, healedAt + this.bound.lag, end.at));
+    if (healedAt > cutoff) return this.violations;
+    const guaranteed = new GuaranteedTransactions(this.log, stable);
     for (const transaction of this.log.transactions.all) {
-      const at = owed.owedAt(transaction);
-      if (at !== undefined) this.judge(transaction, steady, latest(at, healedAt), lastChance);
+      const at = guaranteed.guaranteedAt(transaction);
+      if (at !== undefined) this.checkDelivery(transaction, stable, latest(at, healedAt), cutoff);
     }
     const { within } = this.bound;
-    this.found.push(...findHalts(this.log, owed, this.heights, { at: end.at, within, healedAt }));
-    for (const machine of steady) this.judgeHeight(machine, end.at - this.bound.lag);
-    return this.found;
+    this.violations.push(...findStalls(this.log, guaranteed, this.heights, { at: end.at, within, healedAt }));
+    for (const host of stable) this.checkHeight(host, end.at - this.bound.lag);
+    return this.violations;
   }
 
-  private judge(
+  private checkDelivery(
     transaction: SeenTransaction,
-    steady: readonly Machine[],
-    owedAt: bigint,
-    lastChance: bigint,
+    stable: readonly HostIncarnation[],
+    guaranteedAt: bigint,
+    cutoff: bigint,
   ): void {
-    if (owedAt > lastChance) return;
+    if (guaranteedAt > cutoff) return;
     const { clockErrorMax } = this.log.setup;
-    const until = owedAt + this.bound.within;
+    const until = guaranteedAt + this.bound.within;
     if ((transaction.submitted?.validUntil ?? 0n) <= until + clockErrorMax) return;
     const height = this.heights.get(transaction.key) ?? Number.POSITIVE_INFINITY;
-    for (const { number } of steady) {
+    for (const { number } of stable) {
       const at = this.log.deliveries.timeAt(number, height);
       const isPassed = this.reached(number) > height || this.log.deliveries.adoptedBy(number) >= height;
       if (at === undefined ? isPassed : at <= until) continue;
-      const when = at === undefined ? "never" : `only at ${at}`;
-      this.found.push(
-        `${nameOfTransaction(transaction.key)}, owed at ${owedAt}, was due at machine ${number} by ${until}: ${when}`,
+      const when = at === undefined ? "never" : `delivered only at ${at}`;
+      this.violations.push(
+        `${nameOfTransaction(transaction.key)}, guaranteed at ${guaranteedAt}, was due at host ${number} by ${until}: ${when}`,
       );
     }
   }
 
-  /** A machine that began with a copy of the chain, or behind a snapshot, did not deliver what was in it. */
-  private reached(machine: number): number {
+  /** The host's highest height, counting heights that it skipped by adopting a snapshot. */
+  private reached(host: number): number {
     const { deliveries } = this.log;
-    const adopted = deliveries.adoptedBy(machine);
+    const adopted = deliveries.adoptedBy(host);
     for (let height = deliveries.highest; height > adopted; height--) {
-      if (deliveries.timeAt(machine, height) !== undefined) return height;
+      if (deliveries.timeAt(host, height) !== undefined) return height;
     }
     return adopted;
   }
 
-  private judgeHeight({ number }: Machine, before: bigint): void {
+  private checkHeight({ number }: HostIncarnation, before: bigint): void {
     const { deliveries, setup } = this.log;
     const { chain, highest } = deliveries;
     const reached = this.reached(number);
     const expected = chain.findLast(({ at }) => at <= before)?.block.height ?? 0;
     if (reached >= expected || reached >= highest - setup.params.window) return;
-    this.found.push(
-      `machine ${number} ended at height ${reached}, where others had been at ${expected} by ${before}`,
+    this.violations.push(
+      `host ${number} ended at height ${reached}, but others had reached ${expected} by ${before}`,
     );
   }
+}
+
+/** Time for resends, fetches and catch-up after healing, assuming a correct leader. */
+const SETTLING = 10_000n * MILLISECOND;
+/** Consecutive resends that a host may miss at the end of a run. */
+const RESENDS = 5n;
+
+/**
+ * The default liveness bound after faults that lasted `outage` in total.
+ * - `views` is f + 2: the view in progress, one per faulty leader, and the one that succeeds.
+ * - `within` is the sum of 10 s to settle, the doubling and capped timeouts of those views (P-5), the 1.25 Λ
+ *   by which a Byzantine leader can delay a transaction (V-2), and twice the clock error.
+ * - `lag` is five resend intervals (P-6).
+ */
+export function defaultProgress(setup: RunSetup, outage?: Nanos): ProgressBound {
+  const { params, genesis, clockErrorMax } = setup;
+  const views = Math.floor((genesis.validators.length - 1) / 3) + 2;
+  const outageLength = outage ?? params.viewTimeoutMax;
+  const delay = inclusionDelayAfter(params, views, outageLength);
+  const within = SETTLING + sumOfTimers(params, views, outageLength) + (5n * delay) / 4n + 2n * clockErrorMax;
+  return { views, within: Nanos.of(within), lag: Nanos.of(RESENDS * params.resendInterval) };
+}
+
+function sumOfTimers({ viewTimeout, viewTimeoutMax }: Params, views: number, outage: bigint): bigint {
+  let sum = 0n;
+  for (let view = 0; view < views; view++) {
+    sum += earliest(viewTimeoutMax, (viewTimeout + outage) << BigInt(view));
+  }
+  return sum;
+}
+
+/** After k failed views the timeouts sum to viewTimeout · (2^k − 1), and Λ has grown to Λ0 · 2^k. */
+function inclusionDelayAfter(params: Params, views: number, outage: bigint): bigint {
+  const { inclusionDelay, inclusionDelayMax, viewTimeout } = params;
+  return earliest(inclusionDelayMax, (inclusionDelay * (outage / viewTimeout + 1n)) << BigInt(views));
+}
+
+/** When the first and the last lane sent a sighting of a transaction, and how many lanes did. */
+interface SightingTimes {
+  first: bigint;
+  last: bigint;
+  lanes: number;
+}
+
+/**
+ * Determines from when the cluster must deliver a transaction. That is the case once either:
+ * - a host that runs until the end has sent a sighting of it, and therefore stores its body (S-3); or
+ * - it has reached all running hosts, and at least one neither declined (S-2 b, S-6) nor dropped it (S-1).
+ */
+export class GuaranteedTransactions {
+  private readonly stable: readonly HostIncarnation[];
+  /** The stable hosts that still have their WAL and can therefore sign. */
+  private readonly signers: readonly HostIncarnation[];
+  private readonly sent = new Map<string, SightingTimes>();
+
+  constructor(log: RunLog, stable: readonly HostIncarnation[]) {
+    this.stable = stable;
+    this.signers = stable.filter(({ key }) => log.hosts.wipedAt(key) === undefined);
+    for (const { key, startedAt } of this.signers) {
+      const recorded = new Set<string>();
+      for (const { transactions, own } of log.batches.ownOf(key)) {
+        const at = latest(own.at, startedAt);
+        for (const transaction of transactions) {
+          if (!recorded.has(transaction)) this.record(transaction, at);
+          recorded.add(transaction);
+        }
+      }
+    }
+  }
+
+  private record(transaction: string, at: bigint): void {
+    const known = this.sent.get(transaction);
+    if (known === undefined) {
+      this.sent.set(transaction, { first: at, last: at, lanes: 1 });
+      return;
+    }
+    known.first = earliest(known.first, at);
+    known.last = latest(known.last, at);
+    known.lanes++;
+  }
+
+  /** The number of hosts that can vote and advance their lanes. */
+  get signerCount(): number {
+    return this.signers.length;
+  }
+
+  guaranteedAt(transaction: SeenTransaction): bigint | undefined {
+    const sent = this.sent.get(transaction.key)?.first;
+    const reached = this.reachedAllAt(transaction);
+    if (sent === undefined || reached === undefined) return sent ?? reached;
+    return earliest(sent, reached);
+  }
+
+  /** When the transaction was in the lanes of all signing hosts. */
+  sharedAt({ key }: SeenTransaction): bigint | undefined {
+    const sent = this.sent.get(key);
+    return sent !== undefined && sent.lanes === this.signers.length ? sent.last : undefined;
+  }
+
+  /**
+   * Declining, or losing the WAL, exempts only that host. Any other host with the body must still sight it.
+   */
+  private reachedAllAt({ arrivals, declined }: SeenTransaction): bigint | undefined {
+    if (this.signers.every(({ number }) => declined.has(number))) return undefined;
+    let last: bigint | undefined;
+    for (const { number, incarnation } of this.stable) {
+      const arrival = arrivals.get(number)?.find((it) => it.incarnation === incarnation);
+      if (arrival === undefined) return undefined;
+      if (last === undefined || arrival.at > last) last = arrival.at;
+    }
+    return last;
+  }
+}
+
+/** An interval in which no new height was delivered. */
+interface DeliveryGap {
+  /** The horizon of the preceding height, or the genesis time. */
+  readonly horizon: bigint;
+  readonly height: number;
+  readonly from: bigint;
+  readonly until: bigint;
+}
+
+/**
+ * Finds stalls after healing: n − f correct lanes carry an unordered transaction, yet no new height is
+ * delivered.
+ *
+ * Expiry is measured against the horizon (O-2), so the transaction stays due during a stall, if only to be
+ * marked expired (O-4). The per-transaction liveness check skips transactions that may have expired. Without
+ * this check, a permanent stall would go unnoticed when all transactions are short-lived.
+ */
+export function findStalls(
+  log: RunLog,
+  guaranteed: GuaranteedTransactions,
+  heights: ReadonlyMap<string, number>,
+  end: { readonly at: bigint; readonly within: bigint; readonly healedAt: bigint },
+): readonly string[] {
+  const { n, f } = log.sets.newest;
+  if (guaranteed.signerCount < n - f) return [];
+  const violations: string[] = [];
+  for (const gap of deliveryGaps(log, end.at)) {
+    const from = latest(gap.from, end.healedAt);
+    if (gap.until - from <= end.within) continue;
+    for (const transaction of log.transactions.all) {
+      const shared = sharedBefore(guaranteed, heights, gap, transaction);
+      if (shared === undefined || gap.until - latest(shared, from) <= end.within) continue;
+      violations.push(
+        `no height above ${gap.height} was delivered from ${latest(shared, from)} to ${gap.until}, ` +
+          `although ${nameOfTransaction(transaction.key)} was in all lanes`,
+      );
+      break;
+    }
+  }
+  return violations;
+}
+
+function deliveryGaps(log: RunLog, end: bigint): readonly DeliveryGap[] {
+  const { genesis } = log.setup;
+  const gaps: DeliveryGap[] = [];
+  let last: Omit<DeliveryGap, "until"> = { horizon: genesis.time, height: 0, from: genesis.time };
+  for (const { block, at } of log.deliveries.chain) {
+    gaps.push({ ...last, until: latest(at, last.from) });
+    last = { horizon: block.horizon, height: block.height, from: latest(at, last.from) };
+  }
+  return [...gaps, { ...last, until: end }];
+}
+
+/**
+ * When the transaction was in all lanes, provided it is still unordered and unexpired at the start of the
+ * gap.
+ */
+function sharedBefore(
+  guaranteed: GuaranteedTransactions,
+  heights: ReadonlyMap<string, number>,
+  { horizon, height }: DeliveryGap,
+  transaction: SeenTransaction,
+): bigint | undefined {
+  const { key, submitted } = transaction;
+  if (submitted === undefined || submitted.validUntil <= horizon) return undefined;
+  if ((heights.get(key) ?? Number.POSITIVE_INFINITY) <= height) return undefined;
+  return guaranteed.sharedAt(transaction);
 }

@@ -1,30 +1,164 @@
-import type { Fact } from "@touchmark/consensus";
-import type { RunEvent } from "../run-event.ts";
+import type { Block, ExecutionResult, ReplicaEvent } from "@touchmark/consensus";
+import { bytesToKey } from "@touchmark/core";
+import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { Batches } from "./batches.ts";
-import { Deliveries } from "./deliveries.ts";
-import { Machines } from "./machines.ts";
-import { ValidatorSets } from "./sets.ts";
-import type { RunEventKind, RunEventOf, RunSetup } from "./setup.ts";
-import { correctTimestamps, type TimestampOf } from "./stamps.ts";
+import type { RunEventOf, RunSetup } from "./property.ts";
+import { correctTimestamps, type TimestampOf } from "./timestamps.ts";
 import { Transactions } from "./transactions.ts";
+import { ValidatorSets } from "./validator-sets.ts";
 
-type Deed = RunEventOf<"arrived" | "clockSet" | "delivered" | "adopted" | "executed" | "fact">;
+/** One incarnation of a host, from a start until the next. */
+export interface HostIncarnation {
+  readonly number: number;
+  /** Its validator key, as a map key. */
+  readonly key: string;
+  readonly correct: boolean;
+  readonly how: RunEventOf<"started">["how"];
+  readonly startedAt: bigint;
+  /** Number of starts so far, from 1. */
+  readonly incarnation: number;
+  /** Neither crashed nor halted. */
+  running: boolean;
+}
 
-const DEEDS: ReadonlySet<RunEventKind> = new Set([
+/** The current incarnation of each host, and which keys have lost their WAL. */
+export class HostTable {
+  private readonly byNumber = new Map<number, HostIncarnation>();
+  private readonly wiped = new Map<string, number>();
+
+  started(event: RunEventOf<"started">, order: number): void {
+    const key = bytesToKey(event.key);
+    const incarnation = (this.byNumber.get(event.host)?.incarnation ?? 0) + 1;
+    const { host: number, correct, how, at: startedAt } = event;
+    this.byNumber.set(number, { number, key, correct, how, startedAt, incarnation, running: true });
+    if (how === "wiped" && !this.wiped.has(key)) this.wiped.set(key, order);
+  }
+
+  stopped(number: number): void {
+    const host = this.byNumber.get(number);
+    if (host !== undefined) host.running = false;
+  }
+
+  get(number: number): HostIncarnation | undefined {
+    return this.byNumber.get(number);
+  }
+
+  /** The host, or undefined if it is Byzantine. */
+  correct(number: number): HostIncarnation | undefined {
+    const host = this.byNumber.get(number);
+    return host?.correct === true ? host : undefined;
+  }
+
+  /** Running correct hosts, sorted by number so that reports do not depend on start order. */
+  get running(): readonly HostIncarnation[] {
+    return [...this.byNumber.values()]
+      .filter((it) => it.correct && it.running)
+      .sort((a, b) => a.number - b.number);
+  }
+
+  /**
+   * S-3, P-7: the index of the event at which this key restarted without its WAL. It must never sign again.
+   */
+  wipedAt(key: string): number | undefined {
+    return this.wiped.get(key);
+  }
+}
+
+/** The first delivery of a height by a correct host. */
+export interface DeliveredBlock {
+  readonly block: Block;
+  readonly host: number;
+  readonly at: bigint;
+  readonly order: number;
+}
+
+/** The chain as delivered by correct hosts. The `agreement` property checks that they all match. */
+export class Deliveries {
+  private readonly first = new Map<number, DeliveredBlock>();
+  private readonly times = new Map<number, Map<number, bigint>>();
+  private readonly adoptions = new Map<number, number>();
+  private readonly horizons = new Map<number, bigint>();
+  private readonly executionResults = new Map<number, ExecutionResult>();
+  private highestHeight = 0;
+
+  delivered(event: RunEventOf<"delivered">, order: number): void {
+    const { host, block, at } = event;
+    if (!this.first.has(block.height)) this.first.set(block.height, { block, host, at, order });
+    if (block.height > this.highestHeight) this.highestHeight = block.height;
+    if (block.horizon > this.horizonOf(host)) this.horizons.set(host, block.horizon);
+    const times = this.times.get(host) ?? new Map<number, bigint>();
+    this.times.set(host, times);
+    if (!times.has(block.height)) times.set(block.height, at);
+  }
+
+  /** Y-1: the host adopted a snapshot at a height that another host delivered. */
+  adopted({ host, height }: RunEventOf<"adopted">): void {
+    if (height > (this.adoptions.get(host) ?? 0)) this.adoptions.set(host, height);
+    const horizon = this.first.get(height)?.block.horizon ?? 0n;
+    if (horizon > this.horizonOf(host)) this.horizons.set(host, horizon);
+  }
+
+  /** The highest snapshot height that the host adopted. */
+  adoptedBy(host: number): number {
+    return this.adoptions.get(host) ?? 0;
+  }
+
+  executed({ executed }: RunEventOf<"executed">): void {
+    if (!this.executionResults.has(executed.height)) this.executionResults.set(executed.height, executed);
+  }
+
+  get highest(): number {
+    return this.highestHeight;
+  }
+
+  at(height: number): DeliveredBlock | undefined {
+    return this.first.get(height);
+  }
+
+  /** When the host first delivered the height. */
+  timeAt(host: number, height: number): bigint | undefined {
+    return this.times.get(host)?.get(height);
+  }
+
+  horizonOf(host: number): bigint {
+    return this.horizons.get(host) ?? 0n;
+  }
+
+  executedAt(height: number): ExecutionResult | undefined {
+    return this.executionResults.get(height);
+  }
+
+  /** The blocks from height 1 up to the first gap. The `agreement` property reports gaps. */
+  get chain(): readonly DeliveredBlock[] {
+    const chain: DeliveredBlock[] = [];
+    for (let height = 1; height <= this.highestHeight; height++) {
+      const delivered = this.first.get(height);
+      if (delivered === undefined) return chain;
+      chain.push(delivered);
+    }
+    return chain;
+  }
+}
+
+type CorrectHostEvent = RunEventOf<
+  "arrived" | "clockSet" | "delivered" | "adopted" | "executed" | "replicaEvent"
+>;
+
+const CORRECT_HOST_KINDS: ReadonlySet<RunEventKind> = new Set([
   "arrived",
   "clockSet",
   "delivered",
   "adopted",
   "executed",
-  "fact",
+  "replicaEvent",
 ]);
 
-function isDeed(event: RunEvent): event is Deed {
+function isCorrectHostEvent(event: RunEvent): event is CorrectHostEvent {
   const { kind } = event;
-  return DEEDS.has(kind);
+  return CORRECT_HOST_KINDS.has(kind);
 }
 
-/** What several properties ask about the run, kept once. */
+/** Indexes the events of a run for all properties to query. */
 export class RunLog {
   static readonly kinds: readonly RunEventKind[] = [
     "started",
@@ -37,14 +171,14 @@ export class RunLog {
     "delivered",
     "adopted",
     "executed",
-    "fact",
+    "replicaEvent",
   ];
   readonly setup: RunSetup;
-  readonly machines = new Machines();
+  readonly hosts = new HostTable();
   readonly transactions = new Transactions();
   readonly batches: Batches;
   readonly deliveries = new Deliveries();
-  /** How many events were seen: later events have higher numbers. */
+  /** The number of events observed so far. Orders events that share a time. */
   order = 0;
   private derived:
     | { readonly order: number; readonly sets: ValidatorSets; readonly timestamps: TimestampOf }
@@ -55,7 +189,7 @@ export class RunLog {
     this.batches = new Batches(setup.chain);
   }
 
-  /** Of the run so far; computed once at its end. */
+  /** Cached until the next event, so it is normally computed once at the end of the run. */
   private get summary(): { readonly sets: ValidatorSets; readonly timestamps: TimestampOf } {
     if (this.derived?.order !== this.order) {
       const sets = new ValidatorSets(this.setup, this.deliveries);
@@ -75,40 +209,41 @@ export class RunLog {
   observe(event: RunEvent): void {
     this.order++;
     if (event.kind === "sent") this.sent(event);
-    else if (event.kind === "started") this.machines.started(event, this.order);
-    else if (event.kind === "crashed" || event.kind === "halted") this.machines.stopped(event.machine);
+    else if (event.kind === "started") this.hosts.started(event, this.order);
+    else if (event.kind === "crashed" || event.kind === "halted") this.hosts.stopped(event.host);
     else if (event.kind === "submitted") this.transactions.submitted(event, this.order);
-    else if (isDeed(event)) this.byCorrect(event);
+    else if (isCorrectHostEvent(event)) this.recordIfCorrect(event);
   }
 
-  private sent({ machine: number, at, message }: RunEventOf<"sent">): void {
+  private sent({ host: number, at, message }: RunEventOf<"sent">): void {
     if (message.kind !== "batch") {
       this.batches.addAll(message);
       return;
     }
     const seen = this.batches.add(message.batch);
     if (seen.own !== undefined) return;
-    const machine = this.machines.correct(number);
-    if (machine === undefined || machine.key !== seen.lane) return;
-    const { life } = machine;
+    const host = this.hosts.correct(number);
+    if (host === undefined || host.key !== seen.lane) return;
+    const { incarnation } = host;
     const horizon = this.deliveries.horizonOf(number);
     const clockSeen = this.transactions.clockSeen(number);
-    seen.own = { machine: number, life, at, order: this.order, horizon, clockSeen };
+    seen.own = { host: number, incarnation, at, order: this.order, horizon, clockSeen };
   }
 
-  private byCorrect(event: Deed): void {
-    const machine = this.machines.correct(event.machine);
-    if (machine === undefined) return;
-    if (event.kind === "arrived") this.transactions.arrived(event, machine.life, this.order);
-    else if (event.kind === "clockSet") this.transactions.clockSet(event, machine.life, this.order);
+  private recordIfCorrect(event: CorrectHostEvent): void {
+    const host = this.hosts.correct(event.host);
+    if (host === undefined) return;
+    if (event.kind === "arrived") this.transactions.arrived(event, host.incarnation, this.order);
+    else if (event.kind === "clockSet") this.transactions.clockSet(event, host.incarnation, this.order);
     else if (event.kind === "delivered") this.deliveries.delivered(event, this.order);
     else if (event.kind === "adopted") this.deliveries.adopted(event);
     else if (event.kind === "executed") this.deliveries.executed(event);
-    else this.said(event.machine, event.fact);
+    else this.recordReplicaEvent(event.host, event.replicaEvent);
   }
 
-  private said(machine: number, fact: Fact): void {
-    if (fact.kind === "declined") this.transactions.declined(machine, fact.txid, fact.why, this.order);
-    else if (fact.kind === "clockAhead") this.transactions.clockStopped(machine, this.order);
+  private recordReplicaEvent(host: number, replicaEvent: ReplicaEvent): void {
+    if (replicaEvent.kind === "declined")
+      this.transactions.declined(host, replicaEvent.txid, replicaEvent.reason, this.order);
+    else if (replicaEvent.kind === "clockAhead") this.transactions.clockStopped(host, this.order);
   }
 }

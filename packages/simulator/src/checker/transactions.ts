@@ -1,47 +1,50 @@
 import { bytesToKey, type Txid } from "@touchmark/core";
-import { latest } from "./bigints.ts";
-import type { RunEventOf } from "./setup.ts";
+import { latest } from "./helpers.ts";
+import type { RunEventOf } from "./property.ts";
 
-/** Content that was whole at a correct machine. */
+/** The arrival of a complete transaction body at a correct host. */
 export interface Arrival {
   readonly at: bigint;
   readonly order: number;
-  readonly life: number;
+  readonly incarnation: number;
   readonly clock: bigint;
-  /** S-1: the stamp that the rules give it, as far as arrivals tell: max(clock, last + 1). */
+  /** S-1: the timestamp implied by arrivals alone, max(clock, last + 1). */
   readonly expected: bigint;
 }
 
 export interface SeenTransaction {
   readonly key: string;
   readonly txid: Txid;
-  /** None until a client has made it. */
+  /** Undefined until a client submits it. */
   submitted: { readonly validUntil: bigint; readonly bytes: number; readonly order: number } | undefined;
-  /** By machine. */
+  /** Keyed by host. */
   readonly arrivals: Map<number, Arrival[]>;
   firstArrival: number | undefined;
-  /** Machines that said they hold it and don't sight it, with the events at which they did (S-2 b, S-6). */
+  /** The hosts that declined to sight it, with the indexes of those events (S-2 b, S-6). */
   readonly declined: Map<number, number[]>;
-  /** Those of them that gave another reason than its validity, which depends on who carries it. */
-  readonly refused: Set<number>;
+  /**
+   * The hosts that declined for a reason other than its validity window, which depends on the lanes that
+   * carry it.
+   */
+  readonly rejectedBy: Set<number>;
 }
 
-/** More arrivals of one transaction at one machine than this are left out; `Arrivals` says what follows. */
-export const ARRIVALS_KEPT_MAX = 16;
+/** Arrivals recorded per transaction and host. Beyond this, `arrivalTimestamps` accepts any timestamp. */
+export const ARRIVALS_MAX = 16;
 
-/** S-2 (a): what a machine says of a transaction whose validity is too short, or too long. */
-const TOO_SHORT = "WINDOW";
+/** S-2 (a): the decline reason for a validity that is too short or too long. */
+const OUTSIDE_VALIDITY_WINDOW = "WINDOW";
 
 interface ArrivalClock {
   last: bigint;
   seen: bigint;
-  /** What the clock had shown before it was set, and in which life of the machine. */
-  stoodAt: { readonly clock: bigint; readonly life: number } | undefined;
-  /** The events at which the clock was set. */
+  /** The highest reading before the clock was reset, and the incarnation in which that happened. */
+  frozenAt: { readonly clock: bigint; readonly incarnation: number } | undefined;
+  /** The indexes of the events that reset the clock. */
   readonly setAt: number[];
 }
 
-/** What clients made, and when it reached whom. */
+/** Submitted transactions and their arrivals at each host. */
 export class Transactions {
   private readonly byKey = new Map<string, SeenTransaction>();
   private readonly clocks = new Map<number, ArrivalClock>();
@@ -58,18 +61,18 @@ export class Transactions {
         arrivals: new Map(),
         firstArrival: undefined,
         declined: new Map(),
-        refused: new Set(),
+        rejectedBy: new Set(),
       };
       this.byKey.set(key, known);
     }
     return known;
   }
 
-  private clockOf(machine: number): ArrivalClock {
-    let clock = this.clocks.get(machine);
+  private clockOf(host: number): ArrivalClock {
+    let clock = this.clocks.get(host);
     if (clock === undefined) {
-      clock = { last: 0n, seen: 0n, stoodAt: undefined, setAt: [] };
-      this.clocks.set(machine, clock);
+      clock = { last: 0n, seen: 0n, frozenAt: undefined, setAt: [] };
+      this.clocks.set(host, clock);
     }
     return clock;
   }
@@ -79,63 +82,66 @@ export class Transactions {
     this.seen(txid).submitted ??= { validUntil, bytes, order };
   }
 
-  /** At a correct machine. */
-  arrived(event: RunEventOf<"arrived">, life: number, order: number): void {
-    const { machine, at, clock } = event;
-    const ticking = this.clockOf(machine);
-    // For a replica a clock that was set back stands still, until it shows more than before or a new start.
-    const stoodAt = ticking.stoodAt?.life === life ? ticking.stoodAt.clock : 0n;
-    const expected = latest(clock, stoodAt, ticking.last + 1n);
-    ticking.last = expected;
-    if (clock > ticking.seen) ticking.seen = clock;
+  arrived(event: RunEventOf<"arrived">, incarnation: number, order: number): void {
+    const { host, at, clock } = event;
+    const hostClock = this.clockOf(host);
+    // When the clock is set back, the replica's time stands still until the clock catches up or the host
+    // restarts.
+    const frozenAt = hostClock.frozenAt?.incarnation === incarnation ? hostClock.frozenAt.clock : 0n;
+    const expected = latest(clock, frozenAt, hostClock.last + 1n);
+    hostClock.last = expected;
+    if (clock > hostClock.seen) hostClock.seen = clock;
     const transaction = this.seen(event.txid);
     transaction.firstArrival ??= order;
-    const arrivals = transaction.arrivals.get(machine) ?? [];
-    if (arrivals.length === 0) transaction.arrivals.set(machine, arrivals);
-    if (arrivals.length <= ARRIVALS_KEPT_MAX) arrivals.push({ at, order, life, clock, expected });
+    const arrivals = transaction.arrivals.get(host) ?? [];
+    if (arrivals.length === 0) transaction.arrivals.set(host, arrivals);
+    if (arrivals.length <= ARRIVALS_MAX) arrivals.push({ at, order, incarnation, clock, expected });
   }
 
-  clockSet({ machine, clock }: RunEventOf<"clockSet">, life: number, order: number): void {
-    const ticking = this.clockOf(machine);
-    ticking.setAt.push(order);
-    const stoodAt = ticking.stoodAt?.life === life ? ticking.stoodAt.clock : 0n;
-    ticking.stoodAt = { clock: latest(clock, stoodAt), life };
+  clockSet({ host, clock }: RunEventOf<"clockSet">, incarnation: number, order: number): void {
+    const hostClock = this.clockOf(host);
+    hostClock.setAt.push(order);
+    const frozenAt = hostClock.frozenAt?.incarnation === incarnation ? hostClock.frozenAt.clock : 0n;
+    hostClock.frozenAt = { clock: latest(clock, frozenAt), incarnation };
   }
 
-  /** After a restart content has its stamp by the clock of then, which may show less than upon its arrival. */
-  clockSetBetween(machine: number, from: number, to: number): boolean {
-    return this.clockOf(machine).setAt.some((order) => order > from && order < to);
+  /**
+   * After a restart a transaction is timestamped with the current clock, which may have been set back since
+   * its arrival.
+   */
+  clockSetBetween(host: number, from: number, to: number): boolean {
+    return this.clockOf(host).setAt.some((order) => order > from && order < to);
   }
 
-  /** The highest that the machine's clock was seen to show. */
-  clockSeen(machine: number): bigint {
-    return this.clockOf(machine).seen;
+  /** The highest clock reading observed on the host. */
+  clockSeen(host: number): bigint {
+    return this.clockOf(host).seen;
   }
 
-  declined(machine: number, txid: Txid, why: string, order: number): void {
-    const { declined, refused } = this.seen(txid);
-    if (why !== TOO_SHORT) refused.add(machine);
-    const orders = declined.get(machine) ?? [];
+  declined(host: number, txid: Txid, reason: string, order: number): void {
+    const { declined, rejectedBy } = this.seen(txid);
+    if (reason !== OUTSIDE_VALIDITY_WINDOW) rejectedBy.add(host);
+    const orders = declined.get(host) ?? [];
     orders.push(order);
-    declined.set(machine, orders);
+    declined.set(host, orders);
   }
 
-  /** S-7: the machine stopped its lane. */
-  clockStopped(machine: number, order: number): void {
-    const orders = this.clockStops.get(machine) ?? [];
+  /** S-7: the host paused its lane because its clock was ahead. */
+  clockStopped(host: number, order: number): void {
+    const orders = this.clockStops.get(host) ?? [];
     orders.push(order);
-    this.clockStops.set(machine, orders);
+    this.clockStops.set(host, orders);
   }
 
-  clockStopsOf(machine: number): readonly number[] {
-    return this.clockStops.get(machine) ?? [];
+  clockStopsOf(host: number): readonly number[] {
+    return this.clockStops.get(host) ?? [];
   }
 
   get(key: string): SeenTransaction | undefined {
     return this.byKey.get(key);
   }
 
-  /** In the order in which the run first named them. */
+  /** In order of first appearance. */
   get all(): Iterable<SeenTransaction> {
     return this.byKey.values();
   }

@@ -1,30 +1,30 @@
 import { bytesToKey } from "@touchmark/core";
-import { nameOfTransaction } from "./names.ts";
+import { nameOfTransaction } from "./helpers.ts";
+import { atEnd, type Property } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
-import { atEnd, type Property } from "./setup.ts";
 import type { SeenTransaction } from "./transactions.ts";
 
 /**
- * Nothing is invented, and nothing is ordered that can't be executed: before any correct machine delivers a
- * transaction, a client has made it, and its content was whole at a correct machine (V-1).
+ * V-1: every delivered transaction was first submitted by a client, and its body had reached a correct host.
  */
 export function validity(log: RunLog): Property {
-  return atEnd("validity", () => findInvented(log));
+  return atEnd("validity", () => findInvalid(log));
 }
 
-function findInvented(log: RunLog): readonly string[] {
+function findInvalid(log: RunLog): readonly string[] {
   return log.deliveries.chain.flatMap(({ block, order }) =>
     block.transactions.flatMap(({ txid }) => {
-      const why = whyInvalid(log.transactions.get(bytesToKey(txid)), order);
-      return why === undefined
+      const reason = invalidReason(log.transactions.get(bytesToKey(txid)), order);
+      return reason === undefined
         ? []
-        : [`${nameOfTransaction(txid)}, delivered at height ${block.height}, ${why}`];
+        : [`${nameOfTransaction(txid)}, delivered at height ${block.height}, ${reason}`];
     }),
   );
 }
 
-function whyInvalid(seen: SeenTransaction | undefined, deliveredAt: number): string | undefined {
-  if (seen?.submitted === undefined || seen.submitted.order > deliveredAt) return "was made by no client";
-  const isHeld = seen.firstArrival !== undefined && seen.firstArrival < deliveredAt;
-  return isHeld ? undefined : "had reached no correct machine";
+function invalidReason(seen: SeenTransaction | undefined, deliveredAt: number): string | undefined {
+  if (seen?.submitted === undefined || seen.submitted.order > deliveredAt)
+    return "was not submitted by any client";
+  const hasArrived = seen.firstArrival !== undefined && seen.firstArrival < deliveredAt;
+  return hasArrived ? undefined : "had reached no correct host";
 }

@@ -1,82 +1,89 @@
 import type { Crashes, Space } from "./explorer.ts";
-import { type Hearing, hearing, leaving, type Phase } from "./phase.ts";
+import { type DeliveryPhase, delivery, type Phase, viewChangePhases } from "./phase.ts";
 
 /**
- * What is explored. In every case any part of each phase of view 0 may be heard; where a case would be too large,
- * the last view says less: its proposal comes with its NEW-VIEW, and all votes in it are heard, since whoever hears
- * less there only delivers less.
+ * A state space to explore. In view 0 each replica may receive any subset of each phase's messages.
+ *
+ * Large cases restrict the last view: its proposal arrives with the NEW-VIEW and all votes are delivered.
+ * This loses little, because a replica that receives fewer votes there only delivers fewer blocks.
  */
 export interface Case {
   readonly heights: number;
   readonly space: Space;
-  readonly isPuppeted: boolean;
+  readonly hasByzantineLeader: boolean;
 }
 
-const NO_CRASHES: Crashes = { who: "nobody", isBehind: () => false };
+const NO_CRASHES: Crashes = { who: "nobody", isAllowedAfter: () => false };
 
-function all(phase: Hearing): Hearing {
-  return { ...phase, parts: "all" };
+function all(phase: DeliveryPhase): DeliveryPhase {
+  return { ...phase, subsets: "all" };
 }
 
-function oneHeight(view: number): readonly Hearing[] {
-  return [hearing(view, ["preprepare", 1]), hearing(view, ["prepare", 1]), hearing(view, ["commit", 1])];
+function oneHeight(view: number): readonly DeliveryPhase[] {
+  return [delivery(view, ["preprepare", 1]), delivery(view, ["prepare", 1]), delivery(view, ["commit", 1])];
 }
 
-/** Height 2 is proposed while height 1 is not yet committed. */
-function twoHeights(...last: readonly Hearing[]): readonly Hearing[] {
-  const first = [hearing(0, ["preprepare", 1]), hearing(0, ["prepare", 1])];
-  return [...first, hearing(0, ["preprepare", 2]), hearing(0, ["prepare", 2]), ...last];
+/** Height 2 is proposed before height 1 is committed. */
+function twoHeights(...last: readonly DeliveryPhase[]): readonly DeliveryPhase[] {
+  const first = [delivery(0, ["preprepare", 1]), delivery(0, ["prepare", 1])];
+  return [...first, delivery(0, ["preprepare", 2]), delivery(0, ["prepare", 2]), ...last];
 }
 
-const CLOSING_ONE: readonly Phase[] = [
-  hearing(1, ["newView", 0], ["preprepare", 1]),
-  all(hearing(1, ["prepare", 1])),
-  all(hearing(1, ["commit", 1])),
+const LAST_VIEW_ONE_HEIGHT: readonly Phase[] = [
+  delivery(1, ["newView", 0], ["preprepare", 1]),
+  all(delivery(1, ["prepare", 1])),
+  all(delivery(1, ["commit", 1])),
 ];
-const CLOSING_TWO: readonly Phase[] = [
-  hearing(1, ["newView", 0], ["preprepare", 1]),
-  all(hearing(1, ["prepare", 1])),
-  all(hearing(1, ["preprepare", 2])),
-  all(hearing(1, ["prepare", 2])),
-  all(hearing(1, ["commit", 1], ["commit", 2])),
+const LAST_VIEW_TWO_HEIGHTS: readonly Phase[] = [
+  delivery(1, ["newView", 0], ["preprepare", 1]),
+  all(delivery(1, ["prepare", 1])),
+  all(delivery(1, ["preprepare", 2])),
+  all(delivery(1, ["prepare", 2])),
+  all(delivery(1, ["commit", 1], ["commit", 2])),
 ];
-/** Every part of every phase, FINAL too. */
-const WHOLE_ONE: readonly Phase[] = [
+/** All subsets of all phases, including FINAL. */
+const FULL_ONE_HEIGHT: readonly Phase[] = [
   ...oneHeight(0),
-  hearing(0, ["final", 1]),
-  ...leaving(1, "any"),
-  hearing(1, ["newView", 0]),
+  delivery(0, ["final", 1]),
+  ...viewChangePhases(1, "any"),
+  delivery(1, ["newView", 0]),
   ...oneHeight(1),
-  hearing(1, ["final", 1]),
+  delivery(1, ["final", 1]),
 ];
-const POWER_CUT_PHASES = twoHeights(hearing(0, ["commit", 1], ["commit", 2]));
+const POWER_CUT_PHASES = twoHeights(delivery(0, ["commit", 1], ["commit", 2]));
 
 export const CASES: ReadonlyMap<string, Case> = new Map<string, Case>([
-  ["one height", { heights: 1, isPuppeted: false, space: { phases: WHOLE_ONE, crashes: NO_CRASHES } }],
+  [
+    "one height",
+    { heights: 1, hasByzantineLeader: false, space: { phases: FULL_ONE_HEIGHT, crashes: NO_CRASHES } },
+  ],
   [
     "one crash",
     {
       heights: 1,
 
-      isPuppeted: false,
+      hasByzantineLeader: false,
       space: {
-        phases: [...oneHeight(0), ...leaving(1, "any"), ...CLOSING_ONE],
-        crashes: { who: "one", isBehind: () => true },
+        phases: [...oneHeight(0), ...viewChangePhases(1, "any"), ...LAST_VIEW_ONE_HEIGHT],
+        crashes: { who: "one", isAllowedAfter: () => true },
       },
     },
   ],
-  ["two cuts", { heights: 1, isPuppeted: true, space: { phases: WHOLE_ONE, crashes: NO_CRASHES } }],
+  [
+    "two cuts",
+    { heights: 1, hasByzantineLeader: true, space: { phases: FULL_ONE_HEIGHT, crashes: NO_CRASHES } },
+  ],
   [
     "two heights",
     {
       heights: 2,
 
-      isPuppeted: false,
+      hasByzantineLeader: false,
       space: {
         phases: [
-          ...twoHeights(hearing(0, ["commit", 1]), hearing(0, ["commit", 2])),
-          ...leaving(1, "all or none"),
-          ...CLOSING_TWO,
+          ...twoHeights(delivery(0, ["commit", 1]), delivery(0, ["commit", 2])),
+          ...viewChangePhases(1, "all or none"),
+          ...LAST_VIEW_TWO_HEIGHTS,
         ],
         crashes: NO_CRASHES,
       },
@@ -87,10 +94,10 @@ export const CASES: ReadonlyMap<string, Case> = new Map<string, Case>([
     {
       heights: 2,
 
-      isPuppeted: false,
+      hasByzantineLeader: false,
       space: {
-        phases: [...POWER_CUT_PHASES, ...leaving(1, "all"), ...CLOSING_TWO],
-        crashes: { who: "all", isBehind: (phase) => phase === POWER_CUT_PHASES.length - 1 },
+        phases: [...POWER_CUT_PHASES, ...viewChangePhases(1, "all"), ...LAST_VIEW_TWO_HEIGHTS],
+        crashes: { who: "all", isAllowedAfter: (phase) => phase === POWER_CUT_PHASES.length - 1 },
       },
     },
   ],
@@ -99,45 +106,52 @@ export const CASES: ReadonlyMap<string, Case> = new Map<string, Case>([
     {
       heights: 2,
 
-      isPuppeted: true,
+      hasByzantineLeader: true,
       space: {
-        phases: [...twoHeights(hearing(0, ["commit", 2])), ...leaving(1, "all"), ...CLOSING_ONE],
+        phases: [
+          ...twoHeights(delivery(0, ["commit", 2])),
+          ...viewChangePhases(1, "all"),
+          ...LAST_VIEW_ONE_HEIGHT,
+        ],
         crashes: NO_CRASHES,
       },
     },
   ],
 ]);
 
-const BRIEF_ONE: Space = {
-  phases: [...oneHeight(0), ...leaving(1, "any"), ...CLOSING_ONE],
+const BRIEF_ONE_HEIGHT: Space = {
+  phases: [...oneHeight(0), ...viewChangePhases(1, "any"), ...LAST_VIEW_ONE_HEIGHT],
   crashes: NO_CRASHES,
 };
 
-/** The same four in smaller spaces, for every day: nobody hears FINAL, and crashes and lost votes are fewer. */
+/**
+ * Smaller versions of the first four cases for the regular test suite: no FINAL phase, and fewer crashes and
+ * lost votes.
+ */
 export const BRIEF_CASES: ReadonlyMap<string, Case> = new Map<string, Case>([
-  ["one height", { heights: 1, isPuppeted: false, space: BRIEF_ONE }],
+  ["one height", { heights: 1, hasByzantineLeader: false, space: BRIEF_ONE_HEIGHT }],
   [
     "one crash",
     {
       heights: 1,
-      isPuppeted: false,
+      hasByzantineLeader: false,
       space: {
-        phases: [...oneHeight(0), ...leaving(1, "all"), ...CLOSING_ONE],
-        crashes: { who: "one", isBehind: (phase) => phase < oneHeight(0).length },
+        phases: [...oneHeight(0), ...viewChangePhases(1, "all"), ...LAST_VIEW_ONE_HEIGHT],
+        crashes: { who: "one", isAllowedAfter: (phase) => phase < oneHeight(0).length },
       },
     },
   ],
-  ["two cuts", { heights: 1, isPuppeted: true, space: BRIEF_ONE }],
+  ["two cuts", { heights: 1, hasByzantineLeader: true, space: BRIEF_ONE_HEIGHT }],
   [
     "two heights",
     {
       heights: 2,
-      isPuppeted: false,
+      hasByzantineLeader: false,
       space: {
         phases: [
-          ...twoHeights(hearing(0, ["commit", 1], ["commit", 2])),
-          ...leaving(1, "all"),
-          ...CLOSING_TWO,
+          ...twoHeights(delivery(0, ["commit", 1], ["commit", 2])),
+          ...viewChangePhases(1, "all"),
+          ...LAST_VIEW_TWO_HEIGHTS,
         ],
         crashes: NO_CRASHES,
       },

@@ -1,75 +1,92 @@
+/**
+ * Bounded model checking of a four-validator cluster. A schedule chooses, for each protocol phase, which
+ * messages each replica receives. Every schedule of a case runs on real replicas, and schedules that reach
+ * equivalent states are merged.
+ */
 import { must, Prng } from "@touchmark/core";
-import type { Flaw } from "../broken.ts";
+import type { PlantedFault } from "../planted-faults/planted-faults.ts";
+import { ByzantineLeader } from "./byzantine-leader.ts";
 import type { Case } from "./cases.ts";
 import { Explorer } from "./explorer.ts";
-import { Puppet } from "./puppet.ts";
-import { Setting } from "./setting.ts";
-import { Walk } from "./walk.ts";
+import { Fixture } from "./fixture.ts";
+import { ScheduleReplay } from "./replay.ts";
 
 export interface Exploration {
-  /** States of the whole cluster between two phases, in all phases together. */
+  /** Distinct cluster states, summed over all phases. */
   readonly states: number;
-  /** Choices of what each replica hears, in all phases together; different ones may end in one state. */
+  /** Schedules covered. Many schedules reach the same state. */
   readonly schedules: number;
-  /** States behind the last phase. */
+  /** Distinct states after the last phase. */
   readonly ends: number;
-  /** Schedules that were run once more from their beginning, and then healed. */
+  /** Sampled schedules that were replayed from the start and then healed. */
   readonly healed: number;
   readonly violation: string | undefined;
-  /** For a violation, the schedule that leads there, as lines. */
+  /** The schedule that leads to the violation, one line per step. */
   readonly lines: readonly string[];
 }
 
-function explorerOf({ heights, isPuppeted, space }: Case, flaw: Flaw | undefined): Explorer {
-  const setting = new Setting(heights, flaw);
-  return new Explorer(setting, space, isPuppeted ? (locals) => new Puppet(setting, locals) : undefined);
+function explorerOf(
+  { heights, hasByzantineLeader, space }: Case,
+  plantedFault: PlantedFault | undefined,
+): Explorer {
+  const fixture = new Fixture(heights, plantedFault);
+  return new Explorer(
+    fixture,
+    space,
+    hasByzantineLeader ? (localStates) => new ByzantineLeader(fixture, localStates) : undefined,
+  );
 }
 
-/** Everything that a case allows, up to the first violation; and a sample of it healed. */
-export function explore(it: Case, flaw: Flaw | undefined, samples: number): Exploration {
-  const explorer = explorerOf(it, flaw);
+/** Explores a case until the first violation, then replays and heals a sample of its schedules. */
+export function explore(it: Case, plantedFault: PlantedFault | undefined, samples: number): Exploration {
+  const explorer = explorerOf(it, plantedFault);
   explorer.run();
   const { found } = explorer;
   const last = must(explorer.layers.at(-1), "a layer").states;
   let schedules = 0;
-  for (const ways of last.values()) schedules += ways;
+  for (const count of last.values()) schedules += count;
   const counts = { states: explorer.states, schedules, ends: last.size };
-  if (found === undefined) return { ...counts, ...healSome(explorer, samples) };
-  const walk = walkOf(explorer);
-  for (const step of explorer.pathTo(found.state, found.phase)) walk.take(step);
-  // What the states say must be what replicas do that share nothing with any other history.
-  const violation = walk.violated ?? `merged states only: ${found.what}`;
-  return { ...counts, healed: 0, violation, lines: walk.lines };
+  if (found === undefined) return { ...counts, ...replaySamples(explorer, samples) };
+  const replay = replayOf(explorer);
+  for (const step of explorer.pathTo(found.state, found.phase)) replay.step(step);
+  // Confirm the violation on fresh replicas, in case it is an artefact of merging states.
+  const violation = replay.firstViolation ?? `merged states only: ${found.description}`;
+  return { ...counts, healed: 0, violation, lines: replay.lines };
 }
 
-function walkOf(explorer: Explorer): Walk {
-  return new Walk(explorer.setting, explorer.puppet?.index);
+function replayOf(explorer: Explorer): ScheduleReplay {
+  return new ScheduleReplay(explorer.fixture, explorer.byzantineLeader?.index);
 }
 
 /**
- * Draws schedules and runs each with replicas of its own: they must come to the very states that merged histories
- * stand for, phase by phase, and to the same blocks everywhere once all is heard again.
+ * Replays random schedules on fresh replicas. After each phase they must match the merged states, and once
+ * all messages flow again they must deliver the same blocks.
  */
-function healSome(explorer: Explorer, samples: number): Pick<Exploration, "healed" | "violation" | "lines"> {
+function replaySamples(
+  explorer: Explorer,
+  samples: number,
+): Pick<Exploration, "healed" | "violation" | "lines"> {
   const prng = new Prng(1);
   for (let sample = 0; sample < samples; sample++) {
-    const walk = walkOf(explorer);
-    const violation = judge(explorer, walk, prng);
-    if (violation !== undefined) return { healed: sample, violation, lines: walk.lines };
+    const replay = replayOf(explorer);
+    const violation = replaySample(explorer, replay, prng);
+    if (violation !== undefined) return { healed: sample, violation, lines: replay.lines };
   }
   return { healed: samples, violation: undefined, lines: [] };
 }
 
-function judge(explorer: Explorer, walk: Walk, prng: Prng): string | undefined {
-  const drawn = explorer.draw(prng);
-  for (const { step, state } of drawn) {
-    walk.take(step);
-    if (walk.violated !== undefined) return walk.violated;
+function replaySample(explorer: Explorer, replay: ScheduleReplay, prng: Prng): string | undefined {
+  const schedule = explorer.draw(prng);
+  for (const { step, state } of schedule) {
+    replay.step(step);
+    if (replay.firstViolation !== undefined) return replay.firstViolation;
     const other = state.find((it) => {
-      return it.replica !== explorer.puppet?.index && explorer.locals.textOf(it) !== walk.textOf(it.replica);
+      return (
+        it.replica !== explorer.byzantineLeader?.index &&
+        explorer.localStates.fingerprintOf(it) !== replay.fingerprintOf(it.replica)
+      );
     });
-    if (other !== undefined)
-      return `${step.phase}: ${other.replica} is not in the state that stands for its history`;
+    if (other !== undefined) return `${step.phase}: replica ${other.replica} does not match its merged state`;
   }
-  return walk.heal(must(drawn.at(-1), "a phase").step.now);
+  return replay.heal(must(schedule.at(-1), "a phase").step.now);
 }

@@ -1,16 +1,16 @@
 import type { Message } from "@touchmark/consensus";
 import { MILLISECOND, must, Nanos, type Prng } from "@touchmark/core";
-import { type Local, Locals } from "./local.ts";
-import { type Hearing, isSaidIn, type Phase } from "./phase.ts";
-import type { Puppet } from "./puppet.ts";
-import { CLUSTER, type Setting } from "./setting.ts";
-import type { Spoken } from "./spoken.ts";
-import { type Choice, CRASH_AFTER, type Step } from "./walk.ts";
+import type { ByzantineLeader } from "./byzantine-leader.ts";
+import { CLUSTER_SIZE, type Fixture } from "./fixture.ts";
+import { type LocalState, LocalStates } from "./local-states.ts";
+import type { SentMessage } from "./messages.ts";
+import { type DeliveryPhase, isDeliveredIn, type Phase } from "./phase.ts";
+import { type Choice, CRASH_AFTER, type Step } from "./replay.ts";
 
-/** Which crash a schedule may have: none, one replica's behind any phase, or all replicas' behind one phase. */
+/** The crashes that a schedule may contain, and the phases after which they may occur. */
 export interface Crashes {
   readonly who: "nobody" | "one" | "all";
-  readonly isBehind: (phase: number) => boolean;
+  readonly isAllowedAfter: (phase: number) => boolean;
 }
 
 export interface Space {
@@ -18,60 +18,65 @@ export interface Space {
   readonly crashes: Crashes;
 }
 
-/** What one replica is led to in a phase, and by how many choices of what it hears. */
+/** A state that one replica can reach in a phase, and the number of message subsets that lead to it. */
 interface Option {
-  readonly next: Local;
-  readonly ways: number;
-  readonly heard: readonly Spoken[];
+  readonly next: LocalState;
+  readonly count: number;
+  readonly received: readonly SentMessage[];
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The states of the whole cluster between two phases, each with the number of schedules that lead there. */
+/** The cluster states between two phases, each with the number of schedules that reach it. */
 export type Layer = Map<number, number>;
 
-export interface Found {
+export interface FoundViolation {
   readonly phase: number;
-  readonly state: readonly Local[];
-  readonly what: string;
+  readonly state: readonly LocalState[];
+  readonly description: string;
 }
 
-/** Room for so many states of one replica between two phases. */
+/** Maximum number of states per replica and layer. A cluster state is encoded as four digits in this base. */
 const BASE = 8_192;
 
-/** Everything that a cluster can come to in a space, phase by phase. */
+/** Enumerates all reachable cluster states breadth first, one phase at a time. */
 export class Explorer {
-  readonly locals: Locals;
-  readonly layers: { readonly slots: readonly (readonly Local[])[]; readonly states: Layer }[] = [];
-  readonly setting: Setting;
+  readonly localStates: LocalStates;
+  readonly layers: { readonly slots: readonly (readonly LocalState[])[]; readonly states: Layer }[] = [];
+  readonly fixture: Fixture;
   readonly space: Space;
-  readonly puppet: Puppet | undefined;
+  readonly byzantineLeader: ByzantineLeader | undefined;
   private readonly options = new Map<string, readonly Option[]>();
-  private slots: Local[][] = [];
-  private slotOf = new Map<Local, number>();
+  private slots: LocalState[][] = [];
+  private slotOf = new Map<LocalState, number>();
   states = 0;
-  found: Found | undefined;
+  found: FoundViolation | undefined;
 
-  constructor(setting: Setting, space: Space, createPuppet: ((locals: Locals) => Puppet) | undefined) {
-    this.setting = setting;
+  constructor(
+    fixture: Fixture,
+    space: Space,
+    createByzantineLeader: ((localStates: LocalStates) => ByzantineLeader) | undefined,
+  ) {
+    this.fixture = fixture;
     this.space = space;
-    const isPuppeted = createPuppet !== undefined;
-    this.locals = new Locals(setting, {
-      tellsLogs: space.crashes.who !== "nobody",
-      isHeardAfter: (phase, message) =>
+    const hasByzantineLeader = createByzantineLeader !== undefined;
+    this.localStates = new LocalStates(fixture, {
+      comparesWal: space.crashes.who !== "nobody",
+      isDeliverableAfter: (phase, message) =>
         space.phases.some(
-          (it, at) => at > phase && (isSaidIn(it, message) || (isPuppeted && certifies(it, message))),
+          (it, at) =>
+            at > phase && (isDeliveredIn(it, message) || (hasByzantineLeader && certifies(it, message))),
         ),
     });
-    this.puppet = createPuppet?.(this.locals);
+    this.byzantineLeader = createByzantineLeader?.(this.localStates);
     this.begin();
     const first: Layer = new Map();
-    this.add(first, this.locals.openings, 1, -1);
+    this.add(first, this.localStates.initialStates, 1, -1);
     this.end(first);
   }
 
   private begin(): void {
-    this.slots = Array.from({ length: CLUSTER }, () => []);
+    this.slots = Array.from({ length: CLUSTER_SIZE }, () => []);
     this.slotOf = new Map();
   }
 
@@ -80,40 +85,40 @@ export class Explorer {
     this.states += states.size;
   }
 
-  private slot(local: Local): number {
+  private slot(local: LocalState): number {
     const known = this.slotOf.get(local);
     if (known !== undefined) return known;
     const slots = must(this.slots[local.replica], "a replica's states");
     const slot = slots.length;
-    if (slot >= BASE) throw new Error("more states of one replica than there is room for");
+    if (slot >= BASE)
+      throw new Error(`A replica has more than ${BASE} states in one phase. Explore a smaller case.`);
     slots.push(local);
     this.slotOf.set(local, slot);
     return slot;
   }
 
-  private add(layer: Layer, state: readonly Local[], ways: number, phase: number): void {
+  private add(layer: Layer, state: readonly LocalState[], count: number, phase: number): void {
     let key = 0;
     for (const local of state) key = key * BASE + this.slot(local);
     const known = layer.get(key);
-    layer.set(key, (known ?? 0) + ways);
+    layer.set(key, (known ?? 0) + count);
     if (known === undefined && this.found === undefined) this.check(state, phase);
   }
 
-  /** Whether the state is one that correct replicas may be in. */
-  private check(state: readonly Local[], phase: number): void {
-    const what = violationOf(state, this.puppet === undefined ? 0 : 1);
-    if (what !== undefined) this.found = { phase, state: [...state], what };
+  private check(state: readonly LocalState[], phase: number): void {
+    const description = violationOf(state, this.byzantineLeader === undefined ? 0 : 1);
+    if (description !== undefined) this.found = { phase, state: [...state], description };
   }
 
-  *statesOf(at: number): Iterable<readonly [readonly Local[], number]> {
+  *statesOf(at: number): Iterable<readonly [readonly LocalState[], number]> {
     const { slots, states } = must(this.layers[at], "a layer");
-    for (const [key, ways] of states) yield [this.decode(slots, key), ways];
+    for (const [key, count] of states) yield [this.decode(slots, key), count];
   }
 
-  private decode(slots: readonly (readonly Local[])[], key: number): readonly Local[] {
-    const state: Local[] = [...this.locals.openings];
+  private decode(slots: readonly (readonly LocalState[])[], key: number): readonly LocalState[] {
+    const state: LocalState[] = [...this.localStates.initialStates];
     let rest = key;
-    for (let replica = CLUSTER - 1; replica >= 0; replica--) {
+    for (let replica = CLUSTER_SIZE - 1; replica >= 0; replica--) {
       const slot = rest % BASE;
       rest = (rest - slot) / BASE;
       state[replica] = must(slots[replica]?.[slot], "a state");
@@ -121,7 +126,7 @@ export class Explorer {
     return state;
   }
 
-  /** All phases, or those up to the first violation. */
+  /** Explores all phases, or stops at the first violation. */
   run(): void {
     for (let phase = 0; phase < this.space.phases.length && this.found === undefined; phase++)
       this.advance(phase);
@@ -133,37 +138,39 @@ export class Explorer {
 
   now(phase: number): Nanos {
     const timeouts = this.space.phases.slice(0, phase + 1).filter((it) => it.kind === "timeout").length;
-    // Each phase is a moment; a view lasts longer than its timer.
-    const at = BigInt(phase) * MILLISECOND + BigInt(timeouts) * 4n * this.setting.params.viewTimeout;
-    return Nanos.of(this.setting.begin + at);
+    // Phases are 1 ms apart, and a timeout phase advances time past the view timeout.
+    const at = BigInt(phase) * MILLISECOND + BigInt(timeouts) * 4n * this.fixture.params.viewTimeout;
+    return Nanos.of(this.fixture.startTime + at);
   }
 
-  /** One schedule of the space, drawn; and the state that it leads to behind each phase. */
-  draw(prng: Prng): readonly { readonly step: Step; readonly state: readonly Local[] }[] {
+  /** Picks a random schedule and returns the state after each of its phases. */
+  draw(prng: Prng): readonly { readonly step: Step; readonly state: readonly LocalState[] }[] {
     const { phases, crashes } = this.space;
-    const crashBehind = prng.below(phases.length);
-    let state: readonly Local[] = this.locals.openings;
+    const crashPhase = prng.below(phases.length);
+    let state: readonly LocalState[] = this.localStates.initialStates;
     return phases.map((at, phase) => {
       const options = this.optionsOf(state, at, phase).map((it) => prng.pick(it));
-      const isCrash = crashes.who === "one" ? phase === crashBehind : crashes.isBehind(phase);
-      const crashed = crashes.who === "one" ? prng.below(CLUSTER) : undefined;
-      const choices = options.map(({ heard, next }, replica): Choice => {
-        const kept =
+      const isCrash = crashes.who === "one" ? phase === crashPhase : crashes.isAllowedAfter(phase);
+      const crashed = crashes.who === "one" ? prng.below(CLUSTER_SIZE) : undefined;
+      const choices = options.map(({ received, next }, replica): Choice => {
+        const keptRecords =
           isCrash && (crashed ?? replica) === replica
-            ? prng.pick(this.locals.restarts(next, phase))
+            ? prng.pick(this.localStates.restarts(next, phase))
             : undefined;
-        return { heard, kept, ticks: at.kind === "timeout" };
+        return { received, keptRecords, ticks: at.kind === "timeout" };
       });
       state = options.map(({ next }, replica) => {
-        const kept = choices[replica]?.kept;
-        return kept === undefined ? next : this.locals.restart(next, phase, this.crashTime(phase), kept);
+        const keptRecords = choices[replica]?.keptRecords;
+        return keptRecords === undefined
+          ? next
+          : this.localStates.restart(next, phase, this.crashTime(phase), keptRecords);
       });
       return { step: { phase: at.name, now: this.now(phase), choices }, state };
     });
   }
 
-  /** A schedule that leads to a state behind a phase. */
-  pathTo(state: readonly Local[], phase: number): readonly Step[] {
+  /** Reconstructs a schedule that reaches `state` after `phase`. */
+  pathTo(state: readonly LocalState[], phase: number): readonly Step[] {
     const steps: Step[] = [];
     let target = state;
     for (let at = phase; at >= 0; at--) {
@@ -174,7 +181,7 @@ export class Explorer {
     return steps.reverse();
   }
 
-  private stepTo(target: readonly Local[], phase: number): readonly [readonly Local[], Step] {
+  private stepTo(target: readonly LocalState[], phase: number): readonly [readonly LocalState[], Step] {
     const at = must(this.space.phases[phase], "a phase");
     for (const [state] of this.statesOf(phase)) {
       const choices = this.choicesTo(target, this.optionsOf(state, at, phase), phase);
@@ -183,36 +190,36 @@ export class Explorer {
       const step = { phase: at.name, now: this.now(phase), choices: choices.map((it) => ({ ...it, ticks })) };
       return [state, step];
     }
-    throw new Error("a state that was reached has a way to it");
+    throw new Error("No predecessor found for a reached state.");
   }
 
   private choicesTo(
-    target: readonly Local[],
+    target: readonly LocalState[],
     options: readonly (readonly Option[])[],
     phase: number,
-  ): readonly Pick<Choice, "heard" | "kept">[] | undefined {
-    const choices: Pick<Choice, "heard" | "kept">[] = [];
+  ): readonly Pick<Choice, "received" | "keptRecords">[] | undefined {
+    const choices: Pick<Choice, "received" | "keptRecords">[] = [];
     for (const [replica, to] of target.entries()) {
       const choice = this.choiceTo(to, options[replica] ?? [], phase);
       if (choice === undefined) return undefined;
       choices.push(choice);
     }
-    const crashed = choices.filter((it) => it.kept !== undefined).length;
+    const crashed = choices.filter((it) => it.keptRecords !== undefined).length;
     const { who } = this.space.crashes;
-    const most = who === "all" ? CLUSTER : 1;
-    return crashed === 0 || crashed === most ? choices : undefined;
+    const crashCount = who === "all" ? CLUSTER_SIZE : 1;
+    return crashed === 0 || crashed === crashCount ? choices : undefined;
   }
 
   private choiceTo(
-    to: Local,
+    to: LocalState,
     options: readonly Option[],
     phase: number,
-  ): Pick<Choice, "heard" | "kept"> | undefined {
-    for (const { next, heard } of options) {
-      if (next === to) return { heard, kept: undefined };
-      if (to.lives === next.lives || !this.space.crashes.isBehind(phase)) continue;
-      const kept = this.locals.keptBy(next, to, phase, this.crashTime(phase));
-      if (kept !== undefined) return { heard, kept };
+  ): Pick<Choice, "received" | "keptRecords"> | undefined {
+    for (const { next, received } of options) {
+      if (next === to) return { received, keptRecords: undefined };
+      if (to.incarnation === next.incarnation || !this.space.crashes.isAllowedAfter(phase)) continue;
+      const keptRecords = this.localStates.survivingRecords(next, to, phase, this.crashTime(phase));
+      if (keptRecords !== undefined) return { received, keptRecords };
     }
     return undefined;
   }
@@ -221,83 +228,83 @@ export class Explorer {
     const at = must(this.space.phases[phase], "a phase");
     const next: Layer = new Map();
     this.begin();
-    for (const [state, ways] of this.statesOf(phase)) {
+    for (const [state, count] of this.statesOf(phase)) {
       const options = this.optionsOf(state, at, phase);
-      this.combine(next, options, ways, phase);
+      this.combine(next, options, count, phase);
     }
     this.crash(next, phase);
     this.end(next);
   }
 
-  /** P-7: at this boundary of phases, in schedules that have had no crash. */
+  /** P-7: adds the states reached by crashing after this phase. A schedule has at most one crash point. */
   private crash(layer: Layer, phase: number): void {
-    const { who, isBehind } = this.space.crashes;
-    if (who === "nobody" || !isBehind(phase) || this.found !== undefined) return;
+    const { who, isAllowedAfter } = this.space.crashes;
+    if (who === "nobody" || !isAllowedAfter(phase) || this.found !== undefined) return;
     const now = this.crashTime(phase);
-    for (const [key, ways] of [...layer]) {
+    for (const [key, count] of [...layer]) {
       const state = this.decode(this.slots, key);
-      if (state.some((it) => it.lives > 1)) continue;
+      if (state.some((it) => it.incarnation > 1)) continue;
       const restarted = state.map((local) =>
-        this.locals.crashes(local, phase, now).map((next) => optionOf(next)),
+        this.localStates.crashes(local, phase, now).map((next) => optionOf(next)),
       );
-      const standing = state.map((local) => [optionOf(local)]);
-      if (who === "all") this.combine(layer, restarted, ways, phase);
+      const unchanged = state.map((local) => [optionOf(local)]);
+      if (who === "all") this.combine(layer, restarted, count, phase);
       else
         state.forEach((_, replica) => {
-          const options = standing.map((it, at) => (at === replica ? must(restarted[at], "options") : it));
-          this.combine(layer, options, ways, phase);
+          const options = unchanged.map((it, at) => (at === replica ? must(restarted[at], "options") : it));
+          this.combine(layer, options, count, phase);
         });
     }
   }
 
-  private optionsOf(state: readonly Local[], at: Phase, phase: number): readonly (readonly Option[])[] {
+  private optionsOf(state: readonly LocalState[], at: Phase, phase: number): readonly (readonly Option[])[] {
     const now = this.now(phase);
     if (at.kind === "timeout") {
       return state.map((local) => [
-        optionOf(this.isPuppet(local) ? local : this.locals.tick(local, phase, now)),
+        optionOf(this.isByzantine(local) ? local : this.localStates.tick(local, phase, now)),
       ]);
     }
-    const said = state.map((local) => (this.isPuppet(local) ? [] : saidIn(local, at)));
-    const forged = this.puppet?.says(at, state) ?? [];
+    const sent = state.map((local) => (this.isByzantine(local) ? [] : sentIn(local, at)));
+    const forged = this.byzantineLeader?.messagesFor(at, state) ?? [];
     return state.map((local) => {
-      if (this.isPuppet(local)) return [optionOf(local)];
-      if (!isListening(at, local.replica)) return [optionOf(this.locals.hear(local, phase, now, []))];
-      const others = said.filter((it, sender) => it.length > 0 && sender !== local.replica);
-      return this.listen(local, at, phase, others, forged);
+      if (this.isByzantine(local)) return [optionOf(local)];
+      if (!isRecipient(at, local.replica)) return [optionOf(this.localStates.receive(local, phase, now, []))];
+      const others = sent.filter((it, sender) => it.length > 0 && sender !== local.replica);
+      return this.receiveOptions(local, at, phase, others, forged);
     });
   }
 
-  private isPuppet(local: Local): boolean {
-    return this.puppet !== undefined && local.replica === this.puppet.index;
+  private isByzantine(local: LocalState): boolean {
+    return this.byzantineLeader !== undefined && local.replica === this.byzantineLeader.index;
   }
 
-  /** Every part of what the others say, and of a puppet one thing or nothing. */
-  private listen(
-    local: Local,
-    at: Hearing,
+  /** Tries every allowed subset of the peers' messages, combined with at most one Byzantine message. */
+  private receiveOptions(
+    local: LocalState,
+    at: DeliveryPhase,
     phase: number,
-    said: readonly (readonly Spoken[])[],
-    forged: readonly Spoken[],
+    sent: readonly (readonly SentMessage[])[],
+    forged: readonly SentMessage[],
   ): readonly Option[] {
     const key = [
       `${local.replica}/${local.id}/${phase}`,
-      ...said.flat().map(idOf),
+      ...sent.flat().map(idOf),
       "",
       ...forged.map(idOf),
     ].join();
     const known = this.options.get(key);
     if (known !== undefined) return known;
-    const found = new Map<Local, Mutable<Option>>();
-    const whole = (1 << said.length) - 1;
-    for (let mask = 0; mask <= whole; mask++) {
-      if (at.parts !== "any" && mask !== whole && (mask !== 0 || at.parts === "all")) continue;
-      const part = said.filter((_, bit) => ((mask >> bit) & 1) === 1).flat();
+    const found = new Map<LocalState, Mutable<Option>>();
+    const fullMask = (1 << sent.length) - 1;
+    for (let mask = 0; mask <= fullMask; mask++) {
+      if (at.subsets !== "any" && mask !== fullMask && (mask !== 0 || at.subsets === "all")) continue;
+      const subset = sent.filter((_, bit) => ((mask >> bit) & 1) === 1).flat();
       for (const lie of [undefined, ...forged]) {
-        const heard = lie === undefined ? part : [...part, lie].sort((a, b) => a.sender - b.sender);
-        const next = this.locals.hear(local, phase, this.now(phase), heard);
+        const received = lie === undefined ? subset : [...subset, lie].sort((a, b) => a.sender - b.sender);
+        const next = this.localStates.receive(local, phase, this.now(phase), received);
         const option = found.get(next);
-        if (option === undefined) found.set(next, { next, ways: 1, heard });
-        else option.ways += 1;
+        if (option === undefined) found.set(next, { next, count: 1, received });
+        else option.count += 1;
       }
     }
     const options = [...found.values()];
@@ -305,14 +312,14 @@ export class Explorer {
     return options;
   }
 
-  private combine(layer: Layer, options: readonly (readonly Option[])[], ways: number, phase: number): void {
+  private combine(layer: Layer, options: readonly (readonly Option[])[], count: number, phase: number): void {
     const [first = [], second = [], third = [], fourth = []] = options;
     for (const a of first) {
       for (const b of second) {
         for (const c of third) {
           for (const d of fourth) {
             const state = [a.next, b.next, c.next, d.next];
-            this.add(layer, state, ways * a.ways * b.ways * c.ways * d.ways, phase);
+            this.add(layer, state, count * a.count * b.count * c.count * d.count, phase);
             if (this.found !== undefined) return;
           }
         }
@@ -321,30 +328,30 @@ export class Explorer {
   }
 }
 
-function isListening({ by, view }: Hearing, replica: number): boolean {
-  return by === "all" || (by === "leader") === (replica === view % CLUSTER);
+function isRecipient({ recipients, view }: DeliveryPhase, replica: number): boolean {
+  return recipients === "all" || (recipients === "leader") === (replica === view % CLUSTER_SIZE);
 }
 
-function optionOf(next: Local): Option {
-  return { next, ways: 1, heard: [] };
+function optionOf(next: LocalState): Option {
+  return { next, count: 1, received: [] };
 }
 
-/** A faulty validator may show in a change of views what others have voted for before. */
+/** The Byzantine validator can use earlier PREPAREs to build certificates for later messages. */
 function certifies(phase: Phase, message: Message): boolean {
-  if (phase.kind !== "hear" || message.kind !== "prepare") return false;
-  return phase.sayings.some((it) => it.what === "viewChange" || it.what === "preprepare");
+  if (phase.kind !== "deliver" || message.kind !== "prepare") return false;
+  return phase.slots.some((it) => it.kind === "viewChange" || it.kind === "preprepare");
 }
 
-function saidIn(local: Local, phase: Hearing): readonly Spoken[] {
-  return local.said.filter((it) => isSaidIn(phase, it.message));
+function sentIn(local: LocalState, phase: DeliveryPhase): readonly SentMessage[] {
+  return local.sent.filter((it) => isDeliveredIn(phase, it.message));
 }
 
-function idOf({ id }: Spoken): number {
+function idOf({ id }: SentMessage): number {
   return id;
 }
 
-/** What no correct replica may do, and no two of them together. */
-function violationOf(state: readonly Local[], from: number): string | undefined {
+/** Returns the first safety violation by one correct replica or between two. */
+function violationOf(state: readonly LocalState[], from: number): string | undefined {
   for (let i = from; i < state.length; i++) {
     const local = must(state[i], "a replica");
     if (local.violation !== undefined) return local.violation;
@@ -353,7 +360,7 @@ function violationOf(state: readonly Local[], from: number): string | undefined 
       const heights = Math.min(local.delivered.length, other.delivered.length);
       for (let at = 0; at < heights; at++) {
         if (local.delivered[at] !== other.delivered[at]) {
-          return `${j} and ${i} deliver different blocks at height ${at + 1}`;
+          return `replicas ${j} and ${i} deliver different blocks at height ${at + 1}`;
         }
       }
     }

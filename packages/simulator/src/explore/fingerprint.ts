@@ -1,4 +1,4 @@
-import { OrderBook, TransactionTable } from "@touchmark/consensus";
+import { OrderEngine, TransactionTable } from "@touchmark/consensus";
 import {
   Archive,
   Ballot,
@@ -14,48 +14,48 @@ import {
   ReplicaState,
   Requests,
   Resend,
-  Restore,
   Sightings,
   Stragglers,
   TransactionRecord,
-  Views,
+  ViewChanger,
+  WalRecovery,
 } from "@touchmark/consensus/internal";
 import { bytesToKey, type Digest, utf8ToBytes } from "@touchmark/core";
-import { simHasher } from "../sim-hasher.ts";
+import { simHasher } from "../world/crypto.ts";
 
 /**
- * What is left out where two states are compared, since it can make no difference to any vote or certificate in
- * the schedules that are explored; `Locals.audit` tries that on histories that were merged.
+ * Replica components that are ignored when comparing states, because they cannot affect a vote or certificate
+ * in the explored schedules. Replaying sampled schedules tests this assumption.
  *
- * - Ballots: what a quorum brought about stands elsewhere, and less than a quorum is heard again whole or never.
- *   Who signed a certificate, and who is asked for what it names.
- * - What only sends, asks, answers or archives: nothing of that is heard here.
- * - The order and the content: a function of the cuts and lanes, which are compared.
- * - What a start has read: the log, which is compared where a restart may come.
- * - V-2 and P-8: phases lie closer together than Λ, and three slow heights are more than there are.
- * - P-5: when a timer ends; every timer that runs does, before the next view.
+ * - Vote tallies and signer lists: a quorum's result is stored elsewhere, and a partial tally is never
+ *   completed.
+ * - Sending, requesting and archiving: those messages are not delivered here.
+ * - Order and bodies: they follow from the cuts and lanes, which are compared.
+ * - Recovery state: the WAL itself is compared whenever a restart is possible.
+ * - V-2 and P-8: phases are less than Λ apart, and there are fewer than three heights.
+ * - P-5 deadlines: every running timer fires before the next view.
  */
-const LEFT_OUT = [
+const IGNORED_CLASSES = [
   Archive,
   Ballot,
   Complaints,
   FinalBallot,
   Inclusion,
-  OrderBook,
+  OrderEngine,
   Outbox,
   PeerClocks,
   Requests,
   Resend,
-  Restore,
+  WalRecovery,
   Sightings,
   Stragglers,
   TransactionTable,
 ] as const;
-const FIELDS_LEFT_OUT: ReadonlySet<string> = new Set([
+const IGNORED_FIELDS: ReadonlySet<string> = new Set([
   "body",
   "chain",
   "config",
-  "fetching",
+  "snapshotFetch",
   "members",
   "now",
   "params",
@@ -65,27 +65,27 @@ const FIELDS_LEFT_OUT: ReadonlySet<string> = new Set([
   "signer",
   "signers",
   "start",
-  "wokenFor",
+  "wakeAt",
 ]);
 /**
- * Of a change of views, that it was accepted counts; what it stood on is held elsewhere. VIEW-CHANGEs are heard in
- * one phase only, so what was brought about by them is there, and they are of no more use.
+ * Only the outcome of a view change matters. VIEW-CHANGEs are delivered in a single phase and are not used
+ * afterwards.
  */
-const VIEW_FIELDS_LEFT_OUT: ReadonlySet<string> = new Set([
+const IGNORED_VIEW_FIELDS: ReadonlySet<string> = new Set([
   "accepted",
   "claims",
   "ownNewView",
   "ownViewChange",
 ]);
 
-function isLeftOut(value: object): boolean {
-  return LEFT_OUT.some((kind) => value instanceof kind);
+function isIgnored(value: object): boolean {
+  return IGNORED_CLASSES.some((kind) => value instanceof kind);
 }
 
-/** Writes all of a value's parts into one text, the same for equal values; empty parts leave nothing. */
-class Writer {
+/** Serializes a value canonically. Empty parts produce no output. */
+class Serializer {
   private readonly seen = new Set<object>();
-  /** Known from the replica's own state on, which is met first. */
+  /** Set from the replica's state, which is visited first. */
   private view = 0;
 
   text(value: unknown): string {
@@ -109,11 +109,12 @@ class Writer {
     if (value instanceof TransactionRecord) return `t${value.key}`;
     if (value instanceof Lane) return `l${bytesToKey(value.key)}${value.settled.key}${value.newest.key}`;
     if (value instanceof Pacemaker) return value.deadlineAt === undefined ? "" : "runs";
-    if (isLeftOut(value)) return "";
+    if (isIgnored(value)) return "";
     if (value instanceof Map) return this.mapText([...value]);
     if (value instanceof Set) return this.listText([...value].map((it) => this.text(it)));
     if (Array.isArray(value)) return value.length === 0 ? "" : `[${value.map((it) => this.text(it)).join()}]`;
-    // The parts of a replica know one another; each is written where it is met first. Data is written wherever it is.
+    // Class instances refer to each other, so each is written only once. Plain data is written wherever it
+    // occurs.
     if (Object.getPrototypeOf(value) !== Object.prototype) {
       if (this.seen.has(value)) return "";
       this.seen.add(value);
@@ -122,13 +123,13 @@ class Writer {
     return value instanceof OpenChain ? this.openText(value) : this.fieldsText(value);
   }
 
-  /** In which order entries came makes no difference: nothing but sends goes through them in order. */
+  /** Sorted, because insertion order affects only the order of sends. */
   private listText(parts: readonly string[]): string {
     const filled = parts.filter((it) => it !== "").sort();
     return filled.length === 0 ? "" : `{${filled.join()}}`;
   }
 
-  /** By ascending keys where these are plain, so that what is met first does not hang on what came first. */
+  /** Visits primitive keys in sorted order, so that the output does not depend on insertion order. */
   private mapText(entries: readonly (readonly [unknown, unknown])[]): string {
     const sorted = entries
       .map(([key, value]) => ({ key, value, name: typeof key === "object" ? "" : String(key) }))
@@ -150,16 +151,16 @@ class Writer {
     return parts.length === 0 ? "" : `(${parts.join()})`;
   }
 
-  private fieldText(of: object, name: string, field: unknown): string {
-    if (FIELDS_LEFT_OUT.has(name)) return "";
-    if (of instanceof Instance) return this.instanceText(name, field);
-    if (of instanceof Views && VIEW_FIELDS_LEFT_OUT.has(name)) return "";
+  private fieldText(owner: object, name: string, field: unknown): string {
+    if (IGNORED_FIELDS.has(name)) return "";
+    if (owner instanceof Instance) return this.instanceText(name, field);
+    if (owner instanceof ViewChanger && IGNORED_VIEW_FIELDS.has(name)) return "";
     return this.text(field);
   }
 
-  /** P-1: votes and proposals of lower views have done what they can; what they certified is kept apart. */
+  /** P-1: proposals and votes of earlier views no longer matter. Their certificates are stored separately. */
   private instanceText(name: string, field: unknown): string {
-    // Its key says the height, so an instance of which nothing is known leaves nothing.
+    // The map key already holds the height, so an empty instance produces no output.
     if (name === "height") return "";
     if (name === "preparedIn" || name === "committedIn") return field === this.view ? name : "";
     if (name !== "proposals" || !(field instanceof Map)) return this.text(field);
@@ -177,7 +178,7 @@ class Writer {
     );
   }
 
-  /** A cut's order and places follow from its digest. */
+  /** A cut's digest determines all its other data. */
   private openText(open: OpenChain): string {
     const cuts: string[] = [];
     for (const [name, field] of Object.entries<unknown>({ ...open })) {
@@ -187,13 +188,13 @@ class Writer {
   }
 }
 
-/** A value as one text: of two equal texts the values are equal, apart from what is left out. */
-export function textOf(value: unknown): string {
-  return new Writer().text(value);
+/** A canonical string. Values with equal fingerprints are equal apart from the ignored parts. */
+export function fingerprint(value: unknown): string {
+  return new Serializer().text(value);
 }
 
-/** A long text as a short key. */
-export function keyOf(text: string): string {
+/** Hashes a fingerprint into a short map key. */
+export function hashKey(text: string): string {
   const digest: Digest = simHasher.sha256(utf8ToBytes(text));
   return bytesToKey(digest);
 }

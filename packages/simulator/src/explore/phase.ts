@@ -1,61 +1,64 @@
 import type { Message } from "@touchmark/consensus";
 
-type Agreed = "preprepare" | "prepare" | "commit" | "final";
+type HeightMessageKind = "preprepare" | "prepare" | "commit" | "final";
 
-/** What one validator says once: of a view, and of a height where it concerns one. */
-export interface Saying {
-  readonly what: Agreed | "viewChange" | "newView";
+/** Identifies a message that a validator signs at most once. `height` is 0 for view change messages. */
+export interface MessageSlot {
+  readonly kind: HeightMessageKind | "viewChange" | "newView";
   readonly view: number;
   readonly height: number;
 }
 
-/** What is said in a phase: each replica hears its own, and of the others' any part that the phase allows. */
-export interface Hearing {
-  readonly kind: "hear";
+/** A phase that delivers messages. Each replica receives its own, and a subset of the others'. */
+export interface DeliveryPhase {
+  readonly kind: "deliver";
   readonly name: string;
-  /** Of one sender all of these are heard, or none. */
-  readonly sayings: readonly Saying[];
+  /** A replica receives either all of these from a sender, or none. */
+  readonly slots: readonly MessageSlot[];
   readonly view: number;
-  /** Who hears it: all, the view's leader alone, or all but that one. */
-  readonly by: "all" | "leader" | "others";
-  /** Whether any senders may be heard, or all or none of them, or all are. */
-  readonly parts: "any" | "all or none" | "all";
+  /** The recipients: all replicas, only the view's leader, or all except the leader. */
+  readonly recipients: "all" | "leader" | "others";
+  /** The sender subsets to explore. */
+  readonly subsets: "any" | "all or none" | "all";
 }
 
-/** Every timer that runs fires. */
-interface Timeout {
+/** A phase in which every running timer fires. */
+interface TimeoutPhase {
   readonly kind: "timeout";
   readonly name: string;
 }
 
-export type Phase = Hearing | Timeout;
+export type Phase = DeliveryPhase | TimeoutPhase;
 
-function nameOf({ what, height }: Saying): string {
-  return height === 0 ? what : `${what} ${height}`;
+function nameOf({ kind, height }: MessageSlot): string {
+  return height === 0 ? kind : `${kind} ${height}`;
 }
 
-export function hearing(
+export function delivery(
   view: number,
-  ...said: readonly (readonly [what: Saying["what"], height: number])[]
-): Hearing {
-  const sayings = said.map(([what, height]) => ({ what, view, height }));
-  const name = `${sayings.map(nameOf).join(" and ")}, view ${view}`;
-  return { kind: "hear", name, sayings, view, by: "all", parts: "any" };
+  ...messages: readonly (readonly [kind: MessageSlot["kind"], height: number])[]
+): DeliveryPhase {
+  const slots = messages.map(([kind, height]) => ({ kind, view, height }));
+  const name = `${slots.map(nameOf).join(" and ")}, view ${view}`;
+  return { kind: "deliver", name, slots, view, recipients: "all", subsets: "any" };
 }
 
-/** All timers run out; who only follows the others' claims speaks later, so the coming leader hears all after that. */
-export function leaving(view: number, parts: Hearing["parts"]): readonly Phase[] {
-  const changes = hearing(view, ["viewChange", 0]);
+/**
+ * The phases of a view change. The new leader receives last, so that it also gets the VIEW-CHANGEs that other
+ * VIEW-CHANGEs triggered.
+ */
+export function viewChangePhases(view: number, subsets: DeliveryPhase["subsets"]): readonly Phase[] {
+  const changes = delivery(view, ["viewChange", 0]);
   return [
     { kind: "timeout", name: `timeout, to view ${view}` },
-    { ...changes, name: `${changes.name}, to all but its leader`, by: "others", parts },
-    { ...changes, name: `${changes.name}, to its leader`, by: "leader" },
+    { ...changes, name: `${changes.name}, to all but its leader`, recipients: "others", subsets },
+    { ...changes, name: `${changes.name}, to its leader`, recipients: "leader" },
   ];
 }
 
-/** Whether a message is this saying. FINAL is of no view: whoever has said it says it again (P-6). */
-function isSaying({ what, view, height }: Saying, message: Message): boolean {
-  if (message.kind !== what) return false;
+/** FINAL has no view, and is resent in later views (P-6). */
+function matchesSlot({ kind, view, height }: MessageSlot, message: Message): boolean {
+  if (message.kind !== kind) return false;
   switch (message.kind) {
     case "preprepare":
       return message.view === view && message.cut.height === height;
@@ -72,6 +75,6 @@ function isSaying({ what, view, height }: Saying, message: Message): boolean {
   }
 }
 
-export function isSaidIn(phase: Phase, message: Message): boolean {
-  return phase.kind === "hear" && phase.sayings.some((it) => isSaying(it, message));
+export function isDeliveredIn(phase: Phase, message: Message): boolean {
+  return phase.kind === "deliver" && phase.slots.some((it) => matchesSlot(it, message));
 }

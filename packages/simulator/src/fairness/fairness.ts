@@ -1,8 +1,8 @@
 import { Replica } from "@touchmark/consensus";
 import { must } from "@touchmark/core";
-import { LeaderOrdered } from "../leader-ordered/leader-ordered.ts";
-import type { CreateReplica } from "../machine.ts";
-import { loadPlan, MD, pairsPlan, singlesPlan } from "./fairness-plans.ts";
+import { LeaderOrdered } from "../baseline/leader-ordered.ts";
+import type { CreateReplica } from "../world/host.ts";
+import { createReorderingLeader, createUnfairReplica } from "./attacks.ts";
 import {
   addPairCounts,
   type Latency,
@@ -10,29 +10,27 @@ import {
   measureLatency,
   type PairCounts,
   type PairsRun,
+  recordPairs,
   runPairs,
-  watchPairs,
-} from "./fairness-run.ts";
-import { createReorderingLeader, createUnfairReplica } from "./hostile-replicas.ts";
-import { type OrderedPair, orderedPairs } from "./ordered-pairs.ts";
-import { Wishes } from "./wishes.ts";
+} from "./measurements.ts";
+import { type OrderedPair, orderedPairs, PairTracker } from "./pairs.ts";
+import { loadPlan, MD, pairsPlan, singlesPlan } from "./plans.ts";
 
 /**
- * What fair order is worth, in figures: this protocol beside leader-ordered PBFT, on the same plans.
+ * Options for comparing Touchmark with leader-ordered PBFT on the same plans.
  *
- * A pair is concurrent: the second transaction is submitted before the first can have been delivered, less
- * than 5 md after it, through another validator. The hostile leader wants the second before the first, and
- * does the best that it can, with f − 1 others in league. Clients use correct validators: a hostile one could
- * simply keep what it gets.
+ * The workload is pairs of concurrent transactions: the second is submitted through another validator before
+ * the first can be delivered. A Byzantine leader and f − 1 colluders try to order the second one first.
+ * Clients use correct validators, because a Byzantine one could simply drop their transactions.
  */
 export interface FairnessOptions {
-  /** The first one. */
+  /** The first seed. */
   readonly seed: number;
-  /** How many seeds the pairs are drawn from. */
+  /** The number of consecutive seeds. */
   readonly runs: number;
   readonly validators: number;
   readonly pairsPerRun: number;
-  /** Transactions over which bytes are counted, a thousand in a second. */
+  /** The number of transactions in the bandwidth measurement. */
   readonly transactions: number;
 }
 
@@ -40,26 +38,26 @@ export interface FairnessRow {
   readonly protocol: string;
   readonly validators: number;
   readonly honest: PairCounts;
-  readonly hostile: PairCounts;
+  readonly byzantine: PairCounts;
   /** In message delays. */
   readonly latency: Latency;
-  /** Bytes that all validators together send for each transaction. */
+  /** Total bytes that all validators send per transaction. */
   readonly bytes: number;
 }
 
-interface Contestant {
+interface ComparedProtocol {
   readonly hasLanes: boolean;
   readonly honest: CreateReplica;
-  readonly hostile: (f: number, wishes: Wishes) => CreateReplica;
+  readonly byzantine: (f: number, pairTracker: PairTracker) => CreateReplica;
 }
 
-const CONTESTANTS: ReadonlyMap<string, Contestant> = new Map([
+const COMPARED_PROTOCOLS: ReadonlyMap<string, ComparedProtocol> = new Map([
   [
     "touchmark",
     {
       hasLanes: true,
       honest: (config) => new Replica(config),
-      hostile: (f, wishes) => (config) => createUnfairReplica(config, f, wishes),
+      byzantine: (f, pairTracker) => (config) => createUnfairReplica(config, f, pairTracker),
     },
   ],
   [
@@ -67,61 +65,60 @@ const CONTESTANTS: ReadonlyMap<string, Contestant> = new Map([
     {
       hasLanes: false,
       honest: (config) => new LeaderOrdered(config),
-      hostile: (_f, wishes) => (config) => createReorderingLeader(config, wishes),
+      byzantine: (_f, pairTracker) => (config) => createReorderingLeader(config, pairTracker),
     },
   ],
 ]);
 
-export const FAIRNESS_PROTOCOLS: readonly string[] = [...CONTESTANTS.keys()];
+export const FAIRNESS_PROTOCOLS: readonly string[] = [...COMPARED_PROTOCOLS.keys()];
 
-type Create = (hostile: number, wishes: Wishes) => CreateReplica;
+type ReplicaFactoryFor = (byzantine: number, pairTracker: PairTracker) => CreateReplica;
 
-/** The pairs of one seed. */
-interface PairsOfSeed {
+interface PairsOptions {
   readonly seed: number;
   readonly validators: number;
   readonly pairs: number;
 }
 
 function pairsRun(
-  { hasLanes }: Contestant,
-  { seed, validators, pairs }: PairsOfSeed,
-  create: Create,
+  { hasLanes }: ComparedProtocol,
+  { seed, validators, pairs }: PairsOptions,
+  create: ReplicaFactoryFor,
 ): PairsRun {
-  const hostile = Math.floor((validators - 1) / 3);
-  const wishes = new Wishes();
+  const byzantine = Math.floor((validators - 1) / 3);
+  const pairTracker = new PairTracker();
   const plan = pairsPlan(seed, validators, pairs);
-  return { plan, createReplica: create(hostile, wishes), wishes, hostile, hasLanes };
+  return { plan, createReplica: create(byzantine, pairTracker), pairTracker, byzantine, hasLanes };
 }
 
-function countPairs(
-  contestant: Contestant,
+function countPairsOverSeeds(
+  compared: ComparedProtocol,
   { seed, runs, validators, pairsPerRun: pairs }: FairnessOptions,
-  create: Create,
+  create: ReplicaFactoryFor,
 ): PairCounts {
   const counts = Array.from({ length: runs }, (_, run) =>
-    runPairs(pairsRun(contestant, { seed: seed + run, validators, pairs }, create)),
+    runPairs(pairsRun(compared, { seed: seed + run, validators, pairs }, create)),
   );
   return counts.reduce(addPairCounts);
 }
 
-/** How one of the protocols orders the pairs of a seed where the leader is hostile. */
-export function orderHostilePairs(protocol: string, options: PairsOfSeed): readonly OrderedPair[] {
-  const contestant = must(CONTESTANTS.get(protocol), "one of the two protocols");
-  const run = pairsRun(contestant, options, contestant.hostile);
-  return orderedPairs(watchPairs(run).log, run.wishes.pairs);
+/** Returns how a protocol orders the pairs of one seed under a Byzantine leader. */
+export function orderPairsUnderAttack(protocol: string, options: PairsOptions): readonly OrderedPair[] {
+  const compared = must(COMPARED_PROTOCOLS.get(protocol), "a protocol listed in FAIRNESS_PROTOCOLS");
+  const run = pairsRun(compared, options, compared.byzantine);
+  return orderedPairs(recordPairs(run).log, run.pairTracker.pairs);
 }
 
 export function measureFairness(protocol: string, options: FairnessOptions): FairnessRow {
-  const contestant = must(CONTESTANTS.get(protocol), "one of the two protocols");
+  const compared = must(COMPARED_PROTOCOLS.get(protocol), "a protocol listed in FAIRNESS_PROTOCOLS");
   const { seed, validators, transactions } = options;
-  const { honest, hostile } = contestant;
+  const { honest, byzantine } = compared;
   const latency = measureLatency(singlesPlan(seed, validators), honest);
   return {
     protocol,
     validators,
-    honest: countPairs(contestant, options, () => honest),
-    hostile: countPairs(contestant, options, hostile),
+    honest: countPairsOverSeeds(compared, options, () => honest),
+    byzantine: countPairsOverSeeds(compared, options, byzantine),
     latency: { delivery: latency.delivery / MD, finality: latency.finality / MD },
     bytes: measureBytes(loadPlan(seed, validators, transactions), honest),
   };

@@ -1,23 +1,98 @@
+import {
+  type Cut,
+  cutDigest,
+  type Effect,
+  type Input,
+  type ValidatorKey,
+  voteDigest,
+} from "@touchmark/consensus";
 import { assert, must, View } from "@touchmark/core";
-import type { CreateAdversary } from "../adversary.ts";
-import type { Flaw } from "../broken.ts";
 import { Checker } from "../checker/checker.ts";
-import { Cluster } from "../cluster.ts";
-import type { RunListener } from "../event-log.ts";
-import { DEFAULT_PROTOCOL, PROTOCOLS } from "../protocols.ts";
-import { type RunViolation, setupOf } from "../run.ts";
-import type { SimTransaction } from "../transaction-pool.ts";
-import { type TrueTime, toDuration, toNanos, toTrueTime } from "../true-time.ts";
-import { ScriptedGate } from "./gate.ts";
-import { whatIsAmiss } from "./judge.ts";
-import { planOfScenario, puppetName } from "./plan.ts";
-import { Puppet } from "./puppet.ts";
-import type { Scenario, Step } from "./steps.ts";
-import { Watcher } from "./watcher.ts";
+import { type Plan, quietPlan } from "../plan/plan.ts";
+import type { PlantedFault } from "../planted-faults/planted-faults.ts";
+import { Cluster } from "../run/cluster.ts";
+import { DEFAULT_PROTOCOL, failuresOf, PROTOCOLS, type RunViolation, setupOf } from "../run/run.ts";
+import {
+  type Adversary,
+  type AdversaryContext,
+  type CreateAdversary,
+  toEach,
+  toSelf,
+} from "../world/adversary.ts";
+import type { RunListener } from "../world/events.ts";
+import type { HostTraits } from "../world/host.ts";
+import { type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
+import type { SimTransaction } from "../world/transactions.ts";
+import { findMismatch, ScenarioObserver } from "./expectations.ts";
+import { paramsOf } from "./parse.ts";
+import type { Scenario, Step } from "./scenario.ts";
+import { ScriptedGate } from "./traffic-rules.ts";
+
+/** The adversary name under which a scripted host is registered with the cluster. */
+export function scriptedAdversaryName(host: number): string {
+  return `scenario ${host}`;
+}
+
+/** Builds a scenario's plan: identical hosts and links, with no jitter. */
+export function planOfScenario(scenario: Scenario): Plan {
+  const { seed, validators, joiners, twins, links, execution, disk, setChanges } = scenario;
+  const quiet = quietPlan({ seed, validators, params: paramsOf(scenario), transactions: 0 });
+  const keys = [...Array.from({ length: validators + joiners }, (_, key) => key), ...twins];
+  const hosts = keys.map((key, host): HostTraits => {
+    const isByzantine = scenario.byzantine.has(host) || twins.includes(key);
+    return {
+      key,
+      twinIndex: host < validators + joiners ? 0 : 1,
+      adversary: isByzantine ? scriptedAdversaryName(host) : undefined,
+      clock: { offset: 0, driftPpm: 0 },
+      disk: { min: disk, spread: 0 },
+      execution: { min: execution, spread: 0, perTransaction: 0 },
+      bodyTiming: { checkMin: 1, checkSpread: 0, forwardTo: 0 },
+    };
+  });
+  const minDelay = hosts.map(() => hosts.map(() => links));
+  return {
+    ...quiet,
+    joiners,
+    hosts,
+    links: { minDelay, spread: 0, loss: 0, duplication: 0, reorders: false },
+    setChanges,
+  };
+}
+
+/** A Byzantine host that follows the protocol, and also sends the proposals that the scenario scripts. */
+export class ScriptedAdversary implements Adversary {
+  private readonly world: AdversaryContext;
+
+  constructor(world: AdversaryContext) {
+    this.world = world;
+  }
+
+  intercept(_input: Input, effects: readonly Effect[]): readonly Effect[] {
+    return effects;
+  }
+
+  /** Proposes as the leader of `view`. Omits the parent's certificate, which the host may not have. */
+  propose(view: View, cut: Cut, to: readonly ValidatorKey[]): void {
+    const { world } = this;
+    const { epoch } = world.committee();
+    const at = { epoch, view, height: cut.height, digest: cutDigest(world.chain, epoch, cut) };
+    const signature = world.signer.sign(voteDigest(world.chain, "preprepare", at));
+    const message = {
+      kind: "preprepare" as const,
+      epoch,
+      view,
+      cut,
+      parentCertificate: undefined,
+      signature,
+    };
+    world.reportAttack(`sent a scripted proposal for height ${cut.height} of view ${view}`);
+    world.later(0, [...toEach(to, message), toSelf(world, message)]);
+  }
+}
 
 export interface ScenarioOptions {
-  /** A rule is taken out. */
-  readonly flaw?: Flaw | undefined;
+  readonly plantedFault?: PlantedFault | undefined;
   readonly listeners?: readonly RunListener[];
 }
 
@@ -25,37 +100,37 @@ const BYTES = 200;
 
 type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
 
-/** One run of a scenario: its steps one after another, in virtual time. */
+/** Executes the steps of a scenario in simulated time. */
 class ScenarioRun {
   readonly cluster: Cluster;
-  readonly watcher = new Watcher();
+  readonly watcher = new ScenarioObserver();
   private readonly gate: ScriptedGate;
-  private readonly puppets = new Map<number, Puppet>();
+  private readonly scriptedAdversaries = new Map<number, ScriptedAdversary>();
   private readonly transactions = new Map<string, SimTransaction[]>();
 
-  constructor(scenario: Scenario, { flaw }: ScenarioOptions) {
+  constructor(scenario: Scenario, { plantedFault }: ScenarioOptions) {
     const plan = planOfScenario(scenario);
-    const { createReplica } = must(PROTOCOLS.get(DEFAULT_PROTOCOL), "the protocol");
+    const { createReplica } = must(PROTOCOLS.get(DEFAULT_PROTOCOL), "the default protocol");
     const adversaries = new Map(
-      plan.machines.map((_, machine) => [puppetName(machine), this.puppeteer(machine)] as const),
+      plan.hosts.map((_, host) => [scriptedAdversaryName(host), this.adversaryFactory(host)] as const),
     );
     const setup = { plan, createReplica, adversaries };
-    this.cluster = new Cluster(flaw === undefined ? setup : { ...setup, flaw });
+    this.cluster = new Cluster(plantedFault === undefined ? setup : { ...setup, plantedFault });
     const { scheduler, network } = this.cluster.world;
     this.gate = new ScriptedGate(scheduler, network);
     this.cluster.listen(this.watcher);
   }
 
-  private puppeteer(machine: number): CreateAdversary {
+  private adversaryFactory(host: number): CreateAdversary {
     return (world) => {
-      const puppet = new Puppet(world);
-      this.puppets.set(machine, puppet);
-      return puppet;
+      const adversary = new ScriptedAdversary(world);
+      this.scriptedAdversaries.set(host, adversary);
+      return adversary;
     };
   }
 
-  /** What the step expected and did not get. */
-  take(step: Step): string | undefined {
+  /** Executes a step. Returns the mismatch if the step is an unmet expectation. */
+  execute(step: Step): string | undefined {
     switch (step.kind) {
       case "run":
         this.run(step.length);
@@ -64,7 +139,7 @@ class ScenarioRun {
         this.submit(step);
         break;
       case "ready":
-        this.cluster.submit(this.submissionTo(step.to, undefined, "joiner"), step.machine);
+        this.cluster.submit(this.submissionTo(step.to, undefined, "joiner"), step.host);
         break;
       case "traffic":
         this.gate.add(step.rule);
@@ -77,13 +152,13 @@ class ScenarioRun {
         break;
       case "crash":
       case "restart":
-        this.cluster.apply({ kind: step.kind, machines: step.machines, at: this.cluster.now });
+        this.cluster.apply({ kind: step.kind, hosts: step.hosts, at: this.cluster.now });
         break;
       case "execution":
-        for (const number of step.machines) this.machine(number).executor.slow(step.factor);
+        for (const number of step.hosts) this.host(number).executor.slow(step.factor);
         break;
       case "clock":
-        this.machine(step.machine).jumpClock(step.by);
+        this.host(step.host).jumpClock(step.by);
         break;
       case "propose":
         this.propose(step);
@@ -94,91 +169,86 @@ class ScenarioRun {
     return undefined;
   }
 
-  private run(length: TrueTime, done?: () => boolean): void {
+  private run(length: SimTime, done?: () => boolean): void {
     this.cluster.run(this.cluster.now + length, done);
   }
 
-  private machine(number: number): Cluster["machines"][number] {
-    return must(this.cluster.machines[number], "a machine of the scenario");
+  private host(number: number): Cluster["hosts"][number] {
+    return must(this.cluster.hosts[number], "a host with this number");
   }
 
   private submissionTo(
     to: readonly number[],
-    validFor: TrueTime | undefined,
+    validFor: SimTime | undefined,
     sender: "known" | "joiner",
   ): Parameters<Cluster["submit"]>[0] {
     const { params } = this.cluster.plan;
-    const longest = Math.floor(toTrueTime(params.ttl) / 2);
+    const longest = Math.floor(toSimTime(params.ttl) / 2);
     return { at: this.cluster.now, to, validFor: validFor ?? longest, bytes: BYTES, sender, isJunk: false };
   }
 
   private submit({ names, count, to, every, validFor }: StepOf<"submit">): void {
     const { scheduler } = this.cluster.world;
-    let turn = 0;
+    let index = 0;
     for (let i = 0; i < count; i++) {
       for (const name of names) {
         const group = this.transactions.get(name) ?? [];
         this.transactions.set(name, group);
         const submit = () => group.push(this.cluster.submit(this.submissionTo(to, validFor, "known")));
-        // Without a pace they are there before the next step; with one they come while it goes on.
+        // Without an interval, all are submitted before the next step. With one, they overlap later steps.
         if (every === 0) submit();
-        else scheduler.after(turn * every, submit);
-        turn += 1;
+        else scheduler.after(index * every, submit);
+        index += 1;
       }
     }
   }
 
-  private propose({ machine, view, height, ofView, to }: StepOf<"propose">): void {
-    const puppet = this.puppets.get(machine);
+  private propose({ host, view, height, ofView, to }: StepOf<"propose">): void {
+    const adversary = this.scriptedAdversaries.get(host);
     const cut = this.watcher.cutOf(height, ofView);
-    assert(puppet !== undefined, "only a hostile machine proposes what the scenario says");
-    assert(cut !== undefined, "what is proposed again was proposed before");
-    const keys = to.map((number) => this.machine(number).key);
-    puppet.propose(View.of(view), cut, keys);
+    assert(adversary !== undefined, 'a scripted proposal comes from a host declared "byzantine"');
+    assert(cut !== undefined, "a scripted proposal reuses a cut that was proposed earlier");
+    const keys = to.map((number) => this.host(number).key);
+    adversary.propose(View.of(view), cut, keys);
   }
 
   private expect({ expectation, within }: StepOf<"expect">): string | undefined {
-    const correct = this.cluster.machines.filter((it) => it.isCorrect && it.isUp).map((it) => it.number);
-    const evidence = {
+    const correct = this.cluster.hosts.filter((it) => it.isCorrect && it.isUp).map((it) => it.number);
+    const observations = {
       watcher: this.watcher,
-      machines: expectation.at ?? correct,
+      hosts: expectation.at ?? correct,
       keysOf: (name: string) => (this.transactions.get(name) ?? []).map((it) => it.key),
     };
     let version = -1;
-    let amiss = whatIsAmiss(expectation, evidence);
+    let mismatch = findMismatch(expectation, observations);
     const isMet = (): boolean => {
-      if (this.watcher.version !== version) amiss = whatIsAmiss(expectation, evidence);
+      if (this.watcher.version !== version) mismatch = findMismatch(expectation, observations);
       ({ version } = this.watcher);
-      return amiss === undefined;
+      return mismatch === undefined;
     };
     if (within > 0) this.run(within, isMet);
-    return amiss;
+    return mismatch;
   }
 }
 
-/** The scenario's steps under the eyes of the checker; it ends with the first that got something else than expected. */
+/** Runs a scenario with the checker attached. Stops at the first unmet expectation. */
 export function runScenario(scenario: Scenario, options: ScenarioOptions = {}): readonly RunViolation[] {
   const run = new ScenarioRun(scenario, options);
   const { cluster } = run;
   const { progress: _, ...setup } = setupOf(cluster);
   const jumps = scenario.steps.map((it) => (it.kind === "clock" ? Math.abs(it.by) : 0));
   const clockErrorMax = toDuration(jumps.reduce((a, b) => a + b, 0));
-  // What must have happened when stands in the scenario, so the checker asks for no progress.
+  // The scenario states its own deadlines, so the checker's liveness property is disabled.
   const checker = new Checker({ ...setup, healedAt: undefined, clockErrorMax });
   for (const listener of [checker, ...(options.listeners ?? [])]) cluster.listen(listener);
   const violations: RunViolation[] = [];
-  // The machines start with the run, before the first step.
+  // Start the hosts before the first step.
   cluster.run(0);
   for (const step of scenario.steps) {
-    const amiss = run.take(step);
-    if (amiss === undefined) continue;
-    violations.push({ property: "expectation", detail: `line ${step.line}: ${step.text}: ${amiss}` });
+    const mismatch = run.execute(step);
+    if (mismatch === undefined) continue;
+    violations.push({ property: "expectation", detail: `line ${step.line}: ${step.text}: ${mismatch}` });
     break;
   }
-  const failures = cluster.failures.map(({ machine, property, detail, cause }) => ({
-    property,
-    detail: `machine ${machine}: ${detail}`,
-    cause,
-  }));
-  return [...violations, ...failures, ...checker.finish({ at: toNanos(cluster.now) })];
+  return [...violations, ...failuresOf(cluster), ...checker.finish({ at: toNanos(cluster.now) })];
 }

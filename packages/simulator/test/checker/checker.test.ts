@@ -1,22 +1,21 @@
 import { AssertionFailed } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PROPERTY_NAMES } from "../../src/checker/setup.ts";
-import { goodRun, RunBuilder } from "./build.ts";
-import { ms } from "./names.ts";
+import { PROPERTY_NAMES } from "../../src/checker/property.ts";
+import { goodRun, ms, RunBuilder } from "./run-builder.ts";
 
-test("a run that keeps every rule breaks no property", () => {
+test("a valid run has no violations", () => {
   const run = goodRun()
     .batches(50)
     .block({ horizon: ms(51) });
   expect(run.violations()).toEqual([]);
 });
 
-test("a run of one validator alone breaks no property", () => {
+test("a valid run with a single validator has no violations", () => {
   const run = new RunBuilder({ n: 1 }).submit("A").batches(30, { A: 10 });
   expect(run.block({ horizon: ms(30), order: [["A", ms(10)]] }).violations()).toEqual([]);
 });
 
-test("violations name the specific property before the block that should have followed", () => {
+test("violations are reported with the most specific property first", () => {
   const run = new RunBuilder().submit("A").submit("B").batches(30, { A: 10, B: 20 });
   run.block({
     horizon: ms(31),
@@ -26,30 +25,30 @@ test("violations name the specific property before the block that should have fo
     ],
   });
   const properties = run.violations().map((it) => it.property);
-  const places = properties.map((it) => PROPERTY_NAMES.indexOf(it));
-  expect(places).toEqual([...places].sort((a, b) => a - b));
+  const indexes = properties.map((it) => PROPERTY_NAMES.indexOf(it));
+  expect(indexes).toEqual([...indexes].sort((a, b) => a - b));
   expect(properties[0]).toBe("ordering-linearizability");
 });
 
-test("only the properties that are named are judged", () => {
+test("only the named properties are checked", () => {
   const run = goodRun().halt(0);
-  expect(run.broken()).toEqual(["agreement"]);
+  expect(run.violated()).toEqual(["agreement"]);
   expect(run.violations(["validity"])).toEqual([]);
 });
 
-test("a run of a thousand broken rules is told in a few sentences", () => {
+test("at most five violations are reported per property", () => {
   const run = goodRun();
   for (let i = 0; i < 1_000; i++) run.halt(0);
   expect(run.violations()).toHaveLength(5);
 });
 
-test("a checker judges one run", () => {
+test("finishing a checker twice throws", () => {
   const checker = goodRun().checker();
   checker.finish({ at: ms(1) });
   expect(() => checker.finish({ at: ms(1) })).toThrow(AssertionFailed);
 });
 
-test("the checker names the kinds of events that it must be shown", () => {
+test("the checker subscribes only to the event kinds that its properties need", () => {
   const run = goodRun();
   const { kinds } = run.checker();
   for (const kind of [
@@ -60,7 +59,7 @@ test("the checker names the kinds of events that it must be shown", () => {
     "delivered",
     "executed",
     "final",
-    "fact",
+    "replicaEvent",
   ] as const) {
     expect(kinds.has(kind)).toBe(true);
   }

@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
-import { RunBuilder } from "./build.ts";
-import { ms, txid } from "./names.ts";
+import { ms, RunBuilder, txid } from "./run-builder.ts";
 
 const ARRIVALS = "ordering-linearizability-arrivals";
 
 /**
- * A is whole everywhere from 10 to 13 ms and is stamped from 40 to 43 ms only; B arrives from 20 to 23 ms
- * and is stamped at once. By stamps B is first.
+ * A arrives everywhere at 10 to 13 ms but is timestamped only at 40 to 43 ms. B arrives at 20 to 23 ms and is
+ * timestamped at once, so the timestamps put B first.
  */
 function lateTimestamps(
   between: (run: RunBuilder) => void = () => undefined,
@@ -24,46 +23,47 @@ function lateTimestamps(
   return run.block({ horizon: ms(51), order: [["A", ms(41)]] });
 }
 
-test("S-1 stamps taken after verification are invisible in stamps, and seen in arrivals", () => {
-  expect(lateTimestamps(undefined, false).broken()).toEqual([ARRIVALS]);
+test("S-1 timestamping after verification is detected from arrivals only", () => {
+  expect(lateTimestamps(undefined, false).violated()).toEqual([ARRIVALS]);
 });
 
-test("S-1 a second arrival does not renew the first", () => {
-  expect(lateTimestamps().broken()).toEqual([ARRIVALS]);
+test("S-1 a second arrival does not replace the first", () => {
+  expect(lateTimestamps().violated()).toEqual([ARRIVALS]);
 });
 
-test("S-3 an arrival that was lost in a crash counts from its later stamp", () => {
+test("S-3 an arrival lost in a crash may be timestamped later", () => {
   const restart = (run: RunBuilder): void => {
     for (const lane of [0, 1, 2, 3]) run.crash(lane, ms(14)).start(lane, "restart", ms(15));
   };
-  expect(lateTimestamps(restart).broken()).toEqual([]);
-  expect(lateTimestamps(restart, false).broken()).toEqual([]);
+  expect(lateTimestamps(restart).violated()).toEqual([]);
+  expect(lateTimestamps(restart, false).violated()).toEqual([]);
 });
 
-test("S-2 what was declined is stamped when it is taken up", () => {
+test("S-2 a declined transaction may be timestamped when it is later sighted", () => {
   const decline = (run: RunBuilder): void => {
-    for (const lane of [0, 1, 2, 3]) run.fact(lane, { kind: "declined", txid: txid("A"), why: "SENDER" });
+    for (const lane of [0, 1, 2, 3])
+      run.replicaEvent(lane, { kind: "declined", txid: txid("A"), reason: "SENDER" });
   };
-  expect(lateTimestamps(decline, false).broken()).toEqual([]);
+  expect(lateTimestamps(decline, false).violated()).toEqual([]);
 });
 
-test("S-7 what arrives while a lane is stopped may be stamped when it goes on", () => {
+test("S-7 a transaction that arrives while the lane is paused may be timestamped when it resumes", () => {
   const stop = (run: RunBuilder): void => {
-    for (const lane of [0, 1, 2, 3]) run.fact(lane, { kind: "clockAhead", by: ms(1) });
+    for (const lane of [0, 1, 2, 3]) run.replicaEvent(lane, { kind: "clockAhead", by: ms(1) });
   };
-  expect(lateTimestamps(stop, false).broken()).toEqual([]);
+  expect(lateTimestamps(stop, false).violated()).toEqual([]);
 });
 
-test("S-1 what was unverified for too long counts from its next arrival", () => {
+test("S-1 a transaction dropped after a verification timeout counts from its next arrival", () => {
   const run = new RunBuilder().submit("A").submit("B");
   for (const lane of [0, 1, 2, 3]) run.arrive(lane, "A", ms(10 + lane));
   for (const lane of [0, 1, 2, 3]) run.batch(lane, ms(30 + lane), { B: ms(20 + lane) });
   run.block({ horizon: ms(31), order: [["B", ms(21)]] }).batches(150, { A: 120 });
-  expect(run.block({ horizon: ms(151), order: [["A", ms(121)]] }).broken()).toEqual([]);
+  expect(run.block({ horizon: ms(151), order: [["A", ms(121)]] }).violated()).toEqual([]);
 });
 
-test("S-1 a machine whose promised head is above its clock stamps one above that head", () => {
-  // Lanes 0 to 2 have slow clocks, and promised 30 ms after the heads of others (S-7).
+test("S-1 a host whose head is ahead of its clock may timestamp 1 ns after that head", () => {
+  // Lanes 0 to 2 have slow clocks, and raised their heads to 30 ms to follow their peers (S-7).
   const run = new RunBuilder().submit("A").submit("B").batches(30);
   run.block({ horizon: ms(31) });
   for (const lane of [0, 1, 2, 3])
@@ -79,11 +79,11 @@ test("S-1 a machine whose promised head is above its clock stamps one above that
       ["B", ms(33.6)],
     ],
   });
-  expect(run.broken()).toEqual([]);
+  expect(run.violated()).toEqual([]);
 });
 
-test("S-1 a head that was promised and not yet sent when content arrived lifts its stamp too", () => {
-  const run = new RunBuilder({ hostile: [3] }).submit("A").submit("B");
+test("S-1 a head that was set but not yet sent also raises the next timestamp", () => {
+  const run = new RunBuilder({ byzantine: [3] }).submit("A").submit("B");
   for (const lane of [0, 1, 2]) run.arrive(lane, "A", ms(10 + lane)).batch(lane, ms(25 + lane));
   for (const lane of [0, 1, 2]) {
     const lifted = { A: ms(25 + lane + 0.000001), B: ms(25 + lane + 0.000002) };
@@ -100,14 +100,14 @@ test("S-1 a head that was promised and not yet sent when content arrived lifts i
   expect(run.violations([ARRIVALS, "ordering-linearizability"])).toEqual([]);
 });
 
-test("E-1 a joiner that sights anew what it has long held is seen in arrivals", () => {
-  const run = new RunBuilder({ joiners: 1, hostile: [3], params: { epochHeights: 2, window: 1 } });
+test("E-1 a joiner that gives an old transaction a new timestamp is detected from arrivals", () => {
+  const run = new RunBuilder({ joiners: 1, byzantine: [3], params: { epochHeights: 2, window: 1 } });
   run
     .submit("A")
     .submit("B")
     .batches(20)
     .block({ horizon: ms(21) });
-  const keys = [0, 1, 3, 4].flatMap((machine) => run.keys.slice(machine, machine + 1));
+  const keys = [0, 1, 3, 4].flatMap((host) => run.keys.slice(host, host + 1));
   for (const lane of [0, 1, 4]) run.arrive(lane, "A", ms(22 + lane));
   run
     .batch(0, ms(30), { A: ms(22) }, { arrives: false })
@@ -124,8 +124,8 @@ test("E-1 a joiner that sights anew what it has long held is seen in arrivals", 
   expect(run.violations([ARRIVALS])).toHaveLength(1);
 });
 
-test("S-1 late stamps that follow one another by a nanosecond excuse nothing", () => {
-  // X and A finish verification together; X is of no client, so that A alone claims a place.
+test("S-1 late timestamps that are 1 ns apart are still a violation", () => {
+  // X and A finish verification together. No client submitted X, so only A has a claim.
   const run = new RunBuilder().submit("A").submit("B");
   for (const lane of [0, 1, 2, 3]) run.arrive(lane, "X", ms(9 + lane)).arrive(lane, "A", ms(10 + lane));
   for (const lane of [0, 1, 2, 3]) run.batch(lane, ms(30 + lane), { B: ms(20 + lane) });
@@ -134,10 +134,10 @@ test("S-1 late stamps that follow one another by a nanosecond excuse nothing", (
     const late = { X: ms(40 + lane), A: ms(40 + lane + 0.000001) };
     run.batch(lane, ms(50 + lane), late, { arrives: false });
   }
-  expect(run.block({ horizon: ms(51), order: [["A", ms(41.000001)]] }).broken()).toEqual([ARRIVALS]);
+  expect(run.block({ horizon: ms(51), order: [["A", ms(41.000001)]] }).violated()).toEqual([ARRIVALS]);
 });
 
-test("S-3 a stamp behind a batch that was never sent can't be judged", () => {
+test("S-3 a timestamp that follows an unsent batch is not checked", () => {
   const run = new RunBuilder().submit("A").submit("B");
   for (const lane of [0, 1, 2, 3]) {
     run.arrive(lane, "A", ms(10 + lane)).batch(lane, ms(35 + lane), { B: ms(30 + lane) });
@@ -148,17 +148,17 @@ test("S-3 a stamp behind a batch that was never sent can't be judged", () => {
   expect(run.block({ horizon: ms(61), order }).violations([ARRIVALS])).toEqual([]);
 });
 
-test("S-2 what arrives too long before its validUntil counts from its next arrival", () => {
+test("S-2 a transaction that arrives more than a TTL before its validUntil counts from its next arrival", () => {
   const run = new RunBuilder().submit("A", { validUntil: ms(300_030) }).submit("B");
   for (const lane of [0, 1, 2, 3]) run.arrive(lane, "A", ms(10 + lane));
   run
     .batches(36, { B: 20 })
     .block({ horizon: ms(37), order: [["B", ms(21)]] })
     .batches(50, { A: 40 });
-  expect(run.block({ horizon: ms(51), order: [["A", ms(41)]] }).broken()).toEqual([]);
+  expect(run.block({ horizon: ms(51), order: [["A", ms(41)]] }).violated()).toEqual([]);
 });
 
-test("S-1 a clock that leaps forward may drop what is unverified sooner", () => {
+test("S-1 a forward clock jump may drop an unverified transaction early", () => {
   const run = new RunBuilder().submit("A").submit("B").submit("C");
   for (const lane of [0, 1, 2, 3]) {
     run
@@ -184,10 +184,10 @@ test("S-1 a clock that leaps forward may drop what is unverified sooner", () => 
   expect(run.violations(["ordering-linearizability"])).toHaveLength(1);
 });
 
-test("S-1 a clock that was set back stamps behind what it had stamped before, seen in the lane or not", () => {
+test("S-1 after the clock is set back, timestamps follow earlier ones even if those were never sighted", () => {
   const run = new RunBuilder().submit("A").submit("B");
   for (const lane of [0, 1, 2, 3]) {
-    // J is junk: it got a stamp, and no sighting.
+    // J is invalid: it gets a timestamp but no sighting.
     run
       .arrive(lane, "J", ms(40 + lane))
       .arrive(lane, "A", ms(10 + lane))
@@ -205,7 +205,7 @@ test("S-1 a clock that was set back stamps behind what it had stamped before, se
   expect(run.violations([ARRIVALS])).toEqual([]);
 });
 
-test("S-1 of very many arrivals of one transaction any may be the one that counts", () => {
+test("S-1 any timestamp is accepted for a transaction with very many arrivals", () => {
   const again = (run: RunBuilder): void => {
     for (let i = 0; i < 20; i++) for (const lane of [0, 1, 2, 3]) run.arrive(lane, "A", ms(14 + i / 10));
   };

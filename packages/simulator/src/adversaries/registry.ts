@@ -1,0 +1,46 @@
+import type { CreateAdversary } from "../world/adversary.ts";
+import { createBogusTips } from "./bogus-tips.ts";
+import { createEquivocatingLane } from "./equivocating-lane.ts";
+import { createEquivocatingLeader } from "./equivocating-leader.ts";
+import { createJunkTxids, createReplayedTransactions } from "./false-sightings.ts";
+import { createFutureTimestamps, createLyingClocks, createPastTimestamps } from "./false-time.ts";
+import { createForgedViewChanges } from "./forged-view-changes.ts";
+import { createHiddenOffers } from "./hidden-offers.ts";
+import { createLanePoison } from "./lane-poison.ts";
+import { createStaleTips } from "./stale-tips.ts";
+import { createTwins } from "./twins.ts";
+import {
+  createSelectiveLane,
+  createSilent,
+  createSlow,
+  createWithheldBatches,
+  createWithheldBodies,
+} from "./withholding.ts";
+
+/** Needs a second host, so the plan treats it specially. */
+export const TWINS = "twins";
+
+/** Needs lanes small enough to fill within one run, so the plan treats it specially. */
+export const LANE_POISON = "lane-poison";
+
+/** All adversaries by name. Seeds pick by position, so reordering this list changes every run. */
+export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string, CreateAdversary>([
+  ["silent", createSilent],
+  ["slow", createSlow],
+  ["equivocating-leader", createEquivocatingLeader],
+  ["equivocating-lane", createEquivocatingLane],
+  ["selective-lane", createSelectiveLane],
+  ["past-timestamps", createPastTimestamps],
+  ["future-timestamps", createFutureTimestamps],
+  ["withheld-bodies", createWithheldBodies],
+  ["withheld-batches", createWithheldBatches],
+  ["hidden-offers", createHiddenOffers],
+  ["junk-txids", createJunkTxids],
+  ["stale-tips", createStaleTips],
+  ["forged-view-changes", createForgedViewChanges],
+  ["replayed-transactions", createReplayedTransactions],
+  [TWINS, createTwins],
+  ["lying-clocks", createLyingClocks],
+  [LANE_POISON, createLanePoison],
+  ["bogus-tips", createBogusTips],
+]);

@@ -1,0 +1,312 @@
+import {
+  type Block,
+  type Committee,
+  type Cut,
+  cutDigest,
+  type ExecutionResult,
+  type FinalityCertificate,
+  finalDigest,
+  type MessageOf,
+  type Prepared,
+  type ReplicaConfig,
+  type SignedOnce,
+  type ValidatorIndex,
+  type ValidatorKey,
+  validatorsHash,
+  voteDigest,
+} from "@touchmark/consensus";
+import { Ballot, FinalBallot, type Outbox } from "@touchmark/consensus/internal";
+import { bytesToKey, type Digest, Epoch, equalBytes, Height, type Nanos } from "@touchmark/core";
+import { createLeaderBatch, type LeaderChain, type PendingTransaction } from "./chain.ts";
+import type { LeaderViews } from "./view-change.ts";
+
+/** A replica's state for one height that is not final yet. */
+export class Round {
+  readonly prepares = new Ballot();
+  readonly commits = new Ballot();
+  readonly finals = new FinalBallot();
+  /** Keyed by view. */
+  readonly proposals = new Map<number, MessageOf<"preprepare">>();
+  /** The prepare certificate from the highest view. */
+  prepared: Prepared | undefined;
+  /** The latest views in which this replica proposed and voted. */
+  proposedIn = -1;
+  preparedIn = -1;
+  committedIn = -1;
+  finality: FinalityCertificate | undefined;
+  block: Block | undefined;
+  executed: ExecutionResult | undefined;
+  hasSentFinal = false;
+  /** When missing data was last requested. */
+  requestedAt: Nanos | undefined;
+  private readonly cuts = new Map<string, Cut>();
+
+  addCut(cut: Cut, digest: Digest): void {
+    this.cuts.set(bytesToKey(digest), cut);
+  }
+
+  cutOf(digest: Digest): Cut | undefined {
+    return this.cuts.get(bytesToKey(digest));
+  }
+}
+
+/** The baseline never changes its validator set. */
+export const EPOCH = Epoch.of(0);
+/** Votes for the height after the open one are retained, because peers may already be there. */
+const HEIGHTS_RETAINED = 2;
+
+/** The leader's policy: selects and orders pending transactions for the next block. */
+export type Arrange = (pending: readonly PendingTransaction[], now: Nanos) => readonly PendingTransaction[];
+
+/** The components of a baseline replica. */
+export interface LeaderParts {
+  readonly config: ReplicaConfig;
+  readonly committee: Committee;
+  readonly chain: LeaderChain;
+  readonly views: LeaderViews;
+  readonly out: Outbox;
+  readonly arrange: Arrange;
+}
+
+/**
+ * PBFT's normal case, one height at a time: propose, prepare, commit, deliver, and send FINAL after
+ * execution.
+ */
+export class LeaderAgreement {
+  now: Nanos;
+  /** Undefined for a follower, which signs nothing. */
+  self: ValidatorIndex | undefined;
+  finality: FinalityCertificate | undefined;
+  executed: ExecutionResult | undefined;
+  /** P-6: this replica's messages for the current height and view, retained for resending. */
+  sentMessages: SignedOnce[] = [];
+  private readonly parts: LeaderParts;
+  private readonly rounds = new Map<number, Round>();
+  /** Called when a height is delivered or becomes final. */
+  private readonly onProgress: () => void;
+
+  constructor(parts: LeaderParts, onProgress: () => void) {
+    this.parts = parts;
+    this.onProgress = onProgress;
+    this.now = parts.config.genesis.time;
+  }
+
+  get finalHeight(): number {
+    return this.finality?.height ?? 0;
+  }
+
+  /** The only height that is open for voting. */
+  get open(): Height {
+    return Height.of(this.finalHeight + 1);
+  }
+
+  get ownKey(): ValidatorKey {
+    return this.parts.committee.keyOf(this.self ?? this.parts.views.leader);
+  }
+
+  roundAt(height: number): Round | undefined {
+    if (height <= this.finalHeight || height > this.finalHeight + HEIGHTS_RETAINED) return undefined;
+    const round = this.rounds.get(height) ?? new Round();
+    this.rounds.set(height, round);
+    return round;
+  }
+
+  digestOf(cut: Cut): Digest {
+    return cutDigest(this.parts.config.chain, EPOCH, cut);
+  }
+
+  broadcastSigned(message: SignedOnce): void {
+    this.sentMessages.push(message);
+    this.parts.out.persistAndBroadcast(message);
+  }
+
+  /** Whether the leader has a reason to propose. */
+  get isUseful(): boolean {
+    return this.parts.chain.hasPending || this.isTimerDue;
+  }
+
+  private get isTimerDue(): boolean {
+    const timer = this.executed?.nextTimerDue;
+    return timer !== undefined && timer <= this.now;
+  }
+
+  /** Takes every protocol step that has become possible. */
+  advance(): void {
+    let height: number;
+    do {
+      height = this.finalHeight;
+      const round = this.roundAt(this.open);
+      if (round === undefined) return;
+      this.prepare(round);
+      this.commit(round);
+      this.deliver(round);
+      this.finalize(round);
+    } while (this.finalHeight > height);
+    this.propose();
+  }
+
+  /** P-2 with a window of one: the previous height must be final and executed locally. */
+  private get mayVote(): boolean {
+    const executed = this.executed?.height ?? 0;
+    return this.self !== undefined && this.parts.views.isEstablished && executed >= this.finalHeight;
+  }
+
+  private propose(): void {
+    const { config, views, out } = this.parts;
+    const { view } = views;
+    const round = this.roundAt(this.open);
+    const leads = this.mayVote && views.leader === this.self;
+    if (!leads || round === undefined || round.proposedIn >= view) return;
+    const cut = views.chosenAt(this.open)?.cut ?? this.createCut();
+    if (cut === undefined) return;
+    round.proposedIn = view;
+    const { height } = cut;
+    const digest = this.digestOf(cut);
+    const at = { epoch: EPOCH, view, height, digest };
+    const signature = config.signer.sign(voteDigest(config.chain, "preprepare", at));
+    this.broadcastSigned({
+      kind: "preprepare",
+      epoch: EPOCH,
+      view,
+      cut,
+      parentCertificate: undefined,
+      signature,
+    });
+    out.observe({ kind: "proposed", view, height, digest });
+  }
+
+  /** Builds a new block in the order chosen by the leader. */
+  private createCut(): Cut | undefined {
+    const { config, chain, out, arrange } = this.parts;
+    if (chain.tip.height !== this.finalHeight) return undefined;
+    const next = arrange(chain.takeNext(), this.now);
+    if (next.length === 0 && !this.isTimerDue) return undefined;
+    const { batch, cut } = createLeaderBatch(config, EPOCH, this.ownKey, chain.tip, next, this.now);
+    chain.addBatch(batch);
+    out.persist({ kind: "batch", batch });
+    out.broadcast({ kind: "batch", batch });
+    return cut;
+  }
+
+  private prepare(round: Round): void {
+    const { views } = this.parts;
+    const cut = round.proposals.get(views.view)?.cut;
+    if (cut === undefined || !this.mayVote || round.preparedIn >= views.view) return;
+    const digest = this.digestOf(cut);
+    // If this height was already delivered, vote only for the delivered block.
+    const isAcceptable =
+      round.block === undefined ? this.isTimely(round, cut) : equalBytes(round.block.digest, digest);
+    if (!isAcceptable || !views.allows(cut.height, digest)) return;
+    round.preparedIn = views.view;
+    this.vote("prepare", cut.height, digest);
+  }
+
+  private isTimely(round: Round, cut: Cut): boolean {
+    if (!this.ensureAvailable(round, cut)) return false;
+    const batch = this.parts.chain.batchForCut(cut);
+    return batch !== undefined && this.parts.chain.isTimely(batch);
+  }
+
+  private vote(kind: "prepare" | "commit", height: Height, digest: Digest): void {
+    const { config, views } = this.parts;
+    if (this.self === undefined) return;
+    const at = { epoch: EPOCH, view: views.view, height, digest };
+    const signature = config.signer.sign(voteDigest(config.chain, kind, at));
+    this.broadcastSigned({ kind, ...at, validator: this.self, signature });
+  }
+
+  /** Whether the cut's batch and all its bodies are available. Requests any that are missing. */
+  private ensureAvailable(round: Round, cut: Cut): boolean {
+    const { config, committee, chain, views, out } = this.parts;
+    const batch = chain.batchForCut(cut);
+    const missing = batch === undefined ? [] : chain.missingOf(batch);
+    if (batch !== undefined && missing.length === 0) {
+      out.persist({ kind: "batch", batch });
+      out.persist({ kind: "cut", epoch: EPOCH, cut });
+      return true;
+    }
+    const { requestedAt } = round;
+    if (requestedAt !== undefined && this.now < requestedAt + config.params.fetchAfter) return false;
+    round.requestedAt = this.now;
+    const [tip] = cut.tips;
+    const lane = committee.keyOf(views.leader);
+    if (missing.length > 0) out.fetch(missing, [lane, ...committee.keys]);
+    else if (tip !== undefined) {
+      out.broadcast({ kind: "getBatches", batches: [{ above: tip.seq, id: { lane, ...tip } }] });
+    }
+    return false;
+  }
+
+  private commit(round: Round): void {
+    const { committee, views, out } = this.parts;
+    const { view } = views;
+    if (round.committedIn >= view || !views.isEstablished || this.self === undefined) return;
+    const quorum = round.prepares.quorum(committee, view, committee.quorum);
+    const cut = quorum === undefined ? undefined : round.cutOf(quorum.digest);
+    if (quorum === undefined || cut === undefined) return;
+    const { digest, signers } = quorum;
+    const certificate = { epoch: EPOCH, view, height: cut.height, digest, signers };
+    round.prepared = { cut, certificate };
+    round.committedIn = view;
+    out.persist({ kind: "cut", epoch: EPOCH, cut });
+    out.persist({ kind: "certificate", certificate });
+    this.vote("commit", cut.height, digest);
+  }
+
+  private deliver(round: Round): void {
+    const { committee, chain, views, out } = this.parts;
+    if (round.block !== undefined) return;
+    const committed = round.commits.quorum(committee, views.view, committee.quorum)?.digest;
+    const digest = round.finality?.digest ?? committed;
+    const cut = digest === undefined ? undefined : round.cutOf(digest);
+    if (digest === undefined || cut === undefined || !this.ensureAvailable(round, cut)) return;
+    const batch = chain.batchForCut(cut);
+    if (batch === undefined) return;
+    round.block = chain.deliver(cut, digest, batch);
+    out.push({ kind: "deliver", block: round.block });
+    this.onProgress();
+  }
+
+  /** Sends FINAL after execution, and moves to the next height on a quorum of matching FINALs. */
+  private finalize(round: Round): void {
+    const { committee, chain, out } = this.parts;
+    const { block, executed } = round;
+    if (block === undefined) return;
+    if (executed !== undefined && !round.hasSentFinal && this.self !== undefined) {
+      round.hasSentFinal = true;
+      this.sendFinal(block, executed, this.self);
+    }
+    const finality = round.finality ?? round.finals.certificate(committee.quorum);
+    const batch = chain.batchOf(block.cut.tips[0]?.digest ?? block.digest);
+    if (finality === undefined || batch === undefined) return;
+    out.persist({ kind: "finality", finality });
+    out.push({ kind: "final", height: block.height, finality });
+    chain.settle({ cut: block.cut, batch, finality });
+    this.rounds.delete(block.height);
+    this.finality = finality;
+    this.sentMessages = [];
+    this.onProgress();
+  }
+
+  private sendFinal(block: Block, executed: ExecutionResult, validator: ValidatorIndex): void {
+    const { chain, signer } = this.parts.config;
+    const { digest, height, blockHash } = block;
+    const nextValidatorsHash = validatorsHash(chain, EPOCH, this.parts.committee.keys);
+    const { stateRoot } = executed;
+    const body = {
+      epoch: EPOCH,
+      height,
+      digest,
+      blockHash,
+      stateRoot,
+      nextValidatorsHash,
+      liveHash: undefined,
+    };
+    this.broadcastSigned({
+      kind: "final",
+      ...body,
+      validator,
+      signature: signer.sign(finalDigest(chain, body)),
+    });
+  }
+}

@@ -1,0 +1,102 @@
+import { MILLISECOND } from "@touchmark/core";
+import { earliest, latest, nameOfTransaction } from "./helpers.ts";
+import type { HostIncarnation, RunLog } from "./run-log.ts";
+import type { SeenTransaction } from "./transactions.ts";
+
+/** Allowance for a second fetch attempt and for time in the verification queue. */
+const PROPAGATION_ALLOWANCE = 300n * MILLISECOND;
+
+interface FirstSighting {
+  first: bigint;
+  readonly lanes: Set<string>;
+}
+
+/** Which hosts must sight a transaction, and the time bounds that apply. */
+interface SightingBounds {
+  readonly hosts: readonly HostIncarnation[];
+  /** By this time the cluster has recovered from all faults. */
+  readonly settledAt: bigint;
+  readonly delayMax: bigint;
+  /** S-2 (a): the remaining validity required to sight a transaction that one other lane carries. */
+  readonly validity: bigint;
+  readonly endAt: bigint;
+}
+
+/**
+ * S-2 (a): once one correct lane sights a transaction in time, all correct lanes must sight it, however short
+ * its validity and however high the load. A host is exempt if it declined for lack of capacity or because of
+ * the sender (S-2 b, S-6), if its clock paused its lane (S-7), or if the body or batch arrived with too
+ * little validity left.
+ */
+export function findMissedSightings(
+  log: RunLog,
+  ordered: ReadonlyMap<string, number>,
+  settledAt: bigint,
+  endAt: bigint,
+): readonly string[] {
+  const { delayMax, params } = log.setup;
+  if (delayMax === undefined) return [];
+  const f = BigInt(Math.max(...log.sets.all.map((it) => it.f)));
+  const validity = (params.minValidity * f) / (f + 1n);
+  const bounds = { hosts: stableHosts(log, settledAt), settledAt, delayMax, validity, endAt };
+  const sent = firstSightings(log, bounds.hosts);
+  const violations: string[] = [];
+  for (const transaction of log.transactions.all) {
+    const sighting = ordered.has(transaction.key) ? undefined : sent.get(transaction.key);
+    if (sighting === undefined || sighting.first < settledAt) continue;
+    const laggard = bounds.hosts.find(
+      (it) => !sighting.lanes.has(it.key) && mustSight(log, bounds, transaction, sighting, it),
+    );
+    if (laggard === undefined) continue;
+    violations.push(
+      `host ${laggard.number} never sighted ${nameOfTransaction(transaction.key)}, which a correct lane sent at ` +
+        `${sighting.first}, valid until ${transaction.submitted?.validUntil}`,
+    );
+  }
+  return violations;
+}
+
+/** Correct hosts that belong to every validator set of the run and had no fault since the cluster settled. */
+function stableHosts(log: RunLog, settledAt: bigint): readonly HostIncarnation[] {
+  return log.hosts.running.filter(
+    ({ key, number, startedAt }) =>
+      startedAt < settledAt &&
+      log.hosts.wipedAt(key) === undefined &&
+      log.transactions.clockStopsOf(number).length === 0 &&
+      log.sets.all.every((set) => set.keys.includes(key)),
+  );
+}
+
+function firstSightings(log: RunLog, hosts: readonly HostIncarnation[]): ReadonlyMap<string, FirstSighting> {
+  const sent = new Map<string, FirstSighting>();
+  for (const { key } of hosts) {
+    for (const { transactions, own } of log.batches.ownOf(key)) {
+      for (const transaction of transactions) {
+        const known = sent.get(transaction) ?? { first: own.at, lanes: new Set() };
+        sent.set(transaction, known);
+        known.first = earliest(known.first, own.at);
+        known.lanes.add(key);
+      }
+    }
+  }
+  return sent;
+}
+
+function mustSight(
+  log: RunLog,
+  { delayMax, validity, endAt }: SightingBounds,
+  { arrivals, rejectedBy: refused, submitted }: SeenTransaction,
+  { first }: FirstSighting,
+  { number, incarnation }: HostIncarnation,
+): boolean {
+  const arrival = arrivals.get(number)?.find((it) => it.incarnation === incarnation);
+  if (submitted === undefined || refused.has(number)) return false;
+  const { params, clockErrorMax } = log.setup;
+  // S-2 (c), (d): a host forwards what it sights, and peers fetch missing bodies from the lane's owner.
+  const sharedAt = first + params.fetchAfter + PROPAGATION_ALLOWANCE + 3n * delayMax;
+  const arrivedAt = arrival === undefined ? sharedAt : earliest(arrival.at, sharedAt);
+  // S-1, S-4: the body is verified and the batch that carries it has arrived.
+  const readyAt = latest(arrivedAt + params.verifyTimeout, first + delayMax);
+  if (readyAt + params.resendInterval > endAt) return false;
+  return readyAt + clockErrorMax + validity + params.batchInterval < submitted.validUntil;
+}

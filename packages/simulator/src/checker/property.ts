@@ -1,0 +1,81 @@
+import type { Chain, Genesis, Params, ValidatorKey } from "@touchmark/consensus";
+import type { Nanos, SignatureVerifier } from "@touchmark/core";
+import type { RunEvent, RunEventKind } from "../world/events.ts";
+
+/** The properties that must hold in every run, in reporting order: the most specific come first. */
+export const PROPERTY_NAMES = [
+  "agreement",
+  "no-double-sign",
+  "lane-integrity",
+  "ordering-linearizability",
+  "ordering-linearizability-arrivals",
+  "bounded-time",
+  "inclusion",
+  "at-most-once",
+  "validity",
+  "deterministic-order",
+  "evidence",
+  "progress",
+] as const;
+
+export type PropertyName = (typeof PROPERTY_NAMES)[number];
+
+/** How quickly a cluster must recover after its faults are healed. */
+export interface ProgressBound {
+  /**
+   * Maximum time from healing, or from when a transaction is guaranteed, until all correct hosts deliver it.
+   */
+  readonly within: Nanos;
+  /** Maximum number of failed views between healing and the first new block. */
+  readonly views: number;
+  /** How far a correct host may trail the others at the end of the run. */
+  readonly lag: Nanos;
+}
+
+/** The configuration of a run, as the checker needs it. */
+export interface RunSetup {
+  readonly chain: Chain;
+  readonly params: Params;
+  readonly genesis: Genesis;
+  /** All validator and joiner keys. A key is not correct if an adversary or two hosts run it. */
+  readonly validators: readonly { readonly key: ValidatorKey; readonly correct: boolean }[];
+  /** Distinguishes signed batches from forged ones (S-5). */
+  readonly verifier: SignatureVerifier;
+  /** No faults occur after this time. Undefined disables the liveness check. */
+  readonly healedAt: Nanos | undefined;
+  /** The largest difference between a correct host's clock and simulated time. */
+  readonly clockErrorMax: Nanos;
+  /** The maximum message delay after healing, if known. */
+  readonly delayMax?: Nanos;
+  /** Defaults to `defaultProgress`. */
+  readonly progress?: ProgressBound;
+}
+
+export interface RunEnd {
+  readonly at: Nanos;
+}
+
+export interface Violation {
+  readonly property: PropertyName;
+  readonly detail: string;
+}
+
+export type RunEventOf<Kind extends RunEventKind> = Extract<RunEvent, { readonly kind: Kind }>;
+
+/** A protocol property that is checked against the events of a run. */
+export interface Property {
+  readonly name: PropertyName;
+  /** The event kinds it must observe live. It reads everything else from the `RunLog` at the end. */
+  readonly kinds: readonly RunEventKind[];
+  observe(event: RunEvent): void;
+  /** Returns a description of each violation. */
+  finish(end: RunEnd): readonly string[];
+}
+
+/** Creates a property that only inspects the `RunLog` at the end of the run. */
+export function atEnd(name: PropertyName, finish: (end: RunEnd) => readonly string[]): Property {
+  return { name, kinds: [], observe: () => undefined, finish };
+}
+
+/** Violations reported per property. A failing run can violate one rule millions of times. */
+export const DETAILS_MAX = 5;

@@ -1,0 +1,78 @@
+import type { ValidatorKey } from "@touchmark/consensus";
+import { bytesToKey } from "@touchmark/core";
+import type { RunSetup } from "./property.ts";
+import type { Deliveries } from "./run-log.ts";
+
+/** The validators of one epoch. The thresholds are computed independently of the consensus package. */
+export interface ValidatorSet {
+  readonly epoch: number;
+  /** Sorted, as map keys. */
+  readonly keys: readonly string[];
+  readonly correct: ReadonlySet<string>;
+  /** E-1: the lanes that count, which excludes validators suspended before the epoch began. */
+  readonly counting: readonly string[];
+  readonly n: number;
+  readonly f: number;
+  /** The actual number of Byzantine members in this run. */
+  readonly byzantine: number;
+}
+
+function toSet(
+  epoch: number,
+  keys: readonly ValidatorKey[],
+  suspended: readonly ValidatorKey[],
+  correctKeys: ReadonlySet<string>,
+): ValidatorSet {
+  const mapKeys = keys.map(bytesToKey);
+  const suspendedKeys = new Set(suspended.map(bytesToKey));
+  const counting = mapKeys.filter((key) => !suspendedKeys.has(key));
+  const correct = new Set(mapKeys.filter((key) => correctKeys.has(key)));
+  const n = keys.length;
+  return {
+    epoch,
+    keys: mapKeys,
+    correct,
+    counting,
+    n,
+    f: Math.floor((n - 1) / 3),
+    byzantine: n - correct.size,
+  };
+}
+
+/**
+ * E-1: the validator set of each epoch, starting from genesis. Each later set comes from executing the last
+ * block of the previous epoch.
+ */
+export class ValidatorSets {
+  /** Indexed by epoch. The last entry is the set that would follow if the current epoch ended now. */
+  readonly all: readonly ValidatorSet[];
+  /** The set of the last delivered height. */
+  readonly newest: ValidatorSet;
+
+  constructor({ genesis, validators }: RunSetup, deliveries: Deliveries) {
+    const correctKeys = new Set(validators.filter((it) => it.correct).map((it) => bytesToKey(it.key)));
+    let keys = genesis.validators;
+    const first = toSet(0, keys, [], correctKeys);
+    const sets = [first];
+    for (const last of lastHeights(deliveries)) {
+      const executed = deliveries.executedAt(last);
+      keys = executed?.nextValidators ?? keys;
+      sets.push(toSet(sets.length, keys, executed?.suspended ?? [], correctKeys));
+    }
+    this.all = sets;
+    this.newest = sets.at(-2) ?? first;
+  }
+
+  /** Undefined for an epoch that no correct host can have reached. */
+  of(epoch: number): ValidatorSet | undefined {
+    return this.all[epoch];
+  }
+}
+
+/** The last height of each epoch. For the current epoch, the last delivered height. */
+function lastHeights({ chain, highest }: Deliveries): readonly number[] {
+  const ends = chain
+    .filter(({ block }, at) => at > 0 && block.epoch !== chain[at - 1]?.block.epoch)
+    .map(({ block }) => block.height - 1);
+  return [...ends, highest];
+}

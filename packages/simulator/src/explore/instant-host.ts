@@ -1,0 +1,156 @@
+import {
+  type Admission,
+  type Block,
+  type Effect,
+  type ExecutionResult,
+  type Input,
+  type Message,
+  ownMessage,
+  type Replica,
+  type WalRecord,
+} from "@touchmark/consensus";
+import { Height, must, type Nanos } from "@touchmark/core";
+import { simHasher } from "../world/crypto.ts";
+import type { Fixture } from "./fixture.ts";
+
+/** An externally visible result of a step, with the number of WAL records written before it (P-7). */
+export type Output = { readonly records: number } & (
+  | { readonly kind: "sent"; readonly message: Message; readonly to: Uint8Array | undefined }
+  | { readonly kind: "delivered"; readonly block: Block }
+  | { readonly kind: "halted"; readonly diagnosis: string }
+);
+
+/** S-2 (b): exploration has no sender quotas. */
+export const ACCEPT_ALL: Admission = { accepts: () => true };
+
+/** A minimal host for exploration: a replica, its WAL and an executor that takes no time. */
+export class InstantHost {
+  readonly index: number;
+  readonly fixture: Fixture;
+  readonly records: WalRecord[] = [];
+  incarnation = 1;
+  /** Batches that were created while lanes were frozen, for example by a restart. */
+  readonly withheld: Message[] = [];
+  /**
+   * Lanes are frozen during the phases. Otherwise a restarted leader would propose batches that no peer has.
+   */
+  sendsBatches = true;
+  wakeAt: Nanos | undefined;
+  private replica: Replica;
+  private halted = false;
+
+  constructor(fixture: Fixture, index: number) {
+    this.fixture = fixture;
+    this.index = index;
+    this.replica = fixture.create(index);
+  }
+
+  get currentReplica(): Replica {
+    return this.replica;
+  }
+
+  /** The highest view that the replica has requested or entered. */
+  get view(): number {
+    let view = 0;
+    for (const it of this.records) {
+      if (it.kind === "acceptedView") view = Math.max(view, it.newView.view);
+      else if (it.kind === "sent" && it.message.kind === "viewChange") view = Math.max(view, it.message.view);
+    }
+    return view;
+  }
+
+  /** Applies the inputs that precede the first phase. */
+  initialize(): readonly Output[] {
+    const outputs = must(this.fixture.initialInputs[this.index], "the initial inputs").flatMap((it) =>
+      this.step(it),
+    );
+    this.sendsBatches = false;
+    return outputs;
+  }
+
+  /** P-7: restarts the replica with only the first `keptRecords` WAL records. */
+  restart(now: Nanos, keptRecords: number): readonly Output[] {
+    this.records.length = keptRecords;
+    this.incarnation += 1;
+    this.halted = false;
+    this.replica = this.fixture.create(this.index);
+    const records = this.fixture.hostBehaviour.recover([...this.records]);
+    return this.step({
+      now,
+      kind: "start",
+      recovered: { records, observeOnly: false, stateHeight: Height.of(0), admission: ACCEPT_ALL },
+    });
+  }
+
+  /** Applies the input, followed by the replica's own broadcasts and execution results. */
+  step(input: Input): readonly Output[] {
+    const outputs: Output[] = [];
+    const queue: Input[] = [input];
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      if (this.halted) break;
+      try {
+        for (const effect of this.replica.step(next)) this.perform(effect, next.now, queue, outputs);
+      } catch (thrown) {
+        this.halt(`assertion: ${String(thrown)}`, outputs);
+      }
+    }
+    return outputs;
+  }
+
+  private halt(diagnosis: string, outputs: Output[]): void {
+    this.halted = true;
+    outputs.push({ kind: "halted", diagnosis, records: this.records.length });
+  }
+
+  private perform(effect: Effect, now: Nanos, queue: Input[], outputs: Output[]): void {
+    const records = this.records.length;
+    switch (effect.kind) {
+      case "persist":
+        this.records.push(effect.record);
+        break;
+      case "broadcast":
+        if (effect.message.kind === "batch" && !this.sendsBatches) {
+          this.withheld.push(effect.message);
+          break;
+        }
+        outputs.push({ kind: "sent", message: effect.message, to: undefined, records });
+        queue.push({
+          now,
+          kind: "message",
+          from: this.fixture.key(this.index),
+          message: ownMessage(effect.message),
+        });
+        break;
+      case "send":
+        outputs.push({ kind: "sent", message: effect.message, to: effect.to, records });
+        break;
+      case "deliver":
+        outputs.push({ kind: "delivered", block: effect.block, records });
+        queue.push({ now, kind: "executed", executed: executedOf(effect.block) });
+        break;
+      case "wake":
+        this.wakeAt = effect.at;
+        break;
+      case "halt":
+        this.halt(effect.diagnosis, outputs);
+        break;
+      default:
+        // The remaining effects are events, or concern bodies, which every replica already has.
+        break;
+    }
+  }
+}
+
+/** An execution result with only a state root: no timers and no validator changes. */
+export function executedOf({ height, blockHash }: Pick<Block, "height" | "blockHash">): ExecutionResult {
+  return {
+    height,
+    stateRoot: simHasher.sha256(blockHash),
+    nextTimerDue: undefined,
+    nextValidators: undefined,
+    joiners: [],
+    suspends: false,
+    suspended: [],
+    admission: ACCEPT_ALL,
+  };
+}

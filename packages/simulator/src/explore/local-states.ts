@@ -1,0 +1,318 @@
+import type { Message, MessageOf, WalRecord } from "@touchmark/consensus";
+import { bytesToHex, bytesToKey, must, type Nanos } from "@touchmark/core";
+import { fingerprint, hashKey } from "./fingerprint.ts";
+import type { Fixture } from "./fixture.ts";
+import { InstantHost, type Output } from "./instant-host.ts";
+import { MessageTable, type SentMessage } from "./messages.ts";
+
+/** A transition between two states of a replica. */
+type Transition =
+  | { readonly kind: "initial" }
+  | { readonly kind: "receive"; readonly now: Nanos; readonly received: readonly SentMessage[] }
+  | { readonly kind: "tick"; readonly now: Nanos }
+  | { readonly kind: "restart"; readonly now: Nanos; readonly keptRecords: number };
+
+/**
+ * P-7: how many messages and blocks had been output when the WAL had `records` entries, during the last
+ * transition.
+ */
+interface Mark {
+  readonly records: number;
+  readonly sent: number;
+  readonly delivered: number;
+}
+
+interface History {
+  readonly sent: SentMessage[];
+  /** Delivered block ids, by height. */
+  readonly delivered: number[];
+  violation: string | undefined;
+  readonly marks: Mark[];
+}
+
+/**
+ * A replica state, shared by all equivalent histories. It stores the transition that produced it, so the
+ * replica can be rebuilt by replay.
+ */
+export interface LocalState {
+  readonly id: number;
+  readonly replica: number;
+  readonly from: LocalState | undefined;
+  readonly transition: Transition;
+  readonly phase: number;
+  readonly incarnation: number;
+  readonly records: number;
+  readonly sent: readonly SentMessage[];
+  readonly delivered: readonly number[];
+  readonly violation: string | undefined;
+  readonly marks: readonly Mark[];
+}
+
+/** Live replicas to cache, so that most steps need no replay. */
+const HOST_CACHE_SIZE = 1_000;
+
+export interface LocalStatesOptions {
+  /** Whether WAL contents distinguish states. They do if a restart is possible. */
+  readonly comparesWal: boolean;
+  readonly isDeliverableAfter: (phase: number, message: Message) => boolean;
+}
+
+/** Interns the replica states of one case and memoizes the transitions between them. */
+export class LocalStates {
+  readonly messages: MessageTable;
+  readonly initialStates: readonly LocalState[];
+  /** The number of transitions computed without a cache hit. */
+  steps = 0;
+  private readonly fixture: Fixture;
+  private readonly options: LocalStatesOptions;
+  private readonly byKey = new Map<string, LocalState>();
+  private readonly transitions = new Map<string, LocalState>();
+  private readonly blocks = new Map<string, number>();
+  private readonly hostCache = new Map<LocalState, InstantHost>();
+  private readonly openedRecords: number[] = [];
+  private readonly counts: number[] = [];
+
+  constructor(fixture: Fixture, options: LocalStatesOptions) {
+    this.fixture = fixture;
+    this.options = options;
+    this.messages = new MessageTable(fixture);
+    this.initialStates = fixture.keys.map((_, replica) => this.open(replica));
+  }
+
+  private open(replica: number): LocalState {
+    const host = new InstantHost(this.fixture, replica);
+    const outputs = applyTo(host, { kind: "initial" });
+    this.openedRecords[replica] = host.records.length;
+    return this.intern(host, undefined, { kind: "initial" }, -1, outputs);
+  }
+
+  /**
+   * Also called with no messages, so that the state drops the sent messages that only this phase could
+   * deliver.
+   */
+  receive(local: LocalState, phase: number, now: Nanos, received: readonly SentMessage[]): LocalState {
+    return this.follow(
+      local,
+      phase,
+      { kind: "receive", now, received },
+      `h${received.map((it) => it.id).join()}`,
+    );
+  }
+
+  tick(local: LocalState, phase: number, now: Nanos): LocalState {
+    return this.follow(local, phase, { kind: "tick", now }, "t");
+  }
+
+  /**
+   * P-7: all possible states after a crash. Any prefix of the records written in the last phase may have
+   * become durable.
+   */
+  crashes(local: LocalState, phase: number, now: Nanos): readonly LocalState[] {
+    return [
+      ...new Set(
+        this.restarts(local, phase).map((keptRecords) => this.restart(local, phase, now, keptRecords)),
+      ),
+    ];
+  }
+
+  restarts(local: LocalState, phase: number): readonly number[] {
+    const minRecords = local.phase === phase ? must(local.marks[0], "a mark").records : local.records;
+    return Array.from({ length: local.records - minRecords + 1 }, (_, lost) => local.records - lost);
+  }
+
+  restart(local: LocalState, phase: number, now: Nanos, keptRecords: number): LocalState {
+    return this.follow(local, phase, { kind: "restart", now, keptRecords }, `r${keptRecords}`);
+  }
+
+  /** The number of surviving WAL records for which a crash leads from one state to the other. */
+  survivingRecords(from: LocalState, to: LocalState, phase: number, now: Nanos): number | undefined {
+    return this.restarts(from, phase).find(
+      (keptRecords) => this.restart(from, phase, now, keptRecords) === to,
+    );
+  }
+
+  private follow(local: LocalState, phase: number, transition: Transition, name: string): LocalState {
+    const key = `${local.replica}/${local.id}/${phase}/${name}`;
+    const known = this.transitions.get(key);
+    if (known !== undefined) return known;
+    const host = this.checkOut(local);
+    this.steps += 1;
+    const next = this.intern(host, local, transition, phase, applyTo(host, transition));
+    this.transitions.set(key, next);
+    return next;
+  }
+
+  /** Returns a replica in this state. The caller owns it and may mutate it. */
+  checkOut(local: LocalState): InstantHost {
+    const cached = this.hostCache.get(local);
+    if (cached !== undefined) {
+      this.hostCache.delete(local);
+      return cached;
+    }
+    const host = new InstantHost(this.fixture, local.replica);
+    for (const transition of pathTo(local)) applyTo(host, transition);
+    return host;
+  }
+
+  fingerprintOf(local: LocalState): string {
+    const host = this.checkOut(local);
+    this.cache(local, host);
+    return fingerprint(host.currentReplica);
+  }
+
+  private intern(
+    host: InstantHost,
+    from: LocalState | undefined,
+    transition: Transition,
+    phase: number,
+    outputs: readonly Output[],
+  ): LocalState {
+    const history = this.historyOf(host, from, transition, outputs);
+    const key = this.keyOf(host, phase, history);
+    const known = this.byKey.get(key);
+    if (known !== undefined) return known;
+    const id = this.counts[host.index] ?? 0;
+    this.counts[host.index] = id + 1;
+    const origin = { id, replica: host.index, from, transition, phase };
+    const local: LocalState = {
+      ...origin,
+      incarnation: host.incarnation,
+      records: host.records.length,
+      ...history,
+    };
+    this.byKey.set(key, local);
+    this.cache(local, host);
+    return local;
+  }
+
+  private cache(local: LocalState, host: InstantHost): void {
+    this.hostCache.set(local, host);
+    if (this.hostCache.size <= HOST_CACHE_SIZE) return;
+    for (const oldest of this.hostCache.keys()) {
+      this.hostCache.delete(oldest);
+      return;
+    }
+  }
+
+  private keyOf(host: InstantHost, phase: number, { sent, delivered, violation, marks }: History): string {
+    const parts = [
+      `${host.index}/${host.incarnation}`,
+      // Messages that can no longer be delivered are ignored, unless a restarted replica could contradict
+      // them (P-7).
+      sent
+        .filter((it) => this.matters(it, host, phase))
+        .map((it) => it.id)
+        .join(),
+      delivered.join(),
+      violation ?? "",
+      fingerprint(host.currentReplica),
+    ];
+    if (this.options.comparesWal && host.incarnation === 1) {
+      // P-7: include what a crash could lose and what a restart would recover.
+      const opened = this.openedRecords[host.index] ?? 0;
+      const lost = marks.map((it) => `${it.records}-${it.sent}-${it.delivered}`);
+      parts.push(`${phase}`, lost.join(), ...host.records.slice(opened).map(recordText));
+    }
+    return hashKey(parts.join("|"));
+  }
+
+  private matters({ message }: SentMessage, host: InstantHost, phase: number): boolean {
+    if (this.options.isDeliverableAfter(phase, message)) return true;
+    return host.incarnation > 1 && (!("view" in message) || message.view >= host.view);
+  }
+
+  private historyOf(
+    host: InstantHost,
+    from: LocalState | undefined,
+    transition: Transition,
+    outputs: readonly Output[],
+  ): History {
+    const { sent, delivered } = this.before(from, transition);
+    const { violation } = from ?? { violation: undefined };
+    const history: History = { sent: [...sent], delivered: [...delivered], violation, marks: [] };
+    const mark = (records: number): void => {
+      history.marks.push({ records, sent: history.sent.length, delivered: history.delivered.length });
+    };
+    mark(from?.records ?? 0);
+    for (const it of outputs) {
+      this.record(host.index, it, history);
+      mark(it.records);
+    }
+    return history;
+  }
+
+  /** P-7: outputs that waited for lost records never happened, unless a planted fault skips the wait. */
+  private before(
+    from: LocalState | undefined,
+    transition: Transition,
+  ): Pick<LocalState, "sent" | "delivered"> {
+    if (from === undefined) return { sent: [], delivered: [] };
+    if (transition.kind !== "restart" || transition.keptRecords === from.records) return from;
+    const mark = from.marks.findLast((it) => it.records <= transition.keptRecords);
+    if (mark === undefined || !this.fixture.hostBehaviour.waitsForDisk) return from;
+    return { sent: from.sent.slice(0, mark.sent), delivered: from.delivered.slice(0, mark.delivered) };
+  }
+
+  private record(replica: number, output: Output, history: History): void {
+    const { sent, delivered } = history;
+    if (output.kind === "halted") history.violation ??= `replica ${replica} halts: ${output.diagnosis}`;
+    else if (output.kind === "delivered") {
+      const { height, blockHash } = output.block;
+      const block = this.blockNumber(bytesToHex(blockHash));
+      const known = delivered[height - 1] ?? block;
+      if (known !== block) history.violation ??= `replica ${replica} delivers two blocks at height ${height}`;
+      delivered[height - 1] = block;
+    } else {
+      const message = this.messages.find(replica, output.message);
+      if (message === undefined || sent.includes(message)) return;
+      const other = sent.find((it) => it.slot === message.slot && it.signed !== message.signed);
+      if (other !== undefined) history.violation ??= `replica ${replica} equivocates on ${message.slot}`;
+      sent.push(message);
+    }
+  }
+
+  /** Maps a block hash to a small id, starting at 1. */
+  blockNumber(name: string): number {
+    const known = this.blocks.get(name) ?? this.blocks.size + 1;
+    this.blocks.set(name, known);
+    return known;
+  }
+}
+
+/** The part of a record that affects recovery. For view changes, only the view and the referenced cuts do. */
+function recordText(record: WalRecord): string {
+  if (record.kind === "acceptedView") return newViewText(record.newView);
+  if (record.kind !== "sent") return fingerprint(record);
+  const { message } = record;
+  if (message.kind === "viewChange") return `viewChange ${message.view}`;
+  return message.kind === "newView" ? newViewText(message) : fingerprint(record);
+}
+
+function newViewText({ kind, view, chosen, viewChanges }: MessageOf<"newView">): string {
+  const cuts = viewChanges.flatMap((it) =>
+    it.prepared.map(({ certificate }) => bytesToKey(certificate.digest)),
+  );
+  return `${kind} ${view} ${fingerprint(chosen)} ${[...new Set(cuts)].sort().join()}`;
+}
+
+function pathTo(local: LocalState): readonly Transition[] {
+  const path: Transition[] = [];
+  for (let at: LocalState | undefined = local; at !== undefined; at = at.from) path.push(at.transition);
+  return path.reverse();
+}
+
+function applyTo(host: InstantHost, transition: Transition): readonly Output[] {
+  const { fixture } = host;
+  switch (transition.kind) {
+    case "initial":
+      return host.initialize();
+    case "tick":
+      return host.step({ now: transition.now, kind: "tick" });
+    case "restart":
+      return host.restart(transition.now, transition.keptRecords);
+    case "receive":
+      return transition.received.flatMap(({ sender, verified: message }) =>
+        host.step({ now: transition.now, kind: "message", from: fixture.key(sender), message }),
+      );
+  }
+}

@@ -1,0 +1,282 @@
+import {
+  type Effect,
+  type Input,
+  type LaneBatch,
+  Replica,
+  type ReplicaConfig,
+  type StateMachine,
+  type ValidatorKey,
+} from "@touchmark/consensus";
+import { bytesToKey, Nanos } from "@touchmark/core";
+import { type LaneOwner, LaneRewriter } from "../adversaries/lane-rewriter.ts";
+import type { Arrange } from "../baseline/agreement.ts";
+import type { PendingTransaction } from "../baseline/chain.ts";
+import { LeaderOrdered } from "../baseline/leader-ordered.ts";
+import type { Pair, PairTracker } from "./pairs.ts";
+import { MD } from "./plans.ts";
+
+/**
+ * How long the baseline leader holds a transaction back. Far below the view timeout, so backups do not react.
+ */
+const BASELINE_HOLD = BigInt(15 * MD);
+
+function isMember(keys: readonly ValidatorKey[], config: ReplicaConfig): boolean {
+  const own = bytesToKey(config.signer.publicKey);
+  return keys.some((key) => bytesToKey(key) === own);
+}
+
+/** A Touchmark replica for a cluster in which the first f validators, including the leader, collude. */
+export function createUnfairReplica(
+  config: ReplicaConfig,
+  f: number,
+  pairTracker: PairTracker,
+): StateMachine<Input, Effect> {
+  const { validators } = config.genesis;
+  const colluders = validators.slice(0, f);
+  const replica = new Replica(config);
+  const key = colluders.find((it) => isMember([it], config));
+  if (key === undefined) return replica;
+  const lane = createUnfairLane({ ...config, key }, pairTracker);
+  const leads = isMember(validators.slice(0, 1), config);
+  const inner = leads ? new UnfairLeader(replica, key, validators, colluders, pairTracker) : replica;
+  return { step: (input) => lane.turn(inner.step(input)) };
+}
+
+/**
+ * A leader-ordered PBFT replica whose leader waits briefly for the second transaction of a pair and orders it
+ * first.
+ */
+export function createReorderingLeader(
+  config: ReplicaConfig,
+  pairTracker: PairTracker,
+): StateMachine<Input, Effect> {
+  const leads = isMember(config.genesis.validators.slice(0, 1), config);
+  return leads ? new LeaderOrdered(config, arrangeBy(pairTracker)) : new LeaderOrdered(config);
+}
+
+function arrangeBy(pairTracker: PairTracker): Arrange {
+  return (waiting, now) => {
+    const availableKeys = new Set(waiting.map((it) => bytesToKey(it.metadata.txid)));
+    const next = waiting.filter((it) => isReady(pairTracker, it, availableKeys, now));
+    const isSecond = (it: PendingTransaction): boolean => pairTracker.isSecond(bytesToKey(it.metadata.txid));
+    return [...next.filter(isSecond), ...next.filter((it) => !isSecond(it))];
+  };
+}
+
+function isReady(
+  pairTracker: PairTracker,
+  { metadata, arrived }: PendingTransaction,
+  availableKeys: ReadonlySet<string>,
+  now: Nanos,
+): boolean {
+  const key = bytesToKey(metadata.txid);
+  if (pairTracker.isSecond(key) || now >= arrived + BASELINE_HOLD) return true;
+  const pair = pairTracker.of(key);
+  return pair !== undefined && availableKeys.has(pair.second);
+}
+
+/**
+ * A colluding lane. It never sights the first transaction of a pair, and sends no batches until the second
+ * arrives. Its head is then still old, so S-1 lets it backdate the second below every correct timestamp. The
+ * new head is current, so the lane does not hold back the horizon (C-2).
+ */
+export function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewriter {
+  return new LaneRewriter(owner, ({ head, sightings }: LaneBatch, prevHead) => {
+    const favoured = sightings.filter((it) => pairTracker.isSecond(bytesToKey(it.txid)));
+    if (favoured.length === 0) return "swallow";
+    const early = favoured.map(({ txid }, at) => ({ txid, timestamp: Nanos.of(prevHead + BigInt(at + 1)) }));
+    return { head, sightings: early };
+  });
+}
+
+type BatchInput = Extract<Input, { readonly kind: "message" }> & { readonly message: { kind: "batch" } };
+
+/** How long to wait for the lanes to sight both transactions. V-2 allows at most Λ, which is 25 md. */
+const HOLD = BigInt(15 * MD);
+
+/** One lane's timestamps for the two transactions of a pair. */
+interface PairTimestamps {
+  first: Nanos | undefined;
+  second: Nanos | undefined;
+}
+
+interface BufferedBatch {
+  readonly input: BatchInput;
+  readonly batch: LaneBatch;
+  readonly lane: string;
+}
+
+function isBatch(input: Input): input is BatchInput {
+  return input.kind === "message" && input.message.kind === "batch";
+}
+
+/**
+ * The strongest reordering attack available to a leader. A leader chooses only the lane tips, and a correct
+ * replica proposes all batches it has. So this wrapper controls which batches reach the wrapped replica.
+ *
+ * It buffers batches until every correct lane has sighted both transactions of a pair. Let b be the lowest
+ * correct timestamp of the second. With f colluding timestamps below it, b becomes its consensus timestamp
+ * (O-1).
+ *
+ * Up to f lanes may lag behind the horizon (C-2), so it withholds lanes that sighted the first transaction by
+ * b. If at most f such lanes remain, the first is ordered after b and the attack succeeds. It fails exactly
+ * when all 2f + 1 correct lanes sighted the first by b, which is the fairness guarantee.
+ */
+export class UnfairLeader implements StateMachine<Input, Effect> {
+  private readonly inner: StateMachine<Input, Effect>;
+  private readonly self: string;
+  private readonly colluders: ReadonlySet<string>;
+  private readonly correct: readonly string[];
+  private readonly f: number;
+  private readonly pairTracker: PairTracker;
+  private buffered: BufferedBatch[] = [];
+  /** For each lane, the head of the last batch released to the wrapped replica. */
+  private readonly releasedHeads = new Map<string, Nanos>();
+  private readonly settled = new Set<Pair>();
+  private readonly seen = new Map<Pair, Map<string, PairTimestamps>>();
+  /** The pair under attack. Once `decided`, the attack is waiting for the wrapped replica to propose. */
+  private target: { readonly pair: Pair; readonly since: Nanos; decided: boolean } | undefined;
+
+  constructor(
+    inner: StateMachine<Input, Effect>,
+    self: ValidatorKey,
+    validators: readonly ValidatorKey[],
+    colluders: readonly ValidatorKey[],
+    pairTracker: PairTracker,
+  ) {
+    this.inner = inner;
+    this.self = bytesToKey(self);
+    this.colluders = new Set(colluders.map(bytesToKey));
+    this.correct = validators.map(bytesToKey).filter((key) => !this.colluders.has(key));
+    this.f = colluders.length;
+    this.pairTracker = pairTracker;
+  }
+
+  step(input: Input): readonly Effect[] {
+    const effects: Effect[] = [];
+    const lane = isBatch(input) ? bytesToKey(input.message.batch.lane) : this.self;
+    if (isBatch(input)) this.recordSightings(input.message.batch, lane);
+    if (isBatch(input) && lane !== this.self) this.buffered.push({ input, batch: input.message.batch, lane });
+    else this.stepInner(input, effects);
+    this.advanceAttack(input.now, effects);
+    return effects;
+  }
+
+  private stepInner(input: Input, effects: Effect[]): void {
+    for (const effect of this.inner.step(input)) {
+      effects.push(effect);
+      const isProposal = effect.kind === "broadcast" && effect.message.kind === "preprepare";
+      if (isProposal && this.target?.decided === true) this.settle(this.target.pair);
+    }
+  }
+
+  private recordSightings({ sightings }: LaneBatch, lane: string): void {
+    for (const { txid, timestamp } of sightings) {
+      const key = bytesToKey(txid);
+      const pair = this.pairTracker.of(key);
+      if (pair === undefined) continue;
+      const lanes = this.seen.get(pair) ?? new Map<string, PairTimestamps>();
+      this.seen.set(pair, lanes);
+      const seen = lanes.get(lane) ?? { first: undefined, second: undefined };
+      lanes.set(lane, seen);
+      if (key === pair.first) seen.first = timestamp;
+      else seen.second = timestamp;
+    }
+  }
+
+  private settle(pair: Pair): void {
+    this.settled.add(pair);
+    this.target = undefined;
+  }
+
+  private advanceAttack(now: Nanos, effects: Effect[]): void {
+    const pair = this.target?.pair ?? this.openPair();
+    if (pair !== undefined) {
+      this.target ??= { pair, since: now, decided: false };
+      const { target } = this;
+      const isOver = now >= target.since + HOLD;
+      if (!target.decided && (isOver || this.knowsAll(pair))) {
+        target.decided = true;
+        this.decide(pair, now, effects);
+      } else if (isOver && target.decided) this.settle(pair);
+    }
+    // With no pair left to attack, release all buffered batches.
+    if (this.target === undefined && this.openPair() === undefined && !this.isFirstAlone()) {
+      this.release(() => true, now, effects);
+    }
+  }
+
+  private openPair(): Pair | undefined {
+    for (const { batch } of this.buffered) {
+      for (const { txid } of batch.sightings) {
+        const pair = this.pairTracker.of(bytesToKey(txid));
+        if (pair !== undefined && !this.settled.has(pair)) return pair;
+      }
+    }
+    return undefined;
+  }
+
+  /** Whether the first transaction of a pair is buffered and the second has not been submitted yet. */
+  private isFirstAlone(): boolean {
+    return this.buffered.some(({ batch }) =>
+      batch.sightings.some((it) => this.pairTracker.isWaitingFor(bytesToKey(it.txid))),
+    );
+  }
+
+  /** Whether all correct lanes have sighted both transactions, and all colluding lanes the second. */
+  private knowsAll(pair: Pair): boolean {
+    const lanes = this.seen.get(pair);
+    const colludersReady = [...this.colluders].every((lane) => lanes?.get(lane)?.second !== undefined);
+    return (
+      colludersReady &&
+      this.correct.every((lane) => {
+        const seen = lanes?.get(lane);
+        return seen?.first !== undefined && seen.second !== undefined;
+      })
+    );
+  }
+
+  private decide(pair: Pair, now: Nanos, effects: Effect[]): void {
+    const lanes = this.seen.get(pair) ?? new Map<string, PairTimestamps>();
+    const seconds = this.correct.flatMap((lane) => {
+      const timestamp = lanes.get(lane)?.second;
+      return timestamp === undefined ? [] : [{ lane, timestamp }];
+    });
+    const [lowest, ...others] = seconds;
+    if (lowest === undefined) {
+      this.settle(pair);
+      return;
+    }
+    const b = others.reduce((min, it) => (it.timestamp < min.timestamp ? it : min), lowest);
+    const early = this.correct.filter((lane) => (lanes.get(lane)?.first ?? b.timestamp + 1n) <= b.timestamp);
+    const withheld = new Set(early.filter((lane) => lane !== b.lane).slice(0, this.f));
+    if (early.length - withheld.size > this.f) {
+      this.settle(pair);
+      return;
+    }
+    // Release the lane with timestamp b first, so that the second transaction is due at any horizon the
+    // others complete.
+    this.release(({ lane }) => lane === b.lane && !this.isPast(lane, b.timestamp), now, effects);
+    this.release(({ lane }) => !withheld.has(lane) && !this.isPast(lane, b.timestamp), now, effects);
+  }
+
+  /** Whether the wrapped replica already has the lane up to this timestamp. */
+  private isPast(lane: string, timestamp: Nanos): boolean {
+    return (this.releasedHeads.get(lane) ?? 0n) >= timestamp;
+  }
+
+  private release(isWanted: (it: BufferedBatch) => boolean, now: Nanos, effects: Effect[]): void {
+    const remaining: BufferedBatch[] = [];
+    const { buffered } = this;
+    this.buffered = [];
+    for (const it of buffered) {
+      if (!isWanted(it)) {
+        remaining.push(it);
+        continue;
+      }
+      this.releasedHeads.set(it.lane, it.batch.head);
+      this.stepInner({ ...it.input, now }, effects);
+    }
+    this.buffered = [...remaining, ...this.buffered];
+  }
+}

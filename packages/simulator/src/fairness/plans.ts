@@ -1,0 +1,78 @@
+import { Prng } from "@touchmark/core";
+import { type Plan, quietPlan, type Submission } from "../plan/plan.ts";
+import { maxFaulty } from "../plan/random-set-changes.ts";
+import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
+
+/** The message delay (md) of all fairness runs. */
+export const MD: SimTime = 10 * MILLIS;
+
+/** Maximum gap within a pair, in md. This is about the time to deliver a transaction. */
+const CONCURRENT_WITHIN = 5;
+/** Pairs are far enough apart not to affect each other. */
+const PAIR_EVERY = 300 * MILLIS;
+const TRANSACTION_BYTES = 200;
+const VALID_FOR = 60 * SECONDS;
+const LOAD_PER_SECOND = 1_000;
+
+interface PlanBase {
+  readonly seed: number;
+  readonly validators: number;
+  /** Maximum jitter added to the message delay. Most messages get far less. */
+  readonly spread: SimTime;
+  readonly submissions: readonly Submission[];
+}
+
+function planOf({ seed, validators, spread, submissions }: PlanBase): Plan {
+  const quiet = quietPlan({ seed, validators });
+  const instant = { min: 0, spread: 0 };
+  return {
+    ...quiet,
+    hosts: quiet.hosts.map((traits) => ({
+      ...traits,
+      disk: instant,
+      execution: { ...instant, perTransaction: 0 },
+      bodyTiming: { checkMin: 0, checkSpread: 0, forwardTo: 0 },
+    })),
+    links: { ...quiet.links, minDelay: quiet.links.minDelay.map((row) => row.map(() => MD)), spread },
+    submissions,
+    // Disables filler transactions, which would come between the two transactions of a pair.
+    targetHeight: 0,
+    deadline: (submissions.at(-1)?.at ?? 0) + 30 * SECONDS,
+  };
+}
+
+function submit(at: SimTime, to: number): Submission {
+  return { at, to: [to], validFor: VALID_FOR, bytes: TRANSACTION_BYTES, sender: "known", isJunk: false };
+}
+
+/**
+ * A sequence of concurrent pairs. The two transactions of a pair go to different correct validators, less
+ * than 5 md apart. Validators 0 to f − 1 may be Byzantine, and validator 0 leads.
+ */
+export function pairsPlan(seed: number, validators: number, pairs: number): Plan {
+  const prng = new Prng(seed).fork("pairs");
+  const byzantine = maxFaulty(validators);
+  const correct = Array.from({ length: validators - byzantine }, (_, at) => byzantine + at);
+  const submissions = Array.from({ length: pairs }, (_, pair) => {
+    const [first = byzantine, second = byzantine] = prng.shuffle(correct);
+    const at = (pair + 1) * PAIR_EVERY;
+    const gap = 1 + prng.below(CONCURRENT_WITHIN * MD);
+    return [submit(at, first), submit(at + gap, second)];
+  }).flat();
+  return planOf({ seed, validators, spread: MD, submissions });
+}
+
+/** One transaction through each validator, on an idle chain without jitter. */
+export function singlesPlan(seed: number, validators: number): Plan {
+  const submissions = Array.from({ length: validators }, (_, at) => submit((at + 1) * PAIR_EVERY, at));
+  return planOf({ seed, validators, spread: 0, submissions });
+}
+
+/** A steady load of 1,000 transactions per second. */
+export function loadPlan(seed: number, validators: number, transactions: number): Plan {
+  const every = SECONDS / LOAD_PER_SECOND;
+  const submissions = Array.from({ length: transactions }, (_, at) =>
+    submit(PAIR_EVERY + at * every, at % validators),
+  );
+  return planOf({ seed, validators, spread: MD, submissions });
+}

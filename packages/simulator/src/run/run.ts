@@ -1,0 +1,146 @@
+import { Replica } from "@touchmark/consensus";
+import { Nanos } from "@touchmark/core";
+import { LeaderOrdered } from "../baseline/leader-ordered.ts";
+import { Checker } from "../checker/checker.ts";
+import { defaultProgress } from "../checker/progress.ts";
+import { PROPERTY_NAMES, type PropertyName, type RunSetup } from "../checker/property.ts";
+import type { Plan } from "../plan/plan.ts";
+import { type PlanOptions, randomPlan } from "../plan/random-plan.ts";
+import type { PlantedFault } from "../planted-faults/planted-faults.ts";
+import type { RunListener } from "../world/events.ts";
+import type { CreateReplica } from "../world/host.ts";
+import { SECONDS, type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
+import { Cluster } from "./cluster.ts";
+import { RunCounter, type RunCounts } from "./counts.ts";
+
+/** A consensus protocol to simulate, and the properties that it guarantees. */
+export interface Protocol {
+  readonly createReplica: CreateReplica;
+  readonly properties: readonly PropertyName[];
+  /** Whether it supports validator set changes. */
+  readonly hasEpochs: boolean;
+}
+
+/** Leader-ordered PBFT guarantees safety and liveness, but not a fair order. */
+const BASELINE_PROPERTIES: readonly PropertyName[] = [
+  "agreement",
+  "no-double-sign",
+  "at-most-once",
+  "progress",
+];
+
+export const DEFAULT_PROTOCOL = "touchmark";
+
+export const PROTOCOLS: ReadonlyMap<string, Protocol> = new Map<string, Protocol>([
+  [
+    DEFAULT_PROTOCOL,
+    {
+      createReplica: (config, rules) => new Replica(config, rules),
+      properties: PROPERTY_NAMES,
+      hasEpochs: true,
+    },
+  ],
+  [
+    "leader-ordered",
+    {
+      createReplica: (config) => new LeaderOrdered(config),
+      properties: BASELINE_PROPERTIES,
+      hasEpochs: false,
+    },
+  ],
+]);
+
+export interface RunOptions {
+  readonly protocol: Protocol;
+  readonly plan: PlanOptions;
+  readonly plantedFault?: PlantedFault | undefined;
+  readonly listeners?: readonly RunListener[];
+}
+
+/** A violated checker property, or a failure of a correct host that the simulator observed directly. */
+export interface RunViolation {
+  readonly property: string;
+  readonly detail: string;
+  /** The error that the replica threw, if any. */
+  readonly cause?: unknown;
+}
+
+export interface RunResult {
+  readonly seed: number;
+  readonly violations: readonly RunViolation[];
+  readonly counts: RunCounts;
+}
+
+const PPM = 1_000_000;
+/** An unfinished run continues this long past the liveness bound, so that the checker can report it. */
+const AFTER_BOUND = 5 * SECONDS;
+
+/** The largest possible error of a correct host's clock up to `until`. */
+function largestClockError(plan: Plan, until: SimTime): SimTime {
+  const errors = plan.hosts.map(({ adversary, clock }, host) => {
+    if (adversary !== undefined) return 0;
+    let jumped = 0;
+    for (const fault of plan.faults) {
+      if (fault.kind === "clockJump" && fault.host === host) jumped += Math.abs(fault.by);
+    }
+    return Math.abs(clock.offset) + jumped + Math.ceil((Math.abs(clock.driftPpm) * until) / PPM);
+  });
+  return Math.max(0, ...errors);
+}
+
+/** Derives the checker's configuration from a cluster. */
+export function setupOf(cluster: Cluster): RunSetup {
+  const { plan, world, hosts } = cluster;
+  const validators = world.keys.map((key) => ({
+    key,
+    correct: hosts.filter((it) => it.key === key).every((it) => it.isCorrect),
+  }));
+  const setup = {
+    chain: world.chain,
+    params: plan.params,
+    genesis: world.genesis,
+    validators,
+    verifier: world.signatures,
+    healedAt: toNanos(plan.healedAt),
+    delayMax: toDuration(Math.max(...plan.links.minDelay.flat()) + plan.links.spread),
+    clockErrorMax: toDuration(largestClockError(plan, plan.deadline)),
+  };
+  return { ...setup, progress: defaultProgress(setup, toDuration(plan.healedAt)) };
+}
+
+/** The failures that the simulator observed directly, as violations. */
+export function failuresOf(cluster: Cluster): readonly RunViolation[] {
+  return cluster.failures.map(({ host, property, detail, cause }) => ({
+    property,
+    detail: `host ${host}: ${detail}`,
+    cause,
+  }));
+}
+
+/** Runs a plan to completion and checks the protocol's properties. */
+export function runPlan(plan: Plan, options: Omit<RunOptions, "plan">): RunResult {
+  const { protocol, plantedFault } = options;
+  const { createReplica } = protocol;
+  const cluster = new Cluster(
+    plantedFault === undefined ? { plan, createReplica } : { plan, createReplica, plantedFault },
+  );
+  const setup = setupOf(cluster);
+  // Without lanes, one validator's sighting puts no obligation on the others.
+  const { delayMax: _, ...laneless } = setup;
+  const hasLanes = protocol.properties.includes("lane-integrity");
+  const checker = new Checker(hasLanes ? setup : laneless, protocol.properties);
+  const counter = new RunCounter();
+  for (const listener of [checker, counter, ...(options.listeners ?? [])]) cluster.listen(listener);
+  const within = toSimTime(setup.progress?.within ?? Nanos.of(0n));
+  cluster.runToEnd(Math.max(plan.deadline, plan.healedAt + within + AFTER_BOUND));
+  const violations = checker.finish({ at: toNanos(cluster.now) });
+  const counts = counter.counts(cluster.now, cluster.world.scheduler.count);
+  return { seed: plan.seed, violations: [...failuresOf(cluster), ...violations], counts };
+}
+
+/** Runs the random plan of a seed. The same seed and options always give the same run. */
+export function runSeed(seed: number, options: RunOptions): RunResult {
+  const { protocol } = options;
+  const plan = randomPlan(seed, { ...options.plan, epochs: options.plan.epochs && protocol.hasEpochs });
+  return runPlan(plan, options);
+}

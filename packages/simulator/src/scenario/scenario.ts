@@ -1,0 +1,118 @@
+import type { Message } from "@touchmark/consensus";
+import type { PropertyName } from "../checker/property.ts";
+import type { SimTime } from "../world/time.ts";
+import type { PlannedSetChange } from "../world/world.ts";
+
+/** Selects packets. An undefined field matches everything. */
+export interface TrafficFilter {
+  readonly kinds: ReadonlySet<string> | undefined;
+  readonly from: ReadonlySet<number> | undefined;
+  readonly to: ReadonlySet<number> | undefined;
+  readonly height: number | undefined;
+  readonly view: number | undefined;
+}
+
+/** The last rule that matches a packet decides what happens to it. */
+export interface TrafficRule {
+  readonly filter: TrafficFilter;
+  readonly action: "drop" | "pass" | "hold" | { readonly delay: SimTime };
+}
+
+/** An exact value, or a minimum if `orMore` is set. */
+export interface ExpectedNumber {
+  readonly number: number;
+  readonly orMore: boolean;
+}
+
+/** A condition on the hosts in `at`, or on all running correct hosts. */
+export type Expectation = { readonly at: readonly number[] | undefined } & (
+  | { readonly of: "height" | "final" | "view" | "epoch"; readonly expected: ExpectedNumber }
+  | { readonly of: "delivered" | "undelivered" | "order"; readonly names: readonly string[] }
+  | { readonly of: "evidence"; readonly against: number }
+  | { readonly of: "no fork" | "no view change" | "no complaint" }
+);
+
+export type Step = { readonly line: number; readonly text: string } & (
+  | { readonly kind: "run"; readonly length: SimTime }
+  | {
+      readonly kind: "submit";
+      readonly names: readonly string[];
+      readonly count: number;
+      readonly to: readonly number[];
+      readonly every: SimTime;
+      readonly validFor: SimTime | undefined;
+    }
+  | { readonly kind: "ready"; readonly host: number; readonly to: readonly number[] }
+  | { readonly kind: "traffic"; readonly rule: TrafficRule }
+  | { readonly kind: "release"; readonly filter: TrafficFilter | undefined }
+  | { readonly kind: "heal" }
+  | { readonly kind: "crash" | "restart"; readonly hosts: readonly number[] }
+  | { readonly kind: "execution"; readonly hosts: readonly number[]; readonly factor: number }
+  | { readonly kind: "clock"; readonly host: number; readonly by: number }
+  | {
+      readonly kind: "propose";
+      readonly host: number;
+      readonly view: number;
+      readonly height: number;
+      readonly ofView: number;
+      readonly to: readonly number[];
+    }
+  | { readonly kind: "expect"; readonly expectation: Expectation; readonly within: SimTime }
+);
+
+/** How a planted fault is detected: by a checker property, a halted replica or an unmet expectation. */
+export type ViolationName = PropertyName | "halt" | "expectation";
+
+export interface ExpectedFailure {
+  readonly plantedFault: string;
+  readonly violation: ViolationName;
+}
+
+/** A parsed `.scenario` file. */
+export interface Scenario {
+  readonly validators: number;
+  readonly seed: number;
+  readonly window: number | undefined;
+  readonly links: SimTime;
+  readonly execution: SimTime;
+  readonly disk: SimTime;
+  /** Parameter overrides by name. Durations are in nanoseconds. */
+  readonly params: ReadonlyMap<string, bigint | number>;
+  readonly byzantine: ReadonlySet<number>;
+  /** The keys that get a second host. These hosts are numbered last, in this order. */
+  readonly twins: readonly number[];
+  readonly joiners: number;
+  readonly setChanges: readonly PlannedSetChange[];
+  readonly expectedFailures: readonly ExpectedFailure[];
+  readonly steps: readonly Step[];
+}
+
+/** A `Record`, so that the compiler reports any message kind missing here. */
+const MESSAGES: Readonly<Record<Message["kind"], true>> = {
+  batch: true,
+  preprepare: true,
+  prepare: true,
+  commit: true,
+  final: true,
+  viewChange: true,
+  newView: true,
+  complaint: true,
+  evidence: true,
+  offer: true,
+  getBatches: true,
+  getCut: true,
+  cut: true,
+  getBlock: true,
+  block: true,
+  finality: true,
+  ping: true,
+  pong: true,
+  getSnapshot: true,
+  snapshot: true,
+  getChunks: true,
+  chunk: true,
+  committed: true,
+};
+
+/** The kinds that traffic rules accept: all consensus messages, plus transaction body traffic. */
+export const TRAFFIC: readonly string[] = [...Object.keys(MESSAGES), "body", "askBody"];

@@ -1,0 +1,66 @@
+import type { Message } from "@touchmark/consensus";
+import type { Network, Packet } from "../world/network.ts";
+import type { Scheduler } from "../world/time.ts";
+import type { TrafficFilter, TrafficRule } from "./scenario.ts";
+
+function heightOf(message: Message | undefined): number | undefined {
+  if (message === undefined) return undefined;
+  if ("cut" in message) return message.cut.height;
+  if ("finality" in message) return message.finality?.height;
+  return "height" in message ? message.height : undefined;
+}
+
+function viewOf(message: Message | undefined): number | undefined {
+  return message !== undefined && "view" in message ? message.view : undefined;
+}
+
+function matches({ kinds, from, to, height, view }: TrafficFilter, packet: Packet): boolean {
+  return (
+    kinds?.has(packet.traffic) !== false &&
+    from?.has(packet.from) !== false &&
+    to?.has(packet.to) !== false &&
+    (height === undefined || height === heightOf(packet.message)) &&
+    (view === undefined || view === viewOf(packet.message))
+  );
+}
+
+/** Applies a scenario's traffic rules to the network and stores held packets. */
+export class ScriptedGate {
+  private readonly scheduler: Scheduler;
+  private rules: readonly TrafficRule[] = [];
+  private held: { readonly packet: Packet; readonly forward: () => void }[] = [];
+
+  constructor(scheduler: Scheduler, network: Network) {
+    this.scheduler = scheduler;
+    network.gate = (packet, forward) => this.decide(packet, forward);
+  }
+
+  add(rule: TrafficRule): void {
+    this.rules = [...this.rules, rule];
+  }
+
+  private decide(packet: Packet, forward: () => void): void {
+    const action = this.rules.findLast(({ filter }) => matches(filter, packet))?.action ?? "pass";
+    if (action === "pass") forward();
+    else if (action === "hold") this.held.push({ packet, forward });
+    else if (action !== "drop") this.scheduler.after(action.delay, forward);
+  }
+
+  /**
+   * Forwards the held packets that match. Without a filter, forwards all of them and removes the `hold`
+   * rules.
+   */
+  release(filter?: TrafficFilter): void {
+    const { held } = this;
+    const isReleased = ({ packet }: { readonly packet: Packet }) =>
+      filter === undefined || matches(filter, packet);
+    this.held = held.filter((it) => !isReleased(it));
+    if (filter === undefined) this.rules = this.rules.filter(({ action }) => action !== "hold");
+    for (const it of held) if (isReleased(it)) it.forward();
+  }
+
+  heal(): void {
+    this.rules = [];
+    this.release();
+  }
+}

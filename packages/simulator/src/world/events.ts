@@ -1,0 +1,101 @@
+import type {
+  Block,
+  ExecutionResult,
+  FinalityCertificate,
+  Message,
+  ReplicaEvent,
+  ValidatorKey,
+} from "@touchmark/consensus";
+import type { Nanos, Txid } from "@touchmark/core";
+import { type Scheduler, type SimTime, toNanos } from "./time.ts";
+
+/**
+ * An event of a simulated run, and the only input to the checker and to traces. The simulator records all
+ * events itself, except `replicaEvent`, which a replica emits.
+ */
+export type RunEvent = {
+  /** Simulated time, which replicas cannot read. */
+  readonly at: Nanos;
+  /** The host number. Twins are separate hosts with the same key. */
+  readonly host: number;
+} & (
+  | {
+      readonly kind: "started";
+      readonly key: ValidatorKey;
+      readonly correct: boolean;
+      readonly how: "genesis" | "restart" | "wiped" | "joiner";
+    }
+  | { readonly kind: "crashed" }
+  | { readonly kind: "halted"; readonly diagnosis: string }
+  /** A client created a well-formed transaction. */
+  | { readonly kind: "submitted"; readonly txid: Txid; readonly validUntil: Nanos; readonly bytes: number }
+  /**
+   * A complete body arrived and is not verified yet. `clock` is the host's own reading. Emitted before each
+   * `arrived` input, including invalid and duplicate bodies.
+   */
+  | { readonly kind: "arrived"; readonly txid: Txid; readonly clock: Nanos }
+  /** The host's clock jumped. `clock` is its reading before the jump. */
+  | { readonly kind: "clockSet"; readonly clock: Nanos }
+  | { readonly kind: "sent"; readonly message: Message; readonly to: number }
+  | { readonly kind: "received"; readonly message: Message; readonly from: number }
+  | { readonly kind: "delivered"; readonly block: Block }
+  /** Y-1: the host adopted a snapshot and continues after this height. */
+  | { readonly kind: "adopted"; readonly height: number }
+  /** E-1: the result of executing a delivered block. */
+  | { readonly kind: "executed"; readonly executed: ExecutionResult }
+  | { readonly kind: "final"; readonly finality: FinalityCertificate }
+  | { readonly kind: "replicaEvent"; readonly replicaEvent: ReplicaEvent }
+  | { readonly kind: "attack"; readonly adversary: string; readonly description: string }
+  | { readonly kind: "network"; readonly change: "partition" | "heal" | "slow"; readonly description: string }
+);
+
+export type RunEventKind = RunEvent["kind"];
+
+/** The host number of events that belong to a client or to the network. */
+export const NO_HOST = -1;
+
+export interface RunListener {
+  /** The event kinds to observe. Frequent events are not created unless a listener subscribes to them. */
+  readonly kinds: ReadonlySet<RunEventKind> | "all";
+  observe(event: RunEvent): void;
+}
+
+/** Dispatches run events to listeners. */
+export class EventBus {
+  private readonly scheduler: Scheduler;
+  private readonly listeners: RunListener[] = [];
+  private readonly subscribedKinds = new Set<RunEventKind>();
+  private wantsAll = false;
+  private cachedAt: SimTime = 0;
+  private cached: Nanos = toNanos(0);
+
+  constructor(scheduler: Scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  listen(listener: RunListener): void {
+    this.listeners.push(listener);
+    if (listener.kinds === "all") this.wantsAll = true;
+    else for (const kind of listener.kinds) this.subscribedKinds.add(kind);
+  }
+
+  wants(kind: RunEventKind): boolean {
+    return this.wantsAll || this.subscribedKinds.has(kind);
+  }
+
+  /** The current simulated time. Cached because many events share one instant. */
+  get at(): Nanos {
+    const { now } = this.scheduler;
+    if (now !== this.cachedAt) {
+      this.cachedAt = now;
+      this.cached = toNanos(now);
+    }
+    return this.cached;
+  }
+
+  emit(event: RunEvent): void {
+    for (const listener of this.listeners) {
+      if (listener.kinds === "all" || listener.kinds.has(event.kind)) listener.observe(event);
+    }
+  }
+}

@@ -1,0 +1,509 @@
+import {
+  type ArchivedBlock,
+  type ArchiveStore,
+  batchDigest,
+  type Chain,
+  type Committee,
+  type Effect,
+  type FinalityCertificate,
+  type Input,
+  type LaneBatch,
+  type Message,
+  mayBeSighted,
+  ownMessage,
+  type ReplicaConfig,
+  RULES,
+  type Rules,
+  readerLimits,
+  type StateMachine,
+  serveFromArchive,
+  startingPoint,
+  type ValidatorKey,
+} from "@touchmark/consensus";
+import {
+  assertNever,
+  bytesToKey,
+  type Digest,
+  Epoch,
+  equalBytes,
+  type Height,
+  isRejection,
+  type Nanos,
+  type Prng,
+} from "@touchmark/core";
+import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
+import type { Adversary, AdversaryContext, CreateAdversary } from "./adversary.ts";
+import {
+  type BodyOrigin,
+  type BodySource,
+  BodyStore,
+  type BodyStorePorts,
+  type BodyTiming,
+} from "./body-store.ts";
+import { Disk, type DiskSpeed, WalTruncator } from "./disk.ts";
+import { type ExecutionSpeed, Executor } from "./executor.ts";
+import type { ModelState } from "./model-state.ts";
+import { Clock, type SimTime, toNanos, toSimTime, WakeTimer } from "./time.ts";
+import { acceptsSender, type SimTransaction } from "./transactions.ts";
+import type { Endpoint, World } from "./world.ts";
+
+/** Any state machine that turns inputs into effects can be simulated. */
+export type CreateReplica = (config: ReplicaConfig, rules: Rules) => StateMachine<Input, Effect>;
+
+export interface HostTraits {
+  /** Index into `World.keys`. Twins share a key. */
+  readonly key: number;
+  /** Index of this host among the hosts that run the same key. */
+  readonly twinIndex: number;
+  /** The adversary that controls the host, if any. */
+  readonly adversary: string | undefined;
+  readonly clock: { readonly offset: number; readonly driftPpm: number };
+  readonly disk: DiskSpeed;
+  readonly execution: ExecutionSpeed;
+  readonly bodyTiming: BodyTiming;
+  /** Y-1: the host is an archive node and stores all blocks. */
+  readonly archives?: true;
+}
+
+export interface HostSetup {
+  readonly traits: HostTraits;
+  readonly createReplica: CreateReplica;
+  readonly createAdversary: CreateAdversary | undefined;
+  readonly plantedFault: PlantedFault | undefined;
+}
+
+export type StartKind = "genesis" | "restart" | "wiped" | "joiner";
+
+/**
+ * A simulated host: runs a replica and performs its effects, with its own clock, disk, body store and
+ * executor.
+ */
+export class Host implements Endpoint {
+  readonly number: number;
+  readonly key: ValidatorKey;
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly executor: Executor;
+  readonly bodies: BodyStore;
+  readonly archive: MemoryArchive;
+  readonly isCorrect: boolean;
+  private readonly world: World;
+  private readonly setup: HostSetup;
+  private readonly recoverWal: HostBehaviour["recover"];
+  private readonly prng: Prng;
+  private readonly wake: WakeTimer;
+  private readonly truncation: WalTruncator;
+  private readonly committees: CommitteeHistory;
+  private replica: StateMachine<Input, Effect> | undefined;
+  private adversary: Adversary | undefined;
+  private status: "down" | "up" | "halted" = "down";
+  /** Incremented on every stop, which cancels the callbacks scheduled before it. */
+  private incarnation = 0;
+  /** S-3: a host that has lost its WAL never signs again. */
+  private lostWal = false;
+  private delivered = 0;
+  private final = 0;
+
+  constructor(world: World, number: number, setup: HostSetup) {
+    const { traits, plantedFault } = setup;
+    const behaviour = { ...CORRECT_HOST, ...plantedFault?.hostBehaviour };
+    const { scheduler } = world;
+    this.world = world;
+    this.number = number;
+    this.setup = setup;
+    this.recoverWal = behaviour.recover;
+    this.key = world.keyAt(traits.key);
+    this.isCorrect = setup.createAdversary === undefined;
+    if (!this.isCorrect) world.colluders.add(this.key);
+    // Fork labels feed the random streams: changing one changes every run.
+    this.prng = world.prng.fork(`machine ${number}`);
+    this.clock = new Clock(traits.clock.offset, traits.clock.driftPpm);
+    this.disk = new Disk(scheduler, this.prng.fork("disk"), traits.disk, behaviour.waitsForDisk);
+    this.executor = new Executor(world.ledger, scheduler, this.prng.fork("executor"), traits.execution, {
+      onExecuted: (state) => this.executed(state),
+      onInvalidBlock: (diagnosis) => this.fail("delivery", diagnosis),
+    });
+    this.bodies = new BodyStore(
+      this.bodyStorePorts(),
+      traits.bodyTiming,
+      readerLimits(world.params),
+      behaviour.timestampsArrival,
+    );
+    this.archive = new MemoryArchive(world.chain);
+    this.truncation = new WalTruncator(this.disk, this.executor, this.prng, (delay, run) =>
+      this.after(delay, run),
+    );
+    this.wake = new WakeTimer(scheduler, this.clock, () => this.step({ kind: "tick", now: this.time }));
+    this.committees = new CommitteeHistory(world, this.key);
+  }
+
+  get isUp(): boolean {
+    return this.status === "up";
+  }
+
+  get hasLostWal(): boolean {
+    return this.lostWal;
+  }
+
+  get deliveredHeight(): number {
+    return this.delivered;
+  }
+
+  get finalHeight(): number {
+    return this.final;
+  }
+
+  private get time(): Nanos {
+    return this.clock.read(this.world.scheduler.now);
+  }
+
+  start(how: StartKind): void {
+    if (this.status !== "down") return;
+    this.status = "up";
+    const { chain, params, genesis, events } = this.world;
+    const records = this.recoverWal(this.disk.read());
+    const { height: stateHeight, executed } = this.executor.newest;
+    const recovered = { records, stateHeight, admission: executed.admission, observeOnly: this.lostWal };
+    this.bodies.restore(startingPoint(recovered).records);
+    const own = { chain, params, genesis, signer: this.world.signerOf(this.key) };
+    const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
+    this.replica = this.setup.createReplica(config, this.setup.plantedFault?.rules ?? RULES);
+    this.adversary = this.setup.createAdversary?.(this.adversaryContext());
+    const origin = { at: events.at, host: this.number, key: this.key, correct: this.isCorrect };
+    events.emit({ ...origin, kind: "started", how });
+    this.step({ kind: "start", now: this.time, recovered });
+  }
+
+  /** Loses all memory and a random suffix of the unsynced WAL records. */
+  crash(): void {
+    if (this.status !== "up") return;
+    this.stop("down");
+    const { events } = this.world;
+    events.emit({ at: events.at, host: this.number, kind: "crashed" });
+    this.disk.crash();
+    this.bodies.crash();
+    this.executor.crash();
+  }
+
+  /** Replaces the disk of a stopped host with an empty one or an old copy. */
+  loseWal(keptRecords: number): void {
+    if (this.status !== "down") return;
+    this.lostWal = true;
+    this.disk.wipe(keptRecords);
+    this.bodies.wipe();
+    this.executor.wipe();
+  }
+
+  jumpClock(by: number): void {
+    const { events } = this.world;
+    events.emit({ at: events.at, host: this.number, kind: "clockSet", clock: this.time });
+    this.clock.jump(this.world.scheduler.now, by);
+    this.wake.clockJumped();
+  }
+
+  receive(from: Endpoint, message: Message): void {
+    if (!this.isUp) return;
+    const { events, verification } = this.world;
+    if (events.wants("received")) {
+      events.emit({ at: events.at, host: this.number, kind: "received", message, from: from.number });
+    }
+    const verified =
+      from === this ? ownMessage(message) : verification.verifyCached(message, this.committees.known);
+    if (!isRejection(verified))
+      this.step({ kind: "message", now: this.time, from: from.key, message: verified });
+  }
+
+  receiveBody(transaction: SimTransaction, origin: BodyOrigin, source?: BodySource): void {
+    if (this.isUp) this.bodies.arrive(transaction, origin, source);
+  }
+
+  onBodyRequest(by: Endpoint, transaction: SimTransaction): void {
+    if (!this.isUp || !this.bodies.serves(transaction)) return;
+    if (this.adversary?.sendsBody?.(transaction, by.key) === false) return;
+    this.world.sendBody(this, by, transaction, "fetched");
+  }
+
+  private step(input: Input): void {
+    const { replica, adversary } = this;
+    if (!this.isUp || replica === undefined) return;
+    try {
+      const effects = replica.step(input);
+      for (const effect of adversary?.intercept(input, effects) ?? effects) this.perform(effect);
+    } catch (thrown) {
+      this.fail("assertion", String(thrown), thrown);
+    }
+  }
+
+  private perform(effect: Effect): void {
+    const { disk } = this;
+    switch (effect.kind) {
+      case "persist":
+        disk.append(effect.record);
+        if (effect.record.kind === "checkpoint") this.truncation.onCheckpoint(effect.record.checkpoint);
+        break;
+      case "adopt":
+        this.committees.learnSet(effect.finality.epoch, effect.validators);
+        disk.whenDurable(() => this.adopt(effect.finality));
+        break;
+      case "send":
+        disk.whenDurable(() => this.send(effect.to, effect.message));
+        break;
+      case "broadcast":
+        disk.whenDurable(() => this.broadcast(effect.message));
+        break;
+      case "wake":
+        this.wake.set(effect.at);
+        break;
+      case "fetch":
+        this.bodies.fetch(effect.txids, effect.from);
+        break;
+      case "release":
+        // Wait for the WAL, or a restart could still need the released bodies.
+        disk.whenDurable(() => this.bodies.release(effect.txids));
+        break;
+      case "dropped":
+        for (const { metadata } of this.bodies.drop(effect.refs))
+          this.observe({
+            kind: "observe",
+            event: { kind: "declined", txid: metadata.txid, reason: "OVERDUE" },
+          });
+        break;
+      case "deliver":
+        this.bodies.delivered(effect.block.transactions.map(({ txid }) => txid));
+        disk.whenDurable(() => this.deliver(effect));
+        break;
+      case "final":
+        disk.whenDurable(() => this.finalize(effect));
+        break;
+      case "archive":
+        disk.whenDurable(() => this.archive.keep(effect.block));
+        break;
+      case "serve":
+        for (const message of serveFromArchive(this.archive, effect.request)) this.send(effect.to, message);
+        break;
+      case "evidence":
+        this.after(0, () => this.accuse(effect.against));
+        break;
+      case "observe":
+        this.observe(effect);
+        break;
+      case "halt":
+        this.fail("halt", effect.diagnosis);
+        break;
+      default:
+        assertNever(effect);
+    }
+  }
+
+  private adopt(finality: FinalityCertificate): void {
+    const { events } = this.world;
+    const { height } = finality;
+    this.delivered = Math.max(this.delivered, height);
+    this.final = Math.max(this.final, height);
+    events.emit({ at: events.at, host: this.number, kind: "adopted", height });
+    this.executor.adopt(finality);
+  }
+
+  /** S-5: resubmits the evidence until the accused is suspended or has left. */
+  private accuse(against: ValidatorKey): void {
+    const { world, executor } = this;
+    const { validators, joiners, suspended } = executor.newest;
+    const accused = world.keys.find((key) => equalBytes(key, against));
+    const signers = [...validators, ...joiners.map((it) => it.key)];
+    if (accused === undefined || !signers.includes(accused) || suspended.includes(accused)) return;
+    world.accuse(this.number, accused);
+    this.after(toSimTime(world.params.ttl), () => this.accuse(accused));
+  }
+
+  private send(to: ValidatorKey, message: Message): void {
+    for (const endpoint of this.world.endpointsOf(to)) {
+      // A message to the host's own key is not delivered to its twin.
+      if (endpoint === this || endpoint.key !== this.key) this.world.transmit(this, endpoint, message);
+    }
+  }
+
+  private broadcast(message: Message): void {
+    for (const key of this.committees.others) this.send(key, message);
+    this.world.transmit(this, this, message);
+  }
+
+  private deliver({ block }: Extract<Effect, { readonly kind: "deliver" }>): void {
+    const { events } = this.world;
+    this.delivered = Math.max(this.delivered, block.height);
+    events.emit({ at: events.at, host: this.number, kind: "delivered", block });
+    this.executor.deliver(block);
+  }
+
+  private finalize({ height, finality }: Extract<Effect, { readonly kind: "final" }>): void {
+    const { events } = this.world;
+    this.final = Math.max(this.final, height);
+    events.emit({ at: events.at, host: this.number, kind: "final", finality });
+  }
+
+  private observe({ event: replicaEvent }: Extract<Effect, { readonly kind: "observe" }>): void {
+    const { events } = this.world;
+    if (events.wants("replicaEvent"))
+      events.emit({ at: events.at, host: this.number, kind: "replicaEvent", replicaEvent });
+  }
+
+  private executed(state: ModelState): void {
+    const { events } = this.world;
+    const { executed } = state;
+    this.committees.learn(state);
+    events.emit({ at: events.at, host: this.number, kind: "executed", executed });
+    this.step({ kind: "executed", now: this.time, executed });
+  }
+
+  /** Halts the host. This counts as a failure of the run only if the host is correct. */
+  private fail(property: string, detail: string, cause?: unknown): void {
+    if (this.isCorrect) this.world.failures.push({ host: this.number, property, detail, cause });
+    const { events } = this.world;
+    this.stop("halted");
+    events.emit({ at: events.at, host: this.number, kind: "halted", diagnosis: detail });
+  }
+
+  private stop(status: "down" | "halted"): void {
+    this.status = status;
+    this.incarnation += 1;
+    this.replica = undefined;
+    this.wake.cancel();
+  }
+
+  private after(delay: SimTime, run: () => void): void {
+    const { incarnation } = this;
+    this.world.scheduler.after(delay, () => {
+      if (incarnation === this.incarnation) run();
+    });
+  }
+
+  private get otherEndpoints(): readonly Endpoint[] {
+    return this.committees.others.flatMap((key) => this.world.endpointsOf(key));
+  }
+
+  private bodyStorePorts(): BodyStorePorts {
+    const { world } = this;
+    const { events } = world;
+    return {
+      pool: world.pool,
+      prng: this.prng.fork("content"),
+      after: (delay, run) => this.after(delay, run),
+      input: (input) => this.step({ ...input, now: this.time }),
+      arrived: ({ metadata }) => {
+        const clock = this.time;
+        events.emit({ at: events.at, host: this.number, kind: "arrived", txid: metadata.txid, clock });
+      },
+      peers: () => this.otherEndpoints.map((it) => it.number),
+      hostsOf: (key) => world.endpointsOf(key).map((it) => it.number),
+      now: () => toNanos(world.scheduler.now),
+      isKnown: ({ metadata }) => acceptsSender(metadata.sender, this.executor.newest.height),
+      isTimely: ({ metadata }) => mayBeSighted(metadata.validUntil, this.time, world.params),
+      send: (to, transaction, introducer) =>
+        this.introduce(world.endpoint(to), transaction, introducer < 0 ? this.number : introducer),
+      request: (of, transaction) => world.requestBody(this, world.endpoint(of), transaction),
+    };
+  }
+
+  private introduce(to: Endpoint, transaction: SimTransaction, introducer: number): void {
+    if (this.adversary?.sendsBody?.(transaction, to.key) === false) return;
+    this.world.sendBody(this, to, transaction, "bundle", introducer);
+  }
+
+  private adversaryContext(): AdversaryContext {
+    const { world, committees } = this;
+    const { events } = world;
+    return {
+      chain: world.chain,
+      params: world.params,
+      genesis: world.genesis,
+      key: this.key,
+      signer: world.signerOf(this.key),
+      prng: this.prng.fork("adversary"),
+      pool: world.pool,
+      twinIndex: this.setup.traits.twinIndex,
+      shared: world.sharedBy(this.key),
+      colluders: [...world.colluders],
+      colluderTransactions: world.colluderTransactions,
+      createTransaction: (sender, validUntil, bytes) =>
+        world.createColluderTransaction(this.prng, sender, validUntil, bytes),
+      committee: () => committees.committee,
+      peers: () => committees.others,
+      reportAttack: (act) => {
+        const adversary = this.setup.traits.adversary ?? "";
+        events.emit({ at: events.at, host: this.number, kind: "attack", adversary, description: act });
+      },
+      later: (delay, effects) => {
+        this.after(delay, () => {
+          for (const effect of effects) this.perform(effect);
+        });
+      },
+      sendBody: (transaction, to) => {
+        for (const key of to) {
+          for (const endpoint of world.endpointsOf(key))
+            world.sendBody(this, endpoint, transaction, "bundle");
+        }
+      },
+    };
+  }
+}
+
+/** The committees that one host has learned from its executed states. */
+export class CommitteeHistory {
+  private readonly world: World;
+  private readonly committees = new Map<number, Committee>();
+  private current: Committee;
+  /** Broadcast recipients: all other keys. Those outside the validator set follow the chain (E-2). */
+  readonly others: readonly ValidatorKey[];
+
+  constructor(world: World, own: ValidatorKey) {
+    this.world = world;
+    this.current = this.learnSet(Epoch.of(0), world.genesis.validators);
+    this.learn(world.ledger.genesis);
+    this.others = world.keys.filter((key) => key !== own);
+  }
+
+  get known(): ReadonlyMap<number, Committee> {
+    return this.committees;
+  }
+
+  /** The committee of the newest executed height. */
+  get committee(): Committee {
+    return this.current;
+  }
+
+  learn(state: ModelState): void {
+    this.current = this.learnSet(state.epoch, state.validators);
+    this.learnSet(Epoch.of(state.epoch + 1), state.nextValidators);
+  }
+
+  /** Y-1: records the committee of an epoch, which may be ahead of this host's state. */
+  learnSet(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
+    const committee = this.world.committee(epoch, keys);
+    this.committees.set(epoch, committee);
+    return committee;
+  }
+}
+
+/** Y-1: an archive node's block store. It survives crashes. */
+export class MemoryArchive implements ArchiveStore {
+  private readonly chain: Chain;
+  private readonly blocks = new Map<number, ArchivedBlock>();
+  private readonly batches = new Map<string, LaneBatch>();
+
+  constructor(chain: Chain) {
+    this.chain = chain;
+  }
+
+  keep(block: ArchivedBlock): void {
+    if (this.blocks.has(block.cut.height)) return;
+    this.blocks.set(block.cut.height, block);
+    for (const batch of block.batches) this.batches.set(bytesToKey(batchDigest(this.chain, batch)), batch);
+  }
+
+  block(height: Height): ArchivedBlock | undefined {
+    return this.blocks.get(height);
+  }
+
+  batch(digest: Digest): LaneBatch | undefined {
+    return this.batches.get(bytesToKey(digest));
+  }
+}

@@ -1,0 +1,307 @@
+import {
+  type Chain,
+  Committee,
+  type DigestSigner,
+  type Genesis,
+  type Message,
+  MessageVerifier,
+  message as messageSchema,
+  type Params,
+  type ValidatorKey,
+  type Verified,
+  type VerifyCode,
+} from "@touchmark/consensus";
+import {
+  AssertionFailed,
+  bytesToKey,
+  compareBytes,
+  decode,
+  type Epoch,
+  encode,
+  isRejection,
+  must,
+  type Nanos,
+  Prng,
+  type Result,
+  type SignatureVerifier,
+  type Txid,
+  toDigest,
+} from "@touchmark/core";
+import type { BodyOrigin, BodySource } from "./body-store.ts";
+import { SimSignatures, simHasher } from "./crypto.ts";
+import { EventBus, NO_HOST } from "./events.ts";
+import { ModelLedger } from "./model-state.ts";
+import { type LinkQuality, Network } from "./network.ts";
+import { RUN_EPOCH, Scheduler } from "./time.ts";
+import { accusedKey, readyJoiner, type SimTransaction, TransactionRegistry } from "./transactions.ts";
+
+export type KnownCommittees = ReadonlyMap<number, Committee>;
+
+interface CachedVerification {
+  readonly result: Result<Verified, VerifyCode>;
+  /**
+   * The committees that verification looked up. The result is reusable by any host that has the same ones.
+   */
+  readonly committeesUsed: ReadonlyMap<Epoch, Committee | undefined>;
+}
+
+/**
+ * Verifies each message once instead of once per recipient. Hosts share the message object and committees are
+ * interned, so the result depends only on the committees that were looked up.
+ */
+export class VerificationCache {
+  private readonly cache = new WeakMap<Message, CachedVerification>();
+  private readonly verifier: MessageVerifier;
+  private known: KnownCommittees = new Map();
+  private committeesUsed = new Map<Epoch, Committee | undefined>();
+  private readonly rejectionCounts = new Map<string, number>();
+
+  constructor(chain: Chain, signatures: SignatureVerifier) {
+    const committeeOf = (epoch: Epoch): Committee | undefined => {
+      const committee = this.known.get(epoch);
+      this.committeesUsed.set(epoch, committee);
+      return committee;
+    };
+    this.verifier = new MessageVerifier(chain, committeeOf, signatures);
+  }
+
+  /** The number of rejected messages, by code. */
+  get rejections(): ReadonlyMap<string, number> {
+    return this.rejectionCounts;
+  }
+
+  verifyCached(message: Message, known: KnownCommittees): Result<Verified, VerifyCode> {
+    const cache = this.cache.get(message);
+    const result =
+      cache !== undefined && isReusable(cache, known) ? cache.result : this.verify(message, known);
+    if (isRejection(result))
+      this.rejectionCounts.set(result.code, (this.rejectionCounts.get(result.code) ?? 0) + 1);
+    return result;
+  }
+
+  private verify(message: Message, known: KnownCommittees): Result<Verified, VerifyCode> {
+    this.known = known;
+    this.committeesUsed = new Map();
+    const result = this.verifier.verify(message);
+    this.cache.set(message, { result, committeesUsed: this.committeesUsed });
+    return result;
+  }
+}
+
+function isReusable(cache: CachedVerification, known: KnownCommittees): boolean {
+  for (const [epoch, committee] of cache.committeesUsed) if (known.get(epoch) !== committee) return false;
+  return true;
+}
+
+/** The network-facing side of a host. */
+export interface Endpoint {
+  readonly number: number;
+  readonly key: ValidatorKey;
+  receive(from: Endpoint, message: Message): void;
+  receiveBody(transaction: SimTransaction, origin: BodyOrigin, source?: BodySource): void;
+  onBodyRequest(by: Endpoint, transaction: SimTransaction): void;
+}
+
+/** A failure of a correct host that the simulator observes directly, without the checker. */
+export interface Failure {
+  readonly host: number;
+  readonly property: string;
+  readonly detail: string;
+  /** The error that was thrown, if any. */
+  readonly cause?: unknown;
+}
+
+/** E-1: a `SetChange` that identifies keys by their index. */
+export interface PlannedSetChange {
+  readonly height: number;
+  readonly joiner: number | undefined;
+  readonly leaver: number | undefined;
+  readonly suspends: boolean;
+}
+
+export interface WorldSetup {
+  readonly seed: number;
+  readonly params: Params;
+  /** The size of the initial validator set. Its keys are sorted, and the joiners' keys follow them. */
+  readonly validators: number;
+  readonly joiners: number;
+  readonly hosts: number;
+  readonly links: LinkQuality;
+  readonly setChanges: readonly PlannedSetChange[];
+  /** Encodes and decodes every message, so that hosts share only bytes. Slower, but closer to a real node. */
+  readonly encodes: boolean;
+  /** The number of signatures that a certificate needs. A planted fault can lower it. */
+  readonly quorum: (committee: Committee) => number;
+}
+
+/** A committee with an overridden quorum size, for planted faults. */
+export class CommitteeWithQuorum extends Committee {
+  override readonly quorum: number;
+
+  constructor(epoch: Epoch, keys: readonly ValidatorKey[], quorum: number) {
+    super(epoch, keys);
+    this.quorum = quorum;
+  }
+}
+
+const ROOT_BYTES = 32;
+const NO_SENDER = new Uint8Array(0);
+
+/** The environment shared by all hosts of a run: scheduler, network, keys and transactions. */
+export class World {
+  readonly scheduler = new Scheduler();
+  readonly signatures = new SimSignatures();
+  readonly pool = new TransactionRegistry();
+  readonly chain: Chain = { chainId: "simulation", hasher: simHasher };
+  readonly prng: Prng;
+  readonly params: Params;
+  readonly genesis: Genesis;
+  readonly keys: readonly ValidatorKey[];
+  readonly network: Network;
+  readonly events: EventBus;
+  readonly verification = new VerificationCache(this.chain, this.signatures);
+  readonly ledger: ModelLedger;
+  readonly failures: Failure[] = [];
+  /** The keys of all Byzantine hosts. */
+  readonly colluders = new Set<ValidatorKey>();
+  /** The transactions created by Byzantine hosts. */
+  readonly colluderTransactions: SimTransaction[] = [];
+  /** S-5: submits evidence against a validator to the chain. */
+  accuse: (by: number, accused: ValidatorKey) => void = () => undefined;
+  private readonly encodes: boolean;
+  private readonly quorumOf: WorldSetup["quorum"];
+  private readonly committees = new Map<string, Committee>();
+  private readonly endpoints: Endpoint[] = [];
+  private readonly shared = new Map<string, Map<string, string>>();
+  private readonly endpointsByKey = new Map<string, readonly Endpoint[]>();
+  /** Caches `endpointsByKey` by key object, because every message needs the lookup. */
+  private endpointsByObject = new WeakMap<ValidatorKey, readonly Endpoint[]>();
+
+  constructor(setup: WorldSetup) {
+    this.prng = new Prng(setup.seed);
+    this.params = setup.params;
+    this.encodes = setup.encodes;
+    this.quorumOf = setup.quorum;
+    const prng = this.prng.fork("keys");
+    const createKey = (): ValidatorKey => this.signatures.createKey(prng);
+    const validators = Array.from({ length: setup.validators }, createKey).sort(compareBytes);
+    this.keys = [...validators, ...Array.from({ length: setup.joiners }, createKey)];
+    const digest = toDigest(prng.bytes(ROOT_BYTES));
+    this.genesis = { digest, time: RUN_EPOCH, stateRoot: toDigest(prng.bytes(ROOT_BYTES)), validators };
+    const changes = setup.setChanges.map((it) => ({
+      ...it,
+      joiner: it.joiner === undefined ? undefined : this.keyAt(it.joiner),
+      leaver: it.leaver === undefined ? undefined : this.keyAt(it.leaver),
+    }));
+    const senderOf = (txid: Txid): Uint8Array => this.pool.find(txid)?.metadata.sender ?? NO_SENDER;
+    const keyOf = (number: number | undefined) => (number === undefined ? undefined : this.keyAt(number));
+    this.ledger = new ModelLedger(this.genesis, changes, setup.params.ttl, {
+      readyBy: (txid) => keyOf(readyJoiner(senderOf(txid))),
+      accusedBy: (txid) => keyOf(accusedKey(senderOf(txid))),
+    });
+    this.network = new Network(this.scheduler, this.prng.fork("network"), setup.hosts, setup.links);
+    this.events = new EventBus(this.scheduler);
+  }
+
+  keyAt(number: number): ValidatorKey {
+    return must(this.keys[number], "a key with this index");
+  }
+
+  signerOf(key: ValidatorKey): DigestSigner {
+    return this.signatures.signerOf(key);
+  }
+
+  register(endpoint: Endpoint): void {
+    this.endpoints.push(endpoint);
+    const key = bytesToKey(endpoint.key);
+    this.endpointsByKey.set(key, [...(this.endpointsByKey.get(key) ?? []), endpoint]);
+    this.endpointsByObject = new WeakMap();
+  }
+
+  endpoint(number: number): Endpoint {
+    return must(this.endpoints[number], "a host with this number");
+  }
+
+  /** Returns two endpoints for twins. */
+  endpointsOf(key: ValidatorKey): readonly Endpoint[] {
+    const known = this.endpointsByObject.get(key);
+    if (known !== undefined) return known;
+    const endpoints = this.endpointsByKey.get(bytesToKey(key)) ?? [];
+    this.endpointsByObject.set(key, endpoints);
+    return endpoints;
+  }
+
+  /** Interns committees so that they can be compared by identity. */
+  committee(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
+    const name = `${epoch} ${keys.map(bytesToKey).join("")}`;
+    const known = this.committees.get(name);
+    if (known !== undefined) return known;
+    const standard = new Committee(epoch, keys);
+    const quorum = this.quorumOf(standard);
+    const committee = quorum === standard.quorum ? standard : new CommitteeWithQuorum(epoch, keys, quorum);
+    this.committees.set(name, committee);
+    return committee;
+  }
+
+  /** Memory shared by the hosts that run this key. */
+  sharedBy(key: ValidatorKey): Map<string, string> {
+    const name = bytesToKey(key);
+    const shared = this.shared.get(name) ?? new Map<string, string>();
+    this.shared.set(name, shared);
+    return shared;
+  }
+
+  /** Creates a transaction on behalf of a Byzantine host. */
+  createColluderTransaction(
+    prng: Prng,
+    sender: Uint8Array,
+    validUntil: Nanos,
+    bytes: number,
+  ): SimTransaction {
+    const { events } = this;
+    const transaction = this.pool.create(prng, sender, validUntil, bytes, false);
+    const { txid } = transaction.metadata;
+    events.emit({ at: events.at, host: NO_HOST, kind: "submitted", txid, validUntil, bytes });
+    this.colluderTransactions.push(transaction);
+    return transaction;
+  }
+
+  sendBody(
+    from: Endpoint,
+    to: Endpoint,
+    transaction: SimTransaction,
+    origin: BodyOrigin,
+    introducer: number = from.number,
+  ): void {
+    const source = { peer: from.number, introducer };
+    this.network.send(from.number, to.number, "body", () => to.receiveBody(transaction, origin, source));
+  }
+
+  requestBody(from: Endpoint, peer: Endpoint, transaction: SimTransaction): void {
+    this.network.send(from.number, peer.number, "askBody", () => peer.onBodyRequest(from, transaction));
+  }
+
+  transmit(from: Endpoint, to: Endpoint, message: Message): void {
+    const { events } = this;
+    if (events.wants("sent")) {
+      events.emit({ at: events.at, host: from.number, kind: "sent", message, to: to.number });
+    }
+    const arriving = this.encodes && from !== to ? this.roundTrip(from, message) : message;
+    this.network.send(from.number, to.number, message.kind, () => to.receive(from, arriving), message);
+  }
+
+  private roundTrip(from: Endpoint, message: Message): Message {
+    let reason: string;
+    try {
+      const decoded = decode(messageSchema, encode(messageSchema, message));
+      if (!isRejection(decoded)) return decoded;
+      reason = decoded.toString();
+    } catch (thrown) {
+      if (!(thrown instanceof AssertionFailed)) throw thrown;
+      reason = thrown.message;
+    }
+    const detail = `a ${message.kind} message failed to round-trip through the codec: ${reason}`;
+    this.failures.push({ host: from.number, property: "wire", detail });
+    return message;
+  }
+}

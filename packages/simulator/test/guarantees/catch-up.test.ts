@@ -1,0 +1,6 @@
+import { catchUpTests, wipeTests } from "./catch-up.ts";
+import { range } from "./plans.ts";
+
+catchUpTests(200);
+// Regression: seed 79 once sent a FINAL that was in the restored WAL but had never been sent before.
+wipeTests([...range(5), 79]);

@@ -1,0 +1,3 @@
+import { longAbsenceTests } from "./long-absence.ts";
+
+longAbsenceTests(24);

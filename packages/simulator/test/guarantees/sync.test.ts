@@ -1,0 +1,28 @@
+import { must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { SECONDS } from "../../src/world/time.ts";
+import { expectBlockSync, JOINER, LAST, lateJoinerPlan, offlinePlan, recordHost } from "./sync.ts";
+
+const SMALL = { snapshotEvery: 10, retainedHeights: 12 };
+
+test("Y-1 a validator that was down for 60 heights catches up through block sync and votes again", () => {
+  expectBlockSync(60);
+});
+
+test("Y-1 a validator that was down for longer than blocks are retained adopts a snapshot and votes again", () => {
+  // Use the codec, so that fetched data shares no objects with its source.
+  const seen = recordHost({ ...offlinePlan(60, SMALL), encodes: true }, LAST);
+  const snapshotHeight = must(seen.adopted.at(-1), "a snapshot");
+  expect(snapshotHeight).toBeGreaterThan(60);
+  expect(seen.delivered.at(-1)).toBe(seen.highest);
+  expect(seen.delivered).toContain(snapshotHeight + 1);
+  expect(seen.delivered.filter((height) => height > snapshotHeight).length).toBeGreaterThan(40);
+  expect(seen.prepared).toBeGreaterThan(40);
+});
+
+test("Y-1, E-2 a joiner that starts several epochs late adopts a snapshot, enters the validator set and votes", () => {
+  const seen = recordHost(lateJoinerPlan(8 * SECONDS, { ...SMALL, epochHeights: 40 }), JOINER);
+  expect(must(seen.adopted[0], "a snapshot")).toBeGreaterThan(80);
+  expect(seen.delivered.at(-1)).toBe(seen.highest);
+  expect(seen.prepared).toBeGreaterThan(0);
+});

@@ -1,3 +1,0 @@
-import { dayAwayTests } from "./day-away.ts";
-
-dayAwayTests(24);
