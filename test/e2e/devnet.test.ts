@@ -60,7 +60,7 @@ beforeAll(async () => {
   void network.ended.then(() => {
     hasExited = true;
   });
-  while (!hasExited && !network.out().includes("Ctrl-C stops it"))
+  while (!hasExited && !network.out().includes("Press Ctrl-C"))
     await new Promise((resolve) => setTimeout(resolve, 100));
 });
 
@@ -73,8 +73,8 @@ afterAll(async () => {
 });
 
 test("N-96 N-99 the demo orders payments identically on four nodes and follows a product from design to delivery", () => {
-  expect(network.out()).toContain("4 nodes agree: one order");
-  expect(network.out()).toMatch(/verified: \d+ events, none left out/);
+  expect(network.out()).toContain("All 4 nodes agree on the order");
+  expect(network.out()).toMatch(/Verified all \d+ events/);
 });
 
 /** One command per command group, and text that its output must contain. */
@@ -85,9 +85,9 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["peers", "bound"],
   ["events --from 0.0 --limit 3", "currency.minted"],
   ["key list", "alice"],
-  ["tx sign - --as alice", "no JSON"],
-  ["network list", "no network yet"],
-  ["genesis show GENESIS", "complete: it begins devnet-"],
+  ["tx sign - --as alice", "not valid JSON"],
+  ["network list", "No networks yet"],
+  ["genesis show GENESIS", "Complete. Chain id: devnet-"],
   ["proof get EUR", '"chainId":"devnet-'],
   ["participant show bob", "VERIFIED"],
   ["machine list --status ACTIVE", "P400"],
@@ -101,14 +101,14 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["licence list", "ACTIVE"],
   ["currency show EUR", "decimals"],
   ["pay transfer --as alice --to BOB --currency EUR --amount 5 --once lunch", "ok"],
-  ["offer list", "no offer yet"],
+  ["offer list", "No offers found"],
   ["order list --status SETTLED", "ordr1"],
   ["rfq list", "AWARDED"],
   ["bid list", "RETURNED"],
   ["job list", "order"],
   ["unit list --status LIVE", "PASS"],
   ["seal list", "ACTIVE"],
-  ["proposal list", "no proposal yet"],
+  ["proposal list", "No proposals found"],
   ["op --list", "pay.transfer"],
 ];
 
@@ -151,7 +151,7 @@ test("N-126 N-123 every listed entity can be shown with a proof, and a digital t
   const { id } = JSON.parse(listed.out.split("\n")[0] ?? "");
   const thread = await inProcess("unit", "thread", id);
   expect(thread).toMatchObject({ code: 0, err: "" });
-  expect(thread.out).toMatch(/├─ made\n│ {2}├─ by mia/);
+  expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
   expect(thread.out).toContain("unit.paid  owner Cy");
   expect(JSON.parse((await inProcess("unit", "thread", id, "--json")).out).events).toHaveLength(8);
 });
@@ -203,10 +203,13 @@ test("N-122 a proof file verifies offline, and is rejected if it is altered or f
   const verify = (trust: string) =>
     inProcess("proof", "verify", file, "--trust", trust, "--node", "http://127.0.0.1:1");
   expect(await verify(genesis)).toMatchObject({ code: 0, err: "" });
-  const { leaf, ...rest } = JSON.parse(out);
-  writeFileSync(file, JSON.stringify({ ...rest, leaf: { ...leaf, value: `${leaf.value.slice(0, -2)}c3` } }));
+  const { entry, ...rest } = JSON.parse(out);
+  writeFileSync(
+    file,
+    JSON.stringify({ ...rest, entry: { ...entry, value: `${entry.value.slice(0, -2)}c3` } }),
+  );
   expect(await verify(genesis)).toMatchObject({ code: 9 });
-  writeFileSync(file, JSON.stringify({ ...rest, leaf, chainId: "devnet-0123456789abcdef" }));
+  writeFileSync(file, JSON.stringify({ ...rest, entry, chainId: "devnet-0123456789abcdef" }));
   expect(await verify(genesis)).toMatchObject({ code: 9 });
 });
 
@@ -227,7 +230,7 @@ test("N-124 a payment with an idempotency key is made once, however often the co
   const first = await inProcess(...pay, "--to", accounts.dave, "--json");
   expect(first).toMatchObject({ code: 0, err: "" });
   expect(await inProcess(...pay, "--to", accounts.dave, "--json")).toEqual(first);
-  expect((await inProcess(...pay, "--to", accounts.alice)).err).toContain("another deed");
+  expect((await inProcess(...pay, "--to", accounts.alice)).err).toContain("a different request");
 });
 
 test("N-128 the load command makes real payments, and its exit code reports missed targets", async () => {
@@ -236,20 +239,20 @@ test("N-128 the load command makes real payments, and its exit code reports miss
   expect(passing.code).toBe(0);
   const { succeeded, missed, latencies } = JSON.parse(passing.out);
   expect(missed).toEqual([]);
-  expect(succeeded).toBe(latencies.pay.answers + latencies.read.answers);
-  expect(latencies.pay.answers).toBeGreaterThan(0);
+  expect(succeeded).toBe(latencies.pay.count + latencies.read.count);
+  expect(latencies.pay.count).toBeGreaterThan(0);
   // No network can finalize a payment within one millisecond.
   const tooSlow = await inProcess(...load.split(" "), "--p50", "1");
   expect(tooSlow.code).toBe(10);
-  expect(JSON.parse(tooSlow.out).missed).toContain("pay: half of the answers took more than 1 ms");
+  expect(JSON.parse(tooSlow.out).missed).toContain("pay: p50 latency exceeded 1 ms");
 });
 
 /** The expected output of each example in the guide. */
 const EXAMPLE_OUTPUTS = [
   /^paid: ok$/m,
   /^proven at \d+: made by mia, \d+ events$/m,
-  /^sold, seen at /m,
-  /^\d+ final, \d+ a second$/m,
+  /^sold at cursor /m,
+  /^\d+ final, \d+ per second$/m,
 ];
 
 test("N-82 N-83 N-84 N-123 the examples in the client guide run and print the expected output", async () => {
@@ -277,5 +280,5 @@ test("N-95 the devnet stops cleanly on SIGINT and resumes from its directory", a
   network.child.kill("SIGINT");
   expect(await network.ended).toMatchObject({ code: 0, out: expect.stringContaining("stopped") });
   const again = await start("devnet", "--demo", "payments", "--exit").ended;
-  expect(again).toMatchObject({ code: 0, out: expect.stringContaining("4 nodes agree: one order") });
+  expect(again).toMatchObject({ code: 0, out: expect.stringContaining("All 4 nodes agree on the order") });
 });

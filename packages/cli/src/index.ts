@@ -1,3 +1,3 @@
-export { EXIT, type ExitCode } from "./exit-codes.ts";
-export type { Io } from "./io.ts";
-export { run } from "./run.ts";
+export { EXIT, type ExitCode } from "./common/errors.ts";
+export type { Io } from "./common/io.ts";
+export { run } from "./program.ts";

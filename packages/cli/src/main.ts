@@ -3,29 +3,29 @@ import { realpathSync } from "node:fs";
 import { enableCompileCache } from "node:module";
 import { homedir } from "node:os";
 import { dirname, extname, join } from "node:path";
-import { askHidden } from "./ask-hidden.ts";
+import { promptHidden } from "./common/io.ts";
 
-// Half of what a start costs is compiling: once is enough. In the user's own folder, since others could write into /tmp.
+// The compile cache halves startup time. It is kept in the user's home because other users can write to /tmp.
 enableCompileCache(join(homedir(), ".cache/touchmark"));
-const { run } = await import("./run.ts");
+const { run } = await import("./program.ts");
 
 const interrupted = new AbortController();
-// The second signal does what it always does.
+// A second signal gets the default behaviour and ends the process.
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => interrupted.abort(name));
 
 async function readInput(): Promise<Uint8Array> {
-  const pieces: Uint8Array[] = [];
-  for await (const piece of process.stdin) pieces.push(piece);
-  return Buffer.concat(pieces);
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of process.stdin) chunks.push(chunk);
+  return Buffer.concat(chunks);
 }
 
-// Whoever has seen enough (`| head`) closes the pipe: that is no failure.
+// A closed pipe, as with `| head`, is not an error.
 process.stdout.on("error", (error) => {
   if ("code" in error && error.code === "EPIPE") process.exit(0);
   throw error;
 });
 
-const program = realpathSync(process.argv[1] ?? "");
+const scriptPath = realpathSync(process.argv[1] ?? "");
 process.exitCode = await run(process.argv.slice(2), {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
@@ -33,8 +33,8 @@ process.exitCode = await run(process.argv.slice(2), {
   homeDirectory: homedir(),
   isTerminal: process.stdout.isTTY === true,
   readInput,
-  askHidden: (question) => askHidden(question, process.stdin, process.stderr),
-  // N-94: beside this program, found by where this file is and never imported; emitted if this one is.
-  nodeProgram: join(dirname(program), `../../node/src/main${extname(program)}`),
+  promptHidden: (question) => promptHidden(question, process.stdin, process.stderr),
+  // N-94: found relative to this file, with the same extension (.ts in a clone, .js when packaged).
+  nodeBinary: join(dirname(scriptPath), `../../node/src/main${extname(scriptPath)}`),
   interrupted: interrupted.signal,
 });

@@ -1,98 +1,131 @@
-import { Command } from "commander";
+import { Command, CommanderError } from "commander";
 import manifest from "../package.json" with { type: "json" };
 import { addAdminCommands } from "./commands/admin.ts";
 import { addChipCommands } from "./commands/chip.ts";
 import { addCompletionCommand } from "./commands/completion.ts";
 import { addDevnetCommand } from "./commands/devnet.ts";
-import { addEventsCommand } from "./commands/events.ts";
 import { addGenesisCommands } from "./commands/genesis.ts";
 import { addKeyCommands } from "./commands/key.ts";
 import { addLoadCommand } from "./commands/load.ts";
 import { addNetworkCommands } from "./commands/network.ts";
 import { addAuditCommand, addNodeCommands } from "./commands/node.ts";
-import { addReadingVerbs } from "./commands/nouns.ts";
+import { addReadCommands } from "./commands/nouns.ts";
 import { addOperationCommands } from "./commands/operations.ts";
-import { addProofCommands } from "./commands/proof.ts";
-import { addAccountCommands, addQueryCommands } from "./commands/queries.ts";
-import { addSeatCommands } from "./commands/seat.ts";
+import { addProofCommands, addThreadCommand } from "./commands/proof.ts";
+import { addAccountCommands, addEventsCommand, addQueryCommands } from "./commands/queries.ts";
 import { addTransactionCommands } from "./commands/tx.ts";
-import { addThreadCommand } from "./commands/unit-thread.ts";
-import { checkNeeded, pathOf } from "./help.ts";
-import type { Io } from "./io.ts";
-import { type GlobalOptions, Session } from "./session.ts";
+import { addValidatorCommands } from "./commands/validator.ts";
+import { type CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
+import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
+import type { Io } from "./common/io.ts";
+import { type GlobalOptions, Session, type SessionOf } from "./common/session.ts";
 
-export type SessionOf = (command: Command) => Session;
+const VERSION = manifest.version;
 
-export const VERSION = manifest.version;
-
-function collect(value: string, before: readonly string[] | undefined): readonly string[] {
-  return [...(before ?? []), value];
-}
-
-interface Ends {
-  /** Takes what is said of a wrong command line. */
+interface ProgramHooks {
+  /** Receives commander's error output. */
   readonly err: (text: string) => void;
   readonly setExit: (code: number) => void;
 }
 
-/** Every command, each with what it needs. */
-export function createProgram(argv: readonly string[], io: Io, { err, setExit }: Ends): Command {
+/** Builds the command tree. */
+export function createProgram(argv: readonly string[], io: Io, { err, setExit }: ProgramHooks): Command {
   const program = new Command("touchmark")
-    .description("Runs a Touchmark network, and speaks to one.")
-    .helpOption("-h, --help", "print this help")
-    .option("--home <folder>", "keys and nodes are kept here (TOUCHMARK_HOME; ~/.touchmark)")
+    .description("Run and use Touchmark, a permissioned blockchain for manufacturing.")
+    .helpOption("-h, --help", "Show help")
+    .option("--home <directory>", "Data directory (env: TOUCHMARK_HOME, default: ~/.touchmark)")
     .option(
       "--node <url>",
-      "a node's API; several may be named (TOUCHMARK_NODE; http://127.0.0.1:7702)",
+      "Node URL, repeatable (env: TOUCHMARK_NODE, default: http://127.0.0.1:7702)",
       collect,
     )
-    .option("--network <name>", "a network by its name (TOUCHMARK_NETWORK; the one in use)")
-    .option("--trust <genesis>", "verify by this genesis (the network's; genesis.json in the home)")
-    .option("--json", "one JSON object a line, for programs")
-    .option("--passphrase-file <file>", "the passphrase of keys (TOUCHMARK_PASSPHRASE)")
-    .option("--timeout <seconds>", "how long to wait for an answer", "30")
+    .option("--network <name>", "Saved network to use (env: TOUCHMARK_NETWORK)")
+    .option("--trust <genesis>", "Genesis file to verify responses against")
+    .option("--json", "Print one JSON object per line")
+    .option("--passphrase-file <file>", "Read the key passphrase from a file (or set TOUCHMARK_PASSPHRASE)")
+    .option("--timeout <seconds>", "Time to wait for a response", "30")
     .exitOverride()
     .configureOutput({ writeOut: io.out, writeErr: err });
   const sessionOf: SessionOf = (command) => new Session(io, command.optsWithGlobals<GlobalOptions>());
-  program.commandsGroup("A network of your own:");
+  program.commandsGroup("Node commands:");
   addDevnetCommand(program, sessionOf);
   addNodeCommands(program, sessionOf, setExit);
   addAdminCommands(program, sessionOf);
   addGenesisCommands(program, sessionOf);
-  program.commandsGroup("What a network says:");
+  program.commandsGroup("Query commands:");
   addQueryCommands(program, sessionOf);
   addEventsCommand(program, sessionOf);
   addProofCommands(program, sessionOf);
-  program.commandsGroup("Yours:");
+  program.commandsGroup("Client commands:");
   addKeyCommands(program, sessionOf);
   addChipCommands(program, sessionOf);
   addTransactionCommands(program, sessionOf);
   addLoadCommand(program, sessionOf, setExit);
   addNetworkCommands(program, sessionOf);
-  program.commandsGroup("The ledger (touchmark NOUN --help lists its verbs):");
-  const nouns = addOperationCommands(program, sessionOf);
-  addReadingVerbs(program, nouns, sessionOf);
-  addAuditCommand(nouns, sessionOf, setExit);
-  addSeatCommands(nouns, sessionOf);
-  addAccountCommands(nouns, sessionOf);
-  addThreadCommand(nouns, sessionOf);
-  program.commandsGroup("Help:");
+  program.commandsGroup("Ledger commands (run `touchmark COMMAND --help` for subcommands):");
+  addOperationCommands(program, sessionOf);
+  addReadCommands(program, sessionOf);
+  addAuditCommand(program, sessionOf, setExit);
+  addValidatorCommands(program, sessionOf);
+  addAccountCommands(program, sessionOf);
+  addThreadCommand(program, sessionOf);
+  program.commandsGroup("Additional commands:");
   addCompletionCommand(program, sessionOf);
   program
     .command("help")
-    .description("print this help")
+    .description("Show help")
     .action(() => program.outputHelp());
-  // Designs have versions too: `design retire --version vers1…` must not print this program's.
+  // Some operations have their own --version flag, so add the global one only when there is no subcommand.
   if (!argv.some((word) => program.commands.some((it) => it.name() === word)))
-    program.version(VERSION, "-V, --version", "print the version");
-  checkNeeded(program);
-  adviseAll(program);
+    program.version(VERSION, "-V, --version", "Show the version");
+  checkRequiredOptions(program);
+  addUsageHints(program);
   return program;
 }
 
-/** Whoever mistypes is told where the right words stand. */
-function adviseAll(command: Command): void {
-  const what = command.commands.length > 0 ? "lists what there is" : "shows an example";
-  command.helpCommand(false).showHelpAfterError(`${pathOf(command)} --help ${what}`);
-  for (const it of command.commands) adviseAll(it);
+/** Adds a pointer to the help after every usage error. */
+function addUsageHints(command: Command): void {
+  command.helpCommand(false).showHelpAfterError(`Run \`${commandPath(command)} --help\` for usage.`);
+  for (const it of command.commands) addUsageHints(it);
+}
+
+/** Runs one command and returns its exit code (N-91). `argv` excludes the binary's name. */
+export async function run(argv: readonly string[], io: Io): Promise<number> {
+  let exit: number = EXIT.ok;
+  // Capture commander's errors, to print them in the same format as all others.
+  let commanderOutput = "";
+  const err = (text: string) => {
+    commanderOutput += text;
+  };
+  const setExit = (code: number) => {
+    exit = code;
+  };
+  const program = createProgram(argv, io, { err, setExit });
+  if (argv.length === 0) {
+    io.out(`touchmark ${VERSION}\n\n${program.helpInformation()}`);
+    return EXIT.ok;
+  }
+  try {
+    await program.parseAsync(argv, { from: "user" });
+    return exit;
+  } catch (error) {
+    if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
+    const cliError =
+      error instanceof CommanderError ? fromCommanderError(error, commanderOutput) : toCliError(error);
+    if (cliError === undefined) throw error;
+    printError(io, cliError, argv.includes("--json"));
+    return cliError.exit;
+  }
+}
+
+/** A missing subcommand gets the parent command's help as its advice. */
+function fromCommanderError({ code, message }: CommanderError, commanderOutput: string): CliError {
+  const lines = commanderOutput.trimEnd().split("\n");
+  if (code === "commander.help") return usageError("missing subcommand", commanderOutput.trimEnd());
+  return usageError(message.replace(/^error: /, "").replace("\n", " "), lines.at(-1) ?? "");
+}
+
+function printError(io: Io, { code, message, advice }: CliError, isJson: boolean): void {
+  if (isJson) return io.err(`${JSON.stringify({ error: code, message, advice })}\n`);
+  io.err(`${code}: ${message}\n${advice === "" ? "" : `  ${advice}\n`}`);
 }

@@ -1,6 +1,7 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { mkdirSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
+import { adminSocketPath, readLine } from "@touchmark/client/native";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { TestUser } from "./support/test-io.ts";
@@ -13,37 +14,27 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
-/** An admin port that answers with what it was asked, and its file in the user's home. */
-async function open(answer: (body: string) => object): Promise<string[]> {
-  const heard: string[] = [];
-  const server = createServer((request, response) => {
-    let body = "";
-    request.setEncoding("utf8").on("data", (part: string) => {
-      body += part;
-    });
-    request.once("end", () => {
-      heard.push(`${request.headers.authorization} ${body}`);
-      response.end(JSON.stringify(answer(body)));
+/** Serves a fake admin socket in the user's home and returns the requests that it receives. */
+async function serveAdminSocket(respond: (body: string) => object): Promise<string[]> {
+  const requests: string[] = [];
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    void readLine(socket, 1_000).then((line) => {
+      requests.push(line);
+      socket.end(`${JSON.stringify(respond(line))}\n`);
     });
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  onTestFinished(() => {
-    server.closeAllConnections();
-    server.close();
-  });
-  const address = server.address();
-  const port = typeof address === "object" ? address?.port : 0;
-  mkdirSync(join(user.directory, "config"), { recursive: true });
-  writeFileSync(join(user.directory, "config/admin.json"), JSON.stringify({ port, token: "secret" }));
-  return heard;
+  mkdirSync(join(user.directory, "data"), { recursive: true });
+  await new Promise<void>((resolve) => server.listen(adminSocketPath(user.directory), resolve));
+  onTestFinished(() => void server.close());
+  return requests;
 }
 
 const admin = (...argv: readonly string[]) => user.run("admin", ...argv, "--home", user.directory);
 
-test("N-101 each verb is one action, with the token of the node's home", async () => {
-  const heard = await open(() => ({ isDone: true, said: "it is done" }));
+test("N-101 each admin command sends one request to the socket in the node's home", async () => {
+  const requests = await serveAdminSocket(() => ({ result: { ok: true, message: "done" } }));
   const key = "ab".repeat(32);
-  const verbs = [
+  const commands = [
     ["log-level", "debug"],
     ["ban", "192.0.2.7", "--for", "60"],
     ["unban", "192.0.2.7"],
@@ -52,30 +43,30 @@ test("N-101 each verb is one action, with the token of the node's home", async (
     ["profile"],
     ["stop"],
   ];
-  for (const verb of verbs) expect(await admin(...verb)).toMatchObject({ code: EXIT.ok, err: "" });
-  expect(heard).toEqual(
+  for (const command of commands) expect(await admin(...command)).toMatchObject({ code: EXIT.ok, err: "" });
+  expect(requests).toEqual(
     [
       { kind: "logLevel", level: "debug" },
-      { kind: "ban", who: "192.0.2.7", seconds: 60 },
-      { kind: "unban", who: "192.0.2.7" },
+      { kind: "ban", target: "192.0.2.7", seconds: 60 },
+      { kind: "unban", target: "192.0.2.7" },
       { kind: "dial", key },
       { kind: "dial", key, address: "/ip4/192.0.2.7/tcp/1" },
       { kind: "profile", seconds: 10 },
       { kind: "stop" },
-    ].map((it) => `Bearer secret ${JSON.stringify(it)}`),
+    ].map((it) => JSON.stringify(it)),
   );
 });
 
-test("N-101 what the node doesn't do, and a node that doesn't run, are said with what to do", async () => {
+test("N-101 a failed command and a stopped node are reported with distinct exit codes", async () => {
   expect(await admin("stop")).toMatchObject({ code: EXIT.unreachable });
-  await open((body) =>
+  await serveAdminSocket((body) =>
     body.includes("unban")
-      ? { isDone: false, said: "nothing is held against him" }
-      : { code: "BODY_MALFORMED", detail: "level", advice: "look" },
+      ? { result: { ok: false, message: "192.0.2.7 has no ban" } }
+      : { error: { code: "ADMIN_REQUEST_INVALID", detail: "level" } },
   );
-  const refused = await admin("unban", "192.0.2.7");
-  expect(refused).toMatchObject({ code: EXIT.refused });
-  expect(refused.err).toContain("nothing is held against him");
+  const failed = await admin("unban", "192.0.2.7");
+  expect(failed).toMatchObject({ code: EXIT.refused });
+  expect(failed.err).toContain("192.0.2.7 has no ban");
   expect(await admin("log-level", "loud")).toMatchObject({ code: EXIT.usage });
   expect(await admin("ban", "192.0.2.7", "--for", "never")).toMatchObject({ code: EXIT.usage });
 });

@@ -18,13 +18,13 @@ const PLAIN = "--insecure-plain-keys";
 const PAY = ["pay", "transfer", "--to", ACCOUNT, "--currency", "EUR", "--amount", "5"] as const;
 
 describe("N-93 keys", () => {
-  test("N-93 a key is made, listed, shown, exported and imported, and is the same key again", async () => {
+  test("N-93 a key can be created, listed, shown, exported and imported", async () => {
     expect((await user.run("key", "list")).out).toContain("touchmark key new");
-    const made = await user.run("key", "new", "mine", PLAIN);
-    expect(made).toMatchObject({ code: EXIT.ok, err: "" });
+    const created = await user.run("key", "new", "mine", PLAIN);
+    expect(created).toMatchObject({ code: EXIT.ok, err: "" });
     const secret = (await user.run("key", "export", "mine", "--secret")).out.trim();
-    const again = await user.runIn({ input: `${secret}\n` }, "key", "import", "copy", "-", PLAIN);
-    expect(again.code).toBe(EXIT.ok);
+    const imported = await user.runIn({ input: `${secret}\n` }, "key", "import", "copy", "-", PLAIN);
+    expect(imported.code).toBe(EXIT.ok);
     const listed = (await user.run("--json", "key", "list")).out
       .trim()
       .split("\n")
@@ -34,9 +34,9 @@ describe("N-93 keys", () => {
     expect((await user.run("key", "show", "mine")).out).toContain(listed[0].publicKey);
   });
 
-  test("N-93 a passphrase is asked for twice, or comes by the variable, or by a file; and opens the key", async () => {
-    const two = { typed: ["correct horse", "correct horse"] };
-    expect((await user.runIn(two, "key", "new", "a")).code).toBe(EXIT.ok);
+  test("N-93 a new passphrase is prompted twice, and can later come from a file or the environment", async () => {
+    const typedTwice = { typed: ["correct horse", "correct horse"] };
+    expect((await user.runIn(typedTwice, "key", "new", "a")).code).toBe(EXIT.ok);
     expect(user.questions).toHaveLength(2);
     const file = join(user.directory, "phrase");
     writeFileSync(file, "correct horse\n");
@@ -52,8 +52,8 @@ describe("N-93 keys", () => {
     expect(byEnv.out).toBe(byFile.out);
   });
 
-  test("N-93 differing, missing, empty and wrong passphrases are told apart, and write nothing", async () => {
-    expect((await user.runIn({ typed: ["a", "b"] }, "key", "new", "k")).err).toContain("PASSPHRASE_DIFFERS");
+  test("N-93 a mismatched, missing, empty or wrong passphrase fails and writes no key", async () => {
+    expect((await user.runIn({ typed: ["a", "b"] }, "key", "new", "k")).err).toContain("PASSPHRASE_MISMATCH");
     expect(await user.run("key", "new", "k")).toMatchObject({ code: EXIT.key });
     expect(await user.runIn({ typed: [""] }, "key", "new", "k")).toMatchObject({ code: EXIT.usage });
     expect((await user.run("--json", "key", "list")).out).toBe("");
@@ -63,13 +63,13 @@ describe("N-93 keys", () => {
     });
   });
 
-  test("N-93 a key is never written over, names lead nowhere else, and others' reading is refused", async () => {
+  test("N-93 overwriting a key, path traversal and loose permissions are rejected", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const before = readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8");
     expect(await user.run("key", "new", "mine", PLAIN)).toMatchObject({ code: EXIT.key });
     expect(readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8")).toBe(before);
     expect(await user.run("key", "new", "../mine", PLAIN)).toMatchObject({ code: EXIT.usage });
-    expect(await user.run("key", "show", "other")).toMatchObject({ code: EXIT.missing });
+    expect(await user.run("key", "show", "other")).toMatchObject({ code: EXIT.notFound });
     expect(await user.run("key", "export", "mine")).toMatchObject({ code: EXIT.usage, out: "" });
     chmodSync(join(user.directory, ".touchmark/keys/mine.json"), 0o644);
     expect(await user.run("key", "show", "mine")).toMatchObject({ code: EXIT.key });
@@ -77,16 +77,16 @@ describe("N-93 keys", () => {
   });
 });
 
-test("N-66 the key of a node's home is proven for an account, and takes over the seat that this one has", async () => {
+test("N-66 validator proof and validator replace use a node's key file", async () => {
   await user.run("key", "new", "operator", PLAIN);
   await user.run("key", "new", "node", PLAIN);
-  const [file, who] = [
+  const [file, actorFlags] = [
     join(user.directory, ".touchmark/keys/node.json"),
     ["--as", "operator", "--for", ACCOUNT],
   ];
-  const proven = JSON.parse((await user.run("validator", "proof", file, ...who, "--json")).out);
+  const proven = JSON.parse((await user.run("validator", "proof", file, ...actorFlags, "--json")).out);
   expect(proven).toMatchObject({ participant: ACCOUNT, proof: expect.stringMatching(/^[0-9a-f]{128}$/) });
-  const signed = await user.run("validator", "replace", file, ...who, "--dry-run");
+  const signed = await user.run("validator", "replace", file, ...actorFlags, "--dry-run");
   const decoded = await user.runIn({ input: signed.out }, "tx", "decode", "-", "--json");
   const { key, proof } = proven;
   expect(JSON.parse(decoded.out).ops).toEqual([
@@ -95,15 +95,15 @@ test("N-66 the key of a node's home is proven for an account, and takes over the
 });
 
 describe("N-92 operations and transactions", () => {
-  test("N-92 an operation is signed, sent, final, and found again", async () => {
+  test("N-92 an operation is signed, submitted and can be looked up", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const paid = await user.run(...PAY, "--json");
     expect(paid).toMatchObject({ code: EXIT.ok, err: "" });
     const { txid, status } = JSON.parse(paid.out);
     expect(status).toBe("ok");
-    const got = await user.run("tx", "get", txid);
-    expect(got.out).toContain("fromTime");
-    expect(got.out).toContain("-1000000 ns");
+    const lookup = await user.run("tx", "get", txid);
+    expect(lookup.out).toContain("fromTime");
+    expect(lookup.out).toContain("-1000000 ns");
     expect(JSON.parse((await user.run("tx", "get", txid, "--json")).out)).toMatchObject({ txid, height: 1 });
     expect(
       (
@@ -121,7 +121,7 @@ describe("N-92 operations and transactions", () => {
     expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("11");
   });
 
-  test("N-92 what is signed apart from the network is decoded, and sent later; twice is once", async () => {
+  test("N-92 a transaction signed offline can be decoded, and sending it twice executes it once", async () => {
     await user.run("key", "new", "mine", PLAIN);
     const ops = JSON.stringify({ kind: "pay.transfer", to: ACCOUNT, currency: "EUR", amount: 9 });
     const signed = await user.runIn({ input: ops }, "tx", "sign", "-", "--chain", "story-0011223344556677");
@@ -136,7 +136,7 @@ describe("N-92 operations and transactions", () => {
     expect((await user.runIn({ input: dry.out }, "tx", "decode", "-")).out).toContain("isSigned");
   });
 
-  test("N-92 every operation of the ledger is a command of its noun, and every one is in op --list", async () => {
+  test("N-92 every operation has a command and appears in op --list", async () => {
     const listed = (await user.run("op", "--list")).out;
     for (const { name, fields } of OPERATIONS) {
       expect(listed).toContain(name);
@@ -150,29 +150,29 @@ describe("N-92 operations and transactions", () => {
   });
 
   test.each<[string, readonly string[], string]>([
-    ["an unknown operation", ["op", "pay.transfr", "to=x"], "is pay.transfer meant?"],
-    ["an unknown field", ["op", "pay.transfer", "tu=x"], "is to meant?"],
-    ["no field at all", ["op", "pay.transfer", "to"], "name=value"],
-    ["a wrong id", ["pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"], "acct1"],
-    ["a wrong number", [...PAY.slice(0, -1), "1.5"], "number"],
+    ["an unknown operation", ["op", "pay.transfr", "to=x"], "did you mean pay.transfer?"],
+    ["an unknown field", ["op", "pay.transfer", "tu=x"], "did you mean to?"],
+    ["a field without a value", ["op", "pay.transfer", "to"], "name=value"],
+    ["an invalid id", ["pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"], "acct1"],
+    ["an invalid number", [...PAY.slice(0, -1), "1.5"], "number"],
     ["a missing field", ["pay", "transfer"], "--to"],
-    ["a wrong actor", [...PAY, "--for", "bob"], "acct1"],
-    ["a wrong validity", [...PAY, "--valid-for", "0"], "--valid-for"],
-    ["no txid", ["tx", "get", "12"], "64 hexadecimal"],
-    ["no transaction", ["tx", "decode", "-"], "no transaction"],
-    ["no operation", ["tx", "sign", "-"], "no JSON"],
-    ["a file that isn't there", ["tx", "send", "nowhere"], "can't be read"],
-    ["no cursor", ["events", "--from", "5"], "height.index"],
-    ["no height", ["block", "first"], "a height"],
-    ["no time", ["--timeout", "soon", "status"], "--timeout"],
-    ["no address", ["--node", "localhost", "status"], "http://"],
-  ])("N-91 %s is a mistake of the command line that says what is wanted", async (_, argv, hint) => {
+    ["an invalid --for", [...PAY, "--for", "bob"], "acct1"],
+    ["an invalid --valid-for", [...PAY, "--valid-for", "0"], "--valid-for"],
+    ["an invalid txid", ["tx", "get", "12"], "64 hexadecimal"],
+    ["invalid transaction", ["tx", "decode", "-"], "invalid transaction"],
+    ["an empty operations file", ["tx", "sign", "-"], "not valid JSON"],
+    ["a missing file", ["tx", "send", "nowhere"], "cannot read"],
+    ["an invalid cursor", ["events", "--from", "5"], "height.index"],
+    ["an invalid height", ["block", "first"], "invalid height"],
+    ["an invalid timeout", ["--timeout", "soon", "status"], "--timeout"],
+    ["an invalid node URL", ["--node", "localhost", "status"], "http://"],
+  ])("N-91 %s is a usage error with a hint", async (_, argv, hint) => {
     await user.run("key", "new", "mine", PLAIN);
     const { code, err } = await user.run(...argv);
     expect({ code, hint: err.includes(hint) ? hint : err }).toEqual({ code: EXIT.usage, hint });
   });
 
-  test("N-92 which key signs must be clear", async () => {
+  test("N-92 --as is required unless there is exactly one key", async () => {
     expect((await user.run(...PAY)).err).toContain("touchmark key new");
     await user.run("key", "new", "a", PLAIN);
     await user.run("key", "new", "b", PLAIN);
@@ -181,39 +181,39 @@ describe("N-92 operations and transactions", () => {
   });
 });
 
-describe("N-90 what a node says", () => {
+describe("N-90 queries", () => {
   test.each<[readonly string[], string]>([
     [["status"], "story-0011223344556677"],
-    [["block"], "no block yet"],
+    [["block"], "No blocks yet"],
     [["block", "1"], "stateRoot"],
     [["validators"], "ACTIVE"],
     [["peers"], "inbound"],
     [["clocks"], "-42"],
-    [["pay", "balance", ACCOUNT], "nothing"],
-  ])("N-90 %j is a table for people", async (argv, want) => {
+    [["pay", "balance", ACCOUNT], "No balances"],
+  ])("N-90 %j prints readable output", async (argv, expected) => {
     const { code, out, err } = await user.run(...argv);
-    expect({ code, err, out: out.includes(want) ? want : out }).toEqual({
+    expect({ code, err, out: out.includes(expected) ? expected : out }).toEqual({
       code: EXIT.ok,
       err: "",
-      out: want,
+      out: expected,
     });
   });
 
-  test("N-90 with --json every line is an object, of the whole", async () => {
+  test("N-90 --json prints one complete object per line", async () => {
     const [status, peer] = [await user.run("status", "--json"), await user.run("peers", "--json")];
     expect(JSON.parse(status.out)).toMatchObject({ peers: 3, validators: 4 });
     const [first = "", ban = ""] = peer.out.split("\n");
     expect(JSON.parse(first)).toMatchObject({ framesIn: 3, score: 60 });
-    expect(JSON.parse(ban)).toMatchObject({ who: "192.0.2.7", why: "GREETING" });
+    expect(JSON.parse(ban)).toMatchObject({ actorFlags: "192.0.2.7", why: "GREETING" });
   });
 
-  test("N-90 what a stranger wrote never steers the terminal", async () => {
+  test("N-90 control characters from a node never reach the terminal", async () => {
     const { out } = await user.run("peers");
     expect(out).not.toContain("\u001b");
     expect(out).toContain("\ufffd[2Jgone");
   });
 
-  test("N-84 events are told from a cursor on, so many as are wanted", async () => {
+  test("N-84 events starts after --from and stops at --limit", async () => {
     const { code, out } = await user.run("events", "--from", "7.1", "--limit", "2");
     expect({ code, out }).toEqual({
       code: EXIT.ok,
@@ -223,12 +223,12 @@ describe("N-90 what a node says", () => {
     expect(json.code).toBe(EXIT.ok);
   });
 
-  test("N-91 each failure has its exit code, and with --json its error is an object", async () => {
-    const away = await user.run("--node", "http://127.0.0.1:1", "status", "--json");
-    expect(away.code).toBe(EXIT.unreachable);
-    expect(JSON.parse(away.err)).toMatchObject({ error: "NODE_UNREACHABLE" });
-    expect(await user.run("tx", "get", "00".repeat(32))).toMatchObject({ code: EXIT.missing });
-    expect(await user.run("participant", "show", ACCOUNT)).toMatchObject({ code: EXIT.missing });
+  test("N-91 each failure has its exit code, and --json prints the error as an object", async () => {
+    const unreachable = await user.run("--node", "http://127.0.0.1:1", "status", "--json");
+    expect(unreachable.code).toBe(EXIT.unreachable);
+    expect(JSON.parse(unreachable.err)).toMatchObject({ error: "NODE_UNREACHABLE" });
+    expect(await user.run("tx", "get", "00".repeat(32))).toMatchObject({ code: EXIT.notFound });
+    expect(await user.run("participant", "show", ACCOUNT)).toMatchObject({ code: EXIT.notFound });
   });
 });
 
@@ -236,11 +236,11 @@ describe("N-97 chips", () => {
   const seal = "seal1qyqszqgpqyqszqgpqyqszqgpqyqszqgp2c3hy3";
   const unit = "unit1qgpqyqszqgpqyqszqgpqyqszqgpqyqsz7nf64r";
 
-  test("N-97 a chip is made, shown, opened, and refuses to be made again", async () => {
+  test("N-97 a chip can be created, shown and tampered with, but not overwritten", async () => {
     const file = join(user.directory, "chip.json");
-    const made = JSON.parse((await user.run("chip", "new", file, "--json")).out);
+    const created = JSON.parse((await user.run("chip", "new", file, "--json")).out);
     expect(JSON.parse((await user.run("chip", "show", file, "--json")).out)).toMatchObject({
-      ...{ uid: made.uid, publicKey: made.publicKey },
+      ...{ uid: created.uid, publicKey: created.publicKey },
       ...{ profile: "counter", algorithm: "p256", counter: 0, isOpened: false },
     });
     expect((await user.run("chip", "tamper", file)).code).toBe(EXIT.ok);
@@ -248,7 +248,7 @@ describe("N-97 chips", () => {
     expect(await user.run("chip", "new", file)).toMatchObject({ code: EXIT.key });
   });
 
-  test("N-97 what it answers is signed and sent, or printed", async () => {
+  test("N-97 chip provision, bind and prove submit the chip's responses", async () => {
     const file = join(user.directory, "chip.json");
     await user.run("chip", "new", file);
     await user.run("key", "new", "mine", PLAIN);

@@ -5,7 +5,7 @@ import { claimPorts } from "../../../test/support/ports.ts";
 import { EXIT } from "../src/index.ts";
 import { TestUser } from "./support/test-io.ts";
 
-// A dozen processes start here, on whatever machine it is.
+// These tests start about a dozen processes, which is slow on a busy host.
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });
 
 let user: TestUser;
@@ -16,7 +16,7 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
-test("N-95 N-96 a network is made, tells its story, stops cleanly, and starts again on its folder", async () => {
+test("N-95 N-96 a devnet is created, runs the payments demo, stops cleanly and resumes", async () => {
   const home = join(user.directory, "net");
   const portBase = await claimPorts();
   const ports = ["--port-base", `${portBase}`];
@@ -35,15 +35,15 @@ test("N-95 N-96 a network is made, tells its story, stops cleanly, and starts ag
   expect(first.out).toContain("3 nodes agree");
   const devnet = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
   expect(devnet).toMatchObject({ validators: 3, portBase });
-  const again = await user.run("--home", home, "devnet", "--demo", "payments", "--exit");
-  expect(again).toMatchObject({ code: EXIT.ok, err: "" });
-  expect(again.out).toContain(devnet.chainId);
+  const resumed = await user.run("--home", home, "devnet", "--demo", "payments", "--exit");
+  expect(resumed).toMatchObject({ code: EXIT.ok, err: "" });
+  expect(resumed.out).toContain(devnet.chainId);
   const other = await user.run("--home", home, "devnet", "--validators", "4", "--exit");
   expect(other).toMatchObject({ code: EXIT.usage });
   expect((await user.run("--home", home, "key", "list")).out).toContain("alice");
 });
 
-test("N-95 a network runs until it is interrupted", async () => {
+test("N-95 a devnet runs until it is interrupted", async () => {
   const stop = new AbortController();
   const home = join(user.directory, "net");
   const argv = [
@@ -64,7 +64,7 @@ test("N-95 a network runs until it is interrupted", async () => {
   expect(await running).toMatchObject({ code: EXIT.ok, err: "" });
 });
 
-test("N-95 a node that ends by itself ends the network, with what it said last", async () => {
+test("N-95 a node that exits stops the devnet and its log tail is reported", async () => {
   const env = { STUB_FAILS: "1" };
   const argv = [
     "--home",
@@ -78,11 +78,11 @@ test("N-95 a node that ends by itself ends the network, with what it said last",
   ];
   const { code, err } = await user.runIn({ env }, ...argv);
   expect(code).toBe(EXIT.network);
-  expect(err).toContain("NODE_ENDED");
+  expect(err).toContain("NODE_EXITED");
   expect(err).toContain("the disk is full");
 });
 
-test("N-94 init and start are the node's own program, with what was said, its output and its exit code", async () => {
+test("N-94 init and start forward arguments, output and exit codes to and from the node binary", async () => {
   const home = join(user.directory, "one");
   const [genesis, key] = ["genesis", "key"].map((name) => join(user.directory, name));
   await user.run("--home", user.directory, "key", "new", "validator", "--insecure-plain-keys");
@@ -97,7 +97,7 @@ test("N-94 init and start are the node's own program, with what was said, its ou
     key ?? "",
   );
   expect(missing.code).not.toBe(EXIT.ok);
-  const made = await user.run(
+  const created = await user.run(
     "--home",
     join(user.directory, "two"),
     "init",
@@ -106,8 +106,8 @@ test("N-94 init and start are the node's own program, with what was said, its ou
     "--validator-key",
     file,
   );
-  expect(made).toMatchObject({ code: EXIT.ok });
-  expect(JSON.parse(made.out)).toMatchObject({ home: join(user.directory, "two") });
+  expect(created).toMatchObject({ code: EXIT.ok });
+  expect(JSON.parse(created.out)).toMatchObject({ home: join(user.directory, "two") });
   const twice = await user.run(
     "--home",
     join(user.directory, "two"),
@@ -129,7 +129,7 @@ test("N-94 init and start are the node's own program, with what was said, its ou
   expect(failed).toMatchObject({ code: 4, err: "STORE_IO: the disk is full\n" });
 });
 
-test("N-45 N-94 audit order is the node's own program, with its home, its range and its exit code", async () => {
+test("N-45 N-94 audit order forwards its home and range to the node binary and returns its exit code", async () => {
   const home = join(user.directory, "one");
   const good = await user.run("--home", home, "audit", "order");
   expect(good).toMatchObject({ code: EXIT.ok, err: "" });

@@ -1,13 +1,13 @@
-import { type Id, idToText, LISTINGS, OPERATIONS, toId } from "@touchmark/client";
+import { ENTITIES, type Id, idToText, isListed, OPERATIONS, toId } from "@touchmark/client";
 import type { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { pathOf } from "../src/help.ts";
+import { commandPath } from "../src/common/flags.ts";
 import { EXIT } from "../src/index.ts";
 import { createProgram } from "../src/program.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
-const AWAY = "http://127.0.0.1:1";
+const UNREACHABLE_URL = "http://127.0.0.1:1";
 
 beforeAll(async () => {
   await user.start();
@@ -16,26 +16,26 @@ beforeAll(async () => {
 
 afterAll(() => user.stop());
 
-function leavesOf(command: Command): readonly Command[] {
-  return command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf);
+function terminalCommands(command: Command): readonly Command[] {
+  return command.commands.length === 0 ? [command] : command.commands.flatMap(terminalCommands);
 }
 
 const io = {
   env: {},
   homeDirectory: "",
   isTerminal: false,
-  nodeProgram: "",
+  nodeBinary: "",
   interrupted: new AbortController().signal,
 };
-const nobody = () => Promise.reject(new Error("nobody is asked here"));
+const noInput = () => Promise.reject(new Error("unexpected prompt"));
 const program = createProgram(
   [],
-  { ...io, out: () => undefined, err: () => undefined, readInput: nobody, askHidden: nobody },
+  { ...io, out: () => undefined, err: () => undefined, readInput: noInput, promptHidden: noInput },
   { err: () => undefined, setExit: () => undefined },
 );
-const LEAVES = leavesOf(program).filter((it) => it.name() !== "help");
-/** The node's own program says what they take. */
-const HANDED_ON = [
+const ALL_COMMANDS = terminalCommands(program).filter((it) => it.name() !== "help");
+/** These commands get their help from the node binary. */
+const FORWARDED = [
   "init",
   "start",
   "signer",
@@ -48,31 +48,33 @@ const HANDED_ON = [
   "debug",
   "audit order",
 ].map((it) => `touchmark ${it}`);
-const OWN = LEAVES.filter((it) => !HANDED_ON.includes(pathOf(it)));
+const LOCAL_COMMANDS = ALL_COMMANDS.filter((it) => !FORWARDED.includes(commandPath(it)));
 
 function wordsOf(command: Command): readonly string[] {
-  return pathOf(command).split(" ").slice(1);
+  return commandPath(command).split(" ").slice(1);
 }
 
-test("N-90 the help of every command ends with an example of just that command", async () => {
-  expect(OWN.length).toBeGreaterThan(200);
-  for (const command of OWN) {
+test("N-90 every command's help ends with an example of that command", async () => {
+  expect(LOCAL_COMMANDS.length).toBeGreaterThan(200);
+  for (const command of LOCAL_COMMANDS) {
     const { code, out } = await user.run(...wordsOf(command), "--help");
-    expect({ code, path: pathOf(command) }).toEqual({ code: EXIT.ok, path: pathOf(command) });
-    expect(out).toContain(`Example:\n  ${pathOf(command)}`);
+    expect({ code, path: commandPath(command) }).toEqual({ code: EXIT.ok, path: commandPath(command) });
+    expect(out).toContain(`Example:\n  ${commandPath(command)}`);
   }
 });
 
-test("N-90 no command has a flag of its own that already means something to all of them", () => {
-  const everywhere = program.options.map((it) => it.long).filter((it) => it !== "--version");
-  const taken = OWN.flatMap((command) =>
-    command.options.filter((it) => everywhere.includes(it.long)).map((it) => `${pathOf(command)} ${it.long}`),
+test("N-90 no command redefines a global flag", () => {
+  const globalFlags = program.options.map((it) => it.long).filter((it) => it !== "--version");
+  const result = LOCAL_COMMANDS.flatMap((command) =>
+    command.options
+      .filter((it) => globalFlags.includes(it.long))
+      .map((it) => `${commandPath(command)} ${it.long}`),
   );
-  expect(taken).toEqual([]);
+  expect(result).toEqual([]);
 });
 
-test("N-90 a flag that is mistyped is refused with a right one's name, by every command", async () => {
-  for (const command of OWN) {
+test("N-90 every command suggests a correction for a mistyped flag", async () => {
+  for (const command of LOCAL_COMMANDS) {
     const flags = command.options.flatMap((it) => (it.long != null && it.long.length > 5 ? [it.long] : []));
     const args = command.registeredArguments.map(() => "bash");
     for (const flag of flags.slice(0, 1)) {
@@ -81,13 +83,13 @@ test("N-90 a flag that is mistyped is refused with a right one's name, by every 
         ...args,
         `${flag.slice(0, -1)}${flag.slice(-1)}x`,
       );
-      expect({ path: pathOf(command), code }).toEqual({ path: pathOf(command), code: EXIT.usage });
+      expect({ path: commandPath(command), code }).toEqual({ path: commandPath(command), code: EXIT.usage });
       expect(err).toMatch(/Did you mean (?:one of )?--/);
     }
   }
 });
 
-test("N-90 a verb that is mistyped is refused with the right one's name, by every noun", async () => {
+test("N-90 every noun suggests a correction for a mistyped verb", async () => {
   for (const noun of program.commands.filter((it) => it.commands.length > 0)) {
     const verb = noun.commands[0]?.name() ?? "";
     const { code, err } = await user.run(noun.name(), `${verb}x`);
@@ -102,8 +104,8 @@ function idOf(kind: string): string {
   return idToText(kind as "acct", toId("acct", bytes) as Id<"acct">);
 }
 
-/** A sample of the help with all of it that was left out. */
-function whole(sample: string): string {
+/** Expands the abbreviated ids and digests in a help sample. */
+function expandSample(sample: string): string {
   return sample
     .replaceAll(/([a-z]{3,4})1…/g, (_, kind: string) => idOf(kind))
     .replaceAll(/9f86d081…(?:\((\d+) bytes\))?/g, (_, count: string | undefined) =>
@@ -111,8 +113,8 @@ function whole(sample: string): string {
     );
 }
 
-/** Everything else that asks a node. */
-const ASKING = [
+/** The read-only commands that contact a node. */
+const QUERIES = [
   ...["status", "block", "block 1", "validators", "peers", "clocks", "events", "proof get EUR"],
   ...[
     "pay balance mine",
@@ -121,28 +123,28 @@ const ASKING = [
     "currency show EUR",
     `tx get ${"ab".repeat(32)}`,
   ],
-  ...Object.keys(LISTINGS).map((noun) => `${noun} list`),
+  ...ENTITIES.filter((it) => isListed(it) && it.columns.length > 0).map(({ noun }) => `${noun} list`),
 ];
 
-test("N-91 whatever asks a node ends with 4 where none answers, and says what to do", async () => {
-  for (const command of ASKING) {
-    const { code, out, err } = await user.run("--node", AWAY, ...command.split(" "));
+test("N-91 every query exits with 4 and advice when no node responds", async () => {
+  for (const command of QUERIES) {
+    const { code, out, err } = await user.run("--node", UNREACHABLE_URL, ...command.split(" "));
     expect({ command, code, out }).toEqual({ command, code: EXIT.unreachable, out: "" });
     expect(err).toContain("touchmark devnet");
   }
 });
 
-test("N-92 the example of every operation is one: a node takes it, and without a node it ends with 4", async () => {
-  const faults: string[] = [];
+test("N-92 every operation's example is valid: it succeeds with a node and exits with 4 without one", async () => {
+  const failures: string[] = [];
   for (const { name, fields } of OPERATIONS) {
     const flags = fields.flatMap(({ name: field, sample, isOptional }) => {
       const flag = `--${field.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`)}`;
-      return isOptional ? [] : [flag, whole(sample)];
+      return isOptional ? [] : [flag, expandSample(sample)];
     });
-    const { code, err } = await user.run("--node", AWAY, ...name.split("."), ...flags);
-    if (code !== EXIT.unreachable) faults.push(`${name}: ${err}`);
-    const taken = await user.run(...name.split("."), ...flags);
-    if (taken.code !== EXIT.ok) faults.push(`${name}: ${taken.err}`);
+    const { code, err } = await user.run("--node", UNREACHABLE_URL, ...name.split("."), ...flags);
+    if (code !== EXIT.unreachable) failures.push(`${name}: ${err}`);
+    const result = await user.run(...name.split("."), ...flags);
+    if (result.code !== EXIT.ok) failures.push(`${name}: ${result.err}`);
   }
-  expect(faults).toEqual([]);
+  expect(failures).toEqual([]);
 });

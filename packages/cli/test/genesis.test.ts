@@ -21,7 +21,7 @@ const ROLES = [
   [],
 ];
 
-/** Four organisations, each with a home of its own, and one file that goes round. */
+/** Builds a genesis with four organisations, each with its own home directory. */
 async function ceremony(file: string): Promise<void> {
   await user.run(
     "genesis",
@@ -38,8 +38,8 @@ async function ceremony(file: string): Promise<void> {
     const home = ["--home", join(user.directory, `org-${i}`)];
     const legal = join(user.directory, `register-${i}.txt`);
     writeFileSync(legal, `Organisation ${i}`);
-    for (const key of ["org", "validator", "cold"]) await user.run(...home, "key", "new", key, PLAIN);
-    const who = [
+    for (const key of ["org", "validator", "recovery"]) await user.run(...home, "key", "new", key, PLAIN);
+    const flags = [
       "--as",
       "org",
       "--name",
@@ -48,10 +48,10 @@ async function ceremony(file: string): Promise<void> {
       "DE",
       "--legal",
       legal,
-      "--cold-key",
-      "cold",
+      "--recovery-key",
+      "recovery",
     ];
-    expect(await user.run(...home, "genesis", "add-participant", file, ...who, ...roles)).toMatchObject({
+    expect(await user.run(...home, "genesis", "add-participant", file, ...flags, ...roles)).toMatchObject({
       code: EXIT.ok,
       err: "",
     });
@@ -69,11 +69,11 @@ async function ceremony(file: string): Promise<void> {
   }
 }
 
-test("N-120 four homes make one genesis, and a light client believes it", async () => {
+test("N-120 four organisations build a genesis that a client can trust", async () => {
   const file = join(user.directory, "genesis.json");
   await ceremony(file);
   const shown = await user.run("genesis", "show", file);
-  expect(shown.out).toMatch(/complete: it begins mint-[0-9a-f]{16};/);
+  expect(shown.out).toMatch(/Complete\. Chain id: mint-[0-9a-f]{16}\./);
   const json = JSON.parse((await user.run("genesis", "show", file, "--json")).out);
   expect(json.signatures).toHaveLength(13);
   const added = await user.run(
@@ -89,17 +89,17 @@ test("N-120 four homes make one genesis, and a light client believes it", async 
   expect(JSON.parse(added.out)).toMatchObject({ name: "mint", chainId: json.chainId });
 });
 
-test("N-120 an entry that somebody else has added is signed by its key, and by no other", async () => {
+test("N-120 an entry added by another party can be signed only with its own key", async () => {
   const file = join(user.directory, "genesis.json");
   await ceremony(file);
   for (const name of ["late", "other"]) await user.run("key", "new", name, PLAIN);
   const { publicKey } = JSON.parse((await user.run("key", "show", "late", "--json")).out);
   const legal = ["--legal", "ab".repeat(32)];
-  const who = ["--as", publicKey, "--name", "Late", "--country", "FR", ...legal, "--json"];
-  const added = await user.run("genesis", "add-participant", file, ...who);
+  const flags = ["--as", publicKey, "--name", "Late", "--country", "FR", ...legal, "--json"];
+  const added = await user.run("genesis", "add-participant", file, ...flags);
   expect(JSON.parse(added.out)).toMatchObject({ signed: 0, missing: 1 });
   expect((await user.run("genesis", "show", file)).out).toContain("GENESIS_PROOF");
-  expect(await user.run("genesis", "sign", file, "--as", "other")).toMatchObject({ code: EXIT.missing });
+  expect(await user.run("genesis", "sign", file, "--as", "other")).toMatchObject({ code: EXIT.notFound });
   const signed = await user.run("genesis", "sign", file, "--as", "late", "--json");
   expect(JSON.parse(signed.out)).toMatchObject({
     signed: 1,
@@ -108,26 +108,26 @@ test("N-120 an entry that somebody else has added is signed by its key, and by n
   });
 });
 
-test("N-120 a genesis is never written over, and what is wrong leaves the file as it was", async () => {
+test("N-120 invalid input is rejected and leaves the genesis file unchanged", async () => {
   const file = join(user.directory, "genesis.json");
   await ceremony(file);
   const before = readFileSync(file, "utf8");
-  const wrong: readonly (readonly [readonly string[], string])[] = [
-    [["new", file, "--name", "mint"], "is there already"],
+  const invalid: readonly (readonly [readonly string[], string])[] = [
+    [["new", file, "--name", "mint"], "already exists"],
     [["new", `${file}2`, "--name", "Mint"], "GENESIS_INVALID"],
     [["new", `${file}2`, "--name", "mint", "--currency", "EUR"], "EUR:2"],
-    [["new", `${file}2`, "--name", "mint", "--parameter", "quotaOp=5"], "is quotaOps meant?"],
+    [["new", `${file}2`, "--name", "mint", "--parameter", "quotaOp=5"], "did you mean quotaOps?"],
     [
       ["add-participant", file, "--as", "x", "--name", "X", "--country", "DE", "--legal", "nowhere"],
       "touchmark key list",
     ],
     [
       ["add-validator", file, "--key", "ab".repeat(32), "--participant", "cd".repeat(32)],
-      "stands for a participant",
+      "add the participant before",
     ],
-    [["show", join(user.directory, "register-0.txt")], "no JSON"],
+    [["show", join(user.directory, "register-0.txt")], "not valid JSON"],
   ];
-  for (const [argv, hint] of wrong) {
+  for (const [argv, hint] of invalid) {
     const { code, err } = await user.run("genesis", ...argv);
     expect(code).not.toBe(EXIT.ok);
     expect(err).toContain(hint);
@@ -144,11 +144,11 @@ test("N-120 a genesis is never written over, and what is wrong leaves the file a
     "--role",
     "makr",
   ];
-  expect((await user.run("genesis", "add-participant", file, ...role)).err).toContain("is maker meant?");
+  expect((await user.run("genesis", "add-participant", file, ...role)).err).toContain("did you mean maker?");
   expect(readFileSync(file, "utf8")).toBe(before);
 });
 
-test("N-125 networks are kept by name, one is in use, and a flag says another one for once", async () => {
+test("N-125 networks are saved by name, and --network overrides the current one", async () => {
   const add = (name: string, url: string) => user.run("network", "add", name, "--node", url);
   expect((await user.run("network", "list")).out).toContain("touchmark network add");
   await add("mint", "http://127.0.0.1:1");
@@ -156,7 +156,7 @@ test("N-125 networks are kept by name, one is in use, and a flag says another on
   const inUse = async () =>
     (await user.run("network", "list")).out.split("\n").find((it) => it.startsWith("*"));
   expect(await inUse()).toContain("mint");
-  // No variable names a node.
+  // Unset the variable, which would override the saved network.
   const none = { TOUCHMARK_NODE: undefined };
   expect((await user.runIn({ env: none }, "status")).err).toContain("127.0.0.1:1");
   expect((await user.runIn({ env: none }, "status", "--network", "test")).err).toContain("127.0.0.1:2");
@@ -165,13 +165,13 @@ test("N-125 networks are kept by name, one is in use, and a flag says another on
   );
   await user.run("network", "use", "test");
   expect(await inUse()).toContain("test");
-  expect((await user.run("network", "use", "tset")).err).toContain("is test meant?");
+  expect((await user.run("network", "use", "tset")).err).toContain("did you mean test?");
   await user.run("network", "remove", "test");
   expect((await user.run("network", "list")).out).not.toContain("test");
   expect(await user.run("network", "add", "none")).toMatchObject({ code: EXIT.usage });
 });
 
-test("N-127 a shell completes nouns, verbs, flags and what flags choose from", async () => {
+test("N-127 the completion script completes nouns, verbs, flags and choices", async () => {
   const file = join(user.directory, "completion");
   writeFileSync(file, (await user.run("completion", "bash")).out);
   const complete = (...words: readonly string[]) => {

@@ -1,21 +1,21 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ApiProblem, ClientError } from "@touchmark/client";
+import { ApiError, ClientError } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { Latencies } from "../src/load/latencies.ts";
-import { mixOf, seatsOf } from "../src/load/load-mix.ts";
+import { chooseKeyAndNode, parseMix } from "../src/load/load-mix.ts";
 import { LoadRun } from "../src/load/load-run.ts";
-import { STRANGER_SEED } from "./support/stub-api.ts";
+import { UNREGISTERED_SEED } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
 const LOAD = ["load", "--currency", "EUR", "--seconds", "1"] as const;
-const plan = { limits: [], stopped: new AbortController().signal, deedOf: () => "pay" } as const;
+const plan = { limits: [], stopped: new AbortController().signal, actionOf: () => "pay" } as const;
 
-/** A network that takes so long for each request. */
-function endsAfter(ms: number, end: string): () => Promise<string> {
-  return () => new Promise((resolve) => setTimeout(resolve, ms, end));
+/** A fake request that resolves after a fixed delay. */
+function resolvesAfter(ms: number, result: string): () => Promise<string> {
+  return () => new Promise((resolve) => setTimeout(resolve, ms, result));
 }
 
 beforeAll(async () => {
@@ -25,51 +25,51 @@ beforeAll(async () => {
 
 afterAll(() => user.stop());
 
-test("N-128 latencies are as exact as a hundredth, whatever their number", () => {
+test("N-128 quantiles are accurate to about 1%", () => {
   const latencies = new Latencies();
-  expect(latencies.within(0.5)).toBe(0);
+  expect(latencies.quantile(0.5)).toBe(0);
   for (let ms = 1; ms <= 1_000; ms++) latencies.add(ms);
   for (const share of [0.01, 0.5, 0.9, 0.99]) {
-    expect(latencies.within(share) / (1_000 * share)).toBeGreaterThanOrEqual(1);
-    expect(latencies.within(share) / (1_000 * share)).toBeLessThan(1.02);
+    expect(latencies.quantile(share) / (1_000 * share)).toBeGreaterThanOrEqual(1);
+    expect(latencies.quantile(share) / (1_000 * share)).toBeLessThan(1.02);
   }
-  expect(latencies.within(1)).toBe(1_000);
-  expect(latencies.picture().at(-1)).toMatch(/to 1000 ms {2}█+ \d+$/);
+  expect(latencies.quantile(1)).toBe(1_000);
+  expect(latencies.render().at(-1)).toMatch(/<= 1000 ms {2}█+ \d+$/);
 });
 
-test("N-128 limits are judged by what answers really took, however coarse the picture is", () => {
+test("N-128 limits are checked against exact latencies, not histogram buckets", () => {
   const latencies = new Latencies([100, Number.POSITIVE_INFINITY]);
   for (let i = 0; i < 99; i++) latencies.add(99.9);
   latencies.add(200);
-  expect(latencies.within(0.5)).toBeGreaterThan(100);
-  expect([latencies.beyond(100), latencies.beyond(Number.POSITIVE_INFINITY)]).toEqual([0.01, 0]);
+  expect(latencies.quantile(0.5)).toBeGreaterThan(100);
+  expect([latencies.fractionAbove(100), latencies.fractionAbove(Number.POSITIVE_INFINITY)]).toEqual([
+    0.01, 0,
+  ]);
 });
 
-test("N-128 who keeps to a rate counts from the time that each request had, also if it went out late", async () => {
+test("N-128 at a fixed rate, latency is measured from when a request was due", async () => {
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 1, ms: 200 });
-  // Twice as long as there is time for each: the last one is late by all that the others took too long.
-  await run.run(endsAfter(20, "ok"));
-  expect(run.answered).toBe(20);
-  expect(run.heldBack).toBeGreaterThan(10);
-  expect(run.latencies.get("pay")?.within(1)).toBeGreaterThan(150);
+  // Each request takes twice its interval, so the delay accumulates.
+  await run.run(resolvesAfter(20, "ok"));
+  expect(run.completed).toBe(20);
+  expect(run.delayed).toBeGreaterThan(10);
+  expect(run.latencies.get("pay")?.quantile(1)).toBeGreaterThan(150);
 });
 
-test("N-128 a network that hangs ends the run all the same, and what wasn't sent has failed", async () => {
+test("N-128 a stalled network does not prolong the run, and unsent requests count as failed", async () => {
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 1, ms: 50 });
-  await run.run(endsAfter(400, "ok"));
-  expect(run.ends).toEqual(new Map(Object.entries({ ok: 1, NOT_SENT: 4 })));
-  expect([run.answered, run.failedPercent]).toEqual([1, 80]);
+  await run.run(resolvesAfter(400, "ok"));
+  expect(run.results).toEqual(new Map(Object.entries({ ok: 1, NOT_SENT: 4 })));
+  expect([run.completed, run.failedPercent]).toEqual([1, 80]);
 });
 
-test("N-128 what a node refuses counts by its code, and without a rate its wish to be left alone is heard", async () => {
+test("N-128 rejections are counted by code, and Retry-After is honoured without --rate", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
   const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
-  await run.run((turn) =>
-    turn === 0 ? Promise.reject(new ApiProblem(busy, { retryAfterMs: 200 })) : Promise.resolve("ok"),
-  );
-  expect(run.ends).toEqual(new Map([["NODE_BUSY", 1]]));
-  // It was quick, and makes no answer faster.
-  expect([run.answered, run.latencies.size]).toEqual([1, 0]);
+  await run.run((turn) => (turn === 0 ? Promise.reject(new ApiError(busy, 200)) : Promise.resolve("ok")));
+  expect(run.results).toEqual(new Map([["NODE_BUSY", 1]]));
+  // Rejections are excluded from the latencies.
+  expect([run.completed, run.latencies.size]).toEqual([1, 0]);
   await expect(
     new LoadRun({ ...plan, rate: 1, concurrency: 1, ms: 10 }).run(() =>
       Promise.reject(new TypeError("ours")),
@@ -77,7 +77,7 @@ test("N-128 what a node refuses counts by its code, and without a rate its wish 
   ).rejects.toThrow("ours");
 });
 
-test("N-128 keys pay one another, and the report says how that went", async () => {
+test("N-128 a load test reports its results per action", async () => {
   const { code, out } = await user.run(
     ...LOAD,
     "--json",
@@ -90,87 +90,89 @@ test("N-128 keys pay one another, and the report says how that went", async () =
   );
   expect(code).toBe(EXIT.ok);
   const report: unknown = JSON.parse(out);
-  expect(report).toMatchObject({ answered: 40, succeeded: 40, ended: { ok: 40 }, missed: [] });
-  // Questions are quicker than payments, and must not make them look so.
-  for (const [deed, answers] of Object.entries({ pay: 24, hold: 8, read: 8 }))
-    expect(report).toHaveProperty(`latencies.${deed}.answers`, answers);
-  const shown = await user.run(...LOAD, "--concurrency", "2");
-  expect(shown.out).toMatch(/ok: \d+/);
-  expect(shown.out).toContain("█");
+  expect(report).toMatchObject({ completed: 40, succeeded: 40, results: { ok: 40 }, missed: [] });
+  // Reads are faster than payments, so they are reported separately.
+  for (const [action, count] of Object.entries({ pay: 24, hold: 8, read: 8 }))
+    expect(report).toHaveProperty(`latencies.${action}.count`, count);
+  const text = await user.run(...LOAD, "--concurrency", "2");
+  expect(text.out).toMatch(/ok: \d+/);
+  expect(text.out).toContain("█");
 });
 
-test("N-128 a network that doesn't bear what was asked of it ends with 10", async () => {
+test("N-128 a missed target exits with 10", async () => {
   const load = ["load", "--currency", "FEW", "--seconds", "1", "--rate", "10"];
   const { code, out } = await user.run(...load, "--json");
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({
-    ended: { BAD_SIGNATURE: 10 },
-    missed: ["100.00 % failed, and 1 % may", "nothing succeeded"],
+    results: { BAD_SIGNATURE: 10 },
+    missed: ["100.00% of requests failed (limit 1%)", "no request succeeded"],
   });
 });
 
-test("N-128 what can't work is found before a load of it is sent", async () => {
+test("N-128 the preflight catches a setup error before the test starts", async () => {
   const { code, out, err } = await user.run("load", "--currency", "NONE", "--seconds", "60");
   expect([code, out]).toEqual([EXIT.refused, ""]);
   expect(err).toContain("BAD_SIGNATURE");
   expect((await user.run("load", "--currency", "eur", "--seconds", "60")).code).toBe(EXIT.usage);
 });
 
-test("N-128 keys of other networks are left out, unless they were asked for by name", async () => {
-  const file = join(user.directory, "stranger.txt");
-  writeFileSync(file, STRANGER_SEED);
-  expect((await user.run("key", "import", "stranger", file, "--insecure-plain-keys")).code).toBe(EXIT.ok);
+test("N-128 keys without an account are skipped, or are an error if named with --as", async () => {
+  const file = join(user.directory, "unregistered.txt");
+  writeFileSync(file, UNREGISTERED_SEED);
+  expect((await user.run("key", "import", "unregistered", file, "--insecure-plain-keys")).code).toBe(EXIT.ok);
   const { code, err } = await user.run(...LOAD, "--rate", "10");
   expect(code).toBe(EXIT.ok);
-  expect(err).toContain("stranger has no account here");
-  const named = await user.run(...LOAD, "--as", "alice,stranger");
+  expect(err).toContain("Skipping key unregistered");
+  const named = await user.run(...LOAD, "--as", "alice,unregistered");
   expect(named).toMatchObject({ code: EXIT.usage, out: "" });
-  expect(named.err).toContain("stranger");
+  expect(named.err).toContain("unregistered");
 });
 
-test("N-128 whoever interrupts it gets a report of what there was, and never a pass", async () => {
+test("N-128 an interrupted run prints a partial report and does not pass", async () => {
   const stop = new AbortController();
   const run = new LoadRun({ ...plan, rate: 100, concurrency: 2, ms: 60_000, stopped: stop.signal });
   const hangs = new Promise<never>((_, reject) => {
-    stop.signal.addEventListener("abort", () => reject(new ClientError("ABORTED", { at: "a node" })));
+    stop.signal.addEventListener("abort", () => reject(new ClientError("ABORTED", "a node")));
   });
   const running = run.run((turn) => (turn < 5 ? Promise.resolve("ok") : hangs));
   setTimeout(() => stop.abort(), 200);
   await running;
-  expect([run.ends, run.isInterrupted]).toEqual([new Map([["ok", 5]]), true]);
+  expect([run.results, run.isInterrupted]).toEqual([new Map([["ok", 5]]), true]);
 
   const interrupted = AbortSignal.timeout(300);
   const load = ["load", "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
   const { code, out } = await user.runIn({ interrupted }, ...load);
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({ missed: [expect.stringContaining("interrupted")] });
-  const shown = await user.runIn({ interrupted: AbortSignal.timeout(300) }, ...load.slice(0, -1));
-  expect(shown.out).toContain("MISSED: it was interrupted");
+  const text = await user.runIn({ interrupted: AbortSignal.timeout(300) }, ...load.slice(0, -1));
+  expect(text.out).toContain("MISSED: interrupted");
 });
 
-test("N-128 a node that wants to be left alone for an hour doesn't make the run longer", async () => {
+test("N-128 a Retry-After of one hour does not prolong the run", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
   const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
-  await run.run(() => Promise.reject(new ApiProblem(busy, { retryAfterMs: 3_600_000 })));
-  expect(run.answered).toBe(1);
+  await run.run(() => Promise.reject(new ApiError(busy, 3_600_000)));
+  expect(run.completed).toBe(1);
 });
 
-test("N-128 what isn't final in time counts with the time that it took, and has failed", async () => {
+test("N-128 a timed-out request counts as failed and its latency is recorded", async () => {
   const run = new LoadRun({ ...plan, rate: 10, concurrency: 1, ms: 100 });
-  await run.run(endsAfter(50, "RECEIVED"));
+  await run.run(resolvesAfter(50, "RECEIVED"));
   expect(run.failedPercent).toBe(100);
-  expect(run.latencies.get("pay")?.within(1)).toBeGreaterThan(45);
+  expect(run.latencies.get("pay")?.quantile(1)).toBeGreaterThan(45);
 });
 
-test("N-128 a mix is mixed, and each key does every deed through every node", () => {
-  expect(mixOf("pay=2,read=2,hold")).toEqual(["pay", "read", "hold", "pay", "read"]);
-  for (const deeds of [1, 2, 3, 10]) {
+test("N-128 the mix is interleaved, and every key performs every action through every node", () => {
+  expect(parseMix("pay=2,read=2,hold")).toEqual(["pay", "read", "hold", "pay", "read"]);
+  for (const actions of [1, 2, 3, 10]) {
     for (const keys of [2, 3, 4, 8]) {
       for (const nodes of [1, 2, 4]) {
-        const met = new Set<string>();
-        for (let turn = 0; turn < 30 * deeds * keys * nodes; turn++)
-          met.add([turn % deeds, ...seatsOf(turn, keys, nodes)].join());
-        expect(met.size, `${deeds} deeds, ${keys} keys, ${nodes} nodes`).toBe(deeds * keys * nodes);
+        const combinations = new Set<string>();
+        for (let turn = 0; turn < 30 * actions * keys * nodes; turn++)
+          combinations.add([turn % actions, ...chooseKeyAndNode(turn, keys, nodes)].join());
+        expect(combinations.size, `${actions} actions, ${keys} keys, ${nodes} nodes`).toBe(
+          actions * keys * nodes,
+        );
       }
     }
   }
@@ -183,13 +185,13 @@ test.each([
   [[...LOAD, "--mix", "steal=3"], "pay=8"],
   [[...LOAD, "--rate", "0"], "--rate"],
   [[...LOAD, "--failed", "200"], "--failed"],
-])("N-128 %j is refused before anything is sent, and says why", async (argv, said) => {
+])("N-128 %j is rejected with a hint before anything is sent", async (argv, hint) => {
   const { code, out, err } = await user.run(...argv);
-  expect([EXIT.usage, EXIT.missing]).toContain(code);
+  expect([EXIT.usage, EXIT.notFound]).toContain(code);
   expect(out).toBe("");
-  expect(err).toContain(said);
+  expect(err).toContain(hint);
 });
 
-test("N-128 without a node it ends with 4", async () => {
+test("N-128 an unreachable node exits with 4", async () => {
   expect(await user.run("--node", "http://127.0.0.1:1", ...LOAD)).toMatchObject({ code: EXIT.unreachable });
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type Ran, TestUser } from "./support/test-io.ts";
+import { type RunResult, TestUser } from "./support/test-io.ts";
 
 const MANIFEST = readFileSync(new URL("../package.json", import.meta.url), "utf8");
 
@@ -12,12 +12,12 @@ beforeEach(async () => {
 
 afterEach(() => user.stop());
 
-function runWith(...argv: readonly string[]): Promise<Ran> {
+function runWith(...argv: readonly string[]): Promise<RunResult> {
   return user.run(...argv);
 }
 
 describe("the command line", () => {
-  test("N-90 --version prints the package's version, alone", async () => {
+  test("N-90 --version prints only the package version", async () => {
     const { code, out, err } = await runWith("--version");
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(MANIFEST).toContain(`"version": "${out.trimEnd()}"`);
@@ -29,21 +29,21 @@ describe("the command line", () => {
     expect(out).toContain("Usage: touchmark");
   });
 
-  test("without arguments it gives version and help", async () => {
+  test("no arguments prints the version and the help", async () => {
     const { code, out, err } = await runWith();
     expect({ code, err }).toEqual({ code: 0, err: "" });
     expect(out).toMatch(/^touchmark \d+\.\d+\.\d+\n/);
     expect(out).toContain("Usage: touchmark");
   });
 
-  test("an unknown command is refused with the nearest one's name", async () => {
+  test("an unknown command fails with a suggestion", async () => {
     const { code, out, err } = await runWith("hlep");
     expect({ code, out }).toEqual({ code: 2, out: "" });
     expect(err).toContain("unknown command 'hlep'");
     expect(err).toContain("Did you mean help?");
   });
 
-  test("an unknown flag is refused with the nearest one's name", async () => {
+  test("an unknown flag fails with a suggestion", async () => {
     const { code, out, err } = await runWith("--versoin");
     expect({ code, out }).toEqual({ code: 2, out: "" });
     expect(err).toContain("unknown option '--versoin'");
@@ -51,7 +51,7 @@ describe("the command line", () => {
   });
 
   test.each([["zzzzzzz"], ["-x"], ["help", "more"]])(
-    "%s is like nothing there is: the refusal names the help",
+    "%s has no close match, so the error points to --help",
     async (...argv) => {
       const { code, out, err } = await runWith(...argv);
       expect({ code, out }).toEqual({ code: 2, out: "" });

@@ -1,6 +1,7 @@
-/** What a client needs of Node: keys and chips in files, and fast signatures. Browsers keep theirs elsewhere. */
+/** The Node-only part of the client: key files, chip files and native signing. */
 
 export { nativeSigner } from "@touchmark/core/native";
-export { ChipFile, ChipFileError } from "./chip-file.ts";
-export { publicKeyOfFile, readKeyFile, writeKeyFile } from "./key-file.ts";
-export { type KeyFileCode, KeyFileError } from "./key-file-error.ts";
+export { adminSocketPath, readLine, sendAdminRequest } from "./admin-socket.ts";
+export { ChipFile } from "./chip-file.ts";
+export { type KeyFileCode, KeyFileError } from "./files.ts";
+export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";

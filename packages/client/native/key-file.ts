@@ -1,6 +1,5 @@
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
 import { type FileHandle, open } from "node:fs/promises";
-import { dirname } from "node:path";
 import {
   bytesToHex,
   equalBytes,
@@ -10,22 +9,22 @@ import {
   toSecretKey,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import { KeyFileError } from "./key-file-error.ts";
+import { createJsonFile, errnoOf, isRecord, KeyFileError, syncParentDirectory } from "./files.ts";
 
 /**
- * N-80: a key at rest. The file is JSON, so that a person can tell whose it is: algorithm and public key stand in
- * the open; the secret is sealed with AES-256-GCM under a key that scrypt makes of a passphrase, and the seal covers
- * all the rest. A key without a passphrase is kept plain only where that is asked for by name.
+ * N-80: key files. A key file is JSON with a readable algorithm and public key. The secret is encrypted with
+ * AES-256-GCM under a key derived from a passphrase with scrypt, and the other fields are authenticated.
+ * Storing a key unencrypted must be requested explicitly.
  */
-interface Sealed {
-  readonly scheme: typeof SEALED;
+interface EncryptedSecret {
+  readonly scheme: typeof ENCRYPTED;
   readonly cost: number;
   readonly salt: string;
   readonly nonce: string;
   readonly box: string;
 }
 
-interface Plain {
+interface PlainSecret {
   readonly scheme: typeof PLAIN;
   readonly box: string;
 }
@@ -34,18 +33,18 @@ interface KeyFile {
   readonly touchmarkKey: typeof VERSION;
   readonly algorithm: "ed25519";
   readonly publicKey: string;
-  readonly secret: Sealed | Plain;
+  readonly secret: EncryptedSecret | PlainSecret;
 }
 
 const VERSION = 1;
-const SEALED = "scrypt-aes-256-gcm";
+const ENCRYPTED = "scrypt-aes-256-gcm";
 const PLAIN = "plain";
 const CIPHER = "aes-256-gcm";
 
-/** 128 MiB and a third of a second for each guess. */
+/** The scrypt cost: 128 MiB and about a third of a second per guess. */
 const COST = 1 << 17;
 const COST_MAX = 1 << 20;
-const COST_LEAST = 1 << 14;
+const COST_MIN = 1 << 14;
 const BLOCK_SIZE = 8;
 const SALT_BYTES = 32;
 const NONCE_BYTES = 12;
@@ -53,69 +52,70 @@ const TAG_BYTES = 16;
 const CIPHER_KEY_BYTES = 32;
 
 const FILE_BYTES_MAX = 4_096;
-const OWNER_ONLY = 0o600;
-const OF_OTHERS = 0o077;
+const GROUP_AND_OTHER_BITS = 0o077;
 
 function deriveKey(passphrase: string, salt: Uint8Array, cost: number): Promise<Uint8Array> {
   const options = { N: cost, r: BLOCK_SIZE, p: 1, maxmem: 256 * BLOCK_SIZE * cost };
   return new Promise((resolve, fail) => {
-    // The same passphrase can be typed as different bytes.
+    // Normalise, because the same passphrase can be typed as different code points.
     scrypt(passphrase.normalize("NFKC"), salt, CIPHER_KEY_BYTES, options, (error, key) =>
       error === null ? resolve(key) : fail(error),
     );
   });
 }
 
-/** All that the seal covers beside the secret. */
-function sealedFacts(publicKey: string, cost: number, salt: string): Uint8Array {
-  return Buffer.from(`touchmark key ${VERSION} ed25519 ${publicKey} ${SEALED} ${cost} ${salt}`, "utf8");
+/** The additional authenticated data for AES-GCM. */
+function associatedData(publicKey: string, cost: number, salt: string): Uint8Array {
+  return Buffer.from(`touchmark key ${VERSION} ed25519 ${publicKey} ${ENCRYPTED} ${cost} ${salt}`, "utf8");
 }
 
-async function seal(secret: SecretKey, publicKey: string, passphrase: string): Promise<Sealed> {
+async function encrypt(secret: SecretKey, publicKey: string, passphrase: string): Promise<EncryptedSecret> {
   const salt = randomBytes(SALT_BYTES);
   const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, await deriveKey(passphrase, salt, COST), nonce);
-  cipher.setAAD(sealedFacts(publicKey, COST, bytesToHex(salt)));
+  cipher.setAAD(associatedData(publicKey, COST, bytesToHex(salt)));
   const box = Buffer.concat([cipher.update(secret.bytes), cipher.final(), cipher.getAuthTag()]);
-  const [salted, nonced, boxed] = [salt, nonce, box].map((it) => bytesToHex(it));
-  return { scheme: SEALED, cost: COST, salt: salted ?? "", nonce: nonced ?? "", box: boxed ?? "" };
+  return {
+    scheme: ENCRYPTED,
+    cost: COST,
+    salt: bytesToHex(salt),
+    nonce: bytesToHex(nonce),
+    box: bytesToHex(box),
+  };
 }
 
-async function unseal(path: string, file: KeyFile, passphrase: string): Promise<Uint8Array> {
+async function decrypt(path: string, file: KeyFile, passphrase: string): Promise<Uint8Array> {
   const { secret, publicKey } = file;
-  if (secret.scheme === PLAIN) return bytesOf(path, secret.box);
-  const [salt, nonce, box] = [secret.salt, secret.nonce, secret.box].map((it) => bytesOf(path, it));
+  if (secret.scheme === PLAIN) return parseHex(path, secret.box);
+  const [salt, nonce, box] = [secret.salt, secret.nonce, secret.box].map((it) => parseHex(path, it));
   if (salt === undefined || nonce?.length !== NONCE_BYTES || box === undefined || box.length <= TAG_BYTES)
-    throw new KeyFileError("KEY_FILE_FORMAT", { at: path });
+    throw new KeyFileError("KEY_FILE_FORMAT", path);
   const key = await deriveKey(passphrase, salt, secret.cost);
   const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
-  decipher.setAAD(sealedFacts(publicKey, secret.cost, secret.salt));
+  decipher.setAAD(associatedData(publicKey, secret.cost, secret.salt));
   decipher.setAuthTag(box.subarray(box.length - TAG_BYTES));
   try {
     return Buffer.concat([decipher.update(box.subarray(0, box.length - TAG_BYTES)), decipher.final()]);
   } catch (cause) {
-    throw new KeyFileError("KEY_PASSPHRASE", { at: path, cause });
+    throw new KeyFileError("KEY_PASSPHRASE", path, { cause });
   }
 }
 
-function bytesOf(path: string, hex: string): Uint8Array {
+function parseHex(path: string, hex: string): Uint8Array {
   const bytes = hexToBytes(hex);
-  if (bytes === undefined) throw new KeyFileError("KEY_FILE_FORMAT", { at: path });
+  if (bytes === undefined) throw new KeyFileError("KEY_FILE_FORMAT", path);
   return bytes;
 }
 
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-function isSecret(secret: unknown): secret is Sealed | Plain {
+function isSecret(secret: unknown): secret is EncryptedSecret | PlainSecret {
   if (!isRecord(secret) || typeof secret["box"] !== "string") return false;
   if (secret["scheme"] === PLAIN) return Object.keys(secret).length === 2;
   const { scheme, cost, salt, nonce } = secret;
-  const isCost =
-    typeof cost === "number" && cost >= COST_LEAST && cost <= COST_MAX && Number.isInteger(Math.log2(cost));
-  const isWhole = Object.keys(secret).length === 5 && typeof salt === "string" && typeof nonce === "string";
-  return scheme === SEALED && isCost && isWhole;
+  const isValidCost =
+    typeof cost === "number" && cost >= COST_MIN && cost <= COST_MAX && Number.isInteger(Math.log2(cost));
+  const hasAllFields =
+    Object.keys(secret).length === 5 && typeof salt === "string" && typeof nonce === "string";
+  return scheme === ENCRYPTED && isValidCost && hasAllFields;
 }
 
 function isKeyFile(value: unknown): value is KeyFile {
@@ -126,10 +126,10 @@ function isKeyFile(value: unknown): value is KeyFile {
 }
 
 function ioError(path: string, error: unknown): KeyFileError {
-  const code = error instanceof Error && "code" in error ? error.code : undefined;
-  if (code === "ENOENT") return new KeyFileError("KEY_FILE_MISSING", { at: path, cause: error });
-  if (code === "EEXIST") return new KeyFileError("KEY_FILE_EXISTS", { at: path, cause: error });
-  return new KeyFileError("KEY_FILE_IO", { at: path, cause: error });
+  const code = errnoOf(error);
+  if (code === "ENOENT") return new KeyFileError("KEY_FILE_MISSING", path, { cause: error });
+  if (code === "EEXIST") return new KeyFileError("KEY_FILE_EXISTS", path, { cause: error });
+  return new KeyFileError("KEY_FILE_IO", path, { cause: error });
 }
 
 async function readFile(path: string): Promise<KeyFile> {
@@ -138,8 +138,8 @@ async function readFile(path: string): Promise<KeyFile> {
   try {
     handle = await open(path, "r");
     const { size, mode } = await handle.stat();
-    if ((mode & OF_OTHERS) !== 0) throw new KeyFileError("KEY_FILE_OPEN", { at: path });
-    if (size > FILE_BYTES_MAX) throw new KeyFileError("KEY_FILE_FORMAT", { at: path });
+    if ((mode & GROUP_AND_OTHER_BITS) !== 0) throw new KeyFileError("KEY_FILE_PERMISSIONS", path);
+    if (size > FILE_BYTES_MAX) throw new KeyFileError("KEY_FILE_FORMAT", path);
     text = await handle.readFile("utf8");
   } catch (error) {
     throw error instanceof KeyFileError ? error : ioError(path, error);
@@ -150,59 +150,51 @@ async function readFile(path: string): Promise<KeyFile> {
   try {
     parsed = JSON.parse(text);
   } catch (cause) {
-    throw new KeyFileError("KEY_FILE_FORMAT", { at: path, cause });
+    throw new KeyFileError("KEY_FILE_FORMAT", path, { cause });
   }
-  if (!isKeyFile(parsed)) throw new KeyFileError("KEY_FILE_FORMAT", { at: path });
+  if (!isKeyFile(parsed)) throw new KeyFileError("KEY_FILE_FORMAT", path);
   return parsed;
 }
 
-/** Writes a new file, for its owner alone, and never over another; without a passphrase the key is kept plain. */
+/**
+ * Writes a new file with mode 0600 and never overwrites one. Without a passphrase the key is stored
+ * unencrypted.
+ */
 export async function writeKeyFile(
   path: string,
   secret: SecretKey,
   passphrase: string | undefined,
 ): Promise<void> {
   const publicKey = bytesToHex(nativeSigner(secret).publicKey);
-  const plain: Plain = { scheme: PLAIN, box: bytesToHex(secret.bytes) };
+  const plain: PlainSecret = { scheme: PLAIN, box: bytesToHex(secret.bytes) };
   const file: KeyFile = {
     touchmarkKey: VERSION,
     algorithm: "ed25519",
     publicKey,
-    secret: passphrase === undefined ? plain : await seal(secret, publicKey, passphrase),
+    secret: passphrase === undefined ? plain : await encrypt(secret, publicKey, passphrase),
   };
   try {
-    const handle = await open(path, "wx", OWNER_ONLY);
-    try {
-      await handle.writeFile(`${JSON.stringify(file, undefined, 2)}\n`);
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-    const directory = await open(dirname(path), "r");
-    try {
-      await directory.sync();
-    } finally {
-      await directory.close();
-    }
+    await createJsonFile(path, () => file);
+    await syncParentDirectory(path);
   } catch (error) {
     throw ioError(path, error);
   }
 }
 
-/** Whose key a file holds, which needs no passphrase. */
-export async function publicKeyOfFile(path: string): Promise<Uint8Array> {
-  return bytesOf(path, (await readFile(path)).publicKey);
+/** Reads the public key, which needs no passphrase. */
+export async function readPublicKey(path: string): Promise<Uint8Array> {
+  return parseHex(path, (await readFile(path)).publicKey);
 }
 
-/** The passphrase is asked for only where the key is sealed. */
+/** Calls `passphrase` only if the key is encrypted. */
 export async function readKeyFile(path: string, passphrase: () => Promise<string>): Promise<SecretKey> {
   const file = await readFile(path);
-  const bytes = await unseal(path, file, file.secret.scheme === PLAIN ? "" : await passphrase());
-  if (!isSecretKey("ed25519", bytes)) throw new KeyFileError("KEY_FILE_FORMAT", { at: path });
+  const bytes = await decrypt(path, file, file.secret.scheme === PLAIN ? "" : await passphrase());
+  if (!isSecretKey("ed25519", bytes)) throw new KeyFileError("KEY_FILE_FORMAT", path);
   const secret = toSecretKey("ed25519", bytes);
-  // A file that was put together of two would sign with another key than it says.
-  if (!equalBytes(nativeSigner(secret).publicKey, bytesOf(path, file.publicKey))) {
-    throw new KeyFileError("KEY_FILE_FORMAT", { at: path });
+  // Detect a file whose public key does not belong to its secret.
+  if (!equalBytes(nativeSigner(secret).publicKey, parseHex(path, file.publicKey))) {
+    throw new KeyFileError("KEY_FILE_FORMAT", path);
   }
   return secret;
 }

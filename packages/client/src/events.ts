@@ -1,107 +1,111 @@
 /**
- * N-84: every event of the ledger, in order, none left out and none twice, whatever becomes of the connection. A cursor
- * is `height.index`, and stands behind its event: who hands it in gets what comes after it, in another process too.
+ * N-84: reads the ledger's events in order, without gaps or duplicates, across reconnections. A cursor has
+ * the form `height.index` and points just after its event, so a reader can store it and resume later.
  */
 import { fromJson, isRejection } from "@touchmark/core";
-import { type EventAnswer, eventAnswer } from "./api-answers.ts";
-import { ApiProblem } from "./api-problem.ts";
-import { ClientError } from "./client-error.ts";
+import { type FeedEvent, feedEvent } from "./api-schemas.ts";
+import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
+import { ApiError, ClientError } from "./errors.ts";
 import type { Api } from "./http.ts";
-import { type SseEvent, SseFault, SseParser } from "./sse.ts";
-import { delayOf, platformWaiting, type Waiting } from "./waiting.ts";
+import { SseError, type SseEvent, SseParser } from "./sse.ts";
 
 export interface FeedOptions {
-  /** The nodes, the preferred one first: with the next one the feed goes on where it stood. */
+  /** The nodes in order of preference. After a failure the feed resumes on the next one. */
   readonly apis: readonly Api[];
-  /** The cursor of the last event that was seen: `0.0` for all of them, none for those from now on. */
+  /** The cursor of the last event seen. Use `0.0` for all events, or omit it for new events only. */
   readonly from?: string;
   readonly signal?: AbortSignal;
-  readonly waiting?: Waiting;
-  /** A feed that is silent for so long has broken: nodes give signs of life. */
-  readonly silentMs?: number;
-  /** Told of every connection that ended, and why; the feed goes on. */
-  readonly onBreak?: (cause: unknown) => void;
+  readonly retryTimer?: RetryTimer;
+  /** Reconnect after this long without data. Nodes send heartbeats. */
+  readonly idleTimeoutMs?: number;
+  /** Called whenever a connection ends. The feed then reconnects. */
+  readonly onDisconnect?: (cause: unknown) => void;
 }
 
-const SILENT_MS = 45_000;
-/** Connections without anything new, one after the other, each with a gap. */
+const IDLE_TIMEOUT_MS = 45_000;
+/** Give up after this many connections in a row that end in a gap without delivering an event. */
 const GAPS_MAX = 5;
 
-interface Place {
+interface CursorPosition {
   readonly height: number;
   readonly index: number;
 }
 
 const CURSOR = /^(0|[1-9]\d{0,15})\.(0|[1-9]\d{0,15})$/;
 
-/** Nothing for what is no cursor. */
-export function placeOf(cursor: string): Place | undefined {
+/** Returns undefined if the string is not a cursor. */
+export function parseCursor(cursor: string): CursorPosition | undefined {
   const [, height, index] = CURSOR.exec(cursor) ?? [];
-  const place = { height: Number(height), index: Number(index) };
-  return Number.isSafeInteger(place.height) && Number.isSafeInteger(place.index) ? place : undefined;
+  const position = { height: Number(height), index: Number(index) };
+  return Number.isSafeInteger(position.height) && Number.isSafeInteger(position.index) ? position : undefined;
 }
 
-function isBehind(a: Place, b: Place): boolean {
+function isAfter(a: CursorPosition, b: CursorPosition): boolean {
   return a.height > b.height || (a.height === b.height && a.index > b.index);
 }
 
-/** What a node says that isn't as far as another one was. */
+/** The error code from a node that has not reached the cursor yet. */
 const AHEAD = "CURSOR_AHEAD";
 
-class GapFault extends Error {
+class GapError extends Error {
   override readonly name = "GapFault";
 }
 
-/** One reader's way through the feed. */
-class Feed {
+/** Tracks a reader's position and detects gaps and duplicates. */
+class FeedTracker {
   cursor: string | undefined;
   hasMoved = false;
-  private place: Place | undefined;
+  private position: CursorPosition | undefined;
 
   constructor(from: string | undefined) {
     this.cursor = from;
-    this.place = from === undefined ? undefined : placeOf(from);
+    this.position = from === undefined ? undefined : parseCursor(from);
   }
 
-  /** The event, if it is a new one; who leaves one out is found out within a block. */
-  take({ id, data }: SseEvent): EventAnswer | undefined {
+  /** Returns the event if it is new. Throws if an earlier event of the same block is missing. */
+  accept({ id, data }: SseEvent): FeedEvent | undefined {
     if (data === undefined) {
-      this.pass(id ?? "");
+      this.skipTo(id ?? "");
       return undefined;
     }
-    const answer = fromJson(eventAnswer, parse(data));
-    if (isRejection(answer)) throw new SseFault(`no event: ${answer}`);
-    const place = placeOf(answer.cursor);
-    if (place === undefined || place.height !== answer.height || (id !== undefined && id !== answer.cursor))
-      throw new SseFault(`an event with the cursor ${answer.cursor}`);
-    const before = this.place;
-    if (before !== undefined && !isBehind(place, before)) return undefined;
-    // Behind a block's first event the index is 1.
-    const next = before?.height === place.height ? before.index + 1 : 1;
-    if (before !== undefined && place.index !== next) throw this.gap(answer.cursor);
-    this.goTo(place, answer.cursor);
-    return answer;
+    const event = fromJson(feedEvent, parse(data));
+    if (isRejection(event)) throw new SseError(`invalid event: ${event}`);
+    const position = parseCursor(event.cursor);
+    if (
+      position === undefined ||
+      position.height !== event.height ||
+      (id !== undefined && id !== event.cursor)
+    )
+      throw new SseError(`invalid event cursor ${event.cursor}`);
+    const previous = this.position;
+    if (previous !== undefined && !isAfter(position, previous)) return undefined;
+    // The first event of a block has index 1.
+    const next = previous?.height === position.height ? previous.index + 1 : 1;
+    if (previous !== undefined && position.index !== next) throw this.gap(event.cursor);
+    this.advance(position, event.cursor);
+    return event;
   }
 
-  /** An id without an event: nothing happened up to there. */
-  private pass(cursor: string): void {
-    const place = placeOf(cursor);
-    if (place === undefined) throw new SseFault("an id that is no cursor");
-    const before = this.place;
-    if (before !== undefined && !isBehind(place, before)) return;
-    // Within a block, and up to a place in another one, events must have come.
-    if (before !== undefined && (place.height === before.height || place.index !== 0)) throw this.gap(cursor);
-    this.goTo(place, cursor);
+  /** Handles an id without data, which advances the cursor over blocks that have no events. */
+  private skipTo(cursor: string): void {
+    const position = parseCursor(cursor);
+    if (position === undefined) throw new SseError("event id is not a cursor");
+    const previous = this.position;
+    if (previous !== undefined && !isAfter(position, previous)) return;
+    // It may only move to the start of a later block. Anything else would skip events.
+    if (previous !== undefined && (position.height === previous.height || position.index !== 0))
+      throw this.gap(cursor);
+    this.advance(position, cursor);
   }
 
-  private goTo(place: Place, cursor: string): void {
-    this.place = place;
+  private advance(position: CursorPosition, cursor: string): void {
+    this.position = position;
     this.cursor = cursor;
     this.hasMoved = true;
   }
 
-  private gap(cursor: string): GapFault {
-    return new GapFault(`${cursor} behind ${this.cursor}`);
+  private gap(cursor: string): GapError {
+    return new GapError(`received ${cursor} after ${this.cursor}`);
   }
 }
 
@@ -109,7 +113,7 @@ function parse(data: string): unknown {
   try {
     return JSON.parse(data);
   } catch (cause) {
-    throw new SseFault("an event that is no JSON", { cause });
+    throw new SseError("event data is not valid JSON", { cause });
   }
 }
 
@@ -117,58 +121,58 @@ export async function* readEvents({
   apis,
   from,
   signal = new AbortController().signal,
-  waiting = platformWaiting,
-  silentMs = SILENT_MS,
-  onBreak = () => undefined,
-}: FeedOptions): AsyncGenerator<EventAnswer, void, void> {
-  const feed = new Feed(from);
+  retryTimer = systemTimer,
+  idleTimeoutMs = IDLE_TIMEOUT_MS,
+  onDisconnect = () => undefined,
+}: FeedOptions): AsyncGenerator<FeedEvent, void, void> {
+  const feed = new FeedTracker(from);
   let failures = 0;
   let gaps = 0;
-  for (let at = 0; !signal.aborted; at++) {
-    const api = apis[at % apis.length];
-    if (api === undefined) throw new ClientError("ADDRESS_INVALID", { at: "no node" });
-    let asked: number | undefined;
+  for (let attempt = 0; !signal.aborted; attempt++) {
+    const api = apis[attempt % apis.length];
+    if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+    let retryAfterMs: number | undefined;
     try {
-      for await (const event of connection(api, feed, { signal, silentMs })) {
+      for await (const event of readConnection(api, feed, { signal, idleTimeoutMs })) {
         failures = 0;
         gaps = 0;
         yield event;
       }
-      onBreak(undefined);
+      onDisconnect(undefined);
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof ApiProblem && !error.isPassing && !(feed.hasMoved && error.code === AHEAD))
+      if (error instanceof ApiError && !error.isRetryable && !(feed.hasMoved && error.code === AHEAD))
         throw error;
-      if (error instanceof GapFault && ++gaps >= GAPS_MAX)
-        throw new ClientError("FEED_GAP", { at: api.url, what: error.message, cause: error });
-      asked = error instanceof ApiProblem ? error.retryAfterMs : undefined;
-      onBreak(error);
+      if (error instanceof GapError && ++gaps >= GAPS_MAX)
+        throw new ClientError("FEED_GAP", api.url, error.message, { cause: error });
+      retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
+      onDisconnect(error);
     }
-    await waiting.sleep(delayOf(failures++, asked, waiting), signal);
+    await retryTimer.sleep(backoffMs(failures++, retryAfterMs, retryTimer), signal);
   }
 }
 
-async function* connection(
+async function* readConnection(
   api: Api,
-  feed: Feed,
-  { signal, silentMs }: { readonly signal: AbortSignal; readonly silentMs: number },
-): AsyncGenerator<EventAnswer, void, void> {
-  const silent = new AbortController();
-  const watch = () => setTimeout(() => silent.abort(), silentMs);
-  let timer = watch();
+  feed: FeedTracker,
+  { signal, idleTimeoutMs }: { readonly signal: AbortSignal; readonly idleTimeoutMs: number },
+): AsyncGenerator<FeedEvent, void, void> {
+  const idle = new AbortController();
+  const startIdleTimer = () => setTimeout(() => idle.abort(), idleTimeoutMs);
+  let timer = startIdleTimer();
   try {
-    const body = await api.feed(feed.cursor, AbortSignal.any([signal, silent.signal]));
+    const body = await api.feed(feed.cursor, AbortSignal.any([signal, idle.signal]));
     const parser = new SseParser();
     for await (const bytes of body) {
       clearTimeout(timer);
       for (const raw of parser.push(bytes)) {
-        const event = feed.take(raw);
+        const event = feed.accept(raw);
         if (event !== undefined) yield event;
       }
-      timer = watch();
+      timer = startIdleTimer();
     }
   } finally {
     clearTimeout(timer);
-    silent.abort();
+    idle.abort();
   }
 }

@@ -1,4 +1,4 @@
-/** N-85: a chain's beginning, made where all its keys are at hand: networks for tests and demonstrations. */
+/** N-85: builds a genesis in one call when all keys are available, as in tests and demos. */
 import {
   bytesToKey,
   deriveId,
@@ -29,7 +29,7 @@ export interface PlannedParticipant {
 export interface GenesisPlan {
   readonly name: string;
   readonly time: Nanos;
-  /** Each is a legal person of its own. */
+  /** Each is registered as a separate legal entity. */
   readonly participants: readonly PlannedParticipant[];
   readonly validators: readonly { readonly signer: Signer; readonly participant: Signer }[];
   readonly currencies: readonly {
@@ -39,19 +39,19 @@ export interface GenesisPlan {
     readonly attestor: Signer;
   }[];
   readonly fund: Signer;
-  /** Who may be named to rule over orders. */
+  /** Participants that orders may name as arbiters. */
   readonly arbiters?: readonly Signer[];
 }
 
 export interface BuiltGenesis {
-  /** As it stands in genesis.json. */
+  /** The contents of genesis.json. */
   readonly json: Json;
   readonly chainId: string;
-  /** The id of a participant of the plan. */
+  /** The account id of a participant in the plan. */
   idOf(signer: Signer): Id<"acct">;
 }
 
-const ports = { hasher: portableHasher };
+const hashing = { hasher: portableHasher };
 
 export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
   const body: GenesisBody = {
@@ -59,7 +59,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     time: plan.time,
     participants: plan.participants.map(({ signer, name, roles }) => ({
       key: signer.publicKey,
-      coldKey: undefined,
+      recoveryKey: undefined,
       legalDigest: portableHasher.sha256(utf8ToBytes(`legal person ${name} of ${plan.name}`)),
       name,
       country: "DE",
@@ -79,24 +79,27 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     arbiters: (plan.arbiters ?? []).map((it) => it.publicKey),
     parameters: [],
   };
-  const digest = genesisDigest(ports, body);
-  const places = new Map(body.participants.map(({ key }, at) => [bytesToKey(key), at]));
+  const digest = genesisDigest(hashing, body);
+  const indexByKey = new Map(body.participants.map(({ key }, at) => [bytesToKey(key), at]));
   const idOf = ({ publicKey }: Signer) => {
-    const place = must(places.get(bytesToKey(publicKey)), "a participant of the plan");
-    return deriveId(portableHasher, "acct", digest, 0, place);
+    const index = must(indexByKey.get(bytesToKey(publicKey)), "participant in the genesis plan");
+    return deriveId(portableHasher, "acct", digest, 0, index);
   };
-  const genesis = { body, proofs: proofsOf(plan, body) };
+  const genesis = { body, proofs: signEntries(plan, body) };
   return { json: toJson(genesisSchema, genesis), chainId: chainIdOf(body.name, digest), idOf };
 }
 
-function proofsOf({ participants, validators, name }: GenesisPlan, body: GenesisBody): readonly Uint8Array[] {
-  const own = participants.map(({ signer }, at) => {
-    const value = must(body.participants[at], "an entry");
-    return signer.sign(genesisEntryDigest(ports, name, { kind: "participant", value }));
+function signEntries(
+  { participants, validators, name }: GenesisPlan,
+  body: GenesisBody,
+): readonly Uint8Array[] {
+  const participantProofs = participants.map(({ signer }, at) => {
+    const value = must(body.participants[at], "genesis entry");
+    return signer.sign(genesisEntryDigest(hashing, name, { kind: "participant", value }));
   });
-  const validating = validators.map(({ signer }, at) => {
-    const value = must(body.validators[at], "an entry");
-    return signer.sign(genesisEntryDigest(ports, name, { kind: "validator", value }));
+  const validatorProofs = validators.map(({ signer }, at) => {
+    const value = must(body.validators[at], "genesis entry");
+    return signer.sign(genesisEntryDigest(hashing, name, { kind: "validator", value }));
   });
-  return [...own, ...validating];
+  return [...participantProofs, ...validatorProofs];
 }

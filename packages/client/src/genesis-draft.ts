@@ -1,13 +1,14 @@
 /**
- * N-120: a beginning that organisations make together, with nobody's key in another's hand. One file goes round; each
- * adds its own entries and signs them.
+ * N-120: a genesis that several organisations build together without sharing keys. They pass one file around,
+ * and each adds and signs its own entries.
  *
- * The file has the form of genesis.json from the start: what nobody has said yet is left out, and a signature that isn't
- * there yet is zeros. So the file that is complete is the genesis, and one that isn't is none for any node.
+ * A draft has the same format as genesis.json, with unset fields omitted and missing signatures as zeros. A
+ * complete draft is therefore the genesis, and nodes reject an incomplete one.
  */
 import {
   binary,
   bytesToKey,
+  closestMatch,
   type Digest,
   encode,
   equalBytes,
@@ -18,7 +19,6 @@ import {
   type Json,
   list,
   Nanos,
-  nearest,
   optional,
   portableHasher,
   portableVerifier,
@@ -48,14 +48,14 @@ import {
   parameterValueSchema,
   type StoredParameter,
 } from "@touchmark/state";
-import { ClientError } from "./client-error.ts";
+import { ClientError } from "./errors.ts";
 import { newKey, signerOf } from "./keys.ts";
 
-/** More than a genesis may have of anything: that is judged when it is complete. */
+/** A loose bound for drafts. The real limits are checked when the genesis is complete. */
 const ENTRIES_MAX = 1_024;
 const KEY_BYTES = 32;
 const FUND = "Community fund";
-/** ISO 3166 leaves it to users. */
+/** A user-assigned ISO 3166 code. */
 const NO_COUNTRY = "ZZ";
 const key = binary(KEY_BYTES);
 
@@ -86,19 +86,19 @@ type DraftBody = ValueOf<typeof draftSchema>["body"];
 const UNSIGNED = new Uint8Array(SIGNATURE_BYTES);
 const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
 
-/** A key that has to sign an entry: a participant's present or cold one, or a validator's. */
+/** A signature that the genesis requires, from a participant's key, its recovery key or a validator's key. */
 export interface DraftSignature {
-  readonly kind: "participant" | "cold key" | "validator";
-  /** What the participant calls itself. */
+  readonly kind: "participant" | "recovery key" | "validator";
+  /** The participant's name. */
   readonly name: string;
   readonly key: Uint8Array;
-  /** WRONG: the entry was changed after it was signed. */
+  /** WRONG means that the entry changed after it was signed. */
   readonly state: "signed" | "missing" | "WRONG";
 }
 
-/** What somebody takes on beside its entry: these stand in the body, and the chain's id vouches for them. */
-export interface Offices {
-  /** Currencies that it issues, and those whose cover it attests. */
+/** Duties that are recorded outside the participant's signed entry. The chain id covers them. */
+export interface CurrencyDuties {
+  /** Currencies that the participant issues, and currencies whose reserves it attests. */
   readonly issues?: readonly string[];
   readonly attests?: readonly string[];
 }
@@ -107,15 +107,15 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
   readonly currencies: readonly { readonly code: string; readonly decimals: number }[];
 }
 
-interface Signed {
+interface RequiredSignature {
   readonly kind: DraftSignature["kind"];
   readonly key: Uint8Array;
   readonly participant: Uint8Array;
   readonly digest: Digest;
 }
 
-function invalid(what: string): ClientError {
-  return new ClientError("GENESIS_INVALID", { at: "the draft", what });
+function invalid(detail: string): ClientError {
+  return new ClientError("GENESIS_INVALID", "draft", detail);
 }
 
 export class GenesisDraft {
@@ -126,48 +126,51 @@ export class GenesisDraft {
     this.body = body;
   }
 
-  /** With the community fund in it: its key has signed its entry and is forgotten, since the fund acts by no key (I-13). */
-  static begin({ name, time, parameters, currencies: money }: DraftPlan): GenesisDraft {
+  /**
+   * Starts a draft that contains the community fund. The fund's key signs its entry and is then discarded,
+   * because the fund never signs transactions (I-13).
+   */
+  static create({ name, time, parameters, currencies: currencyList }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
     const body = {
       ...{ name, time, parameters, participants: [], validators: [], arbiters: [], fund: fund.publicKey },
-      currencies: money.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
+      currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
     };
-    const draft = GenesisDraft.read(toJson(draftSchema, { body, proofs: [] }));
+    const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
     const legalDigest = portableHasher.sha256(utf8ToBytes(`community fund of ${name}`));
-    const of = { name: FUND, country: NO_COUNTRY, legalDigest, coldKey: undefined, roles: [] };
-    draft.putParticipant({ ...of, key: fund.publicKey });
+    const fundEntry = { name: FUND, country: NO_COUNTRY, legalDigest, recoveryKey: undefined, roles: [] };
+    draft.putParticipant({ ...fundEntry, key: fund.publicKey });
     draft.sign(fund);
     return draft;
   }
 
-  /** A draft, or a finished genesis. */
-  static read(json: unknown): GenesisDraft {
-    const read = fromJson(draftSchema, json);
-    if (isRejection(read)) throw invalid(`${read}`);
-    const draft = new GenesisDraft(read.body);
-    const signed = draft.signed();
-    if (signed.length !== read.proofs.length)
-      throw invalid(`${signed.length} signatures belong to its entries, and ${read.proofs.length} are there`);
-    for (const [at, { key: of }] of signed.entries())
-      draft.proofs.set(bytesToKey(of), read.proofs[at] ?? UNSIGNED);
+  /** Parses a draft or a complete genesis. */
+  static parse(json: unknown): GenesisDraft {
+    const parsed = fromJson(draftSchema, json);
+    if (isRejection(parsed)) throw invalid(`${parsed}`);
+    const draft = new GenesisDraft(parsed.body);
+    const required = draft.requiredSignatures();
+    if (required.length !== parsed.proofs.length)
+      throw invalid(`expected ${required.length} signatures, found ${parsed.proofs.length}`);
+    for (const [at, { key: of }] of required.entries())
+      draft.proofs.set(bytesToKey(of), parsed.proofs[at] ?? UNSIGNED);
     return draft;
   }
 
   get json(): Json {
-    const proofs = this.signed().map((it) => this.proofs.get(bytesToKey(it.key)) ?? UNSIGNED);
+    const proofs = this.requiredSignatures().map((it) => this.proofs.get(bytesToKey(it.key)) ?? UNSIGNED);
     return toJson(draftSchema, { body: this.body, proofs });
   }
 
-  /** Adds a participant, or puts its entry in the place of the one that its key had. */
-  putParticipant(entry: GenesisParticipant, { issues = [], attests = [] }: Offices = {}): void {
+  /** Adds a participant, or replaces the entry that has the same key. */
+  putParticipant(entry: GenesisParticipant, { issues = [], attests = [] }: CurrencyDuties = {}): void {
     const { body } = this;
     const unknown = [...issues, ...attests].find((code) => !body.currencies.some((it) => it.code === code));
-    if (unknown !== undefined) throw invalid(`no currency ${unknown}`);
+    if (unknown !== undefined) throw invalid(`unknown currency ${unknown}`);
     const others = body.arbiters.filter((it) => !equalBytes(it, entry.key));
     this.body = {
       ...body,
-      participants: put(body.participants, entry),
+      participants: upsert(body.participants, entry),
       arbiters: entry.roles.includes("arbiter") ? [...others, entry.key] : others,
       currencies: body.currencies.map((it) => ({
         ...it,
@@ -177,35 +180,38 @@ export class GenesisDraft {
     };
   }
 
-  putValidator(of: Uint8Array, participant: Uint8Array): void {
+  putValidator(validatorKey: Uint8Array, participant: Uint8Array): void {
     if (!this.body.participants.some((it) => equalBytes(it.key, participant)))
-      throw invalid("a validator stands for a participant that is there already");
-    this.body = { ...this.body, validators: put(this.body.validators, { key: of, participant }) };
+      throw invalid("add the participant before adding its validator");
+    this.body = {
+      ...this.body,
+      validators: upsert(this.body.validators, { key: validatorKey, participant }),
+    };
   }
 
-  /** Signs every entry that is this key's to sign, and says how many those are. */
+  /** Signs every entry that needs this key and returns how many there were. */
   sign(signer: Signer): number {
-    const own = this.signed().filter((it) => equalBytes(it.key, signer.publicKey));
+    const own = this.requiredSignatures().filter((it) => equalBytes(it.key, signer.publicKey));
     for (const { digest } of own) this.proofs.set(bytesToKey(signer.publicKey), signer.sign(digest));
     return own.length;
   }
 
   get signatures(): readonly DraftSignature[] {
-    return this.signed().map(({ kind, key: of, participant, digest }) => {
-      const signature = this.proofs.get(bytesToKey(of)) ?? UNSIGNED;
-      const isGood = portableVerifier.verify({
+    return this.requiredSignatures().map(({ kind, key: publicKey, participant, digest }) => {
+      const signature = this.proofs.get(bytesToKey(publicKey)) ?? UNSIGNED;
+      const isValid = portableVerifier.verify({
         algorithm: "ed25519",
-        publicKey: of,
+        publicKey,
         message: digest,
         signature,
       });
       const entry = this.body.participants.find((it) => equalBytes(it.key, participant));
-      const state = isGood ? "signed" : equalBytes(signature, UNSIGNED) ? "missing" : "WRONG";
-      return { kind, name: entry?.name ?? "", key: of, state };
+      const state = isValid ? "signed" : equalBytes(signature, UNSIGNED) ? "missing" : "WRONG";
+      return { kind, name: entry?.name ?? "", key: publicKey, state };
     });
   }
 
-  /** The id of the chain that it begins, or what is still wrong with it. */
+  /** The chain id, or the reason why the draft is not yet a valid genesis. */
   get chainId(): Result<string, GenesisCode> {
     const genesis = fromJson(genesisSchema, this.json);
     if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { what: `${genesis}` });
@@ -213,19 +219,21 @@ export class GenesisDraft {
     return isRejection<GenesisCode>(state) ? state : state.chainId;
   }
 
-  /** In the order in which a genesis has its proofs (L-20). */
-  private signed(): readonly Signed[] {
+  /** The required signatures, in the order of the genesis proofs (L-20). */
+  private requiredSignatures(): readonly RequiredSignature[] {
     const { name, participants, validators } = this.body;
     const entries = participants.map((value) => {
       const digest = genesisEntryDigest(ports, name, { kind: "participant", value });
-      return { participant: value.key, coldKey: value.coldKey, digest };
+      return { participant: value.key, recoveryKey: value.recoveryKey, digest };
     });
     return [
       ...entries.map(({ participant, digest }) => {
         return { kind: "participant" as const, key: participant, participant, digest };
       }),
-      ...entries.flatMap(({ participant, coldKey, digest }) =>
-        coldKey === undefined ? [] : [{ kind: "cold key" as const, key: coldKey, participant, digest }],
+      ...entries.flatMap(({ participant, recoveryKey, digest }) =>
+        recoveryKey === undefined
+          ? []
+          : [{ kind: "recovery key" as const, key: recoveryKey, participant, digest }],
       ),
       ...validators.map((value) => {
         const digest = genesisEntryDigest(ports, name, { kind: "validator", value });
@@ -235,7 +243,7 @@ export class GenesisDraft {
   }
 }
 
-function put<T extends { readonly key: Uint8Array }>(all: readonly T[], entry: T): readonly T[] {
+function upsert<T extends { readonly key: Uint8Array }>(all: readonly T[], entry: T): readonly T[] {
   const at = all.findIndex((it) => equalBytes(it.key, entry.key));
   return at < 0 ? [...all, entry] : all.with(at, entry);
 }
@@ -244,22 +252,27 @@ const DURATION = /^(\d{1,9})(s|m|h|d)$/;
 const SECONDS_IN: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 const NANOS_IN_A_SECOND = 1_000_000_000n;
 
-/** L-17: a parameter as people write it: a number, or a duration such as `72h`. */
+/** L-17: parses a parameter value, which is a number or a duration such as `72h`. */
 export function genesisParameter(name: string, text: string): DraftBody["parameters"][number] {
   if (!isParameterName(name)) {
-    const near = nearest(name, PARAMETER_NAMES);
-    throw invalid(`no parameter ${name}${near === undefined ? "" : `; is ${near} meant?`}`);
+    const suggestion = closestMatch(name, PARAMETER_NAMES);
+    throw invalid(
+      `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
+    );
   }
-  const { number, unit, least, most } = parameterOf(name);
-  const [, count = "", of = ""] = DURATION.exec(text) ?? [];
+  const { number, unit, min, max } = parameterOf(name);
+  const [, count = "", suffix = ""] = DURATION.exec(text) ?? [];
   const value: StoredParameter =
     unit === "nanos"
-      ? { kind: "nanos", value: Nanos.of(BigInt(count) * BigInt(SECONDS_IN[of] ?? 0) * NANOS_IN_A_SECOND) }
+      ? {
+          kind: "nanos",
+          value: Nanos.of(BigInt(count) * BigInt(SECONDS_IN[suffix] ?? 0) * NANOS_IN_A_SECOND),
+        }
       : { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 };
   if (isParameterValue(name, value)) return { number, value };
   const bound = (it: number | bigint) =>
     unit === "nanos" ? `${BigInt(it) / NANOS_IN_A_SECOND}s` : String(it);
   throw invalid(
-    `${name} is ${unit === "nanos" ? "a duration" : "a number"} from ${bound(least)} to ${bound(most)}`,
+    `${name} must be ${unit === "nanos" ? "a duration" : "a number"} from ${bound(min)} to ${bound(max)}, got ${text}`,
   );
 }

@@ -1,7 +1,8 @@
 /**
- * N-81: one node's API over `fetch`, in browsers and in Node. Whatever comes back is judged before anything of it is
- * used: a server may be broken, another program altogether, or hostile.
+ * N-81: an HTTP client for one node, built on `fetch`. Every response is validated before use, because the
+ * server may be faulty, malicious or not a Touchmark node at all.
  */
+
 import {
   bytesToHex,
   concatBytes,
@@ -18,20 +19,19 @@ import {
   type Txid,
   toId,
 } from "@touchmark/core";
-import * as answers from "./api-answers.ts";
-import { ApiProblem, problemOf } from "./api-problem.ts";
-import { ClientError } from "./client-error.ts";
-import type { Listing, ListingOptions } from "./listings.ts";
+import type { ListedEntity } from "@touchmark/state";
+import * as schemas from "./api-schemas.ts";
+import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 export interface ApiOptions {
-  /** Such as `http://127.0.0.1:7702`. */
+  /** For example `http://127.0.0.1:7702`. */
   readonly url: string;
   readonly fetch?: Fetch;
-  /** A request that takes longer is broken off. */
+  /** The request timeout. */
   readonly timeoutMs?: number;
-  /** The same where the node is to wait for something. */
+  /** The timeout for requests that wait for finality. */
   readonly waitTimeoutMs?: number;
 }
 
@@ -42,12 +42,12 @@ export interface CallOptions {
 }
 
 export interface PageOptions extends CallOptions {
-  /** `next` of the page before. */
+  /** The `next` value of the previous page. */
   readonly after?: string;
   readonly limit?: number;
 }
 
-/** N-115: records as they were behind a height; as they are now, if none is given. */
+/** N-115: reads records as of a past height. The default is the current state. */
 export interface AsOfOptions {
   readonly height?: Height | undefined;
 }
@@ -61,11 +61,18 @@ interface Request {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** A response whose body has not been read yet. */
+interface OpenResponse {
+  readonly response: Response;
+  /** Classifies a network failure as an abort, a timeout or a connection error. */
+  readonly networkError: (cause: unknown) => ClientError;
+}
+
 const TIMEOUT_MS = 10_000;
-/** A node answers a wait after half a minute, with what is known then. */
+/** Longer than the 30 seconds after which a node responds with the status so far. */
 const WAIT_TIMEOUT_MS = 40_000;
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
-const PROBLEM_BYTES_MAX = 16 * 1024;
+const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
+const ERROR_BYTES_MAX = 16 * 1024;
 const NO_SIGNAL = new AbortController().signal;
 
 const JSON_TYPE = "application/json";
@@ -73,13 +80,23 @@ const BYTES_TYPE = "application/octet-stream";
 const PROBLEM_TYPE = "application/problem+json";
 const STREAM_TYPE = "text/event-stream";
 
-/** The address of a node, without a path; a mistyped one is found before anything is sent there. */
-function originOf(url: string): string {
+/** Validates a node URL, which must have no path, query or credentials. */
+function parseOrigin(url: string): string {
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   const isPlain =
     parsed !== undefined && parsed.pathname === "/" && parsed.search === "" && parsed.username === "";
-  if (!isPlain || !/^https?:$/.test(parsed.protocol)) throw new ClientError("ADDRESS_INVALID", { at: url });
+  if (!isPlain || !/^https?:$/.test(parsed.protocol)) throw new ClientError("ADDRESS_INVALID", url);
   return parsed.origin;
+}
+
+export interface ListingOptions {
+  /** Only entities related to this id. Not supported for participants, currencies and proposals. */
+  readonly of?: string;
+  /** Only entities with this status. Not supported for participants, currencies and proposals. */
+  readonly status?: string;
+  /** The `next` value of the previous page. */
+  readonly after?: string;
+  readonly limit?: number;
 }
 
 export class Api {
@@ -88,19 +105,19 @@ export class Api {
   private readonly timeoutMs: number;
   private readonly waitTimeoutMs: number;
 
-  constructor({ url, fetch: fetchOf, timeoutMs = TIMEOUT_MS, waitTimeoutMs = WAIT_TIMEOUT_MS }: ApiOptions) {
-    this.url = originOf(url);
-    this.fetch = fetchOf ?? ((to, init) => fetch(to, init));
-    this.timeoutMs = timeoutMs;
-    this.waitTimeoutMs = waitTimeoutMs;
+  constructor(options: ApiOptions) {
+    this.url = parseOrigin(options.url);
+    this.fetch = options.fetch ?? ((to, init) => fetch(to, init));
+    this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
+    this.waitTimeoutMs = options.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
   }
 
-  /** Sends a signed transaction. The same bytes again are the same transaction, and get the same answer. */
+  /** Submits a signed transaction. This is idempotent: the same bytes are the same transaction. */
   async submit(
     { txid, bytes }: { readonly txid: Txid; readonly bytes: Uint8Array },
     { wait, signal }: CallOptions & { readonly wait: Wait },
-  ): Promise<answers.SubmitAnswer> {
-    const answer = await this.json(answers.submitAnswer, {
+  ): Promise<schemas.SubmitResponse> {
+    const result = await this.json(schemas.submitResponse, {
       method: "POST",
       path: "/v1/transactions",
       query: { wait },
@@ -108,16 +125,16 @@ export class Api {
       timeoutMs: wait === "final" ? this.waitTimeoutMs : this.timeoutMs,
       signal,
     });
-    this.mustBeOf(answer.txid, txid);
-    return answer;
+    this.checkTxid(result.txid, txid);
+    return result;
   }
 
-  /** One answer for each transaction, in their order. */
+  /** Submits several transactions and returns one result for each, in order. */
   async batch(
     transactions: readonly { readonly bytes: Uint8Array }[],
     { wait = "received", signal }: CallOptions & { readonly wait?: Wait } = {},
-  ): Promise<answers.BatchAnswer> {
-    const answer = await this.json(answers.batchAnswer, {
+  ): Promise<schemas.BatchResponse> {
+    const result = await this.json(schemas.batchResponse, {
       method: "POST",
       path: "/v1/transactions/batch",
       query: { wait },
@@ -125,149 +142,148 @@ export class Api {
       timeoutMs: this.waitTimeoutMs,
       signal,
     });
-    if (answer.transactions.length !== transactions.length)
-      throw this.malformed("one answer for each transaction");
-    return answer;
+    if (result.transactions.length !== transactions.length)
+      throw this.malformed("expected one result per transaction");
+    return result;
   }
 
-  async transaction(txid: Txid, { signal }: CallOptions = {}): Promise<answers.TransactionAnswer> {
+  async transaction(txid: Txid, { signal }: CallOptions = {}): Promise<schemas.TransactionResponse> {
     const path = `/v1/transactions/${bytesToHex(txid)}`;
-    const answer = await this.json(answers.transactionAnswer, { path, signal });
-    this.mustBeOf(answer.txid, txid);
-    return answer;
+    const result = await this.json(schemas.transactionResponse, { path, signal });
+    this.checkTxid(result.txid, txid);
+    return result;
   }
 
-  status({ signal }: CallOptions = {}): Promise<answers.StatusAnswer> {
-    return this.json(answers.statusAnswer, { path: "/v1/status", signal });
+  status({ signal }: CallOptions = {}): Promise<schemas.StatusResponse> {
+    return this.json(schemas.statusResponse, { path: "/v1/status", signal });
   }
 
-  /** The newest first, below `before`. */
+  /** Lists blocks below `before`, newest first. */
   blocks({
     signal,
     ...query
-  }: CallOptions & { before?: Height; limit?: number } = {}): Promise<answers.BlocksAnswer> {
-    return this.json(answers.blocksAnswer, { path: "/v1/blocks", query, signal });
+  }: CallOptions & { before?: Height; limit?: number } = {}): Promise<schemas.BlocksResponse> {
+    return this.json(schemas.blocksResponse, { path: "/v1/blocks", query, signal });
   }
 
-  /** With its transactions, a page of them at a time. */
+  /** Returns a block with one page of its transactions. */
   async block(
     height: Height,
     { signal, ...query }: CallOptions & { from?: number; limit?: number } = {},
-  ): Promise<answers.BlockAnswer> {
-    const answer = await this.json(answers.blockAnswer, { path: `/v1/blocks/${height}`, query, signal });
-    if (answer.height !== height) throw this.malformed("the block of another height");
-    return answer;
+  ): Promise<schemas.BlockResponse> {
+    const result = await this.json(schemas.blockResponse, { path: `/v1/blocks/${height}`, query, signal });
+    if (result.height !== height) throw this.malformed("got a different height");
+    return result;
   }
 
-  /** N-48: things of one kind, a page at a time; with a status a page may be short, and go on all the same. */
-  list<T>(
-    { path, page }: Listing<T>,
+  /** N-48: returns one page of entities. With a status filter, a short page is not necessarily the last. */
+  list<K, V>(
+    entity: ListedEntity<K, V>,
     { signal, ...query }: CallOptions & ListingOptions = {},
-  ): Promise<answers.Page<T>> {
-    return this.json(page, { path: `/v1/${path}`, query, signal });
+  ): Promise<schemas.Page<{ readonly id: K; readonly record: V }>> {
+    return this.json(schemas.pageOf(schemas.recordOf(entity)), { path: `/v1/${entity.path}`, query, signal });
   }
 
-  participants({ signal, ...query }: PageOptions = {}): Promise<answers.ParticipantsAnswer> {
-    return this.json(answers.participantsAnswer, { path: "/v1/participants", query, signal });
+  participants({ signal, ...query }: PageOptions = {}): Promise<schemas.ParticipantsResponse> {
+    return this.json(schemas.participantsResponse, { path: "/v1/participants", query, signal });
   }
 
-  /** By its id, or by a key of its own. */
+  /** Looks up a participant by account id or public key. */
   async participant(
-    who: Id<"acct"> | Uint8Array,
+    idOrKey: Id<"acct"> | Uint8Array,
     { signal, ...query }: CallOptions & AsOfOptions = {},
-  ): Promise<answers.ParticipantAnswer> {
-    const isId = who.length === ID_BYTES;
-    const name = isId ? idToText("acct", toId("acct", who)) : bytesToHex(who);
-    const answer = await this.json(answers.participantAnswer, {
-      path: `/v1/participants/${name}`,
-      query,
-      signal,
-    });
-    if (isId && !equalBytes(answer.id, who)) throw this.malformed("another participant");
-    return answer;
+  ): Promise<schemas.ParticipantResponse> {
+    const isId = idOrKey.length === ID_BYTES;
+    const name = isId ? idToText("acct", toId("acct", idOrKey)) : bytesToHex(idOrKey);
+    const path = `/v1/participants/${name}`;
+    const result = await this.json(schemas.participantResponse, { path, query, signal });
+    if (isId && !equalBytes(result.id, idOrKey)) throw this.malformed("got a different participant");
+    return result;
   }
 
-  /** RP-1 */
+  /** RP-1: a participant's reputation as a maker and as a buyer. */
   async reputation(
     id: Id<"acct">,
     { signal, ...query }: CallOptions & AsOfOptions = {},
-  ): Promise<answers.ReputationAnswer> {
+  ): Promise<schemas.ReputationResponse> {
     const path = `/v1/participants/${idToText("acct", id)}/reputation`;
-    const answer = await this.json(answers.reputationAnswer, { path, query, signal });
-    if (!equalBytes(answer.id, id)) throw this.malformed("another participant");
-    return answer;
+    const result = await this.json(schemas.reputationResponse, { path, query, signal });
+    if (!equalBytes(result.id, id)) throw this.malformed("got a different participant");
+    return result;
   }
 
   async balances(
     account: Id<"acct">,
     { signal, ...query }: PageOptions & AsOfOptions = {},
-  ): Promise<answers.BalancesAnswer> {
+  ): Promise<schemas.BalancesResponse> {
     const path = `/v1/balances/${idToText("acct", account)}`;
-    const answer = await this.json(answers.balancesAnswer, { path, query, signal });
-    if (!equalBytes(answer.account, account)) throw this.malformed("another account");
-    return answer;
+    const result = await this.json(schemas.balancesResponse, { path, query, signal });
+    if (!equalBytes(result.account, account)) throw this.malformed("got a different account");
+    return result;
   }
 
-  /** What happened to a unit, in order. It says nothing before `threadFault` has compared it with the unit's leaf. */
-  async thread(unit: Id<"unit">, { signal, ...query }: PageOptions = {}): Promise<answers.ThreadAnswer> {
+  /** Returns one unverified page of a unit's digital thread. Use `readThread` for a verified one. */
+  async thread(unit: Id<"unit">, { signal, ...query }: PageOptions = {}): Promise<schemas.ThreadResponse> {
     const path = `/v1/units/${idToText("unit", unit)}/thread`;
-    const answer = await this.json(answers.threadAnswer, { path, query, signal });
-    if (!equalBytes(answer.unit, unit)) throw this.malformed("another unit");
-    return answer;
+    const result = await this.json(schemas.threadResponse, { path, query, signal });
+    if (!equalBytes(result.unit, unit)) throw this.malformed("got a different unit");
+    return result;
   }
 
-  validators({ signal }: CallOptions = {}): Promise<answers.ValidatorsAnswer> {
-    return this.json(answers.validatorsAnswer, { path: "/v1/validators", signal });
+  validators({ signal }: CallOptions = {}): Promise<schemas.ValidatorsResponse> {
+    return this.json(schemas.validatorsResponse, { path: "/v1/validators", signal });
   }
 
-  /** N-86: from this epoch on. */
-  setChanges(from: Epoch, { signal }: CallOptions = {}): Promise<answers.SetChangesAnswer> {
-    return this.json(answers.setChangesAnswer, { path: "/v1/validators/changes", query: { from }, signal });
+  /** N-86: validator set changes from this epoch onwards. */
+  setChanges(from: Epoch, { signal }: CallOptions = {}): Promise<schemas.SetChangesResponse> {
+    return this.json(schemas.setChangesResponse, { path: "/v1/validators/changes", query: { from }, signal });
   }
 
-  peers({ signal }: CallOptions = {}): Promise<answers.PeersAnswer> {
-    return this.json(answers.peersAnswer, { path: "/v1/peers", signal });
+  peers({ signal }: CallOptions = {}): Promise<schemas.PeersResponse> {
+    return this.json(schemas.peersResponse, { path: "/v1/peers", signal });
   }
 
-  /** N-23: the validators' clocks beside the node's own. */
-  clocks({ signal }: CallOptions = {}): Promise<answers.ClocksAnswer> {
-    return this.json(answers.clocksAnswer, { path: "/v1/clocks", signal });
+  /** N-23: the offsets of the validators' clocks from this node's clock. */
+  clocks({ signal }: CallOptions = {}): Promise<schemas.ClocksResponse> {
+    return this.json(schemas.clocksResponse, { path: "/v1/clocks", signal });
   }
 
-  /** Of a leaf, by its key in the store. It says nothing before it is verified. */
-  async proof(key: Uint8Array, { signal }: CallOptions = {}): Promise<answers.ProofAnswer> {
-    const answer = await this.json(answers.proofAnswer, { path: `/v1/proofs/${bytesToHex(key)}`, signal });
-    if (!equalBytes(answer.key, key)) throw this.malformed("the proof of another leaf");
-    return answer;
+  /** Returns the unverified proof of a state entry. Use `LightClient` to verify it. */
+  async proof(key: Uint8Array, { signal }: CallOptions = {}): Promise<schemas.ProofResponse> {
+    const result = await this.json(schemas.proofResponse, { path: `/v1/proofs/${bytesToHex(key)}`, signal });
+    if (!equalBytes(result.key, key)) throw this.malformed("got the proof of a different entry");
+    return result;
   }
 
-  /** The body of the event feed as it comes; who reads it judges it. */
+  /** Opens the raw event stream. Use `readEvents` to parse it. */
   async feed(from: string | undefined, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
     const { response } = await this.send({ path: "/v1/events", query: { from }, signal }, STREAM_TYPE);
     const { body } = response;
-    if (body === null) throw this.malformed("a stream without a body");
+    if (body === null) throw this.malformed("the event stream has no body");
     return body;
   }
 
   private async json<T>(schema: Schema<T>, request: Request): Promise<T> {
-    const { response, signal } = await this.send(request, JSON_TYPE);
-    const parsed = await this.parse(response, ANSWER_BYTES_MAX, signal, request.signal);
-    const answer = fromJson(schema, parsed);
-    if (isRejection(answer)) throw this.malformed(`${request.path}: ${answer}`);
-    return answer;
+    const parsed = await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
+    const result = fromJson(schema, parsed);
+    if (isRejection(result)) throw this.malformed(`${request.path}: ${result}`);
+    return result;
   }
 
-  private async send(
-    request: Request,
-    accepts: string,
-  ): Promise<{ response: Response; signal: AbortSignal }> {
+  private async send(request: Request, accepts: string): Promise<OpenResponse> {
     const { method = "GET", path, query = {}, body, timeoutMs = this.timeoutMs } = request;
     const parameters = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : [`${name}=${encodeURIComponent(value)}`],
     );
-    const given = request.signal ?? NO_SIGNAL;
-    // A feed is open for as long as it is read: its reader watches over it.
-    const signal = accepts === STREAM_TYPE ? given : AbortSignal.any([given, AbortSignal.timeout(timeoutMs)]);
+    const url = `${this.url}${path}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`;
+    const caller = request.signal ?? NO_SIGNAL;
+    // An event stream has no overall timeout. Its reader applies an idle timeout instead.
+    const signal =
+      accepts === STREAM_TYPE ? caller : AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]);
+    const networkError = (cause: unknown) => {
+      const code = signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
+      return new ClientError(caller.aborted ? "ABORTED" : code, this.url, undefined, { cause });
+    };
     const init: RequestInit = {
       method,
       headers: {
@@ -282,98 +298,81 @@ export class Api {
     };
     let response: Response;
     try {
-      response = await this.fetch(
-        `${this.url}${path}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`,
-        init,
-      );
+      response = await this.fetch(url, init);
     } catch (cause) {
-      throw this.failureOf(cause, signal, request.signal);
+      throw networkError(cause);
     }
     const type = response.headers.get("content-type")?.split(";")[0]?.trim().toLowerCase();
-    if (!response.ok) throw await this.problemOf(response, type, signal, request.signal);
+    if (!response.ok) throw await this.readError({ response, networkError }, type);
     if (type !== accepts) {
       await discard(response);
-      throw this.malformed(`${path}: content of type ${shown(type)}`);
+      throw this.malformed(`${path}: unexpected content type ${describeType(type)}`);
     }
-    return { response, signal };
+    return { response, networkError };
   }
 
-  private async problemOf(
-    response: Response,
-    type: string | undefined,
-    signal: AbortSignal,
-    given: AbortSignal | undefined,
-  ): Promise<Error> {
+  private async readError(open: OpenResponse, type: string | undefined): Promise<Error> {
+    const { response } = open;
     const { status } = response;
-    const retryAfterMs = retryAfterOf(response.headers.get("retry-after"));
+    const retryAfterMs = parseRetryAfter(response.headers.get("retry-after"));
     if (type !== PROBLEM_TYPE) {
       await discard(response);
-      // Whatever stands in front of the node: what passes there passes.
+      // Probably from a proxy. Treat its 5xx and 429 responses as retryable.
       if (status < 500 && status !== 429)
-        return this.malformed(`status ${status} with content of type ${shown(type)}`);
-      return new ApiProblem(
+        return this.malformed(`status ${status} with content type ${describeType(type)}`);
+      return new ApiError(
         { code: "GATEWAY", status, title: `status ${status}`, detail: this.url },
-        { retryAfterMs },
+        retryAfterMs,
       );
     }
-    const facts = problemOf(await this.parse(response, PROBLEM_BYTES_MAX, signal, given), status);
-    return facts === undefined ? this.malformed(`status ${status}`) : new ApiProblem(facts, { retryAfterMs });
+    const details = parseProblemDetails(await this.readJson(open, ERROR_BYTES_MAX), status);
+    return details === undefined ? this.malformed(`status ${status}`) : new ApiError(details, retryAfterMs);
   }
 
-  private async parse(
-    response: Response,
-    bytesMax: number,
-    signal: AbortSignal,
-    given: AbortSignal | undefined,
-  ): Promise<unknown> {
-    const pieces: Uint8Array[] = [];
+  private async readJson({ response, networkError }: OpenResponse, bytesMax: number): Promise<unknown> {
+    const chunks: Uint8Array[] = [];
     let length = 0;
     try {
-      for await (const piece of response.body ?? []) {
-        length += piece.length;
-        // Leaving the loop breaks the transfer off.
-        if (length > bytesMax) throw new ClientError("ANSWER_TOO_LONG", { at: this.url });
-        pieces.push(piece);
+      for await (const chunk of response.body ?? []) {
+        length += chunk.length;
+        // Leaving the loop cancels the transfer.
+        if (length > bytesMax) throw new ClientError("RESPONSE_TOO_LARGE", this.url);
+        chunks.push(chunk);
       }
     } catch (cause) {
-      throw cause instanceof ClientError ? cause : this.failureOf(cause, signal, given);
+      throw cause instanceof ClientError ? cause : networkError(cause);
     }
     try {
       return JSON.parse(
-        new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(concatBytes(...pieces)),
+        new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(concatBytes(...chunks)),
       );
     } catch (cause) {
-      throw this.malformed("no JSON", cause);
+      throw this.malformed("the body is not valid JSON", cause);
     }
   }
 
-  private failureOf(cause: unknown, signal: AbortSignal, given: AbortSignal | undefined): ClientError {
-    if (given?.aborted === true) return new ClientError("ABORTED", { at: this.url, cause });
-    return new ClientError(signal.aborted ? "NODE_LATE" : "NODE_UNREACHABLE", { at: this.url, cause });
+  private checkTxid(txid: Txid, expected: Txid): void {
+    if (!equalBytes(txid, expected)) throw this.malformed("got a different transaction");
   }
 
-  private mustBeOf(txid: Txid, want: Txid): void {
-    if (!equalBytes(txid, want)) throw this.malformed("the answer is about another transaction");
-  }
-
-  private malformed(what: string, cause?: unknown): ClientError {
-    return new ClientError("ANSWER_MALFORMED", { at: this.url, what, cause });
+  private malformed(detail: string, cause?: unknown): ClientError {
+    return new ClientError("RESPONSE_MALFORMED", this.url, detail, { cause });
   }
 }
 
-/** So that the connection can be used again, or ends. */
+/** Releases the connection. */
 async function discard(response: Response): Promise<void> {
   await response.body?.cancel().catch(() => undefined);
 }
 
-/** Of what comes from outside, as much as a message needs. */
-function shown(type: string | undefined): string {
-  return type === undefined ? "no type" : type.slice(0, 64);
+/** Truncates an untrusted content type for an error message. */
+function describeType(type: string | undefined): string {
+  return type === undefined ? "(none)" : type.slice(0, 64);
 }
 
 const SECONDS = /^\d{1,6}$/;
 
-/** Seconds; dates depend on two clocks and aren't looked at. */
-function retryAfterOf(header: string | null): number | undefined {
+/** Supports only the seconds form of Retry-After. The date form depends on clocks being in sync. */
+function parseRetryAfter(header: string | null): number | undefined {
   return header !== null && SECONDS.test(header) ? Number(header) * 1_000 : undefined;
 }

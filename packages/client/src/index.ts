@@ -1,18 +1,19 @@
-/** The SDK: everything that a program needs to speak to a network, in Node and in browsers. */
+/** The Touchmark SDK, for Node and browsers. */
 
 export {
   Amount,
   bytesToHex,
+  closestMatch,
   type Digest,
   Height,
   hexToBytes,
   type Id,
+  type IdKind,
   idFromText,
   idToText,
   isRejection,
   type Json,
   Nanos,
-  nearest,
   portableHasher,
   Quantity,
   type SecretKey,
@@ -25,7 +26,11 @@ export {
 } from "@touchmark/core";
 export {
   designVersions,
+  ENTITIES,
+  isListed,
   jobs,
+  type ListedEntity,
+  MANIFESTS,
   machines,
   OPS_MAX,
   type Op,
@@ -34,68 +39,22 @@ export {
   type Role,
   units,
 } from "@touchmark/state";
-export * from "./api-answers.ts";
-export { ApiProblem } from "./api-problem.ts";
-export { ClientError, type ClientErrorCode } from "./client-error.ts";
-export { type FeedOptions, placeOf, readEvents } from "./events.ts";
-export {
-  type BuiltGenesis,
-  buildGenesis,
-  type GenesisPlan,
-  type PlannedParticipant,
-} from "./genesis-builder.ts";
-export {
-  type DraftPlan,
-  type DraftSignature,
-  GenesisDraft,
-  genesisParameter,
-  type Offices,
-} from "./genesis-draft.ts";
-export { Api, type ApiOptions, type Fetch, type Wait } from "./http.ts";
+export * from "./api-schemas.ts";
+export { type RetryTimer, systemTimer } from "./backoff.ts";
+export { ApiError, ClientError, type ClientErrorCode } from "./errors.ts";
+export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
+export * from "./genesis-builder.ts";
+export * from "./genesis-draft.ts";
+export { Api, type ApiOptions, type Fetch, type ListingOptions, type Wait } from "./http.ts";
 export { keyFromSeed, newKey, SEED_BYTES, signerOf } from "./keys.ts";
-export { type LeafText, leafKeyOf, leafText } from "./leaves.ts";
+export * from "./light/digital-thread.ts";
 export { LightClient, type LightSource, type Proven, trustGenesis } from "./light/light-client.ts";
-export { fetchProof, type ProvenLeaf, verifyProofFile } from "./light/proof-file.ts";
-export { type ProvenThread, readThread, type ThreadSource } from "./light/thread-reader.ts";
-export {
-  type LeafClaim,
-  type LightCode,
-  type LightPorts,
-  TrustedSet,
-  type TrustPoint,
-  trustPoint,
-} from "./light/trusted-set.ts";
-export { LISTINGS, Listing, type ListingOptions } from "./listings.ts";
-export { type Deed, type Outbox, submitOnce } from "./once.ts";
-export {
-  OPERATIONS,
-  type OperationField,
-  type OperationText,
-  type OperationTextCode,
-  opFromJson,
-  opFromTexts,
-  timeFromText,
-} from "./operation-text.ts";
-export {
-  type Answer,
-  bindSeal,
-  countedDigest,
-  type Place,
-  proveSeal,
-  provisionSeal,
-  type Question,
-  type SealChip,
-} from "./seals.ts";
-export { SseFault, SseParser } from "./sse.ts";
+export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
+export * from "./light/trusted-set.ts";
+export * from "./operation-text.ts";
+export * from "./seals.ts";
+export { SseError, SseParser } from "./sse.ts";
+export { describeEntry, type EntryDescription, parseEntryKey } from "./state-entries.ts";
 export { Statements } from "./statements.ts";
-export { type Outcome, type SubmitOptions, Submitter, type SubmitterOptions } from "./submit.ts";
-export {
-  type BuilderOptions,
-  type FieldsOf,
-  op,
-  type SignedTransaction,
-  TransactionBuilder,
-} from "./transaction-builder.ts";
-export { describeTransaction, readTransaction } from "./transaction-text.ts";
-export { type ThreadEntry, type ThreadFault, threadFault } from "./unit-thread.ts";
-export { platformWaiting, type Waiting } from "./waiting.ts";
+export * from "./submit.ts";
+export * from "./transaction.ts";

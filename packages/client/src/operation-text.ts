@@ -1,25 +1,86 @@
-/** N-92: operations as people write them: the name, and a text for each field. What is allowed is what the schemas say. */
 import {
+  closestMatch,
   fromJson,
   isRejection,
+  type Json,
   Nanos,
-  nearest,
   type Rejection,
   type Result,
   refine,
   reject,
-  type Schema,
+  type Shape,
 } from "@touchmark/core";
 import { type Named, type Op, registry } from "@touchmark/state";
-import { isPlain, sampleOf } from "./operation-sample.ts";
 
-type Shape = Schema<unknown>["shape"];
+const DIGEST_BYTES = 32;
+const LONG_BINARY_BYTES = 128;
+
+/** Sample values for fields whose type alone would give a poor example. */
+const SAMPLES: Readonly<Record<string, string>> = { currency: "EUR", country: "DE", region: "EU" };
+
+/** An example command-line value for a field, shown in help text. */
+function sampleValue(field: string, shape: Shape): string {
+  if (SAMPLES[field] !== undefined) return SAMPLES[field];
+  if (shape.kind === "optional") return sampleValue(field, shape.of);
+  if (shape.kind === "u64") return "+30m";
+  const json = sampleJson(shape);
+  return Array.isArray(json) && shape.kind === "list" && isScalar(shape.of)
+    ? json.join(",")
+    : jsonToText(json);
+}
+
+function jsonToText(json: Json): string {
+  return typeof json === "string" ? json : JSON.stringify(json);
+}
+
+function sampleJson(shape: Shape): Json {
+  switch (shape.kind) {
+    case "integer":
+      return Math.min(shape.max, Math.max(shape.min, 5));
+    case "u64":
+      return "1830297600000000000";
+    case "boolean":
+      return true;
+    case "binary":
+      return shape.min === DIGEST_BYTES || shape.max > LONG_BINARY_BYTES
+        ? "9f86d081…"
+        : `9f86d081…(${Math.max(shape.min, 1)} bytes)`;
+    case "text":
+      return "text";
+    case "id":
+      return `${shape.of}1…`;
+    case "choice":
+      return shape.names[0] ?? "";
+    case "list":
+      return Array.from({ length: Math.max(1, shape.min) }, () => sampleJson(shape.of));
+    case "optional":
+      return sampleJson(shape.of);
+    case "tuple":
+      return sampleFields(shape.fields);
+    case "variant": {
+      const [[kind, fields] = ["", {}]] = Object.entries(shape.kinds);
+      return { kind, ...sampleFields(fields) };
+    }
+  }
+}
+
+function sampleFields(fields: Readonly<Record<string, Shape>>): Readonly<Record<string, Json>> {
+  const required = Object.entries(fields).filter(([, shape]) => shape.kind !== "optional");
+  return Object.fromEntries(required.map(([name, shape]) => [name, SAMPLES[name] ?? sampleJson(shape)]));
+}
+
+/** Whether a value of this shape can be written without JSON. */
+function isScalar(shape: Shape): boolean {
+  return !["list", "optional", "tuple", "variant"].includes(shape.kind);
+}
+
+// N-92: describes operations and parses them from command-line strings, using their schemas.
 
 export interface OperationField {
   readonly name: string;
-  /** In words. */
-  readonly wants: string;
-  /** How one is written. */
+  /** The expected format, in words. */
+  readonly format: string;
+  /** An example value. */
   readonly sample: string;
   readonly isOptional: boolean;
 }
@@ -31,7 +92,7 @@ export interface OperationText {
   readonly fields: readonly OperationField[];
 }
 
-/** Every operation of the ledger, ascending by number. */
+/** Every ledger operation, in order of its number. */
 export const OPERATIONS: readonly OperationText[] = registry.operations.map(
   ({ name, who, guard, fields }) => ({
     name,
@@ -39,39 +100,37 @@ export const OPERATIONS: readonly OperationText[] = registry.operations.map(
     guard,
     fields: Object.entries(fields).map(([field, { shape }]) => ({
       name: field,
-      wants: wantsOf(shape),
-      sample: sampleOf(field, shape),
+      format: describeShape(shape),
+      sample: sampleValue(field, shape),
       isOptional: shape.kind === "optional",
     })),
   }),
 );
 
-function wantsOf(shape: Shape): string {
+function describeShape(shape: Shape): string {
   switch (shape.kind) {
     case "integer":
-      return shape.most === Number.MAX_SAFE_INTEGER
-        ? "a whole number"
-        : `a number, ${shape.least} to ${shape.most}`;
+      return shape.max === Number.MAX_SAFE_INTEGER ? "integer" : `integer from ${shape.min} to ${shape.max}`;
     case "u64":
-      return "a time: 2027-01-31T12:00:00Z, +30m, or nanoseconds";
+      return "time, such as 2027-01-31T12:00:00Z or +30m, or nanoseconds";
     case "boolean":
       return "true or false";
     case "binary":
-      return shape.least === shape.most ? `${shape.least} bytes in hexadecimal` : "bytes in hexadecimal";
+      return shape.min === shape.max ? `${shape.min} bytes in hex` : "bytes in hex";
     case "text":
-      return "a text";
+      return "string";
     case "id":
-      return `an id that begins with ${shape.of}1`;
+      return `id (${shape.of}1…)`;
     case "choice":
       return shape.names.join("|");
     case "list":
-      return isPlain(shape.of) ? `${wantsOf(shape.of)}; several with commas` : "a list in JSON";
+      return isScalar(shape.of) ? `comma-separated list of: ${describeShape(shape.of)}` : "JSON array";
     case "optional":
-      return wantsOf(shape.of);
+      return describeShape(shape.of);
     case "tuple":
-      return `JSON with ${Object.keys(shape.fields).join(", ")}`;
+      return `JSON object with ${Object.keys(shape.fields).join(", ")}`;
     case "variant":
-      return `JSON whose kind is ${Object.keys(shape.kinds).join("|")}`;
+      return `JSON object with kind ${Object.keys(shape.kinds).join("|")}`;
   }
 }
 
@@ -79,26 +138,29 @@ export type OperationTextCode = "OPERATION_UNKNOWN" | "FIELD_UNKNOWN" | "FIELD_I
 
 const DURATION = /^\+(\d{1,6})(s|m|h|d)$/;
 const SECONDS_IN: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
-const MOMENT = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?Z$/;
+const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?Z$/;
 const MILLISECOND = 1_000_000n;
 
-/** Nanoseconds in decimal digits; what isn't a time stays, and is refused as what it is. */
+/**
+ * Converts an absolute or relative time to decimal nanoseconds. Other input is returned unchanged for the
+ * schema to check.
+ */
 function nanosText(text: string, nowMs: number): string {
   const [, count, unit] = DURATION.exec(text) ?? [];
   if (count !== undefined && unit !== undefined) {
     return String(BigInt(nowMs + Number(count) * (SECONDS_IN[unit] ?? 0) * 1_000) * MILLISECOND);
   }
-  const at = MOMENT.test(text) ? Date.parse(text) : Number.NaN;
+  const at = ISO_TIME.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(at) ? text : String(BigInt(at) * MILLISECOND);
 }
 
-/** The same, of what is a time. */
+/** Parses an ISO time, a relative time such as `+30m`, or nanoseconds. */
 export function timeFromText(text: string, nowMs: number): Nanos | undefined {
   const time = fromJson(Nanos.schema, nanosText(text, nowMs));
   return isRejection(time) ? undefined : time;
 }
 
-function jsonText(text: string): unknown {
+function parseJsonOrKeep(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -106,8 +168,8 @@ function jsonText(text: string): unknown {
   }
 }
 
-/** The JSON that a text stands for. */
-function jsonOf(shape: Shape, text: string, nowMs: number): unknown {
+/** Converts a command-line string to the JSON form of its shape. */
+function textToJson(shape: Shape, text: string, nowMs: number): unknown {
   switch (shape.kind) {
     case "integer":
       return /^-?\d{1,16}$/.test(text) ? Number(text) : text;
@@ -116,26 +178,26 @@ function jsonOf(shape: Shape, text: string, nowMs: number): unknown {
     case "u64":
       return nanosText(text, nowMs);
     case "optional":
-      return jsonOf(shape.of, text, nowMs);
+      return textToJson(shape.of, text, nowMs);
     case "list": {
-      if (!isPlain(shape.of) || text.startsWith("[")) return jsonText(text);
+      if (!isScalar(shape.of) || text.startsWith("[")) return parseJsonOrKeep(text);
       const { of } = shape;
-      return text === "" ? [] : text.split(",").map((item) => jsonOf(of, item.trim(), nowMs));
+      return text === "" ? [] : text.split(",").map((item) => textToJson(of, item.trim(), nowMs));
     }
     case "tuple":
     case "variant":
-      return jsonText(text);
+      return parseJsonOrKeep(text);
     default:
       return text;
   }
 }
 
-function hint(word: string, known: readonly string[]): Readonly<Record<string, string>> {
-  const near = nearest(word, known);
+function suggest(word: string, known: readonly string[]): Readonly<Record<string, string>> {
+  const near = closestMatch(word, known);
   return near === undefined ? {} : { near };
 }
 
-/** The operation of this name with these fields, or what is wrong with them. */
+/** Parses an operation from its name and one string per field. */
 export function opFromTexts(
   name: string,
   texts: Readonly<Record<string, string>>,
@@ -145,27 +207,27 @@ export function opFromTexts(
   if (operation === undefined)
     return reject("OPERATION_UNKNOWN", {
       name,
-      ...hint(
+      ...suggest(
         name,
         OPERATIONS.map((it) => it.name),
       ),
     });
   const known = Object.keys(operation.fields);
   const unknown = Object.keys(texts).find((field) => !known.includes(field));
-  if (unknown !== undefined) return reject("FIELD_UNKNOWN", { name: unknown, ...hint(unknown, known) });
+  if (unknown !== undefined) return reject("FIELD_UNKNOWN", { name: unknown, ...suggest(unknown, known) });
   const json = Object.entries(operation.fields).map(([field, { shape }]): readonly [string, unknown] => {
     const text = texts[field];
-    return [field, text === undefined ? undefined : jsonOf(shape, text, nowMs)];
+    return [field, text === undefined ? undefined : textToJson(shape, text, nowMs)];
   });
   return opOf({ kind: name, ...Object.fromEntries(json) });
 }
 
-/** Operations in JSON (W-12), as `tx sign` takes them. */
+/** Parses an operation from its JSON form (W-12). */
 export function opFromJson(json: unknown): Result<Op, OperationTextCode> {
   return opOf(json);
 }
 
-/** The kinds of the registry are those of Op. */
+/** Narrows the type: the registry's operations are exactly those of `Op`. */
 function isOp(operation: Named): operation is Named & Op {
   return registry.operations.some((it) => it.name === operation.kind);
 }
@@ -174,9 +236,9 @@ const operationSchema = refine(registry.operationSchema, isOp);
 
 function opOf(json: unknown): Result<Op, OperationTextCode> {
   const read = fromJson(operationSchema, json);
-  return isRejection(read) ? faultOf(read) : read;
+  return isRejection(read) ? toFieldRejection(read) : read;
 }
 
-function faultOf({ code, data }: Rejection): Rejection<OperationTextCode> {
+function toFieldRejection({ code, data }: Rejection): Rejection<OperationTextCode> {
   return reject("FIELD_INVALID", { ...data, cause: code });
 }

@@ -1,75 +1,84 @@
-/** N-88: the operations for which a chip must be asked, built of what it answers. */
+/** N-88: builds the seal operations that need a response from a chip. */
+
 import { type Height, type Id, portableHasher } from "@touchmark/core";
 import {
-  type Answer,
   bindingDigest,
   type Chip,
-  challengeOf,
-  type Op,
-  type Purpose,
+  type ChipResponse,
+  challengeDigest,
+  deviceAttestationContext,
+  type ProofPurpose,
   possessionDigest,
-  servesOfChip,
 } from "@touchmark/state";
+import type { OpOf } from "./transaction.ts";
 
-export { type Answer, countedDigest } from "@touchmark/state";
+export { type ChipResponse, counterDigest } from "@touchmark/state";
 
-/** A chip that can be asked: in software, or whatever reads a real one. */
+/** A software chip, or a reader connected to a real one. */
 export interface SealChip {
   readonly uid: Uint8Array;
   readonly chip: Exclude<Chip, { kind: "attested" }>;
-  /** What it answers to 32 bytes; one with a counter counts each time. */
-  answer(chainId: string, digest: Uint8Array): Promise<Answer>;
+  /** Signs a 32-byte challenge. A counter chip increments its counter on every call. */
+  respond(chainId: string, digest: Uint8Array): Promise<ChipResponse>;
 }
-
-type OpOf<Kind extends Op["kind"]> = Extract<Op, { kind: Kind }>;
 
 function chainOf(chainId: string) {
   return { chainId, hasher: portableHasher };
 }
 
-/** SE-1: by the seal issuer that is named here, and nobody else. */
+/** SE-1: builds `seal.provision`. Only the given issuer can submit it. */
 export async function provisionSeal(
   chainId: string,
   chip: SealChip,
   issuer: Id<"acct">,
 ): Promise<OpOf<"seal.provision">> {
-  const serves = servesOfChip(issuer, chip.uid);
-  const birth = possessionDigest(chainOf(chainId), "seal", chip.chip.key, serves);
-  const answer = await chip.answer(chainId, birth);
-  return { kind: "seal.provision", uid: chip.uid, chip: chip.chip, answer };
+  const binding = deviceAttestationContext(issuer, chip.uid);
+  const attestationDigest = possessionDigest(chainOf(chainId), "seal", chip.chip.key, binding);
+  const response = await chip.respond(chainId, attestationDigest);
+  return { kind: "seal.provision", uid: chip.uid, chip: chip.chip, response };
 }
 
-export interface Place {
+export interface SealPlacement {
   readonly seal: Id<"seal">;
   readonly unit: Id<"unit">;
   readonly slot: string;
 }
 
-/** SE-3 */
-export async function bindSeal(chainId: string, chip: SealChip, place: Place): Promise<OpOf<"seal.bind">> {
-  const answer = await chip.answer(chainId, bindingDigest(chainOf(chainId), place));
-  return { kind: "seal.bind", ...place, answer };
+/** SE-3: builds `seal.bind`, in which the chip signs the unit and slot that it is attached to. */
+export async function bindSeal(
+  chainId: string,
+  chip: SealChip,
+  placement: SealPlacement,
+): Promise<OpOf<"seal.bind">> {
+  const response = await chip.respond(chainId, bindingDigest(chainOf(chainId), placement));
+  return { kind: "seal.bind", ...placement, response };
 }
 
-export interface Question {
+export interface SealChallenge {
   readonly seal: Id<"seal">;
-  /** One of the last blocks, and its hash: nobody knew it before. */
+  /**
+   * The height and hash of a recent block. The hash is unpredictable, so it proves that the response is
+   * fresh.
+   */
   readonly height: Height;
   readonly block: ReturnType<typeof bindingDigest>;
-  /** Who will send it. */
+  /** The participant that will submit the proof. */
   readonly by: Id<"acct">;
-  readonly purpose: Purpose;
+  readonly purpose: ProofPurpose;
 }
 
 const SALT_BYTES = 16;
 
-/** SE-4 */
+/** SE-4: builds `seal.prove` from a fresh challenge. */
 export async function proveSeal(
   chainId: string,
   chip: SealChip,
-  { block, by, ...asked }: Question,
+  { block, by, ...fields }: SealChallenge,
 ): Promise<OpOf<"seal.prove">> {
-  const question = { ...asked, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
-  const answer = await chip.answer(chainId, challengeOf(chainOf(chainId), { ...question, block, by }));
-  return { kind: "seal.prove", ...question, answer };
+  const challenge = { ...fields, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
+  const response = await chip.respond(
+    chainId,
+    challengeDigest(chainOf(chainId), { ...challenge, block, by }),
+  );
+  return { kind: "seal.prove", ...challenge, response };
 }

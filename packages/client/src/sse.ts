@@ -1,15 +1,15 @@
 /**
- * Server-sent events out of a stream of bytes. Only events that came whole are given: what stands behind the last
- * empty line when a connection breaks is no event. Lengths are bounded, since a server may never end a line.
+ * An incremental parser for server-sent events. It returns only complete events, so data cut off by a
+ * disconnection is discarded. Lengths are bounded because a server might never end a line.
  */
 export interface SseEvent {
   readonly id: string | undefined;
-  /** None where only the place moves on. */
+  /** Undefined for an event that carries only an id. */
   readonly data: string | undefined;
 }
 
-/** The stream isn't what such a stream is. */
-export class SseFault extends Error {
+/** The stream is malformed. */
+export class SseError extends Error {
   override readonly name = "SseFault";
 }
 
@@ -23,43 +23,43 @@ export class SseParser {
   private data: string[] = [];
   private length = 0;
 
-  /** The events that these bytes complete. */
+  /** Returns the events that these bytes complete. */
   push(bytes: Uint8Array): readonly SseEvent[] {
     try {
       this.rest += this.decoder.decode(bytes, { stream: true });
     } catch (cause) {
-      throw new SseFault("the stream isn't UTF-8", { cause });
+      throw new SseError("the event stream is not valid UTF-8", { cause });
     }
     const lines = this.takeLines();
-    return lines.flatMap((line) => this.take(line));
+    return lines.flatMap((line) => this.parseLine(line));
   }
 
   private takeLines(): readonly string[] {
     const lines = this.rest.split(LINE_END);
     const last = lines.pop() ?? "";
-    // A carriage return at the end may be half of a line's end.
+    // A trailing CR may be the first half of a CRLF.
     if (last === "" && this.rest.endsWith("\r")) {
       this.rest = `${lines.pop() ?? ""}\r`;
     } else this.rest = last;
-    if (this.rest.length > EVENT_CHARACTERS_MAX) throw new SseFault("a line has no end");
+    if (this.rest.length > EVENT_CHARACTERS_MAX) throw new SseError("a line in the event stream is too long");
     return lines;
   }
 
-  private take(line: string): readonly SseEvent[] {
-    if (line === "") return this.end();
+  private parseLine(line: string): readonly SseEvent[] {
+    if (line === "") return this.finishEvent();
     const colon = line.indexOf(":");
-    // A comment: a sign of life.
+    // A comment, used as a heartbeat.
     if (colon === 0) return [];
     const name = colon < 0 ? line : line.slice(0, colon);
     const value = colon < 0 ? "" : line.slice(line[colon + 1] === " " ? colon + 2 : colon + 1);
     this.length += value.length;
-    if (this.length > EVENT_CHARACTERS_MAX) throw new SseFault("an event has no end");
+    if (this.length > EVENT_CHARACTERS_MAX) throw new SseError("an event in the stream is too long");
     if (name === "data") this.data.push(value);
     if (name === "id") this.id = value;
     return [];
   }
 
-  private end(): readonly SseEvent[] {
+  private finishEvent(): readonly SseEvent[] {
     const { id, data } = this;
     this.id = undefined;
     this.data = [];

@@ -1,11 +1,11 @@
 /**
- * N-98: what people sign or hide beside their transactions: that a new key is theirs, which content they will register,
- * which price they bid. Each names the chain and whom it serves, so it is of no use to anybody else.
+ * N-98: builds the proofs of key possession and the commitments that operations carry. Each is bound to a
+ * chain and an account, so it cannot be replayed by another party.
  */
 import { type Digest, type Id, portableHasher, type Signer } from "@touchmark/core";
-import { claimDigest, commitmentOf, possessionDigest, servesOfFirstKey } from "@touchmark/state";
+import { bidCommitment, claimDigest, firstKeyBinding, possessionDigest } from "@touchmark/state";
 
-type Bid = Parameters<typeof commitmentOf>[1];
+type Bid = Parameters<typeof bidCommitment>[1];
 
 export class Statements {
   private readonly chain: { readonly chainId: string; readonly hasher: typeof portableHasher };
@@ -14,36 +14,36 @@ export class Statements {
     this.chain = { chainId, hasher: portableHasher };
   }
 
-  /** For `participant.register`, by a registrar or, without one, by oneself. */
+  /** Proof of possession for `participant.register`. Omit the registrar for self-registration. */
   firstKey(signer: Signer, legalDigest: Digest, registrar?: Id<"acct">): Uint8Array {
-    return this.possession("participant", signer, servesOfFirstKey(legalDigest, registrar));
+    return this.possession("participant", signer, firstKeyBinding(legalDigest, registrar));
   }
 
-  /** For `machine.register` and `machine.rotate`. */
+  /** Proof of possession for `machine.register` and `machine.rotate`. */
   machineKey(signer: Signer, owner: Id<"acct">): Uint8Array {
     return this.possession("machine", signer, owner);
   }
 
-  /** For `validator.rotate`, and for a proposal that adds a validator. */
+  /** Proof of possession for `validator.rotate` and for a proposal that adds a validator. */
   validatorKey(signer: Signer, participant: Id<"acct">): Uint8Array {
     return this.possession("validator", signer, participant);
   }
 
-  /** For `design.claim`: of content that nobody else has registered; the salt is drawn and kept until then. */
+  /** Commitment for `design.claim`. Use a random salt and keep it until `design.register`. */
   claim(designer: Id<"acct">, content: { readonly contentDigest: Digest; readonly salt: Digest }): Digest {
     return claimDigest(this.chain, designer, content);
   }
 
-  /** For `rfq.commit`: the salt is drawn, and kept until prices are revealed. */
+  /** Commitment for `rfq.commit`. Use a random salt and keep it until `rfq.reveal`. */
   bid(bid: Bid): Digest {
-    return commitmentOf(this.chain, bid);
+    return bidCommitment(this.chain, bid);
   }
 
   private possession(
-    of: "participant" | "machine" | "validator",
+    keyKind: "participant" | "machine" | "validator",
     signer: Signer,
-    serves: Uint8Array,
+    binding: Uint8Array,
   ): Uint8Array {
-    return signer.sign(possessionDigest(this.chain, of, signer.publicKey, serves));
+    return signer.sign(possessionDigest(this.chain, keyKind, signer.publicKey, binding));
   }
 }

@@ -1,61 +1,61 @@
 /**
- * N-83: a transaction is brought to its end without ever being done twice. The bytes are signed once; on any doubt
- * (no answer, a broken one, a node that is too busy) the same bytes are sent again, to the next node.
+ * N-83: submits a transaction until its outcome is known. After a timeout, an invalid response or an overload
+ * error, the same signed bytes are sent to the next node, so a retry can never execute twice.
  *
- * The trap. A node's refusal says that this node won't take the bytes. If they may be under way through another one
- * that didn't answer in time, the transaction isn't refused for that; and it isn't lost because a node doesn't know
- * it. Then the chain is asked until it says: in a block, or no block can have it any more, since the consensus time is
- * past its validity and it still isn't in any.
+ * One node's rejection is not final if another node may already have accepted the bytes. In that case the
+ * submitter polls until the transaction is in a block, or until consensus time has passed its validity.
  */
 import { defaultParams } from "@touchmark/consensus";
-import { bytesToHex, must, type Txid } from "@touchmark/core";
-import type { TransactionStatus } from "./api-answers.ts";
-import { ApiProblem } from "./api-problem.ts";
-import { ClientError } from "./client-error.ts";
+import { bytesToHex, isRejection, must, type Txid } from "@touchmark/core";
+import type { TransactionStatus } from "./api-schemas.ts";
+import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
+import { ApiError, ClientError } from "./errors.ts";
 import type { Api, Wait } from "./http.ts";
-import type { SignedTransaction } from "./transaction-builder.ts";
-import { delayOf, platformWaiting, type Waiting } from "./waiting.ts";
+import { readTransaction, type SignedTransaction } from "./transaction.ts";
 
 export type Outcome =
-  /** What the chain says; `received` only where no more was asked for. */
+  /** The status on the chain. It is `received` only if the caller did not wait for finality. */
   | {
       readonly kind: TransactionStatus;
       readonly txid: Txid;
-      /** Why it failed. */
+      /** The refusal code, if the transaction failed. */
       readonly code: string | undefined;
       readonly title: string | undefined;
     }
-  /** No node took it: it never happened, and never will. */
-  | { readonly kind: "refused"; readonly txid: Txid; readonly problem: ApiProblem };
+  /** No node accepted the transaction, so it will never execute. */
+  | { readonly kind: "rejected"; readonly txid: Txid; readonly error: ApiError };
 
 export interface SubmitOptions {
   readonly wait?: Wait;
-  /** To how many nodes it is handed at once: sighted earlier by more, it is ordered sooner. */
+  /** How many nodes to send to at once. Earlier sightings by more validators order it sooner. */
   readonly spread?: number;
   readonly signal?: AbortSignal;
-  /** Whether it may have been sent before: by a process that was killed, say. Then one node's refusal proves nothing. */
-  readonly isAgain?: boolean;
-  /** After so long without an end it is given up with OUTCOME_PENDING, which names the txid. */
+  /**
+   * Set if the bytes may have been sent before, for example by a process that crashed. A rejection is then
+   * not final.
+   */
+  readonly isResend?: boolean;
+  /** After this long, throw OUTCOME_PENDING with the txid. */
   readonly timeoutMs?: number;
 }
 
 export interface SubmitterOptions {
-  /** The nodes, the preferred one first. */
+  /** The nodes in order of preference. */
   readonly apis: readonly Api[];
-  readonly waiting?: Waiting;
+  readonly retryTimer?: RetryTimer;
 }
 
 const TIMEOUT_MS = 120_000;
-/** O-2: the longest that a transaction may stay valid. */
+/** O-2: the maximum validity period of a transaction. */
 const VALIDITY_MAX = defaultParams(1).ttl;
 
-/** What one node came to. */
-type Told =
-  | { readonly kind: "outcome"; readonly outcome: Exclude<Outcome, { kind: "refused" }> }
-  | { readonly kind: "refused"; readonly problem: ApiProblem }
-  | { readonly kind: "doubt"; readonly retryAfterMs: number | undefined; readonly cause: unknown };
+/** The result of sending to one node. */
+type AttemptResult =
+  | { readonly kind: "outcome"; readonly outcome: Exclude<Outcome, { kind: "rejected" }> }
+  | { readonly kind: "rejected"; readonly error: ApiError }
+  | { readonly kind: "unknown"; readonly retryAfterMs: number | undefined; readonly cause: unknown };
 
-interface Course {
+interface Submission {
   readonly transaction: SignedTransaction;
   readonly wait: Wait;
   readonly signal: AbortSignal;
@@ -63,131 +63,177 @@ interface Course {
 
 export class Submitter {
   private readonly apis: readonly Api[];
-  private readonly waiting: Waiting;
+  private readonly retryTimer: RetryTimer;
 
-  constructor({ apis, waiting = platformWaiting }: SubmitterOptions) {
-    if (apis.length === 0) throw new ClientError("ADDRESS_INVALID", { at: "no node" });
+  constructor({ apis, retryTimer = systemTimer }: SubmitterOptions) {
+    if (apis.length === 0) throw new ClientError("ADDRESS_INVALID", "empty node list");
     this.apis = apis;
-    this.waiting = waiting;
+    this.retryTimer = retryTimer;
   }
 
   async submit(
     transaction: SignedTransaction,
-    { wait = "final", spread = 1, signal, isAgain = false, timeoutMs = TIMEOUT_MS }: SubmitOptions = {},
+    { wait = "final", spread = 1, signal, isResend = false, timeoutMs = TIMEOUT_MS }: SubmitOptions = {},
   ): Promise<Outcome> {
-    const late = AbortSignal.timeout(timeoutMs);
-    const course = {
+    const timeout = AbortSignal.timeout(timeoutMs);
+    const submission = {
       transaction,
       wait,
-      signal: signal === undefined ? late : AbortSignal.any([late, signal]),
+      signal: signal === undefined ? timeout : AbortSignal.any([timeout, signal]),
     };
     const width = Math.min(Math.max(1, spread), this.apis.length);
-    let mayBeTaken = isAgain;
+    let mayBeAccepted = isResend;
     let failures = 0;
     let cause: unknown;
-    for (let at = 0; !course.signal.aborted; at += width) {
-      const told = await this.round(course, this.some(at, width));
-      const end = told.find((it) => it.kind === "outcome" && isEnough(it.outcome, wait));
-      if (end?.kind === "outcome") return end.outcome;
-      if (told.some((it) => it.kind !== "refused")) mayBeTaken = true;
-      const refusal = told.find((it) => it.kind === "refused");
-      if (refusal !== undefined) {
-        if (!mayBeTaken) return { kind: "refused", txid: transaction.txid, problem: refusal.problem };
-        return await this.settle(course);
+    for (let nodeIndex = 0; !submission.signal.aborted; nodeIndex += width) {
+      const results = await this.sendToAll(submission, this.selectNodes(nodeIndex, width));
+      const sufficient = results.find((it) => it.kind === "outcome" && isSufficient(it.outcome, wait));
+      if (sufficient?.kind === "outcome") return sufficient.outcome;
+      if (results.some((it) => it.kind !== "rejected")) mayBeAccepted = true;
+      const rejection = results.find((it) => it.kind === "rejected");
+      if (rejection !== undefined) {
+        if (!mayBeAccepted) return { kind: "rejected", txid: transaction.txid, error: rejection.error };
+        return await this.pollOutcome(submission);
       }
-      const doubts = told.filter((it) => it.kind === "doubt");
-      cause = doubts.at(-1)?.cause ?? cause;
-      // A wait that the node ended: nothing is wrong, and it is asked again.
-      failures = doubts.length === told.length ? failures + 1 : 0;
-      await this.pause(course, failures, doubts);
+      const unknowns = results.filter((it) => it.kind === "unknown");
+      cause = unknowns.at(-1)?.cause ?? cause;
+      // A node that responded with "still pending" has not failed, so reset the backoff.
+      failures = unknowns.length === results.length ? failures + 1 : 0;
+      await this.backOff(submission, failures, unknowns);
     }
-    throw pending(transaction, cause);
+    throw pendingError(transaction, cause);
   }
 
-  /** So many nodes from this one on, in a ring. */
-  private some(from: number, width: number): readonly Api[] {
-    return Array.from({ length: width }, (_, i) => must(this.apis[(from + i) % this.apis.length], "a node"));
+  /** Selects `width` nodes round-robin, starting at `from`. */
+  private selectNodes(from: number, width: number): readonly Api[] {
+    return Array.from({ length: width }, (_, i) => must(this.apis[(from + i) % this.apis.length], "node"));
   }
 
-  /** All of them at once; the first answer that is enough ends the others' waiting. */
-  private async round(course: Course, apis: readonly Api[]): Promise<readonly Told[]> {
-    const enough = new AbortController();
-    const signal = AbortSignal.any([course.signal, enough.signal]);
+  /** Sends to all given nodes in parallel. The first sufficient result cancels the other requests. */
+  private async sendToAll(submission: Submission, apis: readonly Api[]): Promise<readonly AttemptResult[]> {
+    const finished = new AbortController();
+    const signal = AbortSignal.any([submission.signal, finished.signal]);
     return await Promise.all(
       apis.map(async (api) => {
-        const told = await tell(api, { ...course, signal });
-        if (told.kind === "outcome" && isEnough(told.outcome, course.wait)) enough.abort();
-        return told;
+        const results = await sendTo(api, { ...submission, signal });
+        if (results.kind === "outcome" && isSufficient(results.outcome, submission.wait)) finished.abort();
+        return results;
       }),
     );
   }
 
-  private async pause(
-    { signal }: Course,
+  private async backOff(
+    { signal }: Submission,
     failures: number,
-    doubts: readonly { readonly retryAfterMs: number | undefined }[],
+    unknowns: readonly { readonly retryAfterMs: number | undefined }[],
   ): Promise<void> {
-    const asked = doubts.flatMap((it) => (it.retryAfterMs === undefined ? [] : [it.retryAfterMs]));
-    // With another node to ask, nobody's wish to be left alone holds the transaction up.
-    const wish = this.apis.length === 1 && asked.length > 0 ? Math.min(...asked) : undefined;
-    await this.waiting.sleep(delayOf(failures, wish, this.waiting), signal);
+    const retryAfters = unknowns.flatMap((it) => (it.retryAfterMs === undefined ? [] : [it.retryAfterMs]));
+    // Honour Retry-After only if there is no other node to try.
+    const retryAfterMs =
+      this.apis.length === 1 && retryAfters.length > 0 ? Math.min(...retryAfters) : undefined;
+    await this.retryTimer.sleep(backoffMs(failures, retryAfterMs, this.retryTimer), signal);
   }
 
-  /** The end of a transaction that one node refused and another may have taken. */
-  private async settle(course: Course): Promise<Outcome> {
-    const { transaction, signal } = course;
+  /** Polls for the outcome of a transaction that one node rejected and another may have accepted. */
+  private async pollOutcome(submission: Submission): Promise<Outcome> {
+    const { transaction, signal } = submission;
     let cause: unknown;
     for (let at = 0; !signal.aborted; at++) {
       try {
-        const outcome = await look(must(this.some(at, 1)[0], "a node"), course);
-        if (outcome !== undefined && isEnough(outcome, course.wait)) return outcome;
+        const outcome = await lookUp(must(this.selectNodes(at, 1)[0], "node"), submission);
+        if (outcome !== undefined && isSufficient(outcome, submission.wait)) return outcome;
       } catch (error) {
         cause = error;
       }
-      await this.waiting.sleep(delayOf(Math.floor(at / this.apis.length), undefined, this.waiting), signal);
+      await this.retryTimer.sleep(
+        backoffMs(Math.floor(at / this.apis.length), undefined, this.retryTimer),
+        signal,
+      );
     }
-    throw pending(transaction, cause);
+    throw pendingError(transaction, cause);
   }
 }
 
-function isEnough({ kind }: { readonly kind: TransactionStatus }, wait: Wait): boolean {
+function isSufficient({ kind }: { readonly kind: TransactionStatus }, wait: Wait): boolean {
   return wait === "received" || kind !== "received";
 }
 
-function pending({ txid }: SignedTransaction, cause: unknown): ClientError {
-  return new ClientError("OUTCOME_PENDING", { at: bytesToHex(txid), cause });
+function pendingError({ txid }: SignedTransaction, cause: unknown): ClientError {
+  return new ClientError("OUTCOME_PENDING", bytesToHex(txid), undefined, { cause });
 }
 
-async function tell(api: Api, { transaction, wait, signal }: Course): Promise<Told> {
+async function sendTo(api: Api, { transaction, wait, signal }: Submission): Promise<AttemptResult> {
   try {
     const { txid, status, failure } = await api.submit(transaction, { wait, signal });
     return { kind: "outcome", outcome: { kind: status, txid, code: failure?.code, title: failure?.title } };
   } catch (error) {
-    // What a node has forgotten may have happened all the same.
-    if (error instanceof ApiProblem && !error.isPassing && error.code !== "OUTCOME_GONE")
-      return { kind: "refused", problem: error };
-    const retryAfterMs = error instanceof ApiProblem ? error.retryAfterMs : undefined;
-    if (error instanceof ApiProblem || error instanceof ClientError)
-      return { kind: "doubt", retryAfterMs, cause: error };
+    // OUTCOME_GONE means that the node no longer remembers the transaction, which may have executed.
+    if (error instanceof ApiError && !error.isRetryable && error.code !== "OUTCOME_PRUNED")
+      return { kind: "rejected", error };
+    const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
+    if (error instanceof ApiError || error instanceof ClientError)
+      return { kind: "unknown", retryAfterMs, cause: error };
     throw error;
   }
 }
 
-/** What a node knows of it. How far the chain is is asked first: what isn't there by then never comes. */
-async function look(
+/**
+ * Looks up a transaction. The horizon is read first: if it has passed `validUntil` and the transaction is
+ * still unknown, it can never execute.
+ */
+async function lookUp(
   api: Api,
-  { transaction, signal }: Course,
-): Promise<Exclude<Outcome, { kind: "refused" }> | undefined> {
+  { transaction, signal }: Submission,
+): Promise<Exclude<Outcome, { kind: "rejected" }> | undefined> {
   const { txid, validUntil } = transaction;
-  const { horizon, since } = await api.status({ signal });
+  const { horizon, prunedUntil } = await api.status({ signal });
   try {
     const { status, failure } = await api.transaction(txid, { signal });
     return { kind: status, txid, code: failure?.code, title: failure?.title };
   } catch (error) {
-    if (!(error instanceof ApiProblem) || error.code !== "TRANSACTION_UNKNOWN") throw error;
-    // N-49: a node that has deleted the blocks of that time can't tell.
-    const isCovered = since === undefined || since <= validUntil - VALIDITY_MAX;
-    const isOver = horizon !== undefined && horizon > validUntil && isCovered;
-    return isOver ? { kind: "expired", txid, code: undefined, title: undefined } : undefined;
+    if (!(error instanceof ApiError) || error.code !== "TRANSACTION_NOT_FOUND") throw error;
+    // N-49: a node that has pruned the blocks of that period cannot tell.
+    const isCovered = prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
+    const isExpired = horizon !== undefined && horizon > validUntil && isCovered;
+    return isExpired ? { kind: "expired", txid, code: undefined, title: undefined } : undefined;
   }
+}
+
+/** Durable storage for signed transactions, by idempotency key. */
+export interface Outbox {
+  get(key: string): Promise<Uint8Array | undefined>;
+  /** Replaces the stored value atomically. It must be durable when the promise resolves. */
+  put(key: string, bytes: Uint8Array): Promise<void>;
+}
+
+export interface IdempotentRequest {
+  readonly key: string;
+  readonly sign: () => Promise<SignedTransaction>;
+}
+
+interface SubmitOnceServices {
+  readonly outbox: Outbox;
+  readonly submitter: Submitter;
+}
+
+/**
+ * N-124: submits a transaction at most once per idempotency key, even across crashes. The signed bytes are
+ * stored before they are sent, and a repeated call resends them. A new transaction is signed only after the
+ * stored one has expired or been refused by the ledger.
+ */
+export async function submitOnce(
+  { outbox, submitter }: SubmitOnceServices,
+  { key, sign }: IdempotentRequest,
+  options: SubmitOptions = {},
+): Promise<Outcome> {
+  const stored = await outbox.get(key);
+  if (stored !== undefined) {
+    const previous = readTransaction(stored);
+    if (isRejection(previous)) throw new ClientError("TRANSACTION_INVALID", key, `${previous}`);
+    const outcome = await submitter.submit(previous, { ...options, isResend: true });
+    if (outcome.kind !== "expired" && outcome.kind !== "failed") return outcome;
+  }
+  const transaction = await sign();
+  await outbox.put(key, transaction.bytes);
+  return await submitter.submit(transaction, options);
 }

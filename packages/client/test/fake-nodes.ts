@@ -10,10 +10,10 @@ import {
   toJson,
   toTxid,
 } from "@touchmark/core";
-import { readTransaction, type SubmitAnswer, submitAnswer } from "../src/index.ts";
+import { readTransaction, type SubmitResponse, submitResponse } from "../src/index.ts";
 
-/** How one request is treated. */
-const MISDEEDS = [
+/** Faults that a fake node can inject into a request. */
+const FAULTS = [
   "cut",
   "takeAndCut",
   "takeAndHalf",
@@ -24,11 +24,14 @@ const MISDEEDS = [
   "takeAndSilence",
   "extraField",
 ] as const;
-type Misdeed = (typeof MISDEEDS)[number];
+type Fault = (typeof FAULTS)[number];
 
 const TICK = 1_000_000_000n;
 
-/** What really happens to transactions, whoever is told what of it. Its time moves with each request and each pause. */
+/**
+ * The true state of transactions, whatever the nodes report. Its clock advances with each request and each
+ * sleep.
+ */
 export class FakeLedger {
   horizon = 1_800_000_000_000_000_000n;
   readonly executed = new Map<string, number>();
@@ -51,13 +54,13 @@ export class FakeLedger {
     }
   }
 
-  take(txid: Txid, validUntil: Nanos): void {
+  accept(txid: Txid, validUntil: Nanos): void {
     const name = bytesToHex(txid);
     if (this.planned.has(name) || this.executed.has(name) || this.horizon > validUntil) return;
     this.planned.set(name, { due: this.horizon + TICK * BigInt(this.prng.between(10, 50)), validUntil });
   }
 
-  /** Whether a node that has executed so far has it in a block. */
+  /** Whether a node at this horizon has executed the transaction. */
   hasExecuted(name: string, horizon: bigint): boolean {
     return (this.executedAt.get(name) ?? horizon + 1n) <= horizon;
   }
@@ -67,25 +70,25 @@ export class FakeLedger {
   }
 }
 
-/** One node of the ledger, over real HTTP, which misbehaves as often as it is told to. */
+/** An HTTP node for a `FakeLedger` that injects faults at a given rate. */
 export class FakeNode {
   url = "";
   private readonly ledger: FakeLedger;
   private readonly prng: Prng;
-  private readonly evil: number;
-  /** How far it is behind the chain, and how far its clock is ahead of it. */
+  private readonly faultRate: number;
+  /** How far the node lags the chain, and how far its clock runs ahead. */
   private readonly lag: bigint;
   private readonly ahead: bigint;
-  private readonly held = new Map<string, Nanos>();
+  private readonly accepted = new Map<string, Nanos>();
   private readonly silent = new Set<ServerResponse>();
   private readonly server = createServer((request, response) => void this.handle(request, response));
 
-  constructor(ledger: FakeLedger, prng: Prng, evil: number) {
+  constructor(ledger: FakeLedger, prng: Prng, faultRate: number) {
     this.ledger = ledger;
     this.prng = prng;
-    this.evil = evil;
-    this.lag = evil === 0 ? 0n : TICK * BigInt(prng.between(0, 30));
-    this.ahead = evil === 0 ? 0n : TICK * BigInt(prng.between(0, 60));
+    this.faultRate = faultRate;
+    this.lag = faultRate === 0 ? 0n : TICK * BigInt(prng.between(0, 30));
+    this.ahead = faultRate === 0 ? 0n : TICK * BigInt(prng.between(0, 60));
   }
 
   async start(): Promise<void> {
@@ -100,74 +103,77 @@ export class FakeNode {
   }
 
   private async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const pieces: Uint8Array[] = [];
-    for await (const piece of request) pieces.push(piece);
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of request) chunks.push(chunk);
     this.ledger.tick();
-    const misdeed = this.prng.chance(this.evil) ? this.prng.pick(MISDEEDS) : undefined;
-    const body = Buffer.concat(pieces);
-    if (request.method === "POST") this.submit(body, response, misdeed);
-    else if (request.url === "/v1/status") this.say(response, 200, STATUS(this.horizon), misdeed);
-    else this.look(must(request.url, "a path"), response, misdeed);
+    const fault = this.prng.chance(this.faultRate) ? this.prng.pick(FAULTS) : undefined;
+    const body = Buffer.concat(chunks);
+    if (request.method === "POST") this.submit(body, response, fault);
+    else if (request.url === "/v1/status") this.respond(response, 200, statusJson(this.horizon), fault);
+    else this.lookUp(must(request.url, "a path"), response, fault);
   }
 
   private get horizon(): bigint {
     return this.ledger.horizon - this.lag;
   }
 
-  private submit(body: Uint8Array, response: ServerResponse, misdeed: Misdeed | undefined): void {
+  private submit(body: Uint8Array, response: ServerResponse, fault: Fault | undefined): void {
     const transaction = readTransaction(Uint8Array.from(body));
-    if (isRejection(transaction)) return this.problem(response, 422, "NO_TRANSACTION");
+    if (isRejection(transaction)) return this.respondError(response, 422, "NO_TRANSACTION");
     const { txid, validUntil } = transaction;
-    const isTaken =
-      misdeed === undefined ||
-      misdeed.startsWith("takeAnd") ||
-      misdeed === "extraField" ||
-      misdeed === "otherTxid";
+    const isAccepted =
+      fault === undefined || fault.startsWith("takeAnd") || fault === "extraField" || fault === "otherTxid";
     const name = bytesToHex(txid);
-    const isOver =
+    const isExpired =
       this.ledger.horizon + this.ahead > validUntil && !this.ledger.hasExecuted(name, this.horizon);
-    if (isOver && !this.held.has(bytesToHex(txid))) {
-      this.say(response, 422, { code: "OUTSIDE_WINDOW", title: "not valid now" }, misdeed);
+    if (isExpired && !this.accepted.has(bytesToHex(txid))) {
+      this.respond(response, 422, { code: "OUTSIDE_WINDOW", title: "not valid now" }, fault);
       return;
     }
-    if (isTaken) {
-      this.held.set(bytesToHex(txid), validUntil);
-      this.ledger.take(txid, validUntil);
+    if (isAccepted) {
+      this.accepted.set(bytesToHex(txid), validUntil);
+      this.ledger.accept(txid, validUntil);
     }
-    this.say(response, 200, this.answerOf(txid), misdeed);
+    this.respond(response, 200, this.submitResult(txid), fault);
   }
 
-  private answerOf(txid: Txid) {
-    const answer: SubmitAnswer = { txid, status: this.statusOf(txid), height: undefined, failure: undefined };
-    return toJson(submitAnswer, answer);
+  private submitResult(txid: Txid) {
+    const result: SubmitResponse = {
+      txid,
+      status: this.statusOf(txid),
+      height: undefined,
+      failure: undefined,
+    };
+    return toJson(submitResponse, result);
   }
 
-  private statusOf(txid: Txid): SubmitAnswer["status"] {
+  private statusOf(txid: Txid): SubmitResponse["status"] {
     const name = bytesToHex(txid);
     if (this.ledger.hasExecuted(name, this.horizon)) return "ok";
-    const validUntil = this.held.get(name);
+    const validUntil = this.accepted.get(name);
     return validUntil !== undefined && this.horizon > validUntil && !this.ledger.knows(txid)
       ? "expired"
       : "received";
   }
 
-  private look(path: string, response: ServerResponse, misdeed: Misdeed | undefined): void {
+  private lookUp(path: string, response: ServerResponse, fault: Fault | undefined): void {
     const hex = path.slice(path.lastIndexOf("/") + 1);
     const txid = toTxid(Uint8Array.from(Buffer.from(hex, "hex")));
-    const isKnown = this.ledger.hasExecuted(hex, this.horizon) || this.held.has(hex);
-    if (!isKnown) return this.say(response, 404, { code: "TRANSACTION_UNKNOWN", title: "unknown" }, misdeed);
+    const isKnown = this.ledger.hasExecuted(hex, this.horizon) || this.accepted.has(hex);
+    if (!isKnown)
+      return this.respond(response, 404, { code: "TRANSACTION_NOT_FOUND", title: "unknown" }, fault);
     const json = { txid: hex, status: this.statusOf(txid), timestamps: [], events: [] };
-    this.say(response, 200, json, misdeed);
+    this.respond(response, 200, json, fault);
   }
 
-  private problem(response: ServerResponse, status: number, code: string): void {
-    this.say(response, status, { code, title: code }, undefined);
+  private respondError(response: ServerResponse, status: number, code: string): void {
+    this.respond(response, status, { code, title: code }, undefined);
   }
 
-  private say(response: ServerResponse, status: number, json: unknown, misdeed: Misdeed | undefined): void {
+  private respond(response: ServerResponse, status: number, json: unknown, fault: Fault | undefined): void {
     const type = status < 400 ? "application/json" : "application/problem+json";
     const text = JSON.stringify(json);
-    switch (misdeed) {
+    switch (fault) {
       case "cut":
       case "takeAndCut":
         response.destroy();
@@ -207,7 +213,7 @@ export class FakeNode {
 
 const DIGEST = "00".repeat(32);
 
-export function STATUS(horizon: bigint) {
+export function statusJson(horizon: bigint) {
   return {
     chainId: "story-0011223344556677",
     genesis: DIGEST,

@@ -1,7 +1,7 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
 import { Api } from "../src/index.ts";
-import { STATUS } from "./fake-nodes.ts";
+import { statusJson } from "./fake-nodes.ts";
 
 const servers: Server[] = [];
 
@@ -14,8 +14,8 @@ afterEach(async () => {
   );
 });
 
-async function serve(answer: (response: ServerResponse) => void): Promise<Api> {
-  const server = createServer((_, response) => answer(response));
+async function serve(handler: (response: ServerResponse) => void): Promise<Api> {
+  const server = createServer((_, response) => handler(response));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const address = server.address();
@@ -23,69 +23,77 @@ async function serve(answer: (response: ServerResponse) => void): Promise<Api> {
   return new Api({ url, timeoutMs: 300 });
 }
 
-const GOOD = JSON.stringify(STATUS(5n));
+const VALID = JSON.stringify(statusJson(5n));
 const JSON_HEAD = { "content-type": "application/json" };
 
-test("N-81 an answer of the form that is known is taken", async () => {
-  const api = await serve((response) => response.writeHead(200, JSON_HEAD).end(GOOD));
+test("N-81 a valid response is accepted", async () => {
+  const api = await serve((response) => response.writeHead(200, JSON_HEAD).end(VALID));
   expect(await api.status()).toMatchObject({ chainId: "story-0011223344556677", horizon: 5n });
 });
 
 test.each<[string, string, (response: ServerResponse) => void]>([
   [
-    "a field more",
-    "ANSWER_MALFORMED",
-    (it) => it.writeHead(200, JSON_HEAD).end(`{"more":1,${GOOD.slice(1)}`),
+    "an extra field",
+    "RESPONSE_MALFORMED",
+    (it) => it.writeHead(200, JSON_HEAD).end(`{"more":1,${VALID.slice(1)}`),
   ],
-  ["a field less", "ANSWER_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{}")],
-  ["no JSON", "ANSWER_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{")],
-  ["no UTF-8", "ANSWER_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end(Buffer.from([0x22, 0xff, 0x22]))],
-  ["a page", "ANSWER_MALFORMED", (it) => it.writeHead(200, { "content-type": "text/html" }).end(GOOD)],
-  ["no problem document", "ANSWER_MALFORMED", (it) => it.writeHead(404).end("nothing")],
+  ["a missing field", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{}")],
+  ["invalid JSON", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{")],
   [
-    "a problem without a code",
-    "ANSWER_MALFORMED",
+    "invalid UTF-8",
+    "RESPONSE_MALFORMED",
+    (it) => it.writeHead(200, JSON_HEAD).end(Buffer.from([0x22, 0xff, 0x22])),
+  ],
+  [
+    "an HTML page",
+    "RESPONSE_MALFORMED",
+    (it) => it.writeHead(200, { "content-type": "text/html" }).end(VALID),
+  ],
+  ["an error without problem details", "RESPONSE_MALFORMED", (it) => it.writeHead(404).end("nothing")],
+  [
+    "problem details without a code",
+    "RESPONSE_MALFORMED",
     (it) => it.writeHead(404, { "content-type": "application/problem+json" }).end("{}"),
   ],
-  ["a redirection", "NODE_UNREACHABLE", (it) => it.writeHead(302, { location: "http://127.0.0.1:1/" }).end()],
-  ["a broken connection", "NODE_UNREACHABLE", (it) => it.destroy()],
+  ["a redirect", "NODE_UNREACHABLE", (it) => it.writeHead(302, { location: "http://127.0.0.1:1/" }).end()],
+  ["a closed connection", "NODE_UNREACHABLE", (it) => it.destroy()],
   [
-    "half an answer",
+    "a truncated body",
     "NODE_UNREACHABLE",
-    (it) => it.writeHead(200, { ...JSON_HEAD, "content-length": 9_999 }).write(GOOD, () => it.destroy()),
+    (it) => it.writeHead(200, { ...JSON_HEAD, "content-length": 9_999 }).write(VALID, () => it.destroy()),
   ],
-  ["silence", "NODE_LATE", () => undefined],
+  ["silence", "NODE_TIMEOUT", () => undefined],
   [
-    "a body that doesn't end",
-    "ANSWER_TOO_LONG",
+    "an endless body",
+    "RESPONSE_TOO_LARGE",
     (it) => {
       it.writeHead(200, JSON_HEAD);
       const more = () => void (it.destroyed || it.write("1".repeat(1_048_576), more));
       more();
     },
   ],
-])("N-81 %s is refused as %s", async (_, code, answer) => {
-  const api = await serve(answer);
-  const patient = new Api({ url: api.url, timeoutMs: code === "NODE_LATE" ? 100 : 15_000 });
-  await expect(patient.status()).rejects.toMatchObject({ code });
+])("N-81 %s fails with %s", async (_, code, handler) => {
+  const api = await serve(handler);
+  const client = new Api({ url: api.url, timeoutMs: code === "NODE_TIMEOUT" ? 100 : 15_000 });
+  await expect(client.status()).rejects.toMatchObject({ code });
 });
 
-test("N-81 a problem document is an error with its code, its status, and how long the node wants to be left alone", async () => {
+test("N-81 problem details become an ApiError with the code, status and Retry-After", async () => {
   const api = await serve((response) => {
     response.writeHead(503, { "content-type": "application/problem+json", "retry-after": "7" });
     response.end(JSON.stringify({ code: "NODE_BUSY", title: "busy", detail: "later", advice: "wait" }));
   });
-  const problem = {
+  const expected = {
     code: "NODE_BUSY",
     status: 503,
     message: "busy: later",
     retryAfterMs: 7_000,
-    isPassing: true,
+    isRetryable: true,
   };
-  await expect(api.status()).rejects.toMatchObject(problem);
+  await expect(api.status()).rejects.toMatchObject(expected);
 });
 
-test("N-81 whoever breaks a call off is told that they did", async () => {
+test("N-81 aborting a call fails with ABORTED", async () => {
   const api = await serve(() => undefined);
   const stop = new AbortController();
   const call = api.status({ signal: stop.signal });
@@ -94,7 +102,7 @@ test("N-81 whoever breaks a call off is told that they did", async () => {
 });
 
 test.each(["127.0.0.1:7702", "ftp://node", "http://node/v1", "http://me@node", "http://node/?x=1"])(
-  "N-81 %s is no address of a node",
+  "N-81 %s is rejected as a node URL",
   (url) => {
     expect(() => new Api({ url })).toThrow(expect.objectContaining({ code: "ADDRESS_INVALID" }));
   },

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesToHex, secretKeyFromSeed } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { publicKeyOfFile, readKeyFile, writeKeyFile } from "../native/index.ts";
+import { readKeyFile, readPublicKey, writeKeyFile } from "../native/index.ts";
 
 const SECRET = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(7));
 let directory = "";
 const path = () => join(directory, "key.json");
-const say = (passphrase: string) => () => Promise.resolve(passphrase);
+const passphraseIs = (passphrase: string) => () => Promise.resolve(passphrase);
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "touchmark-"));
@@ -20,25 +20,25 @@ function change(edit: (text: string) => string): void {
   writeFileSync(path(), edit(readFileSync(path(), "utf8")));
 }
 
-test("N-80 a key comes back with its passphrase, which may be typed in another form, and with no other", async () => {
+test("N-80 a key decrypts with its passphrase in any Unicode normal form, and not with another", async () => {
   await writeKeyFile(path(), SECRET, "d\u00e9pos\u00e9");
   expect(statSync(path()).mode & 0o777).toBe(0o600);
   expect(readFileSync(path(), "utf8")).not.toContain(bytesToHex(SECRET.bytes));
-  expect((await readKeyFile(path(), say("de\u0301pose\u0301"))).bytes).toEqual(SECRET.bytes);
-  await expect(readKeyFile(path(), say("depose"))).rejects.toMatchObject({
+  expect((await readKeyFile(path(), passphraseIs("de\u0301pose\u0301"))).bytes).toEqual(SECRET.bytes);
+  await expect(readKeyFile(path(), passphraseIs("depose"))).rejects.toMatchObject({
     code: "KEY_PASSPHRASE",
-    at: path(),
+    path: path(),
   });
 });
 
-test("N-80 whose key it is stands in the open, and can't be exchanged", async () => {
+test("N-80 the public key is readable and authenticated", async () => {
   await writeKeyFile(path(), SECRET, "right");
-  const publicKey = bytesToHex(await publicKeyOfFile(path()));
+  const publicKey = bytesToHex(await readPublicKey(path()));
   change((text) => text.replace(publicKey, bytesToHex(new Uint8Array(32).fill(9))));
-  await expect(readKeyFile(path(), say("right"))).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
+  await expect(readKeyFile(path(), passphraseIs("right"))).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
 });
 
-test("N-80 a plain key needs no passphrase, and can't be put under another's name", async () => {
+test("N-80 an unencrypted key needs no passphrase and must match its public key", async () => {
   await writeKeyFile(path(), SECRET, undefined);
   const never = () => Promise.reject(new Error("asked"));
   expect((await readKeyFile(path(), never)).bytes).toEqual(SECRET.bytes);
@@ -46,31 +46,33 @@ test("N-80 a plain key needs no passphrase, and can't be put under another's nam
   await expect(readKeyFile(path(), never)).rejects.toMatchObject({ code: "KEY_FILE_FORMAT" });
 });
 
-test("N-80 no file is overwritten, and none that others can read is used", async () => {
+test("N-80 key files are never overwritten, and one that others can read is rejected", async () => {
   await writeKeyFile(path(), SECRET, undefined);
   await expect(writeKeyFile(path(), SECRET, undefined)).rejects.toMatchObject({ code: "KEY_FILE_EXISTS" });
   chmodSync(path(), 0o640);
-  await expect(readKeyFile(path(), say(""))).rejects.toMatchObject({ code: "KEY_FILE_OPEN" });
+  await expect(readKeyFile(path(), passphraseIs(""))).rejects.toMatchObject({ code: "KEY_FILE_PERMISSIONS" });
 });
 
-test("N-80 what is missing, cut off, or asks for more work than any key needs is told", async () => {
-  await expect(readKeyFile(path(), say(""))).rejects.toMatchObject({ code: "KEY_FILE_MISSING" });
+test("N-80 a missing, corrupt or excessively costly key file is rejected", async () => {
+  await expect(readKeyFile(path(), passphraseIs(""))).rejects.toMatchObject({ code: "KEY_FILE_MISSING" });
   await writeKeyFile(path(), SECRET, "right");
-  const whole = readFileSync(path(), "utf8");
+  const original = readFileSync(path(), "utf8");
   const damaged = [
-    whole.slice(0, -3),
+    original.slice(0, -3),
     "[]",
-    whole.replace('"cost": 131072', '"cost": 1073741824'),
-    whole.replace('"cost": 131072', '"cost": 2'),
-    whole.replace('"ed25519"', '"p256"'),
-    whole.replace('"touchmarkKey": 1', '"touchmarkKey": 2'),
-    whole.replace('"nonce": "', '"nonce": "00'),
-    whole.replace('"salt": "', '"salt": "zz'),
-    whole.replace("{", '{ "more": 1,'),
-    whole.padEnd(10_000),
+    original.replace('"cost": 131072', '"cost": 1073741824'),
+    original.replace('"cost": 131072', '"cost": 2'),
+    original.replace('"ed25519"', '"p256"'),
+    original.replace('"touchmarkKey": 1', '"touchmarkKey": 2'),
+    original.replace('"nonce": "', '"nonce": "00'),
+    original.replace('"salt": "', '"salt": "zz'),
+    original.replace("{", '{ "more": 1,'),
+    original.padEnd(10_000),
   ];
   for (const text of damaged) {
     change(() => text);
-    await expect(readKeyFile(path(), say("right"))).rejects.toMatchObject({ code: "KEY_FILE_FORMAT" });
+    await expect(readKeyFile(path(), passphraseIs("right"))).rejects.toMatchObject({
+      code: "KEY_FILE_FORMAT",
+    });
   }
 });

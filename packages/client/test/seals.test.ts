@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Height, portableHasher, portableVerifier, toId } from "@touchmark/core";
-import { bindingDigest, challengeOf, countedDigest } from "@touchmark/state";
+import { bindingDigest, challengeDigest, counterDigest } from "@touchmark/state";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ChipFile } from "../native/index.ts";
 import { bindSeal, proveSeal, provisionSeal } from "../src/index.ts";
@@ -24,67 +24,67 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each(["p256", "ed25519"] as const)(
-  "N-88 a chip with %s signs where it is put, and who asks",
+  "N-88 a %s chip's signatures cover its placement and the prover",
   async (algorithm) => {
     const chip = await ChipFile.create(path(), { profile: "counter", algorithm });
-    const verify = (digest: Uint8Array, answer: Awaited<ReturnType<ChipFile["answer"]>>) => {
-      const message = answer.kind === "counter" ? countedDigest(chain, digest, answer) : digest;
+    const verify = (digest: Uint8Array, answer: Awaited<ReturnType<ChipFile["respond"]>>) => {
+      const message = answer.kind === "counter" ? counterDigest(chain, digest, answer) : digest;
       const item = { algorithm, publicKey: chip.chip.key, message, signature: answer.signature };
       return portableVerifier.verify(item);
     };
-    const born = await provisionSeal(CHAIN, chip, by);
-    expect(born).toMatchObject({
+    const provisioned = await provisionSeal(CHAIN, chip, by);
+    expect(provisioned).toMatchObject({
       kind: "seal.provision",
       uid: chip.uid,
-      answer: { counter: 1, tampered: false },
+      response: { counter: 1, tampered: false },
     });
-    const { answer: bound } = await bindSeal(CHAIN, chip, { seal, unit, slot: "lid" });
+    const { response: bound } = await bindSeal(CHAIN, chip, { seal, unit, slot: "lid" });
     expect(bound !== undefined && verify(bindingDigest(chain, { seal, unit, slot: "lid" }), bound)).toBe(
       true,
     );
     const block = portableHasher.sha256(new Uint8Array(1));
-    const question = { seal, height: Height.of(7), block, by, purpose: { kind: "check" } } as const;
-    const { kind: _, answer: proof, ...asked } = await proveSeal(CHAIN, chip, question);
-    expect(verify(challengeOf(chain, { ...asked, block, by }), proof)).toBe(true);
-    expect(verify(challengeOf(chain, { ...asked, block, by: toId("acct", seal) }), proof)).toBe(false);
+    const challenge = { seal, height: Height.of(7), block, by, purpose: { kind: "check" } } as const;
+    const { kind: _, response: proof, ...fields } = await proveSeal(CHAIN, chip, challenge);
+    expect(verify(challengeDigest(chain, { ...fields, block, by }), proof)).toBe(true);
+    expect(verify(challengeDigest(chain, { ...fields, block, by: toId("acct", seal) }), proof)).toBe(false);
   },
 );
 
-test("N-89 a chip in a file never shows a number twice, whoever opens it next", async () => {
+test("N-89 a chip file never reuses a counter value after reopening", async () => {
   const digest = new Uint8Array(32);
   const chip = await ChipFile.create(path(), { profile: "counter", algorithm: "p256" });
   expect(statSync(path()).mode & 0o777).toBe(0o600);
-  await chip.answer(CHAIN, digest);
+  await chip.respond(CHAIN, digest);
   expect(JSON.parse(readFileSync(path(), "utf8")).counter).toBe(1);
-  const again = await ChipFile.open(path());
-  expect(await again.answer(CHAIN, digest)).toMatchObject({ counter: 2, tampered: false });
-  await again.tamper();
-  expect(await (await ChipFile.open(path())).answer(CHAIN, digest)).toMatchObject({
+  const reopened = await ChipFile.open(path());
+  expect(await reopened.respond(CHAIN, digest)).toMatchObject({ counter: 2, tampered: false });
+  await reopened.tamper();
+  expect(await (await ChipFile.open(path())).respond(CHAIN, digest)).toMatchObject({
     counter: 3,
     tampered: true,
   });
 });
 
-test("N-89 two that have the same chip file open are one chip still", async () => {
+test("N-89 two handles on one chip file share a counter", async () => {
   const digest = new Uint8Array(32);
   const first = await ChipFile.create(path(), { profile: "counter", algorithm: "ed25519" });
   const second = await ChipFile.open(path());
-  const answers = [await first.answer(CHAIN, digest), await second.answer(CHAIN, digest)];
-  answers.push(await first.answer(CHAIN, digest));
-  expect(answers).toMatchObject([{ counter: 1 }, { counter: 2 }, { counter: 3 }]);
-  // As while another program is at it, or after one has crashed there.
+  const responses = [await first.respond(CHAIN, digest), await second.respond(CHAIN, digest)];
+  responses.push(await first.respond(CHAIN, digest));
+  expect(responses).toMatchObject([{ counter: 1 }, { counter: 2 }, { counter: 3 }]);
+  // The lock file exists while another process is writing, or after one has crashed.
   writeFileSync(`${path()}.next`, "");
-  await expect(first.answer(CHAIN, digest)).rejects.toMatchObject({ code: "CHIP_FILE_BUSY" });
+  await expect(first.respond(CHAIN, digest)).rejects.toMatchObject({ code: "CHIP_FILE_BUSY" });
   rmSync(`${path()}.next`);
-  expect(await second.answer(CHAIN, digest)).toMatchObject({ counter: 4 });
+  expect(await second.respond(CHAIN, digest)).toMatchObject({ counter: 4 });
 });
 
-test("N-89 a chip file is never written over, and one that isn't whole is refused", async () => {
-  const facts = { profile: "challenge", algorithm: "ed25519" } as const;
-  await ChipFile.create(path(), facts);
-  await expect(ChipFile.create(path(), facts)).rejects.toMatchObject({ code: "CHIP_FILE_EXISTS" });
+test("N-89 a chip file is never overwritten, and a corrupt one is rejected", async () => {
+  const options = { profile: "challenge", algorithm: "ed25519" } as const;
+  await ChipFile.create(path(), options);
+  await expect(ChipFile.create(path(), options)).rejects.toMatchObject({ code: "CHIP_FILE_EXISTS" });
   await expect(ChipFile.open(join(directory, "none.json"))).rejects.toMatchObject({ code: "CHIP_FILE_IO" });
-  const whole = JSON.parse(readFileSync(path(), "utf8"));
+  const original = JSON.parse(readFileSync(path(), "utf8"));
   for (const change of [
     { counter: -1 },
     { uid: "00" },
@@ -92,7 +92,7 @@ test("N-89 a chip file is never written over, and one that isn't whole is refuse
     { profile: "magic" },
     { more: 1 },
   ]) {
-    writeFileSync(path(), JSON.stringify({ ...whole, ...change }));
+    writeFileSync(path(), JSON.stringify({ ...original, ...change }));
     await expect(ChipFile.open(path())).rejects.toMatchObject({ code: "CHIP_FILE_FORMAT" });
   }
   writeFileSync(path(), "{");

@@ -1,5 +1,5 @@
 import { Amount, Nanos, portableHasher, portableVerifier, toId, utf8ToBytes } from "@touchmark/core";
-import { possessionDigest, servesOfFirstKey } from "@touchmark/state";
+import { firstKeyBinding, possessionDigest } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { keyFromSeed, Statements, signerOf } from "../src/index.ts";
 
@@ -10,20 +10,20 @@ const digestOf = (text: string) => portableHasher.sha256(utf8ToBytes(text));
 const ada = toId("acct", digestOf("Ada").slice(0, 20));
 const ben = toId("acct", digestOf("Ben").slice(0, 20));
 
-test("N-98 the proof of a first key is good for this chain, this person and this registrar alone", () => {
+test("N-98 a first-key proof is bound to the chain, the legal entity and the registrar", () => {
   const legalDigest = digestOf("register entry");
   const signature = statements.firstKey(signer, legalDigest, ada);
-  const isGood = (chain: typeof CHAIN, serves: Uint8Array) => {
-    const message = possessionDigest(chain, "participant", signer.publicKey, serves);
+  const isValid = (chain: typeof CHAIN, binding: Uint8Array) => {
+    const message = possessionDigest(chain, "participant", signer.publicKey, binding);
     return portableVerifier.verify({ algorithm: "ed25519", publicKey: signer.publicKey, message, signature });
   };
-  expect(isGood(CHAIN, servesOfFirstKey(legalDigest, ada))).toBe(true);
-  expect(isGood(CHAIN, servesOfFirstKey(legalDigest, ben))).toBe(false);
-  expect(isGood(CHAIN, servesOfFirstKey(digestOf("another"), ada))).toBe(false);
-  expect(isGood({ ...CHAIN, chainId: "mint-other" }, servesOfFirstKey(legalDigest, ada))).toBe(false);
+  expect(isValid(CHAIN, firstKeyBinding(legalDigest, ada))).toBe(true);
+  expect(isValid(CHAIN, firstKeyBinding(legalDigest, ben))).toBe(false);
+  expect(isValid(CHAIN, firstKeyBinding(digestOf("another"), ada))).toBe(false);
+  expect(isValid({ ...CHAIN, chainId: "mint-other" }, firstKeyBinding(legalDigest, ada))).toBe(false);
 });
 
-test("N-98 a claim and a sealed bid say nothing of what is in them, and nothing to anybody else", () => {
+test("N-98 claim and bid commitments depend on the account, the salt and the price", () => {
   const content = { contentDigest: digestOf("a hinge"), salt: digestOf("salt") };
   const claims = [
     statements.claim(ada, content),

@@ -27,8 +27,8 @@ function transfer() {
   return op("pay.transfer", { to: ACCOUNT, currency: "EUR", amount: Amount.of(5) });
 }
 
-/** A signer that counts. */
-function counted(seed: number): { readonly signer: Signer; readonly count: () => number } {
+/** A signer that counts its signatures. */
+function countingSigner(seed: number): { readonly signer: Signer; readonly count: () => number } {
   const signer = signerOf(keyFromSeed(new Uint8Array(32).fill(seed)));
   let signatures = 0;
   const sign = (message: Uint8Array) => {
@@ -38,58 +38,61 @@ function counted(seed: number): { readonly signer: Signer; readonly count: () =>
   return { signer: { ...signer, sign }, count: () => signatures };
 }
 
-async function network(seed: number, evil: number, count: number) {
+async function network(seed: number, faultRate: number, count: number) {
   const prng = new Prng(seed);
   const ledger = new FakeLedger(prng.fork("ledger"));
-  const own = Array.from({ length: count }, (_, i) => new FakeNode(ledger, prng.fork(`node ${i}`), evil));
-  nodes.push(...own);
-  await Promise.all(own.map((it) => it.start()));
-  const apis = own.map((it) => new Api({ url: it.url, timeoutMs: 60, waitTimeoutMs: 60 }));
-  const waiting = {
+  const fakeNodes = Array.from(
+    { length: count },
+    (_, i) => new FakeNode(ledger, prng.fork(`node ${i}`), faultRate),
+  );
+  nodes.push(...fakeNodes);
+  await Promise.all(fakeNodes.map((it) => it.start()));
+  const apis = fakeNodes.map((it) => new Api({ url: it.url, timeoutMs: 60, waitTimeoutMs: 60 }));
+  const retryTimer = {
     sleep: (_ms: number) => {
       ledger.tick();
       return new Promise<void>((resolve) => setImmediate(resolve));
     },
     random: () => prng.fraction(),
   };
-  return { prng, ledger, submitter: new Submitter({ apis, waiting }) };
+  return { prng, ledger, submitter: new Submitter({ apis, retryTimer }) };
 }
 
-function truthOf(outcome: Outcome, executions: number): string {
+function describeOutcome(outcome: Outcome, executions: number): string {
   const happened = executions === 1 ? "done once" : executions === 0 ? "never done" : "done twice";
   return `${outcome.kind}, ${happened}`;
 }
 
-const TRUE_OUTCOMES = ["ok, done once", "expired, never done", "refused, never done"];
+const CONSISTENT_OUTCOMES = ["ok, done once", "expired, never done", "rejected, never done"];
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(
-  "N-83 whatever nodes do, a transaction has one definite outcome, which is the truth, and is signed once (seed %i)",
+  "N-83 with faulty nodes, a transaction is signed once and its reported outcome is true (seed %i)",
   async (seed) => {
     const { prng, ledger, submitter } = await network(seed, 0.5, 3);
-    const { signer, count } = counted(seed);
-    const told: { readonly transaction: SignedTransaction; readonly outcome: Outcome }[] = [];
+    const { signer, count } = countingSigner(seed);
+    const results: { readonly transaction: SignedTransaction; readonly outcome: Outcome }[] = [];
     for (let i = 0; i < 16; i++) {
       const validFor = Nanos.of(BigInt(prng.between(0, 60)) * 1_000_000_000n);
       const now = () => Nanos.of(ledger.horizon);
       const builder = new TransactionBuilder({ chainId: "story-0011223344556677", signer, validFor, now });
       const transaction = builder.build(transfer());
       const spread = prng.between(1, 3);
-      told.push({ transaction, outcome: await submitter.submit(transaction, { spread }) });
+      results.push({ transaction, outcome: await submitter.submit(transaction, { spread }) });
     }
     ledger.tick(1_000);
-    for (const { transaction, outcome } of told) {
+    for (const { transaction, outcome } of results) {
       const executions = ledger.executed.get(bytesToHex(transaction.txid)) ?? 0;
-      expect(TRUE_OUTCOMES, `seed ${seed}`).toContain(truthOf(outcome, executions));
+      expect(CONSISTENT_OUTCOMES, `seed ${seed}`).toContain(describeOutcome(outcome, executions));
     }
-    expect(count()).toBe(told.length);
-    expect(new Set(told.map((it) => bytesToHex(it.transaction.txid))).size).toBe(told.length);
+    expect(count()).toBe(results.length);
+    expect(new Set(results.map((it) => bytesToHex(it.transaction.txid))).size).toBe(results.length);
   },
 );
 
-test("N-83 what a node refuses, and no other can have taken, is refused at once with the node's code", async () => {
+test("N-83 a rejection is final if no other node can have accepted the transaction", async () => {
   const { ledger, submitter } = await network(7, 0, 2);
   const now = () => Nanos.of(ledger.horizon);
-  const { signer } = counted(7);
+  const { signer } = countingSigner(7);
   const builder = new TransactionBuilder({
     chainId: "story-0011223344556677",
     signer,
@@ -99,26 +102,29 @@ test("N-83 what a node refuses, and no other can have taken, is refused at once 
   const transaction = builder.build(transfer());
   ledger.tick(100_000);
   const outcome = await submitter.submit(transaction);
-  expect(outcome).toMatchObject({ kind: "refused", problem: { code: "OUTSIDE_WINDOW", status: 422 } });
+  expect(outcome).toMatchObject({ kind: "rejected", error: { code: "OUTSIDE_WINDOW", status: 422 } });
 });
 
-test("N-83 where no node answers, the time that the caller gives ends it, and says that the end isn't known", async () => {
+test("N-83 if no node responds before the timeout, submit fails with OUTCOME_PENDING", async () => {
   const { ledger, submitter } = await network(8, 0, 1);
   await nodes[0]?.stop();
   const now = () => Nanos.of(ledger.horizon);
-  const transaction = new TransactionBuilder({ chainId: "c", signer: counted(8).signer, now }).build(
+  const transaction = new TransactionBuilder({ chainId: "c", signer: countingSigner(8).signer, now }).build(
     transfer(),
   );
   const pending = submitter.submit(transaction, { timeoutMs: 200 });
-  await expect(pending).rejects.toMatchObject({ code: "OUTCOME_PENDING", at: bytesToHex(transaction.txid) });
+  await expect(pending).rejects.toMatchObject({
+    code: "OUTCOME_PENDING",
+    subject: bytesToHex(transaction.txid),
+  });
 });
 
-test("N-83 who asks for no more than received is told so as soon as one node holds it", async () => {
+test("N-83 waiting for received returns as soon as one node has the transaction", async () => {
   const { ledger, submitter } = await network(9, 0, 3);
   const now = () => Nanos.of(ledger.horizon);
   const builder = new TransactionBuilder({
     chainId: "story-0011223344556677",
-    signer: counted(9).signer,
+    signer: countingSigner(9).signer,
     now,
   });
   const outcome = await submitter.submit(builder.build(transfer()), { wait: "received", spread: 3 });

@@ -61,7 +61,7 @@ export async function loadPairHash(load: () => Promise<Hashtree>): Promise<PairH
   return hashPairs;
 }
 
-export const sha256Pairs: PairHash = await loadPairHash(() => import("@chainsafe/hashtree"));
+const sha256Pairs: PairHash = await loadPairHash(() => import("@chainsafe/hashtree"));
 
 /**
  * libsodium has lower call overhead; OpenSSL uses the CPU's SHA instructions and is faster per byte. OpenSSL

@@ -11,43 +11,11 @@ import type { Brand } from "./util/brand.ts";
 import { concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
 import { assert, isRejection, type Result, reject } from "./util/errors.ts";
 
-/** Every kind of entity that has an id. The kind is the id's bech32m prefix. */
-export const ID_KINDS = [
-  "acct",
-  "mach",
-  "sess",
-  "dlgt",
-  "cred",
-  "stnd",
-  "accr",
-  "prog",
-  "audt",
-  "cert",
-  "lot",
-  "dsgn",
-  "vers",
-  "kit",
-  "licn",
-  "hold",
-  "offr",
-  "ordr",
-  "rfq",
-  "bid",
-  "job",
-  "unit",
-  "seal",
-  "prop",
-] as const;
-
-export type IdKind = (typeof ID_KINDS)[number];
+/** The bech32m prefix of an id, such as "acct". Ledger modules choose their own. */
+export type IdKind = string;
 
 /** W-10: long enough to make collisions infeasible. */
 export const ID_BYTES = 20;
-
-assert(
-  ID_KINDS.every((kind) => bech32mLength(kind, ID_BYTES) <= BECH32M_CHARACTERS_MAX),
-  "every id kind must fit in a bech32m string (W-11)",
-);
 
 /** An entity id. Ids of different kinds are different types. */
 export type Id<Kind extends IdKind> = Brand<Uint8Array, `Id of ${Kind}`>;
@@ -62,6 +30,7 @@ export function toId<Kind extends IdKind>(_kind: Kind, bytes: Uint8Array): Id<Ki
 }
 
 export function idSchema<Kind extends IdKind>(kind: Kind): Schema<Id<Kind>> {
+  assert(bech32mLength(kind, ID_BYTES) <= BECH32M_CHARACTERS_MAX, `id kind ${kind} is too long (W-11)`);
   return shaped(refine(binary(ID_BYTES), isId<Kind>), { kind: "id", of: kind, bytes: ID_BYTES });
 }
 

@@ -2,6 +2,8 @@ import * as core from "@touchmark/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
+const KINDS = ["acct", "mach", "lot", "dsgn", "vers", "hold", "ordr", "rfq", "unit", "seal"];
+
 function code(result: unknown): string | undefined {
   return core.isRejection(result) ? result.code : undefined;
 }
@@ -64,7 +66,7 @@ describe("W-11 id strings", () => {
   test("W-11 every id round-trips, and an id of another kind is rejected", () => {
     fc.assert(
       fc.property(
-        fc.constantFrom(...core.ID_KINDS),
+        fc.constantFrom(...KINDS),
         fc.uint8Array({ minLength: 20, maxLength: 20 }),
         (kind, bytes) => {
           const text = core.idToText(kind, core.toId(kind, bytes));
@@ -138,9 +140,9 @@ describe("W-10 id derivation", () => {
 
   test("W-10 different kinds, operations and items give different ids", () => {
     const ids = new Set<string>();
-    for (const kind of core.ID_KINDS) {
+    for (const kind of KINDS) {
       for (let op = 0; op < 5; op++) for (let item = 0; item < 5; item++) ids.add(derive(kind, op, item));
     }
-    expect(ids.size).toBe(core.ID_KINDS.length * 25);
+    expect(ids.size).toBe(KINDS.length * 25);
   });
 });

@@ -1,139 +1,104 @@
-import {
-  bindSeal,
-  bytesToHex,
-  Height,
-  type Id,
-  idFromText,
-  isRejection,
-  proveSeal,
-  provisionSeal,
-} from "@touchmark/client";
+import { bindSeal, bytesToHex, Height, proveSeal, provisionSeal } from "@touchmark/client";
 import { ChipFile } from "@touchmark/client/native";
 import { type Command, Option } from "commander";
-import { usage } from "../cli-error.ts";
-import { needed, withExample } from "../help.ts";
-import type { SessionOf } from "../program.ts";
-import { perform, type SendingOptions, whereOf, withSigning, withWaiting } from "./operations.ts";
+import { usageError } from "../common/errors.ts";
+import { parseId, requiredOption, withExample } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
+import { resolveActor, type SubmitFlags, signAndSubmit, withTransactionFlags } from "./operations.ts";
 
-/** N-97: chips in files, and what a reader does with a chip. */
-
-function idOf<Kind extends "seal" | "unit" | "ordr">(kind: Kind, text: string): Id<Kind> {
-  const id = idFromText(kind, text);
-  if (!isRejection(id)) return id;
-  throw usage(`${JSON.stringify(text)} is no ${kind}`, `an id that begins with ${kind}1`);
-}
+/** N-97: commands that manage software chips and submit their responses. */
 
 function addFileCommands(chip: Command, sessionOf: SessionOf): void {
   withExample(chip.command("new <file>"), "chip new chip.json")
-    .description("make a chip in a file: for tests and demos, since a file can be copied")
+    .description("Create a software chip in a file (for tests and demos only)")
     .addOption(
-      new Option("--profile <profile>", "what it signs").choices(["counter", "challenge"]).default("counter"),
+      new Option("--profile <profile>", "Chip profile").choices(["counter", "challenge"]).default("counter"),
     )
-    .addOption(new Option("--algorithm <name>", "its key").choices(["p256", "ed25519"]).default("p256"))
-    .action(
-      async (
-        file: string,
-        options: { profile: "counter" | "challenge"; algorithm: "p256" | "ed25519" },
-        command: Command,
-      ) => {
-        const made = await ChipFile.create(file, options);
-        sessionOf(command).out.record({
-          file,
-          uid: bytesToHex(made.uid),
-          publicKey: bytesToHex(made.chip.key),
-        });
-      },
-    );
+    .addOption(
+      new Option("--algorithm <name>", "Signature algorithm").choices(["p256", "ed25519"]).default("p256"),
+    )
+    .action(async (file: string, options: Parameters<typeof ChipFile.create>[1], command: Command) => {
+      const { uid, chip: identity } = await ChipFile.create(file, options);
+      sessionOf(command).out.record({ file, uid: bytesToHex(uid), publicKey: bytesToHex(identity.key) });
+    });
   withExample(chip.command("show <file>"), "chip show chip.json")
-    .description("its UID, public key, counter, and whether it was opened")
+    .description("Show a chip's UID, public key, counter and tamper flag")
     .action(async (file: string, _: object, command: Command) => {
-      const { uid, chip: facts, counter, isOpened } = await ChipFile.open(file);
-      const { kind: profile, algorithm, key } = facts;
-      const shown = { uid: bytesToHex(uid), profile, algorithm, publicKey: bytesToHex(key) };
-      sessionOf(command).out.record({ ...shown, counter, isOpened });
+      const { uid, chip: identity, counter, isOpened } = await ChipFile.open(file);
+      const { kind: profile, algorithm, key } = identity;
+      const fields = { uid: bytesToHex(uid), profile, algorithm, publicKey: bytesToHex(key) };
+      sessionOf(command).out.record({ ...fields, counter, isOpened });
     });
   withExample(chip.command("tamper <file>"), "chip tamper chip.json")
-    .description("open it: from now on it says so, for good")
+    .description("Permanently mark a chip as tampered with")
     .action(async (file: string) => {
       await (await ChipFile.open(file)).tamper();
     });
 }
 
-interface Proving extends SendingOptions {
+interface BindOptions extends SubmitFlags {
+  readonly seal: string;
+  readonly unit: string;
+  readonly slot: string;
+}
+
+interface ProveOptions extends SubmitFlags {
   readonly seal: string;
   readonly purpose: "check" | "activate" | "receive";
   readonly order?: string;
 }
 
-function purposeOf({ purpose, order }: Proving): Parameters<typeof proveSeal>[2]["purpose"] {
+function purposeOf({ purpose, order }: ProveOptions): Parameters<typeof proveSeal>[2]["purpose"] {
   if (purpose !== "receive") return { kind: purpose };
-  if (order === undefined) throw usage("which order is received?", "name it with --order");
-  return { kind: "receive", order: idOf("ordr", order) };
+  if (order === undefined)
+    throw usageError("--purpose receive requires an order", "Pass its id with --order.");
+  return { kind: "receive", order: parseId("ordr", order) };
 }
 
 export function addChipCommands(program: Command, sessionOf: SessionOf): void {
-  const chip = program
-    .command("chip")
-    .description("chips of seals, in files; and what a reader does with them");
+  const chip = program.command("chip").description("Manage software chips and use them as seals");
   addFileCommands(chip, sessionOf);
-  withExample(
-    withWaiting(withSigning(chip.command("provision <file>"))),
-    "chip provision chip.json --as sealer",
-  )
-    .description("seal provision, with the chip's birth")
-    .option("--dry-run", "sign and print it, and send nothing")
-    .action(async (file: string, options: SendingOptions, command: Command) => {
+  const provision = withTransactionFlags(chip.command("provision <file>"))
+    .description("Register a chip as a seal")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
       const session = sessionOf(command);
-      const { chainId, by } = await whereOf(session, options);
-      await perform(session, await provisionSeal(chainId, await ChipFile.open(file), by), options);
+      const { chainId, by } = await resolveActor(session, options);
+      await signAndSubmit(session, await provisionSeal(chainId, await ChipFile.open(file), by), options);
     });
-  withExample(
-    withWaiting(withSigning(chip.command("bind <file>"))),
-    "chip bind chip.json --seal seal1… --unit unit1… --slot lid",
-  )
-    .description("seal bind, with the chip's word on which unit and where")
-    .addOption(needed("--seal <id>", "an id that begins with seal1"))
-    .addOption(needed("--unit <id>", "an id that begins with unit1"))
-    .addOption(needed("--slot <text>", "where on the unit"))
-    .option("--dry-run", "sign and print it, and send nothing")
-    .action(
-      async (
-        file: string,
-        options: SendingOptions & { seal: string; unit: string; slot: string },
-        command: Command,
-      ) => {
-        const session = sessionOf(command);
-        const { chainId } = await whereOf(session, options);
-        const place = {
-          seal: idOf("seal", options.seal),
-          unit: idOf("unit", options.unit),
-          slot: options.slot,
-        };
-        await perform(session, await bindSeal(chainId, await ChipFile.open(file), place), options);
-      },
-    );
-  withExample(
-    withWaiting(withSigning(chip.command("prove <file>"))),
-    "chip prove chip.json --seal seal1… --purpose receive --order ordr1…",
-  )
-    .description("seal prove: the chip answers to the newest block")
-    .addOption(needed("--seal <id>", "an id that begins with seal1"))
+  withExample(provision, "chip provision chip.json --as sealer");
+  const bind = withTransactionFlags(chip.command("bind <file>"))
+    .description("Bind a seal to a unit")
+    .addOption(requiredOption("--seal <id>", "Id of the seal (seal1…)"))
+    .addOption(requiredOption("--unit <id>", "Id of the unit (unit1…)"))
+    .addOption(requiredOption("--slot <text>", "Where the seal is attached on the unit"))
+    .action(async (file: string, options: BindOptions, command: Command) => {
+      const session = sessionOf(command);
+      const { chainId } = await resolveActor(session, options);
+      const { seal, unit, slot } = options;
+      const placement = { seal: parseId("seal", seal), unit: parseId("unit", unit), slot };
+      await signAndSubmit(session, await bindSeal(chainId, await ChipFile.open(file), placement), options);
+    });
+  withExample(bind, "chip bind chip.json --seal seal1… --unit unit1… --slot lid");
+  const prove = withTransactionFlags(chip.command("prove <file>"))
+    .description("Prove a seal's presence by signing a challenge from the latest block")
+    .addOption(requiredOption("--seal <id>", "Id of the seal (seal1…)"))
     .addOption(
-      new Option("--purpose <purpose>", "what for")
+      new Option("--purpose <purpose>", "Purpose of the proof")
         .choices(["check", "activate", "receive"])
         .default("check"),
     )
-    .option("--order <id>", "the order whose unit is received")
-    .option("--dry-run", "sign and print it, and send nothing")
-    .action(async (file: string, options: Proving, command: Command) => {
+    .option("--order <id>", "Order being received, for --purpose receive")
+    .action(async (file: string, options: ProveOptions, command: Command) => {
       const session = sessionOf(command);
-      const seal = idOf("seal", options.seal);
+      const seal = parseId("seal", options.seal);
       const purpose = purposeOf(options);
-      const { chainId, by } = await whereOf(session, options);
-      const [newest] = (await session.api.blocks({ limit: 1 })).items;
-      if (newest === undefined) throw usage("the chain has no block yet", "wait for the first one");
-      const { height, blockHash: block } = newest;
-      const question = { seal, height: Height.of(height), block, by, purpose };
-      await perform(session, await proveSeal(chainId, await ChipFile.open(file), question), options);
+      const { chainId, by } = await resolveActor(session, options);
+      const [latest] = (await session.api.blocks({ limit: 1 })).items;
+      if (latest === undefined)
+        throw usageError("the chain has no blocks yet", "Submit any transaction, then try again.");
+      const { height, blockHash: block } = latest;
+      const challenge = { seal, height: Height.of(height), block, by, purpose };
+      await signAndSubmit(session, await proveSeal(chainId, await ChipFile.open(file), challenge), options);
     });
+  withExample(prove, "chip prove chip.json --seal seal1… --purpose receive --order ordr1…");
 }

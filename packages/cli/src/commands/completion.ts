@@ -1,16 +1,16 @@
 import { Argument, type Command } from "commander";
-import { withExample } from "../help.ts";
-import type { SessionOf } from "../program.ts";
+import { withExample } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
 
-/** What can stand behind a row of words, such as `pay transfer`. */
-interface Place {
+/** The words that can follow a command path such as `pay transfer`. */
+interface Candidates {
   readonly words: readonly string[];
-  /** By flag. */
+  /** The choices of each flag that has them. */
   readonly values: ReadonlyMap<string, readonly string[]>;
 }
 
-function placesOf(command: Command, path = ""): ReadonlyMap<string, Place> {
-  const places = new Map<string, Place>();
+function buildTable(command: Command, path = ""): ReadonlyMap<string, Candidates> {
+  const table = new Map<string, Candidates>();
   const subcommands = command.commands.filter((it) => it.name() !== "help");
   const options = command.options;
   const flags = [...options.flatMap((it) => it.long ?? []), "--help"];
@@ -18,51 +18,52 @@ function placesOf(command: Command, path = ""): ReadonlyMap<string, Place> {
     options.flatMap((it) => (it.long != null && it.argChoices ? [[it.long, it.argChoices] as const] : [])),
   );
   const choices = command.registeredArguments.flatMap((it) => it.argChoices ?? []);
-  places.set(path, { words: [...subcommands.map((it) => it.name()), ...choices, ...flags], values });
+  table.set(path, { words: [...subcommands.map((it) => it.name()), ...choices, ...flags], values });
   for (const it of subcommands)
-    for (const [below, place] of placesOf(it, `${path} ${it.name()}`)) places.set(below, place);
-  return places;
+    for (const [subpath, candidates] of buildTable(it, `${path} ${it.name()}`))
+      table.set(subpath, candidates);
+  return table;
 }
 
-type Places = ReadonlyMap<string, Place>;
+type CompletionTable = ReadonlyMap<string, Candidates>;
 
-interface Words {
-  readonly places: Places;
-  /** Flags that every command has. */
-  readonly everywhere: string;
+interface Completions {
+  readonly table: CompletionTable;
+  /** The global flags. */
+  readonly globalFlags: string;
 }
 
-/** Words are names of commands and flags: letters, digits and hyphens, which no shell takes for more. */
-function cases(places: Places, line: (words: readonly string[]) => string): string {
-  return [...places]
+/** Command and flag names contain only letters, digits and hyphens, so they need no shell escaping. */
+function cases(table: CompletionTable, line: (words: readonly string[]) => string): string {
+  return [...table]
     .flatMap(([path, { words, values }]) => [
-      ...[...values].map(([flag, of]) => `    "${path} ${flag}") ${line(of)} ;;`),
+      ...[...values].map(([flag, choices]) => `    "${path} ${flag}") ${line(choices)} ;;`),
       `    "${path}") ${line(words)} ;;`,
     ])
     .join("\n");
 }
 
-function pathPattern(places: Places): string {
-  return [...places.keys()]
+function pathPattern(table: CompletionTable): string {
+  return [...table.keys()]
     .filter((it) => it !== "")
     .map((it) => `"${it}"`)
     .join("|");
 }
 
-function bash({ places, everywhere }: Words): string {
+function bash({ table, globalFlags }: Completions): string {
   return `_touchmark() {
   local cur=\${COMP_WORDS[COMP_CWORD]} last=\${COMP_WORDS[COMP_CWORD-1]} at="" words="" i
   for ((i = 1; i < COMP_CWORD; i++)); do
     case "$at \${COMP_WORDS[i]}" in
-      ${pathPattern(places)}) at="$at \${COMP_WORDS[i]}" ;;
+      ${pathPattern(table)}) at="$at \${COMP_WORDS[i]}" ;;
     esac
   done
-  _touchmark_words "$at $last" || { _touchmark_words "$at"; words="$words ${everywhere}"; }
+  _touchmark_words "$at $last" || { _touchmark_words "$at"; words="$words ${globalFlags}"; }
   COMPREPLY=($(compgen -W "$words" -- "$cur"))
 }
 _touchmark_words() {
   case "$1" in
-${cases(places, (it) => `words="${it.join(" ")}"`)}
+${cases(table, (it) => `words="${it.join(" ")}"`)}
     *) return 1 ;;
   esac
 }
@@ -70,21 +71,21 @@ complete -o default -F _touchmark touchmark
 `;
 }
 
-function zsh({ places, everywhere }: Words): string {
+function zsh({ table, globalFlags }: Completions): string {
   return `#compdef touchmark
 _touchmark() {
   local last=\${words[CURRENT-1]} at="" found="" i
   for ((i = 2; i < CURRENT; i++)); do
     case "$at \${words[i]}" in
-      ${pathPattern(places)}) at="$at \${words[i]}" ;;
+      ${pathPattern(table)}) at="$at \${words[i]}" ;;
     esac
   done
-  _touchmark_words "$at $last" || { _touchmark_words "$at"; found="$found ${everywhere}"; }
+  _touchmark_words "$at $last" || { _touchmark_words "$at"; found="$found ${globalFlags}"; }
   compadd -- \${=found} || _files
 }
 _touchmark_words() {
   case "$1" in
-${cases(places, (it) => `found="${it.join(" ")}"`)}
+${cases(table, (it) => `found="${it.join(" ")}"`)}
     *) return 1 ;;
   esac
 }
@@ -93,12 +94,14 @@ compdef _touchmark touchmark
 `;
 }
 
-function fish({ places, everywhere }: Words): string {
-  const lines = [...places].flatMap(([path, { words, values }]) => [
-    ...[...values].map(([flag, of]) => `    case "${path} ${flag}"; string split " " -- "${of.join(" ")}"`),
+function fish({ table, globalFlags }: Completions): string {
+  const lines = [...table].flatMap(([path, { words, values }]) => [
+    ...[...values].map(
+      ([flag, choices]) => `    case "${path} ${flag}"; string split " " -- "${choices.join(" ")}"`,
+    ),
     `    case "${path}"; string split " " -- "${words.join(" ")}"`,
   ]);
-  const paths = [...places.keys()].filter((it) => it !== "").map((it) => `"${it}"`);
+  const paths = [...table.keys()].filter((it) => it !== "").map((it) => `"${it}"`);
   return `function __touchmark_words
   switch "$argv[1]"
 ${lines.join("\n")}
@@ -121,7 +124,7 @@ end
 function __touchmark
   __touchmark_chosen; and return
   __touchmark_words (__touchmark_at)
-  string split " " -- "${everywhere}"
+  string split " " -- "${globalFlags}"
 end
 complete -c touchmark -f -a "(__touchmark)"
 complete -c touchmark -F -n "string match -q -- '-*' (commandline -opc)[-1]; and not __touchmark_chosen >/dev/null"
@@ -130,18 +133,15 @@ complete -c touchmark -F -n "string match -q -- '-*' (commandline -opc)[-1]; and
 
 const SHELLS = { bash, zsh, fish } as const;
 
-/** N-127: what a shell offers on the key for completion: all of it is in the script, so no program is started for it. */
+/** N-127: prints a self-contained completion script, so that completing a word starts no process. */
 export function addCompletionCommand(program: Command, sessionOf: SessionOf): void {
   const command = program
     .command("completion")
-    .addArgument(new Argument("<shell>", "which one").choices(Object.keys(SHELLS)))
-    .description("print what makes a shell complete commands and flags: bash, zsh or fish")
+    .addArgument(new Argument("<shell>", "Target shell").choices(Object.keys(SHELLS)))
+    .description("Generate a completion script for bash, zsh or fish")
     .action((shell: keyof typeof SHELLS, _: object, self: Command) => {
-      const everywhere = program.options.flatMap((it) => it.long ?? []).join(" ");
-      sessionOf(self).io.out(SHELLS[shell]({ places: placesOf(program), everywhere }));
+      const globalFlags = program.options.flatMap((it) => it.long ?? []).join(" ");
+      sessionOf(self).io.out(SHELLS[shell]({ table: buildTable(program), globalFlags }));
     });
-  withExample(
-    command,
-    "completion bash > ~/.touchmark-completion   # and in ~/.bashrc: . ~/.touchmark-completion",
-  );
+  withExample(command, "completion bash > ~/.touchmark-completion   # then source it from ~/.bashrc");
 }

@@ -1,41 +1,44 @@
-import { bytesToHex, hexToBytes, keyFromSeed, newKey, SEED_BYTES } from "@touchmark/client";
+import { bytesToHex, hexToBytes, keyFromSeed, newKey, SEED_BYTES, type SecretKey } from "@touchmark/client";
 import type { Command } from "commander";
-import { usage } from "../cli-error.ts";
-import { needed, withExample } from "../help.ts";
-import { readText } from "../input.ts";
-import type { SessionOf } from "../program.ts";
+import { usageError } from "../common/errors.ts";
+import { readText } from "../common/files.ts";
+import { requiredOption, withExample } from "../common/flags.ts";
+import type { Session, SessionOf } from "../common/session.ts";
 
-/** N-93: keys of one's own. */
+interface SaveOptions {
+  readonly insecurePlainKeys?: boolean;
+}
+
+async function saveKey({ keys, out }: Session, name: string, secret: SecretKey, options: SaveOptions) {
+  await keys.write(name, secret, { isPlain: options.insecurePlainKeys === true });
+  out.record({ name, publicKey: await keys.publicKey(name), file: keys.path(name) });
+}
+
+/** N-93: key management commands. */
 export function addKeyCommands(program: Command, sessionOf: SessionOf): void {
-  const key = program.command("key").description("keys of your own, in the home's folder keys");
-  const plain = ["--insecure-plain-keys", "keep the key without a passphrase"] as const;
+  const key = program.command("key").description("Manage your signing keys");
+  const plain = ["--insecure-plain-keys", "Store the key unencrypted"] as const;
 
   withExample(key.command("new <name>"), "key new acme")
-    .description("make a key")
+    .description("Generate a key")
     .option(...plain)
-    .action(async (name: string, options: { insecurePlainKeys?: boolean }, command: Command) => {
-      const session = sessionOf(command);
-      await session.keys.write(name, newKey(), { isPlain: options.insecurePlainKeys === true });
-      session.out.record({
-        name,
-        publicKey: await session.keys.publicKey(name),
-        file: session.keys.path(name),
-      });
+    .action(async (name: string, options: SaveOptions, command: Command) => {
+      await saveKey(sessionOf(command), name, newKey(), options);
     });
 
   withExample(key.command("list"), "key list")
-    .description("all keys, with their public keys")
+    .description("List your keys")
     .action(async (_: object, command: Command) => {
       const { keys, out } = sessionOf(command);
       const rows = await Promise.all(
         keys.names().map(async (name) => ({ name, publicKey: await keys.publicKey(name) })),
       );
-      out.list(["name", "publicKey"], rows, "there is no key yet: touchmark key new NAME makes one");
+      out.list(["name", "publicKey"], rows, "No keys yet. Create one with `touchmark key new NAME`.");
     });
 
   withExample(key.command("show <name>"), "key show acme")
-    .description("a key's public key and its file")
-    .option("--public", "print the public key alone, for scripts")
+    .description("Show a key's public key and file")
+    .option("--public", "Print only the public key")
     .action(async (name: string, options: { public?: boolean }, command: Command) => {
       const { keys, out } = sessionOf(command);
       const publicKey = await keys.publicKey(name);
@@ -44,31 +47,19 @@ export function addKeyCommands(program: Command, sessionOf: SessionOf): void {
     });
 
   withExample(key.command("import <name> <file>"), "key import acme secret.txt")
-    .description("take a key from its 32 bytes in hexadecimal; - reads them from the standard input")
+    .description("Import a secret key in hex from a file, or - for standard input")
     .option(...plain)
-    .action(
-      async (name: string, file: string, options: { insecurePlainKeys?: boolean }, command: Command) => {
-        const session = sessionOf(command);
-        const text = await readText(session.io, file);
-        const seed = hexToBytes(text.trim());
-        if (seed?.length !== SEED_BYTES) {
-          throw usage(
-            "this is no key",
-            `a key is ${2 * SEED_BYTES} hexadecimal digits, as touchmark key export prints them`,
-          );
-        }
-        await session.keys.write(name, keyFromSeed(seed), { isPlain: options.insecurePlainKeys === true });
-        session.out.record({
-          name,
-          publicKey: await session.keys.publicKey(name),
-          file: session.keys.path(name),
-        });
-      },
-    );
+    .action(async (name: string, file: string, options: SaveOptions, command: Command) => {
+      const session = sessionOf(command);
+      const text = await readText(session.io, file);
+      const seed = hexToBytes(text.trim());
+      if (seed?.length !== SEED_BYTES) throw usageError("invalid secret key", "Expected 64 hex digits.");
+      await saveKey(session, name, keyFromSeed(seed), options);
+    });
 
   withExample(key.command("export <name>"), "key export acme --secret")
-    .description("print the secret of a key: whoever reads it can sign in your name")
-    .addOption(needed("--secret", "say that you mean it"))
+    .description("Print a secret key. Anyone who sees it can sign as you")
+    .addOption(requiredOption("--secret", "Confirm that the secret should be printed"))
     .action(async (name: string, _: object, command: Command) => {
       const { keys, out } = sessionOf(command);
       out.value("secret", bytesToHex((await keys.read(name)).bytes));

@@ -1,13 +1,11 @@
-import { type Api, ApiProblem, bytesToHex, type Id, OPS_MAX } from "@touchmark/client";
+import { type Api, ApiError, bytesToHex, type Id, OPS_MAX } from "@touchmark/client";
 import type { Command } from "commander";
-import { usage } from "../cli-error.ts";
-import { EXIT } from "../exit-codes.ts";
-import { needed, withExample } from "../help.ts";
+import { EXIT, usageError } from "../common/errors.ts";
+import { parseInteger, requiredOption, withExample } from "../common/flags.ts";
+import type { Session, SessionOf } from "../common/session.ts";
 import type { Latencies } from "../load/latencies.ts";
-import { LoadMix, mixOf, type Party } from "../load/load-mix.ts";
+import { LoadMix, type Party, parseMix } from "../load/load-mix.ts";
 import { LoadRun } from "../load/load-run.ts";
-import type { SessionOf } from "../program.ts";
-import { type Session, wholeNumber } from "../session.ts";
 
 interface LoadOptions {
   readonly as?: string;
@@ -25,107 +23,118 @@ interface LoadOptions {
 const PROGRESS_MS = 1_000;
 const [RATE_MAX, SECONDS_MAX, MS_MAX] = [100_000, 604_800, 600_000];
 
-/** Of a key of this network; a home may have keys of several. */
+/** Undefined if the key has no account on this network. */
 async function accountOf(api: Api, publicKey: string): Promise<Id<"acct"> | undefined> {
   try {
     return (await api.participant(Buffer.from(publicKey, "hex"))).id;
   } catch (error) {
-    if (error instanceof ApiProblem && error.status === 404) return undefined;
+    if (error instanceof ApiError && error.status === 404) return undefined;
     throw error;
   }
 }
 
-async function partiesOf({ keys, api, io }: Session, names: string | undefined): Promise<readonly Party[]> {
+async function loadParties({ keys, api, io }: Session, names: string | undefined): Promise<readonly Party[]> {
   const parties = new Map<string, Party>();
-  // One after the other: each may ask for its passphrase, but for those that aren't needed.
+  // Sequential, because each key may prompt for its passphrase.
   for (const name of new Set(names?.split(",") ?? keys.names())) {
     const id = await accountOf(api, await keys.publicKey(name));
     if (id !== undefined) parties.set(bytesToHex(id), { name, id, key: await keys.read(name) });
-    else if (names === undefined) io.err(`${name} has no account here, and is left out\n`);
+    else if (names === undefined) io.err(`Skipping key ${name}: it has no account on this network.\n`);
     else
-      throw usage(`${name} has no account on this network`, "touchmark key list shows which keys there are");
+      throw usageError(
+        `key ${name} has no account on this network`,
+        "Run `touchmark key list` to see your keys.",
+      );
   }
   if (parties.size < 2)
-    throw usage("it takes two that pay one another", "name their keys with --as alice,bob");
+    throw usageError("a load test needs at least two keys with accounts", "Choose them with --as alice,bob.");
   return [...parties.values()];
 }
 
-/** What the network has to bear. */
+/** The targets that a run must meet. */
 interface Limits {
   readonly p50: number;
   readonly p99: number;
   readonly failedPercent: number;
 }
 
-function percentOf(name: string, text: string): number {
+function parsePercent(name: string, text: string): number {
   const value = /^\d{1,3}(?:\.\d{1,4})?$/.test(text) ? Number(text) : Number.NaN;
   if (value <= 100) return value;
-  throw usage(`${name} is a share of 100, not ${JSON.stringify(text)}`, `say ${name} 0.1`);
+  throw usageError(
+    `${name} must be a percentage from 0 to 100, got ${JSON.stringify(text)}`,
+    `For example: ${name} 0.1`,
+  );
 }
 
-function limitsOf({ p50, p99, failed }: LoadOptions): Limits {
-  const msOf = (name: string, text: string | undefined) =>
-    text === undefined ? Number.POSITIVE_INFINITY : wholeNumber(name, text, 1, MS_MAX);
-  return { p50: msOf("--p50", p50), p99: msOf("--p99", p99), failedPercent: percentOf("--failed", failed) };
-}
-
-/** For each node: enough to give a small network work all the time, and not so much that it has to refuse some. */
-const CONCURRENCY = 50;
-/** Who sends at a rate isn't to be held up by itself; a node lets one address have hardly more under way (N-73). */
-const CONCURRENCY_AT_RATE = 500;
-const CONCURRENCY_MAX = 10_000;
-
-function missedBy(run: LoadRun, { p50, p99, failedPercent }: Limits): readonly string[] {
-  const { succeeded, seconds, failedPercent: percent } = run;
-  const late = [...run.latencies].flatMap(([deed, latencies]) => [
-    ...(latencies.beyond(p50) > 0.5 ? [`${deed}: half of the answers took more than ${p50} ms`] : []),
-    ...(latencies.beyond(p99) > 0.01 ? [`${deed}: one answer in a hundred took more than ${p99} ms`] : []),
-  ]);
-  return [
-    ...late,
-    ...(percent > failedPercent ? [`${percent.toFixed(2)} % failed, and ${failedPercent} % may`] : []),
-    ...(succeeded === 0 ? ["nothing succeeded"] : []),
-    // Who breaks it off early hasn't seen that the network bears it.
-    ...(run.isInterrupted ? [`it was interrupted after ${seconds.toFixed(0)} s`] : []),
-  ];
-}
-
-function timesOf(latencies: Latencies) {
-  const ms = (share: number) => Number(latencies.within(share).toFixed(1));
-  return { answers: latencies.count, p50: ms(0.5), p90: ms(0.9), p99: ms(0.99), longest: ms(1) };
-}
-
-function reportOf(run: LoadRun) {
-  const { answered, succeeded, seconds, heldBack, ownCpuPercent } = run;
+function parseLimits({ p50, p99, failed }: LoadOptions): Limits {
+  const parseMs = (name: string, text: string | undefined) =>
+    text === undefined ? Number.POSITIVE_INFINITY : parseInteger(name, text, 1, MS_MAX);
   return {
-    seconds: Number(seconds.toFixed(1)),
-    answered,
-    succeeded,
-    rate: run.rate === undefined ? undefined : Number(run.rate.toFixed(1)),
-    // By --concurrency, and not by the network.
-    heldBack: heldBack === 0 ? undefined : heldBack,
-    ownCpuPercent,
+    p50: parseMs("--p50", p50),
+    p99: parseMs("--p99", p99),
+    failedPercent: parsePercent("--failed", failed),
   };
 }
 
-/** For people; programs get the same in one object. */
-function show({ out }: Session, run: LoadRun, missed: readonly string[]): void {
+/** Default per node: enough to keep a small network busy without overloading it. */
+const CONCURRENCY = 50;
+/** Default per node with --rate: close to a node's limit on concurrent requests from one address (N-73). */
+const CONCURRENCY_AT_RATE = 500;
+const CONCURRENCY_MAX = 10_000;
+
+function missedTargets(run: LoadRun, { p50, p99, failedPercent }: Limits): readonly string[] {
+  const { succeeded, seconds, failedPercent: percent } = run;
+  const slow = [...run.latencies].flatMap(([action, latencies]) => [
+    ...(latencies.fractionAbove(p50) > 0.5 ? [`${action}: p50 latency exceeded ${p50} ms`] : []),
+    ...(latencies.fractionAbove(p99) > 0.01 ? [`${action}: p99 latency exceeded ${p99} ms`] : []),
+  ]);
+  return [
+    ...slow,
+    ...(percent > failedPercent
+      ? [`${percent.toFixed(2)}% of requests failed (limit ${failedPercent}%)`]
+      : []),
+    ...(succeeded === 0 ? ["no request succeeded"] : []),
+    // A partial run does not show that the targets are met.
+    ...(run.isInterrupted ? [`interrupted after ${seconds.toFixed(0)} s`] : []),
+  ];
+}
+
+function summarise(latencies: Latencies) {
+  const ms = (fraction: number) => Number(latencies.quantile(fraction).toFixed(1));
+  return { count: latencies.count, p50: ms(0.5), p90: ms(0.9), p99: ms(0.99), max: ms(1) };
+}
+
+function reportOf(run: LoadRun) {
+  const { completed, succeeded, seconds, delayed, clientCpuPercent } = run;
+  return {
+    seconds: Number(seconds.toFixed(1)),
+    completed,
+    succeeded,
+    rate: run.rate === undefined ? undefined : Number(run.rate.toFixed(1)),
+    // Delayed by --concurrency, not by the network.
+    delayed: delayed === 0 ? undefined : delayed,
+    clientCpuPercent,
+  };
+}
+
+function printReport({ out }: Session, run: LoadRun, missed: readonly string[]): void {
   out.record(reportOf(run));
-  const rows = [...run.latencies].map(([deed, latencies]) => ({ deed, ...timesOf(latencies) }));
-  out.list(["deed", "answers", "p50", "p90", "p99", "longest"], rows, "nothing went well");
-  for (const [code, count] of endsOf(run)) out.note(`${code}: ${count}`);
-  for (const [deed, latencies] of run.latencies) {
-    out.note(`${deed}:`);
-    for (const line of latencies.picture()) out.note(line);
+  const rows = [...run.latencies].map(([action, latencies]) => ({ action, ...summarise(latencies) }));
+  out.list(["action", "count", "p50", "p90", "p99", "max"], rows, "No successful requests.");
+  for (const [code, count] of sortedResults(run)) out.note(`${code}: ${count}`);
+  for (const [action, latencies] of run.latencies) {
+    out.note(`${action}:`);
+    for (const line of latencies.render()) out.note(line);
   }
   for (const line of missed) out.note(`MISSED: ${line}`);
 }
 
-function endsOf(run: LoadRun): readonly (readonly [string, number])[] {
-  return [...run.ends].sort(([, a], [, b]) => b - a);
+function sortedResults(run: LoadRun): readonly (readonly [string, number])[] {
+  return [...run.results].sort(([, a], [, b]) => b - a);
 }
 
-/** N-128: a load of one's own on any network, and whether it bears that. */
+/** N-128: generates load on a network and checks it against latency and failure targets. */
 export function addLoadCommand(
   program: Command,
   sessionOf: SessionOf,
@@ -133,59 +142,59 @@ export function addLoadCommand(
 ): void {
   const load = program
     .command("load")
-    .description("let your keys pay one another, and say how long that took")
-    .option("--as <names>", "whose keys, separated by commas (all that have an account)")
-    .addOption(needed("--currency <code>", "in what they pay, the smallest unit at a time"))
-    .option("--rate <count>", "requests a second; without it, each sends when the one before is answered")
+    .description("Run a load test with payments between your keys")
+    .option("--as <names>", "Comma-separated key names (default: all keys with an account)")
+    .addOption(requiredOption("--currency <code>", "Currency to pay in, one minor unit per payment"))
+    .option("--rate <count>", "Requests per second (default: as fast as responses arrive)")
     .option(
       "--concurrency <count>",
-      `so many wait for an answer at once (${CONCURRENCY} for each node, with a rate ${CONCURRENCY_AT_RATE})`,
+      `Maximum requests in flight (default: ${CONCURRENCY} per node, or ${CONCURRENCY_AT_RATE} with --rate)`,
     )
-    .option("--seconds <count>", "for how long", "30")
-    .option("--mix <deeds>", "what they do, and how often: pay, hold (and let go), read", "pay")
-    .option("--ops <count>", "operations in each transaction", "1")
-    .option("--p50 <ms>", "half of the answers to each deed come within this, or the test is missed")
-    .option("--p99 <ms>", "all but one in a hundred come within this")
-    .option("--failed <percent>", "so many may fail", "1")
+    .option("--seconds <count>", "Duration of the test", "30")
+    .option("--mix <actions>", "Weighted mix of pay, hold and read, such as pay=8,read=2", "pay")
+    .option("--ops <count>", "Operations per transaction", "1")
+    .option("--p50 <ms>", "Fail if the median latency of any action exceeds this")
+    .option("--p99 <ms>", "Fail if the 99th percentile latency of any action exceeds this")
+    .option("--failed <percent>", "Fail if more than this percentage of requests fails", "1")
     .action(async (options: LoadOptions, command: Command) => {
       const session = sessionOf(command);
       const { apis, io, out, isJson } = session;
-      const limits = limitsOf(options);
-      const each = options.rate === undefined ? CONCURRENCY : CONCURRENCY_AT_RATE;
-      const most = options.concurrency ?? `${Math.min(CONCURRENCY_MAX, each * apis.length)}`;
+      const limits = parseLimits(options);
+      const perNode = options.rate === undefined ? CONCURRENCY : CONCURRENCY_AT_RATE;
+      const concurrency = options.concurrency ?? `${Math.min(CONCURRENCY_MAX, perNode * apis.length)}`;
       const timing = {
-        rate: options.rate === undefined ? undefined : wholeNumber("--rate", options.rate, 1, RATE_MAX),
-        concurrency: wholeNumber("--concurrency", most, 1, CONCURRENCY_MAX),
-        ms: 1_000 * wholeNumber("--seconds", options.seconds, 1, SECONDS_MAX),
+        rate: options.rate === undefined ? undefined : parseInteger("--rate", options.rate, 1, RATE_MAX),
+        concurrency: parseInteger("--concurrency", concurrency, 1, CONCURRENCY_MAX),
+        ms: 1_000 * parseInteger("--seconds", options.seconds, 1, SECONDS_MAX),
       };
-      const ops = wholeNumber("--ops", options.ops, 1, OPS_MAX);
+      const ops = parseInteger("--ops", options.ops, 1, OPS_MAX);
       const { currency } = options;
-      const mix = mixOf(options.mix);
-      const parties = await partiesOf(session, options.as);
+      const mix = parseMix(options.mix);
+      const parties = await loadParties(session, options.as);
       const chainId = await session.chainId();
       const stopped = io.interrupted;
-      const deeds = new LoadMix({ apis, chainId, parties, currency, mix, ops, signal: stopped });
-      await deeds.tryOut();
+      const workload = new LoadMix({ apis, chainId, parties, currency, mix, ops, signal: stopped });
+      await workload.preflight();
       const run = new LoadRun({
         ...timing,
         limits: [limits.p50, limits.p99],
-        deedOf: (turn) => deeds.deedOf(turn),
+        actionOf: (turn) => workload.actionOf(turn),
         stopped,
       });
       const timer = setInterval(() => io.err(progressOf(run)), PROGRESS_MS);
       try {
-        await run.run((turn) => deeds.request(turn));
+        await run.run((turn) => workload.request(turn));
       } finally {
         clearInterval(timer);
       }
-      const missed = missedBy(run, limits);
+      const missed = missedTargets(run, limits);
       if (isJson) {
         const times = [...run.latencies].map(
-          ([deed, it]) => [deed, { ...timesOf(it), steps: it.steps }] as const,
+          ([action, it]) => [action, { ...summarise(it), buckets: it.buckets }] as const,
         );
-        const [ended, latencies] = [Object.fromEntries(endsOf(run)), Object.fromEntries(times)];
-        out.record({ ...reportOf(run), ended, missed, latencies });
-      } else show(session, run, missed);
+        const [results, latencies] = [Object.fromEntries(sortedResults(run)), Object.fromEntries(times)];
+        out.record({ ...reportOf(run), results, missed, latencies });
+      } else printReport(session, run, missed);
       if (missed.length > 0) setExit(EXIT.missed);
     });
   withExample(
@@ -194,12 +203,12 @@ export function addLoadCommand(
   );
 }
 
-/** Of the last second, so that a network that gets slower shows it; failures are all that there were. */
+/** Latencies cover the last second, so that a slowdown is visible. The failure count is cumulative. */
 function progressOf(run: LoadRun): string {
-  const { seconds, answered, succeeded } = run;
-  const deeds = [...run.takeRecent()].map(([deed, recent]) => {
-    const [half, most] = [0.5, 0.99].map((share) => recent.within(share).toFixed(0));
-    return `${recent.count} ${deed}, half within ${half} ms, 99 % within ${most} ms; `;
+  const { seconds, completed, succeeded } = run;
+  const workload = [...run.takeRecent()].map(([action, recent]) => {
+    const [p50, concurrency] = [0.5, 0.99].map((fraction) => recent.quantile(fraction).toFixed(0));
+    return `${recent.count} ${action}, p50 ${p50} ms, p99 ${concurrency} ms; `;
   });
-  return `${seconds.toFixed(0)} s: ${deeds.join("")}${answered - succeeded} have failed\n`;
+  return `${seconds.toFixed(0)} s: ${workload.join("")}${completed - succeeded} failed\n`;
 }

@@ -1,25 +1,22 @@
 import { Api, trustGenesis } from "@touchmark/client";
 import type { Command } from "commander";
-import { usage } from "../cli-error.ts";
-import { withExample } from "../help.ts";
-import { readJson } from "../input.ts";
-import { isObject } from "../json-object.ts";
-import type { SessionOf } from "../program.ts";
-import type { GlobalOptions } from "../session.ts";
+import { usageError } from "../common/errors.ts";
+import { readJson } from "../common/files.ts";
+import { withExample } from "../common/flags.ts";
+import { isObject } from "../common/output.ts";
+import type { GlobalOptions, SessionOf } from "../common/session.ts";
 
-/** N-125: several networks, each with its nodes and its genesis. */
+/** N-125: commands that manage named networks. */
 export function addNetworkCommands(program: Command, sessionOf: SessionOf): void {
-  const network = program.command("network").description("networks that you speak to, by name");
+  const network = program.command("network").description("Manage saved networks");
 
   const add = network
     .command("add <name>")
-    .description(
-      "keep a network's nodes (--node) and genesis (--trust) under a name; the first one is in use",
-    )
+    .description("Save a network's nodes (--node) and genesis (--trust) under a name")
     .action(async (name: string, _: object, command: Command) => {
       const session = sessionOf(command);
       const { node = [], trust } = command.optsWithGlobals<GlobalOptions>();
-      if (node.length === 0) throw usage("which nodes?", "name them with --node URL");
+      if (node.length === 0) throw usageError("no nodes given", "Pass at least one --node URL.");
       const nodes = node.map((url) => new Api({ url }).url);
       const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
       const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
@@ -30,7 +27,7 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
 
   const list = network
     .command("list")
-    .description("all of them; the one in use has a star")
+    .description("List saved networks; * marks the current one")
     .action((_: object, command: Command) => {
       const { networks, out } = sessionOf(command);
       const { inUse } = networks;
@@ -43,14 +40,14 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
       out.list(
         ["inUse", "name", "chainId", "nodes"],
         rows,
-        "there is no network yet: touchmark network add makes one",
+        "No networks yet. Save one with `touchmark network add`.",
       );
     });
   withExample(list, "network list");
 
   const use = network
     .command("use <name>")
-    .description("speak to this network from now on; --network and TOUCHMARK_NETWORK say it for one command")
+    .description("Select the current network")
     .action((name: string, _: object, command: Command) => {
       const { networks, out } = sessionOf(command);
       networks.use(name);
@@ -60,7 +57,7 @@ export function addNetworkCommands(program: Command, sessionOf: SessionOf): void
 
   const remove = network
     .command("remove <name>")
-    .description("forget a network; keys stay")
+    .description("Remove a saved network")
     .action((name: string, _: object, command: Command) => {
       const { networks, out } = sessionOf(command);
       networks.remove(name);

@@ -1,72 +1,60 @@
 import { spawn } from "node:child_process";
 import type { Command } from "commander";
-import { CliError } from "../cli-error.ts";
-import { EXIT } from "../exit-codes.ts";
-import type { Io } from "../io.ts";
-import { nodeEnv, stopSignal } from "../node-program.ts";
-import type { SessionOf } from "../program.ts";
-import type { GlobalOptions } from "../session.ts";
+import { CliError, EXIT } from "../common/errors.ts";
+import { commandPath, subcommand } from "../common/flags.ts";
+import { type Io, nodeEnv, stopSignal } from "../common/io.ts";
+import type { GlobalOptions, SessionOf } from "../common/session.ts";
 
-/** N-94: what the node's own program does; this one finds it, hands on what was said, and ends as it ends. */
-const COMMANDS: Readonly<Record<string, string>> = {
-  init: "make the home of a node: --genesis FILE, --validator-key FILE, --peer KEY@ADDRESS, flags of settings",
-  signer: "hold a validator's key for a node, in a process of its own: --new the first time",
-  recover:
-    "give a node whose log is lost a new key, which has signed nothing; then: touchmark validator replace",
-  start: "run a node in the foreground, until it is interrupted",
-  verify: "execute a stopped node's blocks again, and compare: --snapshot FILE, --signatures",
-  rollback: "take a stopped node's chain back: --to HEIGHT",
-  backup: "copy a node, also while it runs, without its key: --to FOLDER",
-  restore: "make a home of a backup, with a new key: --backup FOLDER",
-  snapshot: "a state in one file: export --to FILE, import --snapshot FILE",
-  debug: "dump --to FILE: what a report of a failure needs; diff A B: where two nodes part",
+/**
+ * N-94: commands that are forwarded to the `touchmark-node` binary, which also supplies their help and exit
+ * codes.
+ */
+const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
+  init: "Create a node's home directory",
+  signer: "Run a remote signer for a validator key",
+  recover: "Generate a new validator key for a node that lost its WAL",
+  start: "Run a node in the foreground",
+  verify: "Re-execute a stopped node's blocks and compare the results",
+  rollback: "Roll a stopped node's chain back to an earlier height",
+  backup: "Back up a node's data, without its key",
+  restore: "Create a node's home directory from a backup",
+  snapshot: "Export or import a state snapshot",
+  debug: "Collect or compare diagnostic dumps",
 };
 
-export function addNodeCommands(
-  program: Command,
-  sessionOf: SessionOf,
-  setExit: (code: number) => void,
-): void {
-  for (const [name, about] of Object.entries(COMMANDS)) {
-    program
-      .command(`${name} [arguments...]`)
-      .description(about)
-      .allowUnknownOption()
-      .helpOption(false)
-      .action(async (handed: readonly string[], _: object, command: Command) => {
-        const { io, home, isJson } = sessionOf(command);
-        const json = isJson ? ["--json"] : [];
-        const { passphraseFile } = command.optsWithGlobals<GlobalOptions>();
-        const passphrase = passphraseFile === undefined ? [] : ["--passphrase-file", passphraseFile];
-        setExit(await runNodeProgram(io, [name, "--home", home, ...json, ...passphrase, ...handed]));
-      });
-  }
-}
+type SetExit = (code: number) => void;
 
-/** N-45: the node's own program reads its home; nothing of it may run meanwhile. */
-export function addAuditCommand(
-  nouns: ReadonlyMap<string, Command>,
-  sessionOf: SessionOf,
-  setExit: (code: number) => void,
-): void {
-  // Auditors of standards have their operations under the same noun.
-  nouns
-    .get("audit")
-    ?.command("order [arguments...]")
-    .description("compute a stopped node's order again from the lanes: --from HEIGHT, --to HEIGHT")
+function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: SetExit): Command {
+  return parent
+    .command(`${name} [arguments...]`)
     .allowUnknownOption()
     .helpOption(false)
-    .action(async (handed: readonly string[], _: object, command: Command) => {
+    .action(async (args: readonly string[], _: object, command: Command) => {
       const { io, home, isJson } = sessionOf(command);
-      const json = isJson ? ["--json"] : [];
-      setExit(await runNodeProgram(io, ["audit", "order", "--home", home, ...json, ...handed]));
+      const words = commandPath(command).split(" ").slice(1);
+      const flags = ["--home", home, ...(isJson ? ["--json"] : [])];
+      const { passphraseFile } = command.optsWithGlobals<GlobalOptions>();
+      if (passphraseFile !== undefined && name in FORWARDED_COMMANDS)
+        flags.push("--passphrase-file", passphraseFile);
+      setExit(await runNodeBinary(io, [...words, ...flags, ...args]));
     });
 }
 
-/** In the foreground: it has the terminal, and signals reach it as they reach this program. */
-function runNodeProgram(io: Io, args: readonly string[]): Promise<number> {
+export function addNodeCommands(program: Command, sessionOf: SessionOf, setExit: SetExit): void {
+  for (const [name, description] of Object.entries(FORWARDED_COMMANDS))
+    forward(program, name, sessionOf, setExit).description(description);
+}
+
+/** N-45: adds `audit order` next to the ledger's audit operations. */
+export function addAuditCommand(program: Command, sessionOf: SessionOf, setExit: SetExit): void {
+  const command = forward(subcommand(program, "audit"), "order", sessionOf, setExit);
+  command.description("Recompute the block order from a stopped node's archived lanes");
+}
+
+/** Runs the node binary in the foreground and returns its exit code. */
+function runNodeBinary(io: Io, args: readonly string[]): Promise<number> {
   return new Promise((resolve, fail) => {
-    const child = spawn(process.execPath, [io.nodeProgram, ...args], {
+    const child = spawn(process.execPath, [io.nodeBinary, ...args], {
       stdio: ["inherit", "pipe", "pipe"],
       env: nodeEnv(io),
     });
@@ -74,16 +62,10 @@ function runNodeProgram(io: Io, args: readonly string[]): Promise<number> {
     child.stderr.setEncoding("utf8").on("data", (text: string) => io.err(text));
     const stop = () => void child.kill(stopSignal(io));
     io.interrupted.addEventListener("abort", stop);
-    child.once("error", (error) =>
-      fail(
-        new CliError(
-          "NODE_PROGRAM",
-          EXIT.network,
-          `the node's program can't be run: ${error.message}`,
-          "is the installation whole?",
-        ),
-      ),
-    );
+    child.once("error", (error) => {
+      const message = `cannot run the node binary: ${error.message}`;
+      fail(new CliError("NODE_BINARY", EXIT.network, message, "Check that @touchmark/node is installed."));
+    });
     child.once("close", (code) => {
       io.interrupted.removeEventListener("abort", stop);
       resolve(code ?? EXIT.network);

@@ -1,47 +1,63 @@
-import { fetchProof, leafKeyOf, verifyProofFile } from "@touchmark/client";
+import { fetchProof, parseEntryKey, verifyProofFile } from "@touchmark/client";
 import type { Command } from "commander";
-import { usage } from "../cli-error.ts";
-import { withExample } from "../help.ts";
-import { readJson } from "../input.ts";
-import type { SessionOf } from "../program.ts";
+import { usageError } from "../common/errors.ts";
+import { readJson } from "../common/files.ts";
+import { parseId, subcommand, withExample } from "../common/flags.ts";
+import type { SessionOf } from "../common/session.ts";
+import { ThreadFormatter } from "../common/thread-formatter.ts";
 
-/** N-122: what a node says of the ledger, as a file that proves itself to whoever has the genesis. */
+/** N-122: commands that export and verify proof files. */
 export function addProofCommands(program: Command, sessionOf: SessionOf): void {
-  const proof = program
-    .command("proof")
-    .description("what stands in the ledger, as a file that proves itself without any node");
+  const proof = program.command("proof").description("Export and verify state proofs");
   const get = proof
     .command("get <key>")
-    .description(
-      "print the proof of an id, of a currency, of a balance (acct1…/EUR), or of a leaf's key in hexadecimal",
-    )
+    .description("Print the proof for an id, a currency, a balance (acct1…/EUR) or a raw key in hex")
     .action(async (text: string, _: object, command: Command) => {
       const session = sessionOf(command);
-      const key = leafKeyOf(text);
+      const key = parseEntryKey(text);
       if (key === undefined)
-        throw usage(`${text} names nothing in the ledger`, "an id such as unit1…, a currency, or acct1…/EUR");
+        throw usageError(
+          `invalid state key ${text}`,
+          "Use an id such as unit1…, a currency code, or acct1…/EUR.",
+        );
       const { api } = session;
       const trusted = await session.trusted();
       const chainId = trusted?.chainId ?? (await api.status()).chainId;
       const file = await fetchProof(api, chainId, key);
-      // What wouldn't convince anybody isn't handed on.
+      // Do not output a proof that would fail verification.
       if (trusted !== undefined) verifyProofFile(trusted, file);
       session.io.out(`${JSON.stringify(file)}\n`);
     });
   withExample(get, "proof get unit1… > unit.proof");
   const verify = proof
     .command("verify <file>")
-    .description("say what a proof proves to whoever trusts the genesis (--trust); asks no node")
+    .description("Verify a proof file offline against a genesis (--trust)")
     .action(async (file: string, _: object, command: Command) => {
       const session = sessionOf(command);
-      const proven = verifyProofFile(await session.mustTrust(), await readJson(session.io, file));
-      const { record, ...where } = proven;
+      const proven = verifyProofFile(await session.requireTrusted(), await readJson(session.io, file));
+      const { record, ...location } = proven;
       if (session.isJson) return session.out.record({ ...proven });
       session.out.record({
-        proven: record === undefined ? "there is none" : "it is so",
-        ...where,
+        proven: record === undefined ? "the entry does not exist" : "the entry exists",
+        ...location,
       });
       if (record !== undefined) session.out.details(record);
     });
   withExample(verify, "proof verify unit.proof --trust genesis.json");
+}
+
+/** N-123: prints the verified digital thread of a unit and its parts. */
+export function addThreadCommand(program: Command, sessionOf: SessionOf): void {
+  const command = subcommand(program, "unit")
+    .command("thread <id>")
+    .summary("Show a unit's verified digital thread")
+    .description("Show the origin, events and parts of a unit, verified against a genesis (see --trust)")
+    .action(async (text: string, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const unit = parseId("unit", text);
+      const formatter = new ThreadFormatter(session.api, await session.requireTrusted());
+      if (session.isJson) return session.out.record(await formatter.json(unit));
+      session.out.note(...(await formatter.lines(unit)));
+    });
+  withExample(command, "unit thread unit1… --trust genesis.json");
 }

@@ -1,36 +1,43 @@
 import {
   type Api,
-  balancesAnswer,
-  blockAnswer,
-  blocksAnswer,
+  balancesResponse,
+  blockResponse,
+  blocksResponse,
   bytesToHex,
-  clocksAnswer,
+  clocksResponse,
+  feedEvent,
   Height,
   hexToBytes,
   type Id,
   idFromText,
   idToText,
   isRejection,
-  peersAnswer,
-  statusAnswer,
+  parseCursor,
+  peersResponse,
+  readEvents,
+  statusResponse,
   toJson,
-  validatorsAnswer,
+  validatorsResponse,
 } from "@touchmark/client";
 import type { Command } from "commander";
-import { usage } from "../cli-error.ts";
-import { withExample } from "../help.ts";
-import { isObject, objectOf, rowsOf, textOf } from "../json-object.ts";
-import type { Row } from "../output.ts";
-import type { SessionOf } from "../program.ts";
-import { type Session, wholeNumber } from "../session.ts";
+import { usageError } from "../common/errors.ts";
+import { parseInteger, subcommand, withExample } from "../common/flags.ts";
+import {
+  formatTime,
+  isObject,
+  type JsonObject,
+  objectOf,
+  type Row,
+  rowsOf,
+  textOf,
+} from "../common/output.ts";
+import type { Session, SessionOf } from "../common/session.ts";
 
+const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
 const KEY_BYTES = 32;
 const BLOCKS_MAX = 1_000;
-/** N-115 */
-const AS_OF = [
-  "--height <height>",
-  "as it was behind this height (the node runs with storage.history)",
-] as const;
+/** N-115: historical reads. */
+const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
 
 interface AsOf {
   readonly height?: string;
@@ -38,164 +45,191 @@ interface AsOf {
 
 function asOf(text: string | undefined): { readonly height?: Height } {
   if (text === undefined) return {};
-  return { height: Height.of(wholeNumber("--height", text, 0, Number.MAX_SAFE_INTEGER)) };
+  return { height: Height.of(parseInteger("--height", text, 0, Number.MAX_SAFE_INTEGER)) };
 }
 
-/** An account by its id, by a public key, or by the name of a key of one's own. */
-async function accountOf({ keys, api }: Session, text: string): ReturnType<typeof byKey> {
+/** Resolves an account id, a public key or a local key name. */
+async function resolveAccount({ keys, api }: Session, text: string): Promise<Id<"acct">> {
   const id = idFromText("acct", text);
   if (!isRejection(id)) return id;
   const key = hexToBytes(text) ?? hexToBytes(await keys.publicKey(text));
-  if (key?.length !== KEY_BYTES)
-    throw usage(`${text} is no account`, "name an id, a public key, or a key of yours");
-  return await byKey(api, key);
-}
-
-async function byKey(api: Api, key: Uint8Array) {
+  if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
   return (await api.participant(key)).id;
 }
 
 function addBlockCommand(program: Command, sessionOf: SessionOf): void {
   const command = program.command("block [height]");
   command
-    .description("a block with its transactions; without a height the newest ones")
-    .option("--limit <count>", "how many of the newest", "10")
+    .description("Show a block, or list the latest blocks")
+    .option("--limit <count>", "Number of blocks to list", "10")
     .action(async (text: string | undefined, { limit }: { limit: string }, self: Command) => {
       const { api, out, isJson } = sessionOf(self);
       if (text === undefined) {
-        const page = await api.blocks({ limit: wholeNumber("--limit", limit, 1, BLOCKS_MAX) });
+        const page = await api.blocks({ limit: parseInteger("--limit", limit, 1, BLOCKS_MAX) });
         const columns = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
-        out.list(columns, rowsOf(toJson(blocksAnswer, page)), "the chain has no block yet");
+        out.list(columns, rowsOf(toJson(blocksResponse, page)), "No blocks yet.");
         return;
       }
-      const answer = await api.block(Height.of(wholeNumber("a height", text, 0, Number.MAX_SAFE_INTEGER)));
-      const { transactions, finality, ...block } = objectOf(toJson(blockAnswer, answer));
+      const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
+      const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
       out.record(isJson ? { ...block, transactions, finality } : block);
       const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
-      if (!isJson) out.list(["txid", "time", "expired"], rows, "no transactions");
+      if (!isJson) out.list(["txid", "time", "expired"], rows, "No transactions.");
     });
   withExample(command, "block", "block 12");
 }
 
-/** What a node says of the chain and of itself. */
+/** Commands that query the chain and the node. */
 export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   const status = program
     .command("status")
-    .description("how far the chain is, as the node sees it")
+    .description("Show the node's status")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      out.record(objectOf(toJson(statusAnswer, await api.status())));
+      out.record(objectOf(toJson(statusResponse, await api.status())));
     });
   withExample(status, "status --node http://127.0.0.1:7702");
   addBlockCommand(program, sessionOf);
 
   const validators = program
     .command("validators")
-    .description("who validates, and who comes and goes")
+    .description("List validators")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(validatorsAnswer, await api.validators())).map(({ record, ...it }) => ({
+      const rows = rowsOf(toJson(validatorsResponse, await api.validators())).map(({ record, ...it }) => ({
         ...it,
-        ...(isObject(record) ? record : {}),
+        ...objectOf(record),
       }));
-      out.list(["key", "status", "isInSet", "participant"], rows, "no validators");
+      out.list(["key", "status", "isInSet", "participant"], rows, "No validators.");
     });
   withExample(validators, "validators");
 
   const peers = program
     .command("peers")
-    .description("to whom the node is connected, what is held against them, and who is banned")
+    .description("List the node's peers, their scores and bans")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const { items = [], bans = [] } = objectOf(toJson(peersAnswer, await api.peers()));
+      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.peers()));
       const columns = ["key", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
-      out.list(columns, rowsOf({ items }), "the node is connected to nobody");
+      out.list(columns, rowsOf({ items }), "No peers connected.");
       const banned = rowsOf({ items: bans });
-      if (banned.length > 0) out.list(["who", "why", "until"], banned, "");
+      if (banned.length > 0) out.list(["target", "reason", "until"], banned, "");
     });
   withExample(peers, "peers");
 
   const clocks = program
     .command("clocks")
-    .description("by how many nanoseconds each validator's clock is ahead of the node's")
+    .description("Show each validator's clock offset from the node, in nanoseconds")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(clocksAnswer, await api.clocks()));
-      out.list(["key", "offset", "measuredAt"], rows, "no other validator has answered yet");
+      const rows = rowsOf(toJson(clocksResponse, await api.clocks()));
+      out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.");
     });
   withExample(clocks, "clocks");
 }
 
-/** Page by page: one may be empty, and go on all the same. */
+/** Reads every page. An empty page is not necessarily the last. */
 async function allBalances(
   api: Api,
   account: Id<"acct">,
-  when: { readonly height?: Height },
-): Promise<ReturnType<typeof rowsOf>> {
-  const rows: ReturnType<typeof rowsOf>[number][] = [];
-  let page = await api.balances(account, when);
+  asOfHeight: { readonly height?: Height },
+): Promise<readonly JsonObject[]> {
+  const rows: JsonObject[] = [];
+  let page = await api.balances(account, asOfHeight);
   for (;;) {
-    rows.push(...rowsOf(toJson(balancesAnswer, page)));
+    rows.push(...rowsOf(toJson(balancesResponse, page)));
     if (page.next === undefined) return rows;
-    page = await api.balances(account, { ...when, after: page.next });
+    page = await api.balances(account, { ...asOfHeight, after: page.next });
   }
 }
 
-/** What somebody has, and who somebody is: by an id, a public key, or the name of a key of one's own. */
-export function addAccountCommands(nouns: ReadonlyMap<string, Command>, sessionOf: SessionOf): void {
-  const balanceCommand = nouns
-    .get("pay")
-    ?.command("balance [account]")
-    .description("what an account has; yours without one")
-    .option("--as <name>", "the key whose account it is")
+/** Commands that take an account id, a public key or a local key name. */
+export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
+  const balanceCommand = subcommand(program, "pay")
+    .command("balance [account]")
+    .description("Show an account's balances")
+    .option("--as <name>", "Use the account of this key")
     .option(...AS_OF)
     .action(async (text: string | undefined, { as, height }: { as?: string } & AsOf, command: Command) => {
       const session = sessionOf(command);
       const [only] = session.keys.names();
-      const who = text ?? as ?? only;
-      if (who === undefined)
-        throw usage("whose balance?", "name an account, a public key, or a key of yours");
-      const account = await accountOf(session, who);
+      const name = text ?? as ?? only;
+      if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
+      const account = await resolveAccount(session, name);
       const rows = (await allBalances(session.api, account, asOf(height))).map(({ currency, balance }) => ({
         account: idToText("acct", account),
         currency: textOf(currency),
-        ...(isObject(balance) ? balance : {}),
+        ...objectOf(balance),
       }));
-      session.out.list(["currency", "free", "held", "frozen"], rows, "nothing");
+      session.out.list(["currency", "free", "held", "frozen"], rows, "No balances.");
     });
-  if (balanceCommand !== undefined) withExample(balanceCommand, "pay balance", "pay balance acct1…");
+  withExample(balanceCommand, "pay balance", "pay balance acct1…");
 
-  const reputation = nouns
-    .get("participant")
-    ?.command("reputation <account>")
-    .description("what a participant is known for: each number counts legal persons")
+  const reputation = subcommand(program, "participant")
+    .command("reputation <account>")
+    .description("Show a participant's reputation, counted in distinct legal entities")
     .option(...AS_OF)
     .action(async (text: string, { height }: AsOf, command: Command) => {
       const session = sessionOf(command);
-      const known = await session.api.reputation(await accountOf(session, text), asOf(height));
-      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...known[side] }));
-      session.out.list(["side", ...Object.keys(known.maker)], rows, "nothing");
+      const counts = await session.api.reputation(await resolveAccount(session, text), asOf(height));
+      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
+      session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
     });
-  if (reputation !== undefined) withExample(reputation, "participant reputation acct1…");
+  withExample(reputation, "participant reputation acct1…");
 
-  const show = nouns
-    .get("participant")
-    ?.command("show <account>")
-    .description("a participant, by its id, its public key, or the name of a key of yours")
+  const show = subcommand(program, "participant")
+    .command("show <account>")
+    .description("Show a participant by account id, public key or key name")
     .option(...AS_OF)
     .action(async (text: string, { height }: AsOf, command: Command) => {
       const session = sessionOf(command);
-      const { id, record } = await session.api.participant(await accountOf(session, text), asOf(height));
+      const { id, record } = await session.api.participant(await resolveAccount(session, text), asOf(height));
       const { name, status, country, key, roles } = record;
-      const held = roles.map((it) => it.role).join(", ");
-      session.out.record({
-        id: idToText("acct", id),
-        name,
-        status,
-        country,
-        key: bytesToHex(key),
-        roles: held,
-      });
+      const identity = { id: idToText("acct", id), name, status, country, key: bytesToHex(key) };
+      session.out.record({ ...identity, roles: roles.map((it) => it.role).join(", ") });
     });
-  if (show !== undefined) withExample(show, "participant show acct1…");
+  withExample(show, "participant show acct1…");
+}
+
+/** N-84: streams events until interrupted. */
+export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
+  const events = program
+    .command("events")
+    .description("Stream ledger events")
+    .option("--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)")
+    .option("--limit <count>", "Stop after this many events")
+    .action(async ({ from, limit }: { from?: string; limit?: string }, command: Command) => {
+      const { apis, out, io, isJson } = sessionOf(command);
+      if (from !== undefined && parseCursor(from) === undefined) {
+        throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
+      }
+      const maxCount =
+        limit === undefined ? Number.POSITIVE_INFINITY : parseInteger("--limit", limit, 1, 1_000_000_000);
+      // The feed retries forever, so check first that at least one node is reachable.
+      await Promise.any(apis.map((it) => it.status())).catch((failed: unknown) => {
+        throw failed instanceof AggregateError ? failed.errors[0] : failed;
+      });
+      const stop = new AbortController();
+      const signal = AbortSignal.any([io.interrupted, stop.signal]);
+      const onDisconnect = (cause: unknown) => {
+        const reason = cause instanceof Error ? cause.message : "closed by the node";
+        io.err(`Event stream interrupted (${reason}). Reconnecting.\n`);
+      };
+      let count = 0;
+      const feed = readEvents({ apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) });
+      for await (const it of feed) {
+        const json = objectOf(toJson(feedEvent, it));
+        if (isJson) out.record(json);
+        else {
+          const { kind, ...fields } = objectOf(json["event"]);
+          const pairs = Object.entries(fields).map(([name, value]) => `${name}=${formatTime(textOf(value))}`);
+          out.note(`${it.cursor}  ${textOf(kind)}  ${pairs.join(" ")}`);
+        }
+        if (++count >= maxCount) {
+          stop.abort();
+          return;
+        }
+      }
+    });
+  withExample(events, "events --from 0.0 --limit 20");
 }

@@ -8,67 +8,78 @@ import {
   readTransaction,
   toJson,
   toTxid,
-  transactionAnswer,
+  transactionResponse,
 } from "@touchmark/client";
 import type { Command } from "commander";
-import { usage } from "../cli-error.ts";
-import { withExample } from "../help.ts";
-import { readFileOrInput, readText } from "../input.ts";
-import type { Io } from "../io.ts";
-import { objectOf } from "../json-object.ts";
-import type { SessionOf } from "../program.ts";
-import { type SendingOptions, send, signingOf, withSigning, withWaiting } from "./operations.ts";
+import { usageError } from "../common/errors.ts";
+import { readFileOrInput, readText } from "../common/files.ts";
+import { withExample } from "../common/flags.ts";
+import type { Io } from "../common/io.ts";
+import { objectOf } from "../common/output.ts";
+import type { SessionOf } from "../common/session.ts";
+import {
+  parseSigningFlags,
+  type SubmitFlags,
+  send,
+  withSigningFlags,
+  withSubmitFlags,
+} from "./operations.ts";
 
 const TXID_BYTES = 32;
 
-/** A signed transaction, raw or in hexadecimal. */
+/** Reads a signed transaction, as raw bytes or hex. */
 async function readBytes(io: Io, file: string): Promise<Uint8Array> {
   const bytes = await readFileOrInput(io, file);
   return hexToBytes(Buffer.from(bytes).toString("latin1").trim()) ?? bytes;
 }
 
 async function readOps(io: Io, file: string): Promise<readonly Op[]> {
-  const advice = 'write [{"kind":"pay.transfer","to":"acct1…","currency":"EUR","amount":500}]';
+  const advice =
+    'Expected JSON such as [{"kind":"pay.transfer","to":"acct1…","currency":"EUR","amount":500}].';
   let json: unknown;
   try {
     json = JSON.parse(await readText(io, file));
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    throw usage(`${file} is no JSON`, advice, error);
+    throw usageError(`${file} is not valid JSON`, advice, error);
   }
   const listed: readonly unknown[] = Array.isArray(json) ? json : [json];
   return listed.map((it) => {
     const op = opFromJson(it);
-    if (isRejection(op)) throw usage(`${file} has an operation that isn't one: ${op}`, advice);
+    if (isRejection(op)) throw usageError(`invalid operation in ${file}: ${op}`, advice);
     return op;
   });
 }
 
 export function addTransactionCommands(program: Command, sessionOf: SessionOf): void {
-  const tx = program.command("tx").description("transactions: sign, send, look up, read");
+  const tx = program.command("tx").description("Sign, send and inspect transactions");
 
-  withExample(withWaiting(tx.command("send <file>")), "tx send signed.txt")
-    .description("send a signed transaction, as tx sign prints it; - reads the standard input")
-    .action(async (file: string, options: SendingOptions, command: Command) => {
+  withExample(withSubmitFlags(tx.command("send <file>")), "tx send signed.txt")
+    .description("Send a signed transaction from a file, or - for standard input")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
       const session = sessionOf(command);
       const transaction = readTransaction(await readBytes(session.io, file));
       if (isRejection(transaction)) {
-        throw usage(`${file} holds no transaction: ${transaction}`, "touchmark tx sign makes one");
+        throw usageError(
+          `invalid transaction in ${file}: ${transaction}`,
+          "Create one with `touchmark tx sign`.",
+        );
       }
-      // Whoever sends a file may have sent it before: then one node's refusal proves nothing.
-      await send(session, transaction, { ...options, isAgain: true });
+      // The file may have been sent before, so one node's rejection is not final.
+      await send(session, transaction, options, true);
     });
 
   withExample(tx.command("get <txid>"), "tx get 9f86d081…")
-    .description("what became of a transaction, and when each validator saw it")
+    .description("Show a transaction's outcome and each validator's receive timestamp")
     .action(async (text: string, _: object, command: Command) => {
       const { api, out, isJson } = sessionOf(command);
       const bytes = hexToBytes(text);
-      if (bytes?.length !== TXID_BYTES) throw usage(`${text} is no txid`, "a txid is 64 hexadecimal digits");
-      const answer = await api.transaction(toTxid(bytes));
-      const json = toJson(transactionAnswer, answer);
+      if (bytes?.length !== TXID_BYTES)
+        throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
+      const response = await api.transaction(toTxid(bytes));
+      const json = toJson(transactionResponse, response);
       if (isJson) return out.record(objectOf(json));
-      const { status, height, index, time, failure } = answer;
+      const { status, height, index, time, failure } = response;
       out.record({
         txid: text,
         status,
@@ -78,31 +89,41 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
         code: failure?.code,
         reason: failure?.title,
       });
-      const timestamps = answer.timestamps.map(({ lane, timestamp }) => ({
+      const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
         validator: bytesToHex(lane),
         timestamp: timestamp.toString(),
         ...(time === undefined ? {} : { fromTime: `${timestamp - time} ns` }),
       }));
-      out.list(["validator", "timestamp", "fromTime"], timestamps, "no validator's stamp is kept here");
+      out.list(
+        ["validator", "timestamp", "fromTime"],
+        timestamps,
+        "This node has no receive timestamps for the transaction.",
+      );
     });
 
-  withExample(withSigning(tx.command("sign <file>")), "tx sign payment.json --as alice > signed.txt")
-    .description("sign operations in JSON, and print the transaction in hexadecimal")
-    .action(async (file: string, options: SendingOptions, command: Command) => {
+  withExample(withSigningFlags(tx.command("sign <file>")), "tx sign payment.json --as alice > signed.txt")
+    .description("Sign operations given as JSON and print the transaction in hex")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
       const session = sessionOf(command);
       const ops = await readOps(session.io, file);
-      session.out.value("transaction", bytesToHex((await session.sign(ops, signingOf(options))).bytes));
+      session.out.value(
+        "transaction",
+        bytesToHex((await session.sign(ops, parseSigningFlags(options))).bytes),
+      );
     });
 
   withExample(tx.command("decode <file>"), "tx decode signed.txt")
-    .description("what a transaction says, and whether its signature is good; - reads the standard input")
+    .description("Decode a signed transaction and check its signature")
     .action(async (file: string, _: object, command: Command) => {
       const { io, out } = sessionOf(command);
       const bytes = await readBytes(io, file);
       const described = describeTransaction(bytes);
       if (isRejection(described))
-        throw usage(`${file} holds no transaction: ${described}`, "give the whole of it");
-      const { content, isSigned } = described;
-      out.record({ ...objectOf(content), isSigned });
+        throw usageError(
+          `invalid transaction in ${file}: ${described}`,
+          "Pass the complete output of `touchmark tx sign`.",
+        );
+      const { body, isSigned } = described;
+      out.record({ ...objectOf(body), isSigned });
     });
 }

@@ -11,21 +11,19 @@ import {
   signerOf,
 } from "@touchmark/client";
 import { writeKeyFile } from "@touchmark/client/native";
-import { CliError, usage } from "../cli-error.ts";
-import { EXIT } from "../exit-codes.ts";
-import type { Io } from "../io.ts";
-import { nodeEnv } from "../node-program.ts";
+import { CliError, EXIT, usageError } from "../common/errors.ts";
+import { type Io, nodeEnv } from "../common/io.ts";
 
 /**
- * N-95: a network on one machine: its folder has one genesis, the keys of everybody in it (without passphrases: it is
- * no network for real money), and a home for each node.
+ * N-95: a local test network. Its directory holds the genesis, every participant's unencrypted key and a home
+ * directory for each node.
  */
 export interface Devnet {
   readonly directory: string;
   readonly chainId: string;
   readonly portBase: number;
   readonly validators: number;
-  /** The accounts of its people, by the names of their keys. */
+  /** Account ids by key name. */
   readonly accounts: Readonly<Record<string, string>>;
 }
 
@@ -36,12 +34,12 @@ export interface DevnetPlan {
 }
 
 const FILE = "devnet.json";
-const VALIDATORS_STANDARD = 4;
-const PORT_BASE_STANDARD = 7_700;
-const PORTS_APART = 10;
+const DEFAULT_VALIDATORS = 4;
+const DEFAULT_PORT_BASE = 7_700;
+const PORT_STRIDE = 10;
 
 export const CURRENCY = "EUR";
-/** Who plays the story, and with which roles. */
+/** The demo's participants and their roles. */
 const PEOPLE = {
   registrar: ["registrar"],
   bureau: ["standards"],
@@ -66,47 +64,50 @@ const PEOPLE = {
   carol: [],
   dave: [],
 } as const;
-export type Person = keyof typeof PEOPLE;
 
-export function nodeHome({ directory }: Pick<Devnet, "directory">, at: number): string {
-  return join(directory, `node-${at}`);
+export function nodeHome({ directory }: Pick<Devnet, "directory">, index: number): string {
+  return join(directory, `node-${index}`);
 }
 
-/** Compiled once for all nodes and starts: half of what a start costs. */
+/** Nodes share a compile cache, which halves their startup time. */
 export function devnetEnv(io: Pick<Io, "env">, directory: string): Record<string, string> {
   return { NODE_COMPILE_CACHE: join(directory, "compiled"), ...nodeEnv(io) };
 }
 
-export function apiUrl({ portBase }: Pick<Devnet, "portBase">, at: number): string {
-  return `http://127.0.0.1:${portBase + PORTS_APART * at + 2}`;
+export function apiUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
+  return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 2}`;
 }
 
-export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, at: number): string {
-  return `http://127.0.0.1:${portBase + PORTS_APART * at + 3}/metrics`;
+export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
+  return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 3}/metrics`;
 }
 
-/** The network of this folder; made where there is none yet. */
+/** Opens the devnet in a directory, creating it if necessary. */
 export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
-  if (existsSync(join(plan.directory, FILE))) return known(plan);
+  if (existsSync(join(plan.directory, FILE))) return loadDevnet(plan);
   if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
-    throw usage(
-      `${plan.directory} holds a network that was never whole`,
-      "take the folder away, or name another with --home",
+    throw usageError(
+      `${plan.directory} contains a partly created devnet`,
+      "Delete the directory, or choose another with --home.",
     );
   }
-  return await make(io, plan);
+  return await createDevnet(io, plan);
 }
 
-function known({ directory, validators, portBase }: DevnetPlan): Devnet {
+function loadDevnet({ directory, validators, portBase }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, FILE), "utf8"));
   if (!isDevnet(found))
-    throw usage(`${join(directory, FILE)} is damaged`, "take the folder away, or name another with --home");
-  const isOther = (said: number | undefined, is: number) => said !== undefined && said !== is;
-  if (isOther(validators, found.validators) || isOther(portBase, found.portBase)) {
-    const is = `${found.validators} validators from port ${found.portBase} on`;
-    throw usage(
-      `the network in ${directory} has ${is}`,
-      "leave the flags out, or name another folder with --home",
+    throw usageError(
+      `${join(directory, FILE)} is corrupt`,
+      "Delete the directory, or choose another with --home.",
+    );
+  const conflicts = (requested: number | undefined, summary: number) =>
+    requested !== undefined && requested !== summary;
+  if (conflicts(validators, found.validators) || conflicts(portBase, found.portBase)) {
+    const summary = `${found.validators} validators and port base ${found.portBase}`;
+    throw usageError(
+      `the devnet in ${directory} already has ${summary}`,
+      "Omit --validators and --port-base, or choose another directory with --home.",
     );
   }
   return { ...found, directory };
@@ -114,29 +115,29 @@ function known({ directory, validators, portBase }: DevnetPlan): Devnet {
 
 function isDevnet(value: unknown): value is Devnet {
   if (typeof value !== "object" || value === null) return false;
-  const has = "chainId" in value && "portBase" in value && "validators" in value && "accounts" in value;
-  return has && typeof value.portBase === "number" && typeof value.validators === "number";
+  const hasFields = "chainId" in value && "portBase" in value && "validators" in value && "accounts" in value;
+  return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
-async function make(
+async function createDevnet(
   io: Io,
-  { directory, validators = VALIDATORS_STANDARD, portBase = PORT_BASE_STANDARD }: DevnetPlan,
+  { directory, validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE }: DevnetPlan,
 ) {
   const marker = join(directory, "nodes.new");
   for (const name of ["keys", "validators", "logs"])
     mkdirSync(join(directory, name), { recursive: true, mode: 0o700 });
   writeFileSync(marker, "");
   const people = Object.entries(PEOPLE).map(([name, roles]) => ({ name, roles, secret: newKey() }));
-  const nodes = Array.from({ length: validators }, (_, at) => ({
-    name: `operator-${at}`,
+  const nodes = Array.from({ length: validators }, (_, index) => ({
+    name: `operator-${index}`,
     roles: [],
     secret: newKey(),
     validator: newKey(),
   }));
   for (const { name, secret } of [...people, ...nodes])
     await writePlain(join(directory, "keys", name), secret);
-  for (const [at, { validator }] of nodes.entries())
-    await writePlain(join(directory, "validators", `${at}`), validator);
+  for (const [index, { validator }] of nodes.entries())
+    await writePlain(join(directory, "validators", `${index}`), validator);
 
   const all = [...people, ...nodes].map(({ name, roles, secret }) => ({
     name,
@@ -145,7 +146,7 @@ async function make(
   }));
   const signerNamed = (name: string) => {
     const found = all.find((it) => it.name === name);
-    if (found === undefined) throw new Error(`nobody is called ${name}`);
+    if (found === undefined) throw new Error(`unknown participant ${name}`);
     return found.signer;
   };
   const genesis = buildGenesis({
@@ -164,14 +165,14 @@ async function make(
   });
   writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
   const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
-  for (const at of nodes.keys()) initNode(io, { directory, portBase, keys, at });
+  for (const index of nodes.keys()) initNode(io, { directory, portBase, keys, index });
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
   );
   const devnet = { chainId: genesis.chainId, portBase, validators, accounts };
   writeFileSync(marker, `${JSON.stringify(devnet, undefined, 2)}\n`);
-  // What is half made is told from what is whole by this name.
+  // The rename marks the devnet as complete.
   renameSync(marker, join(directory, FILE));
   return { ...devnet, directory };
 }
@@ -184,32 +185,32 @@ interface NodePlan {
   readonly directory: string;
   readonly portBase: number;
   readonly keys: readonly string[];
-  readonly at: number;
+  readonly index: number;
 }
 
-function initNode(io: Io, { directory, portBase, keys, at }: NodePlan): void {
+function initNode(io: Io, { directory, portBase, keys, index }: NodePlan): void {
   const peers = keys.flatMap((key, i) => {
-    const port = portBase + PORTS_APART * i + 1;
-    return i === at ? [] : ["--peer", `${key}@/ip4/127.0.0.1/tcp/${port}`];
+    const port = portBase + PORT_STRIDE * i + 1;
+    return i === index ? [] : ["--peer", `${key}@/ip4/127.0.0.1/tcp/${port}`];
   });
   const args = [
     "init",
-    ...["--home", nodeHome({ directory }, at)],
+    ...["--home", nodeHome({ directory }, index)],
     ...["--genesis", join(directory, "genesis.json")],
-    ...["--validator-key", join(directory, "validators", `${at}.json`)],
-    ...["--port-base", `${portBase + PORTS_APART * at}`],
+    ...["--validator-key", join(directory, "validators", `${index}.json`)],
+    ...["--port-base", `${portBase + PORT_STRIDE * index}`],
     ...peers,
   ];
-  const { status, stderr, error } = spawnSync(process.execPath, [io.nodeProgram, ...args], {
+  const { status, stderr, error } = spawnSync(process.execPath, [io.nodeBinary, ...args], {
     env: devnetEnv(io, directory),
     encoding: "utf8",
   });
   if (status === 0) return;
-  const why = error?.message ?? stderr.trim();
+  const reason = error?.message ?? stderr.trim();
   throw new CliError(
     "DEVNET_INIT",
     EXIT.network,
-    `node ${at} can't be made: ${why}`,
-    `take ${directory} away, and try again`,
+    `cannot initialise node ${index}: ${reason}`,
+    `Delete ${directory} and try again.`,
   );
 }

@@ -1,31 +1,29 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type StatusAnswer } from "@touchmark/client";
-import { CliError } from "../cli-error.ts";
-import { EXIT } from "../exit-codes.ts";
-import type { Io } from "../io.ts";
-import { stopSignal } from "../node-program.ts";
+import { Api, type StatusResponse } from "@touchmark/client";
+import { CliError, EXIT } from "../common/errors.ts";
+import { type Io, stopSignal } from "../common/io.ts";
 import { apiUrl, type Devnet, devnetEnv, nodeHome } from "./devnet-home.ts";
 
-/** A machine with much else to do takes a while for four starts; a node that fails is told at once. */
-const HEALTHY_WITHIN_MS = 300_000;
-const LOOKS_APART_MS = 100;
-const STOPS_WITHIN_MS = 60_000;
-const STATUS_WITHIN_MS = 2_000;
-const LOG_SHOWN = 2_000;
+/** Generous, because startup is slow on a busy host. A crash is reported immediately. */
+const STARTUP_TIMEOUT_MS = 300_000;
+const POLL_INTERVAL_MS = 100;
+const STOP_TIMEOUT_MS = 60_000;
+const STATUS_TIMEOUT_MS = 2_000;
+const LOG_TAIL_CHARACTERS = 2_000;
 
-interface Running {
+interface NodeProcess {
   readonly at: number;
   readonly child: ChildProcess;
   readonly log: string;
-  readonly ended: Promise<number | undefined>;
+  readonly exited: Promise<number | undefined>;
 }
 
-/** N-95: the processes of a network: started together, watched, and stopped together. */
+/** N-95: starts, monitors and stops a devnet's node processes. */
 export class NodeProcesses {
   readonly apis: readonly Api[];
-  private readonly running: readonly Running[];
+  private readonly running: readonly NodeProcess[];
   private readonly devnet: Devnet;
   private readonly io: Io;
   private readonly failure = new AbortController();
@@ -35,87 +33,87 @@ export class NodeProcesses {
   constructor(io: Io, devnet: Devnet) {
     this.devnet = devnet;
     this.io = io;
-    const places = Array.from({ length: devnet.validators }, (_, at) => at);
-    this.apis = places.map((at) => new Api({ url: apiUrl(devnet, at), timeoutMs: STATUS_WITHIN_MS }));
-    this.running = places.map((at) => this.start(at));
+    const indexes = Array.from({ length: devnet.validators }, (_, at) => at);
+    this.apis = indexes.map((at) => new Api({ url: apiUrl(devnet, at), timeoutMs: STATUS_TIMEOUT_MS }));
+    this.running = indexes.map((at) => this.start(at));
   }
 
-  /** Aborted with a CliError when a node ends that wasn't asked to. */
+  /** Aborted with a CliError if a node exits unexpectedly. */
   get failed(): AbortSignal {
     return this.failure.signal;
   }
 
-  private start(at: number): Running {
+  private start(at: number): NodeProcess {
     const log = join(this.devnet.directory, "logs", `node-${at}.log`);
-    const to = openSync(log, "a", 0o600);
-    const args = [this.io.nodeProgram, "start", "--home", nodeHome(this.devnet, at)];
+    const logFile = openSync(log, "a", 0o600);
+    const args = [this.io.nodeBinary, "start", "--home", nodeHome(this.devnet, at)];
     const child = spawn(process.execPath, args, {
-      stdio: ["ignore", to, to],
+      stdio: ["ignore", logFile, logFile],
       env: devnetEnv(this.io, this.devnet.directory),
     });
-    closeSync(to);
-    const ended = new Promise<number | undefined>((resolve) => {
+    closeSync(logFile);
+    const exited = new Promise<number | undefined>((resolve) => {
       child.once("error", () => resolve(undefined));
       child.once("exit", (code) => resolve(code ?? undefined));
     });
-    void ended.then((code) => {
-      if (!this.stopping) this.failure.abort(this.died(at, log, code));
+    void exited.then((code) => {
+      if (!this.stopping) this.failure.abort(this.exitError(at, log, code));
     });
-    return { at, child, log, ended };
+    return { at, child, log, exited };
   }
 
-  private died(at: number, log: string, code: number | undefined): CliError {
-    const last = readFileSync(log, "utf8").slice(-LOG_SHOWN).trimEnd();
+  private exitError(at: number, log: string, code: number | undefined): CliError {
+    const tail = readFileSync(log, "utf8").slice(-LOG_TAIL_CHARACTERS).trimEnd();
     return new CliError(
-      "NODE_ENDED",
+      "NODE_EXITED",
       EXIT.network,
-      `node ${at} ended by itself (${code ?? "by a signal"}):\n${last}`,
-      `its log is ${log}`,
+      `node ${at} exited unexpectedly (${code ?? "killed by a signal"}):\n${tail}`,
+      `See its log: ${log}`,
     );
   }
 
-  /** Until every node answers, is of this chain, and sees all others. */
-  async whenHealthy(signal: AbortSignal): Promise<void> {
-    const late = AbortSignal.timeout(HEALTHY_WITHIN_MS);
-    const end = AbortSignal.any([signal, late, this.failed]);
+  /** Waits until every node responds with the right chain id and is connected to all the others. */
+  async waitUntilHealthy(signal: AbortSignal): Promise<void> {
+    const timeout = AbortSignal.timeout(STARTUP_TIMEOUT_MS);
+    const end = AbortSignal.any([signal, timeout, this.failed]);
     while (!end.aborted) {
       const all = await this.statuses();
-      const isWell = (it: StatusAnswer | undefined) =>
+      const isHealthy = (it: StatusResponse | undefined) =>
         it?.chainId === this.devnet.chainId && it.peers >= this.devnet.validators - 1;
-      if (all.every(isWell)) {
+      if (all.every(isHealthy)) {
         this.hasBeenHealthy = true;
         return;
       }
-      await new Promise((resolve) => setTimeout(resolve, LOOKS_APART_MS));
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
     this.failed.throwIfAborted();
-    if (!late.aborted) return;
-    const advice = `look into ${join(this.devnet.directory, "logs")}`;
-    throw new CliError("DEVNET_SLOW", EXIT.network, "the network didn't come up within five minutes", advice);
+    if (!timeout.aborted) return;
+    const advice = `See the logs in ${join(this.devnet.directory, "logs")}.`;
+    throw new CliError("DEVNET_SLOW", EXIT.network, "the network did not start within five minutes", advice);
   }
 
-  /** What every node says; nothing for one that doesn't answer. */
-  async statuses(): Promise<readonly (StatusAnswer | undefined)[]> {
+  /** Each node's status, or undefined if it does not respond. */
+  async statuses(): Promise<readonly (StatusResponse | undefined)[]> {
     return await Promise.all(this.apis.map((api) => api.status().catch(() => undefined)));
   }
 
-  /** All of them, and cleanly; who doesn't stop is ended. */
+  /** Stops all nodes gracefully, and kills any that exceed the timeout. */
   async stop(): Promise<void> {
     this.stopping = true;
     const codes = await Promise.all(
-      this.running.map(async ({ child, ended }) => {
+      this.running.map(async ({ child, exited }) => {
         child.kill(stopSignal(this.io));
-        const timer = setTimeout(() => child.kill("SIGKILL"), STOPS_WITHIN_MS);
-        const code = await ended;
+        const timer = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT_MS);
+        const code = await exited;
         clearTimeout(timer);
         return code;
       }),
     );
     const unclean = codes.findIndex((code) => code !== 0);
-    // One that is stopped while it starts has nothing to close yet, and may end by the signal itself.
+    // A node that is stopped during startup may die from the signal, which is harmless.
     if (unclean < 0 || this.failed.aborted || !this.hasBeenHealthy) return;
     const log = this.running[unclean]?.log ?? "";
-    const message = `node ${unclean} didn't stop cleanly (${codes[unclean] ?? "by a signal"})`;
-    throw new CliError("NODE_UNCLEAN", EXIT.network, message, `its log is ${log}`);
+    const message = `node ${unclean} did not stop cleanly (${codes[unclean] ?? "killed by a signal"})`;
+    throw new CliError("NODE_UNCLEAN", EXIT.network, message, `See its log: ${log}`);
   }
 }

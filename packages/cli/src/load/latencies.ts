@@ -1,68 +1,68 @@
-/** Steps grow by a hundredth: as exact as anybody reads them, and few enough for the longest run. */
-const STEP = Math.log(1.01);
-const LEAST_MS = 0.1;
-/** Where the bars of the picture end, in milliseconds. */
+/** Each bucket is 1% wider than the last, which keeps memory bounded on long runs. */
+const LOG_BUCKET_RATIO = Math.log(1.01);
+const MIN_MS = 0.1;
+/** Upper bounds of the printed histogram's bars, in milliseconds. */
 const BARS = [5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, Number.POSITIVE_INFINITY];
 const BAR_WIDTH = 40;
 
-/** How long many answers took, counted by steps; and, exactly, how many took longer than each of these limits. */
+/** A latency histogram. It also counts exactly how many samples exceeded each given limit. */
 export class Latencies {
   private readonly counts: number[] = [];
-  private readonly late = new Map<number, number>();
+  private readonly overLimit = new Map<number, number>();
   private longest = 0;
   count = 0;
 
   constructor(limits: readonly number[] = []) {
-    for (const limit of limits) this.late.set(limit, 0);
+    for (const limit of limits) this.overLimit.set(limit, 0);
   }
 
-  /** The share that took longer than one of the limits. */
-  beyond(limit: number): number {
-    return (this.late.get(limit) ?? 0) / Math.max(1, this.count);
+  /** The fraction of samples above one of the constructor's limits. */
+  fractionAbove(limit: number): number {
+    return (this.overLimit.get(limit) ?? 0) / Math.max(1, this.count);
   }
 
   add(ms: number): void {
-    for (const [limit, count] of this.late) if (ms > limit) this.late.set(limit, count + 1);
-    const step = Math.max(0, Math.ceil(Math.log(ms / LEAST_MS) / STEP));
-    this.counts[step] = (this.counts[step] ?? 0) + 1;
+    for (const [limit, count] of this.overLimit) if (ms > limit) this.overLimit.set(limit, count + 1);
+    const bucket = Math.max(0, Math.ceil(Math.log(ms / MIN_MS) / LOG_BUCKET_RATIO));
+    this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
     this.count++;
     this.longest = Math.max(this.longest, ms);
   }
 
-  /** Milliseconds within which this share of the answers came; 0 where there were none. */
-  within(share: number): number {
-    let left = share * this.count;
-    for (const [step, count] of this.counts.entries()) {
-      left -= count ?? 0;
-      if ((count ?? 0) > 0 && left <= 0) return this.msOf(step);
+  /** The latency in milliseconds at a quantile from 0 to 1, or 0 without samples. */
+  quantile(fraction: number): number {
+    let remaining = fraction * this.count;
+    for (const [bucket, count] of this.counts.entries()) {
+      remaining -= count ?? 0;
+      if ((count ?? 0) > 0 && remaining <= 0) return this.upperBoundMs(bucket);
     }
     return this.longest;
   }
 
-  /** At most. */
-  private msOf(step: number): number {
-    return Math.min(this.longest, LEAST_MS * Math.exp(step * STEP));
+  /** The upper bound of a bucket. */
+  private upperBoundMs(bucket: number): number {
+    return Math.min(this.longest, MIN_MS * Math.exp(bucket * LOG_BUCKET_RATIO));
   }
 
-  /** How many took at most so long, and longer than the step before: for whoever draws his own picture. */
-  get steps(): readonly { readonly ms: number; readonly count: number }[] {
-    return this.counts.flatMap((count, step) =>
-      count > 0 ? [{ ms: Number(this.msOf(step).toFixed(1)), count }] : [],
+  /** The non-empty buckets, each with its upper bound. */
+  get buckets(): readonly { readonly ms: number; readonly count: number }[] {
+    return this.counts.flatMap((count, bucket) =>
+      count > 0 ? [{ ms: Number(this.upperBoundMs(bucket).toFixed(1)), count }] : [],
     );
   }
 
-  /** A line for each range that anything fell into. */
-  picture(): readonly string[] {
-    const ranges = BARS.map((most, at) => ({ least: BARS[at - 1] ?? 0, most, count: 0 }));
-    for (const { ms, count } of this.steps) {
-      const range = ranges.find(({ most }) => ms <= most);
+  /** Renders one bar per non-empty range. */
+  render(): readonly string[] {
+    const ranges = BARS.map((max, at) => ({ min: BARS[at - 1] ?? 0, max, count: 0 }));
+    for (const { ms, count } of this.buckets) {
+      const range = ranges.find(({ max }) => ms <= max);
       if (range !== undefined) range.count += count;
     }
     const highest = Math.max(...ranges.map((it) => it.count));
     return ranges
       .filter((it) => it.count > 0)
-      .map(({ least, most, count }) => {
-        const name = most === Number.POSITIVE_INFINITY ? `over ${least}` : `to ${most}`;
+      .map(({ min, max, count }) => {
+        const name = max === Number.POSITIVE_INFINITY ? `> ${min}` : `<= ${max}`;
         const bar = "█".repeat(Math.max(1, Math.round((BAR_WIDTH * count) / highest)));
         return `${name.padStart(10)} ms  ${bar} ${count}`;
       });

@@ -1,7 +1,7 @@
 import {
   Amount,
   type Api,
-  ApiProblem,
+  ApiError,
   type Id,
   Nanos,
   type Op,
@@ -10,149 +10,160 @@ import {
   TransactionBuilder,
 } from "@touchmark/client";
 import { nativeSigner } from "@touchmark/client/native";
-import { CliError, usage } from "../cli-error.ts";
-import { EXIT } from "../exit-codes.ts";
-import type { End } from "./load-run.ts";
+import { CliError, EXIT, usageError } from "../common/errors.ts";
+import type { RequestResult } from "./load-run.ts";
 
-/** What a request may be. */
-const DEEDS = ["pay", "hold", "read"] as const;
-type Deed = (typeof DEEDS)[number];
+/** The kinds of request in a load test. */
+const ACTIONS = ["pay", "hold", "read"] as const;
+type Action = (typeof ACTIONS)[number];
 
-const SHARE_MAX = 1_000;
-/** Longer than a transaction is valid: one that is ordered late is slow, and not refused. */
+const WEIGHT_MAX = 1_000;
+/** Longer than a transaction's validity, so that a hold that is ordered late is not refused. */
 const HOLD_NANOS = 60_000_000_000n;
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 const ONE = Amount.of(1);
-/** Nobody is turned away for what is tried out. */
-const TRIED_AT_ONCE = 64;
+/** Small enough that the preflight is not rate limited. */
+const PREFLIGHT_CONCURRENCY = 64;
 
 /**
- * Who takes turns by irrational steps meets everything else that goes in turns equally often, whatever their numbers:
- * each key does every deed, through every node.
+ * Irrational strides do not fall into step with any periodic mix, so every key performs every action through
+ * every node.
  */
 const [KEY_STEP, NODE_STEP] = [(Math.sqrt(5) - 1) / 2, Math.SQRT2 - 1];
 
-/** `pay=8,read=2`: the deeds in their turns, each as often as its share says and spread among the others. */
-export function mixOf(text: string): readonly Deed[] {
+/** Expands a mix such as `pay=8,read=2` into an evenly interleaved cycle of actions. */
+export function parseMix(text: string): readonly Action[] {
   const turns = text.split(",").flatMap((part) => {
-    const [, name, share = "1"] = /^([a-z]+)(?:=(\d{1,4}))?$/.exec(part.trim()) ?? [];
-    const deed = DEEDS.find((it) => it === name);
-    const count = Number(share);
-    if (deed === undefined || count > SHARE_MAX)
-      throw usage(`${part} is no part of a mix`, `say for example pay=8,hold=1,read=1 (${DEEDS.join(", ")})`);
-    return Array.from({ length: count }, (_, i) => ({ deed, at: (i + 0.5) / count }));
+    const [, name, weight = "1"] = /^([a-z]+)(?:=(\d{1,4}))?$/.exec(part.trim()) ?? [];
+    const action = ACTIONS.find((it) => it === name);
+    const count = Number(weight);
+    if (action === undefined || count > WEIGHT_MAX)
+      throw usageError(
+        `invalid --mix entry ${part}`,
+        `Use ${ACTIONS.join(", ")} with weights up to ${WEIGHT_MAX}, such as pay=8,read=2.`,
+      );
+    return Array.from({ length: count }, (_, i) => ({ action, at: (i + 0.5) / count }));
   });
-  if (turns.length === 0) throw usage("the mix is of nothing", "say for example pay=8,read=2");
-  return turns.toSorted((a, b) => a.at - b.at).map((it) => it.deed);
+  if (turns.length === 0)
+    throw usageError("--mix has no action with a positive weight", "For example: --mix pay=8,read=2");
+  return turns.toSorted((a, b) => a.at - b.at).map((it) => it.action);
 }
 
 function itemAt<T>(items: readonly T[], at: number): T {
   const item = items[at % items.length];
-  if (item === undefined) throw new TypeError("there is one at least");
+  if (item === undefined) throw new TypeError("the list is empty");
   return item;
 }
 
-function placeOf(turn: number, step: number, count: number): number {
+function strideIndex(turn: number, step: number, count: number): number {
   return Math.floor(((turn * step) % 1) * count);
 }
 
-/** Which key, and through which node. */
-export function seatsOf(turn: number, keys: number, nodes: number): readonly [who: number, where: number] {
-  return [placeOf(turn, KEY_STEP, keys), placeOf(turn, NODE_STEP, nodes)];
+/** Chooses the key and the node for a request. */
+export function chooseKeyAndNode(
+  turn: number,
+  keys: number,
+  nodes: number,
+): readonly [keyIndex: number, nodeIndex: number] {
+  return [strideIndex(turn, KEY_STEP, keys), strideIndex(turn, NODE_STEP, nodes)];
 }
 
 export interface Party {
-  /** Of its key. */
+  /** The key's name. */
   readonly name: string;
   readonly id: Id<"acct">;
   readonly key: SecretKey;
 }
 
-export interface LoadParts {
+export interface LoadMixOptions {
   readonly apis: readonly Api[];
   readonly chainId: string;
   readonly parties: readonly Party[];
   readonly currency: string;
-  readonly mix: readonly Deed[];
-  /** Operations in each transaction. */
+  readonly mix: readonly Action[];
+  /** Operations per transaction. */
   readonly ops: number;
-  /** Breaks requests off. */
+  /** Aborts requests in flight. */
   readonly signal: AbortSignal;
 }
 
-/** What passes says nothing against a load: others may have one on the network now. */
-function endOfTrial(error: unknown): End {
-  if (error instanceof ApiProblem) return error.isPassing ? "ok" : error.code;
+/** A retryable error does not fail the preflight: the network may already be under load. */
+function preflightResult(error: unknown): RequestResult {
+  if (error instanceof ApiError) return error.isRetryable ? "ok" : error.code;
   throw error;
 }
 
-/** Parties that pay one another the smallest unit there is, in turns, through all nodes. */
+/** Generates requests in which the parties pay each other one minor unit, spread over all nodes. */
 export class LoadMix {
-  private readonly parts: LoadParts;
+  private readonly options: LoadMixOptions;
   private readonly builders: readonly TransactionBuilder[];
 
-  constructor(parts: LoadParts) {
-    this.parts = parts;
-    const { chainId, parties } = parts;
+  constructor(options: LoadMixOptions) {
+    this.options = options;
+    const { chainId, parties } = options;
     this.builders = parties.map(({ key }) => new TransactionBuilder({ chainId, signer: nativeSigner(key) }));
   }
 
-  deedOf(turn: number): Deed {
-    return itemAt(this.parts.mix, turn);
+  actionOf(turn: number): Action {
+    return itemAt(this.options.mix, turn);
   }
 
-  request(turn: number): Promise<End> {
-    const { apis, parties } = this.parts;
-    const [who, where] = seatsOf(turn, parties.length, apis.length);
-    return this.ask(itemAt(apis, where), this.deedOf(turn), who);
+  request(turn: number): Promise<RequestResult> {
+    const { apis, parties } = this.options;
+    const [keyIndex, nodeIndex] = chooseKeyAndNode(turn, parties.length, apis.length);
+    return this.send(itemAt(apis, nodeIndex), this.actionOf(turn), keyIndex);
   }
 
-  /** Everybody does everything once, and each node is asked: what can't work is found before thousands of it are sent. */
-  async tryOut(): Promise<void> {
-    const { apis, mix, parties } = this.parts;
-    const seats = Array.from({ length: Math.max(apis.length, parties.length) }, (_, seat) => seat);
-    const all = seats.flatMap((seat) => [...new Set(mix)].map((deed) => ({ seat, deed })));
-    for (let from = 0; from < all.length; from += TRIED_AT_ONCE) {
-      const some = all.slice(from, from + TRIED_AT_ONCE);
-      const ends = await Promise.all(
-        some.map(async ({ seat, deed }) => {
-          const end = await this.ask(itemAt(apis, seat), deed, seat % parties.length).catch(endOfTrial);
-          return { name: itemAt(parties, seat).name, deed, end };
+  /**
+   * Tries each action once per key, using every node, so that a setup error is found before the test starts.
+   */
+  async preflight(): Promise<void> {
+    const { apis, mix, parties } = this.options;
+    const indexes = Array.from({ length: Math.max(apis.length, parties.length) }, (_, index) => index);
+    const all = indexes.flatMap((index) => [...new Set(mix)].map((action) => ({ index, action })));
+    for (let from = 0; from < all.length; from += PREFLIGHT_CONCURRENCY) {
+      const chunk = all.slice(from, from + PREFLIGHT_CONCURRENCY);
+      const results = await Promise.all(
+        chunk.map(async ({ index, action }) => {
+          const result = await this.send(itemAt(apis, index), action, index % parties.length).catch(
+            preflightResult,
+          );
+          return { name: itemAt(parties, index).name, action, result };
         }),
       );
-      const bad = ends.find(({ end }) => end !== "ok");
-      if (bad !== undefined)
+      const failed = results.find(({ result }) => result !== "ok");
+      if (failed !== undefined)
         throw new CliError(
-          bad.end,
+          failed.result,
           EXIT.refused,
-          `the first ${bad.deed} of ${bad.name} ended with ${bad.end}`,
-          "each key needs some of the currency; --as ALICE,BOB leaves others out",
+          `preflight ${failed.action} by ${failed.name} failed with ${failed.result}`,
+          "Each key needs a balance in the currency. Choose keys with --as alice,bob.",
         );
     }
   }
 
-  private async ask(api: Api, deed: Deed, who: number): Promise<End> {
-    const { parties, signal } = this.parts;
-    if (deed === "read") {
-      await api.participant(itemAt(parties, who).id, { signal });
+  private async send(api: Api, action: Action, keyIndex: number): Promise<RequestResult> {
+    const { parties, signal } = this.options;
+    if (action === "read") {
+      await api.participant(itemAt(parties, keyIndex).id, { signal });
       return "ok";
     }
-    const transaction = itemAt(this.builders, who).build(...this.operations(deed, who));
+    const transaction = itemAt(this.builders, keyIndex).build(...this.operations(action, keyIndex));
     const { status, failure } = await api.submit(transaction, { wait: "final", signal });
     return status === "ok" ? "ok" : (failure?.code ?? status.toUpperCase());
   }
 
-  private operations(deed: Exclude<Deed, "read">, who: number): readonly Op[] {
-    const { parties, currency, ops } = this.parts;
-    const from = itemAt(parties, who).id;
-    const to = itemAt(parties, who + 1).id;
+  private operations(action: Exclude<Action, "read">, keyIndex: number): readonly Op[] {
+    const { parties, currency, ops } = this.options;
+    const from = itemAt(parties, keyIndex).id;
+    const to = itemAt(parties, keyIndex + 1).id;
     const money = { currency, amount: ONE };
     // A hold that nobody posts gives the money back by itself.
     const until = Nanos.of(BigInt(Date.now()) * NANOS_IN_A_MILLISECOND + HOLD_NANOS);
-    const made =
-      deed === "pay"
+    const operation =
+      action === "pay"
         ? op("pay.transfer", { to, ...money })
         : op("pay.hold", { payee: to, releaser: from, until, ...money });
-    return Array.from({ length: ops }, () => made);
+    return Array.from({ length: ops }, () => operation);
   }
 }

@@ -1,67 +1,70 @@
-import { ApiProblem, ClientError, platformWaiting } from "@touchmark/client";
+import { ApiError, ClientError, systemTimer } from "@touchmark/client";
 import { Latencies } from "./latencies.ts";
 
-/** How one request ended: `ok`, or the code of what was wrong. */
-export type End = string;
+/** The result of a request: `ok` or an error code. */
+export type RequestResult = string;
 
-/** Its time had come, and too many others were on their way. */
+/** The request was due, but too many others were still in flight. */
 const NOT_SENT = "NOT_SENT";
-/** It took that long, and how it ends isn't known: whoever left these out would leave out the slowest. */
-const UNENDED: ReadonlySet<End> = new Set(["RECEIVED", "NODE_LATE"]);
+/** Timeouts count towards latency. Leaving them out would hide the slowest requests. */
+const TIMEOUTS: ReadonlySet<RequestResult> = new Set(["RECEIVED", "NODE_TIMEOUT"]);
 
-type Request = (turn: number) => Promise<End>;
+type Request = (turn: number) => Promise<RequestResult>;
 
 export interface LoadPlan {
-  /** Requests a second; without one, each waits for an answer and no longer. */
+  /** Requests per second. Without it, each sender sends as soon as it has a response. */
   readonly rate: number | undefined;
-  /** So many wait for an answer at once. */
+  /** The maximum number of requests in flight. */
   readonly concurrency: number;
   readonly ms: number;
-  /** Milliseconds that answers may take. */
+  /** Latency targets in milliseconds. */
   readonly limits: readonly number[];
-  /** What the request of a turn is: a payment isn't made quick by questions that are. */
-  readonly deedOf: (turn: number) => string;
+  /** Latency is tracked per action, so that fast reads do not mask slow payments. */
+  readonly actionOf: (turn: number) => string;
   readonly stopped: AbortSignal;
 }
 
-/** A node that says nothing of when to come back is asked again after this. */
-const BUSY_MS = 100;
-/** What couldn't be sent by so long after the end isn't sent any more: with a network that hangs it would take hours. */
-const LATE_MS = 5_000;
-/** After a short run it is so many times as long. */
-const LATE_TIMES = 4;
-/** Of a run: until then everything warms up, and no rate is taken. */
+/** The retry delay when a node sends no Retry-After. */
+const DEFAULT_RETRY_MS = 100;
+/**
+ * Requests still unsent this long after the end are dropped, so that a stalled network cannot prolong the
+ * run.
+ */
+const GRACE_MS = 5_000;
+/** For short runs, the grace period is at most this multiple of the duration. */
+const GRACE_FACTOR = 4;
+/** The fraction of the run that is excluded from the throughput figure. */
 const WARM_UP = 0.1;
 const MICROSECONDS_IN_A_PERCENT = 10;
 
-/** What is late already isn't held up for a moment more. */
+/** Does not yield if the time is already due. */
 async function pause(ms: number, stopped: AbortSignal): Promise<void> {
-  if (ms > 0) await platformWaiting.sleep(ms, stopped);
+  if (ms > 0) await systemTimer.sleep(ms, stopped);
 }
 
 /**
- * Sends requests as a plan says. With a rate each has its time, and counts from then on even if it could only be sent
- * later: so a network that is too slow for the rate shows it, and isn't spared by whoever measures it.
+ * Runs a load plan. With a fixed rate, latency is measured from when a request was due, even if it was sent
+ * later. This avoids coordinated omission.
  */
 export class LoadRun {
-  readonly ends = new Map<End, number>();
-  /** By deed, of what went well: a refusal is quick, and makes nothing faster. */
+  readonly results = new Map<RequestResult, number>();
+  /** Latencies by action. Rejections are excluded because they are fast and would flatter the result. */
   readonly latencies = new Map<string, Latencies>();
-  /** The same, since it was last asked for. */
+  /** Latencies since the last call to `takeRecent`. */
   private recent = new Map<string, Latencies>();
-  answered = 0;
-  /** Near 100 the figures are those of this program, and not of the network. */
-  ownCpuPercent = 0;
-  /** Requests that had to wait, when their time came, because as many as may were on their way. */
-  heldBack = 0;
+  completed = 0;
+  /** Near 100, the load generator is the bottleneck and not the network. */
+  clientCpuPercent = 0;
+  /** Requests that the concurrency limit delayed. */
+  delayed = 0;
   private readonly plan: LoadPlan;
   private readonly startedAt = performance.now();
   private readonly cpuBefore = process.cpuUsage();
-  /** How long it sent, and what went well in that time without its beginning. */
+  /** How long sending lasted, and the number of successes in that time after the warm-up. */
   private sendingMs = 0;
-  private steady = 0;
-  /** Lets the next request go out that waits for an answer to another one. */
-  private freed: () => void = () => undefined;
+  private steadySuccesses = 0;
+  /** Wakes the scheduler when a request finishes. */
+  private onSlotFree: () => void = () => undefined;
 
   constructor(plan: LoadPlan) {
     this.plan = plan;
@@ -72,27 +75,27 @@ export class LoadRun {
   }
 
   get succeeded(): number {
-    return this.ends.get("ok") ?? 0;
+    return this.results.get("ok") ?? 0;
   }
 
   get isInterrupted(): boolean {
     return this.plan.stopped.aborted;
   }
 
-  /** What goes well in a second, once all is warm; one request that hangs at the end doesn't count against it. */
+  /** Successes per second after the warm-up, ignoring stragglers after the end. */
   get rate(): number | undefined {
     const ms = this.sendingMs - WARM_UP * this.plan.ms;
-    return ms > 0 ? (1_000 * this.steady) / ms : undefined;
+    return ms > 0 ? (1_000 * this.steadySuccesses) / ms : undefined;
   }
 
-  /** Of all that were to be sent. */
+  /** Unsent requests count as failures. */
   get failedPercent(): number {
-    const all = this.answered + this.unsent;
+    const all = this.completed + this.unsent;
     return (100 * (all - this.succeeded)) / Math.max(1, all);
   }
 
   private get unsent(): number {
-    return this.ends.get(NOT_SENT) ?? 0;
+    return this.results.get(NOT_SENT) ?? 0;
   }
 
   takeRecent(): ReadonlyMap<string, Latencies> {
@@ -103,24 +106,24 @@ export class LoadRun {
 
   run(request: Request): Promise<void> {
     const { rate } = this.plan;
-    return rate === undefined ? this.runInTurns(request) : this.runAtRate(request, rate);
+    return rate === undefined ? this.runClosedLoop(request) : this.runAtRate(request, rate);
   }
 
   private get now(): number {
     return performance.now() - this.startedAt;
   }
 
-  /** Each sender sends when the answer to the one before is there, and keeps away for as long as a node asks it to. */
-  private async runInTurns(request: Request): Promise<void> {
+  /** Each sender waits for a response before its next request, and honours Retry-After. */
+  private async runClosedLoop(request: Request): Promise<void> {
     const { concurrency, ms, stopped } = this.plan;
     let next = 0;
     const send = async (): Promise<void> => {
       while (!stopped.aborted && this.now < ms) {
-        const wish = await this.send(request, next++, this.now);
-        const left = ms - this.now;
-        await pause(Math.min(wish, left), stopped);
-        // However long a node wants to be left alone, the run ends in time.
-        if (wish >= left) break;
+        const retryMs = await this.send(request, next++, this.now);
+        const remainingMs = ms - this.now;
+        await pause(Math.min(retryMs, remainingMs), stopped);
+        // A long Retry-After must not extend the run.
+        if (retryMs >= remainingMs) break;
       }
       this.endSending();
     };
@@ -129,75 +132,75 @@ export class LoadRun {
 
   private async runAtRate(request: Request, rate: number): Promise<void> {
     const { concurrency, ms, stopped } = this.plan;
-    const underWay = new Set<Promise<unknown>>();
-    const mistakes: unknown[] = [];
-    const until = ms + Math.min(LATE_MS, LATE_TIMES * ms);
-    for (let turn = 0; !stopped.aborted && mistakes.length === 0; turn++) {
+    const inFlight = new Set<Promise<unknown>>();
+    const errors: unknown[] = [];
+    const until = ms + Math.min(GRACE_MS, GRACE_FACTOR * ms);
+    for (let turn = 0; !stopped.aborted && errors.length === 0; turn++) {
       const dueAt = (turn * 1_000) / rate;
       if (dueAt >= ms) break;
       await pause(dueAt - this.now, stopped);
-      if (underWay.size >= concurrency) {
-        this.heldBack++;
+      if (inFlight.size >= concurrency) {
+        this.delayed++;
         await new Promise<void>((resolve) => {
-          this.freed = resolve;
+          this.onSlotFree = resolve;
         });
       }
-      // Whoever stopped it has broken off what was under way, too.
+      // An interruption also aborts the requests in flight.
       if (stopped.aborted) break;
       if (this.now >= until) {
-        this.ends.set(NOT_SENT, Math.ceil((ms * rate) / 1_000) - turn);
+        this.results.set(NOT_SENT, Math.ceil((ms * rate) / 1_000) - turn);
         break;
       }
       const sent = this.send(request, turn, dueAt)
-        .catch((error: unknown) => mistakes.push(error))
+        .catch((error: unknown) => errors.push(error))
         .finally(() => {
-          underWay.delete(sent);
-          this.freed();
+          inFlight.delete(sent);
+          this.onSlotFree();
         });
-      underWay.add(sent);
+      inFlight.add(sent);
     }
     this.endSending();
-    await Promise.all(underWay);
-    if (mistakes.length > 0) throw mistakes[0];
+    await Promise.all(inFlight);
+    if (errors.length > 0) throw errors[0];
   }
 
-  /** The first sender to end says how long all of them did what they could. */
+  /** The first sender to finish ends the period of full load. */
   private endSending(): void {
     if (this.sendingMs > 0) return;
     this.sendingMs = Math.min(this.now, this.plan.ms);
     const { user, system } = process.cpuUsage(this.cpuBefore);
-    this.ownCpuPercent = Math.round((user + system) / (MICROSECONDS_IN_A_PERCENT * this.now));
+    this.clientCpuPercent = Math.round((user + system) / (MICROSECONDS_IN_A_PERCENT * this.now));
   }
 
-  /** For how long the node wants to be left alone. */
+  /** Sends one request, records its result and returns the retry delay. */
   private async send(request: Request, turn: number, dueAt: number): Promise<number> {
-    // Timers leave out fractions of a millisecond: what goes out early isn't quicker for it.
+    // Timers can fire a fraction of a millisecond early.
     const from = Math.min(dueAt, this.now);
-    const end = await request(turn).catch(endOf);
-    const { code, retryMs } = typeof end === "string" ? { code: end, retryMs: 0 } : end;
-    // Nobody knows how that would have ended.
+    const result = await request(turn).catch(resultOfError);
+    const { code, retryMs } = typeof result === "string" ? { code: result, retryMs: 0 } : result;
+    // An aborted request has no result to count.
     if (code === "ABORTED") return 0;
-    this.ends.set(code, (this.ends.get(code) ?? 0) + 1);
-    this.answered++;
+    this.results.set(code, (this.results.get(code) ?? 0) + 1);
+    this.completed++;
     const { now } = this;
-    if (code === "ok" && now >= WARM_UP * this.plan.ms && now <= this.plan.ms) this.steady++;
-    if (code === "ok" || UNENDED.has(code)) this.time(this.plan.deedOf(turn), now - from);
+    if (code === "ok" && now >= WARM_UP * this.plan.ms && now <= this.plan.ms) this.steadySuccesses++;
+    if (code === "ok" || TIMEOUTS.has(code)) this.recordLatency(this.plan.actionOf(turn), now - from);
     return retryMs;
   }
 
-  private time(deed: string, ms: number): void {
-    for (const times of [this.latencies, this.recent]) {
-      const known = times.get(deed) ?? new Latencies(this.plan.limits);
-      times.set(deed, known);
-      known.add(ms);
+  private recordLatency(action: string, ms: number): void {
+    for (const byAction of [this.latencies, this.recent]) {
+      const histogram = byAction.get(action) ?? new Latencies(this.plan.limits);
+      byAction.set(action, histogram);
+      histogram.add(ms);
     }
   }
 }
 
-/** What a node refuses is a result; anything else is a mistake of this program. */
-function endOf(error: unknown): { readonly code: End; readonly retryMs: number } {
-  if (error instanceof ApiProblem)
-    return { code: error.code, retryMs: error.isPassing ? (error.retryAfterMs ?? BUSY_MS) : 0 };
-  if (error instanceof ClientError) return { code: error.code, retryMs: BUSY_MS };
+/** API and client errors are results. Anything else is an internal error. */
+function resultOfError(error: unknown): { readonly code: RequestResult; readonly retryMs: number } {
+  if (error instanceof ApiError)
+    return { code: error.code, retryMs: error.isRetryable ? (error.retryAfterMs ?? DEFAULT_RETRY_MS) : 0 };
+  if (error instanceof ClientError) return { code: error.code, retryMs: DEFAULT_RETRY_MS };
   throw error;
 }

@@ -16,10 +16,10 @@ import {
 const ZERO = "00".repeat(32);
 const HORIZON = "1800000000000000000";
 
-/** A key that has no account here: of this seed. */
-export const STRANGER_SEED = "01".repeat(32);
-const STRANGER = bytesToHex(
-  signerOf(keyFromSeed(Uint8Array.from(Buffer.from(STRANGER_SEED, "hex")))).publicKey,
+/** The seed of a key that has no account. */
+export const UNREGISTERED_SEED = "01".repeat(32);
+const UNREGISTERED_KEY = bytesToHex(
+  signerOf(keyFromSeed(Uint8Array.from(Buffer.from(UNREGISTERED_SEED, "hex")))).publicKey,
 );
 
 interface Entry {
@@ -29,15 +29,15 @@ interface Entry {
 }
 
 export interface StubOptions {
-  /** A network's folder: its ledger is one file, which all of its nodes append to. */
+  /** The ledger is one file in this directory, shared by all stub nodes. */
   readonly directory: string;
   readonly chainId: string;
   readonly peers: number;
 }
 
-/** An API as a node's, over a file: a transaction a block, final as soon as it is written. For tests of commands. */
+/** A fake node API for command tests. Each transaction is one block and is final immediately. */
 export function stubApi(options: StubOptions): Server {
-  return createServer((request, response) => void answer(options, request, response));
+  return createServer((request, response) => void handle(options, request, response));
 }
 
 function ledgerFile({ directory }: StubOptions): string {
@@ -60,8 +60,8 @@ function entryOf(hex: string): Entry {
 function readEntry(hex: string): Entry {
   const bytes = Uint8Array.from(Buffer.from(hex, "hex"));
   const [described, read] = [describeTransaction(bytes), readTransaction(bytes)];
-  if (isRejection(described) || isRejection(read)) throw new Error("the stub holds what is no transaction");
-  const { sender, ops } = described.content as object as Entry;
+  if (isRejection(described) || isRejection(read)) throw new Error("invalid transaction in the stub ledger");
+  const { sender, ops } = described.body as object as Entry;
   return { txid: bytesToHex(read.txid), sender, ops };
 }
 
@@ -107,26 +107,26 @@ function blockOf(options: StubOptions, height: number) {
   };
 }
 
-function found(options: StubOptions, txid: string) {
+function findTransaction(options: StubOptions, txid: string) {
   const at = linesOf(options).findIndex((it) => entryOf(it).txid === txid);
   return at < 0 ? undefined : { txid, status: "ok", height: at + 1 };
 }
 
-function problem(response: ServerResponse, status: number, code: string): void {
+function sendError(response: ServerResponse, status: number, code: string): void {
   response.writeHead(status, { "content-type": "application/problem+json" });
-  response.end(JSON.stringify({ code, title: `the stub says ${code}` }));
+  response.end(JSON.stringify({ code, title: `stub error ${code}` }));
 }
 
-async function answer(
+async function handle(
   options: StubOptions,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const pieces: Uint8Array[] = [];
-  for await (const piece of request) pieces.push(piece);
-  const json = route(options, request.url ?? "", Buffer.concat(pieces));
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of request) chunks.push(chunk);
+  const json = route(options, request.url ?? "", Buffer.concat(chunks));
   if (typeof json === "number")
-    return problem(response, json, json === 404 ? "RECORD_UNKNOWN" : "BAD_SIGNATURE");
+    return sendError(response, json, json === 404 ? "RECORD_NOT_FOUND" : "BAD_SIGNATURE");
   if (typeof json === "string") response.writeHead(200, { "content-type": "text/event-stream" }).end(json);
   else response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(json));
 }
@@ -154,7 +154,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
         },
       };
     case "transactions":
-      return body.length > 0 ? submit(options, body) : looked(options, name);
+      return body.length > 0 ? submit(options, body) : getTransaction(options, name);
     case "blocks": {
       if (name !== "") return { ...blockOf(options, Number(name)), transactions: [] };
       return { items: linesOf(options).map((_, at) => blockOf(options, at + 1)) };
@@ -165,14 +165,14 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
     }
     case "participants": {
       if (name.startsWith("acct1")) return name === ACCOUNT ? 404 : { ...participantOf(ZERO), id: name };
-      return /^[0-9a-f]{64}$/.test(name) && name !== STRANGER ? participantOf(name) : 404;
+      return /^[0-9a-f]{64}$/.test(name) && name !== UNREGISTERED_KEY ? participantOf(name) : 404;
     }
     case "validators": {
       const record = { participant: ACCOUNT, status: "ACTIVE", since: "1" };
       return { epoch: 0, items: [{ key: ZERO, isInSet: true, record }] };
     }
     case "peers":
-      return { items: [PEER], bans: [{ who: "192.0.2.7", why: "GREETING", until: HORIZON }] };
+      return { items: [PEER], bans: [{ target: "192.0.2.7", reason: "GREETING", until: HORIZON }] };
     case "clocks":
       return { uncertainty: 900, items: [{ key: ZERO, offset: -42, measuredAt: HORIZON }] };
     case "events":
@@ -182,16 +182,16 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
   }
 }
 
-/** Whoever has a key has an account here, which is named by the key. */
+/** Every key has an account, whose id is derived from the key. */
 function participantOf(key: string): object {
   const id = idToText("acct", toId("acct", Uint8Array.from(Buffer.from(key.slice(0, 40), "hex"))));
   const lists = { roles: [], affiliates: [], delegates: [] };
-  const counts = { openObjects: 0, sessionGeneration: 0, balances: 0, ties: 0 };
+  const counts = { openObjects: 0, sessionGeneration: 0, balances: 0, dependents: 0 };
   return { id, record: { legalDigest: ZERO, country: "DE", key, status: "VERIFIED", ...lists, ...counts } };
 }
 
-function looked(options: StubOptions, txid: string): object | number {
-  const known = found(options, txid);
+function getTransaction(options: StubOptions, txid: string): object | number {
+  const known = findTransaction(options, txid);
   const timestamps = [{ lane: ZERO, timestamp: "1799999999999000000" }];
   return known === undefined ? 404 : { ...known, index: 0, time: HORIZON, timestamps, events: [] };
 }
@@ -203,19 +203,20 @@ function countOf(body: Buffer, currency: string): number {
 function submit(options: StubOptions, body: Buffer): object | number {
   const read = readTransaction(Uint8Array.from(body));
   if (isRejection(read)) return 422;
-  // Of the one currency nobody has anything, and of the other there are two.
+  // Transfers in NONE always fail, and only two in FEW succeed.
   if (countOf(body, "NONE") > 0) return 422;
   const spent = linesOf(options).map((line) => countOf(Buffer.from(line, "hex"), "FEW"));
   if (countOf(body, "FEW") > 0 && spent.filter((count) => count > 0).length >= 2) return 422;
   const txid = bytesToHex(read.txid);
-  if (found(options, txid) === undefined) appendFileSync(ledgerFile(options), `${body.toString("hex")}\n`);
-  return found(options, txid) ?? 422;
+  if (findTransaction(options, txid) === undefined)
+    appendFileSync(ledgerFile(options), `${body.toString("hex")}\n`);
+  return findTransaction(options, txid) ?? 422;
 }
 
-/** The id of an account that is nobody's. */
+/** An account id with no participant record. */
 export const ACCOUNT = "acct1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqmy2f2x";
 
-/** What a hostile server would have a terminal do. */
+/** The address contains a terminal escape sequence, as a malicious node might send. */
 const PEER = {
   ...{ key: ZERO, address: "\u001b[2Jgone", direction: "inbound", since: "1", bytesIn: 1, bytesOut: 2 },
   ...{ framesIn: 3, framesOut: 4, queuedBytes: 5, framesDropped: 6, score: 60 },

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { stubApi } from "./stub-api.ts";
 
-/** The node's program as its interface says it is (N-11), with the stub of an API: what is started in tests of commands. */
+/** A fake node binary for command tests. It has the real command line (N-11) and serves the stub API. */
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {

@@ -5,21 +5,21 @@ import { fileURLToPath } from "node:url";
 import { type Io, run } from "../../src/index.ts";
 import { stubApi } from "./stub-api.ts";
 
-export interface Ran {
+export interface RunResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-export interface Circumstances {
+export interface RunOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly input?: string;
-  /** What a person types where there is one. */
+  /** Responses to passphrase prompts, in order. */
   readonly typed?: readonly string[];
   readonly interrupted?: AbortSignal;
 }
 
-/** A folder of one test, with a node's API beside it, and commands that are run in this process. */
+/** Runs commands in-process, with a temporary directory and a stub node API. */
 export class TestUser {
   readonly directory = mkdtempSync(join(tmpdir(), "touchmark-cli-"));
   readonly questions: string[] = [];
@@ -29,8 +29,8 @@ export class TestUser {
     peers: 3,
   });
   private url = "";
-  /** What a test leaves running ends with it. */
-  private readonly over = new AbortController();
+  /** Aborts commands that are still running when the test ends. */
+  private readonly stopped = new AbortController();
   private readonly runs = new Set<Promise<number>>();
 
   async start(): Promise<this> {
@@ -41,23 +41,23 @@ export class TestUser {
   }
 
   async stop(): Promise<void> {
-    this.over.abort();
+    this.stopped.abort();
     await Promise.allSettled(this.runs);
     this.server.closeAllConnections();
     await new Promise((resolve) => this.server.close(resolve));
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  run(...argv: readonly string[]): Promise<Ran> {
+  run(...argv: readonly string[]): Promise<RunResult> {
     return this.runIn({}, ...argv);
   }
 
   async runIn(
-    { env = {}, input = "", typed = [], interrupted }: Circumstances,
+    { env = {}, input = "", typed = [], interrupted }: RunOptions,
     ...argv: readonly string[]
-  ): Promise<Ran> {
+  ): Promise<RunResult> {
     let [out, err] = ["", ""];
-    const answers = [...typed];
+    const replies = [...typed];
     const io: Io = {
       out: (text) => {
         out += text;
@@ -69,12 +69,15 @@ export class TestUser {
       homeDirectory: this.directory,
       isTerminal: false,
       readInput: () => Promise.resolve(Buffer.from(input)),
-      askHidden: (question) => {
+      promptHidden: (question) => {
         this.questions.push(question);
-        return Promise.resolve(answers.shift());
+        return Promise.resolve(replies.shift());
       },
-      nodeProgram: fileURLToPath(new URL("./stub-node.ts", import.meta.url)),
-      interrupted: AbortSignal.any([this.over.signal, ...(interrupted === undefined ? [] : [interrupted])]),
+      nodeBinary: fileURLToPath(new URL("./stub-node.ts", import.meta.url)),
+      interrupted: AbortSignal.any([
+        this.stopped.signal,
+        ...(interrupted === undefined ? [] : [interrupted]),
+      ]),
     };
     const running = run(argv, io);
     this.runs.add(running);

@@ -12,61 +12,61 @@ import {
   portableVerifier,
 } from "@touchmark/core";
 import { genesisSchema, initialStateOf, type Keyspace, storeKey } from "@touchmark/state";
-import type { ProofAnswer, SetChangesAnswer } from "../api-answers.ts";
-import { ClientError } from "../client-error.ts";
-import { type LightPorts, TrustedSet, type TrustPoint } from "./trusted-set.ts";
+import type { ProofResponse, SetChangesResponse } from "../api-schemas.ts";
+import { ClientError } from "../errors.ts";
+import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
 
-/** What it asks of a node; `Api` is one. */
+/** The part of `Api` that a light client uses. */
 export interface LightSource {
   readonly url: string;
-  setChanges(from: Epoch): Promise<SetChangesAnswer>;
-  proof(key: Uint8Array): Promise<ProofAnswer>;
+  setChanges(from: Epoch): Promise<SetChangesResponse>;
+  proof(key: Uint8Array): Promise<ProofResponse>;
 }
 
-/** A leaf of a final state. */
+/** A verified entry of a final state. */
 export interface Proven<V> {
-  /** None: it was proven that there is none. */
+  /** Undefined if the entry is proven not to exist. */
   readonly value: V | undefined;
   readonly height: number;
 }
 
-export const PORTABLE: LightPorts = { hasher: portableHasher, verifier: portableVerifier };
+export const PORTABLE_CRYPTO: LightCrypto = { hasher: portableHasher, verifier: portableVerifier };
 
-/** More changes than a chain can have had: a node that gives more goes round in a circle. */
+/** Stops a malicious node from serving validator set changes forever. */
 const CHANGES_MAX = 100_000;
 
-/** L-20: the set with which a chain begins, of the genesis file as it is parsed. */
-export function trustGenesis(json: unknown, ports: LightPorts = PORTABLE): TrustPoint {
+/** L-20: derives the initial trust point from parsed genesis.json. */
+export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO): TrustPoint {
   const genesis = fromJson(genesisSchema, json);
-  if (isRejection(genesis)) throw new ClientError("GENESIS_INVALID", { at: "genesis", what: `${genesis}` });
-  const start = initialStateOf({ ...ports, isRegistrableKey }, encode(genesisSchema, genesis));
-  if (isRejection(start)) throw new ClientError("GENESIS_INVALID", { at: "genesis", what: `${start}` });
+  if (isRejection(genesis)) throw new ClientError("GENESIS_INVALID", "genesis", `${genesis}`);
+  const start = initialStateOf({ ...crypto, isRegistrableKey }, encode(genesisSchema, genesis));
+  if (isRejection(start)) throw new ClientError("GENESIS_INVALID", "genesis", `${start}`);
   return { chainId: start.chainId, epoch: Epoch.of(0), validators: start.validators.filter(isValidatorKey) };
 }
 
-/** N-87: reads the state of a chain through a node that it doesn't trust. */
+/** N-87: reads verified state through an untrusted node. */
 export class LightClient {
   private readonly source: LightSource;
   private readonly hasher: Hasher;
   private readonly set: TrustedSet;
 
-  constructor(source: LightSource, trusted: TrustPoint, ports: LightPorts = PORTABLE) {
+  constructor(source: LightSource, trusted: TrustPoint, crypto: LightCrypto = PORTABLE_CRYPTO) {
     this.source = source;
-    this.hasher = ports.hasher;
-    this.set = new TrustedSet(trusted, ports);
+    this.hasher = crypto.hasher;
+    this.set = new TrustedSet(trusted, crypto);
   }
 
-  /** To be stored, and handed in again: then only later changes are followed. */
+  /** Store this and pass it to the next client, which then follows only newer validator set changes. */
   get trusted(): TrustPoint {
     return this.set.trusted;
   }
 
-  /** What digests of this chain are made with. */
+  /** The context needed to compute this chain's digests. */
   get chain(): { readonly chainId: string; readonly hasher: Hasher } {
     return { chainId: this.trusted.chainId, hasher: this.hasher };
   }
 
-  /** Follows the changes of the set up to now. */
+  /** Follows all validator set changes up to the present. */
   async followSet(): Promise<void> {
     for (let count = 0; count < CHANGES_MAX; ) {
       const { items } = await this.source.setChanges(this.trusted.epoch);
@@ -74,36 +74,38 @@ export class LightClient {
       for (const change of items) this.follow(change);
       count += items.length;
     }
-    throw this.refused("more changes of the set than there can be");
+    throw this.unproven("too many validator set changes");
   }
 
-  /** One leaf, proven: what no validator's signature leads to is an error, and never an answer. */
+  /** Reads and verifies one state entry. Throws UNPROVEN if the proof does not verify. */
   async read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
-    const { value: bytes, height } = await this.readLeaf(storeKey(space, key));
+    const { value: bytes, height } = await this.readEntry(storeKey(space, key));
     if (bytes === undefined) return { value: undefined, height };
     const value = decode(space.value, bytes);
     if (isRejection(value))
-      throw this.refused(`${space.name}: ${value}: this program may be older than the chain`);
+      throw this.unproven(
+        `cannot decode a ${space.name} entry (${value}); this client may be older than the chain`,
+      );
     return { value, height };
   }
 
-  /** The same by the leaf's key in the store, and its value as the store has it. */
-  async readLeaf(key: Uint8Array): Promise<Proven<Uint8Array>> {
-    const answer = await this.source.proof(key);
-    if (!equalBytes(answer.key, key)) throw this.refused("the proof of another leaf");
-    // The set may have changed since; then its changes come first.
-    if (answer.finality.epoch > this.trusted.epoch) await this.followSet();
-    const verified = this.set.verifyLeaf(answer);
-    if (isRejection(verified)) throw this.refused(`${verified}`);
-    return { value: answer.value, height: answer.height };
+  /** Like `read`, but with a raw store key and a raw value. */
+  async readEntry(key: Uint8Array): Promise<Proven<Uint8Array>> {
+    const response = await this.source.proof(key);
+    if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
+    // The validator set may have changed since the trusted epoch.
+    if (response.finality.epoch > this.trusted.epoch) await this.followSet();
+    const verified = this.set.verifyEntry(response);
+    if (isRejection(verified)) throw this.unproven(`${verified}`);
+    return { value: response.value, height: response.height };
   }
 
   private follow(change: SetChange): void {
     const followed = this.set.follow(change);
-    if (isRejection(followed)) throw this.refused(`${followed}`);
+    if (isRejection(followed)) throw this.unproven(`${followed}`);
   }
 
-  private refused(what: string): ClientError {
-    return new ClientError("UNPROVEN", { at: this.source.url, what });
+  private unproven(detail: string): ClientError {
+    return new ClientError("UNPROVEN", this.source.url, detail);
   }
 }

@@ -1,65 +1,65 @@
 /**
- * N-122: a leaf with all that leads to it from the chain's beginning: whoever has the file and the genesis needs no node
- * to find out whether it is true.
+ * N-122: proof files. A proof file holds a state entry, its Merkle proof and every validator set change since
+ * genesis, so it can be verified offline with only the genesis file.
  */
 import { type SetChange, setChange } from "@touchmark/consensus";
 import { Epoch, fromJson, isRejection, type Json, list, text, toJson, tuple } from "@touchmark/core";
-import { proofAnswer } from "../api-answers.ts";
-import { ClientError } from "../client-error.ts";
-import { type LeafText, leafText } from "../leaves.ts";
-import { type LightSource, PORTABLE } from "./light-client.ts";
-import { type LightPorts, TrustedSet, type TrustPoint } from "./trusted-set.ts";
+import { proofResponse } from "../api-schemas.ts";
+import { ClientError } from "../errors.ts";
+import { describeEntry, type EntryDescription } from "../state-entries.ts";
+import { type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
+import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
 
-/** As many as a file of a few hundred megabytes holds: more would go round in a circle. */
+/** Bounds the file at a few hundred megabytes. */
 const CHANGES_MAX = 10_000;
 
 const proofFile = tuple({
   chainId: text(1, 64),
-  /** Each set signs the next one. */
+  /** Each validator set signs its successor. */
   changes: list(setChange, 0, CHANGES_MAX),
-  leaf: proofAnswer,
+  entry: proofResponse,
 });
 
-export interface ProvenLeaf extends LeafText {
+export interface ProvenEntry extends EntryDescription {
   readonly chainId: string;
   readonly height: number;
 }
 
-/** What a node gives of the leaf; it says nothing before it is verified. */
+/** Builds a proof file from a node's responses, without verifying it. */
 export async function fetchProof(source: LightSource, chainId: string, key: Uint8Array): Promise<Json> {
-  const leaf = await source.proof(key);
+  const entry = await source.proof(key);
   const changes: SetChange[] = [];
   for (let from = Epoch.of(0); changes.length < CHANGES_MAX; ) {
     const { items } = await source.setChanges(from);
     const last = items.at(-1);
-    // What came after the leaf's own epoch would only lead past it.
-    const before = items.filter((it) => it.finality.epoch < leaf.finality.epoch);
-    changes.push(...before);
-    if (last === undefined || before.length < items.length) break;
+    // Changes from the entry's epoch onwards are not needed.
+    const earlier = items.filter((it) => it.finality.epoch < entry.finality.epoch);
+    changes.push(...earlier);
+    if (last === undefined || earlier.length < items.length) break;
     from = Epoch.of(last.finality.epoch + 1);
   }
-  return toJson(proofFile, { chainId, changes, leaf });
+  return toJson(proofFile, { chainId, changes, entry });
 }
 
-/** What the file proves to whoever trusts this point; what it doesn't prove is an error. */
+/** Verifies a proof file against a trust point and returns its entry. Throws UNPROVEN on failure. */
 export function verifyProofFile(
   trusted: TrustPoint,
   json: unknown,
-  ports: LightPorts = PORTABLE,
-): ProvenLeaf {
-  const unproven = (what: string) => new ClientError("UNPROVEN", { at: "the proof", what });
+  crypto: LightCrypto = PORTABLE_CRYPTO,
+): ProvenEntry {
+  const unproven = (detail: string) => new ClientError("UNPROVEN", "proof file", detail);
   const file = fromJson(proofFile, json);
-  if (isRejection(file)) throw unproven(`it is none: ${file}`);
-  const { chainId, changes, leaf } = file;
-  if (chainId !== trusted.chainId) throw unproven(`it is of ${chainId}, not of ${trusted.chainId}`);
-  const set = new TrustedSet(trusted, ports);
+  if (isRejection(file)) throw unproven(`invalid format: ${file}`);
+  const { chainId, changes, entry } = file;
+  if (chainId !== trusted.chainId) throw unproven(`it is for chain ${chainId}, expected ${trusted.chainId}`);
+  const set = new TrustedSet(trusted, crypto);
   for (const change of changes) {
-    // A point that is newer than the genesis has some of them behind it.
+    // A trust point later than genesis already includes the earlier changes.
     if (change.finality.epoch < set.trusted.epoch) continue;
     const followed = set.follow(change);
     if (isRejection(followed)) throw unproven(`${followed}`);
   }
-  const verified = set.verifyLeaf(leaf);
+  const verified = set.verifyEntry(entry);
   if (isRejection(verified)) throw unproven(`${verified}`);
-  return { ...leafText(leaf.key, leaf.value), chainId, height: leaf.height };
+  return { ...describeEntry(entry.key, entry.value), chainId, height: entry.height };
 }

@@ -1,17 +1,16 @@
 /**
- * N-86: what a light client believes, and how it comes to believe more.
+ * N-86: the validator set that a light client trusts. It starts from a genesis or from a stored trust point.
  *
- * It begins with a set of validators that its user trusts: that of a genesis, or one that an earlier run came to.
- * upon a certificate of finality: q of the trusted set must have signed it, each once
- * upon a change of the set: the certificate names the next set, and q of the old one have signed that
- * upon a leaf with its proof: the proof must lead to the state root that a good certificate signs
+ * - A finality certificate is valid if a quorum of distinct trusted validators signed it.
+ * - A set change is valid if a valid certificate contains the hash of the new set.
+ * - A state entry is valid if its proof leads to the state root in a valid certificate.
  *
- * A set that isn't changed signs in later epochs too, so epochs without a change need no step.
+ * A set stays in office until it changes, so epochs without a change need no step.
  */
 import {
   Committee,
   type FinalityCertificate,
-  isSet,
+  isValidatorSet,
   MessageVerifier,
   type SetChange,
   VALIDATORS_MAX,
@@ -35,17 +34,17 @@ import {
 } from "@touchmark/core";
 import { type ProofCode, type StateProof, toStateRoot, verifyProof } from "@touchmark/state";
 
-/** What a program stores between its runs; it is as good as the place where it stands. */
+/** What a client stores between runs. It is only as trustworthy as its storage. */
 export const trustPoint = tuple({
   chainId: text(1, 64),
-  /** The first epoch of the set. */
+  /** The set's first epoch. */
   epoch: Epoch.schema,
-  /** Keys, ascending. */
+  /** Public keys in ascending order. */
   validators: list(validatorKey, 1, VALIDATORS_MAX),
 });
 export type TrustPoint = ValueOf<typeof trustPoint>;
 
-export interface LightPorts {
+export interface LightCrypto {
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
 }
@@ -53,15 +52,15 @@ export interface LightPorts {
 export type LightCode =
   | VerifyCode
   | ProofCode
-  /** The certificate is of an epoch before the trusted set's. */
+  /** The certificate predates the trusted set. */
   | "FINALITY_OLD"
-  /** The set isn't the one that the certificate names. */
-  | "SET_OTHER"
-  /** The certificate is of another height or state than the answer says. */
-  | "FINALITY_OTHER";
+  /** The set does not match the hash in the certificate. */
+  | "SET_MISMATCH"
+  /** The certificate's height or state root does not match the response. */
+  | "FINALITY_MISMATCH";
 
-/** A leaf of the store, or that there is none, as a node gives it. */
-export interface LeafClaim {
+/** A node's unverified claim that a key has this value, or has none. */
+export interface EntryClaim {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
   readonly height: Height;
@@ -71,23 +70,23 @@ export interface LeafClaim {
 }
 
 export class TrustedSet {
-  private readonly ports: LightPorts;
+  private readonly crypto: LightCrypto;
   private point: TrustPoint;
 
-  constructor(point: TrustPoint, ports: LightPorts) {
+  constructor(point: TrustPoint, crypto: LightCrypto) {
     this.point = point;
-    this.ports = ports;
+    this.crypto = crypto;
   }
 
   get trusted(): TrustPoint {
     return this.point;
   }
 
-  /** Whether q of the trusted set have signed it. */
-  judge(finality: FinalityCertificate): Result<true, LightCode> {
+  /** Checks that a quorum of the trusted set signed the certificate. */
+  verifyFinality(finality: FinalityCertificate): Result<true, LightCode> {
     const { chainId, epoch: since, validators } = this.point;
     if (finality.epoch < since) return reject("FINALITY_OLD", { epoch: finality.epoch, since });
-    const { hasher, verifier } = this.ports;
+    const { hasher, verifier } = this.crypto;
     const committeeOf = (epoch: Epoch) => new Committee(epoch, validators);
     const verified = new MessageVerifier({ chainId, hasher }, committeeOf, verifier).verify({
       kind: "finality",
@@ -96,26 +95,27 @@ export class TrustedSet {
     return isRejection<VerifyCode>(verified) ? verified : true;
   }
 
-  /** From here on the next set is the trusted one. What is refused changes nothing. */
+  /** Advances to the next validator set. A rejected change has no effect. */
   follow({ finality, validators }: SetChange): Result<true, LightCode> {
-    const judged = this.judge(finality);
-    if (isRejection<LightCode>(judged)) return judged;
+    const verified = this.verifyFinality(finality);
+    if (isRejection<LightCode>(verified)) return verified;
     const { chainId } = this.point;
     const { epoch, nextValidatorsHash } = finality;
-    const hash = validatorsHash({ chainId, hasher: this.ports.hasher }, epoch, validators);
-    if (!isSet(validators) || !equalBytes(hash, nextValidatorsHash)) return reject("SET_OTHER", { epoch });
+    const hash = validatorsHash({ chainId, hasher: this.crypto.hasher }, epoch, validators);
+    if (!isValidatorSet(validators) || !equalBytes(hash, nextValidatorsHash))
+      return reject("SET_MISMATCH", { epoch });
     this.point = { chainId, epoch: Epoch.of(epoch + 1), validators };
     return true;
   }
 
-  /** That the state of a final height has this value under this key, or none. */
-  verifyLeaf(claim: LeafClaim): Result<true, LightCode> {
+  /** Verifies an inclusion or absence proof against a final state root. */
+  verifyEntry(claim: EntryClaim): Result<true, LightCode> {
     const { key, value, height, stateRoot, proof, finality } = claim;
     if (finality.height !== height || !equalBytes(finality.stateRoot, stateRoot))
-      return reject("FINALITY_OTHER", { height });
-    const judged = this.judge(finality);
-    if (isRejection<LightCode>(judged)) return judged;
-    const proven = verifyProof(this.ports.hasher, toStateRoot(finality.stateRoot), { key, value }, proof);
+      return reject("FINALITY_MISMATCH", { height });
+    const verified = this.verifyFinality(finality);
+    if (isRejection<LightCode>(verified)) return verified;
+    const proven = verifyProof(this.crypto.hasher, toStateRoot(finality.stateRoot), { key, value }, proof);
     return isRejection<ProofCode>(proven) ? proven : true;
   }
 }

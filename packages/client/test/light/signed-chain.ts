@@ -13,58 +13,60 @@ import { keyFromSeed, signerOf } from "../../src/index.ts";
 
 export const CHAIN = { chainId: "mint-0123456789abcdef", hasher: nativeHasher };
 
-export interface Seat {
+export interface TestValidator {
   readonly key: ValidatorKey;
   readonly signer: Signer;
 }
 
-/** Validators of these numbers, in the order of their keys. */
-export function seatsOf(...numbers: readonly number[]): readonly Seat[] {
-  const seats = numbers.map((number) => {
+/** Creates validators from these seed numbers, sorted by key. */
+export function validatorsOf(...numbers: readonly number[]): readonly TestValidator[] {
+  const validators = numbers.map((number) => {
     const signer = signerOf(keyFromSeed(new Uint8Array(32).fill(number)));
     return { key: must(isValidatorKey(signer.publicKey) ? signer.publicKey : undefined, "a key"), signer };
   });
-  return seats.sort((a, b) => Buffer.compare(a.key, b.key));
+  return validators.sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
-export function keysOf(seats: readonly Seat[]): readonly ValidatorKey[] {
-  return seats.map((it) => it.key);
+export function keysOf(validators: readonly TestValidator[]): readonly ValidatorKey[] {
+  return validators.map((it) => it.key);
 }
 
-interface Certified {
+interface CertificateOptions {
   readonly epoch: number;
   readonly height: number;
-  readonly by: readonly Seat[];
-  /** Places in the set; the first q of them where nothing else is said. */
-  readonly places?: readonly number[];
-  readonly next?: readonly Seat[];
+  readonly by: readonly TestValidator[];
+  /** Which validators sign. The default is the first quorum. */
+  readonly signerIndexes?: readonly number[];
+  readonly next?: readonly TestValidator[];
   readonly stateRoot?: Digest;
   readonly chain?: typeof CHAIN;
 }
 
-export function certify({ by, chain = CHAIN, ...of }: Certified): FinalityCertificate {
-  const epoch = Epoch.of(of.epoch);
-  const nothing = toDigest(new Uint8Array(32));
+export function certify({ by, chain = CHAIN, ...options }: CertificateOptions): FinalityCertificate {
+  const epoch = Epoch.of(options.epoch);
+  const zeroDigest = toDigest(new Uint8Array(32));
   const body = {
     epoch,
-    height: Height.of(of.height),
-    digest: nothing,
-    blockHash: nothing,
-    stateRoot: of.stateRoot ?? nothing,
-    nextValidatorsHash: validatorsHash(chain, epoch, keysOf(of.next ?? by)),
+    height: Height.of(options.height),
+    digest: zeroDigest,
+    blockHash: zeroDigest,
+    stateRoot: options.stateRoot ?? zeroDigest,
+    nextValidatorsHash: validatorsHash(chain, epoch, keysOf(options.next ?? by)),
     liveHash: undefined,
   };
   const digest = finalDigest(chain, body);
   const quorum = Math.ceil((by.length + Math.floor((by.length - 1) / 3) + 1) / 2);
-  const places = of.places ?? Array.from({ length: quorum }, (_, i) => i);
-  const signers = places.map((place) => {
-    const signature = must(by[place], "a seat").signer.sign(digest);
-    if (!isValidatorIndex(place)) throw new Error("a place in the set");
-    return { validator: place, signature };
+  const signerIndexes = options.signerIndexes ?? Array.from({ length: quorum }, (_, i) => i);
+  const signers = signerIndexes.map((index) => {
+    const signature = must(by[index], "validator").signer.sign(digest);
+    if (!isValidatorIndex(index)) throw new Error("invalid validator index");
+    return { validator: index, signature };
   });
   return { ...body, signers };
 }
 
-export function changeOf(of: Certified & { readonly next: readonly Seat[] }): SetChange {
-  return { finality: certify(of), validators: keysOf(of.next) };
+export function changeOf(
+  options: CertificateOptions & { readonly next: readonly TestValidator[] },
+): SetChange {
+  return { finality: certify(options), validators: keysOf(options.next) };
 }

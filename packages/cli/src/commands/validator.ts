@@ -1,0 +1,51 @@
+import { bytesToHex, idToText, op, Statements, signerOf } from "@touchmark/client";
+import type { Command } from "commander";
+import { CliError, EXIT } from "../common/errors.ts";
+import { subcommand, withExample } from "../common/flags.ts";
+import type { Session, SessionOf } from "../common/session.ts";
+import {
+  resolveActor,
+  type SubmitFlags,
+  signAndSubmit,
+  withSigningFlags,
+  withTransactionFlags,
+} from "./operations.ts";
+
+/** N-66: proves possession of the validator key in a node's home directory. */
+
+async function proveValidatorKey(session: Session, file: string, options: SubmitFlags) {
+  const { chainId, by } = await resolveActor(session, options);
+  const signer = signerOf(await session.keys.readFile(file));
+  return { by, key: signer.publicKey, proof: new Statements(chainId).validatorKey(signer, by) };
+}
+
+export function addValidatorCommands(program: Command, sessionOf: SessionOf): void {
+  const validator = subcommand(program, "validator");
+  withExample(
+    withSigningFlags(validator.command("proof <key-file>")),
+    "validator proof node/config/validator_key.json --as operator",
+  )
+    .description("Print the key and proof of possession for a proposal to add your validator")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
+      const session = sessionOf(command);
+      const { by, key, proof } = await proveValidatorKey(session, file, options);
+      const fields = { participant: idToText("acct", by), key: bytesToHex(key), proof: bytesToHex(proof) };
+      session.out.record(fields);
+    });
+  withExample(
+    withTransactionFlags(validator.command("replace <key-file>")),
+    "validator replace node/config/validator_key.json --as operator",
+  )
+    .description("Rotate your validator to the key of a new or recovered node")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
+      const session = sessionOf(command);
+      const { by, key: newKey, proof } = await proveValidatorKey(session, file, options);
+      const { items } = await session.api.validators();
+      const current = items.find((it) => it.isInSet && bytesToHex(it.record.participant) === bytesToHex(by));
+      if (current === undefined) {
+        const advice = "Run `touchmark validators` to list them, or choose another key with --as.";
+        throw new CliError("NO_VALIDATOR", EXIT.notFound, `${idToText("acct", by)} has no validator`, advice);
+      }
+      await signAndSubmit(session, op("validator.rotate", { key: current.key, newKey, proof }), options);
+    });
+}

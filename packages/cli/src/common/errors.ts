@@ -1,0 +1,92 @@
+import { ApiError, ClientError, type ClientErrorCode } from "@touchmark/client";
+import { KeyFileError } from "@touchmark/client/native";
+
+/** N-91: exit codes. They are documented in docs/guide/cli.md. */
+export const EXIT = {
+  ok: 0,
+  internal: 1,
+  /** An unknown command or an invalid argument. */
+  usage: 2,
+  /** The transaction was rejected, refused or expired. */
+  refused: 3,
+  /** No node gave a valid response. */
+  unreachable: 4,
+  /** The transaction's outcome is not known yet. */
+  pending: 5,
+  notFound: 6,
+  /** A problem with a key file or its passphrase. */
+  key: 7,
+  /** The devnet failed to start, or one of its nodes exited. */
+  network: 8,
+  /** A response failed verification. */
+  unproven: 9,
+  /** A load test missed a target. */
+  missed: 10,
+} as const;
+
+export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
+
+/** An expected failure, printed as a code, a message and advice. */
+export class CliError extends Error {
+  override readonly name = "CliError";
+  readonly code: string;
+  readonly exit: ExitCode;
+  /** What to do next. */
+  readonly advice: string;
+
+  constructor(code: string, exit: ExitCode, message: string, advice: string, cause?: unknown) {
+    super(message, { cause });
+    this.code = code;
+    this.exit = exit;
+    this.advice = advice;
+  }
+}
+
+export function usageError(message: string, advice: string, cause?: unknown): CliError {
+  return new CliError("USAGE", EXIT.usage, message, advice, cause);
+}
+
+const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
+  NODE_UNREACHABLE: EXIT.unreachable,
+  NODE_TIMEOUT: EXIT.unreachable,
+  RESPONSE_MALFORMED: EXIT.unreachable,
+  RESPONSE_TOO_LARGE: EXIT.unreachable,
+  ADDRESS_INVALID: EXIT.usage,
+  OPERATION_INVALID: EXIT.usage,
+  TRANSACTION_INVALID: EXIT.usage,
+  OUTCOME_PENDING: EXIT.pending,
+  FEED_GAP: EXIT.unreachable,
+  UNPROVEN: EXIT.unproven,
+  GENESIS_INVALID: EXIT.usage,
+  ABORTED: EXIT.unreachable,
+};
+
+const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
+  NODE_UNREACHABLE: "Start a local network with `touchmark devnet`, or choose a node with --node URL.",
+  NODE_TIMEOUT: "Raise the limit with --timeout SECONDS, or choose another node with --node URL.",
+  OUTCOME_PENDING: "Check it with `touchmark tx get TXID`. It will not execute twice.",
+};
+
+function exitCodeFor(error: ApiError): ExitCode {
+  if (error.status === 404) return EXIT.notFound;
+  return error.isRetryable ? EXIT.unreachable : EXIT.refused;
+}
+
+/** Converts an expected failure for display. Returns undefined for an internal error. */
+export function toCliError(error: unknown): CliError | undefined {
+  if (error instanceof CliError) return error;
+  if (error instanceof ClientError) {
+    const advice = CLIENT_ADVICE[error.code] ?? error.advice;
+    return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);
+  }
+  if (error instanceof ApiError) {
+    const advice = `See /v1/problems/${error.code} on the node for details.`;
+    return new CliError(error.code, exitCodeFor(error), error.message, advice);
+  }
+  if (error instanceof KeyFileError) {
+    const isMissing = error.code === "KEY_FILE_MISSING";
+    const advice = isMissing ? "Run `touchmark key list` to see your keys." : error.advice;
+    return new CliError(error.code, isMissing ? EXIT.notFound : EXIT.key, error.message, advice);
+  }
+  return undefined;
+}

@@ -1,0 +1,72 @@
+/** Helpers for defining commands and parsing their flags. */
+import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/client";
+import { type Command, Option } from "commander";
+import { usageError } from "./errors.ts";
+
+/** N-90: appends examples to a command's help. */
+export function withExample(command: Command, ...lines: readonly string[]): Command {
+  const examples = lines.map((it) => `  touchmark ${it}`).join("\n");
+  return command.addHelpText("after", `\nExample:\n${examples}`);
+}
+
+/** The full command, such as `touchmark pay transfer`. */
+export function commandPath(command: Command): string {
+  return command.parent === null ? command.name() : `${commandPath(command.parent)} ${command.name()}`;
+}
+
+const REQUIRED = " (required)";
+
+class RequiredOption extends Option {}
+
+/** A required flag, enforced by `checkRequiredOptions`. */
+export function requiredOption(flags: string, description: string): Option {
+  return new RequiredOption(flags, `${description}${REQUIRED}`);
+}
+
+/**
+ * Checks required flags after parsing. Commander's own check runs first and would report a mistyped flag as
+ * missing, without a suggestion.
+ */
+export function checkRequiredOptions(program: Command): void {
+  program.hook("preAction", (_, command) => {
+    const missing = command.options.find(
+      (it) => it instanceof RequiredOption && command.getOptionValue(it.attributeName()) === undefined,
+    );
+    if (missing === undefined) return;
+    throw usageError(
+      `missing required flag ${missing.long}`,
+      `Run \`${commandPath(command)} --help\` for usage.`,
+    );
+  });
+}
+
+/** The subcommand with this name, which must exist. */
+export function subcommand(parent: Command, name: string): Command {
+  const command = parent.commands.find((it) => it.name() === name);
+  if (command === undefined) throw new Error(`no command named ${name}`);
+  return command;
+}
+
+/** Accumulates the values of a repeatable flag. */
+export function collect(value: string, previous: readonly string[] | undefined): readonly string[] {
+  return [...(previous ?? []), value];
+}
+
+export function parseInteger(name: string, text: string, min: number, max: number): number {
+  const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
+  if (value >= min && value <= max) return value;
+  throw usageError(`invalid ${name} ${JSON.stringify(text)}`, `Expected an integer from ${min} to ${max}.`);
+}
+
+export function parseId<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
+  const id = idFromText(kind, text);
+  if (!isRejection(id)) return id;
+  throw usageError(`invalid id ${JSON.stringify(text)}`, `Expected an id that starts with ${kind}1.`);
+}
+
+/** Checks a user-chosen name. Valid names are safe to use as file names. */
+export function checkName(label: string, name: string, maxLength = 64): void {
+  if (name.length <= maxLength && /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name)) return;
+  const advice = `Use up to ${maxLength} letters, digits, dots, underscores and hyphens.`;
+  throw usageError(`invalid ${label} ${JSON.stringify(name)}`, advice);
+}

@@ -1,0 +1,74 @@
+import { createInterface } from "node:readline";
+import { Writable } from "node:stream";
+
+/**
+ * N-90: a command's access to its environment. `main.ts` supplies the real process and tests supply fakes.
+ */
+export interface Io {
+  /** No newline is appended. */
+  out(text: string): void;
+  err(text: string): void;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The operating system user's home directory. */
+  readonly homeDirectory: string;
+  /** Whether `out` is a terminal. */
+  readonly isTerminal: boolean;
+  /** Reads standard input to its end. */
+  readInput(): Promise<Uint8Array>;
+  /** Prompts without echo. Resolves to undefined if there is no terminal. */
+  promptHidden(question: string): Promise<string | undefined>;
+  /** The path of the node binary, which is spawned and never imported. */
+  readonly nodeBinary: string;
+  /** Aborted on SIGINT or SIGTERM, with the signal's name as the reason. */
+  readonly interrupted: AbortSignal;
+}
+
+export interface HiddenInput extends NodeJS.ReadableStream {
+  readonly isTTY?: boolean;
+}
+
+/**
+ * Prompts on a terminal without echo. Resolves to undefined if there is no terminal or the prompt is
+ * cancelled.
+ */
+export function promptHidden(
+  question: string,
+  input: HiddenInput,
+  output: NodeJS.WritableStream,
+): Promise<string | undefined> {
+  if (input.isTTY !== true) return Promise.resolve(undefined);
+  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const lines = createInterface({ input, output: silent, terminal: true });
+  output.write(question);
+  return new Promise((resolve) => {
+    let answer: string | undefined;
+    lines.once("line", (line) => {
+      answer = line;
+      lines.close();
+    });
+    lines.once("SIGINT", () => lines.close());
+    lines.once("close", () => {
+      output.write("\n");
+      resolve(answer);
+    });
+  });
+}
+
+/** Variables that only the CLI reads. The node would reject them as unknown settings. */
+const CLI_VARIABLES: readonly string[] = ["TOUCHMARK_NODE", "TOUCHMARK_NETWORK"];
+
+/**
+ * The signal that stops a child node. A terminal often signals the whole process group, and a repeat of the
+ * same signal would kill the node immediately, so this returns the other one.
+ */
+export function stopSignal({ interrupted }: Pick<Io, "interrupted">): "SIGINT" | "SIGTERM" {
+  return interrupted.reason === "SIGTERM" ? "SIGINT" : "SIGTERM";
+}
+
+/** N-94: the environment for a child node. */
+export function nodeEnv(io: Pick<Io, "env">): Record<string, string> {
+  const entries = Object.entries(io.env).flatMap(([name, value]) =>
+    value === undefined || CLI_VARIABLES.includes(name) ? [] : [[name, value] as const],
+  );
+  return Object.fromEntries(entries);
+}

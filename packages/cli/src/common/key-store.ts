@@ -1,0 +1,107 @@
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { bytesToHex, type SecretKey } from "@touchmark/client";
+import { KeyFileError, readKeyFile, readPublicKey, writeKeyFile } from "@touchmark/client/native";
+import { CliError, EXIT, usageError } from "./errors.ts";
+import { checkName } from "./flags.ts";
+import type { Io } from "./io.ts";
+
+const EXTENSION = ".json";
+const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
+
+export interface KeyStoreOptions {
+  readonly home: string;
+  readonly passphraseFile: string | undefined;
+}
+
+/** N-93: the user's named keys, stored as key files (N-80) in the `keys` directory of the home. */
+export class KeyStore {
+  private readonly directory: string;
+  private readonly io: Io;
+  private readonly passphraseFile: string | undefined;
+
+  constructor(io: Io, { home, passphraseFile }: KeyStoreOptions) {
+    this.io = io;
+    this.directory = join(home, "keys");
+    this.passphraseFile = passphraseFile;
+  }
+
+  path(name: string): string {
+    checkName("key name", name);
+    return join(this.directory, `${name}${EXTENSION}`);
+  }
+
+  names(): readonly string[] {
+    try {
+      const files = readdirSync(this.directory).filter((it) => it.endsWith(EXTENSION));
+      return files.map((it) => it.slice(0, -EXTENSION.length)).sort((a, b) => (a < b ? -1 : 1));
+    } catch (error) {
+      if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
+      throw new KeyFileError("KEY_FILE_IO", this.directory, { cause: error });
+    }
+  }
+
+  async publicKey(name: string): Promise<string> {
+    return bytesToHex(await readPublicKey(this.path(name)));
+  }
+
+  read(name: string): Promise<SecretKey> {
+    return readKeyFile(this.path(name), () => this.passphrase(`Passphrase for ${name}: `));
+  }
+
+  /** Reads a key file outside the store, such as a node's validator key. */
+  readFile(path: string): Promise<SecretKey> {
+    return readKeyFile(path, () => this.passphrase(`Passphrase for ${path}: `));
+  }
+
+  /** Stores a new key, encrypted unless `isPlain` is set. Never overwrites one. */
+  async write(name: string, secret: SecretKey, { isPlain }: { readonly isPlain: boolean }): Promise<void> {
+    const path = this.path(name);
+    if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", path);
+    const passphrase = isPlain ? undefined : await this.newPassphrase(name);
+    mkdirSync(this.directory, { recursive: true, mode: 0o700 });
+    await writeKeyFile(path, secret, passphrase);
+  }
+
+  private async passphrase(question: string): Promise<string> {
+    const configuredPassphrase = this.configuredPassphrase() ?? (await this.io.promptHidden(question));
+    if (configuredPassphrase !== undefined) return configuredPassphrase;
+    const advice = `Set ${PASSPHRASE_VARIABLE}, or pass --passphrase-file.`;
+    throw new CliError(
+      "PASSPHRASE_MISSING",
+      EXIT.key,
+      "a passphrase is required, but there is no terminal to prompt on",
+      advice,
+    );
+  }
+
+  private async newPassphrase(name: string): Promise<string> {
+    const configuredPassphrase = this.configuredPassphrase();
+    const first = configuredPassphrase ?? (await this.passphrase(`New passphrase for ${name}: `));
+    if (first === "")
+      throw usageError(
+        "the passphrase must not be empty",
+        "To store the key unencrypted, pass --insecure-plain-keys.",
+      );
+    if (configuredPassphrase === undefined && (await this.passphrase("Again: ")) !== first) {
+      throw new CliError(
+        "PASSPHRASE_MISMATCH",
+        EXIT.key,
+        "the passphrases do not match",
+        "No key was written. Try again.",
+      );
+    }
+    return first;
+  }
+
+  private configuredPassphrase(): string | undefined {
+    if (this.passphraseFile === undefined) return this.io.env[PASSPHRASE_VARIABLE];
+    try {
+      // Editors usually add a final newline.
+      return readFileSync(this.passphraseFile, "utf8").replace(/\r?\n$/, "");
+    } catch (cause) {
+      const message = `cannot read passphrase file ${this.passphraseFile}`;
+      throw usageError(message, "Check the path given to --passphrase-file.", cause);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { closestMatch, type Json } from "@touchmark/client";
+import { usageError } from "./errors.ts";
+import { writeDurably } from "./files.ts";
+import { checkName } from "./flags.ts";
+import { isObject, type JsonObject, objectOf } from "./output.ts";
+
+/** A saved network: its node URLs and the genesis used to verify their responses. */
+export interface Network {
+  readonly nodes: readonly string[];
+  readonly genesis: JsonObject | undefined;
+}
+
+/** N-125: named networks, stored in `networks.json` in the home directory. */
+export class Networks {
+  private readonly path: string;
+
+  constructor(home: string) {
+    this.path = join(home, "networks.json");
+  }
+
+  /** The named network, or the current one if no name is given. */
+  find(name: string | undefined): Network | undefined {
+    const chosen = name ?? this.inUse;
+    return chosen === undefined ? undefined : this.get(chosen);
+  }
+
+  get inUse(): string | undefined {
+    const { inUse } = this.read();
+    return typeof inUse === "string" ? inUse : undefined;
+  }
+
+  get all(): readonly (readonly [string, Network])[] {
+    return Object.keys(this.saved).map((name) => [name, this.get(name)]);
+  }
+
+  get(name: string): Network {
+    const { saved } = this;
+    const found = Object.hasOwn(saved, name) ? saved[name] : undefined;
+    if (isObject(found)) {
+      const { nodes, genesis } = found;
+      const urls = Array.isArray(nodes) ? nodes.filter((it) => typeof it === "string") : [];
+      return { nodes: urls, genesis: isObject(genesis) ? genesis : undefined };
+    }
+    const near = closestMatch(name, Object.keys(saved));
+    const hint = near === undefined ? "" : ` (did you mean ${near}?)`;
+    throw usageError(`unknown network ${name}${hint}`, "Run `touchmark network list` to see them.");
+  }
+
+  put(name: string, { nodes, genesis }: Network): void {
+    checkName("network name", name);
+    const network = { nodes, ...(genesis === undefined ? {} : { genesis }) };
+    this.write({ inUse: name, ...this.read(), networks: { ...this.saved, [name]: network } });
+  }
+
+  use(name: string): void {
+    this.get(name);
+    this.write({ ...this.read(), inUse: name });
+  }
+
+  remove(name: string): void {
+    this.get(name);
+    const { inUse } = this;
+    const remaining = Object.entries(this.saved).filter(([it]) => it !== name);
+    const keepsCurrent = inUse !== undefined && inUse !== name;
+    this.write({ ...(keepsCurrent ? { inUse } : {}), networks: Object.fromEntries(remaining) });
+  }
+
+  private get saved(): JsonObject {
+    return objectOf(this.read()["networks"]);
+  }
+
+  private read(): JsonObject {
+    if (!existsSync(this.path)) return {};
+    try {
+      const found: Json = JSON.parse(readFileSync(this.path, "utf8"));
+      if (isObject(found)) return found;
+    } catch (cause) {
+      throw usageError(`cannot read ${this.path}`, "Repair or delete the file.", cause);
+    }
+    throw usageError(`${this.path} is corrupt`, "Repair or delete the file.");
+  }
+
+  private write(json: JsonObject): void {
+    writeDurably(this.path, `${JSON.stringify(json, undefined, 2)}\n`);
+  }
+}

@@ -1,0 +1,118 @@
+import type { Json } from "@touchmark/client";
+import type { Io } from "./io.ts";
+
+export type JsonObject = { readonly [name: string]: Json };
+
+export function isObject(json: Json | undefined): json is JsonObject {
+  return typeof json === "object" && json !== null && !Array.isArray(json);
+}
+
+/** Returns the value if it is an object, or an empty object. */
+export function objectOf(json: Json | undefined): JsonObject {
+  return isObject(json) ? json : {};
+}
+
+/** The `items` of a list response. */
+export function rowsOf(json: Json): readonly JsonObject[] {
+  const { items } = objectOf(json);
+  return Array.isArray(items) ? items.filter(isObject) : [];
+}
+
+export function textOf(json: Json | undefined): string {
+  return typeof json === "string" ? json : (JSON.stringify(json) ?? "");
+}
+
+/**
+ * Formats a value for a terminal, replacing control characters so that untrusted text cannot inject escape
+ * sequences.
+ */
+function formatValue(value: unknown): string {
+  const text =
+    typeof value === "string" ? formatTime(value) : value === undefined ? "" : JSON.stringify(value);
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern exists to remove them
+  return text.replaceAll(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, "\ufffd");
+}
+
+/** Unix times in nanoseconds, from 2001 to 2128. No other field in a record is a 19-digit string. */
+const TIME = /^[1-4]\d{18}$/;
+const NANOS_IN_A_MILLISECOND = 1_000_000n;
+
+/** Formats a nanosecond timestamp as ISO 8601. Other strings are returned unchanged. */
+export function formatTime(value: string): string {
+  if (!TIME.test(value)) return value;
+  const nanos = BigInt(value);
+  const [seconds = ""] = new Date(Number(nanos / NANOS_IN_A_MILLISECOND)).toISOString().split(".");
+  return `${seconds}.${value.slice(-9)}Z`;
+}
+
+function formatField(value: unknown): string {
+  return Array.isArray(value) ? "none" : formatValue(value);
+}
+
+export type Row = Readonly<Record<string, unknown>>;
+
+/** N-90: prints results as tables, or with --json as one object per line. */
+export class Output {
+  private readonly io: Pick<Io, "out">;
+  private readonly isJson: boolean;
+
+  constructor(io: Pick<Io, "out">, isJson: boolean) {
+    this.io = io;
+    this.isJson = isJson;
+  }
+
+  /** Prints one record. */
+  record(row: Row): void {
+    if (this.isJson) return this.json(row);
+    const width = Math.max(...Object.keys(row).map((it) => it.length));
+    for (const [name, value] of Object.entries(row)) {
+      if (value !== undefined) this.io.out(`${name.padEnd(width)}  ${formatValue(value)}\n`);
+    }
+  }
+
+  /** Prints a table of the given columns. JSON output includes every field. */
+  list(columns: readonly string[], rows: readonly Row[], emptyMessage: string): void {
+    if (this.isJson) {
+      for (const row of rows) this.json(row);
+      return;
+    }
+    if (rows.length === 0) {
+      this.io.out(`${emptyMessage}\n`);
+      return;
+    }
+    const cells = [columns, ...rows.map((row) => columns.map((name) => formatValue(row[name])))];
+    const widths = columns.map((_, at) => Math.max(...cells.map((line) => line[at]?.length ?? 0)));
+    for (const line of cells) {
+      const padded = line.map((cell, at) => cell.padEnd(widths[at] ?? 0));
+      this.io.out(`${padded.join("  ").trimEnd()}\n`);
+    }
+  }
+
+  /** Prints nested JSON as indented lines. */
+  details(json: Json, indent = "  "): void {
+    const fields = Array.isArray(json)
+      ? json.map((it, at) => [`${at + 1}`, it] as const)
+      : Object.entries(json ?? {});
+    const width = Math.max(0, ...fields.map(([name]) => name.length));
+    for (const [name, value] of fields) {
+      const isNested = typeof value === "object" && value !== null && Object.keys(value).length > 0;
+      this.io.out(`${indent}${name.padEnd(width)}${isNested ? "" : `  ${formatField(value)}`}\n`);
+      if (isNested) this.details(value, `${indent}  `);
+    }
+  }
+
+  /** Prints lines of text. They are omitted with --json. */
+  note(...lines: readonly string[]): void {
+    if (!this.isJson) for (const line of lines) this.io.out(`${formatValue(line)}\n`);
+  }
+
+  /** Prints a bare value, or with --json an object with that one field. */
+  value(name: string, value: string): void {
+    if (this.isJson) this.json({ [name]: value });
+    else this.io.out(`${value}\n`);
+  }
+
+  private json(row: Row): void {
+    this.io.out(`${JSON.stringify(row, (_, it: unknown) => (typeof it === "bigint" ? `${it}` : it))}\n`);
+  }
+}

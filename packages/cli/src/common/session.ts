@@ -1,0 +1,139 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import {
+  Api,
+  type Op,
+  Submitter,
+  signerOf,
+  TransactionBuilder,
+  type TrustPoint,
+  trustGenesis,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { usageError } from "./errors.ts";
+import { readJson } from "./files.ts";
+import { parseInteger } from "./flags.ts";
+import type { Io } from "./io.ts";
+import { KeyStore } from "./key-store.ts";
+import { type Network, Networks } from "./networks.ts";
+import { Output } from "./output.ts";
+
+export interface GlobalOptions {
+  readonly home?: string;
+  readonly node?: readonly string[];
+  readonly network?: string;
+  /** The path of a genesis file. */
+  readonly trust?: string;
+  readonly json?: boolean;
+  readonly passphraseFile?: string;
+  readonly timeout?: string;
+}
+
+const DEFAULT_NODE_URL = "http://127.0.0.1:7702";
+const NODES_MAX = 32;
+const TIMEOUT_SECONDS = 30;
+const TIMEOUT_SECONDS_MAX = 3_600;
+
+/**
+ * N-90: the settings and services of one command. Flags override environment variables, which override
+ * defaults.
+ */
+export class Session {
+  readonly io: Io;
+  readonly home: string;
+  readonly out: Output;
+  readonly keys: KeyStore;
+  readonly isJson: boolean;
+  readonly timeoutMs: number;
+  readonly networks: Networks;
+  private readonly urls: readonly string[];
+  private readonly trustFile: string | undefined;
+  private readonly network: Network | undefined;
+
+  constructor(io: Io, options: GlobalOptions) {
+    const { home, node, json = false, passphraseFile, timeout, trust } = options;
+    this.io = io;
+    this.home = resolve(home ?? io.env["TOUCHMARK_HOME"] ?? join(io.homeDirectory, ".touchmark"));
+    this.networks = new Networks(this.home);
+    this.network = this.networks.find(options.network ?? io.env["TOUCHMARK_NETWORK"]);
+    this.trustFile = trust;
+    this.out = new Output(io, json);
+    this.isJson = json;
+    this.keys = new KeyStore(io, { home: this.home, passphraseFile });
+    const configured =
+      node ?? io.env["TOUCHMARK_NODE"]?.split(",").filter((it) => it !== "") ?? this.network?.nodes ?? [];
+    this.urls = configured.length === 0 ? [DEFAULT_NODE_URL] : configured;
+    if (this.urls.length > NODES_MAX)
+      throw usageError(`more than ${NODES_MAX} nodes given`, "Pass fewer --node flags.");
+    this.timeoutMs =
+      1_000 * parseInteger("--timeout", timeout ?? `${TIMEOUT_SECONDS}`, 1, TIMEOUT_SECONDS_MAX);
+  }
+
+  get apis(): readonly Api[] {
+    return this.urls.map((url) => new Api({ url, timeoutMs: this.timeoutMs }));
+  }
+
+  /** The first node, which serves queries. */
+  get api(): Api {
+    const [url = DEFAULT_NODE_URL] = this.urls;
+    return new Api({ url, timeoutMs: this.timeoutMs });
+  }
+
+  get submitter(): Submitter {
+    return new Submitter({ apis: this.apis });
+  }
+
+  /**
+   * N-125: the trust point from --trust, the saved network or genesis.json in the home, in that order.
+   * Undefined if there is no genesis, in which case responses cannot be verified.
+   */
+  async trusted(): Promise<TrustPoint | undefined> {
+    const homeGenesis = join(this.home, "genesis.json");
+    if (this.trustFile === undefined && this.network?.genesis !== undefined)
+      return trustGenesis(this.network.genesis);
+    const file = this.trustFile ?? (existsSync(homeGenesis) ? homeGenesis : undefined);
+    return file === undefined ? undefined : trustGenesis(await readJson(this.io, file));
+  }
+
+  async requireTrusted(): Promise<TrustPoint> {
+    const trusted = await this.trusted();
+    if (trusted !== undefined) return trusted;
+    throw usageError("no genesis to verify against", "Pass the genesis file with --trust GENESIS.");
+  }
+
+  /** Returns hex. Needs no passphrase. */
+  async publicKey(name: string | undefined): Promise<string> {
+    return await this.keys.publicKey(this.keyName(name));
+  }
+
+  /** The given key name, or the only key if no name is given. */
+  private keyName(name: string | undefined): string {
+    const names = this.keys.names();
+    const [only] = names;
+    const chosen = name ?? (names.length === 1 ? only : undefined);
+    if (chosen !== undefined) return chosen;
+    if (only === undefined) throw usageError(`no keys in ${this.home}`, "Run `touchmark key new NAME`.");
+    throw usageError(`several keys are available: ${names.join(", ")}`, "Choose one with --as NAME.");
+  }
+
+  /** N-125: prefers the saved genesis, so that a node cannot obtain signatures for another chain. */
+  async chainId(): Promise<string> {
+    const known = this.network?.genesis === undefined ? undefined : trustGenesis(this.network.genesis);
+    return known?.chainId ?? (await this.api.status()).chainId;
+  }
+
+  async sign(ops: readonly Op[], { as, chain, ...rest }: SigningOptions) {
+    const signer = signerOf(await this.keys.read(this.keyName(as)));
+    const chainId = chain ?? (await this.chainId());
+    return new TransactionBuilder({ chainId, signer, ...rest }).build(...ops);
+  }
+}
+
+export interface SigningOptions
+  extends Pick<ConstructorParameters<typeof TransactionBuilder>[0], "for" | "validFor"> {
+  /** The name of the signing key. */
+  readonly as: string | undefined;
+  readonly chain: string | undefined;
+}
+
+export type SessionOf = (command: Command) => Session;

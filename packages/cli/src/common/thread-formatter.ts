@@ -1,0 +1,146 @@
+import {
+  type Api,
+  designVersions,
+  feedEvent,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Json,
+  jobs,
+  LightClient,
+  machines,
+  type ProvenThread,
+  participants,
+  readThread,
+  type TrustPoint,
+  toJson,
+} from "@touchmark/client";
+import { formatTime, isObject, objectOf, textOf } from "./output.ts";
+
+interface Branch {
+  readonly text: string;
+  readonly branches?: readonly Branch[];
+}
+
+/** Renders a tree with box-drawing characters. */
+function treeLines({ text, branches = [] }: Branch): readonly string[] {
+  const below = branches.flatMap((branch, at) => {
+    const isLast = at === branches.length - 1;
+    return treeLines(branch).map((line, i) => {
+      const stem = i === 0 ? (isLast ? "└─ " : "├─ ") : isLast ? "   " : "│  ";
+      return `${stem}${line}`;
+    });
+  });
+  return [text, ...below];
+}
+
+/** Matches an id, to abbreviate it. JSON output has the full ids. */
+const LONG_ID = /^([a-z]{3,4}1[a-z0-9]{4})[a-z0-9]{24,}([a-z0-9]{4})$/;
+/** Deeper than any valid assembly (U-4). */
+const DEPTH_MAX = 16;
+
+interface ThreadTree extends Branch {
+  readonly height: number;
+  /** The unit's own events, excluding those of its parts. */
+  readonly events: number;
+}
+
+/** Formats a digital thread. Everything in it, including names, is verified by the light client. */
+export class ThreadFormatter {
+  private readonly api: Api;
+  private readonly light: LightClient;
+  private readonly names = new Map<string, string>();
+
+  constructor(api: Api, trusted: TrustPoint) {
+    this.api = api;
+    this.light = new LightClient(api, trusted);
+  }
+
+  async json(unit: Id<"unit">, depth = 0): Promise<Readonly<Record<string, unknown>>> {
+    const { unit: record, height, items } = await readThread(this.api, this.light, unit);
+    const parts: Readonly<Record<string, unknown>>[] = [];
+    for (const { unit: part, slot } of depth < DEPTH_MAX ? record.children : [])
+      parts.push({ slot, ...(await this.json(part, depth + 1)) });
+    const events = items.map((it) => toJson(feedEvent, it));
+    const { serial, status, quality } = record;
+    return { unit: idToText("unit", unit), height, serial, status, quality, events, parts };
+  }
+
+  async lines(unit: Id<"unit">): Promise<readonly string[]> {
+    const tree = await this.tree(unit);
+    const summary = `Verified all ${tree.events} events against the validators' signatures at height ${tree.height}.`;
+    return [...treeLines(tree), summary];
+  }
+
+  private async tree(unit: Id<"unit">, depth = 0): Promise<ThreadTree> {
+    const thread = await readThread(this.api, this.light, unit);
+    const { serial, status, quality, children } = thread.unit;
+    const parts: Branch[] = [];
+    for (const { unit: part, slot } of depth < DEPTH_MAX ? children : []) {
+      const { text, branches = [] } = await this.tree(part, depth + 1);
+      parts.push({ text: `${slot}: ${text}`, branches });
+    }
+    const grade = quality === "NONE" ? "" : `, ${quality}`;
+    return {
+      text: `${serial}  ${idToText("unit", unit)}  ${status}${grade}`,
+      height: thread.height,
+      events: thread.items.length,
+      branches: [
+        { text: "origin", branches: await this.origin(thread) },
+        { text: "events", branches: await this.eventLines(thread) },
+        ...(parts.length === 0 ? [] : [{ text: "parts", branches: parts }]),
+      ],
+    };
+  }
+
+  /** The maker, machine, design and material. */
+  private async origin({ unit: { maker, version, job } }: ProvenThread): Promise<readonly Branch[]> {
+    const { value: jobRecord } = await this.light.read(jobs, job);
+    const { value: design } = await this.light.read(designVersions, version);
+    const machine = jobRecord && (await this.light.read(machines, jobRecord.machine)).value;
+    const authors: string[] = [];
+    for (const { payee } of design?.authors ?? []) authors.push(await this.nameOf(payee));
+    const parents = (design?.parents ?? []).map((it) => ({
+      text: `remix of ${idToText("vers", it.version)}`,
+    }));
+    const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
+    return [
+      { text: `made by ${await this.nameOf(maker)}${equipment}` },
+      { text: `design ${idToText("vers", version)} by ${authors.join(", ")}`, branches: parents },
+      ...(jobRecord?.lots ?? []).map(({ lot }) => ({ text: `material ${idToText("lot", lot)}` })),
+    ];
+  }
+
+  private async eventLines({ items }: ProvenThread): Promise<readonly Branch[]> {
+    const lines: Branch[] = [];
+    for (const item of items) {
+      const { time, event } = objectOf(toJson(feedEvent, item));
+      const { kind, unit: _, ...fields } = objectOf(event);
+      const values: string[] = [];
+      for (const [name, value] of Object.entries(fields)) values.push(await this.field(name, value));
+      const text = `${formatTime(textOf(time))}  ${textOf(kind)}  ${values.filter(Boolean).join(", ")}`;
+      lines.push({ text });
+    }
+    return lines;
+  }
+
+  /** Shows participants by name. Digests and nested values appear only in JSON output. */
+  private async field(name: string, value: Json): Promise<string> {
+    if (Array.isArray(value) || isObject(value) || value === null) return "";
+    const text = textOf(value);
+    if (/^[0-9a-f]{32,}$/.test(text)) return "";
+    const account = idFromText("acct", text);
+    if (!isRejection(account)) return `${name} ${await this.nameOf(account)}`;
+    return `${name} ${formatTime(text).replace(LONG_ID, "$1…$2")}`;
+  }
+
+  private async nameOf(account: Id<"acct">): Promise<string> {
+    const id = idToText("acct", account);
+    const cached = this.names.get(id);
+    if (cached !== undefined) return cached;
+    const name = (await this.light.read(participants, account)).value?.name ?? id;
+    this.names.set(id, name);
+    return name;
+  }
+}

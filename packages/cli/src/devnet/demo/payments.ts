@@ -1,0 +1,178 @@
+/**
+ * N-96: the payments demo. It sends concurrent payments through all nodes, then checks that every node has the
+ * same order, state root and balances.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  Amount,
+  type Api,
+  ApiError,
+  balancesResponse,
+  bytesToHex,
+  ClientError,
+  Height,
+  op,
+  type SignedTransaction,
+  toJson,
+} from "@touchmark/client";
+import { CliError, EXIT } from "../../common/errors.ts";
+import type { Row } from "../../common/output.ts";
+import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
+import { type Demo, digestOf, formatMoney, inDays, mismatchError } from "./demo.ts";
+
+const PAYERS = ["alice", "bob", "carol", "dave"];
+const ROUNDS = 3;
+const MINTED = Amount.of(100_000);
+const RESERVES = Amount.of(1_000_000_000);
+const EXECUTION_TIMEOUT_MS = 300_000;
+const POLL_INTERVAL_MS = 50;
+
+interface Payment {
+  readonly transaction: SignedTransaction;
+  readonly node: number;
+  readonly label: string;
+}
+
+export async function runPaymentsDemo(demo: Demo): Promise<void> {
+  const { out, devnet } = demo;
+  out.note("", "== Payments ==", `A bank issues ${formatMoney(MINTED)} each to ${PAYERS.join(", ")}.`);
+  const reserves = { currency: CURRENCY, amount: RESERVES, until: inDays(30), digest: digestOf("reserves") };
+  await demo.execute("attestor", op("currency.attest", reserves));
+  for (const name of PAYERS)
+    await demo.execute(
+      "bank",
+      op("currency.mint", { currency: CURRENCY, to: demo.account(name), amount: MINTED }),
+    );
+
+  const payments = await signPayments(demo);
+  out.note(
+    `They send ${payments.length} payments at the same time, through different nodes. The agreed order:`,
+    "",
+  );
+  const before = await readStageTimes(devnet);
+  const times = await Promise.all(payments.map((it) => demo.submit(it.transaction, it.node, it.label)));
+  const rows = await Promise.all(payments.map((it, i) => describePayment(demo, it, times[i] ?? 0)));
+  rows.sort((a, b) => a.height - b.height || a.index - b.index);
+  out.list(Object.keys(rows[0] ?? {}), rows, "No payments.");
+  out.note(
+    "",
+    "Each validator timestamps a payment on arrival, and those timestamps decide the order.",
+    "spreadMs and orderedMs run from the first timestamp to the last one and to the consensus timestamp.",
+    "finalMs is how long the sender waited for finality.",
+  );
+
+  const stages = stageRows(before, await readStageTimes(devnet));
+  out.note("", "Mean time per payment in each stage, in milliseconds:", "");
+  out.list(Object.keys(stages[0] ?? {}), stages, "No measurements.");
+  await compareNodes(demo, Height.of(Math.max(...rows.map((it) => it.height))));
+}
+
+async function signPayments(demo: Demo): Promise<readonly Payment[]> {
+  const payments: Payment[] = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [i, from] of PAYERS.entries()) {
+      const to = PAYERS[(i + round + 1) % PAYERS.length] ?? from;
+      const amount = Amount.of(100 * (round + 1) + i);
+      const transfer = op("pay.transfer", { currency: CURRENCY, to: demo.account(to), amount });
+      const node = (i + round) % demo.apis.length;
+      payments.push({ transaction: await demo.sign(from, transfer), node, label: `${from} to ${to}` });
+    }
+  }
+  return payments;
+}
+
+/** Checks that every node gives the payment the same position and time, and returns its table row. */
+async function describePayment({ apis, signal }: Demo, { transaction, node, label }: Payment, ms: number) {
+  const responses = await Promise.all(apis.map((api) => waitForExecution(api, transaction, signal)));
+  const positions = new Set(responses.map((it) => `${it.status} ${it.height} ${it.index} ${it.time}`));
+  const [response] = responses;
+  if (response === undefined || positions.size !== 1)
+    throw mismatchError(`the nodes disagree on the position of ${label}: ${[...positions].join(" | ")}`);
+  const timestamps = response.timestamps.map((it) => it.timestamp).sort((a, b) => (a < b ? -1 : 1));
+  const [first = 0n] = timestamps;
+  const sinceFirst = (time: bigint = first) => (Number(time - first) / 1_000_000).toFixed(2);
+  return {
+    payment: label,
+    node,
+    height: response.height ?? 0,
+    index: response.index ?? 0,
+    timestamps: timestamps.length,
+    spreadMs: sinceFirst(timestamps.at(-1)),
+    orderedMs: sinceFirst(response.time),
+    finalMs: ms.toFixed(1),
+  };
+}
+
+async function waitForExecution(api: Api, { txid }: SignedTransaction, signal: AbortSignal) {
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(EXECUTION_TIMEOUT_MS)]);
+  let cause: unknown;
+  while (!deadline.aborted) {
+    try {
+      const response = await api.transaction(txid);
+      // Receive timestamps come from the archived lanes, which are written shortly after the block.
+      if (response.status !== "received" && response.timestamps.length > 0) return response;
+    } catch (error) {
+      const isUnknown = error instanceof ApiError && error.code === "TRANSACTION_NOT_FOUND";
+      if (!isUnknown && !(error instanceof ClientError && error.code === "NODE_TIMEOUT")) throw error;
+      cause = error;
+    }
+    await sleep(POLL_INTERVAL_MS);
+  }
+  const message = `${api.url} did not execute transaction ${bytesToHex(txid)} in time`;
+  throw new CliError("DEMO_TIMEOUT", EXIT.network, message, "See that node's log.", cause);
+}
+
+async function compareNodes(demo: Demo, height: Height): Promise<void> {
+  const { apis, out, signal } = demo;
+  const blocks = await Promise.all(apis.map((api) => api.block(height, { signal })));
+  const roots = [...new Set(blocks.map((it) => bytesToHex(it.stateRoot)))];
+  if (roots.length !== 1)
+    throw mismatchError(`the state roots at height ${height} differ: ${roots.join(", ")}`);
+  const rows: Row[] = [];
+  for (const account of PAYERS) {
+    const responses = await Promise.all(apis.map((api) => api.balances(demo.account(account))));
+    if (new Set(responses.map((it) => JSON.stringify(toJson(balancesResponse, it)))).size !== 1)
+      throw mismatchError(`the nodes disagree on the balance of ${account}`);
+    rows.push({ account, balance: formatMoney(await demo.balance(account)) });
+  }
+  out.note("");
+  out.list(["account", "balance"], rows, "No balances.");
+  out.note(
+    "",
+    `All ${apis.length} nodes agree on the order, the balances and the state root at height ${height}:`,
+  );
+  out.note(`  ${roots.join()}`);
+}
+
+/** N-77: the pipeline stages, in order. */
+const STAGES = ["arrive", "verify", "sight", "cut", "agree", "execute", "durable", "announce"] as const;
+
+const LINE = /^touchmark_stage_seconds_(sum|count)\{stage="([a-z]+)"\} (\S+)$/gm;
+
+/** A node's cumulative stage sums and counts. */
+type StageMetrics = ReadonlyMap<string, number>;
+
+async function scrape(url: string): Promise<StageMetrics> {
+  const text = await (await fetch(url)).text();
+  return new Map(
+    [...text.matchAll(LINE)].map(([, series, stage, value]) => [`${stage} ${series}`, Number(value)]),
+  );
+}
+
+function readStageTimes(devnet: Devnet): Promise<readonly StageMetrics[]> {
+  const nodes = Array.from({ length: devnet.validators }, (_, at) => at);
+  return Promise.all(nodes.map((at) => scrape(metricsUrl(devnet, at))));
+}
+
+/** The mean time per transaction in each stage between two scrapes, in milliseconds. */
+function stageRows(before: readonly StageMetrics[], after: readonly StageMetrics[]) {
+  return STAGES.map((stage) => {
+    const nodes = after.map((metrics, at): readonly [string, string] => {
+      const delta = (series: string): number =>
+        (metrics.get(`${stage} ${series}`) ?? 0) - (before[at]?.get(`${stage} ${series}`) ?? 0);
+      const count = delta("count");
+      return [`node ${at}`, count === 0 ? "" : ((delta("sum") / count) * 1_000).toFixed(2)];
+    });
+    return { stage, ...Object.fromEntries(nodes) };
+  });
+}

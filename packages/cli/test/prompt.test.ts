@@ -1,0 +1,23 @@
+import { PassThrough } from "node:stream";
+import { expect, test } from "vitest";
+import { promptHidden } from "../src/common/io.ts";
+
+function terminal(): { readonly input: PassThrough & { isTTY?: boolean }; readonly output: PassThrough } {
+  return { input: Object.assign(new PassThrough(), { isTTY: true }), output: new PassThrough() };
+}
+
+test("N-93 a typed passphrase is not echoed", async () => {
+  const { input, output } = terminal();
+  const prompt = promptHidden("Passphrase: ", input, output);
+  input.write("correct horse\r");
+  expect(await prompt).toBe("correct horse");
+  expect(output.read().toString()).toBe("Passphrase: \n");
+});
+
+test("N-93 the prompt returns undefined without a terminal or when input closes", async () => {
+  expect(await promptHidden("Passphrase: ", new PassThrough(), new PassThrough())).toBeUndefined();
+  const { input, output } = terminal();
+  const prompt = promptHidden("Passphrase: ", input, output);
+  input.end();
+  expect(await prompt).toBeUndefined();
+});

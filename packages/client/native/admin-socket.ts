@@ -1,0 +1,44 @@
+/**
+ * N-101: The client side of a node's admin socket. A connection carries one request and one response, each a line of
+ * JSON. The response is `{ result }` or `{ error: { code, at, detail } }`.
+ */
+import { connect, type Socket } from "node:net";
+import { join } from "node:path";
+import type { Json } from "@touchmark/core";
+
+const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
+
+export function adminSocketPath(home: string): string {
+  return join(home, "data", "admin.sock");
+}
+
+/** Reads up to the first newline, the end of the stream or the size limit. */
+export function readLine(socket: Socket, maxBytes: number): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let text = "";
+    const finish = (): void => {
+      socket.off("data", append);
+      resolve(text.split("\n")[0] ?? "");
+    };
+    const append = (chunk: string): void => {
+      text += chunk;
+      if (chunk.includes("\n") || text.length > maxBytes) finish();
+    };
+    socket.setEncoding("utf8").on("data", append).once("end", finish).on("error", reject);
+  });
+}
+
+/** Returns undefined if the socket cannot be opened, and null if the node closes it without a response. */
+export async function sendAdminRequest(
+  home: string,
+  request: object,
+  signal?: AbortSignal,
+): Promise<Json | undefined> {
+  const socket = connect({ path: adminSocketPath(home), ...(signal && { signal }) });
+  const isConnected = await new Promise<boolean>((resolve) => {
+    socket.once("connect", () => resolve(true)).once("error", () => resolve(false));
+  });
+  if (!isConnected) return undefined;
+  socket.end(`${JSON.stringify(request)}\n`);
+  return JSON.parse((await readLine(socket, RESPONSE_BYTES_MAX)) || "null");
+}

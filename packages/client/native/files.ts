@@ -1,0 +1,72 @@
+/** Errors and durable writes shared by key files and chip files. */
+import { open, rm } from "node:fs/promises";
+import { dirname } from "node:path";
+
+/** The message and the advice for each error code. */
+const MESSAGES = {
+  KEY_FILE_MISSING: ["key file not found", "Check the path."],
+  KEY_FILE_EXISTS: ["key file already exists", "Choose another name, or move the file."],
+  KEY_FILE_PERMISSIONS: ["key file is accessible to other users", "Restrict it with `chmod 600`."],
+  KEY_FILE_FORMAT: ["invalid or corrupt key file", "Restore it from a backup."],
+  KEY_FILE_IO: ["cannot access key file", "Check its permissions and the free disk space."],
+  KEY_PASSPHRASE: ["cannot decrypt key file", "The passphrase is wrong, or the file was modified."],
+  CHIP_FILE_EXISTS: ["chip file already exists", "Choose another name."],
+  CHIP_FILE_BUSY: ["chip file is locked", "If no other process is using it, delete its .next file."],
+  CHIP_FILE_FORMAT: ["invalid or corrupt chip file", "Check the path, or create a new chip."],
+  CHIP_FILE_IO: ["cannot access chip file", "Check the path and its permissions."],
+} as const;
+
+const OWNER_ONLY = 0o600;
+
+export type KeyFileCode = keyof typeof MESSAGES;
+
+/** A problem with a key file or a chip file. */
+export class KeyFileError extends Error {
+  override readonly name = "KeyFileError";
+  readonly code: KeyFileCode;
+  readonly path: string;
+  /** What to do next. */
+  readonly advice: string;
+
+  constructor(code: KeyFileCode, path: string, options?: ErrorOptions) {
+    super(`${MESSAGES[code][0]}: ${path}`, options);
+    this.code = code;
+    this.path = path;
+    this.advice = MESSAGES[code][1];
+  }
+}
+
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** The code of a Node system error, such as ENOENT. */
+export function errnoOf(error: unknown): unknown {
+  return error instanceof Error && "code" in error ? error.code : undefined;
+}
+
+/** Creates the file exclusively, which acts as a lock, and only then computes and writes its contents. */
+export async function createJsonFile<T>(path: string, produce: () => T | Promise<T>): Promise<T> {
+  const handle = await open(path, "wx", OWNER_ONLY);
+  try {
+    const value = await produce();
+    await handle.writeFile(`${JSON.stringify(value, undefined, 2)}\n`);
+    await handle.sync();
+    return value;
+  } catch (error) {
+    await rm(path);
+    throw error;
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Makes the file's directory entry durable. */
+export async function syncParentDirectory(path: string): Promise<void> {
+  const directory = await open(dirname(path), "r");
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
+}

@@ -1,0 +1,267 @@
+/**
+ * N-70, N-81: Request and response schemas of the HTTP API. The node uses them to encode JSON and to generate its
+ * OpenAPI document. The client uses them to validate every response.
+ */
+import { finalityCertificate, setChange, VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
+import {
+  binary,
+  boolean,
+  digestSchema,
+  Epoch,
+  Height,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  type Schema,
+  text,
+  tuple,
+  txidSchema,
+  type ValueOf,
+} from "@touchmark/core";
+import {
+  balances,
+  choice,
+  currencies,
+  envelopeSchema,
+  type Keyspace,
+  OPS_MAX,
+  participants,
+  proposals,
+  registry,
+  reputations,
+  stateProof,
+  validators,
+} from "@touchmark/state";
+
+/** Maximum number of transactions in a batch request. */
+export const BATCH_MAX = 1_000;
+/** Maximum number of items in a page. */
+export const PAGE_MAX = 1_000;
+export const TRANSACTION_EVENTS_MAX = 1_000;
+export const SET_CHANGES_PAGE = 64;
+export const PROOF_KEY_MAX = 1_024;
+const PROOF_VALUE_MAX = 1_024 * 1_024;
+const MEMBERS_MAX = 64;
+const PEERS_MAX = 1_024;
+const BANS_MAX = 4_096;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const publicKey = binary(32);
+const transactionBytes = binary(1, 64 * 1_024);
+const nextCursor = optional(text(1, 1_024));
+const failureFields = { code: text(1, 64), title: text(0, 256) } as const;
+
+export interface Page<T> {
+  readonly items: readonly T[];
+  /** Pass this as `after` to fetch the next page. Absent on the last page. */
+  readonly next: string | undefined;
+}
+
+export function pageOf<T>(item: Schema<T>) {
+  return tuple({ items: list(item, 0, PAGE_MAX), next: nextCursor });
+}
+
+export function recordOf<K, V>({ key, value }: Keyspace<K, V>) {
+  return tuple({ id: key, record: value });
+}
+
+/** A transaction starts as `received`. The other statuses are terminal. */
+export const TRANSACTION_STATUSES = ["received", "ok", "failed", "expired"] as const;
+export type TransactionStatus = (typeof TRANSACTION_STATUSES)[number];
+
+export const submitRequest = tuple({ transaction: transactionBytes });
+export const submitResponse = tuple({
+  txid: txidSchema,
+  status: choice(TRANSACTION_STATUSES),
+  /** Height of the including block, once that block is final. */
+  height: optional(Height.schema),
+  failure: optional(tuple(failureFields)),
+});
+export type SubmitResponse = ValueOf<typeof submitResponse>;
+
+/** A `refused` transaction was not admitted to the mempool. A `busy` one can be retried. */
+const batchItem = tuple({
+  status: choice([...TRANSACTION_STATUSES, "refused", "busy"]),
+  txid: optional(txidSchema),
+  height: optional(Height.schema),
+  failure: optional(tuple(failureFields)),
+});
+export type BatchItem = ValueOf<typeof batchItem>;
+export const batchRequest = tuple({ transactions: list(transactionBytes, 1, BATCH_MAX) });
+export const batchResponse = tuple({ transactions: list(batchItem, 1, BATCH_MAX) });
+export type BatchResponse = ValueOf<typeof batchResponse>;
+
+/** L-15: The reason the ledger refused a transaction. */
+const refusal = tuple({
+  ...failureFields,
+  /** Index of the refused operation. Absent if the transaction was refused as a whole. */
+  opIndex: optional(integer(0, OPS_MAX - 1)),
+  details: list(tuple({ name: text(1, 32), value: text(0, 512) }), 0, 8),
+});
+
+export const signedEnvelope = envelopeSchema(registry);
+
+export const transactionResponse = tuple({
+  txid: txidSchema,
+  status: choice(TRANSACTION_STATUSES),
+  height: optional(Height.schema),
+  /** Position in the block. */
+  index: optional(count),
+  /** Consensus timestamp. */
+  time: optional(Nanos.schema),
+  /** O-1: The receive timestamp of each lane, in ascending order. */
+  timestamps: list(tuple({ lane: validatorKey, timestamp: Nanos.schema }), 0, 2 * VALIDATORS_MAX),
+  failure: optional(refusal),
+  /** Truncated to the first 1,000 events. The event feed has all of them. */
+  events: list(registry.eventSchema, 0, TRANSACTION_EVENTS_MAX),
+  transaction: optional(signedEnvelope),
+});
+export type TransactionResponse = ValueOf<typeof transactionResponse>;
+
+export const statusResponse = tuple({
+  chainId: text(1, 64),
+  genesis: digestSchema,
+  version: text(1, 64),
+  key: publicKey,
+  isValidator: boolean,
+  epoch: Epoch.schema,
+  /** Latest height with a certified state. */
+  finalHeight: Height.schema,
+  /** Consensus time up to which `finalHeight` has ordered transactions. */
+  horizon: optional(Nanos.schema),
+  /** N-49: The node has no blocks up to this consensus time. Absent if it has all blocks. */
+  prunedUntil: optional(Nanos.schema),
+  /** N-115: Lowest height available to historical queries. Absent if the node keeps only the latest state. */
+  earliestStateHeight: optional(Height.schema),
+  executedHeight: Height.schema,
+  validators: integer(0, VALIDATORS_MAX),
+  peers: count,
+  /** The reason the node halted, if it has. */
+  halted: optional(text(0, 1_024)),
+});
+export type StatusResponse = ValueOf<typeof statusResponse>;
+
+const blockFields = {
+  height: Height.schema,
+  epoch: Epoch.schema,
+  blockHash: digestSchema,
+  parentBlockHash: digestSchema,
+  horizon: Nanos.schema,
+  stateRoot: digestSchema,
+  receiptsRoot: digestSchema,
+  transactionCount: count,
+  eventCount: count,
+  isFinal: boolean,
+} as const;
+const blockSummary = tuple(blockFields);
+export type BlockSummary = ValueOf<typeof blockSummary>;
+export const blocksResponse = pageOf(blockSummary);
+export type BlocksResponse = ValueOf<typeof blocksResponse>;
+
+export const blockResponse = tuple({
+  ...blockFields,
+  /** One page of transactions. Pass `next` as `from` to fetch the following page. */
+  transactions: list(tuple({ txid: txidSchema, time: Nanos.schema, expired: boolean }), 0, PAGE_MAX),
+  next: optional(count),
+  /** The finality certificate of this height, or of a later height that covers it. */
+  finality: optional(finalityCertificate),
+});
+export type BlockResponse = ValueOf<typeof blockResponse>;
+
+export const participantResponse = recordOf(participants);
+export type ParticipantResponse = ValueOf<typeof participantResponse>;
+export const participantsResponse = pageOf(participantResponse);
+export type ParticipantsResponse = ValueOf<typeof participantsResponse>;
+export const proposalResponse = recordOf(proposals);
+export const proposalsResponse = pageOf(proposalResponse);
+export const currencyResponse = recordOf(currencies);
+export const currenciesResponse = pageOf(currencyResponse);
+
+export const balancesResponse = tuple({
+  account: idSchema("acct"),
+  items: list(tuple({ currency: currencies.key, balance: balances.value }), 0, PAGE_MAX),
+  next: nextCursor,
+});
+export type BalancesResponse = ValueOf<typeof balancesResponse>;
+
+export const reputationResponse = tuple({
+  id: participants.key,
+  maker: reputations.value,
+  buyer: reputations.value,
+});
+export type ReputationResponse = ValueOf<typeof reputationResponse>;
+
+export const validatorsResponse = tuple({
+  epoch: Epoch.schema,
+  /** The current set, plus validators that are joining or leaving it. */
+  items: list(tuple({ key: publicKey, isInSet: boolean, record: validators.value }), 0, MEMBERS_MAX),
+});
+export type ValidatorsResponse = ValueOf<typeof validatorsResponse>;
+
+/** N-86: The certificates that lead a light client from one validator set to the next. */
+export const setChangesResponse = tuple({ items: list(setChange, 0, SET_CHANGES_PAGE) });
+export type SetChangesResponse = ValueOf<typeof setChangesResponse>;
+
+const peer = tuple({
+  key: publicKey,
+  address: text(0, 512),
+  direction: choice(["inbound", "outbound"]),
+  since: Nanos.schema,
+  bytesIn: count,
+  bytesOut: count,
+  framesIn: count,
+  framesOut: count,
+  queuedBytes: count,
+  framesDropped: count,
+  /** Penalty points for misbehaviour. */
+  score: integer(0, 100),
+});
+export const peersResponse = tuple({
+  items: list(peer, 0, PEERS_MAX),
+  /** N-56: `target` is a peer key or an IP address. */
+  bans: list(tuple({ target: text(1, 64), reason: text(1, 32), until: Nanos.schema }), 0, BANS_MAX),
+});
+export type PeersResponse = ValueOf<typeof peersResponse>;
+
+/** N-23: Offsets are in nanoseconds, and negative when a validator's clock is behind this node's. */
+const clockOffset = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+export const clocksResponse = tuple({
+  uncertainty: optional(count),
+  items: list(tuple({ key: publicKey, offset: clockOffset, measuredAt: Nanos.schema }), 0, VALIDATORS_MAX),
+});
+export type ClocksResponse = ValueOf<typeof clocksResponse>;
+
+/** A Merkle proof of one state entry, with the finality certificate that signs the state root. */
+export const proofResponse = tuple({
+  height: Height.schema,
+  stateRoot: digestSchema,
+  key: binary(3, PROOF_KEY_MAX),
+  /** Absent in a proof of non-existence. */
+  value: optional(binary(0, PROOF_VALUE_MAX)),
+  proof: stateProof,
+  finality: finalityCertificate,
+});
+export type ProofResponse = ValueOf<typeof proofResponse>;
+
+/** N-84: One event of the event feed. */
+export const feedEvent = tuple({
+  /** Resuming from this cursor continues with the next event. */
+  cursor: text(3, 40),
+  height: Height.schema,
+  /** Consensus timestamp of the transaction, or due time of the timer. */
+  time: Nanos.schema,
+  txid: optional(txidSchema),
+  timer: optional(digestSchema),
+  event: registry.eventSchema,
+});
+export type FeedEvent = ValueOf<typeof feedEvent>;
+
+/** One page of a unit's digital thread. */
+export const threadResponse = tuple({
+  unit: idSchema("unit"),
+  items: list(feedEvent, 0, PAGE_MAX),
+  next: nextCursor,
+});
+export type ThreadResponse = ValueOf<typeof threadResponse>;

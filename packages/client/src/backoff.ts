@@ -1,0 +1,37 @@
+/** Sleep and randomness for retries. Tests replace it. */
+
+export interface RetryTimer {
+  sleep(ms: number, signal: AbortSignal): Promise<void>;
+  /** A number from 0 to 1. */
+  random(): number;
+}
+
+const BACKOFF_MIN_MS = 100;
+const BACKOFF_MAX_MS = 5_000;
+/** Caps a node's Retry-After. */
+const RETRY_AFTER_MAX_MS = 30_000;
+
+export const systemTimer: RetryTimer = {
+  sleep: (ms, signal) =>
+    new Promise((resolve) => {
+      if (signal.aborted) {
+        resolve();
+        return;
+      }
+      const end = () => {
+        clearTimeout(timer);
+        signal.removeEventListener("abort", end);
+        resolve();
+      };
+      const timer = setTimeout(end, ms);
+      signal.addEventListener("abort", end);
+    }),
+  random: () => Math.random(),
+};
+
+/** Exponential backoff with jitter. A Retry-After from the node takes precedence. */
+export function backoffMs(failures: number, retryAfterMs: number | undefined, timer: RetryTimer): number {
+  if (retryAfterMs !== undefined) return Math.min(retryAfterMs, RETRY_AFTER_MAX_MS);
+  const ceiling = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** Math.min(failures, 10));
+  return ceiling / 2 + (ceiling / 2) * timer.random();
+}

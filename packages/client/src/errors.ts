@@ -1,0 +1,91 @@
+import { utf8Length } from "@touchmark/core";
+
+/** The message and the advice for each error code. */
+const MESSAGES = {
+  NODE_UNREACHABLE: ["cannot connect to the node", "Check the URL and that the node is running."],
+  NODE_TIMEOUT: ["the node did not respond in time", "Retry, or use another node."],
+  RESPONSE_MALFORMED: ["unexpected response", "Check that the URL is a Touchmark node of this version."],
+  RESPONSE_TOO_LARGE: ["the response is too large", "Request a smaller page, or use another node."],
+  ADDRESS_INVALID: ["invalid node URL", "Use a URL without a path, such as http://127.0.0.1:7702."],
+  OPERATION_INVALID: ["invalid operation", "Check its fields against docs/reference/operations.md."],
+  TRANSACTION_INVALID: ["invalid transaction", "Check that the stored bytes are complete."],
+  OUTCOME_PENDING: ["the transaction's outcome is not known yet", "Look it up, or resend the same bytes."],
+  FEED_GAP: ["the event feed skipped events", "Use another node."],
+  UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
+  GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
+  ABORTED: ["the request was aborted", ""],
+} as const;
+
+export type ClientErrorCode = keyof typeof MESSAGES;
+
+/** A failure that the client detects itself: a network error, an invalid response or invalid input. */
+export class ClientError extends Error {
+  override readonly name = "ClientError";
+  readonly code: ClientErrorCode;
+  /** What to do next. */
+  readonly advice: string;
+  /** What the error is about, such as a node's URL or a txid. */
+  readonly subject: string;
+
+  constructor(code: ClientErrorCode, subject: string, detail?: string, options?: ErrorOptions) {
+    super([MESSAGES[code][0], subject, ...(detail === undefined ? [] : [detail])].join(": "), options);
+    this.code = code;
+    this.advice = MESSAGES[code][1];
+    this.subject = subject;
+  }
+}
+
+/** N-81: an error response from a node, parsed from RFC 9457 problem details. */
+export class ApiError extends Error {
+  override readonly name = "ApiProblem";
+  /** A stable error code. If the ledger refused a transaction, this is the ledger's code. */
+  readonly code: string;
+  /** The HTTP status. */
+  readonly status: number;
+  /** From the Retry-After header. */
+  readonly retryAfterMs: number | undefined;
+
+  constructor({ code, status, title, detail }: ProblemDetails, retryAfterMs?: number) {
+    super([title, ...(detail === undefined ? [] : [detail])].join(": "));
+    this.code = code;
+    this.status = status;
+    this.retryAfterMs = retryAfterMs;
+  }
+
+  /** Whether the same request may succeed later. */
+  get isRetryable(): boolean {
+    return this.status >= 500 || RETRYABLE_STATUSES.includes(this.status);
+  }
+}
+
+export interface ProblemDetails {
+  readonly code: string;
+  readonly status: number;
+  readonly title: string;
+  readonly detail: string | undefined;
+}
+
+/** Request Timeout, Too Early, Too Many Requests. */
+const RETRYABLE_STATUSES: readonly number[] = [408, 425, 429];
+const CODE = /^[A-Z][A-Z0-9_]{0,63}$/;
+const TEXT_BYTES_MAX = 1_024;
+const STATUS_MIN = 400;
+const STATUS_MAX = 599;
+
+function isText(value: unknown): value is string {
+  if (typeof value !== "string" || value.length > TEXT_BYTES_MAX) return false;
+  const bytes = utf8Length(value);
+  return bytes >= 0 && bytes <= TEXT_BYTES_MAX;
+}
+
+/** Returns undefined if the JSON is not valid problem details. Unknown members are ignored. */
+export function parseProblemDetails(json: unknown, status: number): ProblemDetails | undefined {
+  if (typeof json !== "object" || json === null || status < STATUS_MIN || status > STATUS_MAX)
+    return undefined;
+  const code = "code" in json ? json.code : undefined;
+  const title = "title" in json ? json.title : code;
+  const detail = "detail" in json ? json.detail : undefined;
+  if (typeof code !== "string" || !CODE.test(code) || !isText(title)) return undefined;
+  if (detail !== undefined && !isText(detail)) return undefined;
+  return { code, status, title, detail };
+}

@@ -1,0 +1,130 @@
+/**
+ * U-1: verifies a unit's digital thread. The unit's state entry holds a running hash (`head`) of all its
+ * events, so a proof of that entry authenticates the whole list.
+ */
+import {
+  type Digest,
+  encode,
+  equalBytes,
+  type Hasher,
+  type Id,
+  isRejection,
+  portableHasher,
+  validate,
+} from "@touchmark/core";
+import {
+  appendToThread,
+  EMPTY_THREAD,
+  eventDigest,
+  type Named,
+  registry,
+  type Thread,
+  type Unit,
+  units,
+} from "@touchmark/state";
+import type { ThreadResponse } from "../api-schemas.ts";
+import { ClientError } from "../errors.ts";
+import type { LightClient } from "./light-client.ts";
+
+/**
+ * An event and the transaction or timer that caused it. The event may be withheld and given as its digest.
+ */
+export interface ThreadEntry {
+  readonly txid?: Digest | undefined;
+  readonly timer?: Digest | undefined;
+  readonly event: Named | Digest;
+}
+
+/** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */
+export type ThreadMismatch = "INCOMPLETE" | "ALTERED";
+
+interface ChainContext {
+  readonly chainId: string;
+  readonly hasher?: Hasher;
+}
+
+/**
+ * Checks events, from the unit's first onwards, against its entry. Events newer than the entry are ignored.
+ */
+export function verifyThread(
+  { chainId, hasher = portableHasher }: ChainContext,
+  expected: Thread,
+  entries: readonly ThreadEntry[],
+): ThreadMismatch | undefined {
+  if (entries.length < expected.seq) return "INCOMPLETE";
+  let thread = EMPTY_THREAD;
+  for (const { txid, timer, event } of entries.slice(0, expected.seq)) {
+    const cause = txid ?? timer;
+    const digest = event instanceof Uint8Array ? event : digestOf({ chainId, hasher }, event);
+    if (cause === undefined || digest === undefined) return "ALTERED";
+    thread = appendToThread({ chainId, hasher }, thread, { cause, event: digest });
+  }
+  return equalBytes(thread.head, expected.head) ? undefined : "ALTERED";
+}
+
+/** Returns undefined if the event does not match its schema. */
+function digestOf(chain: Required<ChainContext>, event: Named): Digest | undefined {
+  const valid = validate(registry.eventSchema, event);
+  return isRejection(valid) ? undefined : eventDigest(chain, encode(registry.eventSchema, valid));
+}
+
+/** The part of `Api` that `readThread` uses. */
+export interface ThreadSource {
+  readonly url: string;
+  thread(
+    unit: Id<"unit">,
+    page: { readonly after?: string; readonly limit: number },
+  ): Promise<ThreadResponse>;
+}
+
+type Item = ThreadResponse["items"][number];
+
+export interface ProvenThread {
+  readonly unit: Unit;
+  /** The height at which the unit's entry was proven. */
+  readonly height: number;
+  /** Every event of the unit, in order. */
+  readonly items: readonly Item[];
+}
+
+const PAGE_SIZE = 1_000;
+/** New events can occur while reading. This bounds the attempts to catch up. */
+const ROUNDS_MAX = 8;
+/** Stops a malicious node from serving events forever. */
+const EVENTS_MAX = 1_000_000;
+
+/**
+ * N-123: reads and verifies a unit's digital thread through an untrusted node. The events are read before the
+ * unit's entry, so an honest node never returns more events than the entry counts. That makes appended events
+ * as detectable as omitted ones.
+ */
+export async function readThread(
+  source: ThreadSource,
+  light: LightClient,
+  unit: Id<"unit">,
+): Promise<ProvenThread> {
+  const unproven = (detail: string) => new ClientError("UNPROVEN", source.url, detail);
+  const items: Item[] = [];
+  for (let round = 1; ; round++) {
+    await readRemaining(source, unit, items);
+    const { value, height } = await light.read(units, unit);
+    if (value === undefined) throw unproven("the unit does not exist");
+    if (items.length > value.seq) throw unproven(`got ${items.length} events, but the unit has ${value.seq}`);
+    if (items.length < value.seq && round < ROUNDS_MAX) continue;
+    const fault = verifyThread(light.chain, value, items);
+    if (fault === undefined) return { unit: value, height, items };
+    const isShort = fault === "INCOMPLETE";
+    throw unproven(
+      isShort ? "some of the unit's events are missing" : "the events do not match the unit's hash",
+    );
+  }
+}
+
+async function readRemaining(source: ThreadSource, unit: Id<"unit">, items: Item[]): Promise<void> {
+  while (items.length < EVENTS_MAX) {
+    const after = items.at(-1)?.cursor;
+    const page = await source.thread(unit, { ...(after === undefined ? {} : { after }), limit: PAGE_SIZE });
+    items.push(...page.items);
+    if (page.next === undefined || page.items.length === 0) return;
+  }
+}

@@ -1,0 +1,64 @@
+/** N-121: converts between readable names (ids, currency codes) and state entries. */
+import {
+  bytesToHex,
+  decode,
+  fromBech32m,
+  hexToBytes,
+  idFromText,
+  isRejection,
+  type Json,
+  toJson,
+} from "@touchmark/core";
+import { balances, currencies, ENTITIES, type Keyspace, storeKey } from "@touchmark/state";
+
+/** A decoded state entry, for display. */
+export interface EntryDescription {
+  /** The keyspace's name, or its number if this client does not know it. */
+  readonly space: string;
+  readonly key: Json;
+  /** Undefined if the entry does not exist. */
+  readonly record: Json | undefined;
+}
+
+const NUMBER_BYTES = 2;
+
+const DISPLAYED_KEYSPACES: readonly Keyspace<unknown, unknown>[] = [...ENTITIES, balances];
+
+const CURRENCY = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
+const BALANCE = /^(acct1[0-9a-z]+)\/([A-Z0-9.-]+)$/;
+const RAW = /^(?:[0-9a-f]{2}){3,1024}$/;
+
+/**
+ * Returns the store key for an entity id, a currency code, a balance (`acct1…/EUR`) or a raw key in hex.
+ * Returns undefined for anything else.
+ */
+export function parseEntryKey(text: string): Uint8Array | undefined {
+  const parsed = fromBech32m(text);
+  if (!isRejection(parsed)) {
+    const entity = ENTITIES.find((it) => it.idKind === parsed.prefix);
+    const entityId = idFromText(parsed.prefix, text);
+    return entity === undefined || isRejection(entityId) ? undefined : storeKey(entity, entityId);
+  }
+  const [, account = "", currency = ""] = BALANCE.exec(text) ?? [];
+  const id = idFromText("acct", account);
+  if (!isRejection(id))
+    return CURRENCY.test(currency) ? storeKey(balances, { account: id, currency }) : undefined;
+  if (RAW.test(text)) return hexToBytes(text);
+  return CURRENCY.test(text) ? storeKey(currencies, text) : undefined;
+}
+
+/** Decodes a state entry. Falls back to hex if this client does not know its keyspace. */
+export function describeEntry(key: Uint8Array, value: Uint8Array | undefined): EntryDescription {
+  const number = ((key[0] ?? 0) << 8) + (key[1] ?? 0);
+  const keyBytes = key.subarray(NUMBER_BYTES);
+  const space = DISPLAYED_KEYSPACES.find((it) => it.number === number);
+  if (space !== undefined) {
+    const id = decode(space.key, keyBytes);
+    const decoded = value && decode(space.value, value);
+    if (!isRejection(id) && !isRejection(decoded)) {
+      const record = decoded === undefined ? undefined : toJson(space.value, decoded);
+      return { space: space.name, key: toJson(space.key, id), record };
+    }
+  }
+  return { space: `${number}`, key: bytesToHex(keyBytes), record: value && bytesToHex(value) };
+}

@@ -1,0 +1,140 @@
+import {
+  addNanos,
+  assert,
+  type Id,
+  isRejection,
+  type Json,
+  Nanos,
+  portableHasher,
+  portableVerifier,
+  type Rejection,
+  type Result,
+  SECOND,
+  SIGNATURE_BYTES,
+  type Signer,
+  type Txid,
+  toJson,
+  toTxid,
+  validate,
+} from "@touchmark/core";
+import {
+  decodeTransaction,
+  envelopeSchema,
+  type Op,
+  registry,
+  signedItemOf,
+  signTransaction,
+  TRANSACTION_BYTES_MAX,
+  type Transaction,
+  type TransactionCode,
+} from "@touchmark/state";
+import { ClientError } from "./errors.ts";
+
+const schema = envelopeSchema(registry);
+
+export type OpOf<Kind extends Op["kind"]> = Extract<Op, { readonly kind: Kind }>;
+export type FieldsOf<Kind extends Op["kind"]> = Omit<OpOf<Kind>, "kind">;
+
+/** N-82: creates an operation whose fields are checked at compile time. */
+export function op<Kind extends Op["kind"]>(kind: Kind, fields: FieldsOf<Kind>): OpOf<Kind> {
+  const operation: unknown = { ...fields, kind };
+  assert(isOpOf(kind, operation), "operation has the wrong kind");
+  return operation;
+}
+
+/** Checks only the kind. The schema validates the fields before signing. */
+function isOpOf<Kind extends Op["kind"]>(kind: Kind, value: unknown): value is OpOf<Kind> {
+  return typeof value === "object" && value !== null && "kind" in value && value.kind === kind;
+}
+
+/** To retry, resend these bytes. Signing again would create a second transaction. */
+export interface SignedTransaction {
+  readonly txid: Txid;
+  readonly bytes: Uint8Array;
+  /** The transaction expires after this time. */
+  readonly validUntil: Nanos;
+}
+
+export interface BuilderOptions {
+  readonly chainId: string;
+  readonly signer: Signer;
+  /** The participant to act for, if it is not the signer's own (L-8). */
+  readonly for?: Id<"acct"> | undefined;
+  /** How long the transaction stays valid. The default is 30 seconds. */
+  readonly validFor?: Nanos;
+  /** Overrides the clock, for tests. */
+  readonly now?: () => Nanos;
+}
+
+const DEFAULT_VALIDITY = Nanos.of(30n * SECOND);
+const NANOS_IN_A_MILLISECOND = 1_000_000n;
+
+let lastAt = 0n;
+
+/** The current time in nanoseconds, with random digits below the millisecond. */
+function systemTime(): Nanos {
+  const [random = 0] = crypto.getRandomValues(new Uint32Array(1));
+  return Nanos.of(BigInt(Date.now()) * NANOS_IN_A_MILLISECOND + (BigInt(random) % NANOS_IN_A_MILLISECOND));
+}
+
+/**
+ * N-82, L-4: a transaction is identified by its key and `at`, so `at` strictly increases within a process.
+ * Across processes the random digits make a collision unlikely; if one happens, the second transaction is
+ * refused.
+ */
+function nextAt(now: Nanos): Nanos {
+  lastAt = now > lastAt ? now : lastAt + 1n;
+  return Nanos.of(lastAt);
+}
+
+/** Builds and signs transactions for one key on one chain. */
+export class TransactionBuilder {
+  private readonly options: BuilderOptions;
+
+  constructor(options: BuilderOptions) {
+    this.options = options;
+  }
+
+  build(...ops: readonly Op[]): SignedTransaction {
+    const { chainId, signer, validFor = DEFAULT_VALIDITY, now = systemTime } = this.options;
+    const at = nextAt(now());
+    const validUntil = addNanos(at, validFor);
+    const unsigned = { chainId, for: this.options.for, at, validUntil, ops };
+    const draft = { ...unsigned, sender: signer.publicKey, signature: new Uint8Array(SIGNATURE_BYTES) };
+    const validated = validate(schema, draft);
+    if (isRejection(validated)) throw invalid(ops, validated);
+    const bytes = signTransaction(schema, portableHasher, signer, unsigned);
+    if (bytes.length > TRANSACTION_BYTES_MAX) {
+      const detail = `the transaction is ${bytes.length} bytes and the limit is ${TRANSACTION_BYTES_MAX}; split it into several`;
+      throw new ClientError("OPERATION_INVALID", kindsOf(ops), detail);
+    }
+    return { txid: toTxid(portableHasher.sha256(bytes)), bytes, validUntil };
+  }
+}
+
+function kindsOf(ops: readonly Op[]): string {
+  return ops.map((it) => it.kind).join(", ") || "no operations";
+}
+
+function invalid(ops: readonly Op[], rejection: Rejection): ClientError {
+  return new ClientError("OPERATION_INVALID", kindsOf(ops), rejection.toString());
+}
+
+/** Parses signed bytes so that they can be resubmitted without the key. */
+export function readTransaction(bytes: Uint8Array): Result<SignedTransaction, TransactionCode> {
+  const decoded = decodeTransaction(schema, portableHasher, bytes);
+  return isRejection(decoded) ? decoded : { txid: decoded.txid, bytes, validUntil: decoded.validUntil };
+}
+
+/** Decodes a transaction for display and checks its signature. */
+export function describeTransaction(
+  bytes: Uint8Array,
+): Result<{ readonly body: Json; readonly isSigned: boolean }, TransactionCode> {
+  const decoded = decodeTransaction(schema, portableHasher, bytes);
+  if (isRejection(decoded)) return decoded;
+  return { body: toJson(schema, decoded), isSigned: isSigned(decoded, bytes) };
+}
+
+function isSigned(transaction: Transaction, bytes: Uint8Array): boolean {
+  return portableVerifier.verify(signedItemOf(portableHasher, transaction, bytes));
+}

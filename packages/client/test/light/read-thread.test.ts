@@ -1,0 +1,137 @@
+import { Epoch, encode, Height, must, Nanos, toId, toTxid, utf8ToBytes } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import {
+  appendToThread,
+  EMPTY_THREAD,
+  eventDigest,
+  keyHashOf,
+  MemoryStore,
+  registry,
+  StateStore,
+  storeKey,
+  type Unit,
+  units,
+} from "@touchmark/state";
+import { expect, test } from "vitest";
+import {
+  LightClient,
+  type LightSource,
+  readThread,
+  type ThreadResponse,
+  type ThreadSource,
+} from "../../src/index.ts";
+import { CHAIN, certify, keysOf, validatorsOf } from "./signed-chain.ts";
+
+const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
+const VALIDATORS = validatorsOf(1, 2, 3, 4);
+const NODE_URL = "http://127.0.0.1:7702";
+const digestOf = (text: string) => nativeHasher.sha256(utf8ToBytes(text));
+const unit = toId("unit", digestOf("unit").slice(0, 20));
+const by = toId("acct", digestOf("by").slice(0, 20));
+
+type Item = ThreadResponse["items"][number];
+
+function noted(at: number, text = `note ${at}`): Item {
+  const event = { kind: "unit.noted", unit, by, digest: digestOf(text), corrects: undefined };
+  const place = { cursor: `${at}.1`, height: Height.of(at), time: Nanos.of(BigInt(at)) };
+  return { ...place, txid: toTxid(digestOf(`cause ${at}`)), timer: undefined, event };
+}
+
+/** The state entry of a unit with these events. */
+function entryOf(items: readonly Item[]): Unit {
+  const thread = items.reduce((before, { txid, event }) => {
+    const bytes = encode(registry.eventSchema, event);
+    return appendToThread(CHAIN, before, { cause: must(txid, "a cause"), event: eventDigest(CHAIN, bytes) });
+  }, EMPTY_THREAD);
+  const id = <Kind extends "job" | "vers">(kind: Kind) => toId(kind, digestOf(kind).slice(0, 20));
+  return {
+    ...{ job: id("job"), order: undefined, version: id("vers"), kit: undefined, maker: by, serial: "1" },
+    ...{
+      fingerprints: [],
+      owner: by,
+      custodian: by,
+      royalty: "PAID",
+      quality: "PASS",
+      concession: undefined,
+    },
+    ...{ parent: undefined, slot: undefined, children: [], height: 0, market: "", bestBefore: undefined },
+    ...{ flag: "none", lien: undefined, offer: undefined, ...thread, status: "LIVE" },
+  };
+}
+
+/** A node that serves the events in `served` for a unit whose real events are `actual`. */
+function nodeWith(
+  served: readonly Item[],
+  actual: readonly Item[],
+  signers = VALIDATORS,
+): LightSource & ThreadSource {
+  const key = storeKey(units, unit);
+  const value = encode(units.value, entryOf(actual));
+  const { commitment, head } = StateStore.create(CRYPTO, new MemoryStore(), [{ key, value }]);
+  const height = Height.of(12);
+  const finality = certify({ epoch: 0, height, by: signers, stateRoot: head.root });
+  return {
+    url: NODE_URL,
+    setChanges: () => Promise.resolve({ items: [] }),
+    proof: (requestedKey) => {
+      const proof = commitment.tree.prove(keyHashOf(nativeHasher, requestedKey));
+      return Promise.resolve({ height, stateRoot: head.root, key: requestedKey, value, proof, finality });
+    },
+    thread: (_, { after, limit }) => {
+      const from = after === undefined ? 0 : served.findIndex((it) => it.cursor === after) + 1;
+      // Pages of two, to exercise pagination.
+      const items = served.slice(from, from + Math.min(2, limit));
+      const next = from + 2 < served.length ? items.at(-1)?.cursor : undefined;
+      return Promise.resolve({ unit, items, next });
+    },
+  };
+}
+
+function read(node: LightSource & ThreadSource, chainId = CHAIN.chainId) {
+  const point = { chainId, epoch: Epoch.of(0), validators: keysOf(VALIDATORS) };
+  return readThread(node, new LightClient(node, point, CRYPTO), unit);
+}
+
+const EVENTS = [noted(1), noted(2), noted(3), noted(4), noted(5)];
+
+test("N-123 a unit's digital thread is read page by page and verified", async () => {
+  const { items, height, unit: entry } = await read(nodeWith(EVENTS, EVENTS));
+  expect({ count: items.length, height, seq: entry.seq }).toEqual({ count: 5, height: 12, seq: 5 });
+});
+
+test.each<[string, readonly Item[]]>([
+  ["is missing from the middle", EVENTS.filter((_, at) => at !== 2)],
+  ["is missing from the end", EVENTS.slice(0, 4)],
+  ["is altered", EVENTS.with(1, noted(2, "another note"))],
+  ["is appended", [...EVENTS, noted(6)]],
+  ["is replaced", EVENTS.with(2, noted(9))],
+  ["is duplicated", [noted(1), ...EVENTS]],
+  ["is out of order", [noted(2), noted(1), ...EVENTS.slice(2)]],
+])("N-123 a thread in which an event %s is rejected", async (_, served) => {
+  await expect(read(nodeWith(served, EVENTS))).rejects.toMatchObject({ code: "UNPROVEN" });
+});
+
+test("N-123 a thread from another chain or signed by other validators is rejected", async () => {
+  await expect(read(nodeWith(EVENTS, EVENTS), "mint-another")).rejects.toMatchObject({ code: "UNPROVEN" });
+  const forged = nodeWith(EVENTS, EVENTS, validatorsOf(5, 6, 7, 8));
+  await expect(read(forged)).rejects.toMatchObject({ code: "UNPROVEN" });
+});
+
+test("N-123 events that occur during reading are included", async () => {
+  const [before, after] = [nodeWith(EVENTS.slice(0, 3), EVENTS), nodeWith(EVENTS, EVENTS)];
+  let pages = 0;
+  const growing = {
+    ...after,
+    thread: (...args: Parameters<ThreadSource["thread"]>) => (pages++ < 2 ? before : after).thread(...args),
+  };
+  expect((await read(growing)).items).toHaveLength(5);
+});
+
+test("N-87 a valid proof of a different entry is rejected", async () => {
+  const node = nodeWith(EVENTS, EVENTS);
+  const other = { ...node, proof: () => node.proof(storeKey(units, unit)) };
+  const point = { chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(VALIDATORS) };
+  const light = new LightClient(other, point, CRYPTO);
+  const wanted = toId("unit", digestOf("another unit").slice(0, 20));
+  await expect(light.read(units, wanted)).rejects.toMatchObject({ code: "UNPROVEN" });
+});
