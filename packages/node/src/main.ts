@@ -1,12 +1,16 @@
 #!/usr/bin/env node
+import { pino } from "pino";
 import { runNode } from "./app/program.ts";
+
+// Synchronous writes, so that the last log lines survive a crash.
+const stdout = pino.destination({ dest: 1, sync: true });
 
 process.exitCode = await runNode(process.argv.slice(2), {
   env: process.env,
-  out: (text) => void process.stdout.write(text),
+  out: (text) => void stdout.write(text),
   err: (text) => void process.stderr.write(text),
   onSignal: (stop) => {
-    // Also the second one: a node that is stopping stops in its own time.
+    // The handlers stay installed, so a second signal does not interrupt a clean shutdown.
     process.on("SIGINT", stop);
     process.on("SIGTERM", stop);
   },

@@ -9,169 +9,199 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, type Height, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { unknownVersion } from "@touchmark/state";
-import { Admin } from "../admin/admin.ts";
-import { AdminDoor } from "../admin/admin-door.ts";
-import { Operator } from "../admin/operator.ts";
+import { firstUnsupportedVersion } from "@touchmark/state";
+import { Admin } from "../admin/admin-commands.ts";
+import { AdminServer } from "../admin/admin-server.ts";
 import { VersionWatch } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
 import type { NodeStatus } from "../api/ports.ts";
-import { askChrony } from "../clock/chrony.ts";
-import { ClockWatch } from "../clock/clock-watch.ts";
-import { NodeClock } from "../clock/node-clock.ts";
-import { listOf } from "../config/config.ts";
+import { NodeClock } from "../clock/clock.ts";
+import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
+import { splitList } from "../config/config.ts";
 import type { OpenedHome } from "../config/home.ts";
-import { SigningGuard } from "../config/signing-guard.ts";
-import type { Loop, LoopStart } from "../consensus/loop.ts";
+import type { ConsensusLoop, LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { retentionOf } from "../execution/pruner.ts";
-import { type ImportWants, unfinishedState } from "../execution/state-import.ts";
-import { membersIn } from "../membership/members.ts";
-import { MEMBER_REQUESTS, Membership, type MembershipParts } from "../membership/membership.ts";
-import { Admission } from "../p2p/admission.ts";
-import { listenAddress } from "../p2p/host.ts";
+import { interruptedImport } from "../execution/state-import.ts";
+import { MEMBER_REQUESTS, Membership, type MembershipOptions } from "../membership/membership.ts";
+import { membersIn } from "../membership/peer-set.ts";
+import { listenAddress } from "../p2p/addresses.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
+import { PeerManager } from "../p2p/peer-manager.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { type KeyHolder, openKeyHolder } from "../signer/key-holder.ts";
-import { signerAnswers } from "../signer/remote-signer.ts";
+import { isSignerAvailable } from "../signer/remote-signer.ts";
+import { SigningGuard } from "../signer/signing-guard.ts";
 import { Wal } from "../storage/wal/wal.ts";
-import { fetchFromPeers, UNSERVED } from "../sync/peers-state.ts";
-import { StateGone } from "../sync/state-fetch.ts";
+import { type ImportNeeds, STATE_REQUEST } from "../sync/snapshot-protocol.ts";
+import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
 import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
-import { Opened } from "./opened.ts";
-import { createProtocol, handlersOf, type Protocol, REQUESTS } from "./protocol.ts";
+import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
+
+type Closable = { close(): Promise<void> | void } | { stop(): void };
+
+/** Resources that are closed in the reverse order of their registration. */
+class ResourceStack {
+  private readonly closers: (() => Promise<void> | void)[] = [];
+
+  add<T extends Closable>(resource: T): T {
+    const closable: Closable = resource;
+    this.closers.unshift(() => ("close" in closable ? closable.close() : closable.stop()));
+    return resource;
+  }
+
+  async close(): Promise<void> {
+    for (const close of this.closers.splice(0)) await close();
+  }
+}
 
 const VERSION = "0.1.0";
-const AGAIN_AFTER_MS = 2_000;
+const RETRY_DELAY_MS = 2_000;
+const CHUNK_TIMEOUT_MS = 10_000;
+/** For archive nodes, which never skip blocks by state sync. */
+const BLOCK_UNAVAILABLE_WARNING =
+  "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
+
+export interface NodeOptions {
+  /** Replaces the standard replica, to run a consensus fork. Called again each time the node restarts in place. */
+  readonly createReplica?: ReplicaFactory | undefined;
+}
+
+interface StartOptions extends NodeOptions {
+  /** The node that ran from the same home in this process and stopped in order to restart. */
+  readonly previous?: TouchmarkNode | undefined;
+}
 
 /**
- * N-3: the composition root: home, databases, threads, network, loop and API, put together and started in the order
- * in which they need one another, and stopped the other way round. It ends by `stop`, or by what went wrong.
+ * N-3: the composition root. Starts the databases, threads, network, consensus loop and API in dependency
+ * order, and stops them in reverse order.
  */
 export class TouchmarkNode {
-  /** Settles when the node has stopped: with what made it stop, if that wasn't asked for. */
+  /** Resolves when the node has stopped, to the error that stopped it if there was one. */
   readonly ended: Promise<NodeError | undefined>;
   readonly chainId: string;
-  private readonly opened: Opened;
+  private readonly resources: ResourceStack;
   private readonly log: Log;
   private readonly metrics = new NodeMetrics();
   private readonly key: ValidatorKey;
-  /** It has ended to start again: from a state that it has fetched (N-47), or as a member (N-64). */
-  isToGoOn = false;
-  private settle: (error: NodeError | undefined) => void = () => undefined;
+  /**
+   * True if the node stopped in order to restart in place: after state sync (N-47), or as a validator (N-64).
+   */
+  wantsRestart = false;
+  private resolveEnded: (error: NodeError | undefined) => void = () => undefined;
   private stopping: Promise<void> | undefined;
-  private readonly finals: FinalHeights;
+  private readonly finalHeights: FinalHeights;
   private halted: string | undefined;
-  private loop: Loop | undefined;
+  private loop: ConsensusLoop | undefined;
   private transport: Libp2pTransport | undefined;
-  private admission: Admission | undefined;
-  private clocks: ClockWatch | undefined;
+  private peerManager: PeerManager | undefined;
+  private clocks: ClockMonitor | undefined;
   private membership: Membership | undefined;
   private api: ApiThread | undefined;
 
-  private constructor(executor: ExecutorThread, key: ValidatorKey, log: Log, opened: Opened) {
-    this.opened = opened;
+  private constructor(executor: ExecutorThread, key: ValidatorKey, log: Log, resources: ResourceStack) {
+    this.resources = resources;
     this.log = log;
     this.key = key;
     this.chainId = executor.chainId;
-    this.finals = new FinalHeights(executor.height, (height, finality) => {
+    this.finalHeights = new FinalHeights(executor.height, (height, finality) => {
       this.metrics.final(height);
       this.api?.final(height, finality);
     });
     this.ended = new Promise((resolve) => {
-      this.settle = resolve;
+      this.resolveEnded = resolve;
     });
   }
 
-  /** `before`: the one that ran in this process from the same home, and ended to start again. */
-  static async start(home: OpenedHome, log: Log, before?: TouchmarkNode): Promise<TouchmarkNode> {
-    const opened = new Opened();
+  static async start(home: OpenedHome, log: Log, options: StartOptions = {}): Promise<TouchmarkNode> {
+    const resources = new ResourceStack();
     try {
-      const holder = opened.add(await openKeyHolder(home), (it) => it.close());
+      const holder = resources.add(await openKeyHolder(home.validatorKey, home.config["signer.socket"]));
       const { publicKey: key } = holder.signer;
       if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: home.paths.validatorKey });
       const { paths, config, genesis } = home;
-      const { "storage.sync": sync, "storage.history": keepsHistory, "storage.keep-days": days } = config;
-      const kept = { path: paths.chain, keepsHistory, ...retentionOf(days) };
-      const started = await ExecutorThread.start({ genesis: genesis.bytes, sync, ...kept });
-      const executor = opened.add(started, (it) => it.close());
-      const node = new TouchmarkNode(executor, key, log, opened);
-      await node.begin(home, executor, holder, before);
+      const {
+        "storage.sync": sync,
+        "storage.history": keepsHistory,
+        "storage.retention-days": days,
+      } = config;
+      const storage = { path: paths.chain, keepsHistory, ...retentionOf(days) };
+      const started = await ExecutorThread.start({ genesis: genesis.bytes, sync, ...storage });
+      const executor = resources.add(started);
+      const node = new TouchmarkNode(executor, key, log, resources);
+      await node.startServices(home, executor, holder, options);
       return node;
     } catch (error) {
-      await opened.close();
+      await resources.close();
       throw error;
     }
   }
 
   get apiPort(): number {
-    return must(this.api, "the API of a node that has started").apiPort;
+    return must(this.api, "the API thread of a started node").apiPort;
   }
 
   stop(): Promise<void> {
-    return this.end(undefined);
+    return this.shutDown(undefined);
   }
 
-  private end(error: NodeError | undefined): Promise<void> {
-    this.stopping ??= this.opened.close().then(() => this.settle(error));
+  private shutDown(error: NodeError | undefined): Promise<void> {
+    this.stopping ??= this.resources.close().then(() => this.resolveEnded(error));
     return this.stopping;
   }
 
-  private failed(error: NodeError): void {
-    this.log.error("stopped by a failure", { code: error.code, what: error.message });
-    void this.end(error);
+  private fail(error: NodeError): void {
+    this.log.error("stopping after a fatal error", { code: error.code, error: error.message });
+    void this.shutDown(error);
   }
 
-  private async begin(
+  private async startServices(
     home: OpenedHome,
     executor: ExecutorThread,
     holder: KeyHolder,
-    before: TouchmarkNode | undefined,
+    { previous, createReplica }: StartOptions,
   ): Promise<void> {
     const { paths, config } = home;
-    const { opened, key } = this;
+    const { resources, key } = this;
     const { signer, hasher } = holder;
     const chain = { chainId: executor.chainId, hasher };
-    const onFailure = (error: NodeError): void => this.failed(error);
+    const onFailure = (error: NodeError): void => this.fail(error);
     executor.onFailure = onFailure;
-    await this.finals.begin(executor);
-    const wal = opened.add(await Wal.open({ path: paths.wal, chain, onFailure }), (it) => it.close());
-    const { records, contents } = wal.takeRecovered();
-    const hasSeat = membersIn(executor.reader.view).some((it) => equalBytes(it, key));
-    const guard = new SigningGuard(wal, { path: paths.signed, records, hasSeat });
-    holder.recall(chain, startingPoint({ records, stateHeight: executor.height }).records);
-    const log = holder.guard(guard);
+    await this.finalHeights.restore(executor);
+    const wal = resources.add(await Wal.open({ path: paths.wal, chain, onFailure }));
+    const { records, bodies } = wal.takeRecovered();
+    const isMember = membersIn(executor.reader.view).some((it) => equalBytes(it, key));
+    const guard = new SigningGuard(wal, { path: paths.signed, records, isValidator: isMember });
+    holder.resign(chain, startingPoint({ records, stateHeight: executor.height }).records);
+    const guardedWal = holder.guard(guard);
     const horizon = executor.reader.block(executor.height)?.horizon;
-    const clock = opened.add(NodeClock.startFor(this.log, horizon), (it) => it.close());
+    const clock = resources.add(NodeClock.startWithLog(this.log, horizon));
     const threads = config["threads.verifiers"];
-    const pool = opened.add(new VerifierPool({ chainId: chain.chainId, threads, onFailure }), (it) =>
-      it.close(),
-    );
-    executor.helpedBy(pool.helpers);
+    const pool = resources.add(new VerifierPool({ chainId: chain.chainId, threads, onFailure }));
+    executor.useVerifiers(pool.executorPorts);
     const transport = this.createTransport(home, chain, signer);
-    const allowed = listOf(config["p2p.allow-list"]);
-    const committee = () => this.loop?.book.newest;
-    const times = { now: () => clock.now(), tracking: askChrony, committee, log: this.log };
-    const clocks = opened.add(new ClockWatch(times), (it) => it.close());
+    const allowed = splitList(config["p2p.allow-list"]);
+    const committee = () => this.loop?.committees.current;
+    const clockOptions = { now: () => clock.now(), tracking: queryChrony, committee, log: this.log };
+    const clocks = resources.add(new ClockMonitor(clockOptions));
     this.clocks = clocks;
-    opened.add(new VersionWatch(executor.reader.view, this.log), (it) => it.close());
-    const watch = { log: this.log, metrics: this.metrics, now: Date.now };
-    const bans = before?.admission?.report.bans ?? [];
-    const admission = opened.add(new Admission({ transport, allowed, bans, committee, ...watch }), (it) =>
-      it.close(),
-    );
-    this.admission = admission;
+    resources.add(new VersionWatch(executor.reader.view, this.log));
+    const telemetry = { log: this.log, metrics: this.metrics, now: Date.now };
+    const bans = previous?.peerManager?.report.bans ?? [];
+    const peerManager = resources.add(new PeerManager({ transport, allowed, bans, committee, ...telemetry }));
+    this.peerManager = peerManager;
     const params = defaultParams(executor.genesis.validators.length);
     const archives = config["storage.archive"] ? { archives: true as const } : {};
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
     const listener = this.createListener(config);
-    const stores = { wal, log, contents, executor };
+    const stores = { wal, guardedWal, bodies, executor };
     const protocol = createProtocol({
       replica,
+      createReplica,
       key,
       clock,
       pool,
@@ -180,28 +210,32 @@ export class TouchmarkNode {
       stages: this.metrics.stages,
       ...stores,
     });
-    const { loop, ingress, pace } = protocol;
+    const { loop, mempool, rateLimiter } = protocol;
     this.transport = transport;
     this.loop = loop;
-    opened.add(ingress, (it) => it.stop());
-    opened.add(pace, (it) => it.stop());
-    opened.add(loop, (it) => it.stop());
-    opened.add(transport, (it) => it.close());
-    const onPeers = (what: string): void => this.log.info(what, { peers: transport.peers.length });
-    executor.onBehind = (height, wants) => void this.fetchState(executor, height, wants);
+    resources.add(mempool);
+    resources.add(rateLimiter);
+    resources.add(loop);
+    resources.add(transport);
+    const logPeerChange = (message: string): void =>
+      this.log.info(message, { peers: transport.peers.length });
+    executor.onStateMissing = (height, needs) => void this.syncState(executor, height, needs);
     const members = this.createMembership(home, { executor, holder, guard, clock, protocol });
-    this.membership = opened.add(members, (it) => it.close());
-    await transport.start(members.handlers(handlersOf(protocol, executor, listener, onPeers)));
-    members.begin();
-    this.api = opened.add(await this.startApi(home, executor, protocol), (it) => it.close());
-    const asked = { status: () => this.status(executor), metrics: () => this.measured(executor) };
-    opened.add(await Operator.start({ paths, executor, log: this.log, ...asked }), (it) => it.close());
+    this.membership = resources.add(members);
+    await transport.start(members.handlers(createPeerHandlers(protocol, executor, listener, logPeerChange)));
+    members.announce();
+    this.api = resources.add(await this.startApi(home, executor, protocol));
+    const stop = (): void => void this.stop();
+    const admin = new Admin({ log: this.log, peers: peerManager, profilePath: paths.profile, stop });
+    const sources = { status: () => this.status(executor), metrics: () => this.renderMetrics(executor) };
+    resources.add(await AdminServer.start({ paths, executor, admin, log: this.log, ...sources }));
     this.log.info("started", { chain: chain.chainId, height: executor.height, api: this.api.apiPort });
-    // Once: where nobody has that state any more, this node has started again in place, and finds a newer one.
-    const goesOn = before === undefined && !config["storage.archive"];
-    const unfinished = goesOn ? unfinishedState(paths.chain, records, executor.height) : undefined;
+    // Resume an interrupted import only on the first start. If no peer has that snapshot any more, the
+    // in-place restart must look for a newer one.
+    const mayResume = previous === undefined && !config["storage.archive"];
+    const unfinished = mayResume ? interruptedImport(paths.chain, records, executor.height) : undefined;
     if (unfinished === undefined)
-      void this.join(members, { records, stateHeight: executor.height, observeOnly: false });
+      void this.startConsensus(members, { records, stateHeight: executor.height, observeOnly: false });
     else executor.adopt(unfinished);
   }
 
@@ -210,92 +244,109 @@ export class TouchmarkNode {
     {
       holder,
       protocol,
-      ...parts
-    }: Pick<MembershipParts, "executor" | "guard" | "clock"> & {
+      ...services
+    }: Pick<MembershipOptions, "executor" | "guard" | "clock"> & {
       readonly holder: KeyHolder;
       readonly protocol: Protocol;
     },
   ): Membership {
-    const { loop, ingress } = protocol;
+    const { loop, mempool } = protocol;
     return new Membership({
-      ...parts,
+      ...services,
       home,
       signer: holder.signer,
       hasher: holder.hasher,
       transport: must(this.transport, "the transport"),
-      admit: (peers) => this.admission?.admit(peers),
-      onSeat: () => this.goOn("this node's key has got a seat; starting again as a member"),
+      admit: (peers) => this.peerManager?.admit(peers),
+      onBecameMember: () => this.restart("this node's key is now a validator key; restarting"),
       isCaughtUp: () =>
-        this.finals.newest >= (loop.told.believed(loop.book.newest) ?? Number.POSITIVE_INFINITY),
-      submit: (bytes) => void ingress.submit(bytes),
-      said: (what) => this.log.info(what),
+        this.finalHeights.latest >=
+        (loop.peerHeights.networkHeight(loop.committees.current) ?? Number.POSITIVE_INFINITY),
+      submit: (bytes) => void mempool.submit(bytes),
+      log: (message) => this.log.info(message),
     });
   }
 
-  /** N-64: nothing is signed before the others have said that the log has all that was. */
-  private async join(members: Membership, start: LoopStart): Promise<void> {
+  /**
+   * N-64: starts the replica once peers confirm that the WAL contains everything this validator has signed.
+   */
+  private async startConsensus(members: Membership, start: LoopStart): Promise<void> {
     try {
       await members.maySign;
       if (this.stopping !== undefined) return;
       this.loop?.start(start);
     } catch (error) {
       if (!(error instanceof NodeError)) throw error;
-      this.failed(error);
+      this.fail(error);
     }
   }
 
-  /** The same home is started again, in this process. */
-  private goOn(why: string): void {
+  /** Stops the node so that the program starts it again from the same home. */
+  private restart(reason: string): void {
     this.loop?.stop();
-    this.log.info(why);
-    this.isToGoOn = this.stopping === undefined;
-    void this.end(undefined);
+    this.log.info(reason);
+    this.wantsRestart = this.stopping === undefined;
+    void this.shutDown(undefined);
   }
 
-  /** N-47: then the same home is started again, from the new state or, where nobody had it, from the old one. */
-  private async fetchState(executor: ExecutorThread, height: Height, first: ImportWants): Promise<void> {
+  /**
+   * N-47: runs state sync, then restarts from the new state, or from the old one if no peer had the snapshot.
+   */
+  private async syncState(executor: ExecutorThread, height: Height, needs: ImportNeeds): Promise<void> {
     const { log, metrics } = this;
     const transport = must(this.transport, "the transport");
-    const admission = must(this.admission, "who is admitted");
-    log.info("the state is behind; fetching a newer one", { height, here: executor.height });
-    const fetch = fetchFromPeers(height, { transport, executor, metrics, log, admission });
-    this.opened.add(fetch, (it) => it.stop());
+    const peerManager = must(this.peerManager, "the peer manager");
+    log.info("local state is too far behind; starting state sync", { height, localHeight: executor.height });
+    const sync = new StateSync(height, {
+      peers: () => transport.peers.map((it) => it.key),
+      request: (peer, body) => transport.request(peer, STATE_REQUEST, body, CHUNK_TIMEOUT_MS),
+      importChunk: (chunk) => executor.importChunk(chunk),
+      sleep: (ms) => setTimeout(ms),
+      listener: {
+        progress: (fraction) => metrics.stateFetchProgress(fraction),
+        rejected: (from, code) => {
+          log.warn("a peer sent an invalid snapshot chunk", { from: bytesToHex(from), code });
+          peerManager.fault(from, "CHUNK");
+        },
+      },
+    });
+    this.resources.add(sync);
     try {
-      await fetch.run(first);
-      this.log.info("the state is here; starting from it", { height });
+      await sync.run(needs);
+      this.log.info("state sync complete; restarting", { height });
     } catch (error) {
-      if (!(error instanceof StateGone)) throw error;
-      this.log.warn("the state can't be fetched; starting again", { height, what: error.message });
-      await setTimeout(AGAIN_AFTER_MS);
+      if (!(error instanceof SnapshotUnavailable)) throw error;
+      this.log.warn("state sync failed; restarting", { height, error: error.message });
+      await setTimeout(RETRY_DELAY_MS);
     }
-    this.isToGoOn = this.stopping === undefined;
-    await this.end(undefined);
+    this.wantsRestart = this.stopping === undefined;
+    await this.shutDown(undefined);
   }
 
   private createListener(config: OpenedHome["config"]): LoopListener {
     const { metrics } = this;
     return {
-      fact: (fact) => {
-        metrics.fact(fact);
-        if (fact.kind === "clockAhead") this.clocks?.ahead(fact.by);
-        if (fact.kind === "unserved" && config["storage.archive"])
-          this.log.warn(UNSERVED, { height: fact.height });
+      event: (event) => {
+        metrics.replicaEvent(event);
+        if (event.kind === "clockAhead") this.clocks?.warnAhead(event.by);
+        if (event.kind === "blockUnavailable" && config["storage.archive"])
+          this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
       },
-      pong: (from, pong) => this.clocks?.answered(from, pong),
+      pong: (from, pong) => this.clocks?.recordPong(from, pong),
       sighted: (batch) => metrics.stages.sighted(batch),
       delivered: (block) => metrics.delivered(block),
       executed: ({ height, writeMs }) => {
         metrics.executed(height, writeMs);
         this.membership?.executed();
-        this.finals.executed(height);
+        this.finalHeights.executed(height);
       },
-      final: (height, finality) => this.finals.final(height, finality),
-      refused: (_from, code) => metrics.refused(code),
-      fault: (from, fault) => this.admission?.fault(from, fault),
-      unsigned: (error) => void this.withoutSigner(error, config["signer.socket"]),
+      final: (height, finality) => this.finalHeights.final(height, finality),
+      rejected: (_from, code) => metrics.messageRejected(code),
+      fault: (from, fault) => this.peerManager?.fault(from, fault),
+      signerFailed: (error) => void this.handleSignerFailure(error, config["signer.socket"]),
       evidence: (against, evidence) => {
-        this.log.warn("a validator signed two different batches", { key: bytesToHex(against) });
-        this.membership?.accuse(against, evidence);
+        this.log.warn("a validator signed two conflicting batches", { key: bytesToHex(against) });
+        this.membership?.reportEvidence(against, evidence);
       },
       halted: (diagnosis) => this.halt(diagnosis),
     };
@@ -309,91 +360,86 @@ export class TouchmarkNode {
       verifier: nativeVerifier,
       signer,
       requests: [...REQUESTS, ...MEMBER_REQUESTS],
-      followersMax: config["p2p.followers"],
-      onRefusal: ({ code, by, address }) => this.log.warn("connection refused", { code, by, address }),
-      onEveryRefusal: (notice) => this.admission?.refused(notice),
-      isBarred: (address) => this.admission?.isBarred(address) === true,
-      isBanned: (key) => this.admission?.isBanned(key) === true,
+      followersMax: config["p2p.max-followers"],
+      onRejection: ({ code, by, address }) => this.log.warn("connection rejected", { code, by, address }),
+      onEveryRejection: (notice) => this.peerManager?.connectionRejected(notice),
+      isBarred: (address) => this.peerManager?.isBarred(address) === true,
+      isBanned: (key) => this.peerManager?.isBanned(key) === true,
     });
   }
 
   private startApi(
     { paths, config }: OpenedHome,
     executor: ExecutorThread,
-    { ingress, submit }: Protocol,
+    { mempool, submit }: Protocol,
   ): Promise<ApiThread> {
-    const { log } = this;
-    const admission = must(this.admission, "who is admitted");
-    const clocks = must(this.clocks, "the validators' clocks");
-    const door = this.opened.add(new AdminDoor(paths.admin, config["admin.port"]), (it) => it.close());
-    const stop = (): void => void this.stop();
-    const admin = new Admin({ log, admission, profilePath: paths.profile, stop });
+    const peerManager = must(this.peerManager, "the peer manager");
+    const clocks = must(this.clocks, "the clock monitor");
     return ApiThread.start({
       path: paths.chain,
-      admin: door,
-      finalHeight: this.finals.newest,
+      finalHeight: this.finalHeights.latest,
       api: { host: config["api.host"], port: config["api.port"] },
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
       readsPerSecond: config["api.reads-per-second"],
-      proxies: listOf(config["api.proxies"]),
-      origins: listOf(config["api.origins"]),
+      proxies: splitList(config["api.trusted-proxies"]),
+      origins: splitList(config["api.cors-origins"]),
       host: {
         submit,
-        held: (txid) => Promise.resolve(ingress.contentOf(txid)),
+        pendingTransaction: (txid) => Promise.resolve(mempool.bodyOf(txid)),
         status: () => Promise.resolve(this.status(executor)),
-        peers: () => Promise.resolve(admission.report),
+        peers: () => Promise.resolve(peerManager.report),
         clocks: () => Promise.resolve(clocks.report),
-        metrics: () => Promise.resolve(this.measured(executor)),
+        metrics: () => this.renderMetrics(executor),
         prove: (key) => executor.prove(key),
-        perform: (action) => Promise.resolve(admin.perform(action)),
       },
-      onMistake: (message) =>
-        this.log.error("a request came to nothing by a mistake of the program", { message }),
-      onFailure: (error) => this.failed(error),
+      onInternalError: (stack) => this.log.error("internal error in an API request", { stack }),
+      onFailure: (error) => this.fail(error),
     });
   }
 
-  private measured(executor: ExecutorThread): string {
+  private renderMetrics(executor: ExecutorThread): Promise<string> {
     const { metrics, clocks } = this;
-    if (clocks !== undefined) metrics.clocks(clocks.report, (key) => this.loop?.book.newest.indexOf(key));
+    if (clocks !== undefined)
+      metrics.updateClocks(clocks.report, (key) => this.loop?.committees.current.indexOf(key));
     const { first, view } = executor.reader;
-    metrics.standing(this.status(executor), first, unknownVersion(view)?.from);
+    metrics.updateStatus(this.status(executor), first, firstUnsupportedVersion(view)?.from);
     return metrics.toText();
   }
 
   private status(executor: ExecutorThread): NodeStatus {
-    const { book, told } = must(this.loop, "the loop");
-    const { epoch, keys } = book.newest;
+    const { committees, peerHeights } = must(this.loop, "the consensus loop");
+    const { epoch, keys } = committees.current;
     return {
       key: this.key,
       chainId: this.chainId,
       genesis: executor.genesis.digest,
       version: VERSION,
-      isValidator: keys.some((it) => it.every((byte, i) => byte === this.key[i])),
+      isValidator: keys.some((it) => equalBytes(it, this.key)),
       epoch,
-      finalHeight: this.finals.newest,
+      finalHeight: this.finalHeights.latest,
       peers: must(this.transport, "the transport").peers.length,
       validators: keys.length,
-      toldHeight: told.believed(book.newest),
+      networkHeight: peerHeights.networkHeight(committees.current),
       halted: this.halted,
     };
   }
 
-  /** N-102: a signer that is gone is waited for, and then the same home is started again; one that refuses isn't. */
-  private async withoutSigner(error: NodeError, socket: string): Promise<void> {
+  /** N-102: halts. If the signer is only unreachable, waits for it and then restarts. */
+  private async handleSignerFailure(error: NodeError, socket: string): Promise<void> {
     this.halt(error.message);
-    if (error.code !== "SIGNER_AWAY") return;
-    while (this.stopping === undefined && !(await signerAnswers(socket))) await setTimeout(AGAIN_AFTER_MS);
+    if (error.code !== "SIGNER_UNAVAILABLE") return;
+    while (this.stopping === undefined && !(await isSignerAvailable(socket)))
+      await setTimeout(RETRY_DELAY_MS);
     if (this.stopping !== undefined) return;
-    this.log.info("the signer is back; starting again");
-    this.isToGoOn = true;
-    await this.end(undefined);
+    this.log.info("the signer is reachable again; restarting");
+    this.wantsRestart = true;
+    await this.shutDown(undefined);
   }
 
-  /** The replica stops for good, and the API goes on saying why. */
+  /** The replica stops permanently. The API stays up and reports the diagnosis. */
   private halt(diagnosis: string): void {
     this.halted = diagnosis;
-    this.log.error("halted: this node says nothing more", { diagnosis });
+    this.log.error("consensus halted; this node sends no more messages", { diagnosis });
     this.api?.halted(diagnosis);
   }
 }

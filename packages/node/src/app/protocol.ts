@@ -1,73 +1,75 @@
+/** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
 import type { PeerKey, ReplicaConfig } from "@touchmark/consensus";
 import { decode, isRejection } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { Clock } from "../clock/clock.ts";
-import { FollowerNews } from "../consensus/follower-news.ts";
-import { Loop } from "../consensus/loop.ts";
-import type { LogPort, LoopListener } from "../consensus/ports.ts";
+import { FallbackPeers, FollowerNotifier } from "../consensus/followers.ts";
+import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
+import type { LoopListener, WalPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
-import { answerSubmit, Forwarder, SUBMIT_REQUEST } from "../mempool/forwarder.ts";
-import { Ingress } from "../mempool/ingress.ts";
-import type { ContentStages, SubmitAnswer } from "../mempool/ports.ts";
-import { FramePace } from "../p2p/frame-pace.ts";
-import { StandIns } from "../p2p/stand-ins.ts";
+import { Forwarder, SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
+import { Mempool } from "../mempool/mempool.ts";
+import type { StageTracker, SubmitResult } from "../mempool/ports.ts";
+import { PeerRateLimiter } from "../p2p/peer-rate-limit.ts";
 import type { Transport, TransportHandlers } from "../p2p/transport.ts";
 import type { Wal } from "../storage/wal/wal.ts";
-import { STATE_REQUEST, stateAsk } from "../sync/state-wire.ts";
+import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
 
-/** S-2 (d): the request by which contents are asked for, and how long an answer may take. */
-const CONTENT = "content";
-const CONTENT_WITHIN_MS = 2_000;
+/** S-2 (d): the name of the request that fetches transaction bodies. */
+const BODIES_REQUEST = "content";
+const BODIES_TIMEOUT_MS = 2_000;
 
-/** Names of the requests that a node answers. */
-export const REQUESTS = [CONTENT, STATE_REQUEST, SUBMIT_REQUEST];
+/** The request names that a node serves, apart from those of `Membership`. */
+export const REQUESTS = [BODIES_REQUEST, STATE_REQUEST, SUBMIT_REQUEST];
 
-export interface ProtocolParts {
+export interface ProtocolOptions {
   readonly replica: ReplicaConfig;
+  readonly createReplica: ReplicaFactory | undefined;
   readonly key: PeerKey;
   readonly clock: Clock;
   readonly wal: Wal;
-  /** The same log, as the replica's records go into it. */
-  readonly log: LogPort;
-  /** What the log held of contents. */
-  readonly contents: ReadonlyMap<string, Uint8Array>;
+  /** The WAL as the replica sees it, wrapped by the signing guard. */
+  readonly guardedWal: WalPort;
+  /** Transaction bodies recovered from the WAL. */
+  readonly bodies: ReadonlyMap<string, Uint8Array>;
   readonly executor: ExecutorThread;
   readonly pool: VerifierPool;
   readonly transport: Transport;
   readonly listener: LoopListener;
-  readonly stages: ContentStages;
+  readonly stages: StageTracker;
 }
 
 export interface Protocol {
-  readonly loop: Loop;
-  readonly ingress: Ingress;
-  readonly pace: FramePace;
-  /** What a client of this node brings. */
-  submit(bytes: Uint8Array): Promise<SubmitAnswer>;
+  readonly loop: ConsensusLoop;
+  readonly mempool: Mempool;
+  readonly rateLimiter: PeerRateLimiter;
+  /** Submits a transaction from one of this node's clients. */
+  submit(bytes: Uint8Array): Promise<SubmitResult>;
 }
 
-/** N-3: loop and ingress, each with the other, on disk, threads and network. */
-export function createProtocol(parts: ProtocolParts): Protocol {
-  const { replica, key, clock, wal, log, contents, executor, pool, transport, listener, stages } = parts;
+/** N-3 */
+export function createProtocol(options: ProtocolOptions): Protocol {
+  const { replica, key, clock, wal, guardedWal, bodies, executor, pool, transport, listener, stages } =
+    options;
   const { chain, params } = replica;
-  const standIns = new StandIns(transport);
-  const reach = (peer: PeerKey): PeerKey => (loop.book.hasLane ? peer : standIns.for(peer));
-  const ingress: Ingress = new Ingress({
+  const fallback = new FallbackPeers(transport);
+  const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
+  const mempool: Mempool = new Mempool({
     chainId: chain.chainId,
     params,
     hasher: chain.hasher,
     clock,
-    log: wal,
+    wal,
     verifier: pool,
     stages,
-    blocks: { contentOf: (txid) => executor.reader.content(txid) },
+    blocks: { bodyOf: (txid) => executor.reader.body(txid) },
     peers: {
       get others(): readonly PeerKey[] {
-        return loop.book.others;
+        return loop.committees.others;
       },
       send: (to, frame) => void transport.send(to, "content", frame),
-      ask: (of, body) => transport.request(reach(of), CONTENT, body, CONTENT_WITHIN_MS),
+      request: (of, body) => transport.request(route(of), BODIES_REQUEST, body, BODIES_TIMEOUT_MS),
       pause: (peer) => transport.pause(peer, "content"),
       resume: (peer) => transport.resume(peer, "content"),
       fault: (from, fault) => listener.fault(from, fault),
@@ -75,108 +77,114 @@ export function createProtocol(parts: ProtocolParts): Protocol {
     accepts: (sender) => executor.accepts(sender),
     step: (input) => loop.step(input),
   });
-  const loop: Loop = new Loop(replica, key, {
+  const loop: ConsensusLoop = new ConsensusLoop(replica, key, {
+    createReplica: options.createReplica,
     clock,
-    log,
+    wal: guardedWal,
     executor,
-    content: {
-      restore: (found) => ingress.restore(found, contents),
-      contentOf: (txid) => ingress.contentOf(txid),
-      fetch: (txids, from) => ingress.fetch(txids, from),
-      release: (txids) => ingress.release(txids),
-      dropped: (refs) => ingress.dropped(refs),
+    mempool: {
+      restore: (records) => mempool.restore(records, bodies),
+      bodyOf: (txid) => mempool.bodyOf(txid),
+      fetch: (txids, from) => mempool.fetch(txids, from),
+      release: (txids) => mempool.release(txids),
+      dropped: (refs) => mempool.dropped(refs),
     },
-    peers: { send: (to, bytes) => void transport.send(reach(to), "consensus", bytes) },
+    peers: { send: (to, bytes) => void transport.send(route(to), "consensus", bytes) },
     verifier: nativeVerifier,
-    heavy: pool,
+    verifierPool: pool,
     listener: {
       ...listener,
-      fact(fact) {
-        if (fact.kind === "declined") ingress.declined(fact.txid, fact.why);
-        listener.fact(fact);
+      event(event) {
+        if (event.kind === "declined") mempool.declined(event.txid, event.reason);
+        listener.event(event);
       },
       delivered(block) {
-        ingress.ordered(block);
+        mempool.ordered(block);
         listener.delivered(block);
       },
       executed(report) {
-        ingress.executed(report.height);
+        mempool.executed(report.height);
         listener.executed(report);
       },
       final(height, finality) {
-        news.final(height, finality);
+        notifier.final(height, finality);
         listener.final(height, finality);
       },
     },
   });
   executor.onExecuted = (report) => loop.executed(report);
-  const pace = new FramePace({
+  const rateLimiter = new PeerRateLimiter({
     now: () => performance.now(),
     pause: (peer) => transport.pause(peer, "consensus"),
     resume: (peer) => transport.resume(peer, "consensus"),
     flooded: (peer) => listener.fault(peer, "FLOOD"),
   });
-  const news = new FollowerNews({
-    own: key,
-    book: loop.book,
+  const notifier = new FollowerNotifier({
+    ownKey: key,
+    committees: loop.committees,
     peers: () => transport.peers.map((it) => it.key),
     send: (to, bytes) => void transport.send(to, "consensus", bytes),
   });
   const forwarder = new Forwarder({
     validators: () =>
-      transport.peers.map((it) => it.key).filter((it) => loop.book.newest.indexOf(it) !== undefined),
-    ask: (of, name, body, withinMs) => transport.request(of, name, body, withinMs),
+      transport.peers.map((it) => it.key).filter((it) => loop.committees.current.indexOf(it) !== undefined),
+    request: (of, name, body, timeoutMs) => transport.request(of, name, body, timeoutMs),
   });
-  const submit = (bytes: Uint8Array): Promise<SubmitAnswer> => {
-    // N-64: before that, nothing that is taken would come into a lane.
-    if (!loop.isAtWork) return Promise.resolve({ status: "busy" });
-    return loop.book.hasLane ? ingress.submit(bytes) : forwarder.submit(bytes);
+  const submit = (bytes: Uint8Array): Promise<SubmitResult> => {
+    // N-64: until the replica runs, an accepted transaction would never enter a lane.
+    if (!loop.isRunning) return Promise.resolve({ status: "busy" });
+    return loop.committees.hasLane ? mempool.submit(bytes) : forwarder.submit(bytes);
   };
-  return { loop, ingress, pace, submit };
+  return { loop, mempool, rateLimiter, submit };
 }
 
-/** Who takes what comes from peers. */
-export interface Takers {
-  readonly loop: Pick<Loop, "receive" | "isAtWork"> & { readonly book: Pick<Loop["book"], "hasLane"> };
-  readonly ingress: Pick<Ingress, "receiveBundle" | "submit" | "answer">;
-  readonly pace: Pick<FramePace, "took">;
+/** The components that receive traffic from peers. */
+export interface Receivers {
+  readonly loop: Pick<ConsensusLoop, "receive" | "isRunning"> & {
+    readonly committees: Pick<ConsensusLoop["committees"], "hasLane">;
+  };
+  readonly mempool: Pick<Mempool, "receiveBundle" | "submit" | "serveBodies">;
+  readonly rateLimiter: Pick<PeerRateLimiter, "consume">;
 }
 
-/** What comes from peers, and to whom it goes. N-104: whatever reads it is fuzzed. */
-export function handlersOf(
-  { loop, ingress, pace }: Takers,
-  executor: Pick<ExecutorThread, "serve">,
-  { refused, fault }: Pick<LoopListener, "refused" | "fault">,
-  onPeers: (what: "peer up" | "peer down") => void,
+/** Routes frames and requests from peers. N-104: every decoder behind these handlers is fuzzed. */
+export function createPeerHandlers(
+  { loop, mempool, rateLimiter }: Receivers,
+  executor: Pick<ExecutorThread, "serveSnapshot">,
+  { rejected, fault }: Pick<LoopListener, "rejected" | "fault">,
+  onPeerChange: (message: "peer up" | "peer down") => void,
 ): TransportHandlers {
   return {
     frame(from, channel, bytes) {
       if (channel === "consensus") {
-        pace.took(from, bytes.length);
+        rateLimiter.consume(from, bytes.length);
         loop.receive(from, bytes);
-        // What comes while the replica isn't there nobody would take away again; it asks for what it needs.
-      } else if (loop.isAtWork && !ingress.receiveBundle(from, bytes)) {
-        refused(from, "BUNDLE");
+        // Bodies are dropped while the replica is not running, because nothing would release them. It fetches
+        // what it needs later.
+      } else if (loop.isRunning && !mempool.receiveBundle(from, bytes)) {
+        rejected(from, "BUNDLE");
         fault(from, "MALFORMED");
       }
     },
     request(from, name, body) {
       if (name === SUBMIT_REQUEST) {
-        // N-67: whoever has no lane hands nothing on a second time, which the asker can't know: it asks the next one.
-        if (!loop.isAtWork || !loop.book.hasLane) return Promise.reject(new Error("no lane"));
-        return answerSubmit(body, (bytes) => ingress.submit(bytes, from));
+        // N-67: a follower does not forward a second time. The sender is not penalised, and tries the next
+        // validator.
+        if (!loop.isRunning || !loop.committees.hasLane)
+          return Promise.reject(new Error("this node is not an active validator"));
+        return serveSubmit(body, (bytes) => mempool.submit(bytes, from));
       }
       if (name === STATE_REQUEST) {
-        const ask = decode(stateAsk, body);
-        if (!isRejection(ask)) return executor.serve(ask);
+        const request = decode(snapshotRequest, body);
+        if (!isRejection(request)) return executor.serveSnapshot(request);
       } else {
-        const answer = name === CONTENT ? ingress.answer(body) : undefined;
-        if (answer !== undefined) return Promise.resolve(answer);
+        const response = name === BODIES_REQUEST ? mempool.serveBodies(body) : undefined;
+        if (response !== undefined) return Promise.resolve(response);
       }
       fault(from, "MALFORMED");
-      return Promise.reject(new Error("no such request"));
+      return Promise.reject(new Error("unknown or malformed request"));
     },
-    peerUp: () => onPeers("peer up"),
-    peerDown: () => onPeers("peer down"),
+    peerUp: () => onPeerChange("peer up"),
+    peerDown: () => onPeerChange("peer down"),
   };
 }

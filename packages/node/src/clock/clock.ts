@@ -1,6 +1,201 @@
-import type { Nanos } from "@touchmark/core";
+import { uptime } from "node:os";
+import { must, Nanos } from "@touchmark/core";
+import type { Log } from "../telemetry/log.ts";
 
-/** N-20: nanoseconds since 1970 by this node; never less than before. */
+/** N-20: nanoseconds since the Unix epoch. Never decreases. */
 export interface Clock {
   now(): Nanos;
+}
+
+/** The host's clocks. Tests replace them. */
+export interface TimeSources {
+  /** Nanoseconds since an arbitrary moment. Stops while the host sleeps. */
+  monotonic(): bigint;
+  /** Whole milliseconds since the Unix epoch. Can be stepped at any time. */
+  wall(): number;
+  /** Seconds since boot, including sleep. */
+  uptime(): number;
+}
+
+export const NANOS_PER_MS = 1_000_000n;
+/** If no millisecond boundary occurs within this time, the wall clock is coarse or the process was paused. */
+const EDGE_TIMEOUT = 3n * NANOS_PER_MS;
+/**
+ * If the readings around a boundary are further apart, the process was preempted and the sample is discarded.
+ */
+const EDGE_WIDTH_MAX = 20_000n;
+const [STARTUP_SAMPLES, STARTUP_ATTEMPTS] = [7, 21];
+
+/**
+ * N-20: wall time minus monotonic time, sampled at a millisecond boundary. Accurate to tens of nanoseconds.
+ */
+export function preciseWallOffset({ monotonic, wall }: TimeSources): bigint | undefined {
+  const first = wall();
+  let before = monotonic();
+  const end = before + EDGE_TIMEOUT;
+  while (before < end) {
+    const ms = wall();
+    const after = monotonic();
+    if (ms !== first) {
+      const isEdge = ms === first + 1 && after - before <= EDGE_WIDTH_MAX;
+      return isEdge ? BigInt(ms) * NANOS_PER_MS - (before + after) / 2n : undefined;
+    }
+    before = after;
+  }
+  return undefined;
+}
+
+/** The same offset without waiting, accurate to a millisecond. */
+export function coarseWallOffset({ monotonic, wall }: TimeSources): bigint {
+  return BigInt(wall()) * NANOS_PER_MS + NANOS_PER_MS / 2n - monotonic();
+}
+
+/** The median of several boundary samples. Falls back to millisecond accuracy if none succeeds. */
+export function initialWallOffset(sources: TimeSources): bigint {
+  const edges: bigint[] = [];
+  for (let tries = 0; edges.length < STARTUP_SAMPLES && tries < STARTUP_ATTEMPTS; tries++) {
+    const edge = preciseWallOffset(sources);
+    if (edge !== undefined) edges.push(edge);
+  }
+  if (edges.length === 0) return coarseWallOffset(sources);
+  const sorted = edges.toSorted((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  return must(sorted[sorted.length >> 1], "the median sample");
+}
+
+export interface ClockListener {
+  /**
+   * The wall clock was stepped by this many nanoseconds. The node's clock ignores the step until the next
+   * restart.
+   */
+  jumped(by: bigint): void;
+  /** The process or the whole host was suspended for this long. */
+  suspended(nanos: bigint): void;
+}
+
+const SECOND = 1_000n * NANOS_PER_MS;
+const CHECK_EVERY_MS = 10_000;
+/** Maximum slew rate: 0.5 ms per second. */
+const SLEW_MAX = 500e-6;
+/** Smaller differences are measurement noise and are not corrected. */
+const GAP_MIN = 1_000n;
+/** Drift cannot reach this between two checks, so the wall clock must have been stepped. */
+const JUMP_MIN = 100n * NANOS_PER_MS;
+const SUSPENSION_MIN = 2n * SECOND;
+
+const SYSTEM_SOURCES: TimeSources = {
+  monotonic: () => process.hrtime.bigint(),
+  wall: () => Date.now(),
+  uptime,
+};
+
+function abs(value: bigint): bigint {
+  return value < 0n ? -value : value;
+}
+
+/**
+ * N-20: the monotonic clock, anchored to wall time at startup. It corrects drift by slewing at no more than
+ * `SLEW_MAX`, and ignores steps of the wall clock. It jumps only forwards, after the host has been suspended.
+ */
+export class NodeClock implements Clock {
+  private readonly sources: TimeSources;
+  private readonly listener: ClockListener;
+  /** Node time minus monotonic time at the last check. */
+  private offset: bigint;
+  /** The rate at which `gap` nanoseconds are being corrected since that check. */
+  private slewRate = 0;
+  private gap = 0;
+  /** The sum of the wall clock steps since startup. */
+  private ignored = 0n;
+  private checkedAt: bigint;
+  private lastUptime: number;
+  private last = 0n;
+  private readonly timer: NodeJS.Timeout;
+
+  private constructor(listener: ClockListener, sources: TimeSources, notBefore: bigint) {
+    this.listener = listener;
+    this.sources = sources;
+    const minOffset = notBefore - sources.monotonic();
+    const wallOffset = initialWallOffset(sources);
+    // If `notBefore` wins, the next check reports the difference as a step.
+    this.offset = wallOffset > minOffset ? wallOffset : minOffset;
+    this.checkedAt = sources.monotonic();
+    this.lastUptime = sources.uptime();
+    this.timer = setInterval(() => this.check(), CHECK_EVERY_MS);
+    this.timer.unref();
+  }
+
+  /**
+   * `notBefore` is a time that the chain has already reached. A clock behind it is wrong, and no timer would
+   * fire.
+   */
+  static start(listener: ClockListener, notBefore = 0n, sources: TimeSources = SYSTEM_SOURCES): NodeClock {
+    return new NodeClock(listener, sources, notBefore);
+  }
+
+  /** Starts a clock that logs steps and suspensions. */
+  static startWithLog(log: Pick<Log, "warn">, notBefore: Nanos | undefined): NodeClock {
+    const warn = (message: string) => (nanos: bigint) => log.warn(message, { nanos: String(nanos) });
+    const jumped = warn("system clock was stepped; the node's clock ignores the step");
+    return NodeClock.start({ jumped, suspended: warn("process was suspended") }, notBefore);
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+  }
+
+  now(): Nanos {
+    const monotonic = this.sources.monotonic();
+    const time = monotonic + this.offsetAt(monotonic);
+    // Monotonic clocks have been seen to go backwards on some hosts.
+    if (time > this.last) this.last = time;
+    return Nanos.of(this.last);
+  }
+
+  /** Compares with the wall clock. Busy-waits for the next millisecond boundary. */
+  check(): void {
+    const { sources } = this;
+    const slept = this.detectSuspension();
+    const edge = preciseWallOffset(sources);
+    const monotonic = sources.monotonic();
+    const offset = this.offsetAt(monotonic);
+    const lag = (edge ?? coarseWallOffset(sources)) - this.ignored - offset;
+    this.offset = offset;
+    this.checkedAt = monotonic;
+    this.slewRate = 0;
+    // Excludes the suspension, which only the wall clock has counted.
+    const step = lag - slept;
+    if (abs(step) >= JUMP_MIN) {
+      this.offset += slept;
+      this.ignored += step;
+      this.listener.jumped(step);
+    } else if (slept > 0n) this.offset += lag;
+    else if (edge !== undefined && abs(lag) >= GAP_MIN) {
+      this.gap = Number(lag);
+      const rate = this.gap / (CHECK_EVERY_MS * Number(NANOS_PER_MS));
+      this.slewRate = Math.max(-SLEW_MAX, Math.min(SLEW_MAX, rate));
+    }
+  }
+
+  /**
+   * N-21: returns how long the host slept. A paused process is reported too, but its monotonic clock kept
+   * running.
+   */
+  private detectSuspension(): bigint {
+    const elapsed = this.sources.monotonic() - this.checkedAt;
+    const up = this.sources.uptime();
+    const slept = BigInt(Math.round((up - this.lastUptime) * Number(SECOND))) - elapsed;
+    this.lastUptime = up;
+    const late = elapsed - BigInt(CHECK_EVERY_MS) * NANOS_PER_MS;
+    const missed = slept >= SUSPENSION_MIN ? slept : 0n;
+    const suspension = missed > 0n ? missed : late;
+    if (suspension >= SUSPENSION_MIN) this.listener.suspended(suspension);
+    return missed;
+  }
+
+  private offsetAt(monotonic: bigint): bigint {
+    const { slewRate, gap, offset } = this;
+    if (slewRate === 0) return offset;
+    const corrected = Number(monotonic - this.checkedAt) * slewRate;
+    return offset + BigInt(Math.trunc(Math.abs(corrected) < Math.abs(gap) ? corrected : gap));
+  }
 }

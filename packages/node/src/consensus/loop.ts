@@ -1,4 +1,3 @@
-import type { DurableRecord } from "@touchmark/consensus";
 import {
   type Admission,
   type Block,
@@ -14,6 +13,7 @@ import {
   type StateMachine,
   startingPoint,
   type Verified,
+  type WalRecord,
 } from "@touchmark/consensus";
 import {
   assertNever,
@@ -24,166 +24,173 @@ import {
   type Height,
   isRejection,
   must,
+  type Nanos,
   type SignatureVerifier,
 } from "@touchmark/core";
-import type { Clock } from "../clock/clock.ts";
+import { type Clock, NANOS_PER_MS } from "../clock/clock.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { isSendersFault } from "./blame.ts";
-import { CommitteeBook } from "./committee-book.ts";
-import { isHeavy } from "./heavy.ts";
+import { CommitteeRegistry, PeerHeights } from "./committees.ts";
+import { isCostlyToVerify, isSendersFault } from "./message-checks.ts";
 import type {
-  ContentPort,
+  AsyncMessageVerifier,
   ExecutedReport,
   ExecutorPort,
-  HeavyVerifier,
-  LogPort,
   LoopListener,
+  MempoolPort,
   PeersPort,
+  WalPort,
 } from "./ports.ts";
-import { ToldHeights } from "./told-heights.ts";
-import { WakeTimer } from "./wake-timer.ts";
 
-export interface LoopParts {
+/** Creates the consensus state machine that the node runs. A consensus fork supplies its own. */
+export type ReplicaFactory = (config: ReplicaConfig) => StateMachine<Input, Effect>;
+
+export interface ConsensusLoopOptions {
+  /** Defaults to the standard `Replica`. */
+  readonly createReplica?: ReplicaFactory | undefined;
   readonly clock: Clock;
-  readonly log: LogPort;
+  readonly wal: WalPort;
   readonly executor: ExecutorPort;
-  readonly content: ContentPort;
+  readonly mempool: MempoolPort;
   readonly peers: PeersPort;
   readonly verifier: SignatureVerifier;
-  readonly heavy: HeavyVerifier;
+  readonly verifierPool: AsyncMessageVerifier;
   readonly listener: LoopListener;
 }
 
-/** What a start finds. */
+/** The state recovered at startup. */
 export interface LoopStart {
-  readonly records: readonly DurableRecord[];
-  /** The newest height whose state is durable. */
+  readonly records: readonly WalRecord[];
+  /** The latest height whose state is durable. */
   readonly stateHeight: Height;
   readonly observeOnly: boolean;
 }
 
 type InputBody = Input extends infer I ? (I extends unknown ? Omit<I, "now"> : never) : never;
 
-/** A checkpoint that takes over from what stands in front of it as soon as the state after its height is durable. */
+/** A checkpoint that replaces the WAL records before it, once the state at its height is durable. */
 interface Truncation {
   readonly height: Height;
-  readonly place: number;
+  readonly position: number;
 }
 
 /**
- * N-1: the replica on a real clock, disk and network. One thread gives it its inputs, one at a time, and does
- * what it asks for, in the order in which it asks. What leaves the node waits for the log (P-7).
+ * N-1: runs the replica on a real clock, disk and network. It passes inputs one at a time and performs the
+ * resulting effects in order. Nothing leaves the node until the preceding WAL records are durable (P-7).
  */
-export class Loop {
-  private readonly parts: LoopParts;
+export class ConsensusLoop {
+  private readonly options: ConsensusLoopOptions;
   private readonly replica: StateMachine<Input, Effect>;
   private readonly messages: MessageVerifier;
   private readonly wake: WakeTimer;
-  readonly book: CommitteeBook;
-  readonly told = new ToldHeights();
-  private readonly self: PeerKey;
+  readonly committees: CommitteeRegistry;
+  readonly peerHeights = new PeerHeights();
+  private readonly ownKey: PeerKey;
   private truncation: Truncation | undefined;
   private executedHeight = 0;
-  private isRunning = false;
+  private running = false;
 
-  constructor(config: ReplicaConfig, self: PeerKey, parts: LoopParts) {
-    this.parts = parts;
-    this.self = self;
-    this.replica = new Replica(config);
-    this.book = new CommitteeBook(self, config.genesis.validators);
+  constructor(config: ReplicaConfig, ownKey: PeerKey, options: ConsensusLoopOptions) {
+    this.options = options;
+    this.ownKey = ownKey;
+    this.replica = options.createReplica?.(config) ?? new Replica(config);
+    this.committees = new CommitteeRegistry(ownKey, config.genesis.validators);
     this.messages = new MessageVerifier(
       config.chain,
-      (epoch) => this.book.committeeOf(epoch),
-      parts.verifier,
+      (epoch) => this.committees.committeeOf(epoch),
+      options.verifier,
     );
-    this.wake = new WakeTimer(parts.clock, () => this.step({ kind: "tick" }));
+    this.wake = new WakeTimer(options.clock, () => this.step({ kind: "tick" }));
   }
 
-  /** From the start until it is stopped, or the replica halts. */
-  get isAtWork(): boolean {
-    return this.isRunning;
+  /** True from `start` until `stop`, or until the replica halts. */
+  get isRunning(): boolean {
+    return this.running;
   }
 
   start(recovered: LoopStart): void {
-    this.isRunning = true;
+    this.running = true;
     this.executedHeight = recovered.stateHeight;
-    const gone = this.parts.content.restore(startingPoint(recovered).records);
-    // S-2: what the replica takes for held, it may name and must serve.
+    const missing = this.options.mempool.restore(startingPoint(recovered).records);
+    // S-2: the replica may sight and must serve every body it has a record of, so drop records whose body is
+    // gone.
     const records = recovered.records.filter(
-      (it) => it.kind !== "content" || !gone.has(bytesToKey(it.transaction.txid)),
+      (it) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid)),
     );
     this.step({ kind: "start", recovered: { ...recovered, records, admission: this.admission } });
   }
 
-  /** Nothing leaves after this; what is appended to the log still becomes durable. */
+  /** Nothing is sent after this call. Records already appended to the WAL still become durable. */
   stop(): void {
-    this.isRunning = false;
+    this.running = false;
     this.wake.cancel();
   }
 
   step(input: InputBody): void {
-    if (!this.isRunning) return;
+    if (!this.running) return;
     for (const effect of this.effectsOf(input)) this.perform(effect);
   }
 
-  /** N-102: where the signer fails in the middle of a step, nothing of it has happened: a start repeats it from the log. */
+  /**
+   * N-102: if the signer fails during a step, none of the step's effects happen. A restart replays it from
+   * the WAL.
+   */
   private effectsOf(input: InputBody): readonly Effect[] {
     try {
-      return this.replica.step({ ...input, now: this.parts.clock.now() });
+      return this.replica.step({ ...input, now: this.options.clock.now() });
     } catch (error) {
       if (!(error instanceof NodeError)) throw error;
       this.stop();
-      this.parts.listener.unsigned(error);
+      this.options.listener.signerFailed(error);
       return [];
     }
   }
 
-  /** M-2: a frame of a peer: decoded strictly, its signatures judged, and only then given to the replica. */
+  /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
   receive(from: PeerKey, bytes: Uint8Array): void {
-    if (!this.isRunning) return;
+    if (!this.running) return;
     const message = decode(messageSchema, bytes);
     if (isRejection(message)) {
-      this.parts.listener.refused(from, message.code);
-      // N-56: a newer version may say more than this one knows.
-      if (message.code !== "CODEC_UNKNOWN_KIND") this.parts.listener.fault(from, "MALFORMED");
-    } else if (isHeavy(message)) void this.receiveHeavy(from, message, bytes);
+      this.options.listener.rejected(from, message.code);
+      // N-56: a newer version may send message kinds that this one does not know.
+      if (message.code !== "CODEC_UNKNOWN_KIND") this.options.listener.fault(from, "MALFORMED");
+    } else if (isCostlyToVerify(message)) void this.verifyOffThread(from, message, bytes);
     else {
       const verified = this.messages.verify(message);
       if (isRejection(verified)) {
-        this.refused(from, message, verified.code, this.book.newest.epoch);
+        this.reject(from, message, verified.code, this.committees.current.epoch);
         return;
       }
-      if (message.kind === "ping" && this.book.newest.indexOf(from) !== undefined)
-        this.told.note(from, message.height);
-      if (message.kind === "pong") this.parts.listener.pong(from, message);
+      if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined)
+        this.peerHeights.record(from, message.height);
+      if (message.kind === "pong") this.options.listener.pong(from, message);
       this.step({ kind: "message", from, message: verified });
     }
   }
 
-  private async receiveHeavy(from: PeerKey, message: Message, bytes: Uint8Array): Promise<void> {
-    const newest = this.book.newest.epoch;
-    const code = await this.parts.heavy.message(bytes, this.book.known);
-    if (code !== undefined) this.refused(from, message, code, newest);
-    // biome-ignore lint/nursery/noUnsafeTypeAssertion: its signatures were judged by the verifier thread
+  private async verifyOffThread(from: PeerKey, message: Message, bytes: Uint8Array): Promise<void> {
+    const currentEpoch = this.committees.current.epoch;
+    const code = await this.options.verifierPool.verifyMessage(bytes, this.committees.known);
+    if (code !== undefined) this.reject(from, message, code, currentEpoch);
+    // biome-ignore lint/nursery/noUnsafeTypeAssertion: the verifier thread has checked its signatures
     else this.step({ kind: "message", from, message: message as Verified });
   }
 
-  /** S-2 (b): the newest state's, whenever it is asked. */
+  /** S-2 (b): always evaluated against the latest executed state. */
   private get admission(): Admission {
-    const { executor } = this.parts;
+    const { executor } = this.options;
     return { accepts: (sender) => executor.accepts(sender) };
   }
 
-  private refused(from: PeerKey, message: Message, code: string, newest: Epoch): void {
-    const { listener } = this.parts;
-    listener.refused(from, code);
-    if (isSendersFault(message, code, newest)) listener.fault(from, "SIGNATURE");
+  private reject(from: PeerKey, message: Message, code: string, currentEpoch: Epoch): void {
+    const { listener } = this.options;
+    listener.rejected(from, code);
+    if (isSendersFault(message, code, currentEpoch)) listener.fault(from, "SIGNATURE");
   }
 
-  /** The executor's answer. */
+  /** Passes the executor's result for a block to the replica. */
   executed(report: ExecutedReport): void {
-    const { listener } = this.parts;
-    this.book.learn(report);
+    const { listener } = this.options;
+    this.committees.update(report);
     this.executedHeight = Math.max(this.executedHeight, report.height);
     listener.executed(report);
     this.step({ kind: "executed", executed: { ...report, admission: this.admission } });
@@ -191,45 +198,45 @@ export class Loop {
   }
 
   private perform(effect: Effect): void {
-    const { log, content, executor, listener } = this.parts;
+    const { wal, mempool, executor, listener } = this.options;
     switch (effect.kind) {
       case "persist":
         this.persist(effect.record);
         break;
       case "send":
-        log.whenDurable(() => this.send([effect.to], effect.message));
+        wal.whenDurable(() => this.send([effect.to], effect.message));
         break;
       case "broadcast":
-        log.whenDurable(() => this.broadcast(effect.message));
+        wal.whenDurable(() => this.broadcast(effect.message));
         break;
       case "wake":
         this.wake.set(effect.at);
         break;
       case "fetch":
-        content.fetch(effect.txids, effect.from);
+        mempool.fetch(effect.txids, effect.from);
         break;
       case "release":
-        // Before that is durable which makes the content needless, a restart would still look for it.
-        log.whenDurable(() => content.release(effect.txids));
+        // Until the record that makes the bodies obsolete is durable, a restart would still need them.
+        wal.whenDurable(() => mempool.release(effect.txids));
         break;
       case "dropped":
-        content.dropped(effect.refs);
+        mempool.dropped(effect.refs);
         break;
       case "adopt":
-        this.book.learnSet(effect.finality.epoch, effect.validators);
-        log.whenDurable(() => executor.adopt(effect.finality));
+        this.committees.register(effect.finality.epoch, effect.validators);
+        wal.whenDurable(() => executor.adopt(effect.finality));
         break;
       case "deliver":
         this.deliver(effect.block);
         break;
       case "final":
-        log.whenDurable(() => {
+        wal.whenDurable(() => {
           executor.final(effect.height, effect.finality);
           listener.final(effect.height, effect.finality);
         });
         break;
       case "archive":
-        log.whenDurable(() => executor.archive(effect.block));
+        wal.whenDurable(() => executor.archive(effect.block));
         break;
       case "serve":
         void this.serve(effect);
@@ -238,7 +245,7 @@ export class Loop {
         listener.evidence(effect.against, effect.evidence);
         break;
       case "observe":
-        listener.fact(effect.fact);
+        listener.event(effect.event);
         break;
       case "halt":
         this.stop();
@@ -249,58 +256,106 @@ export class Loop {
     }
   }
 
-  private persist(record: DurableRecord): void {
-    const { log } = this.parts;
-    const place = log.append(record);
+  private persist(record: WalRecord): void {
+    const { wal } = this.options;
+    const position = wal.append(record);
     if (record.kind !== "checkpoint") return;
     const { height } = record.checkpoint.finality;
-    log.whenDurable(() => {
-      this.truncation = { height, place };
+    wal.whenDurable(() => {
+      this.truncation = { height, position };
       this.truncate();
     });
   }
 
-  /** Y-1: once the state after the checkpoint's height is durable, and with it all that was archived before. */
+  /** Y-1: truncates the WAL once the checkpoint's state and all earlier archive writes are durable. */
   private truncate(): void {
     const { truncation } = this;
     if (truncation === undefined || this.executedHeight < truncation.height) return;
     this.truncation = undefined;
-    const { executor, log } = this.parts;
+    const { executor, wal } = this.options;
     executor.whenDurable(() => {
-      log.truncateBefore(truncation.place);
-      executor.settled(truncation.height);
+      wal.truncateBefore(truncation.position);
+      executor.allowPruning(truncation.height);
     });
   }
 
-  /** Its contents are taken now: they may be released later. What was executed before a restart needs none. */
+  /**
+   * Collects the bodies now, because they may be released later. Blocks executed before a restart need none.
+   */
   private deliver(block: Block): void {
-    const { log, content, executor, listener } = this.parts;
+    const { wal, mempool, executor, listener } = this.options;
     const isNew = block.height > this.executedHeight;
-    const contents = (isNew ? block.transactions : []).map(({ txid }) =>
-      must(content.contentOf(txid), "V-1: the content of a delivered transaction"),
+    const bodies = (isNew ? block.transactions : []).map(({ txid }) =>
+      must(mempool.bodyOf(txid), "V-1: the body of a delivered transaction"),
     );
-    log.whenDurable(() => {
+    wal.whenDurable(() => {
       listener.delivered(block);
-      executor.execute(block, contents);
+      executor.execute(block, bodies);
     });
   }
 
   private async serve(effect: Extract<Effect, { readonly kind: "serve" }>): Promise<void> {
-    const { executor, peers } = this.parts;
-    for (const bytes of await executor.answer(effect.ask)) if (this.isRunning) peers.send(effect.to, bytes);
+    const { executor, peers } = this.options;
+    for (const bytes of await executor.readArchive(effect.request))
+      if (this.running) peers.send(effect.to, bytes);
   }
 
   private broadcast(message: Message): void {
-    if (!this.isRunning) return;
-    this.send(this.book.others, message);
-    if (message.kind === "batch") this.parts.listener.sighted(message.batch);
-    // P-7: one's own word counts by the same path as anybody's, as soon as it is durable.
-    this.step({ kind: "message", from: this.self, message: ownMessage(message) });
+    if (!this.running) return;
+    this.send(this.committees.others, message);
+    if (message.kind === "batch") this.options.listener.sighted(message.batch);
+    // P-7: the node's own message takes the same path as a peer's, once it is durable.
+    this.step({ kind: "message", from: this.ownKey, message: ownMessage(message) });
   }
 
   private send(to: readonly PeerKey[], message: Message): void {
-    if (!this.isRunning || to.length === 0) return;
+    if (!this.running || to.length === 0) return;
     const bytes = encode(messageSchema, message);
-    for (const key of to) this.parts.peers.send(key, bytes);
+    for (const key of to) this.options.peers.send(key, bytes);
+  }
+}
+
+/** Longer waits are split, because the node's clock may be slewed in the meantime. */
+const WAIT_MAX_MS = 10_000;
+
+/** Fires at a time on the node's clock. Each call to `set` replaces the previous deadline. */
+class WakeTimer {
+  private readonly clock: Clock;
+  private readonly tick: () => void;
+  private timer: NodeJS.Timeout | undefined;
+  private deadline: bigint | undefined;
+
+  constructor(clock: Clock, tick: () => void) {
+    this.clock = clock;
+    this.tick = tick;
+  }
+
+  set(deadline: Nanos): void {
+    this.deadline = deadline;
+    this.arm();
+  }
+
+  cancel(): void {
+    this.deadline = undefined;
+    clearTimeout(this.timer);
+  }
+
+  private arm(): void {
+    if (this.deadline === undefined) return;
+    clearTimeout(this.timer);
+    const wait = this.deadline - this.clock.now();
+    // Round up: an early tick would find nothing to do and request another.
+    const ms = wait <= 0n ? 0 : Number((wait + NANOS_PER_MS - 1n) / NANOS_PER_MS);
+    this.timer = setTimeout(() => this.fire(), Math.min(ms, WAIT_MAX_MS));
+  }
+
+  private fire(): void {
+    if (this.deadline === undefined) return;
+    if (this.clock.now() < this.deadline) {
+      this.arm();
+      return;
+    }
+    this.deadline = undefined;
+    this.tick();
   }
 }

@@ -1,65 +1,70 @@
+/**
+ * The interfaces through which the consensus loop reaches the WAL, the executor, the mempool and the network.
+ */
 import type {
-  ArchiveAsk,
   ArchivedBlock,
+  ArchiveRequest,
   Block,
   Committee,
-  DurableRecord,
-  Executed,
-  Fact,
+  ExecutionResult,
   FinalityCertificate,
   LaneBatch,
-  LogRecord,
   MessageOf,
   PeerKey,
+  ReplicaEvent,
   ValidatorKey,
+  WalEntry,
+  WalRecord,
 } from "@touchmark/consensus";
 import type { Epoch, Height, Txid } from "@touchmark/core";
-import type { Fault } from "../p2p/conduct.ts";
+import type { PeerFault } from "../p2p/peer-score.ts";
 import type { NodeError } from "../runtime/errors.ts";
 
-/** P-7: one log. What is appended within one turn of the loop becomes durable together. */
-export interface LogPort {
-  /** Gives the record's place. */
-  append(record: DurableRecord): number;
-  /** Once everything that was appended by now is durable; in the order of the calls, and never within one. */
+/** P-7: the write-ahead log. Records appended in one event loop iteration become durable together. */
+export interface WalPort {
+  /** Returns the record's position. */
+  append(record: WalRecord): number;
+  /**
+   * Calls `run` once everything appended so far is durable. Callbacks run in order, and never synchronously.
+   */
   whenDurable(run: () => void): void;
-  /** Y-1: what stands in front of this place is needed no more. */
-  truncateBefore(place: number): void;
+  /** Y-1: discards the records before this position. */
+  truncateBefore(position: number): void;
 }
 
-/** What a block came to, as far as the loop is concerned; its admission is asked of `ExecutorPort`. */
-export type ExecutedReport = Omit<Executed, "admission"> & {
+/** The result of executing a block. Sender admission is queried separately, through `ExecutorPort`. */
+export type ExecutedReport = Omit<ExecutionResult, "admission"> & {
   readonly epoch: Epoch;
-  /** The set of the height's epoch. */
+  /** The validator set of the block's epoch. */
   readonly validators: readonly ValidatorKey[];
-  /** S-2 (b): some sender is accepted now that wasn't, or the other way round. */
+  /** S-2 (b): true if the block may have changed which senders are accepted. */
   readonly sendersChanged: boolean;
-  /** How long the disk took; nothing where the height had been executed before. */
+  /** Duration of the disk write. Zero if the height had already been executed. */
   readonly writeMs: number;
 };
 
-/** N-41: executes delivered blocks in their order, each in one durable batch; asked again, it gives what it answered. */
+/** N-41: executes blocks in order, each as one durable write. A repeated block returns its stored result. */
 export interface ExecutorPort {
-  execute(block: Block, contents: readonly Uint8Array[]): void;
-  /** Y-1: the state goes on behind this height. */
+  execute(block: Block, bodies: readonly Uint8Array[]): void;
+  /** Y-1: continues from the state at this final height. */
   adopt(finality: FinalityCertificate): void;
   final(height: Height, finality: FinalityCertificate): void;
   archive(block: ArchivedBlock): void;
-  /** N-49: no start asks for heights below this one any more. */
-  settled(below: Height): void;
-  /** Once everything that was asked for by now is durable. */
+  /** N-49: declares that no restart will need the heights below this one. */
+  allowPruning(below: Height): void;
+  /** Calls `run` once all earlier requests are durable. */
   whenDurable(run: () => void): void;
-  /** The messages as they are sent. */
-  answer(ask: ArchiveAsk): Promise<readonly Uint8Array[]>;
-  /** S-2 (b): by the newest executed state. */
+  /** Returns encoded messages, ready to send. */
+  readArchive(request: ArchiveRequest): Promise<readonly Uint8Array[]>;
+  /** S-2 (b): whether the latest executed state accepts the sender. */
   accepts(sender: Uint8Array): boolean;
 }
 
-/** S-1, S-2: contents on their way in, and those that are held. */
-export interface ContentPort {
-  /** What a start finds in the log; gives the keys of the transactions whose contents were let go before. */
-  restore(records: readonly LogRecord[]): ReadonlySet<string>;
-  contentOf(txid: Txid): Uint8Array | undefined;
+/** S-1, S-2: the store of transaction bodies. */
+export interface MempoolPort {
+  /** Loads the bodies that the WAL records refer to. Returns the keys of those that were already released. */
+  restore(records: readonly WalEntry[]): ReadonlySet<string>;
+  bodyOf(txid: Txid): Uint8Array | undefined;
   fetch(txids: readonly Txid[], from: readonly PeerKey[]): void;
   release(txids: readonly Txid[]): void;
   dropped(refs: readonly number[]): void;
@@ -69,26 +74,26 @@ export interface PeersPort {
   send(to: PeerKey, bytes: Uint8Array): void;
 }
 
-/** N-2: judges a message's signatures off the loop, and gives the code of what is wrong. */
-export interface HeavyVerifier {
-  message(bytes: Uint8Array, committees: readonly Committee[]): Promise<string | undefined>;
+/** N-2: verifies a message on another thread. Resolves to the rejection code, or undefined if it is valid. */
+export interface AsyncMessageVerifier {
+  verifyMessage(bytes: Uint8Array, committees: readonly Committee[]): Promise<string | undefined>;
 }
 
-/** What goes on, for metrics, logs and the API. */
+/** Notifications for metrics, logs and the API. */
 export interface LoopListener {
-  fact(fact: Fact): void;
-  /** S-7: a validator's signed answer to a ping. */
+  event(event: ReplicaEvent): void;
+  /** S-7: a validator's signed response to a ping. */
   pong(from: PeerKey, pong: MessageOf<"pong">): void;
-  /** S-4: an own batch is durable, and the others are told. */
+  /** S-4: a batch of this node's lane is durable and has been broadcast. */
   sighted(batch: LaneBatch): void;
   delivered(block: Block): void;
   executed(report: ExecutedReport): void;
   final(height: Height, finality: FinalityCertificate): void;
-  refused(from: PeerKey, code: string): void;
-  /** N-56: a peer did what no honest node does. */
-  fault(from: PeerKey, fault: Fault): void;
-  /** N-102: the validator's key can't be used; the loop has stopped. */
-  unsigned(error: NodeError): void;
+  rejected(from: PeerKey, code: string): void;
+  /** N-56: a peer did something that an honest node never does. */
+  fault(from: PeerKey, fault: PeerFault): void;
+  /** N-102: signing failed, and the loop has stopped. */
+  signerFailed(error: NodeError): void;
   evidence(against: ValidatorKey, evidence: MessageOf<"evidence">): void;
   halted(diagnosis: string): void;
 }

@@ -6,137 +6,149 @@ import {
   admissionChanges,
   Engine,
   keyHashOf,
-  PROGRAM_VERSION,
   registry,
+  SUPPORTED_VERSION,
   versionAt,
   viewOf,
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { type ChainGenesis, readChainGenesis, toValidatorKeys } from "./chain-genesis.ts";
-import { ChainStore } from "./chain-store.ts";
-import type { ExecutorThreadData } from "./executor-protocol.ts";
-import { Pruner } from "./pruner.ts";
-import { StateCopies } from "./state-copies.ts";
+import { ChainStore, type ChainStoreOptions } from "./chain-store.ts";
+import { Pruner, type Retention } from "./pruner.ts";
+import { SnapshotServer } from "./snapshot-server.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
-/** A secret is words of 32 bits. */
-const SECRETS = 2 ** 32;
+/** The engine's hash secret consists of 32-bit words. */
+const SECRET_WORD_RANGE = 2 ** 32;
 
-export interface BlockAnswer {
+export interface ExecutorOptions extends ChainStoreOptions {
+  readonly genesis: Uint8Array;
+  /** Y-1: heights between snapshots. Tests lower it; the default comes from the consensus parameters. */
+  readonly snapshotInterval?: number;
+  /** N-49: by default, every block is kept. */
+  readonly retention?: Retention;
+}
+
+export interface BlockResult {
   readonly outcome: OutcomeRecord;
-  /** Keys in the store of leaves that verdicts over senders follow from. */
+  /** Changed state entries that can affect whether a sender is accepted. */
   readonly admissionChanges: readonly Uint8Array[];
-  /** How long it took to make it durable. */
+  /** Duration of the disk write. */
   readonly writeMs: number;
 }
 
-/** N-41: the engine on the chain database: what it answers is durable. */
+/** N-41: runs the state engine on the chain database. A result is durable by the time it is returned. */
 export class BlockExecutor {
   readonly start: ChainGenesis;
   readonly store: ChainStore;
-  /** N-46 */
-  readonly copies: StateCopies;
-  /** N-62 */
+  readonly snapshots: SnapshotServer;
   readonly verifier = new SharedVerifier();
-  /** N-49: none where every block is kept. */
+  /** N-49: undefined if every block is kept. */
   readonly pruner: Pruner | undefined;
   private readonly engine: Engine;
 
   private constructor(
     start: ChainGenesis,
     store: ChainStore,
-    { copies, pruner }: Pick<BlockExecutor, "copies" | "pruner">,
+    { snapshots, pruner }: Pick<BlockExecutor, "snapshots" | "pruner">,
   ) {
     this.start = start;
     this.store = store;
-    this.copies = copies;
+    this.snapshots = snapshots;
     this.pruner = pruner;
     const { store: reader, commitment, recentList } = store.state;
     this.engine = new Engine({
       registry,
       chain: { ...start.chain, verifier: this.verifier },
-      foresee: (items) => this.verifier.foresee(items),
+      preverify: (items) => this.verifier.preverify(items),
       reader,
       commitment,
       recentList,
-      hashSecret: [randomInt(SECRETS), randomInt(SECRETS)],
+      hashSecret: [randomInt(SECRET_WORD_RANGE), randomInt(SECRET_WORD_RANGE)],
     });
   }
 
   static async open({
     genesis,
-    copyEvery,
+    snapshotInterval,
     retention,
     ...options
-  }: ExecutorThreadData): Promise<BlockExecutor> {
+  }: ExecutorOptions): Promise<BlockExecutor> {
     const start = readChainGenesis(genesis);
     const store = await ChainStore.open(options, start);
     const { snapshotEvery } = defaultParams(start.genesis.validators.length);
-    const copies = new StateCopies(start.chain, store.state.store, {
+    const snapshots = new SnapshotServer(start.chain, store.state.store, {
       directory: `${options.path}.copies`,
-      every: copyEvery ?? snapshotEvery,
+      interval: snapshotInterval ?? snapshotEvery,
     });
-    await copies.restore();
-    const pruner = retention && new Pruner(store, copies, retention);
-    return new BlockExecutor(start, store, { copies, pruner });
+    await snapshots.restore();
+    const pruner = retention && new Pruner(store, snapshots, retention);
+    return new BlockExecutor(start, store, { snapshots, pruner });
   }
 
-  /** The next block, or, of a height that is executed already, what it came to. */
-  execute(block: BlockRecord, contents: readonly Uint8Array[]): BlockAnswer {
+  /** Executes the next block. For a height that is already executed, returns the stored outcome. */
+  execute(block: BlockRecord, bodies: readonly Uint8Array[]): BlockResult {
     const { height, blockHash } = block;
     if (height <= this.store.height) {
       const outcome = this.store.outcome(height);
-      this.check(outcome.blockHash, blockHash, `another block was executed at height ${height}`);
+      this.requireMatch(outcome.blockHash, blockHash, `a different block was executed at height ${height}`);
       return { outcome, admissionChanges: [], writeMs: 0 };
     }
-    assert(height === this.store.height + 1, "blocks are delivered in order");
-    assert(contents.length === block.transactions.length, "each transaction comes with its content");
-    this.check(this.newestHash(), block.parentBlockHash, `the block of height ${height} doesn't follow`);
-    this.needVersion(height);
+    assert(height === this.store.height + 1, "blocks must be delivered in order");
+    assert(bodies.length === block.transactions.length, "each transaction must have a body");
+    this.requireMatch(
+      this.latestBlockHash(),
+      block.parentBlockHash,
+      `the block at height ${height} does not extend the previous block`,
+    );
+    this.requireVersion(height);
     const transactions = block.transactions.map(({ txid, time }, i) => {
-      return { txid, time, content: must(contents[i], "a content") };
+      return { txid, time, body: must(bodies[i], "the body of a transaction") };
     });
     const applied = this.engine.applyBlock({ ...block, transactions });
     const changes = admissionChanges(this.store.state.store, applied.writes);
     const outcome = outcomeOf(block, applied);
     const executedAt = performance.now();
-    this.store.append({ block, contents, applied, outcome });
+    this.store.append({ block, bodies, applied, outcome });
     const writeMs = performance.now() - executedAt;
-    this.copies.written(height);
+    this.snapshots.written(height);
     return { outcome, admissionChanges: changes, writeMs };
   }
 
-  /** Y-1: what the final height came to; none where its state isn't here. */
-  adopt({ height, stateRoot }: FinalityCertificate): BlockAnswer | undefined {
-    if (height > this.store.height || !this.store.knows(height)) return undefined;
+  /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */
+  adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
+    if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
     const outcome = this.store.outcome(height);
-    this.check(outcome.stateRoot, stateRoot, `height ${height} is final with another root`);
+    this.requireMatch(outcome.stateRoot, stateRoot, `height ${height} is final with a different state root`);
     return { outcome, admissionChanges: [], writeMs: 0 };
   }
 
-  /** T-7: a leaf of the newest state, or that it isn't there. */
+  /** T-7: proves the value or the absence of an entry in the latest state. */
   prove(key: Uint8Array) {
     const { commitment, head, store } = this.store.state;
     const proof = commitment.tree.prove(keyHashOf(this.start.chain.hasher, key));
-    return { head, leaf: store.get(key), proof };
+    return { head, value: store.get(key), proof };
   }
 
-  /** L-18: whoever goes on with what it knows comes to another state than the others, and signs it. */
-  private needVersion(height: Height): void {
+  /**
+   * L-18: executing with an older version would produce a different state root, which this node would then
+   * sign.
+   */
+  private requireVersion(height: Height): void {
     const version = versionAt(viewOf(this.store.state.store), height);
-    if (version <= PROGRAM_VERSION) return;
-    const what = `height ${height} needs version ${version}, and the newest one here is ${PROGRAM_VERSION}`;
-    throw new NodeError("PROGRAM_OUTDATED", { at: this.store.path, what });
+    if (version <= SUPPORTED_VERSION) return;
+    const detail = `height ${height} requires version ${version}, but this binary supports up to version ${SUPPORTED_VERSION}`;
+    throw new NodeError("UPGRADE_REQUIRED", { at: this.store.path, detail });
   }
 
-  private newestHash(): Digest {
+  private latestBlockHash(): Digest {
     const { height } = this.store;
     return height === 0 ? this.start.genesis.digest : this.store.outcome(height).blockHash;
   }
 
-  private check(here: Digest, agreed: Digest, what: string): void {
-    if (!equalBytes(here, agreed)) throw new NodeError("CHAIN_CONTRADICTED", { at: this.store.path, what });
+  private requireMatch(local: Digest, agreed: Digest, detail: string): void {
+    if (!equalBytes(local, agreed)) throw new NodeError("STATE_DIVERGED", { at: this.store.path, detail });
   }
 }
 

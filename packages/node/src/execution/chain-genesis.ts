@@ -12,20 +12,20 @@ import {
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 
-/** Where a chain begins, for those who execute it and for those who agree on it. */
+/** The initial state of a chain, for both execution and consensus. */
 export interface ChainGenesis {
   readonly chain: Chain;
-  /** Of `ReplicaConfig`. */
+  /** For `ReplicaConfig`. */
   readonly genesis: Genesis;
-  /** The leaves of height 0. */
+  /** The state entries at height 0. */
   readonly writes: readonly Write[];
 }
 
 export function toValidatorKeys(keys: readonly Uint8Array[]): readonly ValidatorKey[] {
-  return keys.map((key) => must(isValidatorKey(key) ? key : undefined, "the key of a validator"));
+  return keys.map((key) => must(isValidatorKey(key) ? key : undefined, "a valid validator key"));
 }
 
-/** L-20: the chain that these bytes begin. */
+/** L-20: decodes and validates a genesis. */
 export function readChainGenesis(bytes: Uint8Array): ChainGenesis {
   const ports = {
     hasher: nativeHasher,
@@ -33,10 +33,10 @@ export function readChainGenesis(bytes: Uint8Array): ChainGenesis {
     isRegistrableKey: nativeIsRegistrableKey,
   };
   const start = initialStateOf(ports, bytes);
-  if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", what: `${start}` });
+  if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
   const { chainId, digest, time, validators, writes } = start;
   const store = new MemoryStore();
-  const { root } = StateStore.begin(ports, store, writes).head;
+  const { root } = StateStore.create(ports, store, writes).head;
   const [first] = readAll(store, registry.timerSpace);
   const genesis = { digest, time, stateRoot: root, validators: toValidatorKeys(validators) };
   return {

@@ -16,91 +16,94 @@ import {
 import {
   headOf,
   type Named,
-  ONLY_KEY,
   type Reader,
   type Receipt,
+  SINGLETON_KEY,
   type StateHead,
   type StateView,
   type StoredEntry,
   viewOf,
 } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
-import { isBlocksGone, NodeError } from "../runtime/errors.ts";
-import { nodeErrorOf } from "../storage/level-calls.ts";
+import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
+import { toStoreError } from "../storage/level-client.ts";
 import type { Database } from "../storage/open-level.ts";
 import { receiptRecord } from "./block-records.ts";
 import type { Link } from "./links.ts";
 import {
   type BlockRecord,
   decodeRecord,
-  firstIn,
-  itemIn,
-  itemsIn,
-  keyFrom,
-  keyIn,
+  decodeTableKey,
+  firstStoredHeight,
   type LaneTimestamp,
   type OutcomeRecord,
   type RecordSource,
-  recordIn,
+  readItem,
+  readItems,
+  readRecord,
+  tableKey,
   tables,
 } from "./tables.ts";
 
 /** A transaction that is in a block. */
 export interface FoundTransaction {
   readonly height: Height;
-  /** Among the block's transactions. */
+  /** Index among the block's transactions. */
   readonly index: number;
   readonly time: Nanos;
-  readonly content: Uint8Array;
+  readonly body: Uint8Array;
   readonly receipt: Receipt;
-  /** When each lane saw it, ascending, as far as this node archives. */
+  /** Each lane's timestamp, ascending. Empty unless this node archives. */
   readonly timestamps: readonly LaneTimestamp[];
 }
 
-/** An event with its cursor: height and index. */
-export interface PlacedEvent {
+/** An event with its cursor, which consists of height and index. */
+export interface IndexedEvent {
   readonly height: Height;
   readonly index: number;
   readonly event: Named;
-  /** What brought it about. */
+  /** The receipt of the transaction or timer that emitted it. */
   readonly receipt: Receipt;
 }
 
-/** What an archive has of a height; what of it is lost is left out. */
+/** The archived data of a height. Missing records are undefined. */
 export interface ArchivedHeight {
   readonly cut: Cut;
   readonly finality: FinalityCertificate | undefined;
-  /** Each under the digest by which it was kept. */
+  /** Each batch with the digest under which it is stored. */
   readonly batches: readonly { readonly digest: Digest; readonly batch: LaneBatch | undefined }[];
 }
 
-/** The state at one moment, whatever is executed meanwhile. */
-export interface FixedState {
+/** A consistent view of the state, unaffected by later blocks. */
+export interface StateSnapshot {
   readonly head: StateHead;
   readonly view: StateView;
-  leaf(key: Uint8Array): Uint8Array | undefined;
+  entry(key: Uint8Array): Uint8Array | undefined;
 }
 
-interface Behind {
+interface PageRange {
   readonly after: Uint8Array | undefined;
   readonly limit: number;
 }
 
 type Snapshot = ReturnType<Database["snapshot"]>;
 
-interface LeafRange {
+interface EntryRange {
   readonly prefix: Uint8Array;
   readonly after: Uint8Array | undefined;
   readonly limit: number;
 }
 
 const INDEX_MAX = 0xffff_ffff;
-/** Heights that name one transaction's stamps. */
+/** Maximum number of heights whose timestamp records are read for one transaction. */
 const TIMESTAMP_RECORDS_MAX = 64;
 
-/** N-43: the chain database for a thread that only reads. What a block wrote is there as a whole or not at all. */
+/**
+ * N-43: read-only access to the chain database from any thread. Each block is written atomically, so it is
+ * either fully visible or absent.
+ */
 export class ChainReader {
-  /** The newest leaves. What several of them say may be of two heights: see `look`. */
+  /** The latest state. Two reads may see different heights. Use `withSnapshot` for consistent reads. */
   readonly view: StateView;
   private readonly db: Database;
   private readonly source: RecordSource;
@@ -111,7 +114,7 @@ export class ChainReader {
     this.view = viewOf(readerOf((key) => this.read(key)));
   }
 
-  /** Another thread of this process has opened it for writing. */
+  /** Another thread of this process must already have the database open. */
   static async open(directory: string): Promise<ChainReader> {
     const path = resolve(directory);
     const options = { keyEncoding: "view", valueEncoding: "view", createIfMissing: false } as const;
@@ -121,7 +124,7 @@ export class ChainReader {
       return new ChainReader(db, path);
     } catch (error) {
       await db.close();
-      throw nodeErrorOf(path, error);
+      throw toStoreError(path, error);
     }
   }
 
@@ -129,56 +132,56 @@ export class ChainReader {
     return headIn((key) => this.read(key), this.source.path).height;
   }
 
-  /** N-49: the first height whose block is here, or will be. */
+  /** N-49: the lowest height whose block is stored, or will be. */
   get first(): Height {
-    return firstIn(this.source);
+    return firstStoredHeight(this.source);
   }
 
-  /** N-115: the first height whose state can still be read; none where no older ones are kept. */
+  /** N-115: the lowest height whose state can be read. Undefined if history is not kept. */
   get earliestState(): Height | undefined {
-    return recordIn(this.source, tables.earliestState, ONLY_KEY);
+    return readRecord(this.source, tables.earliestState, SINGLETON_KEY);
   }
 
-  leaf(key: Uint8Array): Uint8Array | undefined {
+  entry(key: Uint8Array): Uint8Array | undefined {
     return this.read(key);
   }
 
-  /** N-115: what a leaf was behind this height, of which there must be the state. */
-  async earlierLeaf(leaf: Uint8Array, height: Height): Promise<Uint8Array | undefined> {
-    // Before the changes: one that comes meanwhile is among them.
-    const now = this.read(leaf);
-    const keyAt = (at: number) => keyIn(tables.earlier, { leaf, height: Height.of(at) });
-    const [found] = await this.list({ gte: keyAt(height + 1), lte: keyAt(Height.most), limit: 1 });
-    return found === undefined ? now : decodeRecord(tables.earlier, found, this.source.path);
+  /** N-115: the value of an entry after the given height, which must be within the kept history. */
+  async entryAt(key: Uint8Array, height: Height): Promise<Uint8Array | undefined> {
+    // Read the current value first, so that a concurrent change shows up in the history.
+    const current = this.read(key);
+    const keyAt = (at: number) => tableKey(tables.history, { key, height: Height.of(at) });
+    const [found] = await this.list({ gte: keyAt(height + 1), lte: keyAt(Height.max), limit: 1 });
+    return found === undefined ? current : decodeRecord(tables.history, found, this.source.path);
   }
 
-  /** Looks at leaves of one state. */
-  look<T>(use: (state: FixedState) => T): T {
+  /** Runs `use` on a consistent view of the latest state. */
+  withSnapshot<T>(use: (state: StateSnapshot) => T): T {
     const snapshot = this.db.snapshot();
     try {
-      const leaf = (key: Uint8Array) => this.read(key, snapshot);
-      return use({ head: headIn(leaf, this.source.path), view: viewOf(readerOf(leaf)), leaf });
+      const entry = (key: Uint8Array) => this.read(key, snapshot);
+      return use({ head: headIn(entry, this.source.path), view: viewOf(readerOf(entry)), entry });
     } finally {
       void snapshot.close();
     }
   }
 
   block(height: Height): BlockRecord | undefined {
-    return recordIn(this.source, tables.blocks, height);
+    return readRecord(this.source, tables.blocks, height);
   }
 
   outcome(height: Height): OutcomeRecord | undefined {
-    return recordIn(this.source, tables.outcomes, height);
+    return readRecord(this.source, tables.outcomes, height);
   }
 
-  /** What a block's transactions and timers came to, in their order; a few at a time are read as they are asked for. */
+  /** The receipts of a block's transactions and timers in order, read lazily. */
   *receipts(height: Height): Iterable<Receipt> {
     const count = this.outcome(height)?.receipts ?? 0;
-    for (const bytes of itemsIn(this.source, tables.receipts, height, count)) yield this.receiptOf(bytes);
+    for (const bytes of readItems(this.source, tables.receipts, height, count)) yield this.receiptOf(bytes);
   }
 
-  /** A block's events in their order, from this index on. */
-  *events(height: Height, from = 0): Iterable<PlacedEvent> {
+  /** A block's events in order, starting at index `from`. */
+  *events(height: Height, from = 0): Iterable<IndexedEvent> {
     let index = 0;
     for (const receipt of this.receipts(height)) {
       for (const event of receipt.events) {
@@ -188,56 +191,65 @@ export class ChainReader {
     }
   }
 
-  /** The events of a unit in their order, behind this place; at most so many. */
+  /** Up to `limit` events of a unit's digital thread, starting after the cursor. */
   async thread(
     unit: Id<"unit">,
-    after: Pick<PlacedEvent, "height" | "index"> | undefined,
+    after: Pick<IndexedEvent, "height" | "index"> | undefined,
     limit: number,
-  ): Promise<readonly PlacedEvent[]> {
+  ): Promise<readonly IndexedEvent[]> {
     const { threads } = tables;
     const { path } = this.source;
-    const least = keyIn(threads, { unit, height: Height.least, index: 0 });
-    const lte = keyIn(threads, { unit, height: Height.most, index: INDEX_MAX });
-    const from = after === undefined ? { gte: least } : { gt: keyIn(threads, { unit, ...after }) };
-    const found = await this.listing(() => this.db.iterator({ ...from, lte, limit }).all());
+    const firstKey = tableKey(threads, { unit, height: Height.min, index: 0 });
+    const lte = tableKey(threads, { unit, height: Height.max, index: INDEX_MAX });
+    const from = after === undefined ? { gte: firstKey } : { gt: tableKey(threads, { unit, ...after }) };
+    const found = await this.wrapErrors(() => this.db.iterator({ ...from, lte, limit }).all());
     return found.flatMap(([key, value]) => {
-      const { height, index } = keyFrom(threads, plain(key), path);
-      const { receipt: place, at } = decodeRecord(threads, plain(value), path);
-      const receipt = unlessGone(() => this.receiptOf(itemIn(this.source, tables.receipts, height, place)));
+      const { height, index } = decodeTableKey(threads, toPlainBytes(key), path);
+      const { receipt: receiptIndex, at } = decodeRecord(threads, toPlainBytes(value), path);
+      const receipt = unlessPruned(() =>
+        this.receiptOf(readItem(this.source, tables.receipts, height, receiptIndex)),
+      );
       if (receipt === undefined) return [];
-      return [{ height, index, event: must(receipt.events[at], "an event of a unit"), receipt }];
+      return [{ height, index, event: must(receipt.events[at], "the event in a unit's index"), receipt }];
     });
   }
 
   async transaction(txid: Txid): Promise<FoundTransaction | undefined> {
-    const place = recordIn(this.source, tables.places, txid);
-    if (place === undefined) return undefined;
-    const { height, index, time } = place;
-    const found = unlessGone(() => ({
-      content: itemIn(this.source, tables.contents, height, index),
-      receipt: this.receiptOf(itemIn(this.source, tables.receipts, height, place.receipt)),
+    const location = readRecord(this.source, tables.locations, txid);
+    if (location === undefined) return undefined;
+    const { height, index, time } = location;
+    const found = unlessPruned(() => ({
+      body: readItem(this.source, tables.bodies, height, index),
+      receipt: this.receiptOf(readItem(this.source, tables.receipts, height, location.receipt)),
     }));
     return found && { height, index, time, ...found, timestamps: await this.timestamps(txid) };
   }
 
-  /** What a transaction came to, and no more: its stamps take many times as long. */
+  /** Much faster than `transaction`, which also reads the timestamps. */
   receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined {
-    const place = recordIn(this.source, tables.places, txid);
-    if (place === undefined) return undefined;
-    const bytes = unlessGone(() => itemIn(this.source, tables.receipts, place.height, place.receipt));
-    return bytes && { height: place.height, receipt: this.receiptOf(bytes) };
+    const location = readRecord(this.source, tables.locations, txid);
+    if (location === undefined) return undefined;
+    const bytes = unlessPruned(() =>
+      readItem(this.source, tables.receipts, location.height, location.receipt),
+    );
+    return bytes && { height: location.height, receipt: this.receiptOf(bytes) };
   }
 
-  /** The bytes of a transaction that is in a block. */
-  content(txid: Txid): Uint8Array | undefined {
-    const place = recordIn(this.source, tables.places, txid);
-    return place && unlessGone(() => itemIn(this.source, tables.contents, place.height, place.index));
+  /** The body of a transaction that is in a block. */
+  body(txid: Txid): Uint8Array | undefined {
+    const location = readRecord(this.source, tables.locations, txid);
+    return (
+      location && unlessPruned(() => readItem(this.source, tables.bodies, location.height, location.index))
+    );
   }
 
-  /** When each lane saw a transaction, ascending, as far as this node archives: also of one that is in no block. */
+  /**
+   * Each lane's timestamp for a transaction, ascending, even if it is in no block. Empty unless this node
+   * archives.
+   */
   async timestamps(txid: Txid): Promise<readonly LaneTimestamp[]> {
-    const keyAt = (height: Height) => keyIn(tables.timestamps, { txid, height });
-    const range = { gte: keyAt(Height.least), lte: keyAt(Height.most), limit: TIMESTAMP_RECORDS_MAX };
+    const keyAt = (height: Height) => tableKey(tables.timestamps, { txid, height });
+    const range = { gte: keyAt(Height.min), lte: keyAt(Height.max), limit: TIMESTAMP_RECORDS_MAX };
     const found = await this.list(range);
     const byLane = new Map<string, LaneTimestamp>();
     for (const it of found.flatMap((bytes) => decodeRecord(tables.timestamps, bytes, this.source.path))) {
@@ -247,42 +259,44 @@ export class ChainReader {
     return [...byLane.values()].sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1));
   }
 
-  /** The certificate that vouches for this height: its own, or the next one above that there is. */
+  /** The certificate that proves this height final: its own, or the next higher one. */
   async finality(height: Height): Promise<FinalityCertificate | undefined> {
-    const keyAt = (at: Height) => keyIn(tables.finalities, at);
-    const [found] = await this.list({ gte: keyAt(height), lte: keyAt(Height.most), limit: 1 });
+    const keyAt = (at: Height) => tableKey(tables.finalities, at);
+    const [found] = await this.list({ gte: keyAt(height), lte: keyAt(Height.max), limit: 1 });
     return found && decodeRecord(tables.finalities, found, this.source.path);
   }
 
   /**
-   * N-86: changes of the set at the ends of this epoch and later ones, ascending; none at all where this node began
-   * later, and can't tell.
+   * N-86: the validator set changes at the end of this epoch and later ones, ascending. Undefined if this
+   * node started from a later snapshot.
    */
   async setChanges(from: Epoch, limit: number): Promise<readonly SetChange[] | undefined> {
-    const adoptedAt = (height: Height) => keyIn(tables.adopted, height);
+    const adoptedAt = (height: Height) => tableKey(tables.adopted, height);
     const [adopted] = await this.list({
-      gte: adoptedAt(Height.least),
-      lte: adoptedAt(Height.most),
+      gte: adoptedAt(Height.min),
+      lte: adoptedAt(Height.max),
       limit: 1,
     });
-    const begins = adopted && decodeRecord(tables.adopted, adopted, this.source.path).epoch;
-    if (begins !== undefined && from < begins) return undefined;
-    const keyAt = (epoch: Epoch) => keyIn(tables.setChanges, epoch);
-    const found = await this.list({ gte: keyAt(from), lte: keyAt(Epoch.most), limit });
+    const firstEpoch = adopted && decodeRecord(tables.adopted, adopted, this.source.path).epoch;
+    if (firstEpoch !== undefined && from < firstEpoch) return undefined;
+    const keyAt = (epoch: Epoch) => tableKey(tables.setChanges, epoch);
+    const found = await this.list({ gte: keyAt(from), lte: keyAt(Epoch.max), limit });
     return found.flatMap((bytes) => {
       const { height, validators } = decodeRecord(tables.setChanges, bytes, this.source.path);
-      const finality = recordIn(this.source, tables.finalities, height);
-      // What isn't written yet comes with the next question.
+      const finality = readRecord(this.source, tables.finalities, height);
+      // A certificate that is not written yet appears in a later query.
       return finality === undefined ? [] : [{ finality, validators }];
     });
   }
 
-  /** N-48: the ids of things of a kind that have to do with this id, ascending, behind this one; at most so many. */
+  /**
+   * N-48: up to `limit` ids of the given kind that are linked to an id, ascending, starting after `after`.
+   */
   async linked(
     { of, kind }: Pick<Link, "of" | "kind">,
-    { after, limit }: Behind,
+    { after, limit }: PageRange,
   ): Promise<readonly Uint8Array[]> {
-    const keyAt = (entity: Uint8Array) => keyIn(tables.links, { of, kind, entity });
+    const keyAt = (entity: Uint8Array) => tableKey(tables.links, { of, kind, entity });
     const first = after ?? new Uint8Array(ID_BYTES);
     const last = new Uint8Array(ID_BYTES).fill(0xff);
     const found = await this.list({ gte: keyAt(first), lte: keyAt(last), limit: limit + 1 });
@@ -293,29 +307,29 @@ export class ChainReader {
   }
 
   archived(height: Height): ArchivedHeight | undefined {
-    const record = recordIn(this.source, tables.archived, height);
+    const record = readRecord(this.source, tables.archived, height);
     if (record === undefined) return undefined;
-    const finality = recordIn(this.source, tables.finalities, record.finality);
+    const finality = readRecord(this.source, tables.finalities, record.finality);
     const batches = record.batches.map((digest) => {
-      return { digest, batch: recordIn(this.source, tables.batches, digest) };
+      return { digest, batch: readRecord(this.source, tables.batches, digest) };
     });
     return { cut: record.cut, finality, batches };
   }
 
-  /** None where this node doesn't archive. */
-  async newestArchived(): Promise<Height | undefined> {
-    const keyAt = (height: Height) => keyIn(tables.archived, height);
-    const range = { gte: keyAt(Height.least), lte: keyAt(Height.most), limit: 1, reverse: true };
+  /** Undefined if this node does not archive. */
+  async latestArchived(): Promise<Height | undefined> {
+    const keyAt = (height: Height) => tableKey(tables.archived, height);
+    const range = { gte: keyAt(Height.min), lte: keyAt(Height.max), limit: 1, reverse: true };
     const [found] = await this.list(range);
     return found && decodeRecord(tables.archived, found, this.source.path).cut.height;
   }
 
-  /** Leaves whose keys in the store begin so, ascending, behind this one; at most so many. */
-  async leaves({ prefix, after, limit }: LeafRange): Promise<readonly StoredEntry[]> {
+  /** Up to `limit` state entries whose store keys have the prefix, ascending, starting after `after`. */
+  async entries({ prefix, after, limit }: EntryRange): Promise<readonly StoredEntry[]> {
     const range = after === undefined ? { gte: prefix, limit } : { gt: after, limit };
-    const found = await this.listing(() => this.db.iterator(range).all());
+    const found = await this.wrapErrors(() => this.db.iterator(range).all());
     return found
-      .map(([key, value]) => ({ key: plain(key), value: plain(value) }))
+      .map(([key, value]) => ({ key: toPlainBytes(key), value: toPlainBytes(value) }))
       .filter(({ key }) => equalBytes(key.subarray(0, prefix.length), prefix));
   }
 
@@ -328,48 +342,48 @@ export class ChainReader {
   }
 
   private async list(range: { gte: Uint8Array; lte: Uint8Array; limit: number; reverse?: boolean }) {
-    return (await this.listing(() => this.db.values(range).all())).map(plain);
+    return (await this.wrapErrors(() => this.db.values(range).all())).map(toPlainBytes);
   }
 
-  private async listing<T>(read: () => Promise<T>): Promise<T> {
+  private async wrapErrors<T>(read: () => Promise<T>): Promise<T> {
     try {
       return await read();
     } catch (error) {
-      throw nodeErrorOf(this.source.path, error);
+      throw toStoreError(this.source.path, error);
     }
   }
 
   private read(key: Uint8Array, snapshot?: Snapshot): Uint8Array | undefined {
     try {
       const found = snapshot === undefined ? this.db.getSync(key) : this.db.getSync(key, { snapshot });
-      return found && plain(found);
+      return found && toPlainBytes(found);
     } catch (error) {
-      throw nodeErrorOf(this.source.path, error);
+      throw toStoreError(this.source.path, error);
     }
   }
 }
 
-/** N-49: what is deleted while it is read is as if it hadn't been there. */
-function unlessGone<T>(read: () => T): T | undefined {
+/** N-49: treats a record that is pruned during the read as absent. */
+function unlessPruned<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    if (isBlocksGone(error)) return undefined;
+    if (isBlocksPruned(error)) return undefined;
     throw error;
   }
 }
 
-/** The library gives a Buffer, whose `slice` shares memory where that of a Uint8Array copies. */
-function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
+/** LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies. */
+function toPlainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
-/** What reads single records only. */
+/** A `Reader` for point lookups only. */
 function readerOf(get: Reader["get"]): Reader {
   return {
     get,
     entries: () => {
-      throw new AssertionFailed("a chain reader doesn't list leaves");
+      throw new AssertionFailed("a chain reader cannot iterate over state entries");
     },
   };
 }

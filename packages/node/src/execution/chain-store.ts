@@ -1,57 +1,72 @@
 import {
   type ArchivedBlock,
-  type ArchiveShelf,
+  type ArchiveStore,
   batchDigest,
   type FinalityCertificate,
   type LaneBatch,
 } from "@touchmark/consensus";
 import { bytesToKey, concatBytes, type Digest, equalBytes, Height, must, type Nanos } from "@touchmark/core";
-import { type AppliedBlock, chainSpace, ONLY_KEY, StateStore, viewOf, type Write } from "@touchmark/state";
+import {
+  type AppliedBlock,
+  chainSpace,
+  SINGLETON_KEY,
+  StateStore,
+  viewOf,
+  type Write,
+} from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
-import { LevelStore } from "../storage/level-store.ts";
-import { openState } from "../storage/open-state.ts";
-import { blockWrites, removalOf, timestampWrites } from "./block-records.ts";
+import { LevelStore, openState } from "../storage/level-store.ts";
+import { blockWrites, pruneWrites, timestampWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
-import { beginEarlier, dropEnded, earlierWrites, endEarlier } from "./earlier-leaves.ts";
-import { type BlockRecord, firstIn, type OutcomeRecord, recordIn, tables, writeIn } from "./tables.ts";
+import { beginHistory, deleteEndedHistory, endHistory, historyWrites } from "./state-history.ts";
+import {
+  type BlockRecord,
+  firstStoredHeight,
+  type OutcomeRecord,
+  readRecord,
+  recordWrite,
+  tables,
+} from "./tables.ts";
 
 export interface ChainStoreOptions {
   readonly path: string;
   readonly sync: boolean;
-  /** N-115: what every leaf was stays. */
+  /** N-115: keep the previous values of state entries. */
   readonly keepsHistory?: boolean;
 }
 
-/** An executed block with all that is kept of it. */
 export interface ExecutedBlock {
   readonly block: BlockRecord;
-  readonly contents: readonly Uint8Array[];
+  readonly bodies: readonly Uint8Array[];
   readonly applied: AppliedBlock;
   readonly outcome: OutcomeRecord;
 }
 
 /**
- * N-40: the chain database. The executor thread alone writes it: each block with its leaves, contents, receipts and
- * outcome as one batch.
+ * N-40: the writable chain database, owned by the executor thread. Each block is one atomic write of its
+ * state changes, bodies, receipts and outcome.
  */
-export class ChainStore implements ArchiveShelf {
+export class ChainStore implements ArchiveStore {
   readonly state: StateStore;
   private readonly store: LevelStore;
   private readonly start: ChainGenesis;
   private readonly keepsHistory: boolean;
-  /** What goes with the next batch; nobody waits for it alone. */
+  /** Writes that are deferred to the next batch. */
   private pending: Write[] = [];
   private firstHeight: Height | undefined;
-  /** N-115: goes with the first block that isn't kept: a start that was a mistake, and executed nothing, costs nothing. */
+  /**
+   * N-115: written with the first block that keeps no history, so that an accidental start without history
+   * loses nothing.
+   */
   private endOfHistory: readonly Write[] = [];
 
   private constructor(store: LevelStore, start: ChainGenesis, keepsHistory: boolean) {
     this.store = store;
-    this.state = stateIn(store, start);
+    this.state = openChainState(store, start);
     this.start = start;
     this.keepsHistory = keepsHistory;
-    if (keepsHistory) this.pending.push(...beginEarlier(store, this.height));
-    else this.endOfHistory = endEarlier(store);
+    if (keepsHistory) this.pending.push(...beginHistory(store, this.height));
+    else this.endOfHistory = endHistory(store);
     this.flush();
   }
 
@@ -59,9 +74,9 @@ export class ChainStore implements ArchiveShelf {
     { keepsHistory = false, ...options }: ChainStoreOptions,
     start: ChainGenesis,
   ): Promise<ChainStore> {
-    const store = await LevelStore.open({ ...options, keepsLeaves: true });
+    const store = await LevelStore.open({ ...options, cacheEntries: true });
     try {
-      await dropEnded(store);
+      await deleteEndedHistory(store);
       return new ChainStore(store, start, keepsHistory);
     } catch (error) {
       await store.close();
@@ -77,55 +92,57 @@ export class ChainStore implements ArchiveShelf {
     return this.state.head.height;
   }
 
-  /** N-49: the first height whose block is here, or will be. */
+  /** N-49: the lowest height whose block is stored, or will be. */
   get first(): Height {
-    this.firstHeight ??= firstIn(this.store);
+    this.firstHeight ??= firstStoredHeight(this.store);
     return this.firstHeight;
   }
 
-  /** Up to which consensus time this height orders. */
+  /** The consensus time up to which this height orders transactions. */
   horizon(height: Height): Nanos | undefined {
-    return recordIn(this.store, tables.blocks, height)?.horizon;
+    return readRecord(this.store, tables.blocks, height)?.horizon;
   }
 
-  /** Whether it is here what this height came to: a state that was imported has none of the heights before it. */
-  knows(height: Height): boolean {
-    return height >= this.first || recordIn(this.store, tables.adopted, height) !== undefined;
+  /** Whether the outcome of an executed height is stored. After state sync, earlier heights are not. */
+  hasOutcome(height: Height): boolean {
+    return height >= this.first || readRecord(this.store, tables.adopted, height) !== undefined;
   }
 
-  /** Of a height that is executed. */
+  /** The height must be executed and stored. */
   outcome(height: Height): OutcomeRecord {
     const outcome =
-      recordIn(this.store, tables.outcomes, height) ?? recordIn(this.store, tables.adopted, height);
-    return this.needed(outcome, `the outcome of height ${height}`);
+      readRecord(this.store, tables.outcomes, height) ?? readRecord(this.store, tables.adopted, height);
+    return this.require(outcome, `the outcome of height ${height}`);
   }
 
-  append({ block, contents, applied, outcome }: ExecutedBlock): void {
+  append({ block, bodies, applied, outcome }: ExecutedBlock): void {
     const { height } = block;
     this.state.write(applied, [
       ...this.pending,
-      ...(this.keepsHistory ? earlierWrites(this.store, height, applied.writes) : this.endOfHistory),
+      ...(this.keepsHistory ? historyWrites(this.store, height, applied.writes) : this.endOfHistory),
       ...this.setChange(outcome),
-      writeIn(tables.outcomes, height, outcome),
-      ...blockWrites(block, contents, applied),
+      recordWrite(tables.outcomes, height, outcome),
+      ...blockWrites(block, bodies, applied),
     ]);
     this.pending = [];
     this.endOfHistory = [];
   }
 
-  /** The first block of an epoch with another set says so at the epoch before. */
+  /** The first block of a new validator set records the change under the previous epoch. */
   private setChange({ height, epoch, validators }: OutcomeRecord): readonly Write[] {
     if (height === 1) return [];
     const last = this.outcome(Height.of(height - 1));
     const isSame =
       last.epoch === epoch ||
       bytesToKey(concatBytes(...last.validators)) === bytesToKey(concatBytes(...validators));
-    return isSame ? [] : [writeIn(tables.setChanges, last.epoch, { height: last.height, validators })];
+    return isSame ? [] : [recordWrite(tables.setChanges, last.epoch, { height: last.height, validators })];
   }
 
-  /** Certificates stand at their own heights; one that vouches for several comes several times. */
-  keepFinality(finality: FinalityCertificate): void {
-    this.pending.push(writeIn(tables.finalities, finality.height, finality));
+  /**
+   * A certificate is stored under its own height. One that covers several heights may be written repeatedly.
+   */
+  storeFinality(finality: FinalityCertificate): void {
+    this.pending.push(recordWrite(tables.finalities, finality.height, finality));
   }
 
   /** N-44 */
@@ -133,20 +150,23 @@ export class ChainStore implements ArchiveShelf {
     const { height } = cut;
     const digests = batches.map((batch) => batchDigest(this.start.chain, batch));
     const record = { cut, finality: finality.height, batches: digests };
-    this.keepFinality(finality);
-    this.pending.push(writeIn(tables.archived, height, record), ...timestampWrites(height, batches));
+    this.storeFinality(finality);
+    this.pending.push(recordWrite(tables.archived, height, record), ...timestampWrites(height, batches));
     for (const [i, batch] of batches.entries())
-      this.pending.push(writeIn(tables.batches, must(digests[i], "a digest"), batch));
+      this.pending.push(recordWrite(tables.batches, must(digests[i], "the digest of a batch"), batch));
   }
 
-  /** N-49: takes the first height away, and with it what hangs on it; it goes with the next batch. */
+  /** N-49: deletes the lowest stored height and its indexes with the next batch. */
   removeFirst(): void {
     const first = this.first;
-    this.pending.push(...removalOf(this.store, first), writeIn(tables.first, ONLY_KEY, Height.of(first + 1)));
+    this.pending.push(
+      ...pruneWrites(this.store, first),
+      recordWrite(tables.first, SINGLETON_KEY, Height.of(first + 1)),
+    );
     this.firstHeight = Height.of(first + 1);
   }
 
-  get isWaiting(): boolean {
+  get hasPendingWrites(): boolean {
     return this.pending.length > 0;
   }
 
@@ -157,15 +177,15 @@ export class ChainStore implements ArchiveShelf {
   }
 
   block(height: Height): ArchivedBlock | undefined {
-    const record = recordIn(this.store, tables.archived, height);
+    const record = readRecord(this.store, tables.archived, height);
     if (record === undefined) return undefined;
     const { cut, batches } = record;
-    const finality = this.needed(
-      recordIn(this.store, tables.finalities, record.finality),
-      `the finality of height ${record.finality}`,
+    const finality = this.require(
+      readRecord(this.store, tables.finalities, record.finality),
+      `the finality certificate of height ${record.finality}`,
     );
-    const batchOf = (digest: Digest) => this.needed(this.batch(digest), `a batch of height ${height}`);
-    // Whoever is asked for the cut only doesn't read the batches.
+    const batchOf = (digest: Digest) => this.require(this.batch(digest), `a batch of height ${height}`);
+    // Lazy, so that a request for the cut alone does not read the batches.
     return {
       cut,
       finality,
@@ -176,10 +196,10 @@ export class ChainStore implements ArchiveShelf {
   }
 
   batch(digest: Digest): LaneBatch | undefined {
-    return recordIn(this.store, tables.batches, digest);
+    return readRecord(this.store, tables.batches, digest);
   }
 
-  /** LevelDB keeps what was taken away until it comes past it again. */
+  /** Reclaims the disk space of deleted records, which LevelDB otherwise keeps until its next compaction. */
   compact(from: Uint8Array, before: Uint8Array): Promise<void> {
     return this.store.compact(from, before);
   }
@@ -188,32 +208,42 @@ export class ChainStore implements ArchiveShelf {
     return this.store.close();
   }
 
-  private needed<T>(record: T | undefined, what: string): T {
+  private require<T>(record: T | undefined, description: string): T {
     if (record === undefined)
-      throw new NodeError("STORE_CORRUPT", { at: this.path, what: `${what} is missing` });
+      throw new NodeError("STORE_CORRUPT", { at: this.path, detail: `${description} is missing` });
     return record;
   }
 }
 
-/** L-20, L-23: the state of this chain: that of height 0 in a new folder, or the one that is there. */
-function stateIn(store: LevelStore, { chain, genesis, writes }: ChainGenesis): StateStore {
+/** L-20, L-23: opens the stored state, or creates the genesis state in an empty database. */
+function openChainState(store: LevelStore, { chain, genesis, writes }: ChainGenesis): StateStore {
   const { path } = store;
-  const origin = viewOf(store).get(chainSpace, ONLY_KEY);
+  const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
   if (origin !== undefined && !equalBytes(origin.genesis, genesis.digest))
-    throw new NodeError("CHAIN_FOREIGN", { at: path, what: `it holds ${origin.name}` });
-  const state = stateOrNew(store, chain, writes);
+    throw new NodeError("GENESIS_MISMATCH", {
+      at: path,
+      detail: `the database belongs to chain ${origin.name}`,
+    });
+  const state = openOrCreateState(store, chain, writes);
   const { height, root } = state.head;
-  const finality = recordIn(store, tables.finalities, height);
+  const finality = readRecord(store, tables.finalities, height);
   if (finality !== undefined && !equalBytes(finality.stateRoot, root))
-    throw new NodeError("STORE_CORRUPT", { at: path, what: `height ${height} is final with another root` });
+    throw new NodeError("STORE_CORRUPT", {
+      at: path,
+      detail: `height ${height} is final with a different state root`,
+    });
   return state;
 }
 
-function stateOrNew(store: LevelStore, chain: ChainGenesis["chain"], writes: readonly Write[]): StateStore {
+function openOrCreateState(
+  store: LevelStore,
+  chain: ChainGenesis["chain"],
+  writes: readonly Write[],
+): StateStore {
   try {
     return openState(chain, store);
   } catch (error) {
     if (!(error instanceof NodeError) || error.code !== "STORE_EMPTY") throw error;
-    return StateStore.begin(chain, store, writes);
+    return StateStore.create(chain, store, writes);
   }
 }

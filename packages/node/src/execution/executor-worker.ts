@@ -1,205 +1,262 @@
-import { parentPort, workerData } from "node:worker_threads";
+/** N-41: entry point of the executor thread. Only `ExecutorThread` starts it. */
+import { type MessagePort, workerData } from "node:worker_threads";
 import {
-  answerFrom,
+  type ArchiveRequest,
   cut,
   type FinalityCertificate,
   finalityCertificate,
+  type Genesis,
   laneBatch,
   message,
+  serveFromArchive,
 } from "@touchmark/consensus";
-import {
-  assertNever,
-  decode,
-  encode,
-  isRejection,
-  must,
-  packList,
-  type Schema,
-  unpackList,
-} from "@touchmark/core";
-import { stateProof } from "@touchmark/state";
+import { type Digest, encode, type Height, must, packList, unpackList } from "@touchmark/core";
+import { type ImportCode, stateProof } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
-import { stateAnswer, stateAsk } from "../sync/state-wire.ts";
-import { type BlockAnswer, BlockExecutor } from "./block-executor.ts";
-import type { ExecutorReply, ExecutorRequest, ExecutorThreadData } from "./executor-protocol.ts";
-import { type ImportChunk, StateImport } from "./state-import.ts";
+import {
+  buffersOf,
+  decodeTrusted,
+  type RpcHandlers,
+  type SerializedError,
+  serializeError,
+  Transfer,
+  WorkerRpc,
+  workerPort,
+} from "../runtime/worker-rpc.ts";
+import {
+  type ImportChunk,
+  type ImportNeeds,
+  snapshotRequest,
+  snapshotResponse,
+} from "../sync/snapshot-protocol.ts";
+import { BlockExecutor, type BlockResult } from "./block-executor.ts";
+import { StateImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
-/** Certificates and archived blocks go with the next block, or after so long. */
+/** Records cross the thread boundary encoded, and lists packed, so that their buffers can be transferred. */
+export interface ExecutorApi {
+  useVerifiers(ports: readonly MessagePort[]): void;
+  execute(block: Uint8Array, bodies: Uint8Array): void;
+  adopt(finality: Uint8Array): void;
+  storeFinality(finality: Uint8Array): void;
+  archive(cut: Uint8Array, finality: Uint8Array, batches: Uint8Array): void;
+  allowPruning(below: Height): void;
+  flush(): void;
+  readArchive(request: ArchiveRequest): readonly Uint8Array[];
+  prove(key: Uint8Array): {
+    height: Height;
+    stateRoot: Digest;
+    value: Uint8Array | undefined;
+    proof: Uint8Array;
+  };
+  serveSnapshot(request: Uint8Array): Uint8Array;
+  importChunk(chunk: ImportChunk): ImportProgress;
+  close(): void;
+}
+
+export interface ExecutorEvents {
+  /** `changedKeys` lists the changed state entries that can affect whether a sender is accepted (N-42). */
+  executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
+  stateMissing(height: Height, needs: ImportNeeds): void;
+  failed(error: SerializedError): void;
+}
+
+export interface ImportProgress {
+  /** Why the chunk was rejected, if it was. */
+  readonly rejection: ImportCode | undefined;
+  /** Undefined once the import is complete. */
+  readonly needs: ImportNeeds | undefined;
+}
+
+export interface ExecutorInfo {
+  readonly height: Height;
+  readonly chainId: string;
+  readonly genesis: Genesis;
+}
+
+/** The thread's first message, sent before any RPC. */
+export type Startup = ExecutorInfo | { readonly error: SerializedError };
+
+const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
+/** Certificates and archived blocks are written with the next block, or after this delay. */
 const FLUSH_AFTER_MS = 20;
 
-const port = must(parentPort ?? undefined, "the port of a worker");
+const port = workerPort();
 
-function reply(it: ExecutorReply, moved: readonly Uint8Array[] = []): void {
-  port.postMessage(
-    it,
-    moved.flatMap(({ buffer }) => (buffer instanceof ArrayBuffer ? [buffer] : [])),
-  );
-}
-
-function failureOf(error: unknown): ExecutorReply {
-  const cause = error instanceof Error ? `${error.stack}` : String(error);
-  if (!(error instanceof NodeError))
-    return { kind: "failed", code: "EXECUTOR_FAILED", at: "executor", what: undefined, cause };
-  const { code, at, what } = error;
-  return { kind: "failed", code, at, what, cause };
-}
-
-/** The loop's own bytes. */
-function sent<T>(schema: Schema<T>, bytes: Uint8Array): T {
-  const value = decode(schema, bytes);
-  return must(isRejection(value) ? undefined : value, "what the loop has encoded");
-}
-
-function executed({ outcome, admissionChanges, writeMs }: BlockAnswer): void {
-  const bytes = encode(outcomeRecord, outcome);
-  const changes = packList(admissionChanges);
-  reply({ kind: "executed", outcome: bytes, admissionChanges: changes, writeMs }, [bytes, changes]);
-}
-
-/** What isn't done once the state is behind what was adopted. */
-const IS_OF_THE_CHAIN: ReadonlySet<ExecutorRequest["kind"]> = new Set([
-  "execute",
-  "adopt",
-  "final",
-  "archive",
-  "settled",
-]);
-
-/** One request at a time, in their order. Behind a failure nothing is done but to close. */
-class Service {
+/** Handles requests one at a time, in order. After a failure, only `close` has any effect. */
+class ExecutorService implements RpcHandlers<ExecutorApi> {
   private readonly executor: BlockExecutor;
+  private readonly rpc = new WorkerRpc<ExecutorEvents, ExecutorApi>(port, { handlers: this, origin: ORIGIN });
   private flushTimer: NodeJS.Timeout | undefined;
   private pruneTimer: NodeJS.Timeout | undefined;
-  private hasFailed = false;
-  /** N-47: from here on what is delivered stands behind a state that isn't here; the next start has it again. */
-  private import: StateImport | undefined;
-  private isBehind = false;
+  private isStopped = false;
+  private stateImport: StateImport | undefined;
+  /** N-47: chain updates are dropped from now on. The replica delivers them again after the restart. */
+  private isStateMissing = false;
 
   constructor(executor: BlockExecutor) {
     this.executor = executor;
   }
 
-  take(request: ExecutorRequest): void {
-    if (request.kind === "close") void this.close();
-    else if (request.kind === "import") void this.importChunk(request.chunk);
-    else if (!this.isBehind || !IS_OF_THE_CHAIN.has(request.kind)) this.attempt(() => this.perform(request));
+  useVerifiers(ports: readonly MessagePort[]): void {
+    this.attempt(() => this.executor.verifier.useVerifiers(ports));
   }
 
-  private attempt(run: () => void): void {
-    if (this.hasFailed) return;
+  execute(block: Uint8Array, packedBodies: Uint8Array): void {
+    this.updateChain(() => {
+      const bodies = must(unpackList(packedBodies), "the packed list of transaction bodies");
+      this.reportExecuted(this.executor.execute(decodeTrusted(blockRecord, block), bodies));
+    });
+  }
+
+  adopt(encoded: Uint8Array): void {
+    this.updateChain(() => {
+      const finality = decodeTrusted(finalityCertificate, encoded);
+      const result = this.executor.adopt(finality);
+      if (result === undefined) this.beginImport(finality).catch(this.fail);
+      else this.reportExecuted(result);
+    });
+  }
+
+  storeFinality(finality: Uint8Array): void {
+    this.updateChain(() => this.executor.store.storeFinality(decodeTrusted(finalityCertificate, finality)));
+  }
+
+  archive(encodedCut: Uint8Array, finality: Uint8Array, batches: Uint8Array): void {
+    this.updateChain(() =>
+      this.executor.store.archive({
+        cut: decodeTrusted(cut, encodedCut),
+        finality: decodeTrusted(finalityCertificate, finality),
+        batches: must(unpackList(batches), "the packed list of batches").map((it) =>
+          decodeTrusted(laneBatch, it),
+        ),
+      }),
+    );
+  }
+
+  allowPruning(below: Height): void {
+    this.updateChain(() => {
+      this.executor.pruner?.allowPruning(below);
+      this.executor.pruner?.reclaimSpace().catch(this.fail);
+    });
+  }
+
+  flush(): void {
+    this.respond(() => this.executor.store.flush());
+  }
+
+  readArchive(request: ArchiveRequest) {
+    return this.respond(() => {
+      const { store } = this.executor;
+      store.flush();
+      const messages = serveFromArchive(store, request).map((it) => encode(message, it));
+      return new Transfer(messages, buffersOf(messages));
+    });
+  }
+
+  prove(key: Uint8Array) {
+    return this.respond(() => {
+      const { head, value: stored, proof } = this.executor.prove(key);
+      const bytes = encode(stateProof, proof);
+      // Copied because the value is a view of a larger buffer, all of which would be cloned.
+      const value = stored && new Uint8Array(stored);
+      return new Transfer(
+        { height: head.height, stateRoot: head.root, value, proof: bytes },
+        buffersOf([bytes]),
+      );
+    });
+  }
+
+  serveSnapshot(request: Uint8Array) {
+    return this.respond(() => {
+      const response = encode(
+        snapshotResponse,
+        this.executor.snapshots.serve(decodeTrusted(snapshotRequest, request)),
+      );
+      return new Transfer(response, buffersOf([response]));
+    });
+  }
+
+  async importChunk(chunk: ImportChunk): Promise<ImportProgress> {
     try {
-      run();
-      this.planFlush();
-      this.planPruning();
+      const stateImport = must(this.stateImport, "a state import in progress");
+      const rejection = stateImport.accept(chunk);
+      if (stateImport.isComplete) {
+        this.stateImport = undefined;
+        await stateImport.finish();
+      }
+      return { rejection, needs: this.stateImport?.needs };
     } catch (error) {
       this.fail(error);
+      throw error;
     }
   }
 
-  private perform(request: Exclude<ExecutorRequest, { readonly kind: "close" | "import" }>): void {
-    const { executor } = this;
-    const { store } = executor;
-    switch (request.kind) {
-      case "helpers":
-        executor.verifier.helpedBy(request.ports);
-        break;
-      case "execute": {
-        const contents = must(unpackList(request.contents), "packed contents");
-        executed(executor.execute(sent(blockRecord, request.block), contents));
-        break;
-      }
-      case "adopt": {
-        const finality = sent(finalityCertificate, request.finality);
-        const answer = executor.adopt(finality);
-        if (answer === undefined) void this.beginImport(finality);
-        else executed(answer);
-        break;
-      }
-      case "final":
-        store.keepFinality(sent(finalityCertificate, request.finality));
-        break;
-      case "archive":
-        store.archive({
-          cut: sent(cut, request.cut),
-          finality: sent(finalityCertificate, request.finality),
-          batches: must(unpackList(request.batches), "packed batches").map((it) => sent(laneBatch, it)),
-        });
-        break;
-      case "answer": {
-        store.flush();
-        const messages = answerFrom(store, request.ask).map((it) => encode(message, it));
-        reply({ kind: "answered", messages }, messages);
-        break;
-      }
-      case "prove": {
-        const { head, leaf, proof } = executor.prove(request.key);
-        const bytes = encode(stateProof, proof);
-        // A leaf shares its memory with others, all of which would be sent along.
-        const value = leaf && new Uint8Array(leaf);
-        reply({ kind: "proven", height: head.height, stateRoot: head.root, value, proof: bytes }, [bytes]);
-        break;
-      }
-      case "serve": {
-        const answer = encode(stateAnswer, executor.copies.answer(sent(stateAsk, request.ask)));
-        reply({ kind: "served", answer }, [answer]);
-        break;
-      }
-      case "settled":
-        executor.pruner?.settled(request.below);
-        executor.pruner?.giveBack().catch((error: unknown) => this.fail(error));
-        break;
-      case "flush":
-        store.flush();
-        reply({ kind: "flushed" });
-        break;
-      default:
-        assertNever(request);
+  async close(): Promise<void> {
+    clearTimeout(this.flushTimer);
+    clearTimeout(this.pruneTimer);
+    this.executor.pruner?.stop();
+    this.attempt(() => this.executor.store.flush());
+    this.isStopped = true;
+    await this.stateImport?.close().catch(this.fail);
+    await this.executor.snapshots.close();
+    await this.executor.store.close().catch(this.fail);
+    // Closing the port lets the thread exit, which signals that everything is written.
+    port.close();
+  }
+
+  private updateChain(action: () => void): void {
+    if (!this.isStateMissing) this.attempt(action);
+  }
+
+  /** Runs an action unless the executor has stopped. An exception stops the executor. */
+  private attempt<T>(action: () => T): { readonly result: T } | undefined {
+    if (this.isStopped) return undefined;
+    try {
+      const result = action();
+      this.scheduleFlush();
+      this.schedulePruning();
+      return { result };
+    } catch (error) {
+      this.fail(error);
+      return undefined;
     }
+  }
+
+  /** Like `attempt`, but rejects the call if there is no result. */
+  private respond<T>(action: () => T): T {
+    const outcome = this.attempt(action);
+    if (outcome === undefined) throw new NodeError(ORIGIN.code, { at: ORIGIN.at });
+    return outcome.result;
+  }
+
+  private reportExecuted({ outcome, admissionChanges, writeMs }: BlockResult): void {
+    const [bytes, changedKeys] = [encode(outcomeRecord, outcome), packList(admissionChanges)];
+    this.rpc.notify("executed", [bytes, changedKeys, writeMs], buffersOf([bytes, changedKeys]));
   }
 
   private async beginImport(finality: FinalityCertificate): Promise<void> {
-    this.isBehind = true;
+    this.isStateMissing = true;
     const { store, start } = this.executor;
-    try {
-      this.import = await StateImport.begin(store.path, start, finality);
-      reply({ kind: "behind", height: finality.height, wants: this.import.wants });
-    } catch (error) {
-      this.fail(error);
-    }
+    this.stateImport = await StateImport.begin(store.path, start, finality);
+    this.rpc.notify("stateMissing", [finality.height, this.stateImport.needs]);
   }
 
-  /** Pieces come one after the other: the next is sent when this one is answered. */
-  private async importChunk(chunk: ImportChunk): Promise<void> {
-    const chunks = must(this.import, "an import that has begun");
-    try {
-      const refusal = chunks.take(chunk);
-      if (chunks.isComplete) {
-        this.import = undefined;
-        await chunks.end();
-      }
-      const wants = this.import?.wants;
-      reply({ kind: "imported", refusal, wants });
-    } catch (error) {
-      this.fail(error);
-    }
-  }
+  private readonly fail = (error: unknown): void => {
+    this.isStopped = true;
+    this.rpc.notify("failed", [serializeError(error, ORIGIN)]);
+  };
 
-  private fail(error: unknown): void {
-    this.hasFailed = true;
-    reply(failureOf(error));
-  }
-
-  private planFlush(): void {
-    if (this.flushTimer !== undefined || !this.executor.store.isWaiting) return;
+  private scheduleFlush(): void {
+    if (this.flushTimer !== undefined || !this.executor.store.hasPendingWrites) return;
     this.flushTimer = setTimeout(() => {
       this.flushTimer = undefined;
       this.attempt(() => this.executor.store.flush());
     }, FLUSH_AFTER_MS);
   }
 
-  /** N-49: a height at a time, and most of the time is the others'. */
-  private planPruning(): void {
+  /** N-49: prunes one height at a time, with pauses that leave most of the time to block execution. */
+  private schedulePruning(): void {
     const { pruner } = this.executor;
     if (this.pruneTimer !== undefined || pruner?.hasWork !== true) return;
     this.pruneTimer = setTimeout(() => {
@@ -207,29 +264,13 @@ class Service {
       this.attempt(() => pruner.step());
     }, pruner.restMs);
   }
-
-  private async close(): Promise<void> {
-    clearTimeout(this.flushTimer);
-    clearTimeout(this.pruneTimer);
-    this.executor.pruner?.stop();
-    this.attempt(() => this.executor.store.flush());
-    this.hasFailed = true;
-    await this.import?.close().catch((error: unknown) => reply(failureOf(error)));
-    await this.executor.copies.close();
-    await this.executor.store.close().catch((error: unknown) => reply(failureOf(error)));
-    // Nothing keeps the thread then, and its end says that all is written.
-    port.close();
-  }
 }
 
-// executor-thread.ts is the only one that starts it.
-const given: ExecutorThreadData = workerData;
 try {
-  const executor = await BlockExecutor.open(given);
-  const service = new Service(executor);
-  port.on("message", (request: ExecutorRequest) => service.take(request));
+  const executor = await BlockExecutor.open(workerData);
+  new ExecutorService(executor);
   const { chain, genesis } = executor.start;
-  reply({ kind: "ready", height: executor.store.height, chainId: chain.chainId, genesis });
+  port.postMessage({ height: executor.store.height, chainId: chain.chainId, genesis } satisfies Startup);
 } catch (error) {
-  reply(failureOf(error));
+  port.postMessage({ error: serializeError(error, ORIGIN) } satisfies Startup);
 }

@@ -1,36 +1,17 @@
 /**
- * N-48: what has to do with what, made of events alone: an event that names a thing and somebody, or another thing,
- * links the two. So an account's orders are found without looking at everybody's.
+ * N-48: a secondary index built from events. An event that mentions an entity and another id links the two.
+ * This finds an account's orders, for example, without scanning all orders.
  */
-import { bytesToKey, type Fields, type IdKind, type Shape } from "@touchmark/core";
-import { type Named, registry } from "@touchmark/state";
+import { bytesToKey, type Fields, type Shape } from "@touchmark/core";
+import { ENTITIES, isLinked, type Named, registry } from "@touchmark/state";
 
-/** What can be listed by what it has to do with. New ones are added at the end. */
-export const LINKED_KINDS = [
-  "dsgn",
-  "vers",
-  "kit",
-  "licn",
-  "offr",
-  "ordr",
-  "rfq",
-  "bid",
-  "job",
-  "unit",
-  "seal",
-  "lot",
-  "mach",
-  "stnd",
-  "accr",
-  "prog",
-  "cert",
-] as const satisfies readonly IdKind[];
-export type LinkedKind = (typeof LINKED_KINDS)[number];
+const LINK_INDEXES = new Map(ENTITIES.filter(isLinked).map((it) => [it.idKind, it.linkIndex]));
 
 export interface Link {
   /** An id of any kind. */
   readonly of: Uint8Array;
-  readonly kind: LinkedKind;
+  /** The `linkIndex` of the entity's kind. */
+  readonly kind: number;
   readonly entity: Uint8Array;
 }
 
@@ -43,7 +24,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/** Every id in a value, as its shape says. */
+/** Yields every id in a value, guided by its shape. */
 function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
   if (shape.kind === "id" && value instanceof Uint8Array) yield { kind: shape.of, id: value };
   else if (shape.kind === "optional" && value !== undefined) yield* idsIn(shape.of, value);
@@ -57,7 +38,7 @@ function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
 
 const FIELDS: ReadonlyMap<string, Fields> = new Map(registry.events.map((it) => [it.name, it.fields]));
 
-/** The things that stand in fields of the event's own are linked with every id in it. */
+/** Links each entity in a top-level field of an event to every other id in that event. */
 export function linksOf(events: Iterable<Named>): readonly Link[] {
   const links = new Map<string, Link>();
   for (const event of events) {
@@ -65,7 +46,7 @@ export function linksOf(events: Iterable<Named>): readonly Link[] {
     const ids = fields.flatMap(([name, { shape }]) => [...idsIn(shape, event[name])]);
     for (const [name, { shape }] of fields) {
       const { kind, id: entity } = [...idsIn(shape, event[name])][0] ?? {};
-      const linked = LINKED_KINDS.find((it) => it === kind);
+      const linked = LINK_INDEXES.get(kind ?? "");
       if (linked === undefined || entity === undefined || shape.kind === "list") continue;
       for (const { id: of } of ids) {
         if (of !== entity) links.set(`${bytesToKey(of)}${bytesToKey(entity)}`, { of, kind: linked, entity });

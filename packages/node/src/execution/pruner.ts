@@ -11,27 +11,27 @@ import {
   toTxid,
 } from "@touchmark/core";
 import type { ChainStore } from "./chain-store.ts";
-import type { StateCopies } from "./state-copies.ts";
-import { keyIn, tables } from "./tables.ts";
+import type { SnapshotServer } from "./snapshot-server.ts";
+import { tableKey, tables } from "./tables.ts";
 
-/** What stays in any case, and what the operator wants beside it. */
+/** A height is pruned only if it is outside both limits. */
 export interface Retention {
-  /** Y-1: heights whose contents others may ask for. */
+  /** Y-1: the number of recent heights that peers may request. */
   readonly heights: number;
-  /** Of consensus time. */
+  /** A duration in consensus time. */
   readonly time: bigint;
 }
 
-/** N-49: what `storage.keep-days` asks for, beside what others may ask for; nothing keeps every block. */
+/** N-49: converts `storage.retention-days`. Zero keeps every block. */
 export function retentionOf(days: number): { readonly retention?: Retention } {
   if (days === 0) return {};
-  return { retention: { heights: defaultParams(1).keptHeights, time: BigInt(days) * DAY } };
+  return { retention: { heights: defaultParams(1).retainedHeights, time: BigInt(days) * DAY } };
 }
 
-/** Other work has the thread for so many times as long as a step took. */
-const REST_SHARE = 4;
-/** Tables whose keys are hashes are gone through in so many parts. */
-const PARTS = 16;
+/** After each step, the pruner rests for this many times the step's duration. */
+const REST_FACTOR = 4;
+/** Tables keyed by hash are compacted in this many ranges. */
+const HASH_RANGES = 16;
 const BYTE_VALUES = 256;
 
 function digestFrom(byte: number): Digest {
@@ -42,59 +42,57 @@ function unitFrom(byte: number): Id<"unit"> {
   return toId("unit", new Uint8Array(ID_BYTES).fill(byte));
 }
 
-/** What a height leaves in its own place, from this height on. */
+/** The first key of a height in each table that is ordered by height. */
 const BY_HEIGHT: readonly ((height: Height) => Uint8Array)[] = [
-  (height) => keyIn(tables.blocks, height),
-  (height) => keyIn(tables.outcomes, height),
-  (height) => keyIn(tables.contents, { height, chunk: 0 }),
-  (height) => keyIn(tables.receipts, { height, chunk: 0 }),
-  (height) => keyIn(tables.finalities, height),
-  (height) => keyIn(tables.archived, height),
+  (height) => tableKey(tables.blocks, height),
+  (height) => tableKey(tables.outcomes, height),
+  (height) => tableKey(tables.bodies, { height, chunk: 0 }),
+  (height) => tableKey(tables.receipts, { height, chunk: 0 }),
+  (height) => tableKey(tables.finalities, height),
+  (height) => tableKey(tables.archived, height),
 ];
 
-/** What it leaves all over a table, from this first byte on. */
-const SCATTERED: readonly ((byte: number) => Uint8Array)[] = [
-  (byte) => keyIn(tables.places, toTxid(digestFrom(byte))),
-  (byte) => keyIn(tables.timestamps, { txid: toTxid(digestFrom(byte)), height: Height.least }),
-  (byte) => keyIn(tables.batches, digestFrom(byte)),
-  (byte) => keyIn(tables.threads, { unit: unitFrom(byte), height: Height.least, index: 0 }),
+/** The first key with a given leading byte in each table that is ordered by hash. */
+const BY_HASH: readonly ((byte: number) => Uint8Array)[] = [
+  (byte) => tableKey(tables.locations, toTxid(digestFrom(byte))),
+  (byte) => tableKey(tables.timestamps, { txid: toTxid(digestFrom(byte)), height: Height.min }),
+  (byte) => tableKey(tables.batches, digestFrom(byte)),
+  (byte) => tableKey(tables.threads, { unit: unitFrom(byte), height: Height.min, index: 0 }),
 ];
 
 /**
- * N-49: takes old heights away, one at a time beside the executor's work, and then gives their room back.
- *
- * upon "no start needs what is below h": heights go from the first one on, up to h, as far as the operator wants it
- * upon the end of that: their room is given back, once no fixed state (N-46) holds it any more
+ * N-49: deletes old heights one at a time between blocks. It then compacts the database, once no pinned
+ * snapshot (N-46) holds the deleted data.
  */
 export class Pruner {
   private readonly store: ChainStore;
-  private readonly copies: Pick<StateCopies, "oldestFixed">;
+  private readonly snapshots: Pick<SnapshotServer, "oldestPinned">;
   private readonly retention: Retention;
-  /** Heights from here on stay. */
-  private end: Height = Height.least;
-  /** What was taken away and holds its room still: below which height, and how far the chain was then. */
-  private spent: { readonly below: Height; readonly at: Height } | undefined;
-  /** Heights that were taken away since a scattered part was gone through. */
+  /** The lowest height to keep. */
+  private end: Height = Height.min;
+  /** Deleted heights that are not compacted yet: all below `below`, deleted when the chain was at `at`. */
+  private uncompacted: { readonly below: Height; readonly at: Height } | undefined;
+  /** Heights deleted since a hash range was last compacted. */
   private removed = 0;
-  private part = 0;
+  private nextRange = 0;
   private isStopped = false;
   restMs = 0;
 
-  constructor(store: ChainStore, copies: Pick<StateCopies, "oldestFixed">, retention: Retention) {
+  constructor(store: ChainStore, snapshots: Pick<SnapshotServer, "oldestPinned">, retention: Retention) {
     this.store = store;
-    this.copies = copies;
+    this.snapshots = snapshots;
     this.retention = retention;
   }
 
-  /** Y-1: no start asks for heights below this one any more. */
-  settled(below: Height): void {
+  /** Y-1: declares that no restart will need the heights below this one. */
+  allowPruning(below: Height): void {
     const { store, retention } = this;
-    const newest = store.horizon(store.height);
-    if (newest === undefined) return;
-    const most = Math.min(below, store.height - retention.heights);
-    const oldest = newest - retention.time;
-    let [first, end]: [number, number] = [store.first, Math.max(store.first, most)];
-    // Horizons rise with the heights, so the first one that is young enough is found by halves.
+    const latest = store.horizon(store.height);
+    if (latest === undefined) return;
+    const limit = Math.min(below, store.height - retention.heights);
+    const oldest = latest - retention.time;
+    let [first, end]: [number, number] = [store.first, Math.max(store.first, limit)];
+    // Horizons increase with height, so binary search finds the first height within the retention time.
     while (first < end) {
       const middle = Math.floor((first + end) / 2);
       const horizon = store.horizon(Height.of(middle));
@@ -108,37 +106,44 @@ export class Pruner {
     return this.store.first < this.end;
   }
 
-  /** One height. */
+  /** Deletes one height. */
   step(): void {
-    const begun = performance.now();
+    const startedAt = performance.now();
     this.store.removeFirst();
     this.removed++;
-    if (!this.hasWork) this.spent ??= { below: this.store.first, at: this.store.height };
-    this.restMs = REST_SHARE * (performance.now() - begun);
+    if (!this.hasWork) this.uncompacted ??= { below: this.store.first, at: this.store.height };
+    this.restMs = REST_FACTOR * (performance.now() - startedAt);
   }
 
   stop(): void {
     this.isStopped = true;
   }
 
-  /** What was taken away before the oldest fixed state. Ranges that hold nothing cost nothing, so each begins anew. */
-  async giveBack(): Promise<void> {
-    const { store, spent, copies } = this;
-    if (spent === undefined || (copies.oldestFixed ?? store.height) < spent.at) return;
-    this.spent = undefined;
-    for (const keyAt of BY_HEIGHT) await this.compact(keyAt(Height.least), keyAt(spent.below));
-    // As many parts as heights have gone of those that stay: so each is gone through once while all are replaced.
-    const parts = Math.min(PARTS, Math.floor((PARTS * this.removed) / (store.height - store.first + 1)));
-    if (parts > 0) this.removed = 0;
-    for (let i = 0; i < parts; i++) {
-      const from = (this.part * BYTE_VALUES) / PARTS;
-      const before = Math.min(from + BYTE_VALUES / PARTS, BYTE_VALUES - 1);
-      for (const keyAt of SCATTERED) await this.compact(keyAt(from), keyAt(before));
-      this.part = (this.part + 1) % PARTS;
+  /**
+   * Compacts what was deleted before the oldest pinned snapshot. Empty ranges are free, so each starts at the
+   * lowest key.
+   */
+  async reclaimSpace(): Promise<void> {
+    const { store, uncompacted, snapshots } = this;
+    if (uncompacted === undefined || (snapshots.oldestPinned ?? store.height) < uncompacted.at) return;
+    this.uncompacted = undefined;
+    for (const keyAt of BY_HEIGHT) await this.compact(keyAt(Height.min), keyAt(uncompacted.below));
+    // Compacts ranges in proportion to the heights deleted, so each is compacted once per turnover of the
+    // retained heights.
+    const ranges = Math.min(
+      HASH_RANGES,
+      Math.floor((HASH_RANGES * this.removed) / (store.height - store.first + 1)),
+    );
+    if (ranges > 0) this.removed = 0;
+    for (let i = 0; i < ranges; i++) {
+      const from = (this.nextRange * BYTE_VALUES) / HASH_RANGES;
+      const before = Math.min(from + BYTE_VALUES / HASH_RANGES, BYTE_VALUES - 1);
+      for (const keyAt of BY_HASH) await this.compact(keyAt(from), keyAt(before));
+      this.nextRange = (this.nextRange + 1) % HASH_RANGES;
     }
   }
 
-  /** A part at a time, so that whoever stops the node waits for one of them only. */
+  /** One range at a time, so that shutdown waits for at most one compaction. */
   private async compact(from: Uint8Array, before: Uint8Array): Promise<void> {
     if (!this.isStopped) await this.store.compact(from, before);
   }

@@ -1,44 +1,31 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
-import type { DurableRecord, FinalityCertificate } from "@touchmark/consensus";
+import type { FinalityCertificate, WalRecord } from "@touchmark/consensus";
 import { assert, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import {
   blocks,
   Engine,
   type ImportCode,
-  ONLY_KEY,
   registry,
+  SINGLETON_KEY,
   SnapshotImport,
   type StateHead,
   toStateRoot,
   viewOf,
 } from "@touchmark/state";
-import { LevelStore } from "../storage/level-store.ts";
-import { openState } from "../storage/open-state.ts";
+import { LevelStore, openState } from "../storage/level-store.ts";
+import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
 import { type ChainGenesis, toValidatorKeys } from "./chain-genesis.ts";
-import { tables, writeIn } from "./tables.ts";
+import { recordWrite, tables } from "./tables.ts";
 
-/** What an import wants next. */
-export interface ImportWants {
-  /** Where the chunk begins; none where all are there. */
-  readonly chunk: Uint8Array | undefined;
-  /** Lists of recent transactions, once all chunks are there. */
-  readonly lists: readonly Height[];
-}
+/** Maximum number of lists requested at a time. */
+const LISTS_MAX = 32;
 
-/** A piece as it came from a peer. */
-export type ImportChunk =
-  | { readonly kind: "chunk"; readonly bytes: Uint8Array }
-  | { readonly kind: "list"; readonly of: Height; readonly bytes: Uint8Array };
-
-/** So many lists are named as wanted at a time. */
-const LISTS_WANTED = 32;
-
-/** While it grows, and when it is whole. */
-const [GROWING, WHOLE] = [".import", ".next"];
+/** Directory suffixes of an import in progress and of a complete one. */
+const [IN_PROGRESS, COMPLETE] = [".import", ".next"];
 
 /**
- * N-47: a fetched state grows in a folder of its own beside the chain database, which stays as it is until the new one
- * is whole: until then the log needs the old one. The next start puts it in its place.
+ * N-47: imports a snapshot into a separate directory. The chain database stays intact until the import is
+ * complete, because the WAL depends on it. The next start swaps the directories.
  */
 export class StateImport {
   private readonly start: ChainGenesis;
@@ -59,9 +46,9 @@ export class StateImport {
     this.chunks = chunks;
   }
 
-  /** Goes on with what an earlier run has of this very state; what is there of another one is thrown away. */
+  /** Resumes an interrupted import of the same snapshot. An import of a different one is discarded. */
   static async begin(path: string, start: ChainGenesis, finality: FinalityCertificate): Promise<StateImport> {
-    const directory = path + GROWING;
+    const directory = path + IN_PROGRESS;
     const { height, stateRoot } = finality;
     const head: StateHead = { height, root: toStateRoot(stateRoot) };
     for (;;) {
@@ -73,33 +60,38 @@ export class StateImport {
     }
   }
 
-  get wants(): ImportWants {
-    return { chunk: this.chunks.nextChunk, lists: this.chunks.nextLists(LISTS_WANTED) };
+  get needs(): ImportNeeds {
+    return { chunk: this.chunks.nextChunk, lists: this.chunks.nextLists(LISTS_MAX) };
   }
 
   get isComplete(): boolean {
     return this.chunks.isComplete;
   }
 
-  /** Why it isn't taken; it changes nothing then. */
-  take(chunk: ImportChunk): ImportCode | undefined {
-    const taken =
+  /** Returns the rejection code if the chunk is invalid, in which case nothing changes. */
+  accept(chunk: ImportChunk): ImportCode | undefined {
+    const result =
       chunk.kind === "chunk"
         ? this.chunks.acceptChunk(chunk.bytes)
         : this.chunks.acceptList(chunk.of, chunk.bytes);
-    return isRejection<ImportCode>(taken) ? taken.code : undefined;
+    return isRejection<ImportCode>(result) ? result.code : undefined;
   }
 
-  /** Once it is complete: with what consensus is to be told of its height, it waits for the next start. */
-  async end(): Promise<void> {
+  /**
+   * Stores the outcome that consensus needs for the snapshot's height, and marks the directory as complete.
+   */
+  async finish(): Promise<void> {
     const { store, finality, start } = this;
     const { height, epoch, blockHash, stateRoot } = finality;
     const state = openState(start.chain, store);
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
-    const block = must(viewOf(store).get(blocks, height), "L-16: the last block stands in its state");
-    assert(equalBytes(block.hash, blockHash), "the certificate's block hash is that in the state it signs");
-    const { validators, nextValidators, joiners, suspended, ...rest } = engine.standing();
+    const block = must(viewOf(store).get(blocks, height), "L-16: the last block's record in its state");
+    assert(
+      equalBytes(block.hash, blockHash),
+      "the certificate's block hash must match the one in the imported state",
+    );
+    const { validators, nextValidators, joiners, suspended, ...rest } = engine.consensusState();
     const outcome = {
       ...{ height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot },
       ...{ nextTimerDue: rest.nextTimerDue, suspends: rest.suspends, receipts: 0, events: 0 },
@@ -109,12 +101,12 @@ export class StateImport {
       suspended: toValidatorKeys(suspended),
     };
     store.write([
-      writeIn(tables.adopted, height, outcome),
-      writeIn(tables.finalities, height, finality),
-      writeIn(tables.first, ONLY_KEY, Height.of(height + 1)),
+      recordWrite(tables.adopted, height, outcome),
+      recordWrite(tables.finalities, height, finality),
+      recordWrite(tables.first, SINGLETON_KEY, Height.of(height + 1)),
     ]);
     await store.close();
-    renameSync(this.path + GROWING, this.path + WHOLE);
+    renameSync(this.path + IN_PROGRESS, this.path + COMPLETE);
   }
 
   close(): Promise<void> {
@@ -122,25 +114,28 @@ export class StateImport {
   }
 }
 
-/** Behind a change of the chain database nobody goes on with it. */
-export function dropUnfinished(path: string): void {
-  rmSync(path + GROWING, { recursive: true, force: true });
+/** Call after modifying the chain database, which invalidates an import in progress. */
+export function discardImport(path: string): void {
+  rmSync(path + IN_PROGRESS, { recursive: true, force: true });
 }
 
-/** The state that an earlier run was fetching when it was cut off: peers keep it for a while longer (N-46). */
-export function unfinishedState(
+/** The certificate of an interrupted import. Peers keep its snapshot for a while (N-46). */
+export function interruptedImport(
   path: string,
-  records: readonly DurableRecord[],
+  records: readonly WalRecord[],
   height: Height,
 ): FinalityCertificate | undefined {
-  if (!existsSync(path + GROWING)) return undefined;
+  if (!existsSync(path + IN_PROGRESS)) return undefined;
   const found = records.findLast((it) => it.kind === "checkpoint" && it.checkpoint.finality.height > height);
   return found?.kind === "checkpoint" ? found.checkpoint.finality : undefined;
 }
 
-/** N-47: before the chain database is opened. A crash at any moment leaves either of them whole. */
-export function putInPlace(path: string): void {
-  if (!existsSync(path + WHOLE)) return;
+/**
+ * N-47: replaces the chain database with a complete import. Call before opening it. A crash leaves one of the
+ * two intact.
+ */
+export function installImport(path: string): void {
+  if (!existsSync(path + COMPLETE)) return;
   rmSync(path, { recursive: true, force: true });
-  renameSync(path + WHOLE, path);
+  renameSync(path + COMPLETE, path);
 }

@@ -24,67 +24,67 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { ADDRESS_CHARS_MAX, ADDRESSES_MAX, isAddress } from "../config/config.ts";
-import { signedOrNot } from "../signer/signed-or-not.ts";
+import { trySign } from "../signer/key-holder.ts";
 
-/** L-19: members of the chain at one time, and the node itself. */
+/** L-19: the maximum number of members, plus this node. */
 const RECORDS_MAX = 65;
 const NO_EPOCH = Epoch.of(0);
 
-const said = {
+const recordFields = {
   key: validatorKey,
-  /** A later record of a key has a higher one. */
+  /** A newer record for the same key has a higher number. */
   number: integer(1, Number.MAX_SAFE_INTEGER),
   addresses: list(text(1, ADDRESS_CHARS_MAX), 0, ADDRESSES_MAX),
 } as const;
-const saidSchema = tuple(said);
-const recordSchema = tuple({ ...said, signature: binary(SIGNATURE_BYTES) });
+const unsignedRecord = tuple(recordFields);
+const recordSchema = tuple({ ...recordFields, signature: binary(SIGNATURE_BYTES) });
 type AddressRecord = ValueOf<typeof recordSchema>;
-/** N-63: what two nodes tell one another. */
+/** N-63: the body of an address exchange, in both directions. */
 export const addressRecords = list(recordSchema, 0, RECORDS_MAX);
 
 export interface AddressBookOptions {
   readonly chainId: string;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
-  /** The validator's key. */
+  /** Signs with the validator key. */
   readonly signer: Signer;
-  /** Where the records are kept over a restart. */
+  /** The file in which records survive a restart. */
   readonly path: string;
-  /** Whose records are of use here. */
+  /** Records of other keys are ignored. */
   isMember(key: PeerKey): boolean;
 }
 
 /**
- * N-63: where each member of the chain is reached, as it says itself: signed with its validator's key, so that anybody
- * can pass it on and nobody can change it.
+ * N-63: the network addresses of the members. Each member signs its own record with its validator key, so any
+ * node can relay a record but none can alter it.
  */
 export class AddressBook {
   private readonly options: AddressBookOptions;
-  private readonly own: PeerKey;
+  private readonly ownKey: PeerKey;
   private readonly records = new Map<string, AddressRecord>();
-  /** What this node says of itself since its start. */
+  /** The addresses that this node has announced since startup. */
   private announced: readonly string[] | undefined;
 
   constructor(options: AddressBookOptions) {
     const { publicKey } = options.signer;
-    assert(isValidatorKey(publicKey), "a validator's key is an Ed25519 key");
+    assert(isValidatorKey(publicKey), "a validator key must be an Ed25519 key");
     this.options = options;
-    this.own = publicKey;
-    this.learn(this.readFile());
+    this.ownKey = publicKey;
+    this.merge(this.readFile());
   }
 
-  /** As this node says it of itself; the same addresses again are no news. */
+  /** Publishes this node's addresses. Does nothing if they are unchanged. */
   announce(addresses: readonly string[]): void {
     const { signer } = this.options;
-    const known = this.records.get(bytesToKey(this.own));
+    const known = this.records.get(bytesToKey(this.ownKey));
     const listed = addresses.slice(0, ADDRESSES_MAX);
     this.announced = listed;
     if (known !== undefined && known.addresses.join() === listed.join()) return;
-    const record = { key: this.own, number: (known?.number ?? 0) + 1, addresses: listed };
-    const signature = signedOrNot(() => signer.sign(this.digestOf(record)));
-    // N-102: the signer is away; it is said at the next occasion.
+    const record = { key: this.ownKey, number: (known?.number ?? 0) + 1, addresses: listed };
+    const signature = trySign(() => signer.sign(this.digestOf(record)));
+    // N-102: the signer is unavailable. The next exchange tries again.
     if (signature === undefined) return;
-    this.records.set(bytesToKey(this.own), { ...record, signature });
+    this.records.set(bytesToKey(this.ownKey), { ...record, signature });
     this.writeFile();
   }
 
@@ -92,40 +92,40 @@ export class AddressBook {
     return this.records.get(bytesToKey(key))?.addresses ?? [];
   }
 
-  /** Those of members; whoever has left is forgotten. */
+  /** Encodes the records of current members, and discards the others. */
   toBytes(): Uint8Array {
     for (const [name, { key }] of this.records) {
-      if (!this.isWanted(key)) this.records.delete(name);
+      if (!this.isRelevant(key)) this.records.delete(name);
     }
     return encode(addressRecords, [...this.records.values()]);
   }
 
   /**
-   * Takes what is newer than what is known, and says whether anything was. What is wrong ends the reading: a correct
-   * peer has judged all that it passes on.
+   * Stores the records that are newer than the known ones, and returns whether there were any. Stops at the
+   * first invalid record, because an honest peer verifies what it relays.
    */
-  learn(bytes: Uint8Array): boolean | Rejection<"ADDRESSES"> {
+  merge(bytes: Uint8Array): boolean | Rejection<"ADDRESSES"> {
     const records = decode(addressRecords, bytes);
     if (isRejection(records)) return reject("ADDRESSES");
-    let isNews = false;
+    let hasChanged = false;
     for (const record of records) {
       const known = this.records.get(bytesToKey(record.key));
-      if (!this.isWanted(record.key) || (known !== undefined && record.number <= known.number)) continue;
-      if (!this.isGood(record)) return reject("ADDRESSES");
+      if (!this.isRelevant(record.key) || (known !== undefined && record.number <= known.number)) continue;
+      if (!this.isValid(record)) return reject("ADDRESSES");
       this.records.set(bytesToKey(record.key), record);
-      isNews = true;
+      hasChanged = true;
     }
-    if (isNews) this.writeFile();
-    // Whose home was lost begins at 1 again, and hears from the others what it has said before.
+    if (hasChanged) this.writeFile();
+    // A node that lost its home starts at number 1 again. Once it receives its old record, it supersedes it.
     if (this.announced !== undefined) this.announce(this.announced);
-    return isNews;
+    return hasChanged;
   }
 
-  private isWanted(key: PeerKey): boolean {
-    return equalBytes(key, this.own) || this.options.isMember(key);
+  private isRelevant(key: PeerKey): boolean {
+    return equalBytes(key, this.ownKey) || this.options.isMember(key);
   }
 
-  private isGood(record: AddressRecord): boolean {
+  private isValid(record: AddressRecord): boolean {
     const { key: publicKey, signature, addresses } = record;
     if (!addresses.every(isAddress)) return false;
     const message = this.digestOf(record);
@@ -134,7 +134,7 @@ export class AddressBook {
 
   private digestOf({ key, number, addresses }: Omit<AddressRecord, "signature">): Digest {
     const { hasher, chainId } = this.options;
-    const fields = encode(saidSchema, { key, number, addresses });
+    const fields = encode(unsignedRecord, { key, number, addresses });
     return domainDigest(hasher, { type: "address", chainId, epoch: NO_EPOCH }, fields);
   }
 
@@ -142,7 +142,7 @@ export class AddressBook {
     try {
       return readFileSync(this.options.path);
     } catch {
-      // There is none yet; what it had is learnt again.
+      // No file yet. The records will come from peers.
       return encode(addressRecords, []);
     }
   }
@@ -154,7 +154,7 @@ export class AddressBook {
       writeFileSync(`${path}.new`, records, { mode: 0o600 });
       renameSync(`${path}.new`, path);
     } catch {
-      // The configuration's addresses lead to the others again; a disk that fails is told by whoever needs it (N-32).
+      // Not fatal: the configured peers still work, and the WAL reports a failing disk (N-32).
     }
   }
 }

@@ -2,57 +2,57 @@ import { join } from "node:path";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, bytesToKey, type Hasher, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { ONLY_KEY, validatorSet } from "@touchmark/state";
+import { SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import type { OpenedHome } from "../config/home.ts";
-import type { SigningGuard } from "../config/signing-guard.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import type { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import type { PeerAddress, TransportHandlers } from "../p2p/transport.ts";
+import type { SigningGuard } from "../signer/signing-guard.ts";
 import { AddressBook } from "./address-book.ts";
-import { Declarations } from "./declarations.ts";
-import { ADDRESSES_REQUEST, Members, membersIn } from "./members.ts";
-import { LANE_REQUEST, laneAnswer, SigningCheck } from "./signing-check.ts";
+import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
+import { encodeLaneResponse, LANE_REQUEST, SigningCheck } from "./signing-check.ts";
+import { ValidatorDuties } from "./validator-duties.ts";
 
-/** Names of the requests that are answered here. */
+/** The request names that `Membership` serves. */
 export const MEMBER_REQUESTS: readonly string[] = [ADDRESSES_REQUEST, LANE_REQUEST];
 
-const LONG_MS = 60_000;
+const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
-  "this validator signs nothing yet: too few members of the set that it knows have told how far they know its lane; where most of them have other keys by now, recover gives it a new one too";
+  "this validator is not signing yet: too few validators have reported how much of its lane they know. If most validator keys have changed since it last ran, use `recover` to get a new key";
 
-export interface MembershipParts {
+export interface MembershipOptions {
   readonly home: OpenedHome;
   readonly signer: Signer;
   readonly executor: Pick<ExecutorThread, "reader" | "chainId">;
-  /** By which everything is hashed that is signed (N-102). */
+  /** N-102: the hasher for everything that is signed. */
   readonly hasher: Hasher;
   readonly transport: Libp2pTransport;
-  /** Who is heard and dialled, unless banned (N-56). */
+  /** Sets the peers to accept and dial, unless they are banned (N-56). */
   admit(peers: readonly PeerAddress[]): void;
   readonly guard: SigningGuard;
   readonly clock: Clock;
-  /** The own key has got a place among the chain's members. */
-  onSeat(): void;
+  /** Called when this node's key becomes a member. */
+  onBecameMember(): void;
   isCaughtUp(): boolean;
   submit(transaction: Uint8Array): void;
-  said(what: string): void;
+  log(message: string): void;
 }
 
-/** This node's part in the chain's membership: whom it hears, where it is reached, and whether it may sign. */
+/** Combines the peer set, the address book, the startup signing check and the validator's duties. */
 export class Membership {
-  private readonly parts: MembershipParts;
+  private readonly options: MembershipOptions;
   private readonly addresses: AddressBook;
-  private readonly members: Members;
+  private readonly members: PeerSet;
   private readonly check: SigningCheck | undefined;
-  private readonly longWait: NodeJS.Timeout | undefined;
-  private readonly declarations: Declarations | undefined;
+  private readonly slowCheckTimer: NodeJS.Timeout | undefined;
+  private readonly duties: ValidatorDuties | undefined;
 
-  constructor(parts: MembershipParts) {
-    const { home, signer, hasher, executor, transport, guard } = parts;
+  constructor(options: MembershipOptions) {
+    const { home, signer, hasher, executor, transport, guard } = options;
     const { publicKey: key } = signer;
-    assert(isValidatorKey(key), "a validator's key is an Ed25519 key");
-    this.parts = parts;
+    assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
+    this.options = options;
     const { view } = executor.reader;
     this.addresses = new AddressBook({
       chainId: executor.chainId,
@@ -62,52 +62,55 @@ export class Membership {
       path: join(home.paths.data, "addresses"),
       isMember: (peer) => membersIn(view).some((it) => bytesToKey(it) === bytesToKey(peer)),
     });
-    this.members = new Members({
-      own: key,
+    this.members = new PeerSet({
+      ownKey: key,
       view,
       configured: home.config.peers,
       transport: {
-        admit: (peers) => parts.admit(peers),
-        request: (to, name, body, withinMs) => transport.request(to, name, body, withinMs),
+        admit: (peers) => options.admit(peers),
+        request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
         get peers() {
           return transport.peers;
         },
       },
       addresses: this.addresses,
-      onSeat: (hasSeat) => {
-        if (hasSeat) parts.onSeat();
+      onMembershipChange: (isMember) => {
+        if (isMember) options.onBecameMember();
       },
     });
-    const { epoch, current } = must(view.get(validatorSet, ONLY_KEY), "L-19: a state has a set");
+    const { epoch, current } = must(
+      view.get(validatorSet, SINGLETON_KEY),
+      "L-19: the validator set in the state",
+    );
     const isUp = (peer: PeerKey): boolean =>
       transport.peers.some((it) => bytesToKey(it.key) === bytesToKey(peer));
-    // Who has no seat signs nothing, and starts again when it gets one.
-    if (!this.members.hasSeat) return;
+    // A follower signs nothing. It restarts when it becomes a member.
+    if (!this.members.isMember) return;
     this.check = new SigningCheck({
-      own: guard.numberOf(key),
+      ownSeq: guard.latestSeqOf(key),
       committee: new Committee(epoch, current.filter(isValidatorKey)),
-      ask: (peer, name, withinMs) => transport.request(peer, name, new Uint8Array(0), withinMs),
+      request: (peer, name, timeoutMs) => transport.request(peer, name, new Uint8Array(0), timeoutMs),
       isUp,
     });
     const { chainId } = executor;
-    const { clock, isCaughtUp, submit, said } = parts;
-    this.longWait = setTimeout(() => said(STILL_WAITING), LONG_MS);
+    const { clock, isCaughtUp, submit, log } = options;
+    this.slowCheckTimer = setTimeout(() => log(STILL_WAITING), SLOW_CHECK_MS);
     void this.check.passed.then(
-      () => clearTimeout(this.longWait),
-      () => clearTimeout(this.longWait),
+      () => clearTimeout(this.slowCheckTimer),
+      () => clearTimeout(this.slowCheckTimer),
     );
-    const own = { chainId, hasher, signer, view, clock };
-    this.declarations = new Declarations({ ...own, isCaughtUp, submit, said });
+    const signing = { chainId, hasher, signer, view, clock };
+    this.duties = new ValidatorDuties({ ...signing, isCaughtUp, submit, log });
   }
 
-  /** The network listens. */
-  begin(): void {
-    const { home, transport } = this.parts;
-    const said = home.config["p2p.announce"];
-    this.addresses.announce(said === "" ? reachable(transport.addresses) : [said]);
+  /** Call once the transport is listening. */
+  announce(): void {
+    const { home, transport } = this.options;
+    const configured = home.config["p2p.announce"];
+    this.addresses.announce(configured === "" ? publicAddresses(transport.addresses) : [configured]);
   }
 
-  /** N-64: once this node may take part. Fails where its log lacks what it has signed. */
+  /** N-64: resolves once this node may sign. Rejects if its WAL lacks something that it has signed. */
   get maySign(): Promise<void> {
     return this.check?.passed ?? Promise.resolve();
   }
@@ -116,17 +119,17 @@ export class Membership {
     this.members.update();
   }
 
-  accuse(against: PeerKey, evidence: MessageOf<"evidence">): void {
-    this.declarations?.accuse(against, evidence);
+  reportEvidence(against: PeerKey, evidence: MessageOf<"evidence">): void {
+    this.duties?.reportEvidence(against, evidence);
   }
 
-  /** The same, with what members ask one another beside the protocol. */
+  /** Extends the given handlers with the membership requests. */
   handlers(handlers: TransportHandlers): TransportHandlers {
     return {
       frame: (from, channel, bytes) => handlers.frame(from, channel, bytes),
       request: (from, name, body) => {
-        const answer = this.answer(from, name, body);
-        return answer === undefined ? handlers.request(from, name, body) : Promise.resolve(answer);
+        const response = this.serve(from, name, body);
+        return response === undefined ? handlers.request(from, name, body) : Promise.resolve(response);
       },
       peerUp: (key) => {
         this.peerUp(key);
@@ -141,23 +144,23 @@ export class Membership {
     this.members.peerUp(key);
   }
 
-  /** Nothing where the request isn't one of these. */
-  private answer(from: PeerKey, name: string, body: Uint8Array): Uint8Array | undefined {
-    if (name === ADDRESSES_REQUEST) return this.members.answer(from, body);
-    return name === LANE_REQUEST ? laneAnswer(this.parts.guard.numberOf(from)) : undefined;
+  /** Returns undefined if the request is not a membership request. */
+  private serve(from: PeerKey, name: string, body: Uint8Array): Uint8Array | undefined {
+    if (name === ADDRESSES_REQUEST) return this.members.serveExchange(from, body);
+    return name === LANE_REQUEST ? encodeLaneResponse(this.options.guard.latestSeqOf(from)) : undefined;
   }
 
   close(): void {
-    clearTimeout(this.longWait);
+    clearTimeout(this.slowCheckTimer);
     this.check?.stop();
-    this.declarations?.close();
+    this.duties?.close();
     this.members.close();
   }
 }
 
-/** Where it listens, without the node's id, which may change; loopback only where there is nothing else. */
-function reachable(addresses: readonly string[]): readonly string[] {
+/** Strips the node id, which may change, and drops loopback addresses unless there are no others. */
+function publicAddresses(addresses: readonly string[]): readonly string[] {
   const plain = addresses.map((it) => it.replace(/\/p2p\/.*$/, ""));
-  const outside = plain.filter((it) => !/^\/(?:ip4\/127\.|ip6\/::1\/)/.test(it));
-  return outside.length === 0 ? plain : outside;
+  const external = plain.filter((it) => !/^\/(?:ip4\/127\.|ip6\/::1\/)/.test(it));
+  return external.length === 0 ? plain : external;
 }

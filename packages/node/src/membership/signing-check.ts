@@ -2,88 +2,90 @@ import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToKey, decode, encode, integer, isRejection } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
 
-/** N-64: by this request a node asks how far its own lane is known. */
+/** N-64: the request by which a node asks how much of its own lane a peer knows. */
 export const LANE_REQUEST = "lane";
 
-const ASK_WITHIN_MS = 2_000;
-const AGAIN_AFTER_MS = 500;
+const REQUEST_TIMEOUT_MS = 2_000;
+const RETRY_DELAY_MS = 500;
 
-/** The number of the newest batch of the asker's lane; 0 where none is known. */
+/** The sequence number of the latest known batch in the requester's lane, or 0. */
 export const laneNumber = integer(0, Number.MAX_SAFE_INTEGER);
 
-export function laneAnswer(number: number): Uint8Array {
+export function encodeLaneResponse(number: number): Uint8Array {
   return encode(laneNumber, number);
 }
 
-export interface SigningCheckParts {
-  /** How far the own log knows the own lane. */
-  readonly own: number;
-  /** The set of the newest executed state. */
+export interface SigningCheckOptions {
+  /** The latest sequence number of this node's lane in its own WAL. */
+  readonly ownSeq: number;
+  /** The committee of the latest executed state. */
   readonly committee: Pick<Committee, "quorum" | "f" | "indexOf">;
-  ask(peer: PeerKey, name: string, withinMs: number): Promise<Uint8Array>;
-  /** Whether it makes sense to ask once more. */
+  request(peer: PeerKey, name: string, timeoutMs: number): Promise<Uint8Array>;
+  /** Whether the peer is connected, so that a retry can succeed. */
   isUp(peer: PeerKey): boolean;
 }
 
 /**
- * N-64, S-3: whether the log has all that this validator's key has signed. What it signed, it has told the others: so
- * before it signs again, so many of them as make a quorum with it have said that they know no more of its lane than
- * its own log does. Where f + 1 know more, the log is lost, or older than what was signed.
+ * N-64, S-3: checks at startup that the WAL contains everything this validator has signed. The check passes
+ * when a quorum, including this node, knows no later batch of its lane than the WAL does. It fails when f + 1
+ * validators know a later one, which means that the WAL is lost or stale.
  */
 export class SigningCheck {
   readonly passed: Promise<void>;
-  private readonly parts: SigningCheckParts;
-  private readonly told = new Map<string, number>();
-  private isOver = false;
+  private readonly options: SigningCheckOptions;
+  private readonly reported = new Map<string, number>();
+  private isDone = false;
   private pass: () => void = () => undefined;
   private fail: (error: NodeError) => void = () => undefined;
 
-  constructor(parts: SigningCheckParts) {
-    this.parts = parts;
+  constructor(options: SigningCheckOptions) {
+    this.options = options;
     this.passed = new Promise((resolve, reject) => {
       this.pass = resolve;
       this.fail = reject;
     });
-    // The others may have answered before anybody waits for the outcome.
+    // The check may fail before anything awaits it.
     this.passed.catch(() => undefined);
-    this.judge();
+    this.evaluate();
   }
 
-  /** Only who is in the set was told what was signed; what others don't know says nothing. */
+  /** Only committee members received this node's batches, so only their responses count. */
   peerUp(peer: PeerKey): void {
-    if (this.parts.committee.indexOf(peer) !== undefined) void this.ask(peer);
+    if (this.options.committee.indexOf(peer) !== undefined) void this.request(peer);
   }
 
   stop(): void {
-    this.isOver = true;
+    this.isDone = true;
   }
 
-  private async ask(peer: PeerKey): Promise<void> {
-    while (!this.isOver && this.parts.isUp(peer)) {
-      const answer = await this.parts.ask(peer, LANE_REQUEST, ASK_WITHIN_MS).catch(() => undefined);
-      const number = answer === undefined ? undefined : decode(laneNumber, answer);
+  private async request(peer: PeerKey): Promise<void> {
+    while (!this.isDone && this.options.isUp(peer)) {
+      const response = await this.options
+        .request(peer, LANE_REQUEST, REQUEST_TIMEOUT_MS)
+        .catch(() => undefined);
+      const number = response === undefined ? undefined : decode(laneNumber, response);
       if (number !== undefined && !isRejection(number)) {
-        this.told.set(bytesToKey(peer), number);
-        this.judge();
+        this.reported.set(bytesToKey(peer), number);
+        this.evaluate();
         return;
       }
       await new Promise((resolve) => {
-        setTimeout(resolve, AGAIN_AFTER_MS);
+        setTimeout(resolve, RETRY_DELAY_MS);
       });
     }
   }
 
-  private judge(): void {
-    if (this.isOver) return;
-    const { own, committee } = this.parts;
-    const numbers = [...this.told.values()];
-    const more = numbers.filter((it) => it > own);
-    if (more.length > committee.f) {
-      this.isOver = true;
-      const what = `others know ${Math.min(...more)} batches of its lane, its log ${own}`;
-      this.fail(new NodeError("LOG_LOST", { at: "the log", what }));
-    } else if (numbers.length - more.length >= committee.quorum - 1) {
-      this.isOver = true;
+  private evaluate(): void {
+    if (this.isDone) return;
+    const { ownSeq, committee } = this.options;
+    const numbers = [...this.reported.values()];
+    const higher = numbers.filter((it) => it > ownSeq);
+    if (higher.length > committee.f) {
+      this.isDone = true;
+      const detail = `other validators know ${Math.min(...higher)} batches of this node's lane, but its WAL has only ${ownSeq}`;
+      this.fail(new NodeError("WAL_LOST", { at: "the WAL", detail }));
+    } else if (numbers.length - higher.length >= committee.quorum - 1) {
+      this.isDone = true;
       this.pass();
     }
   }

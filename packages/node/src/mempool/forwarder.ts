@@ -1,22 +1,24 @@
 import type { PeerKey } from "@touchmark/consensus";
 import { decode, encode, isRejection, list, must, text, txidSchema, variant } from "@touchmark/core";
-import { BUNDLE_MAX, bundle } from "./formats.ts";
-import type { SubmitAnswer } from "./ports.ts";
+import { BUNDLE_MAX, bundle, type SubmitResult } from "./ports.ts";
 
-/** N-67: by this request a node without a seat hands a validator what clients brought. */
+/** N-67: the request by which a follower forwards client transactions to a validator. */
 export const SUBMIT_REQUEST = "submit";
 
-/** A request has room for so much (N-54), with what stands around the transactions. */
+/** Leaves space for framing within the 256 KiB request limit (N-54). */
 const BYTES_MAX = 240 * 1024;
-const UNDER_WAY_MAX = 8;
-const WAITING_MAX = 10_000;
-const WITHIN_MS = 3_000;
-/** A validator says by then what it knows: behind the door (N-68) those of unknown senders may wait for long (S-2). */
-const ANSWER_WITHIN_MS = 2_500;
+const IN_FLIGHT_MAX = 8;
+const QUEUE_MAX = 10_000;
+const REQUEST_TIMEOUT_MS = 3_000;
+/**
+ * The validator responds by this deadline even if some results are pending. Transactions from unknown senders
+ * can wait much longer (S-2).
+ */
+const RESPONSE_DEADLINE_MS = 2_500;
 const CODE_CHARS_MAX = 64;
 
-/** N-67: one for each transaction that was handed on. */
-export const submitAnswers = list(
+/** N-67: one result per forwarded transaction. */
+export const submitResponse = list(
   variant({
     received: [1, { txid: txidSchema }],
     refused: [2, { code: text(1, CODE_CHARS_MAX) }],
@@ -26,106 +28,111 @@ export const submitAnswers = list(
   BUNDLE_MAX,
 );
 
-interface Waiting {
+interface QueuedTransaction {
   readonly bytes: Uint8Array;
-  answer(it: SubmitAnswer): void;
+  resolve(it: SubmitResult): void;
 }
 
-export interface ForwarderParts {
-  /** Those of the set that are connected. */
+export interface ForwarderOptions {
+  /** The connected validators. */
   validators(): readonly PeerKey[];
-  ask(of: PeerKey, name: string, body: Uint8Array, withinMs: number): Promise<Uint8Array>;
+  request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
 }
 
 /**
- * N-67: a node without a seat has no lane that could name a transaction. So it hands on what clients bring, and tells
- * them what a validator has said: "received" is durable there.
+ * N-67: forwards client transactions, because a follower has no lane in which to sight them. Clients get the
+ * validator's result, so "received" means durable on that validator.
  */
 export class Forwarder {
-  private readonly parts: ForwarderParts;
-  private readonly waiting: Waiting[] = [];
-  private underWay = 0;
+  private readonly options: ForwarderOptions;
+  private readonly queue: QueuedTransaction[] = [];
+  private inFlight = 0;
   private turn = 0;
   private isScheduled = false;
 
-  constructor(parts: ForwarderParts) {
-    this.parts = parts;
+  constructor(options: ForwarderOptions) {
+    this.options = options;
   }
 
-  submit(bytes: Uint8Array): Promise<SubmitAnswer> {
-    if (this.waiting.length >= WAITING_MAX) return Promise.resolve({ status: "busy" });
-    return new Promise((answer) => {
-      this.waiting.push({ bytes, answer });
+  submit(bytes: Uint8Array): Promise<SubmitResult> {
+    if (this.queue.length >= QUEUE_MAX) return Promise.resolve({ status: "busy" });
+    return new Promise((resolve) => {
+      this.queue.push({ bytes, resolve });
       this.schedule();
     });
   }
 
-  /** What comes in one turn of the loop leaves together. */
+  /** Transactions submitted in the same event loop iteration are sent together. */
   private schedule(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
     setImmediate(() => {
       this.isScheduled = false;
-      while (this.waiting.length > 0 && this.underWay < UNDER_WAY_MAX) void this.hand(this.next());
+      while (this.queue.length > 0 && this.inFlight < IN_FLIGHT_MAX) void this.forward(this.takeBatch());
     });
   }
 
-  private next(): readonly Waiting[] {
+  private takeBatch(): readonly QueuedTransaction[] {
     let size = 0;
-    const count = this.waiting.findIndex((it, i) => {
+    const count = this.queue.findIndex((it, i) => {
       size += it.bytes.length;
       return i > 0 && (size > BYTES_MAX || i >= BUNDLE_MAX);
     });
-    return this.waiting.splice(0, count < 0 ? this.waiting.length : count);
+    return this.queue.splice(0, count < 0 ? this.queue.length : count);
   }
 
-  /** To one validator after the other until one answers: the same bytes twice are one transaction (L-4). */
-  private async hand(sent: readonly Waiting[]): Promise<void> {
-    this.underWay += 1;
+  /**
+   * Tries each validator until one responds. Sending twice is safe, because identical bytes are one
+   * transaction (L-4).
+   */
+  private async forward(batch: readonly QueuedTransaction[]): Promise<void> {
+    this.inFlight += 1;
     const body = encode(
       bundle,
-      sent.map(({ bytes }) => bytes),
+      batch.map(({ bytes }) => bytes),
     );
-    const validators = this.parts.validators();
+    const validators = this.options.validators();
     this.turn += 1;
-    let told: readonly SubmitAnswer[] | undefined;
-    for (let i = 0; i < validators.length && told === undefined; i++) {
-      const one = must(validators[(this.turn + i) % validators.length], "a validator");
-      const answer = await this.parts.ask(one, SUBMIT_REQUEST, body, WITHIN_MS).catch(() => undefined);
-      told = answer === undefined ? undefined : answersIn(answer, sent.length);
+    let results: readonly SubmitResult[] | undefined;
+    for (let i = 0; i < validators.length && results === undefined; i++) {
+      const validator = must(validators[(this.turn + i) % validators.length], "a connected validator");
+      const response = await this.options
+        .request(validator, SUBMIT_REQUEST, body, REQUEST_TIMEOUT_MS)
+        .catch(() => undefined);
+      results = response === undefined ? undefined : decodeResults(response, batch.length);
     }
-    for (const [i, { answer }] of sent.entries()) answer(told?.[i] ?? { status: "busy" });
-    this.underWay -= 1;
+    for (const [i, { resolve }] of batch.entries()) resolve(results?.[i] ?? { status: "busy" });
+    this.inFlight -= 1;
     this.schedule();
   }
 }
 
-function answersIn(bytes: Uint8Array, count: number): readonly SubmitAnswer[] | undefined {
-  const found = decode(submitAnswers, bytes);
-  if (isRejection(found) || found.length !== count) return undefined;
-  return found.map((it): SubmitAnswer => {
+function decodeResults(bytes: Uint8Array, count: number): readonly SubmitResult[] | undefined {
+  const decoded = decode(submitResponse, bytes);
+  if (isRejection(decoded) || decoded.length !== count) return undefined;
+  return decoded.map((it): SubmitResult => {
     if (it.kind === "received") return { status: "received", txid: it.txid };
     return it.kind === "busy" ? { status: "busy" } : { status: "refused", code: it.code };
   });
 }
 
-/** As the validator: each transaction as if a client had brought it here. */
-export async function answerSubmit(
+/** Runs on the validator: submits each forwarded transaction like one from a local client. */
+export async function serveSubmit(
   body: Uint8Array,
-  submit: (bytes: Uint8Array) => Promise<SubmitAnswer>,
+  submit: (bytes: Uint8Array) => Promise<SubmitResult>,
 ): Promise<Uint8Array> {
   const transactions = decode(bundle, body);
   if (isRejection(transactions)) throw new Error(transactions.code);
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<SubmitAnswer>((resolve) => {
-    timer = setTimeout(() => resolve({ status: "busy" }), ANSWER_WITHIN_MS);
+  const deadline = new Promise<SubmitResult>((resolve) => {
+    timer = setTimeout(() => resolve({ status: "busy" }), RESPONSE_DEADLINE_MS);
   });
-  // One that waits for long must not cost the others their answers.
-  const told = await Promise.all(transactions.map((bytes) => Promise.race([submit(bytes), late])));
+  // One slow transaction must not cost the others their results.
+  const results = await Promise.all(transactions.map((bytes) => Promise.race([submit(bytes), deadline])));
   clearTimeout(timer);
   return encode(
-    submitAnswers,
-    told.map((it) => {
+    submitResponse,
+    results.map((it) => {
       if (it.status === "received") return { kind: "received", txid: it.txid } as const;
       return it.status === "busy"
         ? ({ kind: "busy" } as const)

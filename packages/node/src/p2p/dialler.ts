@@ -1,19 +1,22 @@
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey, compareBytes } from "@touchmark/core";
-import type { TransportLimits } from "./limits.ts";
 import type { Peer } from "./peer.ts";
+import type { TransportLimits } from "./transport.ts";
 
-/** The larger key waits for so many first waits, for the smaller one to dial, so that seldom both do. */
-const PATIENCE_WAITS = 4;
-/** A connection that served for so long was a good one: the next dial comes without delay. */
-const STEADY_MS = 10_000;
+/**
+ * The node with the larger key waits this many extra redial intervals, so that both sides rarely dial at
+ * once.
+ */
+const LARGER_KEY_DELAY = 4;
+/** A connection that lasted this long resets the backoff. */
+const STABLE_MS = 10_000;
 
 interface Attempt {
   failures: number;
   timer: NodeJS.Timeout | undefined;
 }
 
-/** N-55: dials every admitted peer that isn't there, again and again, each time after twice the wait. */
+/** N-55: dials every admitted peer that is not connected, with exponential backoff. */
 export class Dialler {
   private readonly ownKey: PeerKey;
   private readonly limits: TransportLimits;
@@ -21,18 +24,18 @@ export class Dialler {
   private readonly attempts = new Map<string, Attempt>();
   private isClosed = false;
 
-  /** `connect` ends when the peer is there, and throws where it can't be reached. */
+  /** `connect` settles when the attempt is over, whether or not it succeeded. */
   constructor(ownKey: PeerKey, limits: TransportLimits, connect: (peer: Peer) => Promise<void>) {
     this.ownKey = ownKey;
     this.limits = limits;
     this.connect = connect;
   }
 
-  /** From now on, until the peer is forgotten. */
-  begin(peer: Peer): void {
+  /** Keeps dialling the peer until `forget`. */
+  add(peer: Peer): void {
     const isFirst = compareBytes(this.ownKey, peer.key) < 0;
     this.attempts.set(bytesToKey(peer.key), { failures: 0, timer: undefined });
-    this.schedule(peer, isFirst ? 0 : PATIENCE_WAITS * this.limits.redialMs);
+    this.schedule(peer, isFirst ? 0 : LARGER_KEY_DELAY * this.limits.redialMs);
   }
 
   forget(peer: Peer): void {
@@ -40,11 +43,11 @@ export class Dialler {
     this.attempts.delete(bytesToKey(peer.key));
   }
 
-  /** The peer is gone, after so long. */
-  lost(peer: Peer, ageMs: number): void {
+  /** Call when a connection ends. `ageMs` is how long it lasted. */
+  disconnected(peer: Peer, ageMs: number): void {
     const attempt = this.attempts.get(bytesToKey(peer.key));
     if (attempt === undefined) return;
-    if (ageMs >= STEADY_MS) attempt.failures = 0;
+    if (ageMs >= STABLE_MS) attempt.failures = 0;
     this.schedule(peer, this.wait(peer, attempt));
     attempt.failures += 1;
   }
@@ -59,7 +62,7 @@ export class Dialler {
     const { redialMs, redialMsMax } = this.limits;
     const isFirst = compareBytes(this.ownKey, peer.key) < 0;
     const wait = Math.min(redialMsMax, redialMs * 2 ** Math.min(failures, 16));
-    return isFirst ? wait : wait + PATIENCE_WAITS * redialMs;
+    return isFirst ? wait : wait + LARGER_KEY_DELAY * redialMs;
   }
 
   private schedule(peer: Peer, ms: number): void {
@@ -71,12 +74,12 @@ export class Dialler {
 
   private dial(peer: Peer, attempt: Attempt): void {
     if (peer.link !== undefined) return;
-    const again = () => {
-      // The peer may have been forgotten meanwhile, or be there, by its own dial.
+    const retry = () => {
+      // In the meantime, the peer may have been removed or may have dialled this node.
       if (peer.link !== undefined || this.attempts.get(bytesToKey(peer.key)) !== attempt) return;
       this.schedule(peer, this.wait(peer, attempt));
       attempt.failures += 1;
     };
-    this.connect(peer).then(again, again);
+    this.connect(peer).then(retry, retry);
   }
 }

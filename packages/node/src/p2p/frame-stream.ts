@@ -1,50 +1,52 @@
 import type { Stream, StreamMessageEvent } from "@libp2p/interface";
 import { isRejection } from "@touchmark/core";
 import { type FrameCode, FrameReader, joinFrames } from "./frames.ts";
-import { calmUpdates } from "./tuning.ts";
+import { batchWindowUpdates } from "./libp2p-tuning.ts";
 
 export interface FrameLimits {
   readonly lengthMax: number;
-  /** From a frame's first byte to its last. */
+  /** Maximum time from a frame's first byte to its last. */
   readonly frameMs: number;
 }
 
 export interface FrameSink {
   frame(bytes: Uint8Array): void;
-  /** What came is no frame; nothing more is read. */
-  broken(code: FrameCode): void;
-  /** No more will come: the other side has closed or reset the stream. */
+  /** A framing error. Nothing more is read. */
+  failed(code: FrameCode): void;
+  /** The remote side has closed or reset the stream. */
   ended(): void;
 }
 
-/** What is to be written next, in pieces that need not be whole frames; undefined where nothing is. */
-export type PieceSource = () => Uint8Array | undefined;
+/** Returns the next bytes to write, which need not be whole frames, or undefined if there are none. */
+export type ChunkSource = () => Uint8Array | undefined;
 
-/** The stream closed, or its time was up, before the frame that was waited for was whole. */
+/** The stream closed or timed out before the awaited frame was complete. */
 class StreamEnded extends Error {
   override readonly name = "StreamEnded";
 }
 
 /**
- * Frames over one stream of libp2p. At first single frames are asked for (a greeting, a request); later all go to a
- * sink. Nothing is written while the stream is full, so what waits, waits where it is bounded (N-52); and nothing is
- * read while it is paused, so that its window fills and its sender waits (N-53).
+ * Frames over a libp2p stream. The handshake and requests read single frames with `next`. Channels then
+ * `attach` a sink for all further frames.
+ *
+ * Backpressure works in both directions. Nothing is written while the stream is full, so data waits in the
+ * bounded send queue (N-52). Nothing is read while paused, so the sender's window fills (N-53).
  */
 export class FrameStream {
-  /** Of those that went to the sink. */
+  /** Counts the frames delivered to the sink. */
   framesIn = 0;
   bytesIn = 0;
   private readonly stream: Stream;
   private readonly reader = new FrameReader();
   private sink: FrameSink | undefined;
-  private source: PieceSource | undefined;
+  private source: ChunkSource | undefined;
   private lengthMax = 0;
   private awaited: { resolve(bytes: Uint8Array): void; reject(error: Error): void } | undefined;
   private frameMs = 0;
-  /** N-53: ends whoever has begun a frame and doesn't come to its end: what has come of it is kept meanwhile. */
-  private lateTimer: NodeJS.Timeout | undefined;
+  /** N-53: limits how long a partial frame can occupy memory. */
+  private frameTimer: NodeJS.Timeout | undefined;
   private isPaused = false;
-  private isBroken = false;
+  private hasFailed = false;
 
   constructor(stream: Stream) {
     this.stream = stream;
@@ -54,11 +56,11 @@ export class FrameStream {
     stream.addEventListener("drain", () => this.pump());
   }
 
-  /** The next frame, before there is a sink. */
+  /** Reads one frame. Only valid before `attach`. */
   next(lengthMax: number, signal: AbortSignal): Promise<Uint8Array> {
     this.lengthMax = lengthMax;
     return new Promise((resolve, reject) => {
-      const onAbort = () => this.endWait(new StreamEnded("too late"));
+      const onAbort = () => this.rejectAwaited(new StreamEnded("timed out waiting for a frame"));
       const done = () => signal.removeEventListener("abort", onAbort);
       this.awaited = {
         resolve: (bytes) => {
@@ -77,40 +79,40 @@ export class FrameStream {
     });
   }
 
-  /** From now on every frame goes here, in another turn if it is there already. */
+  /** Delivers all further frames to the sink. Buffered frames are delivered asynchronously. */
   attach(sink: FrameSink, { lengthMax, frameMs }: FrameLimits): void {
     this.sink = sink;
     this.lengthMax = lengthMax;
     this.frameMs = frameMs;
-    calmUpdates(this.stream, () => this.bytesIn);
+    batchWindowUpdates(this.stream, () => this.bytesIn);
     queueMicrotask(() => {
       this.deliver();
       this.onEnd();
     });
   }
 
-  /** Where the pieces come from that `pump` writes. */
-  feed(source: PieceSource): void {
+  /** Sets the source that `pump` writes from. */
+  setSource(source: ChunkSource): void {
     this.source = source;
   }
 
-  /** Writes as much as the stream takes now; goes on by itself when it takes more. */
+  /** Writes until the stream is full. Continues automatically when it drains. */
   pump(): void {
     while (this.source !== undefined && this.isWritable && !this.stream.writableNeedsDrain) {
-      const piece = this.source();
-      if (piece === undefined) return;
-      this.stream.send(piece);
+      const chunk = this.source();
+      if (chunk === undefined) return;
+      this.stream.send(chunk);
     }
   }
 
-  /** A single frame in front of all others. */
+  /** Writes one frame immediately, bypassing the source. */
   write(frame: Uint8Array): void {
     if (this.isWritable) this.stream.send(joinFrames([frame]));
   }
 
   pause(): void {
     this.isPaused = true;
-    this.stopWatch();
+    this.stopFrameTimer();
     if (this.isReadable) this.stream.pause();
   }
 
@@ -122,7 +124,7 @@ export class FrameStream {
     });
   }
 
-  /** Nothing more will be written; what was is still sent. */
+  /** Closes the write side after sending what is buffered. */
   async close(signal: AbortSignal): Promise<void> {
     try {
       await this.stream.close({ signal });
@@ -144,7 +146,7 @@ export class FrameStream {
   }
 
   private readonly onMessage = ({ data }: StreamMessageEvent): void => {
-    if (this.isBroken) return;
+    if (this.hasFailed) return;
     this.bytesIn += data.byteLength;
     if (data instanceof Uint8Array) this.reader.push(data);
     else for (const part of data) this.reader.push(part);
@@ -153,26 +155,26 @@ export class FrameStream {
 
   private readonly onEnd = (): void => {
     if (this.stream.status !== "open" || this.stream.remoteWriteStatus === "closed") {
-      this.stopWatch();
-      this.endWait(new StreamEnded("the stream ended"));
+      this.stopFrameTimer();
+      this.rejectAwaited(new StreamEnded("the stream ended"));
       this.sink?.ended();
     }
   };
 
   private deliver(): void {
-    while (!this.isPaused && !this.isBroken && (this.sink !== undefined || this.awaited !== undefined)) {
+    while (!this.isPaused && !this.hasFailed && (this.sink !== undefined || this.awaited !== undefined)) {
       const frame = this.reader.take(this.lengthMax);
       if (frame === undefined) {
-        this.watch();
+        this.startFrameTimer();
         return;
       }
-      this.stopWatch();
+      this.stopFrameTimer();
       if (isRejection(frame)) {
-        this.breakWith(frame.code);
+        this.fail(frame.code);
         return;
       }
       if (this.sink === undefined) {
-        this.answerWait(frame);
+        this.resolveAwaited(frame);
         continue;
       }
       this.framesIn += 1;
@@ -180,29 +182,29 @@ export class FrameStream {
     }
   }
 
-  private breakWith(code: FrameCode): void {
-    this.isBroken = true;
-    this.sink?.broken(code);
-    this.endWait(new StreamEnded(code));
+  private fail(code: FrameCode): void {
+    this.hasFailed = true;
+    this.sink?.failed(code);
+    this.rejectAwaited(new StreamEnded(code));
   }
 
-  private watch(): void {
-    if (this.sink === undefined || this.lateTimer !== undefined || !this.reader.isWithin) return;
-    this.lateTimer = setTimeout(() => this.breakWith("FRAME_LATE"), this.frameMs);
+  private startFrameTimer(): void {
+    if (this.sink === undefined || this.frameTimer !== undefined || !this.reader.hasPartialFrame) return;
+    this.frameTimer = setTimeout(() => this.fail("FRAME_LATE"), this.frameMs);
   }
 
-  private stopWatch(): void {
-    clearTimeout(this.lateTimer);
-    this.lateTimer = undefined;
+  private stopFrameTimer(): void {
+    clearTimeout(this.frameTimer);
+    this.frameTimer = undefined;
   }
 
-  private answerWait(frame: Uint8Array): void {
+  private resolveAwaited(frame: Uint8Array): void {
     const { awaited } = this;
     this.awaited = undefined;
     awaited?.resolve(frame);
   }
 
-  private endWait(error: Error): void {
+  private rejectAwaited(error: Error): void {
     const { awaited } = this;
     this.awaited = undefined;
     awaited?.reject(error);

@@ -1,8 +1,6 @@
 import { assert, concatBytes, type Rejection, reject } from "@touchmark/core";
 
-/**
- * N-50: a frame is its length in four bytes, the highest first, and that many bytes; there is none without bytes.
- */
+/** N-50: a frame is a 4-byte big-endian length followed by that many bytes. Empty frames are invalid. */
 export const FRAME_HEADER_BYTES = 4;
 
 export function frameHeader(length: number): Uint8Array {
@@ -11,7 +9,7 @@ export function frameHeader(length: number): Uint8Array {
   return header;
 }
 
-/** The frames one behind another, each with its header. */
+/** Concatenates frames, each with its header. */
 export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
   const length = frames.reduce((sum, frame) => sum + FRAME_HEADER_BYTES + frame.length, 0);
   const joined = new Uint8Array(length);
@@ -27,48 +25,48 @@ export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
 
 export type FrameCode = "FRAME_TOO_LONG" | "FRAME_EMPTY" | "FRAME_LATE";
 
-/** Parts below this are small, and so many small ones in a row become one. */
+/** A run of `SMALL_PARTS_MAX` parts below this size is merged into one. */
 const SMALL_BYTES = 1_024;
 const SMALL_PARTS_MAX = 64;
 
 /**
- * Cuts a stream of bytes into frames. It keeps what came, and nothing for what a header merely promises: whoever
- * says that 26 MB follow has to send them to have them kept.
+ * Splits a byte stream into frames. It allocates only for bytes that have arrived, so a header that announces
+ * a large frame costs no memory.
  */
 export class FrameReader {
-  private readonly kept: Uint8Array[] = [];
-  /** Where the first part hasn't been read yet. */
+  private readonly buffers: Uint8Array[] = [];
+  /** The read offset in the first part. */
   private start = 0;
   private length = 0;
-  /** How many of the last parts are small. */
+  /** The number of consecutive small parts at the end. */
   private smallParts = 0;
-  /** Of the frame that is being read, once its header is whole. */
+  /** The length of the current frame, once its header is complete. */
   private frameLength: number | undefined;
 
-  /** Bytes that came and were not taken. */
-  get held(): number {
+  /** Bytes received and not yet taken. */
+  get bufferedBytes(): number {
     return this.length;
   }
 
-  /** Something of a frame is here, and not all of it. */
-  get isWithin(): boolean {
+  /** Whether part of a frame has arrived. */
+  get hasPartialFrame(): boolean {
     return this.frameLength !== undefined || this.length > 0;
   }
 
-  /** In how many objects they are kept. */
-  get parts(): number {
-    return this.kept.length;
+  /** The number of buffers in use. */
+  get bufferCount(): number {
+    return this.buffers.length;
   }
 
   push(bytes: Uint8Array): void {
     if (bytes.length === 0) return;
-    this.kept.push(bytes);
+    this.buffers.push(bytes);
     this.length += bytes.length;
     this.smallParts = bytes.length < SMALL_BYTES ? this.smallParts + 1 : 0;
     if (this.smallParts >= SMALL_PARTS_MAX) this.joinSmallParts();
   }
 
-  /** The next frame, in a buffer of its own; undefined while it isn't whole. */
+  /** Returns the next frame in its own buffer, or undefined if it is incomplete. */
   take(lengthMax: number): Uint8Array | undefined | Rejection<FrameCode> {
     if (this.frameLength === undefined) {
       if (this.length < FRAME_HEADER_BYTES) return undefined;
@@ -92,8 +90,8 @@ export class FrameReader {
     let filled = 0;
     let used = 0;
     while (filled < length) {
-      const part = this.kept[used];
-      assert(part !== undefined, "what is taken has come");
+      const part = this.buffers[used];
+      assert(part !== undefined, "the requested bytes must be buffered");
       const end = Math.min(part.length, this.start + length - filled);
       taken.set(part.subarray(this.start, end), filled);
       filled += end - this.start;
@@ -102,20 +100,20 @@ export class FrameReader {
       this.start = 0;
       used += 1;
     }
-    this.kept.splice(0, used);
-    this.smallParts = Math.min(this.smallParts, this.kept.length);
+    this.buffers.splice(0, used);
+    this.smallParts = Math.min(this.smallParts, this.buffers.length);
     this.length -= length;
     return taken;
   }
 
-  /** N-53: whoever sends byte by byte would have an object kept for each, a hundred times what was sent. */
+  /** N-53: otherwise a peer that sends single bytes would cost one object per byte. */
   private joinSmallParts(): void {
     const count = this.smallParts;
-    const isFirstAmong = count === this.kept.length;
-    const small = this.kept.splice(-count);
+    const includesFirst = count === this.buffers.length;
+    const small = this.buffers.splice(-count);
     const joined = concatBytes(...small);
-    this.kept.push(isFirstAmong ? joined.subarray(this.start) : joined);
-    if (isFirstAmong) this.start = 0;
+    this.buffers.push(includesFirst ? joined.subarray(this.start) : joined);
+    if (includesFirst) this.start = 0;
     this.smallParts = joined.length < SMALL_BYTES ? 1 : 0;
   }
 }

@@ -6,29 +6,32 @@ import type { Libp2p } from "@libp2p/interface";
 import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { createLibp2p } from "libp2p";
-import type { TransportLimits } from "./limits.ts";
-import { joinWrites } from "./tuning.ts";
+import { joinWrites } from "./libp2p-tuning.ts";
+import type { TransportLimits } from "./transport.ts";
 
 export interface Libp2pNodeOptions {
-  /** The seed of the node's Ed25519 key, which is its identity in libp2p. */
+  /** The seed of the node's Ed25519 key, which is its libp2p identity. */
   readonly nodeSeed: Uint8Array;
   /** Multiaddrs to listen on. */
   readonly listen: readonly string[];
-  /** What others are told, where that differs: behind a router, say. */
+  /** Multiaddrs to advertise if they differ from `listen`, for example behind NAT. */
   readonly announce: readonly string[];
-  /** N-56: whether a connection from there ends before it costs anything. */
+  /** N-56: whether to drop connections from this address before the handshake. */
   readonly isBarred: (address: string) => boolean;
   readonly limits: TransportLimits;
 }
 
-/** Streams of one connection that aren't requests: two channels, identify in both directions, ping; some leave late. */
+/**
+ * Streams per connection other than requests: two channels, identify and ping, with spare for streams that
+ * are closing.
+ */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
-/** A peer that answers no ping is gone. A node that is busy for some seconds isn't. */
+/** Long enough that a node that is busy for a few seconds is not disconnected. */
 const PING_INTERVAL_MS = 10_000;
 const PING_TIMEOUT_MS = 15_000;
 
-/** TCP without delay, noise, yamux, identify, ping; not started yet. */
+/** Creates a stopped libp2p node with TCP (no delay), noise, yamux, identify and ping. */
 export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
   const { limits } = options;
   const streamsMax = OTHER_STREAMS_MAX + 2 * limits.requestsMax;
@@ -51,7 +54,8 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
         maxOutboundStreams: streamsMax,
         streamOptions: {
           maxStreamWindowSize: limits.windowBytesMax,
-          // N-53: a sender that keeps to the window never fills it, and one that doesn't loses its stream.
+          // N-53: a sender that respects the window never fills this buffer. One that does not loses its
+          // stream.
           maxReadBufferLength: 2 * limits.windowBytesMax,
         },
       }),
@@ -63,18 +67,18 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
       maxConnections: limits.connectionsMax,
       maxIncomingPendingConnections: UPGRADES_MAX,
       inboundConnectionThreshold: limits.connectionsPerHostAndSecond,
-      inboundUpgradeTimeout: limits.helloMs,
+      inboundUpgradeTimeout: limits.handshakeMs,
       dialTimeout: limits.dialMs,
       addressDialTimeout: limits.dialMs,
-      // N-55: peers are dialled again by the transport, which knows whom it wants.
+      // N-55: `Dialler` handles reconnection.
       reconnectRetries: 0,
     },
     connectionMonitor: {
       pingInterval: PING_INTERVAL_MS,
-      // One for all: it must not follow whoever answers slowly.
+      // Fixed, so that a slow peer cannot raise the adaptive timeout for all peers.
       pingTimeout: { minTimeout: PING_TIMEOUT_MS, maxTimeout: PING_TIMEOUT_MS },
     },
-    // It answers who it is, and asks nobody: what counts is the greeting (N-51).
+    // Responds to identify but never initiates it. Peers are identified by the handshake (N-51).
     services: { identify: identify({ runOnConnectionOpen: false }), ping: ping() },
   });
 }

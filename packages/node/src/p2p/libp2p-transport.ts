@@ -12,23 +12,24 @@ import {
   type Signer,
 } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
+import { hostOf } from "./addresses.ts";
 import { Dialler } from "./dialler.ts";
-import { breakOff, closeGently, Greeter, type GreeterHost, protocolOf } from "./greeter.ts";
-import { HelloBook } from "./hello.ts";
-import { hostOf } from "./host.ts";
+import { abortConnection, closeGracefully, type HandshakeHost, Handshaker, protocolOf } from "./handshake.ts";
+import { HandshakeSigner } from "./handshake-messages.ts";
 import { createNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
-import { checkLimits, DEFAULT_LIMITS, type TransportLimits } from "./limits.ts";
-import { Link, type LinkParts, Peer } from "./peer.ts";
-import { oneOfTheMost, Refusals } from "./refusals.ts";
+import { Link, Peer, type Session } from "./peer.ts";
 import { Requests, requestProtocolOf } from "./requests.ts";
 import {
   CHANNELS,
   type Channel,
+  type ConnectionRejection,
+  checkLimits,
+  DEFAULT_LIMITS,
   type PeerAddress,
   type PeerStatus,
-  type RefusalNotice,
   type Transport,
   type TransportHandlers,
+  type TransportLimits,
 } from "./transport.ts";
 
 export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits" | "announce" | "isBarred"> {
@@ -36,52 +37,52 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly chainId: string;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
-  /** The validator's key: what peers know this node by. */
+  /** Signs with the validator key, by which peers identify this node. */
   readonly signer: Signer;
-  /** Names of requests that are answered. */
+  /** The request names to serve. */
   readonly requests: readonly string[];
-  readonly onRefusal: (notice: RefusalNotice) => void;
-  /** N-56: of every refusal, however often the same. */
-  readonly onEveryRefusal?: (notice: RefusalNotice) => void;
-  /** N-56: whoever dials from such an address isn't heard. */
+  readonly onRejection: (notice: ConnectionRejection) => void;
+  /** N-56: called for every rejection, whereas `onRejection` is throttled. */
+  readonly onEveryRejection?: (notice: ConnectionRejection) => void;
+  /** N-56: whether to drop inbound connections from this address. */
   readonly isBarred?: (address: string) => boolean;
-  /** N-56: whoever has this key isn't heard, whatever room there is for followers. */
+  /** N-56: whether to reject this key, even as a follower. */
   readonly isBanned?: (key: PeerKey) => boolean;
-  /** N-65: how many may be heard that aren't admitted by their keys; none where nobody says. */
+  /** N-65: how many peers may connect without being admitted. Defaults to 0. */
   readonly followersMax?: number;
   readonly limits?: Partial<TransportLimits>;
 }
 
-/** The transport over libp2p. Streams stand in `frame-stream.ts`, who may speak in `greeter.ts`. */
+/** The transport over libp2p. See `frame-stream.ts` for streams and `handshake.ts` for authentication. */
 export class Libp2pTransport implements Transport {
   private readonly options: Libp2pTransportOptions;
   private readonly limits: TransportLimits;
   private readonly ownKey: PeerKey;
   private readonly byKey = new Map<string, Peer>();
-  private readonly serving = new Map<Connection, Peer>();
-  /** N-51: connections that nobody has greeted on yet, with the time that each has. */
-  private readonly strangers = new Map<Connection, NodeJS.Timeout>();
-  private readonly refusals: Refusals;
+  private readonly established = new Map<Connection, Peer>();
+  /** N-51: connections that have not completed the handshake, with their timeouts. */
+  private readonly unauthenticated = new Map<Connection, NodeJS.Timeout>();
+  private readonly rejections: RejectionLog;
   private readonly dialler: Dialler;
-  private waiting = new Set<Peer>();
+  private unflushed = new Set<Peer>();
   private node: Libp2p | undefined;
   private handlers: TransportHandlers | undefined;
-  private greeter: Greeter | undefined;
+  private handshaker: Handshaker | undefined;
   private requests: Requests | undefined;
   private isClosed = false;
 
   constructor(options: Libp2pTransportOptions) {
     const key = options.signer.publicKey;
-    assert(isValidatorKey(key), "N-51: a validator's key is an Ed25519 key");
+    assert(isValidatorKey(key), "N-51: a validator key must be an Ed25519 key");
     this.options = options;
     this.ownKey = key;
     this.limits = { ...DEFAULT_LIMITS, ...options.limits };
     checkLimits(this.limits);
-    this.refusals = new Refusals(options.onRefusal, options.onEveryRefusal ?? (() => undefined));
+    this.rejections = new RejectionLog(options.onRejection, options.onEveryRejection ?? (() => undefined));
     this.dialler = new Dialler(key, this.limits, (peer) => this.connect(peer));
   }
 
-  /** Where others reach this node; with its id, once it has started. */
+  /** This node's multiaddrs, including its peer id. Empty before `start`. */
   get addresses(): readonly string[] {
     return this.node?.getMultiaddrs().map((it) => it.toString()) ?? [];
   }
@@ -102,18 +103,18 @@ export class Libp2pTransport implements Transport {
     });
     this.node = node;
     this.handlers = handlers;
-    this.greeter = new Greeter(this.greeterHost(node));
-    this.requests = new Requests(limits, handlers, (connection) => this.askerOf(connection));
+    this.handshaker = new Handshaker(this.handshakeHost(node));
+    this.requests = new Requests(limits, handlers, (connection) => this.requesterOf(connection));
     node.addEventListener("connection:open", ({ detail }) => this.onOpen(detail));
     node.addEventListener("connection:close", ({ detail }) => this.onClose(detail));
-    await this.listenToStreams(node, this.greeter, this.requests);
+    await this.listenToStreams(node, this.handshaker, this.requests);
     try {
       await node.start();
     } catch (cause) {
       await node.stop();
       throw new NodeError("NETWORK_LISTEN", { at: options.listen.join(", "), cause });
     }
-    for (const peer of this.byKey.values()) this.dialler.begin(peer);
+    for (const peer of this.byKey.values()) this.dialler.add(peer);
   }
 
   admit(peers: readonly PeerAddress[]): void {
@@ -123,83 +124,87 @@ export class Libp2pTransport implements Transport {
       if (wanted.has(name) || (peer.isFollower && !this.isBanned(peer.key))) continue;
       this.byKey.delete(name);
       this.dialler.forget(peer);
-      this.letGo(peer);
+      this.disconnect(peer);
     }
     for (const [name, { key, addresses }] of wanted) {
-      const known = this.byKey.get(name);
-      if (known !== undefined) {
-        known.addresses = addresses;
-        if (known.isFollower) this.dialler.begin(known);
-        known.isFollower = false;
+      const untrack = this.byKey.get(name);
+      if (untrack !== undefined) {
+        untrack.addresses = addresses;
+        if (untrack.isFollower) this.dialler.add(untrack);
+        untrack.isFollower = false;
         continue;
       }
       const peer = new Peer(key, addresses, this.limits.queueBytesMax);
       this.byKey.set(name, peer);
-      if (this.greeter !== undefined) this.dialler.begin(peer);
+      if (this.handshaker !== undefined) this.dialler.add(peer);
     }
   }
 
   send(to: PeerKey, channel: Channel, bytes: Uint8Array): boolean {
-    assert(bytes.length <= this.limits.frameBytesMax[channel], `N-53: a frame of ${channel} is too long`);
+    assert(
+      bytes.length <= this.limits.frameBytesMax[channel],
+      `N-53: a frame of ${bytes.length} bytes is too long for the ${channel} channel`,
+    );
     const peer = this.byKey.get(bytesToKey(to));
     if (peer?.link === undefined || !peer.queue.push(channel, bytes)) return false;
-    // N-52: once for all frames of this turn.
-    if (this.waiting.size === 0) setImmediate(() => this.flush());
-    this.waiting.add(peer);
+    // N-52: one flush for all frames of this event loop iteration.
+    if (this.unflushed.size === 0) setImmediate(() => this.flush());
+    this.unflushed.add(peer);
     return true;
   }
 
   request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const link = this.byKey.get(bytesToKey(to))?.link;
     if (link === undefined || this.requests === undefined) {
-      return Promise.reject(new NodeError("PEER_AWAY", { at: bytesToHex(to) }));
+      return Promise.reject(new NodeError("PEER_UNAVAILABLE", { at: bytesToHex(to) }));
     }
-    return this.requests.ask(link, name, body, timeoutMs);
+    return this.requests.send(link, name, body, timeoutMs);
   }
 
   pause(peer: PeerKey, channel: Channel): void {
-    const known = this.byKey.get(bytesToKey(peer));
-    known?.paused.add(channel);
-    known?.link?.parts.streams[channel].pause();
+    const untrack = this.byKey.get(bytesToKey(peer));
+    untrack?.paused.add(channel);
+    untrack?.link?.session.streams[channel].pause();
   }
 
   resume(peer: PeerKey, channel: Channel): void {
-    const known = this.byKey.get(bytesToKey(peer));
-    if (known?.paused.delete(channel) === true) known.link?.parts.streams[channel].resume();
+    const untrack = this.byKey.get(bytesToKey(peer));
+    if (untrack?.paused.delete(channel) === true) untrack.link?.session.streams[channel].resume();
   }
 
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
     this.dialler.close();
-    for (const timer of this.strangers.values()) clearTimeout(timer);
-    this.strangers.clear();
-    this.serving.clear();
+    for (const timer of this.unauthenticated.values()) clearTimeout(timer);
+    this.unauthenticated.clear();
+    this.established.clear();
     for (const peer of this.byKey.values()) peer.link = undefined;
     await this.node?.stop();
   }
 
   private flush(): void {
-    const peers = this.waiting;
-    this.waiting = new Set();
+    const peers = this.unflushed;
+    this.unflushed = new Set();
     for (const { link } of peers) {
-      // Votes first: what is written first is encrypted and sent first.
-      for (const channel of CHANNELS) link?.parts.streams[channel].pump();
+      // Consensus first, because frames are encrypted and sent in write order.
+      for (const channel of CHANNELS) link?.session.streams[channel].pump();
     }
   }
 
-  private greeterHost(node: Libp2p): GreeterHost {
+  private handshakeHost(node: Libp2p): HandshakeHost {
     const { chainId, hasher, verifier, signer } = this.options;
     const session = randomBytes(8).readBigUInt64BE();
     const nodeId = node.peerId.toString();
     return {
       ownKey: this.ownKey,
       limits: this.limits,
-      book: new HelloBook({ chainId, hasher, verifier, signer, nodeId, session }),
-      isHeard: (key) => this.byKey.has(bytesToKey(key)) || (this.hasRoomForFollowers && !this.isBanned(key)),
+      signer: new HandshakeSigner({ chainId, hasher, verifier, signer, nodeId, session }),
+      isAllowed: (key) =>
+        this.byKey.has(bytesToKey(key)) || (this.hasFollowerCapacity && !this.isBanned(key)),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),
-      up: (peer, parts) => this.up(peer, parts),
-      refused: (notice) => this.refusals.notice(notice),
+      connected: (peer, parts) => this.up(peer, parts),
+      rejected: (notice) => this.rejections.report(notice),
     };
   }
 
@@ -207,7 +212,7 @@ export class Libp2pTransport implements Transport {
     return this.options.isBanned?.(key) === true;
   }
 
-  private get hasRoomForFollowers(): boolean {
+  private get hasFollowerCapacity(): boolean {
     const followers = [...this.byKey.values()].filter((it) => it.isFollower);
     return followers.length < (this.options.followersMax ?? 0);
   }
@@ -219,49 +224,49 @@ export class Libp2pTransport implements Transport {
     return peer;
   }
 
-  /** N-65: nothing stays of a follower that isn't there. */
+  /** N-65: no state is kept for a disconnected follower. */
   private forgetFollower(peer: Peer): void {
-    if (peer.isFollower && peer.link === undefined && peer.answered === undefined)
+    if (peer.isFollower && peer.link === undefined && peer.inboundHandshake === undefined)
       this.byKey.delete(bytesToKey(peer.key));
   }
 
-  private async listenToStreams(node: Libp2p, greeter: Greeter, requests: Requests): Promise<void> {
-    /** What fails here is the connection's, and the connection ends with it. */
-    const greets = (greet: Greeter["onConsensus"]): Parameters<Libp2p["handle"]>[1] => {
+  private async listenToStreams(node: Libp2p, handshaker: Handshaker, requests: Requests): Promise<void> {
+    /** Any error during the handshake aborts the connection. */
+    const abortOnError = (handle: Handshaker["onConsensus"]): Parameters<Libp2p["handle"]>[1] => {
       return (stream, connection) =>
-        greet
-          .call(greeter, stream, connection)
-          .catch((error: unknown) => breakOff(connection, reasonOf(error)));
+        handle
+          .call(handshaker, stream, connection)
+          .catch((error: unknown) => abortConnection(connection, reasonOf(error)));
     };
-    // One more than one, since a stream counts until both sides have closed it.
-    const once = { maxInboundStreams: 2, maxOutboundStreams: 2 };
-    await node.handle(protocolOf("consensus"), greets(greeter.onConsensus), once);
-    await node.handle(protocolOf("content"), greets(greeter.onContent), once);
-    const many = 2 * this.limits.requestsMax;
+    // Two, because a stream counts until both sides have closed it.
+    const channelLimits = { maxInboundStreams: 2, maxOutboundStreams: 2 };
+    await node.handle(protocolOf("consensus"), abortOnError(handshaker.onConsensus), channelLimits);
+    await node.handle(protocolOf("content"), abortOnError(handshaker.onContent), channelLimits);
+    const requestStreamsMax = 2 * this.limits.requestsMax;
     for (const name of this.options.requests) {
       await node.handle(
         requestProtocolOf(name),
         (stream, connection) => requests.serve(name, stream, connection),
         {
-          maxInboundStreams: many,
-          maxOutboundStreams: many,
+          maxInboundStreams: requestStreamsMax,
+          maxOutboundStreams: requestStreamsMax,
         },
       );
     }
   }
 
   private async connect(peer: Peer): Promise<void> {
-    const node = must(this.node, "a started node");
-    const greeter = must(this.greeter, "a started node");
+    const node = must(this.node, "a started libp2p node");
+    const handshaker = must(this.handshaker, "a started libp2p node");
     for (const address of peer.addresses) {
       const connection = await this.dial(node, address);
       if (connection === undefined) continue;
-      // N-55: nobody greets while a connection serves, or is about to.
-      if (peer.link !== undefined || peer.answered !== undefined) return closeGently(connection);
+      // N-55: never start a handshake while a connection is established or about to be.
+      if (peer.link !== undefined || peer.inboundHandshake !== undefined) return closeGracefully(connection);
       try {
-        return await greeter.greet(peer, connection, AbortSignal.timeout(this.limits.helloMs));
+        return await handshaker.initiate(peer, connection, AbortSignal.timeout(this.limits.handshakeMs));
       } catch (error) {
-        breakOff(connection, reasonOf(error));
+        abortConnection(connection, reasonOf(error));
       }
     }
   }
@@ -278,80 +283,84 @@ export class Libp2pTransport implements Transport {
   }
 
   private onOpen(connection: Connection): void {
-    if (this.strangers.size >= this.limits.strangersMax && connection.direction === "inbound") {
-      const inbound = [...this.strangers.keys()].filter((it) => it.direction === "inbound");
-      const one = oneOfTheMost([...inbound, connection], (it) => hostOf(it.remoteAddr.toString()));
-      this.refusals.notice({ code: "TOO_MANY_STRANGERS", by: "us", address: one.remoteAddr.toString() });
-      this.known(one);
-      breakOff(one, "too many strangers");
-      if (one === connection) return;
+    if (this.unauthenticated.size >= this.limits.unauthenticatedMax && connection.direction === "inbound") {
+      const inbound = [...this.unauthenticated.keys()].filter((it) => it.direction === "inbound");
+      const evicted = chooseEviction([...inbound, connection], (it) => hostOf(it.remoteAddr.toString()));
+      this.rejections.report({
+        code: "TOO_MANY_UNAUTHENTICATED",
+        by: "us",
+        address: evicted.remoteAddr.toString(),
+      });
+      this.untrack(evicted);
+      abortConnection(evicted, "too many unauthenticated connections");
+      if (evicted === connection) return;
     }
     const timer = setTimeout(() => {
-      this.strangers.delete(connection);
-      this.refusals.notice({ code: "HELLO_LATE", by: "us", address: connection.remoteAddr.toString() });
-      breakOff(connection, "nobody has greeted in time");
-    }, this.limits.helloMs);
-    this.strangers.set(connection, timer);
+      this.unauthenticated.delete(connection);
+      this.rejections.report({ code: "HELLO_LATE", by: "us", address: connection.remoteAddr.toString() });
+      abortConnection(connection, "handshake timed out");
+    }, this.limits.handshakeMs);
+    this.unauthenticated.set(connection, timer);
   }
 
-  private known(connection: Connection): void {
-    clearTimeout(this.strangers.get(connection));
-    this.strangers.delete(connection);
+  private untrack(connection: Connection): void {
+    clearTimeout(this.unauthenticated.get(connection));
+    this.unauthenticated.delete(connection);
   }
 
   private onClose(connection: Connection): void {
-    this.known(connection);
+    this.untrack(connection);
     this.forget(connection.remotePeer);
-    const peer = this.serving.get(connection);
-    if (peer?.link?.parts.connection === connection) this.down(peer, peer.link);
+    const peer = this.established.get(connection);
+    if (peer?.link?.session.connection === connection) this.down(peer, peer.link);
     for (const it of this.byKey.values()) {
-      if (it.answered === connection) it.answered = undefined;
+      if (it.inboundHandshake === connection) it.inboundHandshake = undefined;
       this.forgetFollower(it);
     }
   }
 
-  /** N-53: libp2p keeps a record of everybody who was ever here, for hours; nothing of it is used. */
+  /** N-53: libp2p would keep a record of every past peer for hours. */
   private forget(id: PeerId): void {
     const { node } = this;
     if (node === undefined || this.isClosed || node.getConnections(id).length > 0) return;
     node.peerStore.delete(id).catch(() => {
-      // It had none.
+      // There was no record.
     });
   }
 
-  private up(peer: Peer, parts: LinkParts): void {
+  private up(peer: Peer, parts: Session): void {
     const { connection } = parts;
     if (this.isClosed || this.byKey.get(bytesToKey(peer.key)) !== peer || connection.status !== "open") {
-      breakOff(connection, "too late");
+      abortConnection(connection, "the peer or the transport is gone");
       return;
     }
     if (peer.link !== undefined) this.down(peer, peer.link);
-    this.known(connection);
-    this.serving.set(connection, peer);
+    this.untrack(connection);
+    this.established.set(connection, peer);
     const link = new Link(parts, peer.queue);
     peer.link = link;
-    this.refusals.forget(peer.key);
+    this.rejections.forget(peer.key);
     this.handlers?.peerUp(peer.key);
     for (const channel of CHANNELS) this.open(peer, link, channel);
   }
 
   private open(peer: Peer, link: Link, channel: Channel): void {
-    const { connection, streams } = link.parts;
+    const { connection, streams } = link.session;
     const stream = streams[channel];
     if (peer.paused.has(channel)) stream.pause();
-    stream.feed(() => link.pieces[channel].next());
+    stream.setSource(() => link.chunkers[channel].next());
     stream.attach(
       {
         frame: (bytes) => {
           if (peer.link === link) this.handlers?.frame(peer.key, channel, bytes);
         },
-        broken: (code) => {
+        failed: (code) => {
           const { key } = peer;
-          this.refusals.notice({ code, by: "us", address: connection.remoteAddr.toString(), key });
-          breakOff(connection, code);
+          this.rejections.report({ code, by: "us", address: connection.remoteAddr.toString(), key });
+          abortConnection(connection, code);
         },
         ended: () => {
-          if (peer.link === link) breakOff(connection, "a channel ended");
+          if (peer.link === link) abortConnection(connection, "a channel was closed");
         },
       },
       { lengthMax: this.limits.frameBytesMax[channel], frameMs: this.limits.frameMs },
@@ -360,36 +369,82 @@ export class Libp2pTransport implements Transport {
   }
 
   private down(peer: Peer, link: Link): void {
-    this.cut(peer, link);
+    this.closeLink(peer, link);
     if (this.isClosed) return;
     this.handlers?.peerDown(peer.key);
-    this.dialler.lost(peer, link.ageMs);
+    this.dialler.disconnected(peer, link.ageMs);
   }
 
-  private cut(peer: Peer, link: Link): void {
-    const { connection } = link.parts;
-    this.serving.delete(connection);
+  private closeLink(peer: Peer, link: Link): void {
+    const { connection } = link.session;
+    this.established.delete(connection);
     peer.link = undefined;
     peer.queue.clear();
-    breakOff(connection, "it serves no more");
+    abortConnection(connection, "the connection is no longer in use");
   }
 
-  private letGo(peer: Peer): void {
-    if (peer.greeted !== undefined) breakOff(peer.greeted, "not admitted any more");
-    if (peer.answered !== undefined) breakOff(peer.answered, "not admitted any more");
+  private disconnect(peer: Peer): void {
+    if (peer.outboundHandshake !== undefined)
+      abortConnection(peer.outboundHandshake, "the peer is no longer admitted");
+    if (peer.inboundHandshake !== undefined)
+      abortConnection(peer.inboundHandshake, "the peer is no longer admitted");
     if (peer.link === undefined) return;
-    this.cut(peer, peer.link);
+    this.closeLink(peer, peer.link);
     queueMicrotask(() => {
       if (!this.isClosed) this.handlers?.peerDown(peer.key);
     });
   }
 
-  private askerOf(connection: Connection): { readonly key: PeerKey; readonly link: Link } | undefined {
-    const peer = this.serving.get(connection);
+  private requesterOf(connection: Connection): { readonly key: PeerKey; readonly link: Link } | undefined {
+    const peer = this.established.get(connection);
     return peer?.link === undefined ? undefined : { key: peer.key, link: peer.link };
   }
 }
 
 function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+const LOGGED_MAX = 1_024;
+const LOG_INTERVAL_MS = 600_000;
+
+/** N-51: throttles the logging of repeated rejections, so that a retrying peer cannot flood the log. */
+export class RejectionLog {
+  private readonly loggedAt = new Map<string, number>();
+  private readonly log: (report: ConnectionRejection) => void;
+  private readonly observe: (report: ConnectionRejection) => void;
+
+  /** `log` is throttled, and `observe` is called for every rejection. */
+  constructor(log: (report: ConnectionRejection) => void, observe: (report: ConnectionRejection) => void) {
+    this.log = log;
+    this.observe = observe;
+  }
+
+  report(report: ConnectionRejection): void {
+    this.observe(report);
+    const source = report.key === undefined ? hostOf(report.address) : bytesToHex(report.key);
+    const name = `${report.by} ${report.code} ${source}`;
+    const now = performance.now();
+    const loggedAt = this.loggedAt.get(name);
+    if (loggedAt !== undefined && now - loggedAt < LOG_INTERVAL_MS) return;
+    if (this.loggedAt.size >= LOGGED_MAX) this.loggedAt.clear();
+    this.loggedAt.set(name, now);
+    this.log(report);
+  }
+
+  /** Call when a peer connects, so that its next rejection is logged. */
+  forget(key: Uint8Array): void {
+    const source = bytesToHex(key);
+    for (const name of this.loggedAt.keys()) if (name.endsWith(source)) this.loggedAt.delete(name);
+  }
+}
+
+/**
+ * N-53: picks the newest connection of the host that has the most, so that a flood displaces only its own
+ * host.
+ */
+export function chooseEviction<T>(all: readonly T[], getHost: (one: T) => string): T {
+  const [first, ...others] = Map.groupBy(all, getHost).values();
+  const largest = others.reduce((a, b) => (b.length > a.length ? b : a), must(first, "at least one host"));
+  return must(largest.at(-1), "a connection of the host");
 }

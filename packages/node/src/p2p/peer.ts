@@ -1,71 +1,73 @@
 import type { Connection } from "@libp2p/interface";
 import type { PeerKey } from "@touchmark/consensus";
 import type { FrameStream } from "./frame-stream.ts";
-import type { Hello } from "./hello.ts";
-import { OutQueue } from "./out-queue.ts";
-import { Pieces } from "./pieces.ts";
+import type { Hello } from "./handshake-messages.ts";
+import { FrameChunker, SendQueue } from "./send-queue.ts";
 import type { Channel, PeerStatus } from "./transport.ts";
 
-/** A connection whose other side has said who it is, on both channels. */
-export interface LinkParts {
+/** The result of a completed handshake. */
+export interface Session {
   readonly connection: Connection;
   readonly hello: Hello;
   readonly streams: Readonly<Record<Channel, FrameStream>>;
 }
 
-/** The one connection that serves between this node and a peer. */
+/** The established connection to a peer. */
 export class Link {
-  readonly parts: LinkParts;
-  readonly pieces: Readonly<Record<Channel, Pieces>>;
-  /** N-54: requests of the peer, and to it, that aren't answered yet. */
+  readonly session: Session;
+  readonly chunkers: Readonly<Record<Channel, FrameChunker>>;
+  /** N-54: pending requests from the peer and to the peer. */
   requestsIn = 0;
   requestsOut = 0;
   private readonly since = Date.now();
 
-  constructor(parts: LinkParts, queue: OutQueue) {
-    this.parts = parts;
-    this.pieces = { consensus: new Pieces(queue, "consensus"), content: new Pieces(queue, "content") };
+  constructor(session: Session, queue: SendQueue) {
+    this.session = session;
+    this.chunkers = {
+      consensus: new FrameChunker(queue, "consensus"),
+      content: new FrameChunker(queue, "content"),
+    };
   }
 
   get ageMs(): number {
     return Date.now() - this.since;
   }
 
-  status(key: PeerKey, queue: OutQueue): PeerStatus {
-    const { connection, streams } = this.parts;
-    const { pieces } = this;
+  status(key: PeerKey, queue: SendQueue): PeerStatus {
+    const { connection, streams } = this.session;
+    const { chunkers } = this;
     return {
       key,
       address: connection.remoteAddr.toString(),
       direction: connection.direction,
       since: this.since,
       bytesIn: streams.consensus.bytesIn + streams.content.bytesIn,
-      bytesOut: pieces.consensus.bytesOut + pieces.content.bytesOut,
+      bytesOut: chunkers.consensus.bytesOut + chunkers.content.bytesOut,
       framesIn: streams.consensus.framesIn + streams.content.framesIn,
-      framesOut: pieces.consensus.framesOut + pieces.content.framesOut,
+      framesOut: chunkers.consensus.framesOut + chunkers.content.framesOut,
       queuedBytes: queue.weight,
       framesDropped: queue.dropped,
     };
   }
 }
 
-/** Somebody whose key is admitted, there or not; or a follower, as long as it is there. */
+/** An admitted peer, connected or not, or a connected follower. */
 export class Peer {
   readonly key: PeerKey;
-  /** N-65: it is no member and isn't named here: nobody dials it, and nothing of it stays. */
+  /** N-65: neither a member nor configured. It is never dialled, and is forgotten when it disconnects. */
   isFollower = false;
-  readonly queue: OutQueue;
+  readonly queue: SendQueue;
   readonly paused = new Set<Channel>();
   addresses: readonly string[];
   link: Link | undefined;
-  /** The connection on which this node has greeted it, until it serves or fails. */
-  greeted: Connection | undefined;
-  /** A connection on which it has greeted this node and was answered, until it serves or fails. */
-  answered: Connection | undefined;
+  /** The connection on which this node has started a handshake that is still in progress. */
+  outboundHandshake: Connection | undefined;
+  /** The connection on which the peer has started a handshake that is still in progress. */
+  inboundHandshake: Connection | undefined;
 
   constructor(key: PeerKey, addresses: readonly string[], queueBytesMax: number) {
     this.key = key;
     this.addresses = addresses;
-    this.queue = new OutQueue(queueBytesMax);
+    this.queue = new SendQueue(queueBytesMax);
   }
 }

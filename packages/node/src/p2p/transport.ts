@@ -1,49 +1,55 @@
-import type { PeerKey } from "@touchmark/consensus";
+import { message, type PeerKey } from "@touchmark/consensus";
+import { assert } from "@touchmark/core";
 
 /**
- * The network as the loop sees it: peers by their validator keys, frames in order, requests with answers.
- * What it promises, whoever performs it:
+ * The network interface of a node: peers identified by validator key, ordered frames, and requests.
+ * Guarantees:
  *
- * - N-50: between a peer's `peerUp` and its `peerDown`, each channel's frames come whole, once, in the order in
- *   which they were sent. What was on its way at a `peerDown` may be lost; the protocol says it again.
- * - N-51: only keys that are admitted are heard, and each of them has proven that it speaks from that connection.
- * - N-53: nothing in here grows without a bound, whatever a peer sends or doesn't read.
- * - A handler is never called within a call of the transport's, and a frame's bytes are the receiver's alone:
- *   their buffer holds nothing else, so it may be kept, or transferred to a thread.
+ * - N-50: between `peerUp` and `peerDown`, each channel delivers frames complete, once and in order. Frames
+ *   in transit at `peerDown` may be lost, and the protocol resends them.
+ * - N-51: every peer has proved that it holds its key.
+ * - N-53: memory use is bounded, whatever a peer sends or fails to read.
+ * - Handlers are never called synchronously from a method. Each received frame has its own buffer, which the
+ *   receiver may keep or transfer.
  */
 export interface Transport {
   start(handlers: TransportHandlers): Promise<void>;
   /**
-   * N-52: queued, and on its way at the end of this turn of the loop. False where the peer isn't there, or its
-   * queue has no room: then nothing of it will be sent.
+   * N-52: queues a frame, to be written at the end of this event loop iteration. Returns false, and sends
+   * nothing, if the peer is not connected or its queue is full.
    */
   send(to: PeerKey, channel: Channel, bytes: Uint8Array): boolean;
-  /** N-54: asks a peer that is there, and gives its answer; or fails with a `NodeError` that says why. */
+  /** N-54: sends a request to a connected peer. Rejects with a `NodeError` on failure. */
   request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
-  /** Who is heard and dialled from now on; whoever is missing is let go. The own key may be among them. */
+  /**
+   * Sets the peers to accept and dial, and disconnects the others. The list may include this node's own key.
+   */
   admit(peers: readonly PeerAddress[]): void;
-  /** S-1: nothing more is read of this peer's channel until it is resumed, over reconnections too. */
+  /** S-1: stops reading a peer's channel until `resume`, even across reconnections. */
   pause(peer: PeerKey, channel: Channel): void;
   resume(peer: PeerKey, channel: Channel): void;
-  /** Those that are there, by their keys. */
+  /** The connected peers. */
   readonly peers: readonly PeerStatus[];
-  /** Ends every connection; no handler is called afterwards. */
+  /** Closes all connections. No handler is called afterwards. */
   close(): Promise<void>;
 }
 
-/** A stream each, so that bundles never delay votes. */
+/** Each channel has its own stream, so transaction bundles (on `content`) never delay votes. */
 export type Channel = "consensus" | "content";
 export const CHANNELS: readonly Channel[] = ["consensus", "content"];
 
 export interface PeerAddress {
   readonly key: PeerKey;
-  /** Multiaddrs; those that name a `/p2p/` id are believed only with that node key. None: it must dial us. */
+  /**
+   * Multiaddrs. One with a `/p2p/` id is valid only for that node key. If the list is empty, the peer must
+   * dial.
+   */
   readonly addresses: readonly string[];
 }
 
 export interface TransportHandlers {
   frame(from: PeerKey, channel: Channel, bytes: Uint8Array): void;
-  /** What it gives is the answer. Where it throws, the asker hears that the request failed, and no more. */
+  /** Resolves to the response. If it rejects, the requester learns only that the request failed. */
   request(from: PeerKey, name: string, body: Uint8Array): Promise<Uint8Array>;
   peerUp(key: PeerKey): void;
   peerDown(key: PeerKey): void;
@@ -53,41 +59,106 @@ export interface PeerStatus {
   readonly key: PeerKey;
   readonly address: string;
   readonly direction: "inbound" | "outbound";
-  /** Milliseconds of the Unix epoch. */
+  /** When the connection was established, in milliseconds since the Unix epoch. */
   readonly since: number;
-  /** Since then. */
+  /** The counters cover the current connection. */
   readonly bytesIn: number;
   readonly bytesOut: number;
   readonly framesIn: number;
   readonly framesOut: number;
-  /** Waiting to be sent now. */
+  /** Bytes currently in the send queue. */
   readonly queuedBytes: number;
-  /** N-52: content that made room for newer frames. */
+  /** N-52: content frames dropped from a full queue. */
   readonly framesDropped: number;
 }
 
-/** Why a connection came to nothing. */
-export type RefusalCode =
+/** The reason for rejecting or closing a connection. */
+export type RejectionCode =
   | "WRONG_CHAIN"
   | "WRONG_VERSION"
   | "UNKNOWN_KEY"
   | "BAD_SIGNATURE"
-  /** Somebody else's node has the validator key of this one. */
+  /** The remote node uses this node's validator key. */
   | "OWN_KEY"
   | "HELLO_MALFORMED"
   | "HELLO_LATE"
-  /** Another connection to the same peer serves. */
+  /** Another connection to the same peer takes precedence. */
   | "DUPLICATE"
   | "FRAME_TOO_LONG"
   | "FRAME_EMPTY"
   | "FRAME_LATE"
-  | "TOO_MANY_STRANGERS";
+  | "TOO_MANY_UNAUTHENTICATED";
 
-/** For the log: what an operator can mend. The same is said once in ten minutes. */
-export interface RefusalNotice {
-  readonly code: RefusalCode;
-  /** Whether this node refused, or the other one did. */
+/** A rejected connection, for the log and for peer scoring. */
+export interface ConnectionRejection {
+  readonly code: RejectionCode;
+  /** The side that rejected it. */
   readonly by: "us" | "them";
   readonly address: string;
   readonly key?: PeerKey;
+}
+
+const KIB = 1_024;
+const MIB = 1_024 * KIB;
+
+/** N-53: the limits on the memory and work that a remote party can cause. */
+export interface TransportLimits {
+  /** Maximum frame size per channel. */
+  readonly frameBytesMax: Readonly<Record<Channel, number>>;
+  /** Maximum queued bytes per peer, for both channels together. */
+  readonly queueBytesMax: number;
+  /** Maximum bytes per channel that can be in transit to, or buffered by, a paused receiver. */
+  readonly windowBytesMax: number;
+  readonly requestBytesMax: number;
+  readonly responseBytesMax: number;
+  /** Maximum concurrent requests per peer, in each direction. */
+  readonly requestsMax: number;
+  /** N-51: the handshake timeout. */
+  readonly handshakeMs: number;
+  /** Maximum time from a frame's first byte to its last. */
+  readonly frameMs: number;
+  readonly connectionsMax: number;
+  /** Maximum connections that have not completed the handshake. */
+  readonly unauthenticatedMax: number;
+  readonly connectionsPerHostAndSecond: number;
+  readonly dialMs: number;
+  /** Initial and maximum redial backoff. */
+  readonly redialMs: number;
+  readonly redialMsMax: number;
+}
+
+export const DEFAULT_LIMITS: TransportLimits = {
+  // The largest consensus message, which is a block with 512 full batches.
+  frameBytesMax: { consensus: message.maxBytes, content: 4 * MIB },
+  queueBytesMax: 32 * MIB,
+  windowBytesMax: MIB,
+  requestBytesMax: 256 * KIB,
+  responseBytesMax: 8 * MIB,
+  requestsMax: 16,
+  handshakeMs: 5_000,
+  // Enough for the largest frame at 4 Mbit/s.
+  frameMs: 60_000,
+  connectionsMax: 128,
+  unauthenticatedMax: 32,
+  connectionsPerHostAndSecond: 50,
+  dialMs: 5_000,
+  redialMs: 250,
+  redialMsMax: 10_000,
+};
+
+export function checkLimits(limits: TransportLimits): void {
+  const { frameBytesMax, queueBytesMax, windowBytesMax } = limits;
+  assert(
+    frameBytesMax.consensus <= queueBytesMax,
+    "N-52: the send queue must be able to hold the largest frame",
+  );
+  assert(
+    frameBytesMax.content <= queueBytesMax,
+    "N-52: the send queue must be able to hold the largest frame",
+  );
+  assert(windowBytesMax >= 256 * KIB, "N-53: the window must be at least yamux's initial 256 KiB");
+  assert(
+    limits.connectionsMax > limits.unauthenticatedMax,
+    "N-53: unauthenticated connections must leave capacity for validators",
+  );
 }

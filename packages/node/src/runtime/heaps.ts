@@ -1,12 +1,12 @@
 import { setFlagsFromString } from "node:v8";
 
-/** In MiB, of each thread but the first; the runtime takes four times as much. */
-const YOUNG_MB = 4;
-/** Garbage is looked for when a heap has grown by so much since the last time; the runtime would let it be fourfold. */
+/** Semi-space size of each worker thread, in MiB. V8's default is four times as large. */
+const SEMI_SPACE_MIB = 4;
+/** Heap growth that triggers the next full garbage collection. V8's default allows fourfold growth. */
 const GROWTH_PERCENT = 50;
 
-/** N-130: to be called before any thread is started. */
-export function keepHeapsSmall(): void {
-  setFlagsFromString(`--max-semi-space-size=${YOUNG_MB}`);
+/** N-130: limits V8's heap growth. Call it before starting any worker thread. */
+export function limitHeapGrowth(): void {
+  setFlagsFromString(`--max-semi-space-size=${SEMI_SPACE_MIB}`);
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
 }

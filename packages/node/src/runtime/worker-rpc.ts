@@ -5,13 +5,13 @@
  * handled, so its response keeps its place among the notifications that the same thread sends.
  */
 import { parentPort, type Transferable, Worker } from "node:worker_threads";
-import { must } from "@touchmark/core";
+import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
 import { NodeError, type NodeErrorCode } from "./errors.ts";
 
 /** A `Worker` or a `MessagePort`. */
-export interface RpcPort {
+export interface RpcPort<Local> {
   postMessage(message: unknown, transfer?: readonly Transferable[]): void;
-  on(event: "message", listener: (message: never) => void): unknown;
+  on(event: "message", listener: (message: Request<Local> | Response) => void): unknown;
 }
 
 type Methods<Api> = { readonly [Name in keyof Api]: (...args: never[]) => unknown };
@@ -43,6 +43,13 @@ export function buffersOf(arrays: readonly Uint8Array[]): ArrayBuffer[] {
   return arrays.flatMap(({ buffer }) => (buffer instanceof ArrayBuffer ? [buffer] : []));
 }
 
+/** Decodes bytes that another thread of this process encoded, so a rejection is an internal error. */
+export function decodeTrusted<T>(schema: Schema<T>, bytes: Uint8Array): T {
+  const value = decode(schema, bytes);
+  assert(!isRejection(value), "bytes encoded by another thread must decode");
+  return value;
+}
+
 /** The code and location under which a thread reports an error that is not a `NodeError`. */
 export interface ErrorOrigin {
   readonly code: NodeErrorCode;
@@ -58,12 +65,12 @@ export interface SerializedError extends ErrorOrigin {
 
 export function serializeError(error: unknown, origin: ErrorOrigin): SerializedError {
   const cause = error instanceof Error ? `${error.stack}` : String(error);
-  if (error instanceof NodeError) return { code: error.code, at: error.at, what: error.what, cause };
+  if (error instanceof NodeError) return { code: error.code, at: error.at, what: error.detail, cause };
   return { ...origin, what: undefined, cause };
 }
 
 export function deserializeError({ code, at, what, cause }: SerializedError): NodeError {
-  return new NodeError(code, what === undefined ? { at, cause } : { at, what, cause });
+  return new NodeError(code, what === undefined ? { at, cause } : { at, detail: what, cause });
 }
 
 export interface RpcOptions<Local extends Methods<Local>> {
@@ -95,16 +102,16 @@ interface PendingCall {
 
 /** One end of a channel: calls the methods of `Remote` and serves the methods of `Local`. */
 export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Local> = NoMethods> {
-  private readonly port: RpcPort;
+  private readonly port: RpcPort<Local>;
   private readonly options: RpcOptions<Local>;
   private readonly pending = new Map<number, PendingCall>();
   private lastId = 0;
   private abortReason: Error | undefined;
 
-  constructor(port: RpcPort, options: RpcOptions<Local>) {
+  constructor(port: RpcPort<Local>, options: RpcOptions<Local>) {
     this.port = port;
     this.options = options;
-    port.on("message", (message: Request<Local> | Response) => {
+    port.on("message", (message) => {
       if (message.kind === "request") this.serve(message);
       else if (message.kind === "result") this.takePending(message.id)?.resolve(message.value);
       else this.takePending(message.id)?.reject(deserializeError(message.error));
@@ -199,7 +206,7 @@ export function onWorkerFailure(
 ): void {
   worker.on("error", (cause) => listener(new NodeError(code, { at, cause })));
   worker.on("exit", (exitCode) =>
-    listener(new NodeError(code, { at, what: `the thread exited with code ${exitCode}` })),
+    listener(new NodeError(code, { at, detail: `the thread exited with code ${exitCode}` })),
   );
 }
 

@@ -1,82 +1,92 @@
 import { resolve } from "node:path";
-import { assert, concatBytes, must, utf8ToBytes } from "@touchmark/core";
-import type { FixedReader, SnapshotStore, StoredEntry, Write } from "@touchmark/state";
-import { NodeError } from "../runtime/errors.ts";
-import { LeafCache } from "./leaf-cache.ts";
-import { LevelCalls, nodeErrorOf } from "./level-calls.ts";
+import { assert, concatBytes, isRejection, must, utf8ToBytes } from "@touchmark/core";
+import {
+  type Chain,
+  type PinnedReader,
+  type SnapshotStore,
+  StateStore,
+  type StoredEntry,
+  type Write,
+} from "@touchmark/state";
+import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
+import { EntryCache } from "./entry-cache.ts";
+import { BlockingLevelClient, pack, toStoreError, unpack } from "./level-client.ts";
 import { type Database, openLevel } from "./open-level.ts";
-import { pack, unpack } from "./packing.ts";
 
 export interface LevelStoreOptions {
-  /** A folder for this store alone. It is made where it isn't there. */
+  /** A directory for this store alone. Created if it does not exist. */
   readonly path: string;
-  /** False leaves a write with the operating system: it outlives the process, but not the machine. */
+  /** If false, writes are not flushed: they survive a process crash but not a power failure. */
   readonly sync?: boolean;
-  /** What LevelDB keeps of its blocks in memory. */
+  /** The size of LevelDB's block cache. */
   readonly cacheBytes?: number;
-  /** Whether leaves that were read stay in memory: for whoever executes blocks. */
-  readonly keepsLeaves?: boolean;
+  /** Caches the state entries that are read. Meant for the store that executes blocks. */
+  readonly cacheEntries?: boolean;
   /**
-   * Whether a write returns before it is done; whoever reads what isn't in memory waits for it, and the next call says if
-   * it failed. For whoever begins anew after that.
+   * Lets `write` return before it completes. Uncached reads wait for it, and the next call reports a failure.
+   * Only for callers that start over after a failure.
    */
-  readonly writesBehind?: boolean;
+  readonly writeBehind?: boolean;
 }
 
 const CACHE_BYTES_DEFAULT = 8 * 1024 * 1024;
-/** The leaves that payments among 300,000 accounts need. */
-const LEAF_CACHE_BYTES = 128 * 1024 * 1024;
+/** Enough for payments among 300,000 accounts. */
+const ENTRY_CACHE_BYTES = 128 * 1024 * 1024;
 const NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
 
 const FORMAT = utf8ToBytes("touchmark store 1");
 
 /**
- * For a thread that has others open a store: it opens it before them and closes it after them. What LevelDB keeps of its
- * blocks in memory is the first opener's and goes with it; whoever reads on then brings the whole process down.
+ * Opens a database that other threads will use. Call it before they open the database, and close it after
+ * they do. LevelDB's block cache belongs to the first opener, and a read after that one has closed crashes
+ * the process.
  */
-export function openBeforeOthers(path: string): Promise<Database> {
+export function openSharedDatabase(path: string): Promise<Database> {
   return openLevel({ path, format: FORMAT, cacheBytes: CACHE_BYTES_DEFAULT, multithreading: true });
 }
 
-/** LevelDB refuses another process; within this one, threads share what they open, so it is refused here. */
+/** LevelDB's lock only excludes other processes, so this set rejects a second store in the same process. */
 const openPaths = new Set<string>();
 
-/** What the engine asks for again and again: not what is kept beside the leaves (L-23), nor what blocks were (N-40). */
-function isLeaf(key: Uint8Array): boolean {
+/** True for state entries, and false for state metadata (L-23) and block records (N-40). */
+function isStateEntry(key: Uint8Array): boolean {
   const [high = 0, low = 0] = key;
   return high < 0x80 && (high > 0 || low > 0);
 }
 
-/** Before every key of a keyspace. */
+/** A lower bound for all keys of a keyspace. */
 function firstKeyOf(number: number): Uint8Array {
-  assert(Number.isInteger(number) && number > 0 && number <= NUMBER_MAX, "a keyspace's number is a u16");
+  assert(
+    Number.isInteger(number) && number > 0 && number <= NUMBER_MAX,
+    "a keyspace number must be between 1 and 65535",
+  );
   return Uint8Array.of(number >> 8, number & 255);
 }
 
 /**
- * L-1: the store on a disk. Values are read in this thread; what LevelDB's library does not do at once (writes and
- * lists) another thread does while this one waits.
+ * L-1: the state store on LevelDB. Point reads run on this thread. Writes and iteration run on a worker
+ * thread while this one blocks.
  *
- * LevelDB passes over a damaged piece of its log without a word, and goes on behind it. So a chain's state is opened
- * with `openState`, which holds the root of its leaves against that of the last block.
+ * LevelDB silently skips damaged parts of its log. Open a chain's state with `openState`, which checks the
+ * entries against the last block's root.
  */
 export class LevelStore implements SnapshotStore {
   readonly path: string;
   private readonly db: Database;
-  private readonly calls: LevelCalls;
-  private readonly leaves: LeafCache | undefined;
-  private readonly writesBehind: boolean;
+  private readonly client: BlockingLevelClient;
+  private readonly cache: EntryCache | undefined;
+  private readonly writeBehind: boolean;
   private isOpen = true;
   private writes = 0;
 
-  private constructor(options: LevelStoreOptions, db: Database, calls: LevelCalls) {
-    const { path, keepsLeaves = false, writesBehind = false } = options;
-    this.leaves = keepsLeaves ? new LeafCache(LEAF_CACHE_BYTES) : undefined;
-    this.writesBehind = writesBehind;
+  private constructor(options: LevelStoreOptions, db: Database, client: BlockingLevelClient) {
+    const { path, cacheEntries = false, writeBehind = false } = options;
+    this.cache = cacheEntries ? new EntryCache(ENTRY_CACHE_BYTES) : undefined;
+    this.writeBehind = writeBehind;
     this.path = path;
     this.db = db;
-    this.calls = calls;
+    this.client = client;
   }
 
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
@@ -87,7 +97,7 @@ export class LevelStore implements SnapshotStore {
     try {
       const db = await openLevel({ path, format: FORMAT, cacheBytes, multithreading: true });
       try {
-        return new LevelStore({ ...options, path }, db, await LevelCalls.start({ path, sync }));
+        return new LevelStore({ ...options, path }, db, await BlockingLevelClient.start({ path, sync }));
       } catch (error) {
         await db.close();
         throw error;
@@ -100,81 +110,86 @@ export class LevelStore implements SnapshotStore {
 
   get(key: Uint8Array): Uint8Array | undefined {
     this.checkUsable();
-    const leaves = isLeaf(key) ? this.leaves : undefined;
-    const kept = leaves?.get(key);
-    if (kept !== undefined) return kept;
+    const cache = isStateEntry(key) ? this.cache : undefined;
+    const cached = cache?.get(key);
+    if (cached !== undefined) return cached;
     const found = this.read(key);
     if (found === undefined) return undefined;
-    leaves?.add(key, found);
-    // The library gives a Buffer, whose `slice` shares memory where that of a Uint8Array copies.
+    cache?.add(key, found);
+    // LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies.
     return new Uint8Array(found.buffer, found.byteOffset, found.byteLength);
   }
 
-  /** It reads on as it is asked on, so nothing may be written before it ends. */
+  /** Reads lazily, so the store must not be written during the iteration. */
   *entries(number: number, from: Uint8Array = firstKeyOf(number)): Iterable<StoredEntry> {
     const { writes } = this;
     for (const entry of this.list(number, from)) {
-      assert(this.writes === writes, "a list is read to its end before the next write");
+      assert(this.writes === writes, "the store must not be written during an iteration");
       yield entry;
     }
   }
 
-  /** What is there now, to be read whatever is written. LevelDB keeps what it overwrites until it is released. */
-  fix(): FixedReader {
+  /**
+   * Returns a consistent view of the current contents. LevelDB keeps overwritten data until it is released.
+   */
+  pin(): PinnedReader {
     this.checkUsable();
-    const reply = this.calls.call({ kind: "fix" });
-    assert(reply.kind === "fixed", "what is fixed has a number");
-    const { fixed } = reply;
+    const reply = this.client.call({ kind: "pin" });
+    assert(reply.kind === "pinned", "a pin request must return a snapshot id");
+    const { pinned } = reply;
     return {
-      get: (key) => this.page(key, concatBytes(key, Uint8Array.of(0)), fixed).entries[0]?.value,
-      entries: (number) => this.list(number, firstKeyOf(number), fixed),
+      get: (key) => this.page(key, concatBytes(key, Uint8Array.of(0)), pinned).entries[0]?.value,
+      entries: (number) => this.list(number, firstKeyOf(number), pinned),
       release: () => {
-        if (this.isOpen) this.calls.call({ kind: "release", fixed });
+        if (this.isOpen) this.client.call({ kind: "release", pinned });
       },
     };
   }
 
-  private *list(number: number, first: Uint8Array, fixed?: number): Iterable<StoredEntry> {
+  private *list(number: number, first: Uint8Array, pinned?: number): Iterable<StoredEntry> {
     const before = number === NUMBER_MAX ? undefined : firstKeyOf(number + 1);
     for (let from: Uint8Array | undefined = first; from !== undefined; ) {
-      const { entries, next }: ReturnType<LevelStore["page"]> = this.page(from, before, fixed);
+      const { entries, next }: ReturnType<LevelStore["page"]> = this.page(from, before, pinned);
       yield* entries;
       from = next;
     }
   }
 
-  private page(from: Uint8Array, before: Uint8Array | undefined, fixed: number | undefined) {
+  private page(from: Uint8Array, before: Uint8Array | undefined, pinned: number | undefined) {
     this.checkUsable();
-    const reply = this.calls.call({ kind: "page", from, before, fixed });
-    assert(reply.kind === "page", "a page is answered with a page");
-    // Copies: who keeps one entry doesn't keep its whole page.
+    const reply = this.client.call({ kind: "page", from, before, pinned });
+    assert(reply.kind === "page", "a page request must return a page");
+    // Copied, so that keeping one entry does not retain the whole page.
     const entries = unpack(reply.packed).map(({ key, value }) => {
-      return { key: new Uint8Array(key), value: new Uint8Array(must(value, "a value")) };
+      return { key: new Uint8Array(key), value: new Uint8Array(must(value, "the value of a stored entry")) };
     });
     return { entries, next: reply.next };
   }
 
-  /** All of it or none. Where it throws, the store takes nothing more until it is opened again. */
+  /** Atomic. After a failure, the store is unusable until it is reopened. */
   write(batch: readonly Write[]): void {
     this.checkUsable();
     for (const { key } of batch)
-      assert(key.length > NUMBER_BYTES, "a store's key has a keyspace's number and a key");
+      assert(key.length > NUMBER_BYTES, "a store key must consist of a keyspace number and a non-empty key");
     this.writes++;
     const request = { kind: "write", packed: pack(batch) } as const;
-    if (this.writesBehind) this.calls.begin(request);
-    else this.calls.call(request);
-    if (this.leaves !== undefined)
-      for (const { key, value } of batch) if (isLeaf(key)) this.leaves.change(key, value);
+    if (this.writeBehind) this.client.send(request);
+    else this.client.call(request);
+    if (this.cache !== undefined)
+      for (const { key, value } of batch) if (isStateEntry(key)) this.cache.update(key, value);
   }
 
-  /** Gives back the room of what was deleted or overwritten there; reads and writes go on meanwhile. */
+  /**
+   * Reclaims the disk space of deleted and overwritten data in a range. Reads and writes can continue
+   * meanwhile.
+   */
   async compact(from: Uint8Array, before: Uint8Array): Promise<void> {
     this.checkUsable();
-    this.calls.settle();
+    this.client.waitForPending();
     try {
       await this.db.compactRange(from, before);
     } catch (error) {
-      throw nodeErrorOf(this.path, error);
+      throw toStoreError(this.path, error);
     }
   }
 
@@ -182,7 +197,7 @@ export class LevelStore implements SnapshotStore {
     if (!this.isOpen) return;
     this.isOpen = false;
     try {
-      await this.calls.close();
+      await this.client.close();
     } finally {
       await this.db.close();
       openPaths.delete(this.path);
@@ -190,16 +205,32 @@ export class LevelStore implements SnapshotStore {
   }
 
   private read(key: Uint8Array): Uint8Array | undefined {
-    this.calls.settle();
+    this.client.waitForPending();
     try {
       return this.db.getSync(key);
     } catch (error) {
-      throw nodeErrorOf(this.path, error);
+      throw toStoreError(this.path, error);
     }
   }
 
   private checkUsable(): void {
-    assert(this.isOpen, "a store is used while it is open");
-    this.calls.checkFailure();
+    assert(this.isOpen, "the store is closed");
+    this.client.checkFailure();
   }
+}
+
+const CODES = {
+  STATE_NONE: "STORE_EMPTY",
+  STATE_UNFINISHED: "STORE_IMPORT_INCOMPLETE",
+  STATE_DAMAGED: "STORE_CORRUPT",
+} as const satisfies Readonly<Record<string, NodeErrorCode>>;
+
+/**
+ * L-23: opens the stored state and checks its integrity. A caller that has a finality certificate for the
+ * height should also compare the root with it.
+ */
+export function openState(chain: Pick<Chain, "hasher" | "chainId">, store: LevelStore): StateStore {
+  const state = StateStore.open(chain, store);
+  if (!isRejection(state)) return state;
+  throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });
 }

@@ -1,61 +1,62 @@
+import { lstatSync, readdirSync } from "node:fs";
 import { open, readdir } from "node:fs/promises";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { NodeError } from "../runtime/errors.ts";
-import { nodeErrorOf } from "./level-calls.ts";
+import { toStoreError } from "./level-client.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
 export interface OpenLevelOptions {
   readonly path: string;
-  /** What stands in the folder's first record; a folder with any other is somebody else's. */
+  /** The expected format marker. A database with a different one is rejected. */
   readonly format: Uint8Array;
-  /** What LevelDB keeps of its blocks in memory. */
+  /** The size of LevelDB's block cache. */
   readonly cacheBytes: number;
-  /** Whether several threads share it. */
+  /** Whether several threads share the database. */
   readonly multithreading: boolean;
 }
 
-/** Shorter than any other key, and before them all: no list ever comes upon it. */
+/** Sorts before all other keys, so no iteration reaches it. */
 const FORMAT_KEY = Uint8Array.of(0);
 
-/** What LevelDB has written when it is stopped before its first store is there: nothing that anybody stored. */
-const UNBORN = /^(?:LOCK|LOG|LOG\.old|MANIFEST-000001|000001\.dbtmp)$/;
-/** Lists the other files; CURRENT names the one that counts. */
+/** The files that LevelDB leaves if it is interrupted while creating a database. They hold no data. */
+const CREATION_FILES = /^(?:LOCK|LOG|LOG\.old|MANIFEST-000001|000001\.dbtmp)$/;
+/** A manifest lists the other files, and CURRENT names the active manifest. */
 const MANIFEST = /^MANIFEST-\d+$/;
-/** Files that only LevelDB makes. */
-const OF_LEVEL = /^(?:CURRENT|MANIFEST-\d+|\d+\.(?:log|ldb|sst))$/;
+/** Files that only LevelDB creates. */
+const LEVEL_FILES = /^(?:CURRENT|MANIFEST-\d+|\d+\.(?:log|ldb|sst))$/;
 
-/** Whether the folder holds a store. Throws where it holds anything else. */
-async function isThere(path: string): Promise<boolean> {
+/** Whether the directory contains a database. Throws if it contains anything else. */
+async function databaseExists(path: string): Promise<boolean> {
   let names: readonly string[];
   try {
     names = await readdir(path);
   } catch (cause) {
     const code = cause instanceof Error && "code" in cause ? cause.code : undefined;
     if (code === "ENOENT") return false;
-    throw new NodeError(code === "ENOTDIR" ? "STORE_FOREIGN" : "STORE_IO", { at: path, cause });
+    throw new NodeError(code === "ENOTDIR" ? "STORE_FORMAT_UNKNOWN" : "STORE_IO", { at: path, cause });
   }
   if (names.includes("CURRENT") && names.some((name) => MANIFEST.test(name))) return true;
-  if (names.every((name) => UNBORN.test(name))) return false;
-  // Without CURRENT LevelDB would begin anew here and delete the files of what was before.
-  const isDamaged = names.some((name) => OF_LEVEL.test(name));
-  throw new NodeError(isDamaged ? "STORE_CORRUPT" : "STORE_FOREIGN", { at: path });
+  if (names.every((name) => CREATION_FILES.test(name))) return false;
+  // Without CURRENT, LevelDB would create a new database here and delete the old files.
+  const isDamaged = names.some((name) => LEVEL_FILES.test(name));
+  throw new NodeError(isDamaged ? "STORE_CORRUPT" : "STORE_FORMAT_UNKNOWN", { at: path });
 }
 
 async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Promise<void> {
   const found = db.getSync(FORMAT_KEY);
   if (found === undefined) {
-    const [any] = await db.keys({ limit: 1 }).all();
-    if (any !== undefined) throw new NodeError("STORE_FOREIGN", { at: path });
+    const [firstKey] = await db.keys({ limit: 1 }).all();
+    if (firstKey !== undefined) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
     await db.put(FORMAT_KEY, format, { sync: true });
   } else if (bytesToHex(found) !== bytesToHex(format)) {
-    throw new NodeError("STORE_FOREIGN", { at: path });
+    throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
   }
 }
 
-/** A folder's names are in the folder, which a loss of power would take back. */
+/** Flushes a directory, so that its entries survive a power failure. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, "r");
   try {
@@ -65,10 +66,10 @@ export async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-/** A database of this format: the one that is there, or a new one where nothing is. */
+/** Opens the database, or creates it if the directory is empty or missing. */
 export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   const { path, cacheBytes, multithreading } = options;
-  const isNew = !(await isThere(path));
+  const isNew = !(await databaseExists(path));
   const db: Database = new ClassicLevel(path, {
     keyEncoding: "view",
     valueEncoding: "view",
@@ -83,6 +84,17 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
     return db;
   } catch (error) {
     await db.close();
-    throw error instanceof NodeError ? error : nodeErrorOf(path, error);
+    throw error instanceof NodeError ? error : toStoreError(path, error);
   }
+}
+
+/**
+ * The total size of a directory's files, or 0 if it does not exist. Tolerates files that disappear during the
+ * scan.
+ */
+export function directorySize(directory: string): number {
+  if (lstatSync(directory, { throwIfNoEntry: false }) === undefined) return 0;
+  const names = readdirSync(directory, { recursive: true, encoding: "utf8" });
+  const files = names.map((name) => lstatSync(join(directory, name), { throwIfNoEntry: false }));
+  return files.reduce((sum, it) => sum + (it?.isFile() === true ? it.size : 0), 0);
 }

@@ -1,16 +1,14 @@
 /**
- * N-62: signatures that several threads check together. Whoever has time takes the next one that nobody has, and notes
- * what it is on a board that all of them see. So nobody waits for anybody, and no thread is needed.
+ * N-62: parallel verification of chip signatures. Each thread claims the next unclaimed signature and writes
+ * the result to shared memory. No thread waits for another, so the executor also works without help.
  */
 import type { MessagePort } from "node:worker_threads";
 import {
   binary,
   bytesToKey,
   DIGEST_BYTES,
-  decode,
   encode,
   equalBytes,
-  isRejection,
   list,
   must,
   SIGNATURE_ALGORITHMS,
@@ -21,10 +19,11 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { choice } from "@touchmark/state";
+import { decodeTrusted } from "../runtime/worker-rpc.ts";
 
-/** As many operations as the transactions have that are looked at ahead. */
+/** The maximum number of operations in the engine's look-ahead window. */
 const ITEMS_MAX = 16_384;
-/** As chips have them (SE-2). */
+/** The key and signature sizes that chips use (SE-2). */
 const itemsSchema = list(
   tuple({
     algorithm: choice(SIGNATURE_ALGORITHMS),
@@ -36,63 +35,61 @@ const itemsSchema = list(
   ITEMS_MAX,
 );
 
-/** What goes to a thread that helps. */
+/** The message sent to each verifier thread. */
 interface SharedItems {
   readonly items: Uint8Array;
-  /** Shared memory: how many have been taken, and behind it a verdict for each. */
-  readonly board: Int32Array;
+  /** Shared memory: the number of claimed items, followed by one result per item. */
+  readonly results: Int32Array;
 }
 
-const TAKEN = 0;
-const FIRST = 1;
-const [UNKNOWN, GOOD, BAD] = [0, 1, 2];
+const CLAIMED_INDEX = 0;
+const RESULTS_START = 1;
+const [UNKNOWN, VALID, INVALID] = [0, 1, 2];
 
-/** Items with a verdict for each, as soon as somebody has one. */
 class SharedChecks {
   readonly items: readonly SignedItem[];
-  private readonly board: Int32Array;
+  private readonly results: Int32Array;
 
-  constructor(items: readonly SignedItem[], board: Int32Array) {
+  constructor(items: readonly SignedItem[], results: Int32Array) {
     this.items = items;
-    this.board = board;
+    this.results = results;
   }
 
-  verdict(at: number): number {
-    return Atomics.load(this.board, FIRST + at);
+  result(index: number): number {
+    return Atomics.load(this.results, RESULTS_START + index);
   }
 
-  /** Checks the next that nobody has taken; false where none is left. */
+  /** Verifies the next unclaimed item. Returns false if there is none. */
   checkNext(): boolean {
-    const at = Atomics.add(this.board, TAKEN, 1);
-    const item = this.items[at];
+    const index = Atomics.add(this.results, CLAIMED_INDEX, 1);
+    const item = this.items[index];
     if (item === undefined) return false;
-    Atomics.store(this.board, FIRST + at, nativeVerifier.verify(item) ? GOOD : BAD);
+    Atomics.store(this.results, RESULTS_START + index, nativeVerifier.verify(item) ? VALID : INVALID);
     return true;
   }
 }
 
-/** So few at a time that what comes to the thread meanwhile doesn't wait long. */
+/** Kept small so that the verifier thread's other work does not wait long. */
 const CHECKS_AT_A_TIME = 32;
 
-/** The side of a thread that helps. */
-export function helpWith(port: MessagePort): void {
+/** Runs on a verifier thread: verifies the signatures that the executor shares on this port. */
+export function serveSharedChecks(port: MessagePort): void {
   const work = (checks: SharedChecks): void => {
     for (let i = 0; i < CHECKS_AT_A_TIME; i++) if (!checks.checkNext()) return;
     setImmediate(work, checks);
   };
-  port.on("message", ({ items: bytes, board }: SharedItems) => {
-    const items = decode(itemsSchema, bytes);
-    work(new SharedChecks(must(isRejection(items) ? undefined : items, "what was encoded"), board));
+  port.on("message", ({ items: bytes, results }: SharedItems) => {
+    work(new SharedChecks(decodeTrusted(itemsSchema, bytes), results));
   });
 }
 
-interface Piece {
+interface SharedBatch {
   readonly checks: SharedChecks;
-  /** By message. Of several answers to one, the last has the place. */
-  readonly places: ReadonlyMap<string, number>;
+  /** Item index by message. If several items have the same message, the last one wins. */
+  readonly indexes: ReadonlyMap<string, number>;
 }
 
-/** In all that a verdict follows from. */
+/** Compares every input of the verification. */
 function isSame(a: SignedItem, b: SignedItem): boolean {
   return (
     a.algorithm === b.algorithm &&
@@ -103,38 +100,39 @@ function isSame(a: SignedItem, b: SignedItem): boolean {
 }
 
 /**
- * The side of the thread that needs the verdicts. What it asks about is looked up by everything that the verdict follows
- * from; what was never foreseen, or is in another's hand just now, it checks itself.
+ * Runs on the executor thread. Uses a shared result only if all inputs match, and verifies the signature
+ * itself if it was not announced or another thread is still working on it.
  */
 export class SharedVerifier implements SignatureVerifier {
   private helpers: readonly MessagePort[] = [];
-  /** The transactions that run now, and the ones behind them. */
-  private pieces: readonly Piece[] = [];
+  /** The batch for the transactions being executed, and the batch for the next ones. */
+  private batches: readonly SharedBatch[] = [];
 
-  helpedBy(helpers: readonly MessagePort[]): void {
+  useVerifiers(helpers: readonly MessagePort[]): void {
     this.helpers = helpers;
   }
 
-  foresee(items: readonly SignedItem[]): void {
-    // One is checked sooner than it is handed over.
+  preverify(items: readonly SignedItem[]): void {
+    // A single signature is faster to verify than to hand over.
     if (this.helpers.length === 0 || items.length < 2) return;
-    const board = new Int32Array(
-      new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT * (FIRST + items.length)),
+    const results = new Int32Array(
+      new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT * (RESULTS_START + items.length)),
     );
-    const shared: SharedItems = { items: encode(itemsSchema, items), board };
+    const shared: SharedItems = { items: encode(itemsSchema, items), results };
     for (const port of this.helpers) port.postMessage(shared);
-    const places = new Map(items.map((item, at) => [bytesToKey(item.message), at]));
-    this.pieces = [...this.pieces.slice(-1), { checks: new SharedChecks(items, board), places }];
+    const indexes = new Map(items.map((item, index) => [bytesToKey(item.message), index]));
+    this.batches = [...this.batches.slice(-1), { checks: new SharedChecks(items, results), indexes }];
   }
 
   verify(item: SignedItem): boolean {
-    const name = this.pieces.length === 0 ? "" : bytesToKey(item.message);
-    for (const { checks, places } of this.pieces) {
-      const at = places.get(name);
-      if (at === undefined || !isSame(item, must(checks.items[at], "what has a place"))) continue;
-      while (checks.verdict(at) === UNKNOWN && this.pieces.some((it) => it.checks.checkNext()));
-      const verdict = checks.verdict(at);
-      if (verdict !== UNKNOWN) return verdict === GOOD;
+    const key = this.batches.length === 0 ? "" : bytesToKey(item.message);
+    for (const { checks, indexes } of this.batches) {
+      const index = indexes.get(key);
+      if (index === undefined || !isSame(item, must(checks.items[index], "the item at a recorded index")))
+        continue;
+      while (checks.result(index) === UNKNOWN && this.batches.some((it) => it.checks.checkNext()));
+      const result = checks.result(index);
+      if (result !== UNKNOWN) return result === VALID;
     }
     return nativeVerifier.verify(item);
   }

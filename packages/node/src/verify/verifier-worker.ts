@@ -1,6 +1,12 @@
-import { parentPort, workerData } from "node:worker_threads";
-import { Committee, MessageVerifier, message as messageSchema } from "@touchmark/consensus";
-import { assert, decode, Epoch, isRejection, must } from "@touchmark/core";
+/** Entry point of a verifier thread. Only `VerifierPool` starts it. */
+import { type MessagePort, workerData } from "node:worker_threads";
+import {
+  Committee,
+  MessageVerifier,
+  message as messageSchema,
+  type ValidatorKey,
+} from "@touchmark/consensus";
+import { DIGEST_BYTES, Epoch, isRejection } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   decodeTransaction,
@@ -9,74 +15,74 @@ import {
   signedItemOf,
   type Transaction,
 } from "@touchmark/state";
-import { helpWith } from "./shared-checks.ts";
-import type {
-  JudgedMessage,
-  JudgedTransactions,
-  VerifierReply,
-  VerifierRequest,
-  VerifierThreadData,
-} from "./verifier-protocol.ts";
+import { decodeTrusted, type NoMethods, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
+import { serveSharedChecks } from "./shared-checks.ts";
 
-const ID_BYTES = 32;
+export interface VerifierThreadData {
+  readonly chainId: string;
+  /** N-62: the port on which the executor shares signatures to verify. */
+  readonly executorPort: MessagePort;
+}
 
+/** Parallel arrays with one element per transaction. The other elements are meaningless where `codes` has an error. */
+export interface VerifiedBatch {
+  readonly codes: readonly (string | undefined)[];
+  /** 32 bytes per transaction, as is `senders`. */
+  readonly txids: Uint8Array;
+  readonly senders: Uint8Array;
+  readonly validUntil: BigUint64Array;
+}
+
+export interface VerifierApi {
+  verifyTransactions: typeof verifyTransactions;
+  verifyMessage: typeof verifyMessage;
+}
+
+const { chainId, executorPort }: VerifierThreadData = workerData;
 const envelope = envelopeSchema(registry);
 
-/** L-2: decoded strictly, of this chain, and signed by its sender; all signatures of a request in one batch. */
-function judgeTransactions(chainId: string, bytes: Uint8Array, lengths: Uint32Array): JudgedTransactions {
+/** L-2: checks the encoding, chain id and signature of each transaction. `bytes` holds them back to back. */
+function verifyTransactions(bytes: Uint8Array, lengths: Uint32Array): VerifiedBatch {
   const codes = new Array<string | undefined>(lengths.length);
-  const txids = new Uint8Array(ID_BYTES * lengths.length);
-  const senders = new Uint8Array(ID_BYTES * lengths.length);
+  const txids = new Uint8Array(DIGEST_BYTES * lengths.length);
+  const senders = new Uint8Array(DIGEST_BYTES * lengths.length);
   const validUntil = new BigUint64Array(lengths.length);
-  const decoded: { readonly at: number; readonly transaction: Transaction; readonly bytes: Uint8Array }[] =
-    [];
+  const decoded: { index: number; transaction: Transaction; body: Uint8Array }[] = [];
   let offset = 0;
-  for (const [at, length] of lengths.entries()) {
-    const own = bytes.subarray(offset, offset + length);
+  for (const [index, length] of lengths.entries()) {
+    const body = bytes.subarray(offset, offset + length);
     offset += length;
-    const transaction = decodeTransaction(envelope, nativeHasher, own);
-    if (isRejection(transaction)) codes[at] = transaction.code;
-    else if (transaction.chainId !== chainId) codes[at] = "WRONG_CHAIN";
-    else decoded.push({ at, transaction, bytes: own });
+    const transaction = decodeTransaction(envelope, nativeHasher, body);
+    if (isRejection(transaction)) codes[index] = transaction.code;
+    else if (transaction.chainId !== chainId) codes[index] = "WRONG_CHAIN";
+    else decoded.push({ index, transaction, body });
   }
-  const verdicts = nativeVerifier.verifyBatch(
-    decoded.map((it) => signedItemOf(nativeHasher, it.transaction, it.bytes)),
+  const results = nativeVerifier.verifyBatch(
+    decoded.map((it) => signedItemOf(nativeHasher, it.transaction, it.body)),
   );
-  for (const [i, { at, transaction }] of decoded.entries()) {
-    if (verdicts[i] !== 1) codes[at] = "BAD_SIGNATURE";
-    txids.set(transaction.txid, ID_BYTES * at);
-    senders.set(transaction.sender, ID_BYTES * at);
-    validUntil[at] = transaction.validUntil;
+  for (const [i, { index, transaction }] of decoded.entries()) {
+    if (results[i] !== 1) codes[index] = "BAD_SIGNATURE";
+    txids.set(transaction.txid, DIGEST_BYTES * index);
+    senders.set(transaction.sender, DIGEST_BYTES * index);
+    validUntil[index] = transaction.validUntil;
   }
-  return { kind: "transactions", codes, txids, senders, validUntil };
+  return { codes, txids, senders, validUntil };
 }
 
-/** M-2, by the sets that the loop knows. */
-function judgeMessage(
-  chainId: string,
-  { bytes, committees }: Extract<VerifierRequest, { readonly kind: "message" }>,
-): JudgedMessage {
-  const message = decode(messageSchema, bytes);
-  assert(!isRejection(message), "the loop has decoded it before");
-  const sets = new Map(committees.map(({ epoch, keys }) => [epoch, new Committee(Epoch.of(epoch), keys)]));
-  const verifier = new MessageVerifier(
-    { chainId, hasher: nativeHasher },
-    (epoch) => sets.get(epoch),
-    nativeVerifier,
-  );
-  const verified = verifier.verify(message);
-  return { kind: "message", code: isRejection(verified) ? verified.code : undefined };
+/** M-2: returns the rejection code of a consensus message, or undefined if all its signatures are valid. */
+function verifyMessage(
+  bytes: Uint8Array,
+  committees: readonly { readonly epoch: number; readonly keys: readonly ValidatorKey[] }[],
+): string | undefined {
+  const byEpoch = new Map(committees.map(({ epoch, keys }) => [epoch, new Committee(Epoch.of(epoch), keys)]));
+  const chain = { chainId, hasher: nativeHasher };
+  const verifier = new MessageVerifier(chain, (epoch) => byEpoch.get(epoch), nativeVerifier);
+  const verified = verifier.verify(decodeTrusted(messageSchema, bytes));
+  return isRejection(verified) ? verified.code : undefined;
 }
 
-// verifier-pool.ts is the only one that starts it.
-const given: VerifierThreadData = workerData;
-helpWith(given.helped);
-const port = must(parentPort ?? undefined, "the port of a worker");
-port.on("message", ({ id, request }: { readonly id: number; readonly request: VerifierRequest }) => {
-  const answer =
-    request.kind === "transactions"
-      ? judgeTransactions(given.chainId, request.bytes, request.lengths)
-      : judgeMessage(given.chainId, request);
-  const reply: VerifierReply = { id, answer };
-  port.postMessage(reply);
+serveSharedChecks(executorPort);
+new WorkerRpc<NoMethods, VerifierApi>(workerPort(), {
+  handlers: { verifyTransactions, verifyMessage },
+  origin: { code: "VERIFIER_FAILED", at: "verifier" },
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { Clock } from "../../src/clock/clock.ts";
 
-/** What the node asks of any clock. */
+/** The tests that every `Clock` must pass. */
 export function clockSuite(name: string, open: () => Clock): void {
   describe(`N-20 ${name}`, () => {
-    test("N-20 is never back, however often it is asked", () => {
+    test("N-20 never goes backwards", () => {
       const clock = open();
       let last = clock.now();
       for (let i = 0; i < 20_000; i++) {
@@ -14,13 +14,13 @@ export function clockSuite(name: string, open: () => Clock): void {
       }
     });
 
-    test("N-20 goes on while nobody asks, and is at wall time", async () => {
+    test("N-20 advances between readings and matches wall time", async () => {
       const clock = open();
       const before = clock.now();
       await new Promise((resolve) => setTimeout(resolve, 20));
       expect(clock.now() - before).toBeGreaterThan(10_000_000n);
       const [earliest, now, latest] = [Date.now(), Number(clock.now() / 1_000_000n), Date.now()];
-      // Nobody promises more than this of a clock that others set.
+      // A generous tolerance, because the system clock may be adjusted.
       expect(now).toBeGreaterThan(earliest - 1_000);
       expect(now).toBeLessThan(latest + 1_000);
     });

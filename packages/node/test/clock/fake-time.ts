@@ -1,31 +1,31 @@
 import type { Prng } from "@touchmark/core";
-import type { TimeSources } from "../../src/clock/wall-edge.ts";
+import type { TimeSources } from "../../src/clock/clock.ts";
 
 export const MS = 1_000_000n;
 export const SECOND = 1_000n * MS;
 const START = 1_780_000_000_000n * MS + 345_678n;
 
-/** A machine whose time passes as a test says; a call to it takes some nanoseconds too. */
+/** Time sources that a test controls. Each reading also takes a random number of nanoseconds. */
 export class FakeTime implements TimeSources {
-  /** Since the machine was started, the time in which it slept included. */
+  /** Time since boot, including sleep. */
   elapsed = 0n;
   private slept = 0n;
-  /** By how much the wall clock is wrong. */
-  wrong = 0n;
-  /** Parts of a million by which the wall clock is faster than the monotonic one. */
+  /** The error of the wall clock. */
+  wallError = 0n;
+  /** How much faster the wall clock runs than the monotonic clock, in parts per million. */
   drift = 0n;
   private driftedAt = 0n;
   private drifted = 0n;
   private readonly prng: Prng;
-  private readonly callMost: number;
+  private readonly callNanosMax: number;
 
-  constructor(prng: Prng, callMost = 2_000) {
+  constructor(prng: Prng, callNanosMax = 2_000) {
     this.prng = prng;
-    this.callMost = callMost;
+    this.callNanosMax = callNanosMax;
   }
 
-  /** What a perfect wall clock says. */
-  get truth(): bigint {
+  /** The time on a perfect wall clock. */
+  get trueTime(): bigint {
     return START + this.elapsed + this.drifted;
   }
 
@@ -42,7 +42,7 @@ export class FakeTime implements TimeSources {
   }
 
   private call(): void {
-    this.pass(BigInt(this.prng.between(20, this.callMost)));
+    this.pass(BigInt(this.prng.between(20, this.callNanosMax)));
   }
 
   monotonic = (): bigint => {
@@ -52,7 +52,7 @@ export class FakeTime implements TimeSources {
 
   wall = (): number => {
     this.call();
-    return Number((this.truth + this.wrong) / MS);
+    return Number((this.trueTime + this.wallError) / MS);
   };
 
   uptime = (): number => Number(this.elapsed / (10n * MS)) / 100;

@@ -1,13 +1,13 @@
 import { Prng } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { NodeClock } from "../../src/clock/node-clock.ts";
+import { NodeClock } from "../../src/clock/clock.ts";
 import { processClock } from "../consensus/fakes.ts";
 import { clockSuite } from "./clock-suite.ts";
 import { FakeTime, MS, SECOND } from "./fake-time.ts";
 
 const CHECK = 10n * SECOND;
 const HOUR = 3_600n * SECOND;
-const silent = { jumped: () => undefined, stoodStill: () => undefined };
+const silent = { jumped: () => undefined, suspended: () => undefined };
 
 const opened: NodeClock[] = [];
 afterEach(() => {
@@ -15,55 +15,55 @@ afterEach(() => {
   for (const clock of opened.splice(0)) clock.close();
 });
 
-interface Noticed {
+interface ClockEvents {
   readonly jumps: bigint[];
-  readonly stills: bigint[];
+  readonly suspensions: bigint[];
 }
 
-function openOn(time: FakeTime): { clock: NodeClock; noticed: Noticed } {
-  const noticed: Noticed = { jumps: [], stills: [] };
+function openOn(time: FakeTime): { clock: NodeClock; events: ClockEvents } {
+  const events: ClockEvents = { jumps: [], suspensions: [] };
   const listener = {
-    jumped: (by: bigint) => noticed.jumps.push(by),
-    stoodStill: (nanos: bigint) => noticed.stills.push(nanos),
+    jumped: (by: bigint) => events.jumps.push(by),
+    suspended: (nanos: bigint) => events.suspensions.push(nanos),
   };
   const clock = NodeClock.start(listener, 0n, time);
   opened.push(clock);
-  return { clock, noticed };
+  return { clock, events };
 }
 
-function size(value: bigint): bigint {
+function abs(value: bigint): bigint {
   return value < 0n ? -value : value;
 }
 
-clockSuite("a node's clock", () => {
+clockSuite("NodeClock", () => {
   const clock = NodeClock.start(silent);
   opened.push(clock);
   return clock;
 });
-clockSuite("the clock of tests", () => processClock);
+clockSuite("the test clock", () => processClock);
 
-test("N-20 starts at wall time, to a fraction of a microsecond though wall time has only milliseconds", () => {
+test("N-20 starts within a microsecond of wall time although the wall clock has millisecond resolution", () => {
   for (let seed = 0; seed < 10; seed++) {
     const time = new FakeTime(new Prng(seed), 60);
     const { clock } = openOn(time);
-    expect(size(clock.now() - time.truth)).toBeLessThan(500n);
+    expect(abs(clock.now() - time.trueTime)).toBeLessThan(500n);
   }
 });
 
-test("N-20 a machine whose clock stands before the chain's beginning gets that time, it passes, and it is told", () => {
+test("N-20 starts at the chain's time if the wall clock is earlier, and reports the difference", () => {
   const time = new FakeTime(new Prng(1), 60);
   const jumps: bigint[] = [];
-  const beginning = time.truth + HOUR;
-  const clock = NodeClock.start({ ...silent, jumped: (by) => jumps.push(by) }, beginning, time);
+  const genesisTime = time.trueTime + HOUR;
+  const clock = NodeClock.start({ ...silent, jumped: (by) => jumps.push(by) }, genesisTime, time);
   opened.push(clock);
-  expect(size(clock.now() - beginning)).toBeLessThan(SECOND);
+  expect(abs(clock.now() - genesisTime)).toBeLessThan(SECOND);
   time.pass(CHECK);
   clock.check();
-  expect(jumps.map((by) => size(by + HOUR) < SECOND)).toEqual([true]);
-  expect(size(clock.now() - beginning - CHECK)).toBeLessThan(SECOND);
+  expect(jumps.map((by) => abs(by + HOUR) < SECOND)).toEqual([true]);
+  expect(abs(clock.now() - genesisTime - CHECK)).toBeLessThan(SECOND);
 });
 
-test("N-20 starts and stays at wall time on a machine that is interrupted all the time", () => {
+test("N-20 stays at wall time on a host with frequent interruptions", () => {
   for (let seed = 0; seed < 10; seed++) {
     const prng = new Prng(seed);
     const time = new FakeTime(prng);
@@ -74,100 +74,100 @@ test("N-20 starts and stays at wall time on a machine that is interrupted all th
     const clock = NodeClock.start(silent, 0n, { monotonic: time.monotonic, uptime: time.uptime, wall });
     opened.push(clock);
     for (let i = 0; i < 5; i++) {
-      expect(size(clock.now() - time.truth)).toBeLessThan(5_000n);
+      expect(abs(clock.now() - time.trueTime)).toBeLessThan(5_000n);
       time.pass(CHECK);
       clock.check();
     }
   }
 });
 
-test("N-20 a wall clock that is set doesn't move it, and is told", () => {
+test("N-20 ignores and reports a step of the wall clock", () => {
   for (const by of [-HOUR, HOUR, 200n * MS, -200n * MS]) {
     const time = new FakeTime(new Prng(1));
-    const { clock, noticed } = openOn(time);
-    time.wrong += by;
+    const { clock, events } = openOn(time);
+    time.wallError += by;
     time.pass(CHECK);
     clock.check();
-    expect(size(clock.now() - time.truth)).toBeLessThan(10_000n);
-    expect(noticed.jumps.length).toBe(1);
-    expect(size((noticed.jumps[0] ?? 0n) - by)).toBeLessThan(10_000n);
+    expect(abs(clock.now() - time.trueTime)).toBeLessThan(10_000n);
+    expect(events.jumps.length).toBe(1);
+    expect(abs((events.jumps[0] ?? 0n) - by)).toBeLessThan(10_000n);
     time.pass(CHECK);
     clock.check();
-    expect(noticed.jumps.length).toBe(1);
-    // Set back to where it was.
-    time.wrong = 0n;
+    expect(events.jumps.length).toBe(1);
+    // Undo the step.
+    time.wallError = 0n;
     time.pass(CHECK);
     clock.check();
-    expect(noticed.jumps.length).toBe(2);
-    expect(size(clock.now() - time.truth)).toBeLessThan(20_000n);
-    expect(noticed.stills).toEqual([]);
+    expect(events.jumps.length).toBe(2);
+    expect(abs(clock.now() - time.trueTime)).toBeLessThan(20_000n);
+    expect(events.suspensions).toEqual([]);
   }
 });
 
-test("N-20 what wall time is ahead or behind is made up for, slowly", () => {
+test("N-20 slews towards wall time at a limited rate", () => {
   for (const by of [4n * MS, -4n * MS, 50n * MS, -50n * MS]) {
     const time = new FakeTime(new Prng(2));
-    const { clock, noticed } = openOn(time);
-    time.wrong = by;
+    const { clock, events } = openOn(time);
+    time.wallError = by;
     let checks = 0;
-    for (; size(clock.now() - time.truth - by) > 100_000n && checks < 20; checks++) {
+    for (; abs(clock.now() - time.trueTime - by) > 100_000n && checks < 20; checks++) {
       time.pass(CHECK);
       clock.check();
     }
-    // Half a millisecond a second: five in ten seconds, from the first check on.
-    expect(checks).toBe(size(by) === 4n * MS ? 2 : 11);
+    // 0.5 ms per second is 5 ms per check, starting with the first check.
+    expect(checks).toBe(abs(by) === 4n * MS ? 2 : 11);
     for (let i = 0; i < 3; i++) {
       time.pass(CHECK);
       clock.check();
-      expect(size(clock.now() - time.truth - by)).toBeLessThan(100_000n);
+      expect(abs(clock.now() - time.trueTime - by)).toBeLessThan(100_000n);
     }
-    expect(noticed).toEqual({ jumps: [], stills: [] });
+    expect(events).toEqual({ jumps: [], suspensions: [] });
   }
 });
 
-test("N-20 what is made up for ends where it is made up for, however late the next look is", () => {
+test("N-20 stops slewing once the gap is closed, even if the next check is late", () => {
   const time = new FakeTime(new Prng(8));
   const { clock } = openOn(time);
-  time.wrong = 4n * MS;
+  time.wallError = 4n * MS;
   time.pass(CHECK);
   clock.check();
   time.pass(20n * CHECK);
-  expect(size(clock.now() - time.truth - 4n * MS)).toBeLessThan(10_000n);
+  expect(abs(clock.now() - time.trueTime - 4n * MS)).toBeLessThan(10_000n);
 });
 
-test("N-21 a machine that slept is told, and its clock is right again, never earlier", () => {
+test("N-21 reports a host suspension and jumps forward to the correct time", () => {
   const time = new FakeTime(new Prng(3));
-  const { clock, noticed } = openOn(time);
+  const { clock, events } = openOn(time);
   const before = clock.now();
   time.sleep(HOUR);
   time.pass(CHECK);
   clock.check();
-  expect(size(clock.now() - time.truth)).toBeLessThan(10_000n);
+  expect(abs(clock.now() - time.trueTime)).toBeLessThan(10_000n);
   expect(clock.now() - before).toBeGreaterThan(HOUR);
-  expect(noticed.jumps).toEqual([]);
-  expect(noticed.stills.length).toBe(1);
-  expect(size((noticed.stills[0] ?? 0n) - HOUR)).toBeLessThan(20n * MS);
-  // Set back by an hour while it slept: that hour isn't believed.
+  expect(events.jumps).toEqual([]);
+  expect(events.suspensions.length).toBe(1);
+  expect(abs((events.suspensions[0] ?? 0n) - HOUR)).toBeLessThan(20n * MS);
+  // A step back by an hour during the suspension is ignored.
   time.sleep(HOUR);
-  time.wrong = -HOUR;
+  time.wallError = -HOUR;
   time.pass(CHECK);
   clock.check();
-  expect(size(clock.now() - time.truth)).toBeLessThan(20n * MS);
-  expect(noticed.jumps.length).toBe(1);
+  expect(abs(clock.now() - time.trueTime)).toBeLessThan(20n * MS);
+  expect(events.jumps.length).toBe(1);
 });
 
-test("N-21 a process that was stopped is told for how long, and its clock has gone on", () => {
+test("N-21 reports how long the process was paused, and keeps the correct time", () => {
   const time = new FakeTime(new Prng(4));
-  const { clock, noticed } = openOn(time);
+  const { clock, events } = openOn(time);
   time.pass(CHECK + 30n * SECOND);
   clock.check();
-  expect(noticed.stills.length).toBe(1);
-  expect(size((noticed.stills[0] ?? 0n) - 30n * SECOND)).toBeLessThan(5n * MS);
-  expect(noticed.jumps).toEqual([]);
-  expect(size(clock.now() - time.truth)).toBeLessThan(10_000n);
+  expect(events.suspensions.length).toBe(1);
+  expect(abs((events.suspensions[0] ?? 0n) - 30n * SECOND)).toBeLessThan(5n * MS);
+  expect(events.jumps).toEqual([]);
+  expect(abs(clock.now() - time.trueTime)).toBeLessThan(10_000n);
 });
 
-test("N-20 where wall time has no edges, it starts within a millisecond of it, and still notices that it is set", () => {
+test("N-20 with a coarse wall clock, starts close to wall time and still detects steps", () => {
   const time = new FakeTime(new Prng(5));
   const coarse = {
     monotonic: time.monotonic,
@@ -177,27 +177,27 @@ test("N-20 where wall time has no edges, it starts within a millisecond of it, a
   const jumps: bigint[] = [];
   const clock = NodeClock.start({ ...silent, jumped: (by) => jumps.push(by) }, 0n, coarse);
   opened.push(clock);
-  expect(size(clock.now() - time.truth)).toBeLessThan(20n * MS);
-  time.wrong = HOUR;
+  expect(abs(clock.now() - time.trueTime)).toBeLessThan(20n * MS);
+  time.wallError = HOUR;
   time.pass(CHECK);
   clock.check();
   expect(jumps.length).toBe(1);
-  expect(size(clock.now() - time.truth)).toBeLessThan(20n * MS);
+  expect(abs(clock.now() - time.trueTime)).toBeLessThan(20n * MS);
 });
 
-test("N-20 is never back and never faster or slower than it may be, whatever is done to the machine", () => {
+test("N-20 stays monotonic and within the slew limit under random drift, steps and suspensions", () => {
   for (let seed = 0; seed < 40; seed++) {
     const prng = new Prng(seed);
     const time = new FakeTime(prng, 500);
     const { clock } = openOn(time);
     let [last, lastElapsed, hasSlept] = [clock.now(), time.elapsed, false];
     for (let step = 0; step < 60; step++) {
-      const drawn = prng.below(10);
-      if (drawn < 4) time.pass(BigInt(prng.below(2_000_000_000)));
-      else if (drawn < 6) time.pass(BigInt(prng.below(5_000)));
-      else if (drawn === 6) time.wrong += BigInt(prng.between(0, 200_000_000)) - 100n * MS;
-      else if (drawn === 7) time.wrong += (BigInt(prng.below(7_200)) - 3_600n) * SECOND;
-      else if (drawn === 8) time.drift = BigInt(prng.below(600)) - 300n;
+      const choice = prng.below(10);
+      if (choice < 4) time.pass(BigInt(prng.below(2_000_000_000)));
+      else if (choice < 6) time.pass(BigInt(prng.below(5_000)));
+      else if (choice === 6) time.wallError += BigInt(prng.between(0, 200_000_000)) - 100n * MS;
+      else if (choice === 7) time.wallError += (BigInt(prng.below(7_200)) - 3_600n) * SECOND;
+      else if (choice === 8) time.drift = BigInt(prng.below(600)) - 300n;
       else if (prng.chance(0.2)) {
         time.sleep(BigInt(prng.below(7_200)) * SECOND);
         hasSlept = true;
@@ -207,15 +207,16 @@ test("N-20 is never back and never faster or slower than it may be, whatever is 
       const passed = now - last;
       const elapsed = time.elapsed - lastElapsed;
       expect(passed >= 0n, `seed ${seed}, step ${step}`).toBe(true);
-      // Two readings of the machine, and what they rounded, lie in between.
-      const most = elapsed / 2_000n + 1_002n;
-      if (!hasSlept) expect(size(passed - elapsed), `seed ${seed}, step ${step}`).toBeLessThanOrEqual(most);
+      // Allows for the time and rounding of two readings.
+      const tolerance = elapsed / 2_000n + 1_002n;
+      if (!hasSlept)
+        expect(abs(passed - elapsed), `seed ${seed}, step ${step}`).toBeLessThanOrEqual(tolerance);
       [last, lastElapsed] = [now, time.elapsed];
     }
   }
 });
 
-test("N-20 stands still where the machine's own clock goes back, until that has caught up", () => {
+test("N-20 holds still while the monotonic clock has gone backwards", () => {
   const time = new FakeTime(new Prng(7));
   let back = 0n;
   const sources = { monotonic: () => time.monotonic() - back, wall: time.wall, uptime: time.uptime };
@@ -228,17 +229,17 @@ test("N-20 stands still where the machine's own clock goes back, until that has 
   expect(clock.now() - before).toBeGreaterThan(MS / 2n);
 });
 
-test("N-20 looks at the wall clock every ten seconds until it is closed", () => {
+test("N-20 checks the wall clock every ten seconds until it is closed", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const time = new FakeTime(new Prng(6));
-  const { clock, noticed } = openOn(time);
-  time.wrong = HOUR;
+  const { clock, events } = openOn(time);
+  time.wallError = HOUR;
   vi.advanceTimersByTime(9_999);
-  expect(noticed.jumps).toEqual([]);
+  expect(events.jumps).toEqual([]);
   vi.advanceTimersByTime(1);
-  expect(noticed.jumps.length).toBe(1);
+  expect(events.jumps.length).toBe(1);
   clock.close();
-  time.wrong = 0n;
+  time.wallError = 0n;
   vi.advanceTimersByTime(100_000);
-  expect(noticed.jumps.length).toBe(1);
+  expect(events.jumps.length).toBe(1);
 });

@@ -1,12 +1,12 @@
 import type {
   ArchivedBlock,
   Block,
-  DurableRecord,
   FinalityCertificate,
-  LogRecord,
   PeerKey,
-  TransactionFacts,
+  TransactionMetadata,
   ValidatorKey,
+  WalEntry,
+  WalRecord,
 } from "@touchmark/consensus";
 import {
   bytesToKey,
@@ -20,29 +20,31 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { Clock } from "../../src/clock/clock.ts";
-import type { ContentPort, ExecutedReport, ExecutorPort, LogPort } from "../../src/consensus/ports.ts";
+import type { ExecutedReport, ExecutorPort, MempoolPort, WalPort } from "../../src/consensus/ports.ts";
 
-const WALL = 1_000_000n;
+const NANOS_PER_MS = 1_000_000n;
 
-/** The machine's time; monotonic is enough where all nodes are in one process. */
+/** A monotonic clock, which is enough when all nodes run in one process. */
 export const processClock: Clock = {
   now: () =>
-    Nanos.of(BigInt(Math.round(performance.timeOrigin)) * WALL + BigInt(Math.round(performance.now() * 1e6))),
+    Nanos.of(
+      BigInt(Math.round(performance.timeOrigin)) * NANOS_PER_MS + BigInt(Math.round(performance.now() * 1e6)),
+    ),
 };
 
-/** A log in memory that is durable a turn later; what isn't durable yet is lost in a crash. */
-export class MemoryLog implements LogPort {
-  readonly durable: DurableRecord[];
-  private pending: DurableRecord[] = [];
+/** An in-memory WAL. Records become durable in the next event loop iteration, and a crash loses the rest. */
+export class MemoryWal implements WalPort {
+  readonly durable: WalRecord[];
+  private pending: WalRecord[] = [];
   private waiting: (() => void)[] = [];
   private base = 0;
   private isCrashed = false;
 
-  constructor(found: readonly DurableRecord[] = []) {
-    this.durable = [...found];
+  constructor(records: readonly WalRecord[] = []) {
+    this.durable = [...records];
   }
 
-  append(record: DurableRecord): number {
+  append(record: WalRecord): number {
     this.pending.push(record);
     this.schedule();
     return this.base + this.durable.length + this.pending.length - 1;
@@ -53,9 +55,9 @@ export class MemoryLog implements LogPort {
     this.schedule();
   }
 
-  truncateBefore(place: number): void {
-    this.durable.splice(0, place - this.base);
-    this.base = Math.max(this.base, place);
+  truncateBefore(position: number): void {
+    this.durable.splice(0, position - this.base);
+    this.base = Math.max(this.base, position);
   }
 
   crash(): void {
@@ -77,12 +79,12 @@ export class MemoryLog implements LogPort {
   }
 }
 
-/** A state that is the hash of everything executed. */
+/** An executor whose state root is a hash of everything that it has executed. */
 export class HashExecutor implements ExecutorPort {
   readonly roots: Digest[];
   onExecuted: (report: ExecutedReport) => void = () => undefined;
   private readonly validators: readonly ValidatorKey[];
-  private readonly answers = new Map<number, ExecutedReport>();
+  private readonly reports = new Map<number, ExecutedReport>();
 
   constructor(validators: readonly ValidatorKey[], genesisRoot: Digest) {
     this.validators = validators;
@@ -93,19 +95,19 @@ export class HashExecutor implements ExecutorPort {
     return this.roots.length - 1;
   }
 
-  /** It keeps every height. */
-  settled(): void {}
+  /** Never prunes. */
+  allowPruning(): void {}
 
-  execute(block: Block, contents: readonly Uint8Array[]): void {
-    setImmediate(() => this.run(block, contents));
+  execute(block: Block, bodies: readonly Uint8Array[]): void {
+    setImmediate(() => this.run(block, bodies));
   }
 
-  private run({ height, epoch, blockHash }: Block, contents: readonly Uint8Array[]): void {
+  private run({ height, epoch, blockHash }: Block, bodies: readonly Uint8Array[]): void {
     if (height === this.roots.length) {
-      const parts = [this.roots[height - 1] ?? blockHash, blockHash, ...contents];
+      const parts = [this.roots[height - 1] ?? blockHash, blockHash, ...bodies];
       this.roots.push(hashOf(nativeHasher, parts));
       const stateRoot = this.roots[height] ?? blockHash;
-      const nothing = {
+      const defaults = {
         nextTimerDue: undefined,
         nextValidators: undefined,
         joiners: [],
@@ -113,8 +115,8 @@ export class HashExecutor implements ExecutorPort {
         suspended: [],
       };
       const { validators } = this;
-      this.answers.set(height, {
-        ...nothing,
+      this.reports.set(height, {
+        ...defaults,
         height,
         epoch: Epoch.of(epoch),
         stateRoot,
@@ -123,13 +125,13 @@ export class HashExecutor implements ExecutorPort {
         writeMs: 0,
       });
     }
-    const answer = this.answers.get(height);
-    if (answer !== undefined) this.onExecuted(answer);
+    const report = this.reports.get(height);
+    if (report !== undefined) this.onExecuted(report);
   }
 
   adopt({ height }: FinalityCertificate): void {
-    const answer = this.answers.get(height);
-    if (answer !== undefined) setImmediate(() => this.onExecuted(answer));
+    const report = this.reports.get(height);
+    if (report !== undefined) setImmediate(() => this.onExecuted(report));
   }
 
   final(): void {}
@@ -140,7 +142,7 @@ export class HashExecutor implements ExecutorPort {
     setImmediate(run);
   }
 
-  answer(): Promise<readonly Uint8Array[]> {
+  readArchive(): Promise<readonly Uint8Array[]> {
     return Promise.resolve([]);
   }
 
@@ -154,18 +156,18 @@ function hashOf(hasher: Hasher, parts: readonly Uint8Array[]): Digest {
   return toDigest(new Uint8Array(hasher.sha256(bytes)));
 }
 
-/** Contents without verification: what is given to one is given to all of them at once. */
-export class MemoryContent implements ContentPort {
-  readonly held = new Map<string, Uint8Array>();
+/** An in-memory mempool that does not verify transactions. */
+export class FakeMempool implements MempoolPort {
+  readonly stored = new Map<string, Uint8Array>();
   readonly released = new Set<string>();
   onFetch: (txids: readonly Txid[]) => void = () => undefined;
 
-  restore(_records: readonly LogRecord[]): ReadonlySet<string> {
+  restore(_records: readonly WalEntry[]): ReadonlySet<string> {
     return new Set();
   }
 
-  contentOf(txid: Txid): Uint8Array | undefined {
-    return this.held.get(bytesToKey(txid));
+  bodyOf(txid: Txid): Uint8Array | undefined {
+    return this.stored.get(bytesToKey(txid));
   }
 
   fetch(txids: readonly Txid[], _from: readonly PeerKey[]): void {
@@ -179,7 +181,7 @@ export class MemoryContent implements ContentPort {
   dropped(_refs: readonly number[]): void {}
 }
 
-export function factsOf(bytes: Uint8Array, validUntil: Nanos): TransactionFacts {
+export function metadataOf(bytes: Uint8Array, validUntil: Nanos): TransactionMetadata {
   return {
     txid: toTxid(nativeHasher.sha256(bytes)),
     sender: new Uint8Array(32),

@@ -1,10 +1,10 @@
 import {
-  type DurableRecord,
   defaultParams,
   isValidatorKey,
   type PeerKey,
   type ReplicaConfig,
   type ValidatorKey,
+  type WalRecord,
 } from "@touchmark/consensus";
 import {
   bytesToHex,
@@ -20,31 +20,31 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test } from "vitest";
-import { Loop } from "../../src/consensus/loop.ts";
-import { factsOf, HashExecutor, MemoryContent, MemoryLog, processClock } from "./fakes.ts";
+import { ConsensusLoop } from "../../src/consensus/loop.ts";
+import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
 
 const N = 4;
 const ROOT = toDigest(new Uint8Array(32).fill(1));
 const GENESIS = toDigest(new Uint8Array(32).fill(2));
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 
-/** All that clients have given to anybody. */
-const given = new Map<string, { readonly bytes: Uint8Array; readonly validUntil: Nanos }>();
+/** Every submitted transaction, so that validators can fetch the bodies that they miss. */
+const submitted = new Map<string, { readonly bytes: Uint8Array; readonly validUntil: Nanos }>();
 
-/** One validator: a loop on a log in memory, whose frames go straight to the others. */
-class Seat {
+/** A consensus loop with an in-memory WAL, whose frames go directly to the other validators. */
+class TestValidator {
   readonly key: ValidatorKey;
   readonly config: ReplicaConfig;
   readonly executor: HashExecutor;
-  readonly content = new MemoryContent();
+  readonly mempool = new FakeMempool();
   readonly blocks = new Map<number, string>();
   readonly halts: string[] = [];
-  readonly refusals: string[] = [];
+  readonly rejections: string[] = [];
   readonly faults: string[] = [];
-  others: readonly Seat[] = [];
+  others: readonly TestValidator[] = [];
   final = 0;
-  log = new MemoryLog();
-  loop: Loop;
+  wal = new MemoryWal();
+  loop: ConsensusLoop;
   private refs = 0;
 
   constructor(key: ValidatorKey, config: ReplicaConfig) {
@@ -54,17 +54,17 @@ class Seat {
     this.loop = this.createLoop();
   }
 
-  private createLoop(): Loop {
-    const loop = new Loop(this.config, this.key, {
+  private createLoop(): ConsensusLoop {
+    const loop = new ConsensusLoop(this.config, this.key, {
       clock: processClock,
-      log: this.log,
+      wal: this.wal,
       executor: this.executor,
-      content: this.content,
+      mempool: this.mempool,
       peers: { send: (to, bytes) => this.send(to, bytes) },
       verifier: nativeVerifier,
-      heavy: { message: () => Promise.resolve(undefined) },
+      verifierPool: { verifyMessage: () => Promise.resolve(undefined) },
       listener: {
-        fact: () => undefined,
+        event: () => undefined,
         pong: () => undefined,
         sighted: () => undefined,
         delivered: ({ height, blockHash }) => this.blocks.set(height, bytesToHex(blockHash)),
@@ -72,17 +72,17 @@ class Seat {
         final: (height) => {
           this.final = Math.max(this.final, height);
         },
-        refused: (_from, code) => this.refusals.push(code),
+        rejected: (_from, code) => this.rejections.push(code),
         fault: (_from, fault) => this.faults.push(fault),
         evidence: () => undefined,
-        unsigned: (error) => this.halts.push(error.code),
+        signerFailed: (error) => this.halts.push(error.code),
         halted: (diagnosis) => this.halts.push(diagnosis),
       },
     });
-    this.content.onFetch = (txids) => {
+    this.mempool.onFetch = (txids) => {
       for (const txid of txids) {
-        const known = given.get(bytesToKey(txid));
-        if (known !== undefined) this.give(known.bytes, known.validUntil);
+        const known = submitted.get(bytesToKey(txid));
+        if (known !== undefined) this.receiveTransaction(known.bytes, known.validUntil);
       }
     };
     this.executor.onExecuted = (report) => loop.executed(report);
@@ -90,37 +90,37 @@ class Seat {
   }
 
   private send(to: PeerKey, bytes: Uint8Array): void {
-    const seat = this.others.find((it) => compareBytes(it.key, to) === 0);
-    setImmediate(() => seat?.loop.receive(this.key, bytes));
+    const validator = this.others.find((it) => compareBytes(it.key, to) === 0);
+    setImmediate(() => validator?.loop.receive(this.key, bytes));
   }
 
-  start(records: readonly DurableRecord[] = []): void {
+  start(records: readonly WalRecord[] = []): void {
     this.loop.start({ records, stateHeight: Height.of(this.executor.height), observeOnly: false });
   }
 
-  /** What isn't durable is gone; the state is as far as it was. */
-  crash(): readonly DurableRecord[] {
+  /** Loses the records that are not durable, and keeps the executed state. */
+  crash(): readonly WalRecord[] {
     this.loop.stop();
-    this.log.crash();
-    const records = [...this.log.durable];
-    this.log = new MemoryLog(records);
+    this.wal.crash();
+    const records = [...this.wal.durable];
+    this.wal = new MemoryWal(records);
     this.loop = this.createLoop();
     return records;
   }
 
-  give(bytes: Uint8Array, validUntil: Nanos): void {
-    const facts = factsOf(bytes, validUntil);
-    given.set(bytesToKey(facts.txid), { bytes, validUntil });
-    this.content.held.set(bytesToKey(facts.txid), bytes);
+  receiveTransaction(bytes: Uint8Array, validUntil: Nanos): void {
+    const metadata = metadataOf(bytes, validUntil);
+    submitted.set(bytesToKey(metadata.txid), { bytes, validUntil });
+    this.mempool.stored.set(bytesToKey(metadata.txid), bytes);
     const ref = this.refs++;
     this.loop.step({ kind: "arrived", refs: [ref] });
-    this.loop.step({ kind: "checked", contents: [{ ref, transaction: facts }] });
+    this.loop.step({ kind: "checked", bodies: [{ ref, transaction: metadata }] });
   }
 }
 
-let seats: readonly Seat[] = [];
+let validators: readonly TestValidator[] = [];
 
-function createSeats(): readonly Seat[] {
+function createValidators(): readonly TestValidator[] {
   const signers = Array.from({ length: N }, (_, i) =>
     nativeSigner(toSecretKey("ed25519", new Uint8Array(32).fill(i + 1))),
   );
@@ -135,21 +135,21 @@ function createSeats(): readonly Seat[] {
     validators: keys,
   };
   const chain = { chainId: "loop-test", hasher: nativeHasher };
-  const made = keys.map((key) => {
+  const created = keys.map((key) => {
     const signer = must(
       signers.find((it) => compareBytes(it.publicKey, key) === 0),
       "signer",
     );
-    return new Seat(key, { chain, params: defaultParams(N), genesis, signer });
+    return new TestValidator(key, { chain, params: defaultParams(N), genesis, signer });
   });
-  for (const seat of made) seat.others = made.filter((it) => it !== seat);
-  return made;
+  for (const validator of created) validator.others = created.filter((it) => it !== validator);
+  return created;
 }
 
 async function until(condition: () => boolean): Promise<void> {
-  const end = performance.now() + PATIENCE_MS;
+  const end = performance.now() + TIMEOUT_MS;
   while (!condition()) {
-    if (performance.now() > end) throw new Error("it didn't come about");
+    if (performance.now() > end) throw new Error("timed out waiting for the condition");
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
 }
@@ -158,73 +158,75 @@ function submit(count: number, name: string): void {
   for (let i = 0; i < count; i++) {
     const bytes = utf8ToBytes(`${name} ${i}`);
     const validUntil = Nanos.of(processClock.now() + 60n * SECOND);
-    for (const seat of seats) seat.give(bytes, validUntil);
+    for (const validator of validators) validator.receiveTransaction(bytes, validUntil);
   }
 }
 
 afterEach(() => {
-  for (const seat of seats) seat.loop.stop();
+  for (const validator of validators) validator.loop.stop();
 });
 
-test("N-1 four loops on a real clock deliver one order, execute to one state, and say that it is final", async () => {
-  seats = createSeats();
-  for (const seat of seats) seat.start();
+test("N-1 four loops on a real clock deliver the same blocks, reach the same state and finalise it", async () => {
+  validators = createValidators();
+  for (const validator of validators) validator.start();
   submit(50, "t");
-  const executed = () => Math.min(...seats.map((it) => it.executor.height));
-  await until(() => executed() > 0 && seats.every((it) => it.content.released.size >= 0 && it.final > 0));
+  const executed = () => Math.min(...validators.map((it) => it.executor.height));
+  await until(
+    () => executed() > 0 && validators.every((it) => it.mempool.released.size >= 0 && it.final > 0),
+  );
   submit(50, "u");
   const before = executed();
-  await until(() => executed() > before && new Set(seats.map((it) => it.executor.height)).size === 1);
+  await until(() => executed() > before && new Set(validators.map((it) => it.executor.height)).size === 1);
   const height = executed();
-  const [first] = seats;
-  for (const seat of seats) {
-    expect(seat.halts).toEqual([]);
-    expect(seat.refusals).toEqual([]);
-    expect(bytesToHex(must(seat.executor.roots[height], "root"))).toBe(
+  const [first] = validators;
+  for (const validator of validators) {
+    expect(validator.halts).toEqual([]);
+    expect(validator.rejections).toEqual([]);
+    expect(bytesToHex(must(validator.executor.roots[height], "root"))).toBe(
       bytesToHex(must(first?.executor.roots[height], "root")),
     );
-    for (const [at, hash] of seat.blocks) expect(hash).toBe(first?.blocks.get(at) ?? hash);
+    for (const [at, hash] of validator.blocks) expect(hash).toBe(first?.blocks.get(at) ?? hash);
   }
 });
 
-test("N-1, P-7 a loop that crashes goes on from its log, and the others never stop", async () => {
-  seats = createSeats();
-  for (const seat of seats) seat.start();
+test("N-1, P-7 a crashed loop recovers from its WAL while the others keep running", async () => {
+  validators = createValidators();
+  for (const validator of validators) validator.start();
   submit(20, "a");
-  await until(() => seats.every((it) => it.final > 0));
-  const last = must(seats[N - 1], "the last seat");
+  await until(() => validators.every((it) => it.final > 0));
+  const last = must(validators[N - 1], "the last validator");
   const records = last.crash();
   expect(records.length).toBeGreaterThan(0);
-  const before = Math.max(...seats.map((it) => it.final));
+  const before = Math.max(...validators.map((it) => it.final));
   submit(20, "b");
-  await until(() => seats.slice(0, N - 1).every((it) => it.final > before));
+  await until(() => validators.slice(0, N - 1).every((it) => it.final > before));
   last.start(records);
   submit(20, "c");
-  const height = Math.max(...seats.map((it) => it.final));
+  const height = Math.max(...validators.map((it) => it.final));
   await until(() => last.final > height && last.executor.height > height);
   expect(last.halts).toEqual([]);
-  const common = Math.min(...seats.map((it) => it.executor.height));
-  const roots = new Set(seats.map((it) => bytesToHex(must(it.executor.roots[common], "root"))));
+  const common = Math.min(...validators.map((it) => it.executor.height));
+  const roots = new Set(validators.map((it) => bytesToHex(must(it.executor.roots[common], "root"))));
   expect(roots.size).toBe(1);
 });
 
-test("N-2, M-2 what doesn't decode, and what isn't signed by whom it names, never reaches the replica", () => {
-  seats = createSeats();
-  const [seat, other] = seats;
-  seat?.start();
-  if (seat === undefined || other === undefined) throw new Error("two seats");
-  seat.loop.receive(other.key, utf8ToBytes("hello"));
-  expect(seat.refusals.length).toBe(1);
-  expect(seat.faults).toEqual(["MALFORMED"]);
+test("N-2, M-2 a frame that does not decode is rejected and penalised before it reaches the replica", () => {
+  validators = createValidators();
+  const [validator, other] = validators;
+  validator?.start();
+  if (validator === undefined || other === undefined) throw new Error("expected two validators");
+  validator.loop.receive(other.key, utf8ToBytes("hello"));
+  expect(validator.rejections.length).toBe(1);
+  expect(validator.faults).toEqual(["MALFORMED"]);
 });
 
-test("N-56 a message of a kind that only a newer version knows is let by, and nobody's fault", () => {
-  seats = createSeats();
-  const [seat, other] = seats;
-  seat?.start();
-  if (seat === undefined || other === undefined) throw new Error("two seats");
-  // MessagePack: a list of the kind's number and one field.
-  seat.loop.receive(other.key, Uint8Array.of(0x92, 0x7f, 0x01));
-  expect(seat.refusals).toEqual(["CODEC_UNKNOWN_KIND"]);
-  expect(seat.faults).toEqual([]);
+test("N-56 a message of an unknown kind is rejected without penalising the sender", () => {
+  validators = createValidators();
+  const [validator, other] = validators;
+  validator?.start();
+  if (validator === undefined || other === undefined) throw new Error("expected two validators");
+  // MessagePack: an array of the kind number and one field.
+  validator.loop.receive(other.key, Uint8Array.of(0x92, 0x7f, 0x01));
+  expect(validator.rejections).toEqual(["CODEC_UNKNOWN_KIND"]);
+  expect(validator.faults).toEqual([]);
 });

@@ -2,19 +2,19 @@ import { cpSync, readdirSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { must, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { expectedRoots, heightOf, killOverAndOver, runAndKill } from "./crash.ts";
+import { expectedRoots, heightOf, killRepeatedly, runAndKill } from "./crash.ts";
 import { temporaryDirectory } from "./threads.ts";
 
-/** Each start of a process takes a second. */
+/** Each process takes about a second to start. */
 const TIMEOUT_MS = 90_000;
 
-test("N-40 an executor that is killed over and over ends where one ends that never was", {
+test("N-40 an executor that is killed repeatedly reaches the same state as an uninterrupted one", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  await killOverAndOver(join(temporaryDirectory(), "chain"), new Prng(11), 5);
+  await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(11), 5);
 });
 
-test("N-40 a folder whose log ends anywhere is at some height, with its root", {
+test("N-40 a database whose LevelDB log is cut at any point opens at some height with the correct root", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const path = join(temporaryDirectory(), "chain");
@@ -22,7 +22,7 @@ test("N-40 a folder whose log ends anywhere is at some height, with its root", {
   const roots = expectedRoots();
   const log = must(
     readdirSync(path).find((it) => it.endsWith(".log")),
-    "the log",
+    "LevelDB's log file",
   );
   const prng = new Prng(12);
   const seen = new Set<number>();

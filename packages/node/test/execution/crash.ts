@@ -4,14 +4,14 @@ import { fileURLToPath } from "node:url";
 import { bytesToHex, Height, must, type Prng } from "@touchmark/core";
 import { expect, onTestFinished } from "vitest";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
-import { genesisOf, history, rootsInMemory } from "./world.ts";
+import { genesisOf, history, rootsInMemory } from "./test-chain.ts";
 
 export const CRASH_HEIGHTS = 250;
 export const CRASH_PER_BLOCK = 20;
 
 const WRITER = fileURLToPath(new URL("./chain-writer.ts", import.meta.url));
 
-/** The roots of the history that nobody interrupts, by height. */
+/** The state roots of an uninterrupted run, by height. */
 export function expectedRoots(): readonly string[] {
   const genesis = genesisOf();
   return ["", ...rootsInMemory(genesis, [...history(genesis, CRASH_HEIGHTS, CRASH_PER_BLOCK)])];
@@ -20,21 +20,21 @@ export function expectedRoots(): readonly string[] {
 interface Run {
   readonly path: string;
   readonly from: number;
-  /** It is killed when it has said so many heights, and so many milliseconds have passed. */
+  /** The writer is killed `delayMs` after it has printed this many heights. */
   readonly heights: number;
-  readonly moment?: number;
-  readonly keeps?: number;
+  readonly delayMs?: number;
+  readonly retained?: number;
 }
 
-/** Runs the writer, and gives what it said. */
+/** Runs the writer and returns its output lines. */
 export async function runAndKill({
   path,
   from,
   heights,
-  moment = 0,
-  keeps,
+  delayMs = 0,
+  retained,
 }: Run): Promise<readonly string[]> {
-  const args = [WRITER, path, `${from}`, ...(keeps === undefined ? [] : [`${keeps}`])];
+  const args = [WRITER, path, `${from}`, ...(retained === undefined ? [] : [`${retained}`])];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => {
     child.kill("SIGKILL");
@@ -42,18 +42,18 @@ export async function runAndKill({
   let text = "";
   child.stdout.on("data", (data: Buffer) => {
     text += data.toString();
-    if (text.split("\n").length > heights) setTimeout(() => child.kill("SIGKILL"), moment);
+    if (text.split("\n").length > heights) setTimeout(() => child.kill("SIGKILL"), delayMs);
   });
-  let complaint = "";
+  let stderr = "";
   child.stderr.on("data", (data: Buffer) => {
-    complaint += data.toString();
+    stderr += data.toString();
   });
   const [code, signal]: unknown[] = await once(child, "close");
-  if (code !== 0 && signal !== "SIGKILL") throw new Error(`the writer ended with ${code}: ${complaint}`);
+  if (code !== 0 && signal !== "SIGKILL") throw new Error(`the writer exited with code ${code}: ${stderr}`);
   return text.split("\n").slice(0, -1);
 }
 
-/** The height that the folder is at: its root is the one of that height. */
+/** Returns the database's height, after checking its root. */
 export async function heightOf(path: string, roots: readonly string[], archived = 0): Promise<number> {
   const { store } = await BlockExecutor.open({ path, genesis: genesisOf(), sync: false });
   try {
@@ -61,7 +61,7 @@ export async function heightOf(path: string, roots: readonly string[], archived 
     if (height === 0) return 0;
     expect(bytesToHex(root)).toBe(roots[height]);
     expect(store.outcome(height).stateRoot).toEqual(root);
-    // N-49: what is deleted is deleted whole.
+    // N-49: each height is pruned completely or not at all.
     for (let at = 1; at < store.first; at++) expect(store.block(Height.of(at))).toBeUndefined();
     for (let at = store.first; at <= archived; at++)
       expect(store.block(Height.of(at))?.batches.length).toBe(1);
@@ -71,27 +71,27 @@ export async function heightOf(path: string, roots: readonly string[], archived 
   }
 }
 
-/** Kills the writer over and over, at moments that the generator draws; what it has said is never lost. */
-export async function killOverAndOver(
+/** Kills the writer at random moments, and checks that no height it reported as durable is lost. */
+export async function killRepeatedly(
   path: string,
   prng: Prng,
   kills: number,
-  retention: Pick<Run, "keeps"> = {},
+  retention: Pick<Run, "retained"> = {},
 ): Promise<void> {
   const roots = expectedRoots();
-  let said = 0;
-  for (let kill = 0; kill < kills && said < CRASH_HEIGHTS; kill++) {
-    const [heights, moment] = [prng.between(1, 6), prng.below(12)];
-    const lines = await runAndKill({ path, from: said + 1, heights, moment, ...retention });
+  let durableHeight = 0;
+  for (let kill = 0; kill < kills && durableHeight < CRASH_HEIGHTS; kill++) {
+    const [heights, delayMs] = [prng.between(1, 6), prng.below(12)];
+    const lines = await runAndKill({ path, from: durableHeight + 1, heights, delayMs, ...retention });
     for (const line of lines) {
       const [height, root] = line.split(" ");
       expect(root).toBe(roots[Number(height)]);
     }
-    said = Number(must(lines.at(-1), "a line").split(" ")[0]);
-    expect(await heightOf(path, roots, said)).toBeGreaterThanOrEqual(said);
+    durableHeight = Number(must(lines.at(-1), "a line").split(" ")[0]);
+    expect(await heightOf(path, roots, durableHeight)).toBeGreaterThanOrEqual(durableHeight);
   }
-  // The last height at least is asked for again.
-  const from = Math.min(said + 1, CRASH_HEIGHTS);
+  // Always repeat at least the last height.
+  const from = Math.min(durableHeight + 1, CRASH_HEIGHTS);
   const rest = await runAndKill({ path, from, heights: CRASH_HEIGHTS + 1, ...retention });
   expect(rest.at(-1)).toBe(`${CRASH_HEIGHTS} ${roots[CRASH_HEIGHTS]}`);
   expect(await heightOf(path, roots, CRASH_HEIGHTS)).toBe(CRASH_HEIGHTS);

@@ -5,35 +5,35 @@ import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { tables } from "../../src/execution/tables.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
-import { killOverAndOver } from "./crash.ts";
+import { killRepeatedly } from "./crash.ts";
+import { archivedOf, batchOf, genesisOf, history, START } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
-import { archivedOf, batchOf, genesisOf, history, START } from "./world.ts";
 
 const GENESIS = genesisOf();
 const HEIGHTS = 60;
 const blocks = [...history(GENESIS, HEIGHTS, 40)];
 
 interface Run {
-  /** No start needs what is below this height. */
-  readonly settled: number;
+  /** No restart needs the heights below this one. */
+  readonly pruneBelow: number;
   readonly retention?: { readonly heights: number; readonly time: bigint };
 }
 
-/** Executes and archives each block, and then deletes as far as it may. */
-async function run(path: string, { settled, retention = { heights: 5, time: 10n * SECOND } }: Run) {
+/** Executes and archives every block, and then prunes as much as allowed. */
+async function run(path: string, { pruneBelow, retention = { heights: 5, time: 10n * SECOND } }: Run) {
   const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, retention });
   const { store } = executor;
   const pruner = must(executor.pruner, "a pruner");
   for (const [i, full] of blocks.entries()) {
-    const { stateRoot } = executor.execute(full.block, full.contents).outcome;
+    const { stateRoot } = executor.execute(full.block, full.bodies).outcome;
     const sightings = full.block.transactions.map(({ txid }) => ({ txid, timestamp: START }));
     store.archive(archivedOf(full, [batchOf(0, i + 1, sightings)], stateRoot));
     store.flush();
   }
-  pruner.settled(Height.of(settled));
+  pruner.allowPruning(Height.of(pruneBelow));
   while (pruner.hasWork) pruner.step();
   store.flush();
-  await pruner.giveBack();
+  await pruner.reclaimSpace();
   return executor;
 }
 
@@ -41,7 +41,7 @@ const heightOfTxid = new Map(
   blocks.flatMap(({ block }) => block.transactions.map((it) => [bytesToHex(it.txid), block.height])),
 );
 
-/** A table with the height that a record of it is of. */
+/** Pairs a table with a function that returns the height of a record. */
 function heightsIn<K>(
   { name, number, key: schema }: { readonly name: string; readonly number: number; readonly key: Schema<K> },
   heightOf: (key: K, value: Uint8Array) => number | undefined,
@@ -57,8 +57,8 @@ const TABLES = [
   ...[tables.blocks, tables.outcomes, tables.finalities, tables.archived].map((it) =>
     heightsIn(it, (key) => key),
   ),
-  ...[tables.contents, tables.receipts].map((it) => heightsIn(it, ({ height }) => height)),
-  heightsIn(tables.places, (txid) => heightOfTxid.get(bytesToHex(txid))),
+  ...[tables.bodies, tables.receipts].map((it) => heightsIn(it, ({ height }) => height)),
+  heightsIn(tables.locations, (txid) => heightOfTxid.get(bytesToHex(txid))),
   heightsIn(tables.timestamps, ({ height }) => height),
   heightsIn(tables.threads, ({ height }) => height),
   heightsIn(tables.batches, (_, value) => {
@@ -67,7 +67,7 @@ const TABLES = [
   }),
 ];
 
-/** Every record that is of a height. */
+/** All per-height records, with their heights. */
 async function recordsIn(path: string): Promise<ReadonlyMap<string, number>> {
   const store = await LevelStore.open({ path });
   const found = new Map<string, number>();
@@ -78,10 +78,10 @@ async function recordsIn(path: string): Promise<ReadonlyMap<string, number>> {
   return found;
 }
 
-test("N-49 heights that are deleted leave nothing behind, and what stays is whole", async () => {
-  const [kept, pruned] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
-  await (await run(kept, { settled: 0 })).store.close();
-  const { store } = await run(pruned, { settled: 40 });
+test("N-49 pruned heights leave no records behind, and the remaining heights are complete", async () => {
+  const [unpruned, pruned] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
+  await (await run(unpruned, { pruneBelow: 0 })).store.close();
+  const { store } = await run(pruned, { pruneBelow: 40 });
   expect(store.first).toBe(40);
   await store.close();
   const reader = await ChainReader.open(pruned);
@@ -90,42 +90,42 @@ test("N-49 heights that are deleted leave nothing behind, and what stays is whol
     "a block",
   ).block;
   const txid = must(gone.transactions[0], "a transaction").txid;
-  expect([reader.first, reader.block(gone.height), reader.content(txid)]).toEqual([40, undefined, undefined]);
+  expect([reader.first, reader.block(gone.height), reader.body(txid)]).toEqual([40, undefined, undefined]);
   expect(await reader.transaction(txid)).toBeUndefined();
   expect([...reader.receipts(Height.of(40))].length).toBe(reader.outcome(Height.of(40))?.receipts);
   await reader.close();
-  const all = await recordsIn(kept);
+  const all = await recordsIn(unpruned);
   expect(await recordsIn(pruned)).toEqual(new Map([...all].filter(([, height]) => height >= 40)));
   expect(new Set([...all.keys()].map((it) => it.split(":")[0])).size).toBeGreaterThan(8);
 });
 
-test("N-49 what is young, what others may ask for, and what a start needs stays", async () => {
+test("N-49 pruning keeps recent blocks, blocks that peers may request, and blocks that a restart needs", async () => {
   const cases = [
-    // The last heights, or what is at most so old, or what the log needs: whichever is most.
-    { settled: HEIGHTS, retention: { heights: 12, time: 0n }, first: HEIGHTS - 12 },
-    { settled: HEIGHTS, retention: { heights: 5, time: 20n * SECOND }, first: HEIGHTS - 20 },
-    { settled: 7, retention: { heights: 5, time: 0n }, first: 7 },
-    { settled: HEIGHTS, retention: { heights: HEIGHTS + 9, time: 0n }, first: 1 },
+    // The strictest of the three limits applies.
+    { pruneBelow: HEIGHTS, retention: { heights: 12, time: 0n }, first: HEIGHTS - 12 },
+    { pruneBelow: HEIGHTS, retention: { heights: 5, time: 20n * SECOND }, first: HEIGHTS - 20 },
+    { pruneBelow: 7, retention: { heights: 5, time: 0n }, first: 7 },
+    { pruneBelow: HEIGHTS, retention: { heights: HEIGHTS + 9, time: 0n }, first: 1 },
   ];
-  for (const { first, ...ask } of cases) {
-    const { store } = await run(join(temporaryDirectory(), "chain"), ask);
+  for (const { first, ...options } of cases) {
+    const { store } = await run(join(temporaryDirectory(), "chain"), options);
     expect(store.first).toBe(first);
     await store.close();
   }
 });
 
-test("N-49 the leaves are as they were, and a start goes on behind them", async () => {
+test("N-49 pruning leaves the state unchanged, and a restart continues from it", async () => {
   const path = join(temporaryDirectory(), "chain");
-  const { store } = await run(path, { settled: 50 });
+  const { store } = await run(path, { pruneBelow: 50 });
   const { head } = store.state;
   await store.close();
   const again = await BlockExecutor.open({ path, genesis: GENESIS, sync: false });
   expect(again.store.state.head).toEqual(head);
   const last = must(blocks.at(-1), "a block");
-  expect(again.execute(last.block, last.contents).outcome.stateRoot).toEqual(head.root);
+  expect(again.execute(last.block, last.bodies).outcome.stateRoot).toEqual(head.root);
   await again.store.close();
 });
 
-test("N-49 an executor that is killed while it deletes ends where one ends that never was", async () => {
-  await killOverAndOver(join(temporaryDirectory(), "chain"), new Prng(13), 2, { keeps: 20 });
+test("N-49 an executor that is killed while pruning reaches the same state as an uninterrupted one", async () => {
+  await killRepeatedly(join(temporaryDirectory(), "chain"), new Prng(13), 2, { retained: 20 });
 });

@@ -5,26 +5,26 @@ import { expect, onTestFinished, test } from "vitest";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { ChainStore } from "../../src/execution/chain-store.ts";
+import { finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
-import { finalityOf, genesisOf, history } from "./world.ts";
 
 const GENESIS = genesisOf();
 
-test("N-86 the ends of epochs behind which another set votes are kept with their certificates, and no others", async () => {
+test("N-86 a certificate and the new set are stored for exactly the epochs after which the validator set changes", async () => {
   const path = join(temporaryDirectory(), "chain");
   const start = readChainGenesis(GENESIS);
   const store = await ChainStore.open({ path, sync: false }, start);
   const { store: reader, commitment, recentList } = store.state;
   const engine = new Engine({ registry, chain: start.chain, reader, commitment, recentList });
   const all = start.genesis.validators;
-  // Two heights an epoch; the set shrinks with epochs 1 and 3.
+  // Two heights per epoch. The set shrinks in epochs 1 and 3.
   const sets = [all, all.slice(1), all.slice(1), all.slice(2)];
   for (const full of [...history(GENESIS, 8, 2)]) {
-    const { block, contents } = full;
+    const { block, bodies: contents } = full;
     const epoch = Math.floor((block.height - 1) / 2);
     const transactions = block.transactions.map((it, i) => ({
       ...it,
-      content: must(contents[i], "a content"),
+      body: must(contents[i], "a transaction body"),
     }));
     const applied = engine.applyBlock({ ...block, transactions });
     const { height, stateRoot, receiptsRoot } = applied;
@@ -33,8 +33,8 @@ test("N-86 the ends of epochs behind which another set votes are kept with their
       ...{ receipts: 0, events: 0, nextTimerDue: undefined, nextValidators: undefined, joiners: [] },
       ...{ suspends: false, suspended: [], validators: must(sets[epoch], "a set") },
     };
-    store.append({ block, contents, applied, outcome });
-    store.keepFinality(finalityOf(full, stateRoot));
+    store.append({ block, bodies: contents, applied, outcome });
+    store.storeFinality(finalityOf(full, stateRoot));
   }
   store.flush();
   const chain = await ChainReader.open(path);

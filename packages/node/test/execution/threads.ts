@@ -4,18 +4,19 @@ import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { onTestFinished } from "vitest";
 import type { ExecutedReport } from "../../src/consensus/ports.ts";
-import { type ExecutorOptions, ExecutorThread } from "../../src/execution/executor-thread.ts";
+import type { ExecutorOptions } from "../../src/execution/block-executor.ts";
+import { ExecutorThread } from "../../src/execution/executor-thread.ts";
 import type { NodeError } from "../../src/runtime/errors.ts";
-import type { FullBlock } from "./world.ts";
+import type { FullBlock } from "./test-chain.ts";
 
-/** A folder that is gone when the test is over. */
+/** A directory that is deleted when the test finishes. */
 export function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   return directory;
 }
 
-/** A thread that a test waits for. */
+/** Wraps an executor thread in promises. */
 export class Driver {
   readonly thread: ExecutorThread;
   readonly reports: ExecutedReport[] = [];
@@ -24,9 +25,9 @@ export class Driver {
 
   private constructor(thread: ExecutorThread) {
     this.thread = thread;
-    thread.onExecuted = (told) => {
-      // How long the disk took is another each time.
-      const report = { ...told, writeMs: 0 };
+    thread.onExecuted = (original) => {
+      // The write time varies between runs.
+      const report = { ...original, writeMs: 0 };
       this.reports.push(report);
       this.waiting.shift()?.(report);
     };
@@ -41,22 +42,22 @@ export class Driver {
     return driver;
   }
 
-  /** What the next answer is. */
+  /** Resolves to the next report. */
   next(): Promise<ExecutedReport> {
     return new Promise((resolve) => this.waiting.push(resolve));
   }
 
   async run(blocks: Iterable<FullBlock>): Promise<readonly ExecutedReport[]> {
-    const answers = [...blocks].map(({ block, contents }) => {
-      const answer = this.next();
+    const pending = [...blocks].map(({ block, bodies: contents }) => {
+      const report = this.next();
       this.thread.execute(block, contents);
-      return answer;
+      return report;
     });
-    return await Promise.all(answers);
+    return await Promise.all(pending);
   }
 
   async runOne(block: FullBlock): Promise<ExecutedReport> {
-    return must((await this.run([block]))[0], "an answer");
+    return must((await this.run([block]))[0], "a report");
   }
 
   failed(): Promise<NodeError> {

@@ -2,7 +2,7 @@ import { must } from "@touchmark/core";
 import { makeNode } from "./libp2p-nodes.ts";
 import { keyOf, until } from "./nodes.ts";
 
-/** Two nodes that were joined and are closed, one in the middle of a dial and a request: the thread must end by itself. */
+/** Closes connected transports during a dial and a request. The thread must then exit by itself. */
 const [a, b, c] = [makeNode(1), makeNode(2), makeNode(3)];
 for (const { transport, node } of [a, b, c]) await transport.start(node);
 a.transport.admit([
@@ -11,8 +11,8 @@ a.transport.admit([
 ]);
 b.transport.admit([{ key: keyOf(1), addresses: [] }]);
 await until(() => a.node.sees(b.node) && b.node.sees(a.node));
-b.node.answer = () => new Promise(() => {});
-const asked = a.transport.request(keyOf(2), "echo", Uint8Array.of(1), 60_000).catch(() => {});
+b.node.respond = () => new Promise(() => {});
+const pendingRequest = a.transport.request(keyOf(2), "echo", Uint8Array.of(1), 60_000).catch(() => {});
 c.transport.admit([{ key: keyOf(1), addresses: [must(a.transport.addresses[0], "an address")] }]);
 await Promise.all([a, b, c].map(({ transport }) => transport.close()));
-await asked;
+await pendingRequest;

@@ -6,7 +6,7 @@ import { compareBytes, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, signerOf, turns, until } from "./nodes.ts";
-import { makeAnswer, makeHello, RawStream, Stranger } from "./stranger.ts";
+import { makeHello, makeProof, RawPeer, RawStream } from "./raw-peer.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 
 const closers: (() => Promise<void>)[] = [];
@@ -16,10 +16,10 @@ afterEach(async () => {
 });
 
 async function started(n: number, options: Parameters<typeof makeNode>[1] = {}): Promise<Libp2pNode> {
-  const made = makeNode(n, options);
-  closers.push(() => made.transport.close());
-  await made.transport.start(made.node);
-  return made;
+  const created = makeNode(n, options);
+  closers.push(() => created.transport.close());
+  await created.transport.start(created.node);
+  return created;
 }
 
 async function proxyTo(to: Libp2pNode): Promise<TcpProxy> {
@@ -28,12 +28,12 @@ async function proxyTo(to: Libp2pNode): Promise<TcpProxy> {
   return proxy;
 }
 
-function isJoined(a: Libp2pNode, b: Libp2pNode): boolean {
+function areConnected(a: Libp2pNode, b: Libp2pNode): boolean {
   return a.node.sees(b.node) && b.node.sees(a.node);
 }
 
-test("N-55 one connection serves a pair though both dial at the same time, again and again", async () => {
-  // Without patience, so that they really meet.
+test("N-55 two nodes that repeatedly dial each other at the same time end up with one connection", async () => {
+  // A minimal delay makes the dials collide.
   const limits = { redialMs: 1 };
   const [a, b] = [await started(1, { limits }), await started(2, { limits })];
   const [toA, toB] = [await proxyTo(a), await proxyTo(b)];
@@ -41,13 +41,13 @@ test("N-55 one connection serves a pair though both dial at the same time, again
   for (let round = 0; round < 15; round++) {
     a.transport.admit([{ key: keyOf(2), addresses: [toB.address] }]);
     b.transport.admit([{ key: keyOf(1), addresses: [toA.address] }]);
-    await until(() => isJoined(a, b));
-    // Whichever connection loses is gone after a while, and the other one serves both ways.
+    await until(() => areConnected(a, b));
+    // The losing connection closes, and the other one carries both directions.
     await until(() => {
       number += 1;
       a.transport.send(keyOf(2), "consensus", numbered(number, 10));
       b.transport.send(keyOf(1), "consensus", numbered(number, 10));
-      return [a, b].every(({ node }) => node.received.length > 0) && isJoined(a, b);
+      return [a, b].every(({ node }) => node.received.length > 0) && areConnected(a, b);
     });
     a.transport.admit([]);
     b.transport.admit([]);
@@ -58,20 +58,20 @@ test("N-55 one connection serves a pair though both dial at the same time, again
       expect(new Set(numbers).size).toBe(numbers.length);
     }
   }
-  expect([...a.refusals, ...b.refusals].filter(({ code }) => code !== "UNKNOWN_KEY")).toEqual([]);
+  expect([...a.rejections, ...b.rejections].filter(({ code }) => code !== "UNKNOWN_KEY")).toEqual([]);
 });
 
-test("N-55 where both have greeted and neither was answered, the smaller key's connection counts", async () => {
+test("N-55 if both sides start a handshake, the connection dialled by the smaller key wins", async () => {
   const [smaller, larger] = compareBytes(keyOf(1), keyOf(2)) < 0 ? [1, 2] : [2, 1];
   for (const [own, other] of [
     [smaller, larger],
     [larger, smaller],
   ] as const) {
     const node = await started(own);
-    const peer = await Stranger.open(210 + own);
+    const peer = await RawPeer.open(210 + own);
     closers.push(() => peer.close());
     let dialled: Connection | undefined;
-    // It hears the greeting, and never answers.
+    // The peer receives the hello and never responds.
     await peer.node.handle("/touchmark/channel/consensus/1", async (stream, from) => {
       await new RawStream(stream).frame();
       dialled = from;
@@ -80,75 +80,76 @@ test("N-55 where both have greeted and neither was answered, the smaller key's c
     await until(() => dialled !== undefined);
     const connection = await peer.dial(must(node.transport.addresses[0], "an address"));
     const hello = makeHello(signerOf(other), peer.id, connection.remotePeer.toString());
-    const { answer, heard } = await peer.greet(connection, "consensus", hello);
+    const { response, remoteHello: heard } = await peer.sendHandshake(connection, "consensus", hello);
     if (own === smaller) {
-      expect(answer).toBe("DUPLICATE");
+      expect(response).toBe("DUPLICATE");
       expect(must(dialled, "a connection").status).toBe("open");
     } else {
-      expect(answer).toBe("hello");
+      expect(response).toBe("hello");
       await until(() => dialled?.status !== "open");
-      const both = makeAnswer(signerOf(other), hello, heard);
-      expect((await peer.greet(connection, "content", both)).answer).toBe("answer");
+      const both = makeProof(signerOf(other), hello, heard);
+      expect((await peer.sendHandshake(connection, "content", both)).response).toBe("proof");
       await until(() => node.transport.peers.length === 1);
     }
-    expect(node.refusals).toEqual([]);
+    expect(node.rejections).toEqual([]);
   }
 });
 
-test("N-55 a connection gives way to a later hello of its session, and to any of another one", async () => {
+test("N-55 a connection is replaced by a later hello of the same session or by any hello of a new session", async () => {
   const node = await started(1);
-  const peer = await Stranger.open(220);
+  const peer = await RawPeer.open(220);
   closers.push(() => peer.close());
   const at = must(node.transport.addresses[0], "an address");
   node.transport.admit([{ key: keyOf(2), addresses: [] }]);
   const join = async (session: bigint, number: number) => {
     const connection = await peer.dial(at);
     const hello = makeHello(signerOf(2), peer.id, connection.remotePeer.toString(), { session, number });
-    const { answer, heard } = await peer.greet(connection, "consensus", hello);
-    if (answer === "hello") await peer.greet(connection, "content", makeAnswer(signerOf(2), hello, heard));
-    return { answer, connection };
+    const { response, remoteHello: heard } = await peer.sendHandshake(connection, "consensus", hello);
+    if (response === "hello")
+      await peer.sendHandshake(connection, "content", makeProof(signerOf(2), hello, heard));
+    return { response, connection };
   };
   const first = await join(5n, 7);
-  expect(first.answer).toBe("hello");
+  expect(first.response).toBe("hello");
   await until(() => node.transport.peers.length === 1);
-  for (const number of [1, 6, 7]) expect((await join(5n, number)).answer).toBe("DUPLICATE");
+  for (const number of [1, 6, 7]) expect((await join(5n, number)).response).toBe("DUPLICATE");
   expect(first.connection.status).toBe("open");
   expect(node.node.events.length).toBe(1);
   const second = await join(5n, 8);
-  expect(second.answer).toBe("hello");
+  expect(second.response).toBe("hello");
   await until(() => first.connection.status !== "open" && node.node.events.length === 3);
   const third = await join(4n, 1);
-  expect(third.answer).toBe("hello");
+  expect(third.response).toBe("hello");
   await until(() => second.connection.status !== "open" && node.node.events.length === 5);
   expect(node.node.events.map((event) => event.split(" ")[0])).toEqual(["up", "down", "up", "down", "up"]);
   expect(third.connection.status).toBe("open");
 });
 
-test("N-55 a peer that has started anew is heard at once, though its old connection seems to live", async () => {
+test("N-55 a restarted peer connects at once although its old connection still appears open", async () => {
   const a = await started(1);
   const old = makeNode(2);
   await old.transport.start(old.node);
   const proxy = await proxyTo(old);
   a.transport.admit([{ key: keyOf(2), addresses: [proxy.address] }]);
   old.transport.admit([{ key: keyOf(1), addresses: [] }]);
-  await until(() => isJoined(a, old));
+  await until(() => areConnected(a, old));
   proxy.freeze();
   await old.transport.close();
   expect(a.transport.peers.length).toBe(1);
-  const anew = await started(2);
-  anew.transport.admit([{ key: keyOf(1), addresses: a.transport.addresses }]);
-  await until(() => anew.node.sees(a.node));
+  const restarted = await started(2);
+  restarted.transport.admit([{ key: keyOf(1), addresses: a.transport.addresses }]);
+  await until(() => restarted.node.sees(a.node));
   expect(a.node.events.map((event) => event.split(" ")[0])).toEqual(["up", "down", "up"]);
-  anew.transport.send(keyOf(1), "consensus", Uint8Array.of(3));
+  restarted.transport.send(keyOf(1), "consensus", Uint8Array.of(3));
   await until(() => a.node.received.length === 1);
 });
 
-test("N-55 a peer that has lost the connection joins again at once, though the other one hasn't noticed", async () => {
+test("N-55 a peer that lost its connection reconnects at once although the other side has not noticed", async () => {
   const [a, b] = [await started(1), await started(2)];
   const proxy = await proxyTo(a);
   b.transport.admit([{ key: keyOf(1), addresses: [proxy.address] }]);
   a.transport.admit([{ key: keyOf(2), addresses: [] }]);
-  await until(() => isJoined(a, b));
+  await until(() => areConnected(a, b));
   proxy.dropNear();
   await until(() => b.node.events.length === 3);
   expect(b.node.events.map((event) => event.split(" ")[0])).toEqual(["up", "down", "up"]);
@@ -157,7 +158,7 @@ test("N-55 a peer that has lost the connection joins again at once, though the o
   await until(() => b.node.received.length === 1);
 });
 
-test("N-55 a peer that isn't there is dialled until it is, and addresses that are none do no harm", async () => {
+test("N-55 an unreachable peer is dialled until it is up, and invalid addresses are skipped", async () => {
   const a = await started(1);
   const [late, free] = [makeNode(2), makeNode(3)];
   await free.transport.start(free.node);
@@ -170,11 +171,11 @@ test("N-55 a peer that isn't there is dialled until it is, and addresses that ar
   closers.push(() => listening.transport.close());
   await listening.transport.start(listening.node);
   listening.transport.admit([{ key: keyOf(1), addresses: [] }]);
-  await until(() => isJoined(a, listening));
+  await until(() => areConnected(a, listening));
   await late.transport.close();
 });
 
-test("N-51 an address that names a node's id is believed only of that node, and so is a key", async () => {
+test("N-51 a dial fails if the node id or validator key at the address is not the expected one", async () => {
   const [a, b] = [await started(1), await started(2)];
   const address = must(b.transport.addresses[0], "an address");
   const other = (await started(3)).transport.addresses[0]?.split("/").at(-1) ?? "";
@@ -182,31 +183,31 @@ test("N-51 an address that names a node's id is believed only of that node, and 
   a.transport.admit([{ key: keyOf(2), addresses: [address.replace(/[^/]+$/, other)] }]);
   await pauseMs(150);
   expect(a.transport.peers).toEqual([]);
-  // The key of 3 at the address of 2.
+  // Expect key 3 at the address of node 2.
   a.transport.admit([{ key: keyOf(3), addresses: [address] }]);
-  await until(() => a.refusals.length > 0);
-  expect(a.refusals).toMatchObject([{ code: "UNKNOWN_KEY", by: "us" }]);
+  await until(() => a.rejections.length > 0);
+  expect(a.rejections).toMatchObject([{ code: "UNKNOWN_KEY", by: "us" }]);
   expect(a.transport.peers).toEqual([]);
   a.transport.admit([{ key: keyOf(2), addresses: [address] }]);
-  await until(() => isJoined(a, b));
+  await until(() => areConnected(a, b));
 });
 
-test("N-51 the one that was refused hears why", async () => {
+test("N-51 the rejected side learns the reason", async () => {
   const [a, b] = [await started(1, { chainId: "another" }), await started(2)];
   b.transport.admit([{ key: keyOf(1), addresses: [] }]);
   a.transport.admit([{ key: keyOf(2), addresses: b.transport.addresses }]);
-  await until(() => a.refusals.length > 0 && b.refusals.length > 0);
-  expect(a.refusals).toMatchObject([{ code: "WRONG_CHAIN", by: "them", key: keyOf(2) }]);
-  expect(b.refusals).toMatchObject([{ code: "WRONG_CHAIN", by: "us" }]);
+  await until(() => a.rejections.length > 0 && b.rejections.length > 0);
+  expect(a.rejections).toMatchObject([{ code: "WRONG_CHAIN", by: "them", key: keyOf(2) }]);
+  expect(b.rejections).toMatchObject([{ code: "WRONG_CHAIN", by: "us" }]);
   await pauseMs(200);
-  expect([a.refusals.length, b.refusals.length]).toEqual([1, 1]);
+  expect([a.rejections.length, b.rejections.length]).toEqual([1, 1]);
 });
 
-test("N-50 a frame on one channel doesn't wait for a long one on the other", async () => {
+test("N-50 a frame on one channel does not wait for a large frame on the other", async () => {
   const [a, b] = [await started(1), await started(2)];
   b.transport.admit([{ key: keyOf(1), addresses: [] }]);
   a.transport.admit([{ key: keyOf(2), addresses: b.transport.addresses }]);
-  await until(() => isJoined(a, b));
+  await until(() => areConnected(a, b));
   a.transport.send(keyOf(2), "content", new Uint8Array(4_000_000).fill(1));
   await turns(2);
   a.transport.send(keyOf(2), "consensus", Uint8Array.of(2));
@@ -214,23 +215,23 @@ test("N-50 a frame on one channel doesn't wait for a long one on the other", asy
   expect(b.node.received.map(({ channel }) => channel)).toEqual(["consensus", "content"]);
 });
 
-test("N-52 a frame that is alone costs one write, and none of its receiver's", async () => {
+test("N-52 a single frame costs the sender one socket write and the receiver none", async () => {
   const [a, b] = [await started(1), await started(2)];
   b.transport.admit([{ key: keyOf(1), addresses: [] }]);
   a.transport.admit([{ key: keyOf(2), addresses: b.transport.addresses }]);
-  await until(() => isJoined(a, b));
+  await until(() => areConnected(a, b));
   await pauseMs(100);
   const writes = vi.spyOn(Socket.prototype, "write");
   for (let i = 1; i <= 100; i++) {
     a.transport.send(keyOf(2), "consensus", numbered(i, 300));
     await until(() => b.node.received.length === i);
   }
-  // Some room for what libp2p has to say for itself.
+  // Allows for libp2p's own traffic.
   expect(writes.mock.calls.length).toBeLessThan(120);
   writes.mockRestore();
 });
 
-test("N-55 nobody greets while a connection serves, though the dial began before it did", async () => {
+test("N-55 a dial that completes after another connection is established starts no handshake", async () => {
   const [a, b] = [await started(1), await started(2)];
   const proxy = await proxyTo(b);
   proxy.hold();
@@ -239,14 +240,14 @@ test("N-55 nobody greets while a connection serves, though the dial began before
   await pauseMs(150);
   b.transport.admit([]);
   b.transport.admit([{ key: keyOf(1), addresses: a.transport.addresses }]);
-  await until(() => isJoined(a, b));
+  await until(() => areConnected(a, b));
   expect(proxy.release()).toBeGreaterThan(0);
   await pauseMs(200);
   expect([a.node.events.length, b.node.events.length]).toEqual([1, 1]);
-  expect(isJoined(a, b)).toBe(true);
+  expect(areConnected(a, b)).toBe(true);
 });
 
-test("N-55 a port that is taken is named", async () => {
+test("N-55 a port that is in use is named in the error", async () => {
   const a = await started(1);
   const taken = `/ip4/127.0.0.1/tcp/${portOf(a.transport)}`;
   const b = makeNode(2, { listen: [taken] });
@@ -254,7 +255,7 @@ test("N-55 a port that is taken is named", async () => {
   await b.transport.close();
 });
 
-test("N-55 a closed transport leaves nothing behind that keeps its thread alive", async () => {
+test("N-55 a closed transport does not keep its thread alive", async () => {
   const worker = new Worker(new URL("./closing-worker.ts", import.meta.url));
   const [code] = await once(worker, "exit");
   expect(code).toBe(0);

@@ -1,8 +1,7 @@
 import { isRejection, must, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { FrameReader, joinFrames } from "../../src/p2p/frames.ts";
-import { OutQueue } from "../../src/p2p/out-queue.ts";
-import { Pieces } from "../../src/p2p/pieces.ts";
+import { FrameChunker, SendQueue } from "../../src/p2p/send-queue.ts";
 import type { Channel } from "../../src/p2p/transport.ts";
 import { numbered, numberOf } from "./nodes.ts";
 
@@ -16,7 +15,7 @@ function takeAll(reader: FrameReader, lengthMax: number): readonly Uint8Array[] 
   }
 }
 
-test("N-50 frames come out as they went in, however the bytes between are cut up", () => {
+test("N-50 frames are reassembled however the byte stream is split", () => {
   const prng = new Prng(51);
   for (let round = 0; round < 120; round++) {
     const longest = prng.pick([1, 5, 300, 20_000]);
@@ -35,11 +34,11 @@ test("N-50 frames come out as they went in, however the bytes between are cut up
     expect(received.length).toBe(sent.length);
     expect(Buffer.compare(Buffer.concat(received), Buffer.concat(sent))).toBe(0);
     expect(received.every((frame) => frame.buffer.byteLength === frame.length)).toBe(true);
-    expect(reader.held).toBe(0);
+    expect(reader.bufferedBytes).toBe(0);
   }
 });
 
-test("N-53 a length beyond the limit is refused with its header alone, and so is none at all", () => {
+test("N-53 an oversized or empty frame is rejected from its header alone", () => {
   const tooLong = new FrameReader();
   tooLong.push(Uint8Array.of(0, 0, 1));
   expect(tooLong.take(256)).toBe(undefined);
@@ -50,12 +49,12 @@ test("N-53 a length beyond the limit is refused with its header alone, and so is
   expect(empty.take(256)).toMatchObject({ code: "FRAME_EMPTY" });
 });
 
-test("N-53 bytes that come one by one don't become as many objects", () => {
+test("N-53 a frame that arrives byte by byte uses a bounded number of buffers", () => {
   const reader = new FrameReader();
   const frame = new Prng(53).bytes(60_000);
   for (const byte of joinFrames([frame])) {
     reader.push(Uint8Array.of(byte));
-    expect(reader.parts).toBeLessThan(64 + 60);
+    expect(reader.bufferCount).toBeLessThan(64 + 60);
   }
   expect(takeAll(reader, 60_000)).toEqual([frame]);
 });
@@ -66,16 +65,16 @@ interface Waiting {
   readonly weight: number;
 }
 
-/** N-52 from its text: a list, and the oldest content goes first. */
+/** A reference model of N-52: a single list from which the oldest content frame is dropped first. */
 class QueueOracle {
   waiting: Waiting[] = [];
 
-  push(frame: Waiting, room: number): boolean {
+  push(frame: Waiting, capacity: number): boolean {
     const weigh = (frames: readonly Waiting[]) => frames.reduce((sum, { weight }) => sum + weight, 0);
-    if (weigh(this.waiting.filter(({ channel }) => channel === "consensus")) + frame.weight > room)
+    if (weigh(this.waiting.filter(({ channel }) => channel === "consensus")) + frame.weight > capacity)
       return false;
     this.waiting.push(frame);
-    while (weigh(this.waiting) > room) {
+    while (weigh(this.waiting) > capacity) {
       this.waiting.splice(
         this.waiting.findIndex(({ channel }) => channel === "content"),
         1,
@@ -90,10 +89,10 @@ class QueueOracle {
   }
 }
 
-test("N-52 a queue holds what its bound allows: the oldest content makes room, consensus stays", () => {
+test("N-52 a full queue drops the oldest content frames and keeps consensus frames", () => {
   const prng = new Prng(52);
   for (let round = 0; round < 40; round++) {
-    const queue = new OutQueue(10_000);
+    const queue = new SendQueue(10_000);
     const oracle = new QueueOracle();
     for (let number = 0; number < 200; number++) {
       const channel = prng.pick(["consensus", "content"] as const);
@@ -112,22 +111,22 @@ test("N-52 a queue holds what its bound allows: the oldest content makes room, c
   }
 });
 
-test("N-52 small frames leave together, long ones in slices, and the other channel's are left alone", () => {
-  const queue = new OutQueue(8_000_000);
+test("N-52 small frames are joined, large frames are sliced, and the other channel is untouched", () => {
+  const queue = new SendQueue(8_000_000);
   const lengths = [10, 200, 70_000, 200_000, 900_000, 5, 262_140, 262_141, 1];
   const sent = lengths.map((length, i) => numbered(i, Math.max(4, length)));
   for (const bytes of sent) queue.push("consensus", bytes);
   queue.push("content", numbered(99, 50));
-  const pieces = new Pieces(queue, "consensus");
+  const chunker = new FrameChunker(queue, "consensus");
   const reader = new FrameReader();
   let count = 0;
-  for (let piece = pieces.next(); piece !== undefined; piece = pieces.next()) {
-    expect(piece.length).toBeLessThanOrEqual(256 * 1_024);
-    reader.push(piece);
+  for (let chunk = chunker.next(); chunk !== undefined; chunk = chunker.next()) {
+    expect(chunk.length).toBeLessThanOrEqual(256 * 1_024);
+    reader.push(chunk);
     count += 1;
   }
   expect(takeAll(reader, 1_000_000).map(({ length }) => length)).toEqual(sent.map(({ length }) => length));
   expect(count).toBeLessThan(14);
-  expect(pieces.framesOut).toBe(sent.length);
+  expect(chunker.framesOut).toBe(sent.length);
   expect(queue.take("content")).toEqual(numbered(99, 50));
 });

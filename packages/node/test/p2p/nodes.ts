@@ -24,24 +24,24 @@ export function signerOf(n: number): Signer {
 
 export function keyOf(n: number): PeerKey {
   const { publicKey } = signerOf(n);
-  assert(isValidatorKey(publicKey), "a validator's key");
+  assert(isValidatorKey(publicKey), "a validator key must be an Ed25519 key");
   return publicKey;
 }
 
-/** The set of these nodes. */
+/** A committee of these nodes. */
 export function committeeOf(...nodes: readonly number[]): Committee {
   return new Committee(Epoch.of(0), nodes.map(keyOf).sort(compareBytes));
 }
 
-/** A transport, and all that its handlers were told. */
+/** A transport with handlers that record everything. */
 export class TestNode implements TransportHandlers {
   readonly key: PeerKey;
   readonly transport: Transport;
   readonly received: Received[] = [];
-  /** `up` and `down` with the beginning of the peer's key. */
+  /** "up" or "down", followed by a prefix of the peer's key. */
   readonly events: string[] = [];
   onFrame: (received: Received) => void = () => {};
-  answer: (from: PeerKey, name: string, body: Uint8Array) => Promise<Uint8Array> = (_from, _name, body) =>
+  respond: (from: PeerKey, name: string, body: Uint8Array) => Promise<Uint8Array> = (_from, _name, body) =>
     Promise.resolve(body);
 
   constructor(key: PeerKey, transport: Transport) {
@@ -56,7 +56,7 @@ export class TestNode implements TransportHandlers {
   }
 
   request(from: PeerKey, name: string, body: Uint8Array): Promise<Uint8Array> {
-    return this.answer(from, name, body);
+    return this.respond(from, name, body);
   }
 
   peerUp(key: PeerKey): void {
@@ -76,10 +76,10 @@ export class TestNode implements TransportHandlers {
   }
 }
 
-/** Nodes that are joined, each with each; `cut` breaks and `heal` mends what joins two of them. */
+/** Fully connected nodes. `cut` and `heal` break and restore the link between two of them. */
 export interface TestNetwork {
   readonly nodes: readonly TestNode[];
-  /** All of them admit each other again. */
+  /** Makes all nodes admit each other again. */
   admitAll(): void;
   cut(a: number, b: number): void;
   heal(a: number, b: number): void;
@@ -92,9 +92,9 @@ export function nodeAt(network: TestNetwork, index: number): TestNode {
   return must(network.nodes[index], "a node");
 }
 
-/** Until it holds; a test's own time limit ends what never does. */
-export async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) {
+/** Polls until the condition holds. The test's own timeout applies. */
+export async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) {
     await new Promise((resolve) => {
       setTimeout(resolve, 5);
     });
@@ -109,14 +109,14 @@ export async function turns(count: number): Promise<void> {
   }
 }
 
-/** So long that whatever was on its way over the loopback has come. */
+/** Used to let loopback traffic arrive. */
 export function pauseMs(ms: number): Promise<void> {
   return new Promise((resolve) => {
     setTimeout(resolve, ms);
   });
 }
 
-/** A frame of this length that begins with a number. */
+/** A frame of the given length that starts with a number. */
 export function numbered(number: number, length: number): Uint8Array {
   const bytes = new Uint8Array(length).fill(number & 0xff);
   new DataView(bytes.buffer).setUint32(0, number);

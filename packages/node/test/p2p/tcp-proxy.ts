@@ -6,15 +6,15 @@ interface Pair {
   readonly far: Socket;
 }
 
-/** Stands between two nodes on the loopback, so that what joins them can be cut, with notice or without. */
+/** A TCP proxy between two nodes, which can break their connection visibly or silently. */
 export class TcpProxy {
   private readonly server: Server;
   private readonly port: number;
   private readonly toPort: number;
   private readonly pairs = new Set<Pair>();
   private isCut = false;
-  /** Those who dialled and have to wait. */
-  private held: Socket[] | undefined;
+  /** Inbound sockets that wait for `release`. */
+  private delayed: Socket[] | undefined;
 
   private constructor(server: Server, port: number, toPort: number) {
     this.server = server;
@@ -47,20 +47,20 @@ export class TcpProxy {
     this.isCut = false;
   }
 
-  /** Whoever dials from now on waits until it is released. */
+  /** Delays new connections until `release`. */
   hold(): void {
-    this.held = [];
+    this.delayed = [];
   }
 
-  /** How many were waiting. */
+  /** Returns the number of connections that were waiting. */
   release(): number {
-    const held = this.held ?? [];
-    this.held = undefined;
-    for (const socket of held) this.join(socket);
-    return held.length;
+    const delayed = this.delayed ?? [];
+    this.delayed = undefined;
+    for (const socket of delayed) this.join(socket);
+    return delayed.length;
   }
 
-  /** Nothing passes any more on what is connected now, and nobody is told, as where a cable is pulled. */
+  /** Silently stops all traffic on the current connections, like a pulled cable. */
   freeze(): void {
     for (const { near, far } of this.pairs) {
       for (const socket of [near, far]) {
@@ -71,7 +71,7 @@ export class TcpProxy {
     }
   }
 
-  /** Only whoever dialled is told that the connection is gone. */
+  /** Closes only the dialler's side. */
   dropNear(): void {
     this.freeze();
     for (const { near } of this.pairs) near.destroy();
@@ -84,8 +84,8 @@ export class TcpProxy {
   }
 
   private join(near: Socket): void {
-    if (this.held !== undefined) {
-      this.held.push(near);
+    if (this.delayed !== undefined) {
+      this.delayed.push(near);
       return;
     }
     if (this.isCut) {

@@ -24,7 +24,7 @@ function isAscending(numbers: readonly number[]): boolean {
   return numbers.every((number, i) => i === 0 || must(numbers[i - 1], "a number") < number);
 }
 
-/** What every transport passes. */
+/** The tests that every `Transport` must pass. */
 export function transportSuite(open: OpenNetwork): void {
   let network: TestNetwork | undefined;
 
@@ -38,7 +38,7 @@ export function transportSuite(open: OpenNetwork): void {
     return [nodeAt(network, 0), nodeAt(network, 1)];
   }
 
-  test("N-50 each channel's frames come whole, once and in order, whatever their lengths, both ways at once", async () => {
+  test("N-50 each channel delivers frames of any size complete, once and in order, in both directions", async () => {
     const [a, b] = await pair();
     const prng = new Prng(50);
     const sent: Record<Channel, Uint8Array[]> = { consensus: [], content: [] };
@@ -62,7 +62,7 @@ export function transportSuite(open: OpenNetwork): void {
     }
   });
 
-  test("N-50 the longest frame arrives", async () => {
+  test("N-50 a frame of the maximum size is delivered", async () => {
     const [a, b] = await pair();
     const longest = new Uint8Array(DEFAULT_LIMITS.frameBytesMax.consensus).fill(7);
     longest[longest.length - 1] = 9;
@@ -72,7 +72,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(Buffer.compare(must(arrived, "the frame"), longest)).toBe(0);
   });
 
-  test("N-50 a frame's bytes are the receiver's alone", async () => {
+  test("N-50 each received frame has its own buffer", async () => {
     const [a, b] = await pair();
     const sent = [numbered(1, 40), numbered(2, 300), numbered(3, 100_000)];
     for (const bytes of sent) a.transport.send(b.key, "content", bytes);
@@ -84,7 +84,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(sent.map(({ length }) => length)).toEqual([40, 300, 100_000]);
   });
 
-  test("N-51 a key that isn't admitted isn't heard, and isn't there", async () => {
+  test("N-51 a peer that is not admitted can neither send nor receive", async () => {
     network = await open(3);
     const [a, b, c] = [nodeAt(network, 0), nodeAt(network, 1), nodeAt(network, 2)];
     const others = (node: TestNode) => [{ key: node.key, addresses: [] }];
@@ -93,7 +93,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(a.transport.send(c.key, "consensus", Uint8Array.of(1))).toBe(false);
     expect(c.transport.send(a.key, "consensus", Uint8Array.of(1))).toBe(false);
     await expect(c.transport.request(a.key, "echo", Uint8Array.of(1), 1_000)).rejects.toMatchObject({
-      code: "PEER_AWAY",
+      code: "PEER_UNAVAILABLE",
     });
     expect(a.sees(b)).toBe(true);
     expect(b.sees(c)).toBe(true);
@@ -104,7 +104,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(a.received).toMatchObject([{ from: c.key, bytes: Uint8Array.of(2) }]);
   });
 
-  test("N-55 what was cut is noticed by both, and joined again; what comes is in order and not doubled", async () => {
+  test("N-55 both sides notice a broken link and reconnect, without reordering or duplicating frames", async () => {
     const [a, b] = await pair();
     const rounds = 3;
     let number = 0;
@@ -130,7 +130,7 @@ export function transportSuite(open: OpenNetwork): void {
     }
   });
 
-  test("N-52 what waits for a peer is bounded: content makes room, the oldest first, and consensus is refused", async () => {
+  test("N-52 a full send queue drops the oldest content frames and rejects new consensus frames", async () => {
     const [a, b] = await pair(SMALL);
     b.transport.pause(a.key, "consensus");
     b.transport.pause(a.key, "content");
@@ -156,12 +156,12 @@ export function transportSuite(open: OpenNetwork): void {
     await until(() => b.on("content").map(numberOf).includes(301));
     const content = b.on("content").map(numberOf);
     expect(isAscending(content)).toBe(true);
-    // All that was on its way when the pause began to be felt, and nothing from the middle.
+    // Only the frames that were in transit before the pause took effect arrive.
     expect(content.slice(0, -1)).toEqual(Array.from({ length: content.length - 1 }, (_, i) => i));
     expect(must(a.transport.peers[0], "a peer").framesDropped).toBe(300 - (content.length - 1));
   });
 
-  test("N-52 what waits for a peer that goes down is forgotten", async () => {
+  test("N-52 the queue of a disconnected peer is discarded", async () => {
     const [a, b] = await pair(SMALL);
     b.transport.pause(a.key, "consensus");
     let count = 0;
@@ -180,7 +180,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(b.received.slice(before).map(({ bytes }) => numberOf(bytes))).toEqual([1_000]);
   });
 
-  test("N-51 nothing more is heard of a peer from the moment at which it is let go", async () => {
+  test("N-51 no frame is delivered after a peer is removed", async () => {
     const [a, b] = await pair();
     b.onFrame = () => b.transport.admit([]);
     for (let i = 0; i < 10; i++) a.transport.send(b.key, "consensus", numbered(i, 100));
@@ -189,7 +189,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(b.transport.peers).toEqual([]);
   });
 
-  test("N-52 new content pushes out the oldest that waits", async () => {
+  test("N-52 new content frames displace the oldest queued ones", async () => {
     const [a, b] = await pair(SMALL);
     b.transport.pause(a.key, "content");
     for (let i = 0; i < 200; i++) {
@@ -206,7 +206,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(dropped).toBeGreaterThan(100);
   });
 
-  test("N-53 nothing is read of a paused channel, at once, and all of it when it is resumed; the other goes on", async () => {
+  test("N-53 pausing a channel takes effect at once, loses nothing, and does not affect the other channel", async () => {
     const [a, b] = await pair();
     b.onFrame = ({ channel, bytes }) => {
       if (channel === "content" && numberOf(bytes) % 10 === 0) b.transport.pause(a.key, "content");
@@ -222,7 +222,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect(b.on("content").map(numberOf)).toEqual(Array.from({ length: 35 }, (_, i) => i + 1));
   });
 
-  test("N-53 a pause outlasts a reconnection", async () => {
+  test("N-53 a pause survives a reconnection", async () => {
     const [a, b] = await pair();
     b.transport.pause(a.key, "content");
     network?.cut(0, 1);
@@ -238,52 +238,53 @@ export function transportSuite(open: OpenNetwork): void {
     await until(() => b.received.length === 2);
   });
 
-  test("N-54 a request is answered, empty bodies and long answers too", async () => {
+  test("N-54 requests get responses, including empty and large ones", async () => {
     const [a, b] = await pair();
-    b.answer = (from, name, body) => {
+    b.respond = (from, name, body) => {
       expect([from, name]).toEqual([a.key, "echo"]);
       return Promise.resolve(body.length === 0 ? new Uint8Array(3_000_000).fill(1) : body);
     };
-    const ask = (body: Uint8Array) => a.transport.request(b.key, "echo", body, 5_000);
-    expect(await ask(Uint8Array.of(1, 2))).toEqual(Uint8Array.of(1, 2));
-    expect((await ask(new Uint8Array())).length).toBe(3_000_000);
-    const answers = await Promise.all(Array.from({ length: 16 }, (_, i) => ask(numbered(i, 50))));
-    expect(answers.map(numberOf)).toEqual(Array.from({ length: 16 }, (_, i) => i));
-    b.answer = () => Promise.resolve(new Uint8Array());
-    expect(await ask(Uint8Array.of(1))).toEqual(new Uint8Array());
+    const request = (body: Uint8Array) => a.transport.request(b.key, "echo", body, 5_000);
+    expect(await request(Uint8Array.of(1, 2))).toEqual(Uint8Array.of(1, 2));
+    expect((await request(new Uint8Array())).length).toBe(3_000_000);
+    const responses = await Promise.all(Array.from({ length: 16 }, (_, i) => request(numbered(i, 50))));
+    expect(responses.map(numberOf)).toEqual(Array.from({ length: 16 }, (_, i) => i));
+    b.respond = () => Promise.resolve(new Uint8Array());
+    expect(await request(Uint8Array.of(1))).toEqual(new Uint8Array());
   });
 
-  test("N-54 a request that fails says why", async () => {
+  test("N-54 a failed request reports the reason", async () => {
     const [a, b] = await pair({ requestsMax: 3 });
     const never = new Promise<Uint8Array>(() => {});
-    b.answer = () => Promise.reject(new Error("no"));
-    const ask = (name: string, body: Uint8Array, ms = 5_000) => a.transport.request(b.key, name, body, ms);
-    await expect(ask("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
-    await expect(ask("unheard-of", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
+    b.respond = () => Promise.reject(new Error("no"));
+    const request = (name: string, body: Uint8Array, ms = 5_000) =>
+      a.transport.request(b.key, name, body, ms);
+    await expect(request("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
+    await expect(request("unknown", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
     const tooLong = new Uint8Array(DEFAULT_LIMITS.requestBytesMax + 1);
-    await expect(ask("echo", tooLong)).rejects.toMatchObject({ code: "REQUEST_FAILED" });
-    b.answer = () => Promise.resolve(new Uint8Array(DEFAULT_LIMITS.answerBytesMax + 1));
-    await expect(ask("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
-    let underWay = 0;
-    b.answer = () => {
-      underWay += 1;
+    await expect(request("echo", tooLong)).rejects.toMatchObject({ code: "REQUEST_FAILED" });
+    b.respond = () => Promise.resolve(new Uint8Array(DEFAULT_LIMITS.responseBytesMax + 1));
+    await expect(request("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
+    let inFlight = 0;
+    b.respond = () => {
+      inFlight += 1;
       return never;
     };
-    await expect(ask("echo", Uint8Array.of(1), 50)).rejects.toMatchObject({ code: "REQUEST_LATE" });
-    const waiting = [1, 2].map((n) => ask("echo", Uint8Array.of(n)));
+    await expect(request("echo", Uint8Array.of(1), 50)).rejects.toMatchObject({ code: "REQUEST_TIMED_OUT" });
+    const waiting = [1, 2].map((n) => request("echo", Uint8Array.of(n)));
     const failures = Promise.allSettled(waiting);
-    // The asked one still works on the late one, so that it has no place for a third.
-    await until(() => underWay === 3);
-    await expect(ask("echo", Uint8Array.of(9))).rejects.toMatchObject({ code: "REQUEST_BUSY" });
+    // The peer is still handling the timed-out request, so it is at its limit.
+    await until(() => inFlight === 3);
+    await expect(request("echo", Uint8Array.of(9))).rejects.toMatchObject({ code: "REQUEST_BUSY" });
     network?.cut(0, 1);
     for (const failure of await failures) {
       expect(failure).toMatchObject({ status: "rejected", reason: { code: "REQUEST_FAILED" } });
     }
     await until(() => !a.sees(b));
-    await expect(ask("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "PEER_AWAY" });
+    await expect(request("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "PEER_UNAVAILABLE" });
   });
 
-  test("N-55 after close nothing is sent and no handler is called, and the others notice", async () => {
+  test("N-55 after close, nothing is sent, no handler is called, and peers see the disconnect", async () => {
     const [a, b] = await pair();
     for (let i = 0; i < 20; i++) b.transport.send(a.key, "content", numbered(i, 50_000));
     await turns(1);
@@ -298,7 +299,7 @@ export function transportSuite(open: OpenNetwork): void {
     expect([a.received.length, a.events.length]).toEqual([received, events]);
   });
 
-  test("N-50 the status of a peer counts what went each way", async () => {
+  test("N-50 the peer status counts traffic in each direction", async () => {
     const [a, b] = await pair();
     for (let i = 0; i < 5; i++) a.transport.send(b.key, "consensus", numbered(i, 100));
     await until(() => b.received.length === 5);

@@ -15,25 +15,25 @@ beforeEach(() => {
 
 afterEach(() => rmSync(path, { recursive: true, force: true }));
 
-/** Another program's database, with this under that key. */
+/** Creates a database as another application would. */
 async function writeForeign(key: Uint8Array, value: Uint8Array): Promise<void> {
   const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: "view", valueEncoding: "view" });
   await db.put(key, value);
   await db.close();
 }
 
-test("a database of another program is refused, and so is a store of another format", async () => {
-  await writeForeign(utf8ToBytes("theirs"), utf8ToBytes("theirs"));
-  await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_FOREIGN", at: path });
+test("a database of another application or in another format is rejected", async () => {
+  await writeForeign(utf8ToBytes("foreign"), utf8ToBytes("foreign"));
+  await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_FORMAT_UNKNOWN", at: path });
   await writeForeign(KEY, utf8ToBytes("touchmark store 0"));
-  await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_FOREIGN", at: path });
+  await expect(LevelStore.open({ path })).rejects.toMatchObject({ code: "STORE_FORMAT_UNKNOWN", at: path });
   await writeForeign(KEY, utf8ToBytes("touchmark store 1"));
   const store = await LevelStore.open({ path });
-  expect(store.get(utf8ToBytes("theirs"))).toEqual(utf8ToBytes("theirs"));
+  expect(store.get(utf8ToBytes("foreign"))).toEqual(utf8ToBytes("foreign"));
   await store.close();
 });
 
-test("an empty database, as one has it that was stopped right after it was made, becomes a store", async () => {
+test("an empty database, as left by an interrupted creation, is initialised as a store", async () => {
   const db = new ClassicLevel(path);
   await db.open();
   await db.close();

@@ -5,7 +5,7 @@ import { must, u32ToBytes } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { LevelStore } from "../../src/index.ts";
 
-/** More than two pages have. */
+/** More than two pages. */
 const ENTRIES = 10_000;
 const KEYSPACE = 7;
 
@@ -27,8 +27,8 @@ function keyOf(number: number): Uint8Array {
   return Uint8Array.of(0, KEYSPACE, ...u32ToBytes(number));
 }
 
-/** Of so many entries at the most. */
-function read(from: LevelStore | ReturnType<LevelStore["fix"]>, count = Number.POSITIVE_INFINITY): string[] {
+/** Reads at most `count` entries. */
+function read(from: LevelStore | ReturnType<LevelStore["pin"]>, count = Number.POSITIVE_INFINITY): string[] {
   const found: string[] = [];
   for (const { key, value } of from.entries(KEYSPACE)) {
     if (found.length >= count) break;
@@ -37,16 +37,16 @@ function read(from: LevelStore | ReturnType<LevelStore["fix"]>, count = Number.P
   return found;
 }
 
-test("L-1 a list of several pages has every entry once, in the order of the keys", () => {
+test("L-1 an iteration over several pages returns every entry once, in key order", () => {
   const all = Array.from({ length: ENTRIES }, (_, i) => `${u32ToBytes(i)}=${u32ToBytes(i)}`);
   expect(read(store)).toEqual(all);
   expect(read(store, 5_000)).toEqual(all.slice(0, 5_000));
 });
 
-test("L-1 a list sees what was written after another one was left in its middle; what is fixed doesn't", () => {
-  const fixed = store.fix();
+test("L-1 after an abandoned iteration, a new one sees later writes and a pinned view does not", () => {
+  const fixed = store.pin();
   const before = read(store);
-  // The next page is on its way when the first one is enough.
+  // Abandon both iterations after the first page.
   expect(read(store, 1).length).toBe(1);
   expect(read(fixed, 1).length).toBe(1);
   store.write([

@@ -1,6 +1,6 @@
 /**
- * Loaded into a node before its own program. Beside each database it notes, whenever a write has come back from the disk,
- * how far the database's log is there: a loss of power takes no more than what stands behind that.
+ * Preloaded into a node process. After each write, records the end of the database's log in a file next to
+ * it. A simulated power failure may only lose data after that point.
  */
 import { renameSync, writeFileSync } from "node:fs";
 import { ClassicLevel } from "classic-level";
@@ -14,15 +14,15 @@ function noteEnd(location: string): void {
 
 const { batch } = ClassicLevel.prototype;
 
-/** Without arguments, as the node's stores call it. */
+/** Supports only the form without arguments, which is the one that the node uses. */
 function watchedBatch(this: ClassicLevel): ReturnType<ClassicLevel["batch"]> {
-  const made = batch.call(this);
-  const write = made.write.bind(made);
-  made.write = async (options?: object) => {
+  const created = batch.call(this);
+  const write = created.write.bind(created);
+  created.write = async (options?: object) => {
     await write(options ?? {});
     noteEnd(this.location);
   };
-  return made;
+  return created;
 }
 
 Object.assign(ClassicLevel.prototype, { batch: watchedBatch });

@@ -14,7 +14,7 @@ afterEach(async () => {
   expect(failures.splice(0)).toEqual([]);
 });
 
-/** Every third one is of another message. */
+/** Every third item has an invalid signature. */
 function itemsOf(count: number): readonly SignedItem[] {
   return Array.from({ length: count }, (_, i) => {
     const algorithm = i % 2 === 0 ? "p256" : "ed25519";
@@ -25,44 +25,44 @@ function itemsOf(count: number): readonly SignedItem[] {
   });
 }
 
-function verdictsOf(verifier: SharedVerifier, items: readonly SignedItem[]): readonly boolean[] {
+function verifyAll(verifier: SharedVerifier, items: readonly SignedItem[]): readonly boolean[] {
   return items.map((it) => verifier.verify(it));
 }
 
-test("N-62 what other threads have checked is what this one would have found", () => {
+test("N-62 shared verification gives the same results as verifying on one thread", () => {
   pool = new VerifierPool({ chainId: "x", threads: 2, onFailure: (error) => failures.push(error) });
   const verifier = new SharedVerifier();
-  verifier.helpedBy(pool.helpers);
+  verifier.useVerifiers(pool.executorPorts);
   for (const count of [1, 2, 300]) {
     const items = itemsOf(count);
-    verifier.foresee(items);
-    expect(verdictsOf(verifier, items)).toEqual(items.map((it) => nativeVerifier.verify(it)));
+    verifier.preverify(items);
+    expect(verifyAll(verifier, items)).toEqual(items.map((it) => nativeVerifier.verify(it)));
   }
 });
 
-test("N-62 threads that never do anything cost nothing but their help", () => {
+test("N-62 verification completes when the helper threads never respond", () => {
   const { port1, port2 } = new MessageChannel();
   const verifier = new SharedVerifier();
-  verifier.helpedBy([port1]);
+  verifier.useVerifiers([port1]);
   const items = itemsOf(40);
-  verifier.foresee(items);
-  expect(verdictsOf(verifier, items.toReversed())).toEqual(
+  verifier.preverify(items);
+  expect(verifyAll(verifier, items.toReversed())).toEqual(
     items.toReversed().map((it) => nativeVerifier.verify(it)),
   );
   port2.close();
 });
 
-test("N-62 a verdict is of just these bytes: what differs in anything is checked anew", () => {
+test("N-62 a shared result is not reused for an item that differs in any field", () => {
   const { port1, port2 } = new MessageChannel();
   const verifier = new SharedVerifier();
-  verifier.helpedBy([port1]);
+  verifier.useVerifiers([port1]);
   const items = itemsOf(5);
-  verifier.foresee(items);
-  const [good, other] = [must(items[4], "a good one"), must(items[2], "another")];
+  verifier.preverify(items);
+  const [good, other] = [must(items[4], "a valid item"), must(items[2], "another")];
   expect(verifier.verify(good)).toBe(true);
   for (const part of ["publicKey", "message", "signature"] as const) {
     expect(verifier.verify({ ...good, [part]: other[part] })).toBe(false);
-    // The bad one's verdict is known first now; it says nothing of the good one.
+    // The invalid item's result must not affect the valid one.
     expect(verifier.verify(good)).toBe(true);
   }
   port2.close();

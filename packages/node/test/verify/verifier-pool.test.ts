@@ -21,7 +21,7 @@ import {
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry, signTransaction } from "@touchmark/state";
 import { afterEach, expect, test } from "vitest";
-import { type TransactionVerdict, VerifierPool } from "../../src/verify/verifier-pool.ts";
+import { type VerificationResult, VerifierPool } from "../../src/verify/verifier-pool.ts";
 
 const CHAIN_ID = "pool-0011223344556677";
 const AT = 1_790_000_000_000_000_000n;
@@ -56,14 +56,14 @@ function transactionOf(seed: number, at: number, chainId = CHAIN_ID): Uint8Array
   });
 }
 
-function verdictsOf(all: readonly Uint8Array[]): Promise<readonly TransactionVerdict[]> {
+function verifyAll(all: readonly Uint8Array[]): Promise<readonly VerificationResult[]> {
   return Promise.all(
-    all.map((bytes) => new Promise<TransactionVerdict>((resolve) => pool?.transaction(bytes, resolve))),
+    all.map((bytes) => new Promise<VerificationResult>((resolve) => pool?.verifyTransaction(bytes, resolve))),
   );
 }
 
 test.each([1, 2])(
-  "N-60 %i threads give each transaction its own facts, and each fault its code",
+  "N-60 a pool of %i threads returns the metadata of each valid transaction and the code of each invalid one",
   async (threads) => {
     open(threads);
     const good = Array.from({ length: 300 }, (_, i) => transactionOf((i % 5) + 1, i));
@@ -74,25 +74,25 @@ test.each([1, 2])(
       good[0]?.slice(1) ?? forged,
       new Uint8Array(),
     ];
-    const verdicts = await verdictsOf([...good.slice(0, 100), ...bad, ...good.slice(100)]);
-    expect(verdicts.slice(100, 104).map((it) => it.code)).toEqual([
+    const results = await verifyAll([...good.slice(0, 100), ...bad, ...good.slice(100)]);
+    expect(results.slice(100, 104).map((it) => it.code)).toEqual([
       "BAD_SIGNATURE",
       "WRONG_CHAIN",
       "CODEC_TYPE",
       "CODEC_TRUNCATED",
     ]);
-    const facts = [...verdicts.slice(0, 100), ...verdicts.slice(104)].map((it) => it.facts);
+    const metadata = [...results.slice(0, 100), ...results.slice(104)].map((it) => it.metadata);
     good.forEach((bytes, i) => {
       const transaction = decodeTransaction(schema, nativeHasher, bytes);
-      if (isRejection(transaction)) throw new Error("it decodes");
+      if (isRejection(transaction)) throw new Error("the transaction must decode");
       const { txid, sender, validUntil } = transaction;
-      expect(facts[i]).toEqual({ txid, sender, validUntil, bytes: bytes.length });
+      expect(metadata[i]).toEqual({ txid, sender, validUntil, bytes: bytes.length });
     });
   },
 );
 
-test("N-60, M-2 a message is judged by the sets that the loop knows", async () => {
-  const ours = open(1);
+test("N-60, M-2 a message is verified against the committees that are passed in", async () => {
+  const verifiers = open(1);
   const signer = signerOf(1);
   const keys = [signer.publicKey]
     .filter((key): key is ValidatorKey => isValidatorKey(key))
@@ -109,20 +109,20 @@ test("N-60, M-2 a message is judged by the sets that the loop knows", async () =
   const validator = must(set.indexOf(signer.publicKey), "index");
   const encoded = (changed: Uint8Array) =>
     encode(messageSchema, { kind: "prepare", ...at, validator, signature: changed });
-  expect(await ours.message(encoded(signature), [set])).toBe(undefined);
-  expect(await ours.message(encoded(signature), [])).toBe("UNKNOWN_EPOCH");
-  expect(await ours.message(encoded(signature.with(0, (signature[0] ?? 0) ^ 1)), [set])).toBe(
+  expect(await verifiers.verifyMessage(encoded(signature), [set])).toBe(undefined);
+  expect(await verifiers.verifyMessage(encoded(signature), [])).toBe("UNKNOWN_EPOCH");
+  expect(await verifiers.verifyMessage(encoded(signature.with(0, (signature[0] ?? 0) ^ 1)), [set])).toBe(
     "BAD_SIGNATURE",
   );
 });
 
-test("N-60 a pool that is closed answers nothing more, and isn't missed", async () => {
-  const ours = open(2);
-  let answered = 0;
-  ours.transaction(transactionOf(1, 1), () => {
-    answered += 1;
+test("N-60 a closed pool delivers no results and reports no failure", async () => {
+  const verifiers = open(2);
+  let resultCount = 0;
+  verifiers.verifyTransaction(transactionOf(1, 1), () => {
+    resultCount += 1;
   });
-  await ours.close();
+  await verifiers.close();
   await new Promise((resolve) => setTimeout(resolve, 20));
-  expect(answered).toBe(0);
+  expect(resultCount).toBe(0);
 });

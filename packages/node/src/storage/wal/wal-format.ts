@@ -1,12 +1,12 @@
 import { crc32 } from "node:zlib";
 import { bytesToUtf8, concatBytes, type Digest, type Txid, u64ToBytes, utf8ToBytes } from "@touchmark/core";
-import type { ContentsSum } from "./kept-contents.ts";
+import type { BodiesChecksum } from "./wal-index.ts";
 
 /**
- * N-31: the log's keys and values. A key begins with its kind; a value begins with the CRC-32 of key and value, since
- * LevelDB doesn't look at its own where it reads a table. A value under another key is as wrong as another value.
+ * N-31: the keys and values of the WAL. A key starts with its kind. A value starts with a CRC-32 over key and
+ * value, because LevelDB does not verify its own checksums when it reads a table.
  */
-const [HEAD, COMMIT, CHUNK, CONTENT] = [1, 2, 3, 4];
+const [HEAD, COMMIT, CHUNK, BODY] = [1, 2, 3, 4];
 
 export const WAL_FORMAT = utf8ToBytes("touchmark log 1");
 export const HEAD_KEY = Uint8Array.of(HEAD);
@@ -24,24 +24,24 @@ export function chunkKey(digest: Digest): Uint8Array {
   return concatBytes(Uint8Array.of(CHUNK), digest);
 }
 
-export function contentKey(txid: Txid): Uint8Array {
-  return concatBytes(Uint8Array.of(CONTENT), txid);
+export function bodyKey(txid: Txid): Uint8Array {
+  return concatBytes(Uint8Array.of(BODY), txid);
 }
 
-/** What a key of a kind says behind its first byte. */
-export function nameOfKey(key: Uint8Array): Uint8Array {
+/** The part of a key after its kind. */
+export function keySuffix(key: Uint8Array): Uint8Array {
   return Uint8Array.from(key.subarray(1));
 }
 
 export const CHUNKS: KeyRange = { gte: Uint8Array.of(CHUNK), lt: Uint8Array.of(CHUNK + 1) };
-export const CONTENTS: KeyRange = { gte: Uint8Array.of(CONTENT), lt: Uint8Array.of(CONTENT + 1) };
+export const BODIES: KeyRange = { gte: Uint8Array.of(BODY), lt: Uint8Array.of(BODY + 1) };
 
-/** Commits from this one to before that one, or all that follow. */
+/** The commits in [from, before), or all from `from` on. */
 export function commitsBetween(from: number, before?: number): KeyRange {
   return { gte: commitKey(from), lt: before === undefined ? CHUNKS.gte : commitKey(before) };
 }
 
-export function numberOfCommit(key: Uint8Array): number {
+export function commitNumber(key: Uint8Array): number {
   return Number(viewOf(key).getBigUint64(1));
 }
 
@@ -51,47 +51,47 @@ function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** Room for a value, behind that for its checksum. */
-function roomFor(length: number): Uint8Array {
+/** Allocates a value with space for its checksum in front. */
+function allocate(length: number): Uint8Array {
   return new Uint8Array(CHECKSUM_BYTES + length);
 }
 
-function close(key: Uint8Array, sealed: Uint8Array): Uint8Array {
-  viewOf(sealed).setUint32(0, crc32(sealed.subarray(CHECKSUM_BYTES), crc32(key)));
-  return sealed;
+function writeChecksum(key: Uint8Array, stored: Uint8Array): Uint8Array {
+  viewOf(stored).setUint32(0, crc32(stored.subarray(CHECKSUM_BYTES), crc32(key)));
+  return stored;
 }
 
-export function seal(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const sealed = roomFor(value.length);
-  sealed.set(value, CHECKSUM_BYTES);
-  return close(key, sealed);
+export function addChecksum(key: Uint8Array, value: Uint8Array): Uint8Array {
+  const stored = allocate(value.length);
+  stored.set(value, CHECKSUM_BYTES);
+  return writeChecksum(key, stored);
 }
 
-/** A copy of the value, or nothing where it isn't what was sealed under this key. */
-export function unseal(key: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
-  if (sealed.length < CHECKSUM_BYTES) return undefined;
-  const value = Uint8Array.from(sealed.subarray(CHECKSUM_BYTES));
-  return crc32(value, crc32(key)) === viewOf(sealed).getUint32(0) ? value : undefined;
+/** Returns a copy of the value, or undefined if its checksum does not match. */
+export function checkChecksum(key: Uint8Array, stored: Uint8Array): Uint8Array | undefined {
+  if (stored.length < CHECKSUM_BYTES) return undefined;
+  const value = Uint8Array.from(stored.subarray(CHECKSUM_BYTES));
+  return crc32(value, crc32(key)) === viewOf(stored).getUint32(0) ? value : undefined;
 }
 
-/** Where the log begins, and whose it is. */
+/** The start of the WAL, and the chain that it belongs to. */
 export interface Head {
   readonly chainId: string;
-  /** The first commit that counts. */
+  /** The first live commit. */
   readonly commit: number;
-  /** The first place that counts: what stands in front of it in that commit doesn't. */
-  readonly place: number;
+  /** The first live position. Earlier records in that commit are ignored. */
+  readonly position: number;
 }
 
 const NUMBER_BYTES = 8;
 
-export function sealHead({ chainId, commit, place }: Head): Uint8Array {
-  const numbers = [commit, place].map((it) => u64ToBytes(BigInt(it)));
-  return seal(HEAD_KEY, concatBytes(...numbers, utf8ToBytes(chainId)));
+export function encodeHead({ chainId, commit, position }: Head): Uint8Array {
+  const numbers = [commit, position].map((it) => u64ToBytes(BigInt(it)));
+  return addChecksum(HEAD_KEY, concatBytes(...numbers, utf8ToBytes(chainId)));
 }
 
-export function unsealHead(sealed: Uint8Array): Head | undefined {
-  const value = unseal(HEAD_KEY, sealed);
+export function decodeHead(stored: Uint8Array): Head | undefined {
+  const value = checkChecksum(HEAD_KEY, stored);
   if (value === undefined || value.length < 2 * NUMBER_BYTES) return undefined;
   const chainId = bytesToUtf8(value, 2 * NUMBER_BYTES);
   if (chainId === undefined) return undefined;
@@ -99,47 +99,50 @@ export function unsealHead(sealed: Uint8Array): Head | undefined {
   return {
     chainId,
     commit: Number(numbers.getBigUint64(0)),
-    place: Number(numbers.getBigUint64(NUMBER_BYTES)),
+    position: Number(numbers.getBigUint64(NUMBER_BYTES)),
   };
 }
 
-/** A record as its bytes, and whether it names pieces. */
+/** An encoded record, and whether it refers to checkpoint chunks. */
 export interface StoredRecord {
   readonly bytes: Uint8Array;
-  readonly namesChunks: boolean;
+  readonly hasChunks: boolean;
 }
 
-/** What one commit says, in one value: its first place and its contents' sum, then each record with mark and length. */
+/**
+ * A commit is stored as one value: its first position, the checksum of the bodies, then each record with a
+ * flag and a length.
+ */
 export interface CommitEntry {
-  readonly place: number;
-  readonly contents: ContentsSum;
+  readonly position: number;
+  readonly bodies: BodiesChecksum;
   readonly records: readonly StoredRecord[];
 }
 
-/** The place takes eight bytes, count and sum four each. */
+/** Eight bytes for the position, and four each for the count and the XOR. */
 const ENTRY_HEADER_BYTES = 16;
 const RECORD_HEADER_BYTES = 5;
 
-export function sealCommit(key: Uint8Array, { place, contents, records }: CommitEntry): Uint8Array {
-  const ofRecords = records.reduce((sum, { bytes }) => sum + RECORD_HEADER_BYTES + bytes.length, 0);
-  const sealed = roomFor(ENTRY_HEADER_BYTES + ofRecords);
-  const value = sealed.subarray(CHECKSUM_BYTES);
+export function encodeCommit(key: Uint8Array, { position, bodies, records }: CommitEntry): Uint8Array {
+  const recordBytes = records.reduce((sum, { bytes }) => sum + RECORD_HEADER_BYTES + bytes.length, 0);
+  const stored = allocate(ENTRY_HEADER_BYTES + recordBytes);
+  const value = stored.subarray(CHECKSUM_BYTES);
   const numbers = viewOf(value);
-  numbers.setBigUint64(0, BigInt(place));
-  numbers.setUint32(8, contents.count);
-  numbers.setUint32(12, contents.sum);
+  numbers.setBigUint64(0, BigInt(position));
+  numbers.setUint32(8, bodies.count);
+  numbers.setUint32(12, bodies.xor);
   let at = ENTRY_HEADER_BYTES;
-  for (const { bytes, namesChunks } of records) {
-    numbers.setUint8(at, namesChunks ? 1 : 0);
+  for (const { bytes, hasChunks } of records) {
+    numbers.setUint8(at, hasChunks ? 1 : 0);
     numbers.setUint32(at + 1, bytes.length);
     value.set(bytes, at + RECORD_HEADER_BYTES);
     at += RECORD_HEADER_BYTES + bytes.length;
   }
-  return close(key, sealed);
+  return writeChecksum(key, stored);
 }
 
-export function unsealCommit(key: Uint8Array, sealed: Uint8Array): CommitEntry | undefined {
-  const value = unseal(key, sealed);
+export function decodeCommit(key: Uint8Array, stored: Uint8Array): CommitEntry | undefined {
+  const value = checkChecksum(key, stored);
   if (value === undefined || value.length < ENTRY_HEADER_BYTES) return undefined;
   const numbers = viewOf(value);
   const records: StoredRecord[] = [];
@@ -149,9 +152,9 @@ export function unsealCommit(key: Uint8Array, sealed: Uint8Array): CommitEntry |
     const start = at + RECORD_HEADER_BYTES;
     const end = start + numbers.getUint32(at + 1);
     if (end > value.length) return undefined;
-    records.push({ bytes: value.subarray(start, end), namesChunks: numbers.getUint8(at) === 1 });
+    records.push({ bytes: value.subarray(start, end), hasChunks: numbers.getUint8(at) === 1 });
     at = end;
   }
-  const contents = { count: numbers.getUint32(8), sum: numbers.getUint32(12) };
-  return { place: Number(numbers.getBigUint64(0)), contents, records };
+  const bodies = { count: numbers.getUint32(8), xor: numbers.getUint32(12) };
+  return { position: Number(numbers.getBigUint64(0)), bodies, records };
 }

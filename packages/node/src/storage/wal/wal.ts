@@ -1,102 +1,122 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Chain, type DurableRecord, LogFormat, type LoggedChunk } from "@touchmark/consensus";
+import { type Chain, type WalChunk, WalCodec, type WalRecord } from "@touchmark/consensus";
 import { assert, bytesToHex, bytesToKey, type Txid } from "@touchmark/core";
-import type { LogPort } from "../../consensus/ports.ts";
+import type { WalPort } from "../../consensus/ports.ts";
 import { NodeError } from "../../runtime/errors.ts";
-import { nodeErrorOf } from "../level-calls.ts";
+import { toStoreError } from "../level-client.ts";
 import { type Database, openLevel } from "../open-level.ts";
-import { Commit } from "./commit.ts";
-import { KeptContents } from "./kept-contents.ts";
-import type { Chunks } from "./pieces.ts";
 import {
+  addChecksum,
+  bodyKey,
+  checkChecksum,
   chunkKey,
   commitKey,
-  contentKey,
+  encodeCommit,
+  encodeHead,
   HEAD_KEY,
-  seal,
-  sealCommit,
-  sealHead,
-  unseal,
+  type StoredRecord,
   WAL_FORMAT,
 } from "./wal-format.ts";
-import { type FoundLog, type RecoveredLog, WalReader } from "./wal-reader.ts";
+import { type ChunkRefCounts, StoredBodies } from "./wal-index.ts";
+import { type RecoveredWal, type RecoveryResult, WalRecovery } from "./wal-recovery.ts";
+
+/** A group commit: data that becomes durable together, and the callbacks that wait for it. */
+class Commit {
+  readonly records: StoredRecord[] = [];
+  readonly chunks: WalChunk[] = [];
+  /** Keyed by `bytesToKey(txid)`, like `deleted`. */
+  readonly bodies = new Map<string, { readonly txid: Txid; readonly bytes: Uint8Array }>();
+  readonly deleted = new Map<string, Txid>();
+  readonly callbacks: (() => void)[] = [];
+
+  /** Deletions do not count, because no callback ever depends on them. */
+  get hasData(): boolean {
+    return this.records.length > 0 || this.bodies.size > 0;
+  }
+
+  get isEmpty(): boolean {
+    return !this.hasData && this.deleted.size === 0;
+  }
+}
 
 export interface WalOptions {
-  /** A folder for this log alone. It is made where it isn't there. */
+  /** A directory for this WAL alone. Created if it does not exist. */
   readonly path: string;
   readonly chain: Chain;
-  /** N-32: the disk failed: nothing becomes durable any more, and no callback runs. */
+  /** N-32: a write failed. Nothing becomes durable afterwards, and no more callbacks run. */
   readonly onFailure: (error: NodeError) => void;
 }
 
 type Batch = ReturnType<Database["batch"]>;
 
-/** LevelDB is written to all the time, and read at a start. */
+/** Small, because the WAL is read only at startup. */
 const CACHE_BYTES = 1024 * 1024;
-/** LevelDB refuses another process; within this one, threads share what they open, so a second owner is refused here. */
+/** LevelDB's lock only excludes other processes, so this set rejects a second owner in the same process. */
 const openPaths = new Set<string>();
-/** Keys that one write deletes beside what it stores, and where it stores nothing. */
-const [DELETED_BESIDE, DELETED_ALONE] = [32, 256];
-/** What nobody waits for is written with the next thing that somebody does wait for, or after so long. */
-const UNAWAITED_MS = 20;
+/** Obsolete keys deleted per write: in a write that stores data, and in one that does not. */
+const [DELETES_WITH_DATA, DELETES_WITHOUT_DATA] = [32, 256];
+/** Data that no callback waits for is written with the next commit, or after this delay. */
+const FLUSH_DELAY_MS = 20;
 
 /**
- * N-30: the loop's log. One write at a time, each an fsync: it takes all that was appended within a turn of the loop
- * and while the write before it was under way; what nobody waits for begins none. What is to be deleted goes in small
- * steps, and only once the head that makes it needless is durable: then no crash can leave a hole.
+ * N-30: the write-ahead log, with group commit. One fsynced write is in progress at a time, and everything
+ * appended meanwhile forms the next.
+ *
+ * Truncation first makes the new head durable and then deletes obsolete keys in small steps, so a crash never
+ * leaves a gap.
  */
-export class Wal implements LogPort {
+export class Wal implements WalPort {
   readonly path: string;
   private readonly db: Database;
-  private readonly format: LogFormat;
+  private readonly format: WalCodec;
   private readonly onFailure: (error: NodeError) => void;
-  private recovered: RecoveredLog | undefined;
-  /** As it is on the disk, or on its way there. */
-  private head: FoundLog["head"];
-  /** The first place of each commit from the head's on. */
-  private readonly places: number[];
-  private nextPlace: number;
-  /** What stands in front of it is to go, with the next write. */
-  private cut: number | undefined;
-  private readonly chunks: Chunks;
-  /** Those on the disk, or on their way there. */
-  private readonly kept: KeptContents;
-  /** Commits from this one to before the head's are needless, and still there. */
+  private recovered: RecoveredWal | undefined;
+  /** The head on disk, or being written. */
+  private head: RecoveryResult["head"];
+  /** The first position of each live commit. */
+  private readonly positions: number[];
+  private nextPosition: number;
+  /** The position to which the next write moves the head. */
+  private truncateAt: number | undefined;
+  private readonly chunks: ChunkRefCounts;
+  /** The bodies on disk, or being written. */
+  private readonly storedBodies: StoredBodies;
+  /** Commits from this one up to the head are obsolete and not deleted yet. */
   private oldestCommit: number;
-  /** Takes what comes. */
+  /** Collects new data. */
   private open = new Commit();
-  /** Is being written. */
-  private underWay: Commit | undefined;
+  /** The commit that is being written. */
+  private inFlight: Commit | undefined;
   private writing: Promise<void> | undefined;
-  /** Runs while something is open that nobody waits for. */
+  /** Runs while the open commit has data that no callback waits for. */
   private timer: NodeJS.Timeout | undefined;
   private isOverdue = false;
   private failure: NodeError | undefined;
   private state: "open" | "closing" | "closed" = "open";
 
-  private constructor(db: Database, found: FoundLog, format: LogFormat, options: WalOptions) {
+  private constructor(db: Database, recovery: RecoveryResult, format: WalCodec, options: WalOptions) {
     this.db = db;
     this.path = options.path;
     this.format = format;
     this.onFailure = options.onFailure;
-    this.recovered = found.recovered;
-    this.head = found.head;
-    this.places = [...found.places];
-    this.nextPlace = found.nextPlace;
-    this.chunks = found.chunks;
-    this.kept = new KeptContents(found.recovered.contents.keys());
-    this.oldestCommit = found.oldestCommit;
+    this.recovered = recovery.recovered;
+    this.head = recovery.head;
+    this.positions = [...recovery.positions];
+    this.nextPosition = recovery.nextPosition;
+    this.chunks = recovery.chunks;
+    this.storedBodies = new StoredBodies(recovery.recovered.bodies.keys());
+    this.oldestCommit = recovery.oldestCommit;
   }
 
-  /** Throws where the log is of another chain, or isn't whole. */
+  /** Throws if the WAL is damaged or belongs to another chain. */
   static async open(options: WalOptions): Promise<Wal> {
     const { path, chain } = options;
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
-    // N-112: a backup reads it in a thread of its own.
+    // N-112: multithreaded, because a backup reads the WAL from another thread.
     const db = await openLevel({ path, format: WAL_FORMAT, cacheBytes: CACHE_BYTES, multithreading: true });
     try {
-      const format = new LogFormat(chain);
-      const wal = new Wal(db, await new WalReader(db, path, chain).read(format), format, options);
+      const format = new WalCodec(chain);
+      const wal = new Wal(db, await new WalRecovery(db, path, chain).read(format), format, options);
       wal.schedule();
       openPaths.add(path);
       return wal;
@@ -106,94 +126,97 @@ export class Wal implements LogPort {
     }
   }
 
-  /** What was found, once: the log doesn't hold it any longer. */
-  takeRecovered(): RecoveredLog {
+  /** Returns the recovered data and releases it. Can be called only once. */
+  takeRecovered(): RecoveredWal {
     const { recovered } = this;
-    assert(recovered !== undefined, "what a log has recovered is taken once");
+    assert(recovered !== undefined, "the recovered WAL can be taken only once");
     this.recovered = undefined;
     return recovered;
   }
 
-  append(record: DurableRecord): number {
+  append(record: WalRecord): number {
     this.checkOpen();
     const { records, chunks } = this.format.encode(record);
-    const place = this.nextPlace;
-    this.nextPlace += records.length;
-    if (this.failure !== undefined) return place;
-    const namesChunks = record.kind === "checkpoint";
+    const position = this.nextPosition;
+    this.nextPosition += records.length;
+    if (this.failure !== undefined) return position;
+    const hasChunks = record.kind === "checkpoint";
     for (const [i, bytes] of records.entries())
-      this.open.records.push({ bytes, namesChunks: namesChunks && i === 0 });
-    if (namesChunks) this.keepChunks(place, chunks);
+      this.open.records.push({ bytes, hasChunks: hasChunks && i === 0 });
+    if (hasChunks) this.storeChunks(position, chunks);
     this.schedule();
-    return place;
+    return position;
   }
 
-  private keepChunks(place: number, chunks: readonly LoggedChunk[]): void {
-    const wanted = new Set(
-      this.chunks.name(
-        place,
+  private storeChunks(position: number, chunks: readonly WalChunk[]): void {
+    const newDigests = new Set(
+      this.chunks.retain(
+        position,
         chunks.map((it) => it.digest),
       ),
     );
-    for (const chunk of chunks) if (wanted.has(chunk.digest)) this.open.chunks.push(chunk);
+    for (const chunk of chunks) if (newDigests.has(chunk.digest)) this.open.chunks.push(chunk);
   }
 
   whenDurable(run: () => void): void {
     this.checkOpen();
     if (this.failure !== undefined) return;
-    // All that it waits for may be on its way already.
-    const waitsFor = this.open.storesAnything ? this.open : (this.underWay ?? this.open);
-    waitsFor.callbacks.push(run);
+    // If the open commit has no data, the callback only needs the write in progress.
+    const commit = this.open.hasData ? this.open : (this.inFlight ?? this.open);
+    commit.callbacks.push(run);
     this.schedule();
   }
 
-  truncateBefore(place: number): void {
+  truncateBefore(position: number): void {
     this.checkOpen();
-    assert(place <= this.nextPlace, "a log is cut where it has something");
-    if (this.failure !== undefined || place <= (this.cut ?? this.head.place)) return;
-    this.cut = place;
+    assert(position <= this.nextPosition, "the truncation position must not be beyond the end of the WAL");
+    if (this.failure !== undefined || position <= (this.truncateAt ?? this.head.position)) return;
+    this.truncateAt = position;
     this.schedule();
   }
 
-  /** S-1: kept until it is dropped; durable with what is appended in the same turn. */
-  keepContent(txid: Txid, bytes: Uint8Array): void {
+  /**
+   * S-1: stores a body until it is deleted. It becomes durable with the records of the same event loop
+   * iteration.
+   */
+  storeBody(txid: Txid, bytes: Uint8Array): void {
     this.checkOpen();
     if (this.failure !== undefined) return;
     const key = bytesToKey(txid);
-    this.open.contents.set(key, { txid, bytes });
-    this.open.dropped.delete(key);
+    this.open.bodies.set(key, { txid, bytes });
+    this.open.deleted.delete(key);
     this.schedule();
   }
 
-  /** Not worth a write of its own: it goes with the next one. */
-  dropContents(txids: readonly Txid[]): void {
+  /** Does not trigger a write. The deletions go with the next one. */
+  deleteBodies(txids: readonly Txid[]): void {
     this.checkOpen();
     if (this.failure !== undefined) return;
     for (const txid of txids) {
       const key = bytesToKey(txid);
-      this.open.contents.delete(key);
-      this.open.dropped.set(key, txid);
+      this.open.bodies.delete(key);
+      this.open.deleted.set(key, txid);
     }
   }
 
-  /** Content that is kept, durable or not yet. */
-  contentOf(txid: Txid): Uint8Array | undefined {
+  /** Returns a stored body, whether or not it is durable yet. */
+  bodyOf(txid: Txid): Uint8Array | undefined {
     this.checkOpen();
     const name = bytesToKey(txid);
-    const coming = this.open.contents.get(name) ?? this.underWay?.contents.get(name);
-    if (this.open.dropped.has(name) || !(this.kept.has(name) || coming)) return undefined;
-    if (coming !== undefined) return coming.bytes;
-    const key = contentKey(txid);
-    const bytes = unseal(key, this.db.getSync(key) ?? new Uint8Array());
+    const pending = this.open.bodies.get(name) ?? this.inFlight?.bodies.get(name);
+    if (this.open.deleted.has(name) || !(this.storedBodies.has(name) || pending)) return undefined;
+    if (pending !== undefined) return pending.bytes;
+    const key = bodyKey(txid);
+    const bytes = checkChecksum(key, this.db.getSync(key) ?? new Uint8Array());
     if (bytes !== undefined) return bytes;
-    throw new NodeError("LOG_DAMAGED", { at: `${this.path}, content ${bytesToHex(txid)}` });
+    throw new NodeError("WAL_CORRUPT", { at: `${this.path}, body ${bytesToHex(txid)}` });
   }
 
-  /** Once all that was appended is durable, and all callbacks have run; where the disk has failed, at once. */
+  /** Waits until all data is durable and all callbacks have run. Returns at once after a disk failure. */
   async close(): Promise<void> {
     if (this.state !== "open") return;
     this.state = "closing";
-    while (this.writing !== undefined || this.isWriteWanted) {
+    while (this.writing !== undefined || this.needsWrite) {
       this.schedule();
       await this.writing;
     }
@@ -202,32 +225,32 @@ export class Wal implements LogPort {
     openPaths.delete(this.path);
   }
 
-  private get isWriteWanted(): boolean {
+  private get needsWrite(): boolean {
     if (this.failure !== undefined) return false;
     const { open, state } = this;
-    if (open.callbacks.length > 0 || this.cut !== undefined || this.isOverdue) return true;
-    return state === "closing" ? !open.isEmpty : this.hasNeedless;
+    if (open.callbacks.length > 0 || this.truncateAt !== undefined || this.isOverdue) return true;
+    return state === "closing" ? !open.isEmpty : this.hasObsolete;
   }
 
-  private get hasNeedless(): boolean {
-    return this.oldestCommit < this.head.commit || this.chunks.hasIdle;
+  private get hasObsolete(): boolean {
+    return this.oldestCommit < this.head.commit || this.chunks.hasUnreferenced;
   }
 
   private checkOpen(): void {
-    assert(this.state !== "closed", "a log is used while it is open");
+    assert(this.state !== "closed", "the WAL is closed");
   }
 
   private schedule(): void {
-    if (this.isWriteWanted) this.writing ??= this.writeAll();
-    else if (this.open.storesAnything) {
+    if (this.needsWrite) this.writing ??= this.writeAll();
+    else if (this.open.hasData) {
       this.timer ??= setTimeout(() => {
         this.isOverdue = true;
         this.schedule();
-      }, UNAWAITED_MS);
+      }, FLUSH_DELAY_MS);
     }
   }
 
-  /** What is written now has waited for long enough. */
+  /** Starts a new open commit and returns the previous one. */
   private takeOpen(): Commit {
     clearTimeout(this.timer);
     this.timer = undefined;
@@ -239,22 +262,22 @@ export class Wal implements LogPort {
 
   private async writeAll(): Promise<void> {
     do {
-      // All that this turn of the loop still brings goes with it.
+      // Lets the rest of this event loop iteration join the commit.
       await nextTurn();
       const commit = this.takeOpen();
-      this.underWay = commit;
+      this.inFlight = commit;
       await this.write(commit);
-      this.underWay = undefined;
-      // A callback that throws is a bug: nothing is written behind it, and it ends the program.
+      this.inFlight = undefined;
+      // An exception in a callback is an internal error. It stops further writes and ends the process.
       if (this.failure === undefined) for (const run of commit.callbacks) run();
-    } while (this.isWriteWanted);
+    } while (this.needsWrite);
     this.writing = undefined;
   }
 
   private async write(commit: Commit): Promise<void> {
     const batch = this.db.batch();
-    // Before the head moves: what this one makes needless goes with a later write.
-    this.deleteNeedless(batch, commit.storesAnything ? DELETED_BESIDE : DELETED_ALONE);
+    // Runs before the head moves, so keys that this write makes obsolete are deleted by a later one.
+    this.deleteObsolete(batch, commit.hasData ? DELETES_WITH_DATA : DELETES_WITHOUT_DATA);
     const deleted = batch.length;
     this.put(batch, commit);
     this.moveHead(batch);
@@ -262,43 +285,43 @@ export class Wal implements LogPort {
       if (batch.length > 0) await batch.write({ sync: batch.length > deleted });
       else await batch.close();
     } catch (error) {
-      this.failure = nodeErrorOf(this.path, error);
+      this.failure = toStoreError(this.path, error);
       this.takeOpen();
       this.onFailure(this.failure);
     }
   }
 
-  private put(batch: Batch, { records, chunks, contents, dropped, isEmpty }: Commit): void {
+  private put(batch: Batch, { records, chunks, bodies, deleted, isEmpty }: Commit): void {
     if (isEmpty) return;
-    const putSealed = (at: Uint8Array, value: Uint8Array) => batch.put(at, seal(at, value));
-    for (const { digest, bytes } of chunks) putSealed(chunkKey(digest), bytes());
-    for (const [name, { txid, bytes }] of contents) {
-      this.kept.add(name, txid);
-      putSealed(contentKey(txid), bytes);
+    const putChecked = (at: Uint8Array, value: Uint8Array) => batch.put(at, addChecksum(at, value));
+    for (const { digest, bytes } of chunks) putChecked(chunkKey(digest), bytes());
+    for (const [name, { txid, bytes }] of bodies) {
+      this.storedBodies.add(name, txid);
+      putChecked(bodyKey(txid), bytes);
     }
-    for (const [name, txid] of dropped) if (this.kept.delete(name, txid)) batch.del(contentKey(txid));
-    const key = commitKey(this.head.commit + this.places.length);
-    const place = this.nextPlace - records.length;
-    batch.put(key, sealCommit(key, { place, contents: this.kept.sum, records }));
-    this.places.push(place);
+    for (const [name, txid] of deleted) if (this.storedBodies.delete(name, txid)) batch.del(bodyKey(txid));
+    const key = commitKey(this.head.commit + this.positions.length);
+    const position = this.nextPosition - records.length;
+    batch.put(key, encodeCommit(key, { position, bodies: this.storedBodies.checksum, records }));
+    this.positions.push(position);
   }
 
   private moveHead(batch: Batch): void {
-    const { cut, head, places } = this;
-    if (cut === undefined) return;
-    this.cut = undefined;
+    const { truncateAt, head, positions } = this;
+    if (truncateAt === undefined) return;
+    this.truncateAt = undefined;
     const at = Math.max(
       0,
-      places.findLastIndex((place) => place <= cut),
+      positions.findLastIndex((position) => position <= truncateAt),
     );
-    places.splice(0, at);
-    this.head = { ...head, place: cut, commit: head.commit + at };
-    batch.put(HEAD_KEY, sealHead(this.head));
-    this.chunks.forgetBefore(cut);
+    positions.splice(0, at);
+    this.head = { ...head, position: truncateAt, commit: head.commit + at };
+    batch.put(HEAD_KEY, encodeHead(this.head));
+    this.chunks.releaseBefore(truncateAt);
   }
 
-  private deleteNeedless(batch: Batch, count: number): void {
-    const digests = this.chunks.takeIdle(count);
+  private deleteObsolete(batch: Batch, count: number): void {
+    const digests = this.chunks.takeUnreferenced(count);
     for (const digest of digests) batch.del(chunkKey(digest));
     const before = Math.min(this.head.commit, this.oldestCommit + count - digests.length);
     for (; this.oldestCommit < before; this.oldestCommit++) batch.del(commitKey(this.oldestCommit));

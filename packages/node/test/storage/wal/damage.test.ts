@@ -4,22 +4,22 @@ import { must, Prng } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { NodeError } from "../../../src/runtime/errors.ts";
 import { Wal } from "../../../src/storage/wal/wal.ts";
-import { contentOf, lastEntryOf, writeEntry } from "./diary.ts";
-import { openWal, temporaryDirectory } from "./folders.ts";
-import { durable } from "./log-suite.ts";
+import { openWal, temporaryDirectory } from "./directories.ts";
 import { CHAIN, recordOf, txidOf } from "./records.ts";
+import { durable } from "./wal-suite.ts";
+import { bodyOf, lastEntryOf, writeEntry } from "./workload.ts";
 
 const BYTES = 2_000;
-/** LevelDB reads its log in blocks of so many bytes, and passes over the rest of a block that is damaged. */
+/** LevelDB reads its log in blocks of this size, and skips the rest of a damaged block. */
 const BLOCK_BYTES = 32 * 1024;
 const ENTRIES = 150;
 
 function fileOf(path: string, ending: string): string {
   const names = readdirSync(path).filter((it) => it.endsWith(ending));
-  return join(path, must(names.toSorted().at(-1), `a file ${ending}`));
+  return join(path, must(names.toSorted().at(-1), `a ${ending} file`));
 }
 
-/** A copy in which one byte of the file is another one. */
+/** Copies the WAL and corrupts one byte of a file. */
 function damagedCopy(path: string, ending: string, at: number): string {
   const copy = join(temporaryDirectory(), "wal");
   cpSync(path, copy, { recursive: true });
@@ -30,7 +30,7 @@ function damagedCopy(path: string, ending: string, at: number): string {
   return copy;
 }
 
-/** The last entry of a log that opens, or the code with which it is refused. */
+/** Returns the last entry if the WAL opens, and otherwise the error code. */
 async function outcomeOf(path: string): Promise<number | string> {
   try {
     const wal = await Wal.open({ path, chain: CHAIN, onFailure: () => undefined });
@@ -43,7 +43,7 @@ async function outcomeOf(path: string): Promise<number | string> {
   }
 }
 
-async function diaryOf(entries: number): Promise<string> {
+async function walWith(entries: number): Promise<string> {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (let number = 1; number <= entries; number++) {
     writeEntry(wal, number, BYTES);
@@ -53,8 +53,8 @@ async function diaryOf(entries: number): Promise<string> {
   return wal.path;
 }
 
-test("N-31 damage in LevelDB's log is refused, or it is the end that is missing: never anything in between", async () => {
-  const path = await diaryOf(ENTRIES);
+test("N-31 damage in LevelDB's log is either detected or loses only the tail", async () => {
+  const path = await walWith(ENTRIES);
   const { length } = readFileSync(fileOf(path, ".log"));
   const prng = new Prng(5);
   const outcomes = new Map<string, number>();
@@ -63,17 +63,17 @@ test("N-31 damage in LevelDB's log is refused, or it is the end that is missing:
     const outcome = await outcomeOf(damagedCopy(path, ".log", at));
     const name = typeof outcome === "number" ? "opened" : outcome;
     outcomes.set(name, (outcomes.get(name) ?? 0) + 1);
-    // What is behind the damaged block is read, so what is in it is missed.
+    // Later blocks are still read, so the gap is detected.
     if (Math.floor(at / BLOCK_BYTES) + 1 < Math.floor(length / BLOCK_BYTES))
       expect(outcome).not.toBe("opened");
     if (typeof outcome === "number") expect(outcome).toBeLessThanOrEqual(ENTRIES);
   }
-  expect([...outcomes.keys()].toSorted()).toEqual(["LOG_DAMAGED", "opened"]);
+  expect([...outcomes.keys()].toSorted()).toEqual(["WAL_CORRUPT", "opened"]);
 });
 
-test("N-31 damage in a table of LevelDB is refused, or nothing is lost by it", async () => {
-  const path = await diaryOf(ENTRIES);
-  // Opening it made a table of what stood in the log.
+test("N-31 damage in a LevelDB table is either detected or harmless", async () => {
+  const path = await walWith(ENTRIES);
+  // Reopening turns LevelDB's log into a table.
   await (await openWal(path)).close();
   const { length } = readFileSync(fileOf(path, ".ldb"));
   const prng = new Prng(6);
@@ -83,20 +83,20 @@ test("N-31 damage in a table of LevelDB is refused, or nothing is lost by it", a
     if (typeof outcome === "number") expect(outcome).toBe(ENTRIES);
     else codes.add(outcome);
   }
-  expect(codes).toContain("LOG_DAMAGED");
-  for (const code of codes) expect(["LOG_DAMAGED", "STORE_CORRUPT", "STORE_FOREIGN"]).toContain(code);
+  expect(codes).toContain("WAL_CORRUPT");
+  for (const code of codes) expect(["WAL_CORRUPT", "STORE_CORRUPT", "STORE_FORMAT_UNKNOWN"]).toContain(code);
 });
 
-test("N-31 contents that are missing in the middle are noticed, though no record is", async () => {
+test("N-31 missing bodies are detected even if no record is missing", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   wal.append(recordOf(1));
   await durable(wal);
   for (let number = 1; number < 100; number++) {
-    wal.keepContent(txidOf(number), contentOf(number, BYTES));
+    wal.storeBody(txidOf(number), bodyOf(number, BYTES));
     await durable(wal);
   }
   wal.append(recordOf(2));
   await wal.close();
   const outcome = await outcomeOf(damagedCopy(wal.path, ".log", BLOCK_BYTES + 100));
-  expect(outcome).toBe("LOG_DAMAGED");
+  expect(outcome).toBe("WAL_CORRUPT");
 });

@@ -1,11 +1,11 @@
 import {
   type Chain,
   Committee,
-  type DurableRecord,
   isValidatorKey,
-  type LogRecord,
   type RememberedChunk,
   SnapshotMaker,
+  type WalEntry,
+  type WalRecord,
 } from "@touchmark/consensus";
 import {
   assert,
@@ -21,7 +21,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 
-/** Records that can be told apart by a number, and checkpoints that have pieces in common with those beside them. */
+/** Numbered test records, and checkpoints that share a chunk with their neighbours. */
 export const CHAIN: Chain = { chainId: "log-test", hasher: nativeHasher };
 
 const KEYS: readonly Uint8Array[] = [new Uint8Array(32).fill(7)];
@@ -37,17 +37,17 @@ export function txidOf(number: number): Txid {
   return toTxid(digestOf(`transaction ${number}`));
 }
 
-export function recordOf(number: number): LogRecord {
+export function recordOf(number: number): WalEntry {
   const transaction = { txid: txidOf(number), sender: KEY, validUntil: Nanos.of(9_000n), bytes: number };
-  return { kind: "content", transaction, arrived: Nanos.of(BigInt(number)) };
+  return { kind: "body", transaction, arrived: Nanos.of(BigInt(number)) };
 }
 
 function rememberedOf(number: number): RememberedChunk {
   return [{ txid: txidOf(number), validUntil: Nanos.of(BigInt(number)) }];
 }
 
-/** Remembers what the one before it did too, and takes over so many records. */
-export function checkpointOf(number: number, keptCount = 0): DurableRecord {
+/** Shares one chunk with the previous checkpoint, and carries over `keptCount` records. */
+export function checkpointOf(number: number, keptCount = 0): WalRecord {
   const [epoch, height, digest] = [Epoch.of(0), Height.of(number), digestOf(`cut ${number}`)];
   const names = { epoch, height, digest, blockHash: digestOf("block") };
   const order = {
@@ -67,11 +67,11 @@ export function checkpointOf(number: number, keptCount = 0): DurableRecord {
   };
   const kept = Array.from({ length: keptCount }, (_, i) => recordOf(i));
   const snapshot = new SnapshotMaker(CHAIN).make(memory);
-  return { kind: "checkpoint", checkpoint: { ...snapshot, finality, ends: [], kept } };
+  return { kind: "checkpoint", checkpoint: { ...snapshot, finality, epochEnds: [], retained: kept } };
 }
 
-export function numberOf(record: DurableRecord): number {
+export function numberOf(record: WalRecord): number {
   if (record.kind === "checkpoint") return record.checkpoint.finality.height;
-  assert(record.kind === "content", "only such records are made here");
+  assert(record.kind === "body", "test records are bodies or checkpoints");
   return record.transaction.bytes;
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from "n
 import { join } from "node:path";
 import type { Prng } from "@touchmark/core";
 
-/** The file to which LevelDB appends, and how long it is: all of that is on the disk when a commit has just ended. */
+/** LevelDB's current log file and its length. Right after a commit, all of it is on disk. */
 export interface LogEnd {
   readonly file: string;
   readonly bytes: number;
@@ -14,23 +14,20 @@ export function logEnd(path: string): LogEnd {
   return { file, bytes: statSync(join(path, file)).size };
 }
 
-/**
- * What a loss of power may do to a folder that nobody writes to: of what was written behind the end that is known to
- * be on the disk, only some beginning is there.
- */
+/** Simulates a power failure by cutting LevelDB's logs at random points after the synced end. */
 export function tearLog(path: string, synced: LogEnd, prng: Prng): void {
   const logs = readdirSync(path).filter((it) => it.endsWith(".log"));
   for (const file of logs.toSorted()) {
     if (file < synced.file) continue;
     const { size } = statSync(join(path, file));
-    const least = file === synced.file ? synced.bytes : 0;
-    truncateSync(join(path, file), prng.between(least, size));
+    const minBytes = file === synced.file ? synced.bytes : 0;
+    truncateSync(join(path, file), prng.between(minBytes, size));
   }
 }
 
-/** Of a database whose process had watched-disk.ts and is gone. */
+/** Simulates a power failure for a stopped process that ran with `watched-disk.ts`. */
 export function losePower(path: string, prng: Prng): void {
-  // It hadn't written anything yet.
+  // Nothing was written yet.
   if (!existsSync(`${path}.synced`)) return;
   const [file = "", bytes = ""] = readFileSync(`${path}.synced`, "utf8").split(" ");
   tearLog(path, { file, bytes: Number(bytes) }, prng);

@@ -6,11 +6,11 @@ import { afterEach, expect, test, vi } from "vitest";
 import type { NodeError, NodeErrorCode } from "../../../src/runtime/errors.ts";
 import { LevelStore } from "../../../src/storage/level-store.ts";
 import { Wal } from "../../../src/storage/wal/wal.ts";
-import { chunkKey, commitKey, HEAD_KEY, seal } from "../../../src/storage/wal/wal-format.ts";
-import { contentOf } from "./diary.ts";
-import { openWal, temporaryDirectory } from "./folders.ts";
-import { durable } from "./log-suite.ts";
+import { addChecksum, chunkKey, commitKey, HEAD_KEY } from "../../../src/storage/wal/wal-format.ts";
+import { openWal, temporaryDirectory } from "./directories.ts";
 import { CHAIN, checkpointOf, numberOf, recordOf, txidOf } from "./records.ts";
+import { durable } from "./wal-suite.ts";
+import { bodyOf } from "./workload.ts";
 
 const [COMMIT, CHUNK] = [2, 3];
 
@@ -20,7 +20,7 @@ afterEach(() => {
 
 type Raw = ClassicLevel<Uint8Array, Uint8Array>;
 
-/** What LevelDB has, without the log over it. */
+/** Opens the underlying LevelDB directly. */
 async function withRaw<T>(path: string, use: (db: Raw) => Promise<T>): Promise<T> {
   const db: Raw = new ClassicLevel(path, { keyEncoding: "view", valueEncoding: "view" });
   await db.open();
@@ -38,30 +38,30 @@ function countOf(path: string, kind: number): Promise<number> {
   });
 }
 
-async function refusalOf(path: string, chain = CHAIN): Promise<NodeError> {
+async function openErrorOf(path: string, chain = CHAIN): Promise<NodeError> {
   const opening = Wal.open({ path, chain, onFailure: () => undefined });
   return await opening.then(
     async (wal) => {
       await wal.close();
-      throw new Error("it opened");
+      throw new Error("expected opening the WAL to fail");
     },
     (error: NodeError) => error,
   );
 }
 
-async function expectRefusal(path: string, code: NodeErrorCode, at: string): Promise<void> {
-  const error = await refusalOf(path);
+async function expectOpenError(path: string, code: NodeErrorCode, at: string): Promise<void> {
+  const error = await openErrorOf(path);
   expect(error).toMatchObject({ name: "NodeError", code });
   expect(error.message).toContain(at);
 }
 
-/** Four commits: three records and a content, a content alone, a checkpoint, a record. Closed. */
-async function smallLog(): Promise<string> {
+/** A closed WAL with four commits: three records and a body, a body alone, a checkpoint, and a record. */
+async function smallWal(): Promise<string> {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (const number of [1, 2, 3]) wal.append(recordOf(number));
-  wal.keepContent(txidOf(1), contentOf(1, 99));
+  wal.storeBody(txidOf(1), bodyOf(1, 99));
   await durable(wal);
-  wal.keepContent(txidOf(2), contentOf(2, 99));
+  wal.storeBody(txidOf(2), bodyOf(2, 99));
   await durable(wal);
   wal.append(checkpointOf(4, 2));
   await durable(wal);
@@ -70,42 +70,42 @@ async function smallLog(): Promise<string> {
   return wal.path;
 }
 
-test("N-31 a log of another chain is refused, and so is a folder of another store", async () => {
-  const path = await smallLog();
-  const error = await refusalOf(path, { ...CHAIN, chainId: "another" });
-  expect(error).toMatchObject({ code: "LOG_OTHER_CHAIN", at: path });
+test("N-31 a WAL of another chain and the directory of another store are rejected", async () => {
+  const path = await smallWal();
+  const error = await openErrorOf(path, { ...CHAIN, chainId: "another" });
+  expect(error).toMatchObject({ code: "WAL_CHAIN_MISMATCH", at: path });
   expect(error.message).toContain(CHAIN.chainId);
   const other = join(temporaryDirectory(), "chain");
   await (await LevelStore.open({ path: other })).close();
-  await expectRefusal(other, "STORE_FOREIGN", other);
+  await expectOpenError(other, "STORE_FORMAT_UNKNOWN", other);
 });
 
-test("N-30 a log has one owner", async () => {
+test("N-30 a WAL cannot be opened twice", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
-  await expectRefusal(wal.path, "STORE_LOCKED", wal.path);
+  await expectOpenError(wal.path, "STORE_LOCKED", wal.path);
 });
 
-test("N-31 a commit that is missing is named by its place, one with contents alone too", async () => {
-  for (const [number, place] of [
+test("N-31 a missing commit is reported with its position, even if it held only bodies", async () => {
+  for (const [number, position] of [
     [0, 0],
     [1, 3],
     [2, 3],
   ] as const) {
-    const path = await smallLog();
+    const path = await smallWal();
     await withRaw(path, (db) => db.del(commitKey(number)));
-    await expectRefusal(path, "LOG_DAMAGED", `place ${place}`);
+    await expectOpenError(path, "WAL_CORRUPT", `position ${position}`);
   }
 });
 
-test("N-31 where the end is missing, the log ends there: nobody was told of more", async () => {
-  const path = await smallLog();
+test("N-31 a missing last commit is treated as the end of the WAL", async () => {
+  const path = await smallWal();
   await withRaw(path, (db) => db.del(commitKey(3)));
   const wal = await openWal(path);
   expect(wal.takeRecovered().records.map(numberOf)).toEqual([1, 2, 3, 4]);
 });
 
-test("N-31 whatever isn't as it was written is named, wherever it stands", async () => {
-  const path = await smallLog();
+test("N-31 a corrupted value of any kind is reported with its location", async () => {
+  const path = await smallWal();
   await (await openWal(path)).close();
   const entries = await withRaw(path, (db) => db.iterator({ gt: Uint8Array.of(0) }).all());
   expect(entries.length).toBe(1 + 4 + 2 + 2);
@@ -115,50 +115,50 @@ test("N-31 whatever isn't as it was written is named, wherever it stands", async
     damaged.set([(damaged.at(-1) ?? 0) ^ 1], damaged.length - 1);
     for (const other of [damaged, value.subarray(0, 3), value.subarray(0, -1)]) {
       await withRaw(path, (db) => db.put(key, other));
-      const error = await refusalOf(path);
-      expect(error.code).toBe("LOG_DAMAGED");
+      const error = await openErrorOf(path);
+      expect(error.code).toBe("WAL_CORRUPT");
       names.add(error.at.slice(path.length).replace(/ [0-9a-f]{64}$/, ""));
     }
     await withRaw(path, (db) => db.put(key, value));
     if (key[0] !== CHUNK) continue;
     await withRaw(path, (db) => db.del(key));
-    expect((await refusalOf(path)).message).toContain("LOG_PIECE_MISSING");
+    expect((await openErrorOf(path)).message).toContain("WAL_CHUNK_MISSING");
     await withRaw(path, (db) => db.put(key, value));
   }
   expect([...names].toSorted()).toEqual([
-    ", content",
-    ", its head",
-    ", piece",
-    ", place 0",
-    ", place 3",
-    ", place 6",
+    ", body",
+    ", head",
+    ", chunk",
+    ", position 0",
+    ", position 3",
+    ", position 6",
   ]);
   await withRaw(path, (db) => db.del(HEAD_KEY));
-  await expectRefusal(path, "LOG_DAMAGED", "its head");
+  await expectOpenError(path, "WAL_CORRUPT", "head");
 });
 
-test("N-31 a commit in another one's stead is refused, though its bytes are as they were written", async () => {
-  const path = await smallLog();
+test("N-31 a commit stored under the wrong number is rejected although its checksum is valid", async () => {
+  const path = await smallWal();
   await withRaw(path, async (db) => {
     const first = await db.get(commitKey(0));
     const key = commitKey(3);
-    await db.put(key, seal(key, (first ?? new Uint8Array()).subarray(4)));
+    await db.put(key, addChecksum(key, (first ?? new Uint8Array()).subarray(4)));
   });
-  await expectRefusal(path, "LOG_DAMAGED", "place 6");
+  await expectOpenError(path, "WAL_CORRUPT", "position 6");
 });
 
-test("N-30 a piece is stored once, and goes with the last checkpoint that names it", async () => {
+test("N-30 a chunk is stored once and deleted with the last checkpoint that refers to it", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
-  // Each remembers two pieces, one of them in common with the next.
-  const places = [1, 2, 3, 4].map((number) => wal.append(checkpointOf(number)));
+  // Each checkpoint has two chunks and shares one with the next.
+  const positions = [1, 2, 3, 4].map((number) => wal.append(checkpointOf(number)));
   await wal.close();
   expect(await countOf(wal.path, CHUNK)).toBe(5);
   const again = await openWal(wal.path);
   again.takeRecovered();
-  again.truncateBefore(places[2] ?? 0);
-  // The head first, then what it makes needless.
+  again.truncateBefore(positions[2] ?? 0);
+  // The head moves first, and later writes delete the obsolete keys.
   for (let turn = 0; turn < 3; turn++) await durable(again);
-  // Named once more, after it was deleted.
+  // Refers to chunks that were already deleted.
   again.append(checkpointOf(1));
   await again.close();
   expect(await countOf(wal.path, CHUNK)).toBe(3 + 2);
@@ -166,14 +166,14 @@ test("N-30 a piece is stored once, and goes with the last checkpoint that names 
   expect(last.takeRecovered().records.map(numberOf)).toEqual([3, 4, 1]);
 });
 
-test("N-30 a piece that is named again stays, though it was to be deleted", async () => {
+test("N-30 a chunk that is referenced again before its deletion is kept", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (let number = 1; number <= 50; number++) wal.append(checkpointOf(number));
-  const place = wal.append(recordOf(51));
+  const position = wal.append(recordOf(51));
   await durable(wal);
-  wal.truncateBefore(place);
+  wal.truncateBefore(position);
   await new Promise((resolve) => setImmediate(resolve));
-  // The head is on its way. More pieces are needless by now than the next write deletes.
+  // The head is being written. More chunks are obsolete than the next write deletes.
   wal.append(checkpointOf(50));
   await durable(wal);
   for (let turn = 0; turn < 3; turn++) await durable(wal);
@@ -182,14 +182,14 @@ test("N-30 a piece that is named again stays, though it was to be deleted", asyn
   expect((await openWal(wal.path)).takeRecovered().records.map(numberOf)).toEqual([51, 50]);
 });
 
-test("N-30 what a crash left of what was needless goes after the next start, in the background", async () => {
-  const path = await smallLog();
+test("N-30 obsolete keys left by a crash are deleted in the background after the next start", async () => {
+  const path = await smallWal();
   const wal = await openWal(path);
   wal.takeRecovered();
-  const place = wal.append(checkpointOf(6));
+  const position = wal.append(checkpointOf(6));
   await durable(wal);
-  wal.truncateBefore(place);
-  // The head is durable when it is closed, and what it makes needless is still there.
+  wal.truncateBefore(position);
+  // After closing, the head is durable and the obsolete keys still exist.
   await wal.close();
   await withRaw(path, (db) => db.put(chunkKey(toDigest(new Uint8Array(32))), Uint8Array.of(1)));
   expect(await countOf(path, COMMIT)).toBe(5);
@@ -201,7 +201,7 @@ test("N-30 what a crash left of what was needless goes after the next start, in 
   expect(await countOf(path, CHUNK)).toBe(2);
 });
 
-/** What LevelDB is asked to write, and whether it has to be on the disk before it answers. */
+/** Records each LevelDB write and whether it is synced. */
 function spyOnWrites(): { readonly puts: number; readonly deletes: number; readonly sync: boolean }[] {
   const writes: { puts: number; deletes: number; sync: boolean }[] = [];
   const createBatch = ClassicLevel.prototype.batch;
@@ -226,15 +226,15 @@ function spyOnWrites(): { readonly puts: number; readonly deletes: number; reado
   return writes;
 }
 
-test("N-30 all that is appended in one turn, and while a write is under way, is one write", async () => {
+test("N-30 records appended in one event loop iteration, or during a write, share one write", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   const writes = spyOnWrites();
   for (let number = 0; number < 100; number++) wal.append(recordOf(number));
-  wal.keepContent(txidOf(1), contentOf(1, 99));
+  wal.storeBody(txidOf(1), bodyOf(1, 99));
   const first = durable(wal);
   await new Promise((resolve) => setImmediate(resolve));
   expect(writes).toEqual([{ puts: 2, deletes: 0, sync: true }]);
-  // The first is on its way: these are the second, and the third has nothing to do.
+  // The first write is in progress. These records form the second, and no third is needed.
   for (let number = 0; number < 100; number++) wal.append(recordOf(number));
   await Promise.all([first, durable(wal)]);
   await durable(wal);
@@ -243,7 +243,7 @@ test("N-30 all that is appended in one turn, and while a write is under way, is 
   expect(await countOf(wal.path, COMMIT)).toBe(2);
 });
 
-test("N-30 what nobody waits for goes with what somebody does wait for, or soon by itself", async () => {
+test("N-30 data that no callback waits for is written with the next commit or after a delay", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   const writes = spyOnWrites();
   wal.append(recordOf(1));
@@ -258,7 +258,7 @@ test("N-30 what nobody waits for goes with what somebody does wait for, or soon 
   expect(writes.length).toBe(2);
 });
 
-test("N-30 who waits for what is under way already doesn't wait for more", async () => {
+test("N-30 a callback for data that is already being written does not wait for the next write", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   const writes = spyOnWrites();
   const writesAt: number[] = [];
@@ -270,63 +270,63 @@ test("N-30 who waits for what is under way already doesn't wait for more", async
   wal.whenDurable(() => writesAt.push(writes.length));
   await Promise.all([first, durable(wal)]);
   expect(writesAt).toEqual([1, 2]);
-  // What is dropped before it was ever written is nothing to write.
-  wal.keepContent(txidOf(1), contentOf(1, 99));
-  wal.dropContents([txidOf(1)]);
+  // A body that is deleted before it is written is never stored.
+  wal.storeBody(txidOf(1), bodyOf(1, 99));
+  wal.deleteBodies([txidOf(1)]);
   await durable(wal);
   expect(writes.length).toBe(3);
   expect(writes[2]).toMatchObject({ puts: 1, deletes: 0 });
 });
 
-test("N-30 a log is cut by its head first, and then a few needless things are deleted with each write", async () => {
+test("N-30 truncation moves the head first, and then deletes a limited number of keys per write", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   for (let number = 1; number <= 300; number++) {
     wal.append(recordOf(number));
     await durable(wal);
   }
-  const place = wal.append(recordOf(301));
+  const position = wal.append(recordOf(301));
   await durable(wal);
   const writes = spyOnWrites();
-  wal.truncateBefore(place);
+  wal.truncateBefore(position);
   await durable(wal);
   wal.append(recordOf(302));
   await durable(wal);
   for (let turn = 0; turn < 3; turn++) await durable(wal);
   expect(writes).toEqual([
     { puts: 1, deletes: 0, sync: true },
-    // Somebody waits for this one.
+    // This write stores data, so it deletes fewer keys.
     { puts: 1, deletes: 32, sync: true },
     { puts: 0, deletes: 256, sync: false },
     { puts: 0, deletes: 12, sync: false },
   ]);
 });
 
-test("N-30 content is there from when it is kept until it is dropped, whatever is durable by then", async () => {
+test("N-30 a body is readable from when it is stored until it is deleted, durable or not", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
-  const [txid, bytes, other] = [txidOf(1), contentOf(1, 99), contentOf(2, 99)];
-  expect(wal.contentOf(txid)).toBeUndefined();
-  wal.keepContent(txid, bytes);
-  expect(wal.contentOf(txid)).toEqual(bytes);
+  const [txid, bytes, other] = [txidOf(1), bodyOf(1, 99), bodyOf(2, 99)];
+  expect(wal.bodyOf(txid)).toBeUndefined();
+  wal.storeBody(txid, bytes);
+  expect(wal.bodyOf(txid)).toEqual(bytes);
   const written = durable(wal);
   await new Promise((resolve) => setImmediate(resolve));
-  expect(wal.contentOf(txid)).toEqual(bytes);
+  expect(wal.bodyOf(txid)).toEqual(bytes);
   await written;
-  expect(wal.contentOf(txid)).toEqual(bytes);
-  wal.dropContents([txid, txidOf(9)]);
-  expect(wal.contentOf(txid)).toBeUndefined();
-  wal.keepContent(txid, other);
-  wal.keepContent(txidOf(2), other);
-  expect(wal.contentOf(txid)).toEqual(other);
-  wal.dropContents([txidOf(2)]);
+  expect(wal.bodyOf(txid)).toEqual(bytes);
+  wal.deleteBodies([txid, txidOf(9)]);
+  expect(wal.bodyOf(txid)).toBeUndefined();
+  wal.storeBody(txid, other);
+  wal.storeBody(txidOf(2), other);
+  expect(wal.bodyOf(txid)).toEqual(other);
+  wal.deleteBodies([txidOf(2)]);
   await wal.close();
   const again = await openWal(wal.path);
-  expect([...again.takeRecovered().contents.values()]).toEqual([other]);
-  again.dropContents([txid]);
+  expect([...again.takeRecovered().bodies.values()]).toEqual([other]);
+  again.deleteBodies([txid]);
   await again.close();
-  expect((await openWal(wal.path)).takeRecovered().contents.size).toBe(0);
+  expect((await openWal(wal.path)).takeRecovered().bodies.size).toBe(0);
 });
 
-test("N-30 a log that is closed has written all, and has called everybody back", async () => {
+test("N-30 closing writes all data and runs all callbacks", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   let called = 0;
   wal.append(recordOf(1));
@@ -337,37 +337,37 @@ test("N-30 a log that is closed has written all, and has called everybody back",
   });
   await wal.close();
   expect(called).toBe(2);
-  expect(() => wal.append(recordOf(3))).toThrow("while it is open");
+  expect(() => wal.append(recordOf(3))).toThrow("the WAL is closed");
   const again = await openWal(wal.path);
   expect(again.takeRecovered().records.map(numberOf)).toEqual([1, 2]);
-  expect(() => again.takeRecovered()).toThrow("taken once");
+  expect(() => again.takeRecovered()).toThrow("taken only once");
 });
 
-test("N-32 a log whose disk fails says so once, calls nobody back any more, and takes nothing", async () => {
+test("N-32 after a disk failure, the WAL reports it once, runs no callbacks and stores nothing", async () => {
   const failures: NodeError[] = [];
   const wal = await openWal(join(temporaryDirectory(), "wal"), (error) => failures.push(error));
   wal.append(recordOf(1));
   await durable(wal);
-  // The file that is open goes on taking writes; the next one can't be made.
+  // The open file still accepts writes, but LevelDB cannot create the next one.
   rmSync(wal.path, { recursive: true });
   const large = new Uint8Array(1_000_000);
-  let said = 0;
+  let acknowledged = 0;
   for (let number = 0; failures.length === 0 && number < 100; number++) {
-    wal.keepContent(txidOf(number), large);
-    wal.whenDurable(() => said++);
+    wal.storeBody(txidOf(number), large);
+    wal.whenDurable(() => acknowledged++);
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
   await vi.waitUntil(() => failures.length > 0);
   expect(failures).toMatchObject([{ name: "NodeError", code: "STORE_IO", at: wal.path }]);
-  const saidAtFailure = said;
-  const place = wal.append(recordOf(2));
-  expect(wal.append(recordOf(3))).toBeGreaterThan(place);
-  wal.keepContent(txidOf(1), large);
-  wal.dropContents([txidOf(1)]);
-  wal.truncateBefore(place);
-  wal.whenDurable(() => said++);
+  const acknowledgedAtFailure = acknowledged;
+  const position = wal.append(recordOf(2));
+  expect(wal.append(recordOf(3))).toBeGreaterThan(position);
+  wal.storeBody(txidOf(1), large);
+  wal.deleteBodies([txidOf(1)]);
+  wal.truncateBefore(position);
+  wal.whenDurable(() => acknowledged++);
   await new Promise((resolve) => setTimeout(resolve, 50));
-  expect(said).toBe(saidAtFailure);
+  expect(acknowledged).toBe(acknowledgedAtFailure);
   await wal.close();
   expect(failures.length).toBe(1);
 });

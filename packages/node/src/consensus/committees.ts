@@ -1,0 +1,76 @@
+import { Committee, type PeerKey, type ValidatorKey } from "@touchmark/consensus";
+import { bytesToKey, Epoch, equalBytes, Height, must } from "@touchmark/core";
+import type { ExecutedReport } from "./ports.ts";
+
+/** Certificates from epochs older than this can no longer be verified. */
+const EPOCHS_RETAINED = 130;
+
+/** The validator sets that this node knows, and the recipients of broadcasts. */
+export class CommitteeRegistry {
+  private readonly ownKey: ValidatorKey;
+  private readonly committees = new Map<number, Committee>();
+  /** The committee of the latest executed height. */
+  current: Committee;
+  /** The other validators and the joiners (E-1). */
+  others: readonly ValidatorKey[] = [];
+  /** Whether this node is a validator or a joiner. */
+  hasLane = false;
+
+  constructor(ownKey: ValidatorKey, validators: readonly ValidatorKey[]) {
+    this.ownKey = ownKey;
+    this.current = this.register(Epoch.of(0), validators);
+    this.setLaneOwners(validators);
+  }
+
+  committeeOf(epoch: Epoch): Committee | undefined {
+    return this.committees.get(epoch);
+  }
+
+  /** All known committees, for the verifier threads. */
+  get known(): readonly Committee[] {
+    return [...this.committees.values()];
+  }
+
+  update({ epoch, validators, nextValidators, joiners }: ExecutedReport): void {
+    this.current = this.register(epoch, validators);
+    this.register(Epoch.of(epoch + 1), nextValidators ?? validators);
+    const all = new Map([...validators, ...joiners].map((key) => [bytesToKey(key), key]));
+    this.setLaneOwners([...all.values()]);
+  }
+
+  register(epoch: Epoch, validators: readonly ValidatorKey[]): Committee {
+    const known = this.committees.get(epoch);
+    if (known !== undefined && isSameSet(known.keys, validators)) return known;
+    const committee = new Committee(epoch, validators);
+    this.committees.set(epoch, committee);
+    this.committees.delete(epoch - EPOCHS_RETAINED);
+    return committee;
+  }
+
+  private setLaneOwners(keys: readonly ValidatorKey[]): void {
+    this.others = keys.filter((key) => !equalBytes(key, this.ownKey));
+    this.hasLane = this.others.length < keys.length;
+  }
+}
+
+function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
+  return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? new Uint8Array()));
+}
+
+/** N-74: the final heights that other validators report. They show whether this node is behind. */
+export class PeerHeights {
+  private readonly reported = new Map<string, Height>();
+
+  /** Records the height in a validator's ping. */
+  record(from: PeerKey, height: Height): void {
+    this.reported.set(bytesToKey(from), height);
+  }
+
+  /** The highest height that f + 1 validators report, so at least one honest validator has reached it. */
+  networkHeight({ keys, f }: Committee): Height | undefined {
+    const heights = keys.flatMap((key) => this.reported.get(bytesToKey(key)) ?? []).sort((a, b) => b - a);
+    if (heights.length > f) return must(heights[f], "the height reported by f + 1 validators");
+    // A sole validator has no peers to compare with.
+    return keys.length === 1 ? Height.of(0) : undefined;
+  }
+}

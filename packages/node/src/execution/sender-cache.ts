@@ -1,0 +1,60 @@
+import { bytesToKey } from "@touchmark/core";
+import { acceptsSender, type StateView, storeKey } from "@touchmark/state";
+
+/** The cache is cleared once its results depend on this many entry reads. */
+const DEPENDENCIES_MAX = 65_536;
+
+/**
+ * N-42: caches on the main thread whether the state accepts a sender. A result is invalidated when an entry
+ * that it depends on changes, which the executor reports with each block. A miss costs two or three reads of
+ * about 8 µs.
+ */
+export class SenderCache {
+  private readonly view: StateView;
+  private readonly results = new Map<string, boolean>();
+  /** For each entry key, the senders whose results depend on it. */
+  private readonly dependents = new Map<string, Set<string>>();
+  private dependencyCount = 0;
+
+  constructor(view: StateView) {
+    this.view = view;
+  }
+
+  accepts(sender: Uint8Array): boolean {
+    const name = bytesToKey(sender);
+    const cached = this.results.get(name);
+    if (cached !== undefined) return cached;
+    if (this.dependencyCount >= DEPENDENCIES_MAX) this.clear();
+    const result = acceptsSender(this.trackingView(name), sender);
+    this.results.set(name, result);
+    return result;
+  }
+
+  invalidate(entryKeys: readonly Uint8Array[]): void {
+    for (const key of entryKeys) {
+      const name = bytesToKey(key);
+      const senders = this.dependents.get(name) ?? [];
+      for (const sender of senders) this.results.delete(sender);
+      this.dependents.delete(name);
+    }
+  }
+
+  /** Records each dependency before reading it, so that a concurrent change is not missed. */
+  private trackingView(sender: string): StateView {
+    return {
+      get: (space, key) => {
+        const entryKey = bytesToKey(storeKey(space, key));
+        const senders = this.dependents.get(entryKey) ?? new Set();
+        this.dependents.set(entryKey, senders.add(sender));
+        this.dependencyCount++;
+        return this.view.get(space, key);
+      },
+    };
+  }
+
+  private clear(): void {
+    this.results.clear();
+    this.dependents.clear();
+    this.dependencyCount = 0;
+  }
+}

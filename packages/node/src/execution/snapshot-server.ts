@@ -1,0 +1,159 @@
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { compareBytes, Height } from "@touchmark/core";
+import { type Chain, copySnapshot, type PinnedReader, Snapshot, type SnapshotStore } from "@touchmark/state";
+import { LevelStore } from "../storage/level-store.ts";
+import { BOUNDARIES_MAX, type SnapshotRequest, type SnapshotResponse } from "../sync/snapshot-protocol.ts";
+
+/** Y-1: matches the number of checkpoints that consensus serves. */
+const SNAPSHOTS_RETAINED = 2;
+/** An outdated snapshot is kept until no peer has read it for this long. */
+const IDLE_TIMEOUT_MS = 60_000;
+
+interface Copy {
+  readonly store: LevelStore;
+  readonly snapshot: Snapshot;
+  lastReadAt: number;
+}
+
+/**
+ * N-46: serves snapshots for state sync. At each checkpoint height the store is pinned, which is almost free.
+ * The snapshot is copied (T-11) only when a peer first requests it, in small steps between blocks. Until the
+ * copy is complete, the response is "preparing".
+ */
+export class SnapshotServer {
+  private readonly chain: Pick<Chain, "hasher" | "chainId">;
+  private readonly source: SnapshotStore;
+  private readonly directory: string;
+  private readonly interval: number;
+  private readonly pinned = new Map<Height, PinnedReader>();
+  private readonly copies = new Map<Height, Copy>();
+  private preparing: Height | undefined;
+  private isOpen = true;
+
+  constructor(
+    chain: Pick<Chain, "hasher" | "chainId">,
+    source: SnapshotStore,
+    options: { readonly directory: string; readonly interval: number },
+  ) {
+    this.chain = chain;
+    this.source = source;
+    this.directory = options.directory;
+    this.interval = options.interval;
+  }
+
+  /** Reopens complete snapshots from an earlier run, and deletes incomplete ones. */
+  async restore(): Promise<void> {
+    const names = existsSync(this.directory) ? readdirSync(this.directory) : [];
+    for (const name of names) {
+      const height = Number(name);
+      const store = Height.is(height) ? await this.open(height) : undefined;
+      const snapshot = store && Snapshot.open(store);
+      if (store !== undefined && snapshot !== undefined && Height.is(height))
+        this.copies.set(height, { store, snapshot, lastReadAt: performance.now() });
+      else {
+        await store?.close();
+        this.remove(name);
+      }
+    }
+    await this.removeOutdated();
+  }
+
+  /** Call after a block's state changes are written. */
+  written(height: Height): void {
+    if (height % this.interval !== 0) return;
+    this.pinned.set(height, this.source.pin());
+    for (const [old, reader] of this.pinned) {
+      if (this.pinned.size <= SNAPSHOTS_RETAINED) break;
+      this.pinned.delete(old);
+      reader.release();
+    }
+    void this.removeOutdated();
+  }
+
+  /** Data that is overwritten or deleted after this height still occupies disk space. */
+  get oldestPinned(): Height | undefined {
+    const heights = [...this.pinned.keys(), ...(this.preparing === undefined ? [] : [this.preparing])];
+    return heights.length === 0 ? undefined : Height.of(Math.min(...heights));
+  }
+
+  serve(request: SnapshotRequest): SnapshotResponse {
+    const copy = this.copies.get(request.height);
+    if (copy !== undefined) {
+      copy.lastReadAt = performance.now();
+      return readSnapshot(copy.snapshot, request);
+    }
+    const pinned = this.pinned.get(request.height);
+    if (pinned === undefined) return { kind: request.height === this.preparing ? "preparing" : "unknown" };
+    // One copy at a time, because each takes as much disk space as the state.
+    if (this.preparing === undefined) {
+      this.preparing = request.height;
+      this.pinned.delete(request.height);
+      void this.prepare(request.height, pinned);
+    }
+    return { kind: "preparing" };
+  }
+
+  async close(): Promise<void> {
+    this.isOpen = false;
+    for (const reader of this.pinned.values()) reader.release();
+    this.pinned.clear();
+    while (this.preparing !== undefined) await nextTurn();
+    for (const { store } of this.copies.values()) await store.close();
+  }
+
+  /** A failure, such as a full disk, loses only the snapshot and does not stop the node. */
+  private async prepare(height: Height, from: PinnedReader): Promise<void> {
+    let store: LevelStore | undefined;
+    try {
+      this.remove(`${height}`);
+      store = await this.open(height);
+      for (const _ of copySnapshot(this.chain, from, store)) {
+        if (!this.isOpen) break;
+        await nextTurn();
+      }
+      const snapshot = Snapshot.open(store);
+      if (snapshot !== undefined) this.copies.set(height, { store, snapshot, lastReadAt: performance.now() });
+    } catch {
+      // The incomplete copy is deleted below.
+    }
+    if (!this.copies.has(height)) {
+      await store?.close();
+      this.remove(`${height}`);
+    }
+    this.preparing = undefined;
+  }
+
+  private open(height: Height): Promise<LevelStore> {
+    // No fsync: a copy that a crash leaves incomplete is discarded.
+    return LevelStore.open({ path: join(this.directory, `${height}`), sync: false });
+  }
+
+  private async removeOutdated(): Promise<void> {
+    const heights = [...this.copies.keys()].sort((a, b) => b - a);
+    for (const height of heights.slice(SNAPSHOTS_RETAINED)) {
+      const copy = this.copies.get(height);
+      if (copy === undefined || performance.now() < copy.lastReadAt + IDLE_TIMEOUT_MS) continue;
+      this.copies.delete(height);
+      await copy.store.close();
+      this.remove(`${height}`);
+    }
+  }
+
+  private remove(name: string): void {
+    rmSync(join(this.directory, name), { recursive: true, force: true });
+  }
+}
+
+function readSnapshot(snapshot: Snapshot, request: SnapshotRequest): SnapshotResponse {
+  if (request.kind === "boundaries") {
+    const all = [...snapshot.chunkStarts()];
+    return {
+      kind: "boundaries",
+      at: all.filter((it) => compareBytes(it, request.from) >= 0).slice(0, BOUNDARIES_MAX),
+    };
+  }
+  const bytes = request.kind === "chunk" ? snapshot.chunk(request.at) : snapshot.list(request.of);
+  return bytes === undefined ? { kind: "unknown" } : { kind: "chunk", bytes };
+}

@@ -1,0 +1,152 @@
+import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
+import { assert, bytesToKey } from "@touchmark/core";
+import { keys, SINGLETON_KEY, type StateView, validatorSet } from "@touchmark/state";
+import type { ConfiguredPeer } from "../config/config.ts";
+import type { PeerAddress, Transport } from "../p2p/transport.ts";
+import type { AddressBook } from "./address-book.ts";
+
+/** A former member stays connected for this long, so that it learns how its last epoch ended. */
+const GRACE_PERIOD_MS = 30_000;
+/** Interval of the periodic address exchange. */
+const EXCHANGE_EVERY_MS = 30_000;
+const EXCHANGE_TIMEOUT_MS = 5_000;
+
+/** N-63: the request in which two nodes exchange all their address records. */
+export const ADDRESSES_REQUEST = "addresses";
+
+export interface PeerSetOptions {
+  readonly ownKey: PeerKey;
+  /** The latest executed state. */
+  readonly view: StateView;
+  readonly configured: readonly ConfiguredPeer[];
+  readonly transport: Pick<Transport, "admit" | "request" | "peers">;
+  readonly addresses: Pick<AddressBook, "addressesOf" | "merge" | "toBytes">;
+  /** Called when this node's key becomes a member or stops being one. */
+  onMembershipChange(isMember: boolean): void;
+}
+
+/** L-19: the keys of the active, joining and leaving validators. */
+export function membersIn(view: StateView): readonly PeerKey[] {
+  return (view.get(validatorSet, SINGLETON_KEY)?.members ?? []).map((key) => {
+    assert(isValidatorKey(key), "L-19: a member's key must be an Ed25519 key");
+    return key;
+  });
+}
+
+/**
+ * N-55: computes the admitted peers: the chain's members, plus the configured peers that are not former
+ * validators.
+ */
+export class PeerSet {
+  private readonly options: PeerSetOptions;
+  private members: ReadonlyMap<string, PeerKey> = new Map();
+  private admitted: ReadonlySet<string> = new Set();
+  private readonly leaving = new Map<string, { readonly key: PeerKey; readonly timer: NodeJS.Timeout }>();
+  private readonly exchangeTimer: NodeJS.Timeout;
+  private turn = 0;
+
+  constructor(options: PeerSetOptions) {
+    this.options = options;
+    this.members = this.readMembers();
+    this.exchangeTimer = setInterval(() => this.exchangeInTurn(), EXCHANGE_EVERY_MS);
+    this.admit();
+  }
+
+  close(): void {
+    clearInterval(this.exchangeTimer);
+    for (const { timer } of this.leaving.values()) clearTimeout(timer);
+  }
+
+  get isMember(): boolean {
+    return this.members.has(bytesToKey(this.options.ownKey));
+  }
+
+  /** Whether the key is a member or a configured peer. A follower (N-65) is neither. */
+  isAdmitted(key: PeerKey): boolean {
+    return this.admitted.has(bytesToKey(key));
+  }
+
+  /** Call after each executed block. */
+  update(): void {
+    const before = this.members;
+    const current = this.readMembers();
+    if (current.size === before.size && [...current.keys()].every((name) => before.has(name))) return;
+    const wasMember = this.isMember;
+    this.members = current;
+    for (const [name, key] of before) if (!current.has(name)) this.startGracePeriod(name, key);
+    this.admit();
+    if (this.isMember !== wasMember) this.options.onMembershipChange(this.isMember);
+    // Address records of the new members may have arrived too early and been ignored.
+    this.exchangeWithAll();
+  }
+
+  peerUp(key: PeerKey): void {
+    void this.exchange(key);
+  }
+
+  /** Serves an address exchange. */
+  serveExchange(from: PeerKey, body: Uint8Array): Uint8Array {
+    this.mergeAddresses(from, body);
+    return this.options.addresses.toBytes();
+  }
+
+  private readMembers(): ReadonlyMap<string, PeerKey> {
+    return new Map(membersIn(this.options.view).map((key) => [bytesToKey(key), key]));
+  }
+
+  private startGracePeriod(name: string, key: PeerKey): void {
+    const timer = setTimeout(() => {
+      this.leaving.delete(name);
+      this.admit();
+    }, GRACE_PERIOD_MS);
+    this.leaving.set(name, { key, timer });
+  }
+
+  private admit(): void {
+    const { configured, addresses, transport } = this.options;
+    const configuredAddresses = new Map(configured.map((it) => [bytesToKey(it.key), it.addresses]));
+    const configuredKeys = configured.filter(({ key }) => !this.hasLeft(key)).map(({ key }) => key);
+    const leaving = [...this.leaving.values()].map(({ key }) => key);
+    const wanted = new Map(
+      [...this.members.values(), ...configuredKeys, ...leaving].map((key) => [bytesToKey(key), key]),
+    );
+    const peers = [...wanted].map(([name, key]): PeerAddress => {
+      const all = new Set([...addresses.addressesOf(key), ...(configuredAddresses.get(name) ?? [])]);
+      return { key, addresses: [...all] };
+    });
+    this.admitted = new Set(wanted.keys());
+    transport.admit(peers);
+  }
+
+  /** Keys are never reused (G-4), so a validator key that is not a member has left for good. */
+  private hasLeft(key: PeerKey): boolean {
+    const isKnown = this.options.view.get(keys, key)?.kind === "validator";
+    return isKnown && !this.members.has(bytesToKey(key));
+  }
+
+  private mergeAddresses(from: PeerKey, bytes: Uint8Array): void {
+    if (this.options.addresses.merge(bytes) !== true) return;
+    this.admit();
+    this.exchangeWithAll(from);
+  }
+
+  private exchangeWithAll(except?: PeerKey): void {
+    const name = except === undefined ? "" : bytesToKey(except);
+    for (const { key } of this.options.transport.peers) if (bytesToKey(key) !== name) void this.exchange(key);
+  }
+
+  /** Repairs lost updates by exchanging with one peer at a time. */
+  private exchangeInTurn(): void {
+    const { peers } = this.options.transport;
+    this.turn += 1;
+    const peer = peers[this.turn % Math.max(1, peers.length)];
+    if (peer !== undefined) void this.exchange(peer.key);
+  }
+
+  private async exchange(key: PeerKey): Promise<void> {
+    const { transport, addresses } = this.options;
+    const request = transport.request(key, ADDRESSES_REQUEST, addresses.toBytes(), EXCHANGE_TIMEOUT_MS);
+    const response = await request.catch(() => undefined);
+    if (response !== undefined) this.mergeAddresses(key, response);
+  }
+}

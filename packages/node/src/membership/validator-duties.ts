@@ -1,0 +1,137 @@
+import type { MessageOf, PeerKey } from "@touchmark/consensus";
+import {
+  addNanos,
+  bytesToKey,
+  encode,
+  equalBytes,
+  type Hasher,
+  Nanos,
+  SECOND,
+  type Signer,
+} from "@touchmark/core";
+import {
+  envelopeSchema,
+  type Op,
+  registry,
+  SINGLETON_KEY,
+  type StateView,
+  signedBatch,
+  signTransaction,
+  TIMESTAMP_TTL,
+  TRANSACTION_BYTES_MAX,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
+import type { Clock } from "../clock/clock.ts";
+import { trySign } from "../signer/key-holder.ts";
+
+const schema = envelopeSchema(registry);
+const POLL_INTERVAL_MS = 1_000;
+/** A transaction that had no effect is submitted again after this time. */
+const RESUBMIT_AFTER = 30n * SECOND;
+const VALID_FOR = Nanos.of(25n * SECOND);
+/** Validators submit evidence in turn, so that normally only one transaction is needed. */
+const TURN_INTERVAL = 3n * SECOND;
+/** The size of an evidence transaction apart from its two batches. */
+const ENVELOPE_BYTES = 512;
+
+type Evidence = MessageOf<"evidence">;
+
+interface PendingEvidence {
+  readonly evidence: Evidence;
+  /** When it is this validator's turn to submit. */
+  dueAt: bigint;
+}
+
+export interface ValidatorDutiesOptions {
+  readonly chainId: string;
+  readonly hasher: Hasher;
+  /** Signs with the validator key, which the ledger accepts for these operations. */
+  readonly signer: Signer;
+  readonly view: StateView;
+  readonly clock: Clock;
+  /** Whether this node has reached the height that its peers report. */
+  isCaughtUp(): boolean;
+  submit(transaction: Uint8Array): void;
+  log(message: string): void;
+}
+
+/**
+ * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
+ * validate (E-2), and evidence of equivocation (S-5).
+ */
+export class ValidatorDuties {
+  private readonly options: ValidatorDutiesOptions;
+  private readonly timer: NodeJS.Timeout;
+  private readonly pendingEvidence = new Map<string, PendingEvidence>();
+  private nextReadyAt = 0n;
+
+  constructor(options: ValidatorDutiesOptions) {
+    this.options = options;
+    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS);
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+  }
+
+  /** S-5: queues evidence from the replica. One proof per validator is enough. */
+  reportEvidence(against: PeerKey, evidence: Evidence): void {
+    const { view, signer, clock } = this.options;
+    const { current } = view.get(validatorSet, SINGLETON_KEY) ?? { current: [] };
+    const index = current.findIndex((key) => equalBytes(key, signer.publicKey));
+    const dueAt = clock.now() + BigInt(Math.max(0, index)) * TURN_INTERVAL;
+    const name = bytesToKey(against);
+    if (!this.pendingEvidence.has(name)) this.pendingEvidence.set(name, { evidence, dueAt });
+  }
+
+  poll(): void {
+    const { signer, view, clock, isCaughtUp } = this.options;
+    const now = clock.now();
+    const record = view.get(validators, signer.publicKey);
+    if (record === undefined || !isCaughtUp()) return;
+    const hasRunLong =
+      record.status === "JOINING" && record.runsSince !== undefined && now > record.runsSince + TIMESTAMP_TTL;
+    if (hasRunLong && now >= this.nextReadyAt) {
+      this.nextReadyAt = now + RESUBMIT_AFTER;
+      this.submitOperation("submitted validator.ready", { kind: "validator.ready", key: signer.publicKey });
+    }
+    for (const [name, pending] of this.pendingEvidence) this.submitEvidence(name, pending, now);
+  }
+
+  private submitEvidence(name: string, pending: PendingEvidence, now: Nanos): void {
+    const { evidence } = pending;
+    const accused = this.options.view.get(validators, evidence.first.lane);
+    if (accused === undefined || accused.suspendedAt !== undefined) {
+      this.pendingEvidence.delete(name);
+      return;
+    }
+    if (now < pending.dueAt) return;
+    pending.dueAt = now + RESUBMIT_AFTER;
+    for (const op of operationsOf(evidence))
+      this.submitOperation("submitted evidence against a validator", op);
+  }
+
+  private submitOperation(message: string, op: Op): void {
+    const { chainId, hasher, signer, clock } = this.options;
+    const at = clock.now();
+    const unsigned = { chainId, for: undefined, at, validUntil: addNanos(at, VALID_FOR), ops: [op] };
+    const transaction = trySign(() => signTransaction(schema, hasher, signer, unsigned));
+    if (transaction === undefined) return;
+    this.options.submit(transaction);
+    this.options.log(message);
+  }
+}
+
+/** G-6: two batches that do not fit into one transaction are submitted separately. */
+function operationsOf({ first, second }: Evidence): readonly Op[] {
+  if (second === undefined) return [{ kind: "evidence.submit", proof: { kind: "batch", batch: first } }];
+  const bytes = encode(signedBatch, first).length + encode(signedBatch, second).length;
+  if (bytes + ENVELOPE_BYTES <= TRANSACTION_BYTES_MAX) {
+    return [{ kind: "evidence.submit", proof: { kind: "batches", first, second } }];
+  }
+  return [
+    { kind: "evidence.deposit", batch: first },
+    { kind: "evidence.submit", proof: { kind: "batch", batch: second } },
+  ];
+}

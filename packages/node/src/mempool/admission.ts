@@ -1,0 +1,237 @@
+/**
+ * N-68: admission control. Client transactions wait in fair queues, unverified and without a timestamp, until
+ * the in-flight limit has capacity for them.
+ */
+import { bytesToKey, type Height, MILLISECOND, must, type Nanos } from "@touchmark/core";
+import type { Incoming } from "./ports.ts";
+
+export interface QueueEntry {
+  readonly item: Incoming;
+  readonly isKnown: boolean;
+  readonly since: Nanos;
+}
+
+/** Maximum wait before the client receives "busy". A forwarding follower does not wait much longer (N-67). */
+const QUEUE_WAIT_MAX = 1_500n * MILLISECOND;
+/** New transactions are rejected immediately if they would queue behind one that has waited this long. */
+const SHED_AFTER = QUEUE_WAIT_MAX / 2n;
+const QUEUE_BYTES_MAX = 1_024 * 1_024;
+/** Small transactions from senders with few queued may fill the queue to twice its normal capacity. */
+const [LIGHT_SENDER_MAX, SMALL_BYTES] = [4, 4_096];
+
+/** All senders that the state does not know share one sub-queue, because new keys cost nothing. */
+export const UNKNOWN_SENDERS = "";
+
+/**
+ * The admission queue of one node's clients, with a sub-queue per claimed sender. Signatures are not verified
+ * yet.
+ */
+class AdmissionQueue {
+  /** By txid, oldest first. */
+  readonly entries = new Map<string, QueueEntry>();
+  /** The txids of each sender, oldest first. */
+  private readonly bySender = new Map<string, Set<string>>();
+  /** Senders that have not had a turn, and senders that have. Both sets are in turn order. */
+  private readonly fresh = new Set<string>();
+  private readonly served = new Set<string>();
+  /**
+   * The fresh senders except those whose turn was refunded, so that forged transactions cannot block new
+   * senders.
+   */
+  private readonly untried = new Set<string>();
+  /** Consecutive turns that went to fresh senders. */
+  private freshInARow = 0;
+  private bytes = 0;
+
+  /** Never empty: empty queues are removed. */
+  get oldest(): QueueEntry {
+    const [first] = this.entries.values();
+    return must(first, "the oldest entry of a non-empty queue");
+  }
+
+  /** Returns false if the queue is full or too slow. */
+  put(txid: string, entry: QueueEntry): boolean {
+    const { senderKey, bytes } = entry.item;
+    const txids = this.bySender.get(senderKey) ?? new Set();
+    // A new sender queues behind those that have not had a turn yet.
+    const [ahead = senderKey] = txids.size === 0 ? this.untried : [];
+    const [first = ""] = this.bySender.get(ahead) ?? [];
+    const since = this.entries.get(first)?.since ?? entry.since;
+    if (entry.since - since > SHED_AFTER) return false;
+    const isLight = txids.size < LIGHT_SENDER_MAX && bytes.length <= SMALL_BYTES;
+    if (this.bytes + bytes.length > (isLight ? 2 * QUEUE_BYTES_MAX : QUEUE_BYTES_MAX)) return false;
+    this.bytes += bytes.length;
+    this.entries.set(txid, entry);
+    if (txids.size === 0) for (const senders of [this.fresh, this.untried]) senders.add(senderKey);
+    this.bySender.set(senderKey, txids.add(txid));
+    return true;
+  }
+
+  remove({ item: { txid, senderKey, bytes } }: QueueEntry): void {
+    const key = bytesToKey(txid);
+    this.entries.delete(key);
+    this.bytes -= bytes.length;
+    const txids = must(this.bySender.get(senderKey), "the sub-queue of a queued transaction");
+    txids.delete(key);
+    if (txids.size > 0) return;
+    for (const senders of [this.bySender, this.fresh, this.served, this.untried]) senders.delete(senderKey);
+  }
+
+  /**
+   * Picks the next transaction. Fresh senders get turns in proportion to their number, and at least every
+   * second turn, so a new sender is served soon however many others keep submitting.
+   */
+  takeTurn(): QueueEntry {
+    const isFresh = this.freshInARow * this.served.size < this.fresh.size;
+    this.freshInARow = isFresh ? this.freshInARow + 1 : 0;
+    const [senderKey = UNKNOWN_SENDERS] = isFresh ? this.fresh : this.served;
+    for (const senders of [this.fresh, this.served, this.untried]) senders.delete(senderKey);
+    this.served.add(senderKey);
+    const [txid = ""] = this.bySender.get(senderKey) ?? [];
+    return must(this.entries.get(txid), "the next transaction of a non-empty queue");
+  }
+
+  refundTurn(senderKey: string): void {
+    if (senderKey !== UNKNOWN_SENDERS && this.served.delete(senderKey)) this.fresh.add(senderKey);
+  }
+}
+
+/**
+ * One queue for this node's clients and one for each forwarding follower (N-67). Admission is round-robin
+ * over the queues, and within a queue over the senders, so a heavy sender delays only itself.
+ */
+export class AdmissionQueues {
+  /** By source, in turn order. */
+  private readonly bySource = new Map<string, AdmissionQueue>();
+
+  findIn(source: string, txid: string): QueueEntry | undefined {
+    return this.bySource.get(source)?.entries.get(txid);
+  }
+
+  /** Searches all queues. */
+  find(txid: string): QueueEntry | undefined {
+    for (const { entries } of this.bySource.values()) {
+      const entry = entries.get(txid);
+      if (entry !== undefined) return entry;
+    }
+    return undefined;
+  }
+
+  /** Returns false if the queue is full or too slow. */
+  put(source: string, txid: string, entry: QueueEntry): boolean {
+    const queue = this.bySource.get(source) ?? new AdmissionQueue();
+    const isQueued = queue.put(txid, entry);
+    if (isQueued) this.bySource.set(source, queue);
+    return isQueued;
+  }
+
+  take(txid: string): QueueEntry | undefined {
+    for (const [source, queue] of this.bySource) {
+      const entry = queue.entries.get(txid);
+      if (entry === undefined) continue;
+      this.remove(source, queue, entry);
+      return entry;
+    }
+    return undefined;
+  }
+
+  private remove(source: string, queue: AdmissionQueue, entry: QueueEntry): void {
+    queue.remove(entry);
+    if (queue.entries.size === 0) this.bySource.delete(source);
+  }
+
+  /** Refunds the turn that a forged transaction took from the sender it named. */
+  refundTurn(source: string, senderKey: string): void {
+    this.bySource.get(source)?.refundTurn(senderKey);
+  }
+
+  /** Removes the transactions that are admitted now, and those that have timed out. */
+  *drain(
+    now: Nanos,
+    hasCapacity: () => boolean,
+  ): Iterable<QueueEntry & { readonly source: string; readonly isAdmitted: boolean }> {
+    for (const [source, queue] of this.bySource) {
+      const isAdmitted = hasCapacity();
+      if (!isAdmitted && now - queue.oldest.since < QUEUE_WAIT_MAX) continue;
+      const entry = isAdmitted ? queue.takeTurn() : queue.oldest;
+      this.remove(source, queue, entry);
+      // Moves the queue to the end of the map, where this loop reaches it again.
+      if (this.bySource.delete(source)) this.bySource.set(source, queue);
+      yield { ...entry, source, isAdmitted };
+    }
+  }
+
+  /** When the next transaction times out. */
+  get nextAt(): bigint | undefined {
+    let oldest: bigint | undefined;
+    for (const { oldest: first } of this.bySource.values())
+      if (oldest === undefined || first.since < oldest) oldest = first.since;
+    return oldest === undefined ? undefined : oldest + QUEUE_WAIT_MAX;
+  }
+}
+
+/** Added to the limit, so that a validator can claim its share of the blocks even after an idle period. */
+const HEADROOM = 64;
+/** Target latency from admission to execution. Above it, the in-flight limit shrinks. */
+const TARGET_LATENCY = 750n * MILLISECOND;
+/** Blocks arrive in bursts, so throughput is averaged over this many times the target latency. */
+const WINDOW_FACTOR = 2;
+/** A transaction that is not in a block after this time no longer counts as in flight. */
+const STALE_AFTER = 4_000n * MILLISECOND;
+
+/**
+ * N-68: limits the client transactions between admission and execution, by Little's law. If a node admits
+ * more than the network can execute, validators wait for each other's bodies and honest leaders appear unfair
+ * (V-2).
+ */
+export class InFlightLimit {
+  /** Admission times of the transactions that are not in a block yet, oldest first. */
+  private readonly unordered = new Map<string, Nanos>();
+  /** Transaction counts of the blocks that are ordered but not executed. */
+  private readonly unexecuted = new Map<Height, number>();
+  /** Recent executions, oldest first. */
+  private readonly executions: { readonly at: Nanos; readonly count: number }[] = [];
+  private recentlyExecuted = 0;
+
+  /**
+   * A deep pipeline hides network latency, but on an overloaded host it only causes bursts that make leaders
+   * appear late. The limit is halved there (docs/performance.md).
+   */
+  hasCapacity(now: Nanos, isOverloaded = false): boolean {
+    const { unordered, executions } = this;
+    for (const [key, since] of unordered) {
+      if (now - since <= STALE_AFTER) break;
+      unordered.delete(key);
+    }
+    const windowStart = now - BigInt(WINDOW_FACTOR) * TARGET_LATENCY;
+    for (let [first] = executions; first !== undefined && first.at < windowStart; [first] = executions) {
+      this.recentlyExecuted -= first.count;
+      executions.shift();
+    }
+    let inFlight = unordered.size;
+    for (const count of this.unexecuted.values()) inFlight += count;
+    return inFlight < HEADROOM + this.recentlyExecuted / WINDOW_FACTOR / (isOverloaded ? 2 : 1);
+  }
+
+  add(key: string, now: Nanos): void {
+    this.unordered.set(key, now);
+  }
+
+  /** Stops counting a transaction that will not be ordered soon. */
+  remove(key: string): void {
+    this.unordered.delete(key);
+  }
+
+  /** `keys` may include transactions that other validators admitted. */
+  ordered(height: Height, keys: readonly string[]): void {
+    this.unexecuted.set(height, keys.filter((key) => this.unordered.delete(key)).length);
+  }
+
+  executed(height: Height, now: Nanos): void {
+    const count = this.unexecuted.get(height) ?? 0;
+    this.unexecuted.delete(height);
+    if (count === 0) return;
+    this.recentlyExecuted += count;
+    this.executions.push({ at: now, count });
+  }
+}

@@ -1,0 +1,152 @@
+/** Entry point of the database thread. Only `BlockingLevelClient` starts it. */
+import { parentPort, workerData } from "node:worker_threads";
+import { assert, concatBytes, equalBytes } from "@touchmark/core";
+import type { Write } from "@touchmark/state";
+import { ClassicLevel } from "classic-level";
+import {
+  type LevelReply,
+  type LevelRequest,
+  type LevelThreadData,
+  levelCodes,
+  type PageRequest,
+  pack,
+  unpack,
+} from "./level-client.ts";
+
+const PAGE_ENTRIES = 4_096;
+/** Stands for a missing upper bound in comparisons. */
+const NO_END = new Uint8Array();
+
+type Database = ClassicLevel<Uint8Array, Uint8Array>;
+
+/** Pinned snapshots by id. */
+const pinned = new Map<number, ReturnType<Database["snapshot"]>>();
+let lastSnapshotId = 0;
+
+/** The batch methods underneath the library's encodings, hooks and events. */
+interface RawBatch {
+  _put(key: Uint8Array, value: Uint8Array): void;
+  _del(key: Uint8Array): void;
+}
+
+function isRawBatch(batch: object): batch is RawBatch {
+  return "_put" in batch && "_del" in batch;
+}
+
+/**
+ * The public `put` allocates objects that double the cost of a write, so all but the last write bypass it.
+ * The last one must use it, because the library skips a batch that it believes to be empty.
+ */
+async function writeAll(db: Database, writes: readonly Write[], sync: boolean): Promise<void> {
+  const batch = db.batch();
+  assert(isRawBatch(batch), "a classic-level batch must have _put and _del");
+  for (const { key, value } of writes.slice(0, -1)) {
+    if (value === undefined) batch._del(key);
+    else batch._put(key, value);
+  }
+  for (const { key, value } of writes.slice(-1)) {
+    if (value === undefined) batch.del(key);
+    else batch.put(key, value);
+  }
+  await batch.write({ sync });
+}
+
+interface Page {
+  readonly packed: Uint8Array;
+  /** The start of the next page, or undefined after the last one. */
+  readonly next: Uint8Array | undefined;
+}
+
+/** The request that would continue the most recent iteration. */
+interface Continuation {
+  readonly request: PageRequest;
+  /** Prefetched from the third page on, because such an iteration usually continues to the end. */
+  readonly page: Promise<Page> | undefined;
+}
+let continuation: Continuation | undefined;
+
+async function readPage(db: Database, { from, before, pinned: id }: PageRequest): Promise<Page> {
+  const range = before === undefined ? { gte: from } : { gte: from, lt: before };
+  const snapshot = id === undefined ? undefined : pinned.get(id);
+  const read = { ...range, limit: PAGE_ENTRIES };
+  const found = await db.iterator(snapshot === undefined ? read : { ...read, snapshot }).all();
+  const packed = pack(found.map(([key, value]) => ({ key, value })));
+  const last = found.length < PAGE_ENTRIES ? undefined : found.at(-1)?.[0];
+  // The smallest key greater than `last`.
+  return { packed, next: last && concatBytes(last, Uint8Array.of(0)) };
+}
+
+function readAhead(db: Database, request: PageRequest): Promise<Page> {
+  const page = readPage(db, request);
+  // The page may never be requested. If it is, the failure is reported then.
+  page.catch(() => undefined);
+  return page;
+}
+
+function isSame(a: PageRequest, b: PageRequest): boolean {
+  const ends = [a.before ?? NO_END, b.before ?? NO_END] as const;
+  return a.pinned === b.pinned && equalBytes(a.from, b.from) && equalBytes(...ends);
+}
+
+async function handle(db: Database, sync: boolean, request: LevelRequest): Promise<LevelReply> {
+  const previous = continuation;
+  // A write invalidates the prefetched page, unless it comes from a pinned snapshot.
+  continuation = request.kind === "write" && previous?.request.pinned !== undefined ? previous : undefined;
+  switch (request.kind) {
+    case "write": {
+      await writeAll(db, unpack(request.packed), sync);
+      return { kind: "done" };
+    }
+    case "page": {
+      const isContinued = previous !== undefined && isSame(previous.request, request);
+      const { packed, next } = await ((isContinued ? previous.page : undefined) ?? readPage(db, request));
+      if (next !== undefined) {
+        const nextRequest = { ...request, from: next };
+        continuation = { request: nextRequest, page: isContinued ? readAhead(db, nextRequest) : undefined };
+      }
+      return { kind: "page", packed, next };
+    }
+    case "pin":
+      pinned.set(++lastSnapshotId, db.snapshot());
+      return { kind: "pinned", pinned: lastSnapshotId };
+    case "release": {
+      await previous?.page?.catch(() => undefined);
+      await pinned.get(request.pinned)?.close();
+      pinned.delete(request.pinned);
+      return { kind: "done" };
+    }
+    case "close":
+      await previous?.page?.catch(() => undefined);
+      await db.close();
+      return { kind: "done" };
+  }
+}
+
+function failureOf(error: unknown): LevelReply {
+  return { kind: "failed", error, codes: levelCodes(error) };
+}
+
+/** Handles one request at a time, because the client blocks until the signal changes. */
+async function serve({ path, sync, port, signal }: LevelThreadData): Promise<void> {
+  // The library shares one database handle among the threads of a process.
+  const db: Database = new ClassicLevel(path, {
+    keyEncoding: "view",
+    valueEncoding: "view",
+    createIfMissing: false,
+    multithreading: true,
+  });
+  await db.open();
+  port.on("message", (request: LevelRequest) => {
+    void handle(db, sync, request)
+      .catch(failureOf)
+      .then((reply) => {
+        port.postMessage(reply);
+        Atomics.add(signal, 0, 1);
+        Atomics.notify(signal, 0);
+      });
+  });
+}
+
+const data: LevelThreadData = workerData;
+const opened = await serve(data).then((): LevelReply => ({ kind: "done" }), failureOf);
+parentPort?.postMessage(opened);

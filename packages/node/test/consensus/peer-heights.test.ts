@@ -1,0 +1,31 @@
+import { Committee, type PeerKey } from "@touchmark/consensus";
+import { compareBytes, Epoch, Height } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { PeerHeights } from "../../src/consensus/committees.ts";
+import { keyOf } from "../p2p/nodes.ts";
+
+function committeeOf(...numbers: readonly number[]): Committee {
+  return new Committee(Epoch.of(0), numbers.map(keyOf).sort(compareBytes));
+}
+
+function report(heights: PeerHeights, from: PeerKey, height: number): void {
+  heights.record(from, Height.of(height));
+}
+
+test("N-74 the network height is the one that f + 1 validators report, whatever f liars or followers claim", () => {
+  const heights = new PeerHeights();
+  const committee = committeeOf(1, 2, 3, 4);
+  report(heights, keyOf(1), 999);
+  report(heights, keyOf(9), 999);
+  expect(heights.networkHeight(committee)).toBe(undefined);
+  report(heights, keyOf(2), 20);
+  report(heights, keyOf(3), 19);
+  expect(heights.networkHeight(committee)).toBe(20);
+});
+
+test("N-74, E-2 a sole validator needs no reports, and its followers use its report", () => {
+  const heights = new PeerHeights();
+  expect(heights.networkHeight(committeeOf(1))).toBe(0);
+  report(heights, keyOf(1), 30);
+  expect(heights.networkHeight(committeeOf(1))).toBe(30);
+});

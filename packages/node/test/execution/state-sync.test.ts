@@ -1,0 +1,53 @@
+import { bytesToHex, encode, Height, must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
+import { processClock } from "../consensus/fakes.ts";
+import { hasAll, pay, startAll, submitToAll, type TestValidator, until } from "./validators.ts";
+
+const TIMEOUT_MS = 120_000;
+/** Retention is so short that a brief outage requires state sync. */
+const PARAMS = { snapshotEvery: 4, retainedHeights: 8, archives: false };
+
+const EMPTY_CHUNK = { kind: "chunk", bytes: Uint8Array.of(0x90) } as const;
+
+function rootAt(validator: TestValidator, height: number): string {
+  const outcome = validator.thread?.reader.outcome(Height.of(height));
+  return outcome === undefined ? "none" : bytesToHex(outcome.stateRoot);
+}
+
+test("N-46 N-47 a node that was down for longer than blocks are kept syncs a snapshot despite lying peers, and reaches the same roots", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { nodes, builder } = await startAll(PARAMS);
+  for (const transaction of builder.funding(processClock.now())) {
+    const txids = submitToAll(nodes, [transaction]);
+    await until(() => nodes.every((validator) => hasAll(validator, txids)));
+  }
+  const [lagging, ...others] = nodes.toReversed();
+  if (lagging === undefined) throw new Error("expected four validators");
+  const records = await lagging.crash();
+  const crashHeight = must(others[0], "a validator").height;
+  while (
+    must(others[0], "a validator").height <
+    crashHeight + 2 * PARAMS.retainedHeights + PARAMS.snapshotEvery
+  )
+    await pay(others, builder, 2);
+  // Two peers respond with empty chunks.
+  for (const liar of others.slice(1)) {
+    const { serve } = liar;
+    liar.serve = (request) =>
+      request.kind === "chunk"
+        ? Promise.resolve(encode(snapshotResponse, EMPTY_CHUNK))
+        : serve.call(liar, request);
+  }
+  await lagging.start(records);
+  await until(() => lagging.fetched.length > 0);
+  const txids = await pay(nodes, builder, 4);
+  await until(() => hasAll(lagging, txids));
+  expect(lagging.fetched[0]).toBeGreaterThan(crashHeight);
+  for (const code of lagging.wrongChunks) expect(code).toBe("CHUNK_MALFORMED");
+  const height = Math.min(...nodes.map((it) => it.height));
+  for (const validator of nodes) expect(rootAt(validator, height)).toBe(rootAt(lagging, height));
+  // Outcomes up to the snapshot's height are reported as absent.
+  expect(lagging.thread?.reader.outcome(Height.of(must(lagging.fetched[0], "a height")))).toBe(undefined);
+});

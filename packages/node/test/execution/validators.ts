@@ -1,0 +1,248 @@
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import {
+  defaultParams,
+  type FinalityCertificate,
+  type Params,
+  type PeerKey,
+  type ReplicaConfig,
+  type ValidatorKey,
+  type WalRecord,
+} from "@touchmark/consensus";
+import {
+  bytesToKey,
+  compareBytes,
+  decode,
+  equalBytes,
+  type Height,
+  isRejection,
+  must,
+  Nanos,
+  SECOND,
+  type Txid,
+} from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { decodeTransaction, envelopeSchema, registry, toMetadata } from "@touchmark/state";
+import { expect, onTestFinished } from "vitest";
+import { ConsensusLoop } from "../../src/consensus/loop.ts";
+import { ExecutorThread } from "../../src/execution/executor-thread.ts";
+import { type ImportNeeds, type SnapshotRequest, snapshotRequest } from "../../src/sync/snapshot-protocol.ts";
+import { StateSync } from "../../src/sync/state-sync.ts";
+import { FakeMempool, MemoryWal, processClock } from "../consensus/fakes.ts";
+import { ChainBuilder, genesisOf, keyOf, signerOf, validatorName } from "./test-chain.ts";
+import { temporaryDirectory } from "./threads.ts";
+
+const INDEXES = [0, 1, 2, 3] as const;
+const TIMEOUT_MS = 30_000;
+const envelope = envelopeSchema(registry);
+
+interface Cluster {
+  readonly nodes: readonly TestValidator[];
+  readonly params: Partial<Params>;
+  readonly archives: boolean;
+  readonly bodies: Map<string, Uint8Array>;
+}
+
+/** A consensus loop with an in-memory WAL and a real executor on disk. */
+export class TestValidator {
+  readonly key: ValidatorKey;
+  readonly finalities = new Map<number, FinalityCertificate>();
+  readonly failures: unknown[] = [];
+  readonly wrongChunks: string[] = [];
+  private readonly name: string;
+  private readonly cluster: Cluster;
+  /** The directory of the chain database. */
+  readonly directory = join(temporaryDirectory(), "data", "chain");
+  private readonly genesis: Uint8Array;
+  private readonly mempool = new FakeMempool();
+  private wal = new MemoryWal();
+  private loop: ConsensusLoop | undefined;
+  private refs = 0;
+  thread: ExecutorThread | undefined;
+  /** N-47: the heights of the snapshots that it has synced. */
+  readonly fetched: number[] = [];
+  /** Serves snapshot requests. Tests replace it to simulate a lying peer. */
+  serve = (request: SnapshotRequest): Promise<Uint8Array> =>
+    this.thread?.serveSnapshot(request) ?? Promise.reject(new Error("the validator is down"));
+
+  constructor(node: number, genesis: Uint8Array, cluster: Cluster) {
+    this.name = validatorName(node);
+    this.genesis = genesis;
+    this.cluster = cluster;
+    const validators = new ChainBuilder(genesis).start.genesis.validators;
+    this.key = must(
+      validators.find((it) => equalBytes(it, keyOf(this.name))),
+      "a validator",
+    );
+  }
+
+  /** The durable WAL records. */
+  get records(): readonly WalRecord[] {
+    return [...this.wal.durable];
+  }
+
+  get height(): number {
+    return this.thread?.reader.height ?? 0;
+  }
+
+  async start(records: readonly WalRecord[] = []): Promise<void> {
+    const params = { ...defaultParams(INDEXES.length), ...this.cluster.params };
+    const thread = await ExecutorThread.start({
+      ...{ path: this.directory, genesis: this.genesis, sync: true },
+      snapshotInterval: params.snapshotEvery,
+    });
+    this.thread = thread;
+    thread.onStateMissing = (height, needs) => void this.syncState(thread, height, needs);
+    const { chainId, genesis } = thread;
+    const config: ReplicaConfig = {
+      chain: { chainId, hasher: nativeHasher },
+      params,
+      genesis,
+      signer: signerOf(this.name),
+      ...(this.cluster.archives ? { archives: true } : {}),
+    };
+    const loop = this.createLoop(config, thread);
+    this.loop = loop;
+    thread.onExecuted = (report) => loop.executed(report);
+    thread.onFailure = (error) => {
+      loop.stop();
+      this.failures.push(error);
+    };
+    loop.start({ records, stateHeight: thread.height, observeOnly: false });
+  }
+
+  private async syncState(thread: ExecutorThread, height: Height, needs: ImportNeeds): Promise<void> {
+    const fetch = new StateSync(height, {
+      peers: () => this.cluster.nodes.filter((it) => it !== this).map((it) => it.key),
+      request: (peer, body) => {
+        const node = must(
+          this.cluster.nodes.find((it) => it.key === peer),
+          "a validator",
+        );
+        const request = decode(snapshotRequest, body);
+        return isRejection(request) ? Promise.reject(new Error(request.code)) : node.serve(request);
+      },
+      importChunk: (chunk) => thread.importChunk(chunk),
+      sleep: (ms) => setTimeout(ms / 10),
+      listener: { progress: () => undefined, rejected: (_from, code) => this.wrongChunks.push(code) },
+    });
+    await fetch.run(needs);
+    await this.start(await this.crash());
+    this.fetched.push(height);
+  }
+
+  private createLoop(config: ReplicaConfig, executor: ExecutorThread): ConsensusLoop {
+    const { wal, mempool } = this;
+    mempool.onFetch = (txids) => {
+      for (const txid of txids) {
+        const known = this.cluster.bodies.get(bytesToKey(txid));
+        if (known !== undefined) this.submit(known);
+      }
+    };
+    return new ConsensusLoop(config, this.key, {
+      clock: processClock,
+      wal,
+      executor,
+      mempool,
+      peers: { send: (to, bytes) => this.send(to, bytes) },
+      verifier: nativeVerifier,
+      verifierPool: { verifyMessage: () => Promise.resolve(undefined) },
+      listener: {
+        event: () => undefined,
+        pong: () => undefined,
+        sighted: () => undefined,
+        delivered: () => undefined,
+        executed: () => undefined,
+        final: (height, finality) => this.finalities.set(height, finality),
+        fault: () => undefined,
+        signerFailed: () => undefined,
+        rejected: (_from, code) => this.failures.push(code),
+        evidence: () => undefined,
+        halted: (diagnosis) => this.failures.push(diagnosis),
+      },
+    });
+  }
+
+  private send(to: PeerKey, bytes: Uint8Array): void {
+    const node = this.cluster.nodes.find((it) => compareBytes(it.key, to) === 0);
+    setImmediate(() => node?.loop?.receive(this.key, bytes));
+  }
+
+  /** Loses the records that are not durable, and returns the rest. */
+  async crash(): Promise<readonly WalRecord[]> {
+    this.loop?.stop();
+    this.wal.crash();
+    const records = [...this.wal.durable];
+    this.wal = new MemoryWal(records);
+    await this.thread?.close();
+    return records;
+  }
+
+  async stop(): Promise<void> {
+    this.loop?.stop();
+    await this.thread?.close();
+  }
+
+  submit(bytes: Uint8Array): Txid {
+    const transaction = decodeTransaction(envelope, nativeHasher, bytes);
+    if (isRejection(transaction)) throw new Error(`${transaction}`);
+    this.cluster.bodies.set(bytesToKey(transaction.txid), bytes);
+    this.mempool.stored.set(bytesToKey(transaction.txid), bytes);
+    const ref = this.refs++;
+    this.loop?.step({ kind: "arrived", refs: [ref] });
+    this.loop?.step({ kind: "checked", bodies: [{ ref, transaction: toMetadata(transaction) }] });
+    return transaction.txid;
+  }
+}
+
+/** The validators of the current test. */
+let running: readonly TestValidator[] = [];
+
+export async function startAll({
+  archives = true,
+  ...params
+}: Partial<Params> & { readonly archives?: boolean } = {}) {
+  const genesis = genesisOf({ time: Nanos.of(processClock.now() - SECOND) });
+  const nodes: TestValidator[] = [];
+  const cluster = { nodes, params, archives, bodies: new Map<string, Uint8Array>() };
+  for (const node of INDEXES) nodes.push(new TestValidator(node, genesis, cluster));
+  running = nodes;
+  onTestFinished(async () => {
+    await Promise.all(nodes.map((it) => it.stop()));
+  });
+  await Promise.all(nodes.map((it) => it.start()));
+  return { nodes, genesis, builder: new ChainBuilder(genesis) };
+}
+
+export async function until(condition: () => boolean): Promise<void> {
+  const end = performance.now() + TIMEOUT_MS;
+  while (!condition()) {
+    for (const { failures } of running) expect(failures).toEqual([]);
+    if (performance.now() > end) throw new Error("timed out waiting for the condition");
+    await setTimeout(10);
+  }
+}
+
+/** Submits each transaction to every validator. */
+export function submitToAll(nodes: readonly TestValidator[], bodies: readonly Uint8Array[]): readonly Txid[] {
+  return bodies.map((bytes) => must(nodes.map((node) => node.submit(bytes))[0], "a txid"));
+}
+
+export function hasAll(node: TestValidator, txids: readonly Txid[]): boolean {
+  return txids.every((txid) => node.thread?.reader.body(txid) !== undefined);
+}
+
+/** Makes `count` payments and waits until all validators have executed them. The accounts must be funded. */
+export async function pay(
+  nodes: readonly TestValidator[],
+  builder: ChainBuilder,
+  count: number,
+): Promise<readonly Txid[]> {
+  const now = processClock.now();
+  const payments = Array.from({ length: count }, (_, i) =>
+    builder.transfer("Ada", i % 2 === 0 ? "Ben" : "Cy", 10, now),
+  );
+  const txids = submitToAll(nodes, payments);
+  await until(() => nodes.every((node) => hasAll(node, txids)));
+  return txids;
+}

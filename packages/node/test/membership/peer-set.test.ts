@@ -1,0 +1,120 @@
+import type { PeerKey } from "@touchmark/consensus";
+import { bytesToKey, compareBytes, Epoch, encode, toId } from "@touchmark/core";
+import { keys, SINGLETON_KEY, type StateView, storeKey, validatorSet, viewOf } from "@touchmark/state";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { AddressBook } from "../../src/membership/address-book.ts";
+import { PeerSet } from "../../src/membership/peer-set.ts";
+import type { PeerAddress } from "../../src/p2p/transport.ts";
+import { keyOf } from "../p2p/nodes.ts";
+
+const BOOTSTRAP = "/ip4/192.0.2.1/tcp/7701";
+const LEARNT = "/ip4/192.0.2.2/tcp/7701";
+const ACCOUNT = toId("acct", new Uint8Array(20));
+
+/** A state with a changing member list. Former members stay registered as validator keys (G-4). */
+class Chain {
+  private readonly entries = new Map<string, Uint8Array>();
+  readonly view: StateView = viewOf({
+    get: (key) => this.entries.get(bytesToKey(key)),
+    entries: () => [],
+  });
+
+  setMembers(...numbers: readonly number[]): void {
+    const members = numbers.map(keyOf).sort(compareBytes);
+    const set = encode(validatorSet.value, { epoch: Epoch.of(0), current: members, members });
+    this.entries.set(bytesToKey(storeKey(validatorSet, SINGLETON_KEY)), set);
+    for (const key of members) {
+      const record = encode(keys.value, { kind: "validator", id: ACCOUNT });
+      this.entries.set(bytesToKey(storeKey(keys, key)), record);
+    }
+  }
+}
+
+const chain = new Chain();
+let admitted: readonly PeerAddress[] = [];
+let requested: PeerKey[] = [];
+let membershipChanges: boolean[] = [];
+let members: PeerSet;
+
+const numbersOf = (list: readonly PeerKey[]) =>
+  [1, 2, 3, 4, 5, 6].filter((n) => list.some((key) => key.join() === keyOf(n).join()));
+const peers = () => numbersOf(admitted.map(({ key }) => key));
+
+/** Starts node 1, with nodes 2 and 6 as configured peers. */
+function start(): void {
+  const addresses: Pick<AddressBook, "addressesOf" | "merge" | "toBytes"> = {
+    addressesOf: (key) => (key.join() === keyOf(2).join() ? [LEARNT] : []),
+    merge: () => false,
+    toBytes: () => new Uint8Array(0),
+  };
+  members = new PeerSet({
+    ownKey: keyOf(1),
+    view: chain.view,
+    configured: [2, 6].map((n) => ({ key: keyOf(n), addresses: [BOOTSTRAP] })),
+    transport: {
+      admit: (list) => {
+        admitted = list;
+      },
+      request: (to) => {
+        requested.push(to);
+        return Promise.resolve(new Uint8Array(0));
+      },
+      peers: [],
+    },
+    addresses,
+    onMembershipChange: (isMember) => membershipChanges.push(isMember),
+  });
+}
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  [admitted, requested, membershipChanges] = [[], [], []];
+});
+
+afterEach(() => {
+  members.close();
+  vi.useRealTimers();
+});
+
+test("N-55 a new member is admitted at once, and a former member is dropped after the grace period", () => {
+  chain.setMembers(1, 2, 3);
+  start();
+  expect(peers()).toEqual([1, 2, 3, 6]);
+  chain.setMembers(1, 2, 3, 4);
+  members.update();
+  expect(peers()).toEqual([1, 2, 3, 4, 6]);
+  // Node 2 is dropped although it is configured.
+  chain.setMembers(1, 3, 4);
+  members.update();
+  expect(peers()).toEqual([1, 2, 3, 4, 6]);
+  vi.advanceTimersByTime(30_000);
+  expect(peers()).toEqual([1, 3, 4, 6]);
+  members.close();
+  start();
+  expect(peers()).toEqual([1, 3, 4, 6]);
+});
+
+test("N-55, N-63 a peer is dialled at both its announced and its configured addresses", () => {
+  chain.setMembers(1, 2, 3);
+  start();
+  const addresses = admitted.map((it) => [numbersOf([it.key])[0], it.addresses]);
+  expect(new Map(addresses as [number, string[]][]).get(2)).toEqual([LEARNT, BOOTSTRAP]);
+  members.peerUp(keyOf(3));
+  expect(numbersOf(requested)).toEqual([3]);
+});
+
+test("N-64 the node is notified when its key becomes a member and when it stops being one", () => {
+  chain.setMembers(2, 3);
+  start();
+  expect(members.isMember).toBe(false);
+  for (const now of [
+    [2, 3],
+    [1, 2, 3],
+    [1, 2, 3, 4],
+    [2, 3, 4],
+  ]) {
+    chain.setMembers(...now);
+    members.update();
+  }
+  expect(membershipChanges).toEqual([true, false]);
+});
