@@ -1,5 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { machines } from "../../src/modules/identity/records.ts";
+import { machines } from "../../src/records/identity.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,

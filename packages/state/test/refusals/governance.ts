@@ -1,9 +1,9 @@
 import { DAY, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
-import type { RefusalCode } from "../../src/engine/codes.ts";
-import type { Action } from "../../src/modules/governance/actions.ts";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
-import { ARBITERS_MAX, arbiterRoster } from "../../src/modules/governance/records.ts";
-import { balances, currencies } from "../../src/modules/payments/records.ts";
+import type { RefusalCode } from "../../src/records/all.ts";
+import { ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
+import type { Action } from "../../src/records/governance-actions.ts";
+import { balances, currencies } from "../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import {
   addValidatorAction,

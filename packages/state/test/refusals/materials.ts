@@ -1,5 +1,5 @@
 import { DAY, HOUR, type Id, must, SECOND, toId } from "@touchmark/core";
-import { balances, currencies } from "../../src/modules/payments/records.ts";
+import { balances, currencies } from "../../src/records/payments.ts";
 import { CertificationWorld, plantRole, quantity, REASON } from "../modules/certification/world.ts";
 import { mergeOp, splitOp } from "../modules/materials/helpers.ts";
 import { workshopRegistry } from "../modules/materials/workshop.ts";

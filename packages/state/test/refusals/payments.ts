@@ -1,5 +1,5 @@
 import { type Amount, addNanos, DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
-import { balances, currencies, holds } from "../../src/modules/payments/records.ts";
+import { balances, currencies, holds } from "../../src/records/payments.ts";
 import { createdId } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
@@ -95,7 +95,7 @@ function pause(ledger: Ledger): void {
 function plantMaxBalance(ledger: Ledger, name: string, field: "free" | "held"): void {
   const at = { account: ledger.id(name), ...EUR };
   const max: Amount = amount(AMOUNT_MAX);
-  const balance = { free: amount(10), createHold: amount(0), frozen: undefined };
+  const balance = { free: amount(10), held: amount(0), frozen: undefined };
   ledger.plant(balances, at, { ...balance, [field]: max });
 }
 

@@ -1,8 +1,8 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
-import { machines } from "../../../src/modules/identity/records.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
+import { machines } from "../../../src/records/identity.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
 import { CertificationWorld, idIn, nanos, plantParticipant, plantSameLegalEntity, REASON } from "./world.ts";
 

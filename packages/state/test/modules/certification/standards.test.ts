@@ -1,7 +1,8 @@
 import { DAY, HOUR, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { accreditations, standardCodes, standards } from "../../../src/modules/certification/records.ts";
-import { accreditationOf, certificateStatus } from "../../../src/modules/certification/standing.ts";
+import { certificateStatus } from "../../../src/modules/certification/standing.ts";
+import { accreditationOf } from "../../../src/modules/identity/accreditation.ts";
+import { accreditations, standardCodes, standards } from "../../../src/records/certification.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import {
@@ -100,7 +101,7 @@ test("Q-2 an accreditation cannot be granted again while active or suspended, bu
   expect(world.code("Std", world.grantOp("Otto", "lab"))).toBe("DUPLICATE");
   expect(world.code("Std", { kind: "accreditation.revoke", accreditation, reason: REASON })).toBe("ok");
   const again = world.accredit("Otto", "lab");
-  const key = { standard: world.standard, key: world.ledger.id("Otto"), office: "lab" } as const;
+  const key = { standard: world.standard, holder: world.ledger.id("Otto"), office: "lab" } as const;
   expect(accreditationOf(world.view, key, world.ledger.now)).toEqual(again);
   world.expectInvariants();
 });

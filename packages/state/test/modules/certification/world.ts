@@ -11,13 +11,13 @@ import {
 } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
-import { certificationViolations } from "../../../src/modules/certification/invariants.ts";
-import { accreditations, programmes, standards } from "../../../src/modules/certification/records.ts";
-import { participants, type Role } from "../../../src/modules/identity/records.ts";
-import { materialViolations } from "../../../src/modules/materials/invariants.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
+import { accreditations, programmes, standards } from "../../../src/records/certification.ts";
+import { participants, type Role } from "../../../src/records/identity.ts";
+import { lots } from "../../../src/records/materials.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { readAll } from "../../../src/store/store.ts";
+import { certificationViolations } from "../../invariants/certification.ts";
+import { materialViolations } from "../../invariants/materials.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -3,11 +3,10 @@ import { describe, expect, test } from "vitest";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { ACTIVATIONS_MAX, versionAt, versions, withdrawn } from "../../../src/engine/versions.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import type { Action } from "../../../src/modules/governance/actions.ts";
-import { arbiterRoster } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { participants, type Role } from "../../../src/modules/identity/records.ts";
-import { currencies } from "../../../src/modules/payments/records.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import type { Action } from "../../../src/records/governance-actions.ts";
+import { participants, type Role } from "../../../src/records/identity.ts";
 import {
   findParameterConflict,
   PARAMETERS,
@@ -16,6 +15,7 @@ import {
   parameters,
   type StoredParameter,
 } from "../../../src/records/parameters.ts";
+import { currencies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";

@@ -8,8 +8,8 @@ import {
   type SignedBatch,
 } from "../../../src/modules/governance/consensus-messages.ts";
 import { DEPOSIT_TERM } from "../../../src/modules/governance/evidence.ts";
-import { deposits } from "../../../src/modules/governance/records.ts";
-import { participants } from "../../../src/modules/identity/records.ts";
+import { deposits } from "../../../src/records/governance.ts";
+import { participants } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

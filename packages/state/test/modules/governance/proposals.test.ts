@@ -1,10 +1,10 @@
 import { addNanos, DAY, HOUR, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { validatorSet } from "../../../src/engine/validators.ts";
-import type { Action } from "../../../src/modules/governance/actions.ts";
-import { openProposals, proposals } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { participants } from "../../../src/modules/identity/records.ts";
+import { openProposals, proposals } from "../../../src/records/governance.ts";
+import type { Action } from "../../../src/records/governance-actions.ts";
+import { participants } from "../../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";

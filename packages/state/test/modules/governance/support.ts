@@ -14,15 +14,15 @@ import {
 } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
-import type { Action } from "../../../src/modules/governance/actions.ts";
 import {
   batchDigest,
   type DoubleVote,
   type SignedBatch,
   voteDigest,
 } from "../../../src/modules/governance/consensus-messages.ts";
-import { type Proposal, proposals } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
+import { type Proposal, proposals } from "../../../src/records/governance.ts";
+import type { Action } from "../../../src/records/governance-actions.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

@@ -1,7 +1,7 @@
 import { addNanos, bytesToKey, DAY, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { JOINING_TERM } from "../../../src/modules/governance/validators.ts";
-import { keys, type Role } from "../../../src/modules/identity/records.ts";
+import { keys, type Role } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";

@@ -1,7 +1,7 @@
 import { bytesToKey, encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { acceptsSender, admissionChanges } from "../../../src/engine/admission.ts";
-import { keys, participants } from "../../../src/modules/identity/records.ts";
+import { keys, participants } from "../../../src/records/identity.ts";
 import { parameterOf, parameters } from "../../../src/records/parameters.ts";
 import { type StateView, storeKey } from "../../../src/store/keyspace.ts";
 import { MemoryStore, readAll, viewOf } from "../../../src/store/store.ts";

@@ -1,7 +1,7 @@
 /** Deadlines must hold even when their timer is deferred to a later block (L-11). */
 import { addNanos, DAY, HOUR, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { delegations } from "../../../src/modules/identity/records.ts";
+import { delegations } from "../../../src/records/identity.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import {

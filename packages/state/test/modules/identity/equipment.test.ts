@@ -1,7 +1,7 @@
 import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { type Equipment, machines } from "../../../src/modules/identity/records.ts";
+import { type Equipment, machines } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {

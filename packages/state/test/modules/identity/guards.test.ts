@@ -2,7 +2,7 @@ import { addNanos, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { hasRole, isIndependent, requireVerified } from "../../../src/modules/identity/guards.ts";
 import { claimKey, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { delegations, keys, type Participant, participants } from "../../../src/modules/identity/records.ts";
+import { delegations, keys, type Participant, participants } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";

@@ -1,6 +1,5 @@
 import { HOUR, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { identityViolations } from "../../../src/modules/identity/invariants.ts";
 import {
   credentials,
   delegations,
@@ -10,7 +9,8 @@ import {
   type Participant,
   participants,
   sessions,
-} from "../../../src/modules/identity/records.ts";
+} from "../../../src/records/identity.ts";
+import { identityViolations } from "../../invariants/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { createdId, later, machineRegistration, sendOk, sessionGrant } from "./world.ts";
@@ -93,7 +93,7 @@ const PLANTED_FAULTS: readonly (readonly [expected: string, plant: (world: World
     (world) => {
       const due = later(world.ledger, 9n);
       const registrar = world.ledger.id("Reg");
-      const recovery = { key: keyOf("Mia"), registrar, sessionRecord: undefined, due, objected: false };
+      const recovery = { key: keyOf("Mia"), registrar, second: undefined, due, objected: false };
       change(world, { recovery });
     },
   ],
@@ -101,9 +101,9 @@ const PLANTED_FAULTS: readonly (readonly [expected: string, plant: (world: World
     "recovery has a second registrar but no objection",
     (world) => {
       const due = later(world.ledger, 9n);
-      const [registrar, sessionRecord] = [world.ledger.id("Reg"), world.ledger.id("Reg2")];
+      const [registrar, second] = [world.ledger.id("Reg"), world.ledger.id("Reg2")];
       change(world, {
-        recovery: { key: keyOf("Mia"), registrar, second: sessionRecord, due, objected: false },
+        recovery: { key: keyOf("Mia"), registrar, second, due, objected: false },
       });
     },
   ],

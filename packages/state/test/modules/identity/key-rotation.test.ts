@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { sessions } from "../../../src/modules/identity/records.ts";
+import { sessions } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";

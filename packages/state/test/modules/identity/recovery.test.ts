@@ -8,7 +8,7 @@ import {
   participantSuspended,
   roleWithdrawn,
 } from "../../../src/modules/identity/participants.ts";
-import { delegations } from "../../../src/modules/identity/records.ts";
+import { delegations } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";

@@ -7,7 +7,7 @@ import {
   roleGranted,
   roleWithdrawn,
 } from "../../../src/modules/identity/participants.ts";
-import { ROLES, type Role } from "../../../src/modules/identity/records.ts";
+import { ROLES, type Role } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import { code, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";

@@ -1,17 +1,10 @@
 import { equalBytes, type Id, isRejection, must, Nanos, Prng, toId } from "@touchmark/core";
 import { resolveActor } from "../../../src/engine/actor.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { identityViolations } from "../../../src/modules/identity/invariants.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
-import {
-  delegations,
-  keys,
-  machines,
-  participants,
-  ROLES,
-  sessions,
-} from "../../../src/modules/identity/records.ts";
+import { delegations, keys, machines, participants, ROLES, sessions } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
+import { identityViolations } from "../../invariants/identity.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import {

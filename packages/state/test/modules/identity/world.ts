@@ -2,13 +2,13 @@ import { addNanos, type Id, must, Nanos } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { identityViolations } from "../../../src/modules/identity/invariants.ts";
 import {
   firstKeyBinding,
   possessionDigest,
   recoveryKeyBinding,
 } from "../../../src/modules/identity/key-registry.ts";
-import { type Participant, participants } from "../../../src/modules/identity/records.ts";
+import { type Participant, participants } from "../../../src/records/identity.ts";
+import { identityViolations } from "../../invariants/identity.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 

@@ -1,7 +1,7 @@
 /** Helpers for splitting, merging and transferring lots in tests. */
 import { DAY, type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
-import { lots } from "../../../src/modules/materials/records.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { type CertificationWorld, idIn, quantity } from "../certification/world.ts";

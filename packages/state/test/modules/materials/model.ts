@@ -1,6 +1,6 @@
 /**
  * A reference model of lots, capacity and payments for them. It uses plain maps and bigint, has no timers and
- * shares no code with the modules. It decides only whether each action is allowed. Names stand in for ids.
+ * shares no code with the modules. It decides only whether each action is allowed. Entities are keyed by name.
  */
 const DAY = 86_400_000_000_000n;
 const QUANTITY_MAX = 2n ** 53n - 1n;

@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { currencies } from "../../../src/modules/payments/records.ts";
+import { currencies } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";

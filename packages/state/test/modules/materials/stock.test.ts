@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { lots } from "../../../src/modules/materials/records.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { CertificationWorld, nanos, participantOf, quantity, REASON } from "../certification/world.ts";
 import { workshopRegistry } from "./workshop.ts";

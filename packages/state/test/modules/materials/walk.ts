@@ -13,7 +13,7 @@ import {
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { free } from "../../support/money.ts";
 import { CertificationWorld, idIn, plantRole, quantity, REASON } from "../certification/world.ts";
 import { type Action, MaterialsModel, type ModelLot } from "./model.ts";

@@ -2,7 +2,6 @@ import { Nanos, Quantity } from "@touchmark/core";
 import { type Module, operation, timer } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import { lotId } from "../../../src/modules/materials/records.ts";
 import {
   consumeLot,
   releaseLot,
@@ -10,6 +9,7 @@ import {
   STOCK_CODES,
   STOCK_EVENTS,
 } from "../../../src/modules/materials/stock.ts";
+import { lotId } from "../../../src/records/materials.ts";
 
 /**
  * A test module that exposes the stock functions as operations, without the fabrication module's rules. Its

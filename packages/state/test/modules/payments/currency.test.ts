@@ -1,8 +1,8 @@
 import { addNanos, DAY, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { participants } from "../../../src/modules/identity/records.ts";
-import { currencies, holds } from "../../../src/modules/payments/records.ts";
+import { participants } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
+import { currencies, holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";

@@ -16,7 +16,7 @@ import {
   releaseHold,
   takeHold,
 } from "../../../src/modules/payments/money.ts";
-import { currencies, holds } from "../../../src/modules/payments/records.ts";
+import { currencies, holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";

@@ -1,7 +1,7 @@
 import { addNanos, Nanos, Prng, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
-import { currencies, holds } from "../../../src/modules/payments/records.ts";
+import { currencies, holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import type { Ledger, Sent } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
