@@ -1,81 +1,91 @@
 import { DAY, type Id, must, SECOND, toId } from "@touchmark/core";
-import { currencies } from "../../src/modules/payments/records.ts";
-import { PressStudio } from "../modules/designs/press-studio.ts";
-import { type Draft, SALT } from "../modules/designs/studio.ts";
+import { currencies } from "../../src/records/payments.ts";
+import { type Draft, SALT } from "../modules/designs/design-fixture.ts";
+import { RoyaltyFixture } from "../modules/designs/royalty-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, dropRoles, fill, session, unite, unverify } from "./cases.ts";
+import {
+  type Case,
+  casesOf,
+  close,
+  dropRoles,
+  exhaustOpenObjects,
+  mergeLegalEntities,
+  session,
+  unverify,
+} from "./cases.ts";
+import { freeze, pause } from "./orders.ts";
 
-const MOST = Number.MAX_SAFE_INTEGER;
+const MAX_AMOUNT = Number.MAX_SAFE_INTEGER;
 const NO_VERSION = toId("vers", new Uint8Array(20));
 const NO_DESIGN = toId("dsgn", new Uint8Array(20));
 
-const begin = (options: LedgerOptions) => new PressStudio(options);
+const setUp = (options: LedgerOptions) => new RoyaltyFixture(options);
 
-function register(studio: PressStudio, draft: Draft = {}): string {
-  return studio.code("Ada", studio.registrationOf("Ada", draft));
+function register(fixture: RoyaltyFixture, draft: Draft = {}): string {
+  return fixture.code("Ada", fixture.registerOp("Ada", draft));
 }
 
-function parent(studio: PressStudio, draft: Draft = {}, bps = 1_000): Draft {
-  return { price: 100, parents: [{ version: studio.register("Ben", draft), bps }] };
+function parent(fixture: RoyaltyFixture, draft: Draft = {}, bps = 1_000): Draft {
+  return { price: 100, parents: [{ version: fixture.register("Ben", draft), bps }] };
 }
 
 function measured(lower: number) {
   return { code: "D1", nominal: 10, lower, upper: 12, unit: "um" };
 }
 
-/** What a new version is refused with, whether it is the first of its design or not. */
-function versionRefusals(send: (studio: PressStudio, draft?: Draft) => string) {
+/** Refusals shared by `design.register` and `design.revise`. */
+function versionRefusals(send: (fixture: RoyaltyFixture, draft?: Draft) => string) {
   return {
-    ROLE_MISSING: (it: PressStudio) => {
-      const contentDigest = it.claimed("Ada");
+    ROLE_MISSING: (it: RoyaltyFixture) => {
+      const contentDigest = it.claim("Ada");
       dropRoles(it.ledger, "Ada");
       send(it, { contentDigest });
     },
-    CLAIM_TOO_YOUNG: (it: PressStudio) => {
+    CLAIM_TOO_RECENT: (it: RoyaltyFixture) => {
       const contentDigest = digestOf("young");
-      it.code("Ada", it.claimOf("Ada", contentDigest));
+      it.code("Ada", it.claimOp("Ada", contentDigest));
       send(it, { contentDigest });
     },
-    NOT_FOUND: (it: PressStudio) => send(it, { contentDigest: digestOf("unclaimed") }),
-    DUPLICATE: (it: PressStudio) => send(it, { requiredSteps: ["anneal", "anneal"] }),
-    SHARES_WRONG: (it: PressStudio) => send(it, { authors: { Ada: 9_999 } }),
-    CLOSED: (it: PressStudio) => [close(it.ledger, "Max"), send(it, { authors: { Max: 10_000 } })],
-    BOUNDS_CROSSED: (it: PressStudio) => send(it, { characteristics: [measured(11)] }),
-    WRONG_STATUS: (it: PressStudio) => {
+    NOT_FOUND: (it: RoyaltyFixture) => send(it, { contentDigest: digestOf("unclaimed") }),
+    DUPLICATE: (it: RoyaltyFixture) => send(it, { requiredSteps: ["anneal", "anneal"] }),
+    INVALID_SHARES: (it: RoyaltyFixture) => send(it, { authors: { Ada: 9_999 } }),
+    CLOSED: (it: RoyaltyFixture) => [close(it.ledger, "Max"), send(it, { authors: { Max: 10_000 } })],
+    INVALID_BOUNDS: (it: RoyaltyFixture) => send(it, { characteristics: [measured(11)] }),
+    WRONG_STATUS: (it: RoyaltyFixture) => {
       const draft = parent(it);
       const [first] = must(draft.parents, "parents");
       it.code("Ben", { kind: "design.retire", version: must(first, "a parent").version });
       send(it, draft);
     },
-    REMIX_REFUSED: (it: PressStudio) => send(it, parent(it, { remix: "none" })),
-    CURRENCY_DIFFERS: (it: PressStudio) => {
+    REMIX_REFUSED: (it: RoyaltyFixture) => send(it, parent(it, { remix: "none" })),
+    CURRENCY_MISMATCH: (it: RoyaltyFixture) => {
       it.ledger.plant(currencies, "USD", must(it.ledger.view.get(currencies, "EUR"), "EUR"));
       send(it, parent(it, { currency: "USD" }));
     },
-    PARENT_TERMS_UNMET: (it: PressStudio) => send(it, parent(it, { remixBps: 1_001 })),
-    LINEAGE_TOO_LARGE: (it: PressStudio) => {
+    PARENT_TERMS_UNMET: (it: RoyaltyFixture) => send(it, parent(it, { remixBps: 1_001 })),
+    LINEAGE_TOO_LARGE: (it: RoyaltyFixture) => {
       let draft: Draft = {};
       for (let i = 0; i < 9; i++) draft = parent(it, draft);
       send(it, draft);
     },
-    OVERFLOW: (it: PressStudio) => {
-      const parents = [1, 2].map(() => ({ version: it.register("Ben", { remixFloor: MOST }), bps: 1 }));
-      send(it, { price: MOST, parents });
+    OVERFLOW: (it: RoyaltyFixture) => {
+      const parents = [1, 2].map(() => ({ version: it.register("Ben", { remixFloor: MAX_AMOUNT }), bps: 1 }));
+      send(it, { price: MAX_AMOUNT, parents });
     },
   };
 }
 
-const VERSIONS = casesOf(begin, {
+const VERSIONS = casesOf(setUp, {
   "design.claim": {
-    ok: (it) => it.claimed("Ada"),
-    ROLE_MISSING: (it) => it.code("Cy", it.claimOf("Cy", SALT)),
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "Ada"), it.code("Ada", it.claimOf("Ada", SALT))],
-    DUPLICATE: (it) => it.code("Ada", it.claimOf("Ada", SALT), it.claimOf("Ada", SALT)),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Ada"), it.code("Ada", it.claimOf("Ada", SALT))],
+    ok: (it) => it.claim("Ada"),
+    ROLE_MISSING: (it) => it.code("Cy", it.claimOp("Cy", SALT)),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Ada"), it.code("Ada", it.claimOp("Ada", SALT))],
+    DUPLICATE: (it) => it.code("Ada", it.claimOp("Ada", SALT), it.claimOp("Ada", SALT)),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Ada"), it.code("Ada", it.claimOp("Ada", SALT))],
   },
-  "design.claimLapses": { ok: (it) => [it.claimed("Ada"), it.ledger.wait(31n * DAY)] },
+  "design.claimLapses": { ok: (it) => [it.claim("Ada"), it.ledger.wait(31n * DAY)] },
   "design.register": {
     ok: (it) => register(it, parent(it)),
     ...versionRefusals(register),
@@ -88,18 +98,18 @@ const VERSIONS = casesOf(begin, {
       it.code("Ben", { kind: "design.offer", design, ...sold });
       const { head } = it.design(design);
       it.code("Ada", { kind: "design.accept", design, head, current: 1, price: undefined });
-      return it.code("Ada", it.revisionOf("Ada", design, draft));
+      return it.code("Ada", it.reviseOp("Ada", design, draft));
     }),
-    NOT_YOURS: (it) => it.code("Ada", it.revisionOf("Ada", it.designOf(it.register("Ben")))),
-    CLAIM_TOO_YOUNG: (it) => {
+    NOT_YOURS: (it) => it.code("Ada", it.reviseOp("Ada", it.designOf(it.register("Ben")))),
+    CLAIM_TOO_RECENT: (it) => {
       const design = it.designOf(it.register("Ada"));
-      it.code("Ada", it.claimOf("Ada", SALT));
-      it.code("Ada", it.revisionOf("Ada", design, { contentDigest: SALT }));
+      it.code("Ada", it.claimOp("Ada", SALT));
+      it.code("Ada", it.reviseOp("Ada", design, { contentDigest: SALT }));
     },
   },
 });
 
-const UPKEEP = casesOf(begin, {
+const MAINTENANCE = casesOf(setUp, {
   "design.reprice": {
     ok: (it) => it.code("Ada", { kind: "design.reprice", version: it.register("Ada"), price: amount(5) }),
     NOT_FOUND: (it) => it.code("Ada", { kind: "design.reprice", version: NO_VERSION, price: amount(5) }),
@@ -115,17 +125,17 @@ const UPKEEP = casesOf(begin, {
       it.code("Ada", { kind: "design.reprice", version, price: amount(49) });
     },
   },
-  "design.represent": {
+  "design.addRepresentation": {
     ok: (it) => represent(it, it.register("Ada")),
     NOT_YOURS: (it) => represent(it, it.register("Ben")),
     NOT_FOUND: (it) => represent(it, it.register("Ada"), digestOf("unclaimed")),
     DUPLICATE: (it) => {
       const version = it.register("Ben");
-      represent(it, it.register("Ada"), it.claimed("Ada", it.version(version).contentDigest));
+      represent(it, it.register("Ada"), it.claim("Ada", it.version(version).contentDigest));
     },
-    CLAIM_TOO_YOUNG: (it) => {
+    CLAIM_TOO_RECENT: (it) => {
       const version = it.register("Ada");
-      it.code("Ada", it.claimOf("Ada", SALT));
+      it.code("Ada", it.claimOp("Ada", SALT));
       represent(it, version, SALT);
     },
     LIST_FULL: (it) => {
@@ -166,41 +176,41 @@ const UPKEEP = casesOf(begin, {
   },
 });
 
-function represent(studio: PressStudio, version: Id<"vers">, digest = studio.claimed("Ada")): string {
-  return studio.code("Ada", { kind: "design.represent", version, digest, salt: SALT });
+function represent(fixture: RoyaltyFixture, version: Id<"vers">, digest = fixture.claim("Ada")): string {
+  return fixture.code("Ada", { kind: "design.addRepresentation", version, digest, salt: SALT });
 }
 
-function approve(studio: PressStudio, version: Id<"vers">): string {
-  return studio.code("Ada", { kind: "design.approveRemix", version, designer: studio.ledger.id("Ben") });
+function approve(fixture: RoyaltyFixture, version: Id<"vers">): string {
+  return fixture.code("Ada", { kind: "design.approveRemix", version, designer: fixture.ledger.id("Ben") });
 }
 
-function offer(studio: PressStudio, design: Id<"dsgn">, price?: number, until = studio.after(DAY)) {
-  const asked = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
-  return { kind: "design.offer", design, to: studio.ledger.id("Mia"), price: asked, until } as const;
+function offer(fixture: RoyaltyFixture, design: Id<"dsgn">, price?: number, until = fixture.after(DAY)) {
+  const askingPrice = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
+  return { kind: "design.offer", design, to: fixture.ledger.id("Mia"), price: askingPrice, until } as const;
 }
 
-function newDesign(studio: PressStudio): Id<"dsgn"> {
-  return studio.designOf(studio.register("Ada"));
+function newDesign(fixture: RoyaltyFixture): Id<"dsgn"> {
+  return fixture.designOf(fixture.register("Ada"));
 }
 
-function offered(studio: PressStudio, price?: number): Id<"dsgn"> {
-  const design = newDesign(studio);
-  studio.code("Ada", offer(studio, design, price));
+function offered(fixture: RoyaltyFixture, price?: number): Id<"dsgn"> {
+  const design = newDesign(fixture);
+  fixture.code("Ada", offer(fixture, design, price));
   return design;
 }
 
-function accept(studio: PressStudio, design: Id<"dsgn">, price?: number) {
-  const asked = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
+function accept(fixture: RoyaltyFixture, design: Id<"dsgn">, price?: number) {
+  const askingPrice = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
   return {
     kind: "design.accept",
     design,
-    head: studio.design(design).head,
+    head: fixture.design(design).head,
     current: 1,
-    price: asked,
+    price: askingPrice,
   } as const;
 }
 
-const HANDOVER = casesOf(begin, {
+const TRANSFERS = casesOf(setUp, {
   "design.offer": {
     ok: (it) => offered(it),
     NOT_FOUND: (it) => it.code("Ada", offer(it, NO_DESIGN)),
@@ -228,7 +238,7 @@ const HANDOVER = casesOf(begin, {
       it.code("Mia", accept(it, offered(it, 5), 5));
     },
     SPENDING_LIMIT: (it) => it.code(session(it.ledger, "Mia", 408), accept(it, offered(it, 5), 5)),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Mia"), it.code("Mia", accept(it, offered(it)))],
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", accept(it, offered(it)))],
   },
   "design.rescind": {
     ok: (it) => it.code("Ada", { kind: "design.rescind", design: offered(it) }),
@@ -237,31 +247,21 @@ const HANDOVER = casesOf(begin, {
   },
 });
 
-function freeze(studio: PressStudio, name: string): void {
-  const order = { account: studio.ledger.id(name), order: digestOf("order") };
-  studio.code("Iss", { kind: "pay.freeze", currency: "EUR", ...order });
+function contest(fixture: RoyaltyFixture, bond = 1_000): string {
+  return fixture.code("Cy", fixture.contestOp(fixture.register("Ada"), bond));
 }
 
-function pause(studio: PressStudio): void {
-  const euro = must(studio.ledger.view.get(currencies, "EUR"), "EUR");
-  studio.ledger.plant(currencies, "EUR", { ...euro, paused: true });
-}
-
-function contest(studio: PressStudio, bond = 1_000): string {
-  return studio.code("Cy", studio.contestOf(studio.register("Ada"), bond));
-}
-
-const CONTESTS = casesOf(begin, {
+const CONTESTS = casesOf(setUp, {
   "design.contest": {
     ok: (it) => contest(it),
-    NOT_FOUND: (it) => it.code("Cy", it.contestOf(NO_VERSION)),
+    NOT_FOUND: (it) => it.code("Cy", it.contestOp(NO_VERSION)),
     NOT_VERIFIED: (it) => [unverify(it.ledger, "Cy"), contest(it)],
     WRONG_STATUS: (it) => {
       const version = it.register("Ada");
       it.contest(version);
-      it.code("Mia", it.contestOf(version));
+      it.code("Mia", it.contestOp(version));
     },
-    NOT_INDEPENDENT: (it) => [unite(it.ledger, "Cy", "Ada"), contest(it)],
+    NOT_INDEPENDENT: (it) => [mergeLegalEntities(it.ledger, "Cy", "Ada"), contest(it)],
     BOND_TOO_LOW: (it) => contest(it, 999),
     INSUFFICIENT_FUNDS: (it) => contest(it, 100_001),
     FROZEN: (it) => [freeze(it, "Cy"), contest(it)],
@@ -271,21 +271,21 @@ const CONTESTS = casesOf(begin, {
   "design.resolve": {
     ok: (it) => {
       const version = it.register("Ada");
-      it.code(it.contest(version), it.resolutionOf(version, true));
+      it.code(it.contest(version), it.resolveOp(version, true));
     },
-    NOT_FOUND: (it) => it.code("Arb", it.resolutionOf(it.register("Ada"), true)),
+    NOT_FOUND: (it) => it.code("Arb", it.resolveOp(it.register("Ada"), true)),
     NOT_YOURS: (it) => {
       const version = it.register("Ada");
       it.contest(version);
-      it.code("Mia", it.resolutionOf(version, true));
+      it.code("Mia", it.resolveOp(version, true));
     },
     ROLE_MISSING: (it) => {
       const version = it.register("Ada");
       const arbiter = it.contest(version);
       dropRoles(it.ledger, arbiter);
-      it.code(arbiter, it.resolutionOf(version, true));
+      it.code(arbiter, it.resolveOp(version, true));
     },
   },
 });
 
-export const DESIGNS: readonly Case[] = [...VERSIONS, ...UPKEEP, ...HANDOVER, ...CONTESTS];
+export const DESIGNS: readonly Case[] = [...VERSIONS, ...MAINTENANCE, ...TRANSFERS, ...CONTESTS];

@@ -1,88 +1,93 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { licences } from "../../src/modules/licences/records.ts";
-import { idIn } from "../modules/certification/certified.ts";
-import { PressStudio } from "../modules/designs/press-studio.ts";
+import { licences } from "../../src/records/licences.ts";
+import { idIn } from "../modules/certification/world.ts";
+import { RoyaltyFixture } from "../modules/designs/royalty-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, dropRoles, fill } from "./cases.ts";
+import { type Case, casesOf, close, dropRoles, exhaustOpenObjects } from "./cases.ts";
 
 const NO_VERSION = toId("vers", new Uint8Array(20));
 const NO_LICENCE = toId("licn", new Uint8Array(20));
 const KEY = Uint8Array.of(1, 2, 3);
 
-const begin = (options: LedgerOptions) => new PressStudio(options);
+const setUp = (options: LedgerOptions) => new RoyaltyFixture(options);
 
-function grantOf(studio: PressStudio, version = studio.register("Ada")) {
+function grantOp(fixture: RoyaltyFixture, version = fixture.register("Ada")) {
   const subject = { kind: "version", id: version } as const;
-  const bound = { machine: undefined, order: undefined, wrappedKey: undefined, until: studio.after(DAY) };
-  const grantee = studio.ledger.id("Mia");
-  return { kind: "licence.grant", subject, grantee, ...bound, quota: 2, scrap: 0, tests: 0 } as const;
+  const restrictions = {
+    machine: undefined,
+    order: undefined,
+    wrappedKey: undefined,
+    until: fixture.after(DAY),
+  };
+  const grantee = fixture.ledger.id("Mia");
+  return { kind: "licence.grant", subject, grantee, ...restrictions, quota: 2, scrap: 0, tests: 0 } as const;
 }
 
-function grant(studio: PressStudio, changes: object = {}): string {
-  return studio.press("Ada", { ...grantOf(studio), ...changes });
+function grant(fixture: RoyaltyFixture, changes: object = {}): string {
+  return fixture.sendStub("Ada", { ...grantOp(fixture), ...changes });
 }
 
-function granted(studio: PressStudio): Id<"licn"> {
-  return idIn(studio.ledger.send("Ada", grantOf(studio)), "licence.granted", "licn", "licence");
+function granted(fixture: RoyaltyFixture): Id<"licn"> {
+  return idIn(fixture.ledger.send("Ada", grantOp(fixture)), "licence.granted", "licn", "licence");
 }
 
-function takeOf(studio: PressStudio, version: Id<"vers">, order?: Id<"ordr">) {
-  return { kind: "licence.take", version, order, quota: 1, until: studio.after(DAY) } as const;
+function takeOp(fixture: RoyaltyFixture, version: Id<"vers">, order?: Id<"ordr">) {
+  return { kind: "licence.take", version, order, quota: 1, until: fixture.after(DAY) } as const;
 }
 
-function take(studio: PressStudio, changes: object = {}, by = "Mia"): string {
-  return studio.press(by, { ...takeOf(studio, studio.register("Ada")), ...changes });
+function take(fixture: RoyaltyFixture, changes: object = {}, by = "Mia"): string {
+  return fixture.sendStub(by, { ...takeOp(fixture, fixture.register("Ada")), ...changes });
 }
 
-function deliver(studio: PressStudio, licence: Id<"licn">, by = "Ada"): string {
-  return studio.code(by, { kind: "licence.deliver", licence, wrappedKey: KEY });
+function deliver(fixture: RoyaltyFixture, licence: Id<"licn">, by = "Ada"): string {
+  return fixture.code(by, { kind: "licence.deliver", licence, wrappedKey: KEY });
 }
 
-function revoke(studio: PressStudio, licence: Id<"licn">, by = "Ada"): string {
-  return studio.code(by, { kind: "licence.revoke", licence });
+function revoke(fixture: RoyaltyFixture, licence: Id<"licn">, by = "Ada"): string {
+  return fixture.code(by, { kind: "licence.revoke", licence });
 }
 
-function retired(studio: PressStudio): Id<"vers"> {
-  const version = studio.register("Ada");
-  studio.code("Ada", { kind: "design.retire", version });
+function retired(fixture: RoyaltyFixture): Id<"vers"> {
+  const version = fixture.register("Ada");
+  fixture.code("Ada", { kind: "design.retire", version });
   return version;
 }
 
-const LICENCES_OF_MAKERS = casesOf(begin, {
+const LICENCE_CASES = casesOf(setUp, {
   "licence.grant": {
     ok: (it) => grant(it),
     NOT_FOUND: (it) => grant(it, { subject: { kind: "version", id: NO_VERSION } }),
-    NOT_YOURS: (it) => it.code("Ben", grantOf(it)),
+    NOT_YOURS: (it) => it.code("Ben", grantOp(it)),
     CLOSED: (it) => [close(it.ledger, "Mia"), grant(it)],
-    WRONG_STATUS: (it) => it.code("Ada", grantOf(it, retired(it))),
+    WRONG_STATUS: (it) => it.code("Ada", grantOp(it, retired(it))),
     QUANTITY_ZERO: (it) => grant(it, { quota: 0 }),
-    LICENCE_DIFFERS: (it) => {
-      it.press("Otto", { ...grantOf(it), subject: { kind: "kit", id: kitOf(it) } });
+    LICENCE_MISMATCH: (it) => {
+      it.sendStub("Otto", { ...grantOp(it), subject: { kind: "kit", id: kitOf(it) } });
     },
     DEADLINE_PASSED: (it) => grant(it, { until: it.ledger.now }),
     DEADLINE_OUT_OF_BOUNDS: (it) => grant(it, { until: it.after(731n * DAY) }),
     TOO_MANY_OPEN: (it) => {
-      const op = grantOf(it);
-      fill(it.ledger, "Ada");
+      const op = grantOp(it);
+      exhaustOpenObjects(it.ledger, "Ada");
       it.code("Ada", op);
     },
   },
   "licence.take": {
     ok: (it) => {
       const version = it.register("Ada");
-      it.code("Mia", takeOf(it, version, it.order("Mia", version)));
+      it.code("Mia", takeOp(it, version, it.order("Mia", version)));
     },
     ROLE_MISSING: (it) => take(it, {}, "Cy"),
     NOT_FOUND: (it) => take(it, { version: NO_VERSION }),
-    WRONG_STATUS: (it) => it.code("Mia", takeOf(it, retired(it))),
-    GRANTED_ONLY: (it) => it.code("Mia", takeOf(it, it.register("Ada", { policy: "private" }))),
+    WRONG_STATUS: (it) => it.code("Mia", takeOp(it, retired(it))),
+    LICENCE_GRANT_REQUIRED: (it) => it.code("Mia", takeOp(it, it.register("Ada", { policy: "private" }))),
     NOT_YOURS: (it) => {
       const version = it.register("Ada");
-      it.code("Mia", takeOf(it, version, it.order("Max", version)));
+      it.code("Mia", takeOp(it, version, it.order("Max", version)));
     },
-    LICENCE_DIFFERS: (it) => take(it, { order: it.order("Mia", it.register("Ben")) }),
+    LICENCE_MISMATCH: (it) => take(it, { order: it.order("Mia", it.register("Ben")) }),
     QUANTITY_ZERO: (it) => take(it, { quota: 0 }),
     DEADLINE_OUT_OF_BOUNDS: (it) => take(it, { until: it.after(731n * DAY) }),
   },
@@ -107,25 +112,30 @@ const LICENCES_OF_MAKERS = casesOf(begin, {
     },
   },
   "licence.expires": { ok: (it) => [granted(it), it.ledger.wait(2n * DAY)] },
-  "press.reserve": {
-    LICENCE_USED_UP: (it) => {
+  "stub.reserve": {
+    LICENCE_EXHAUSTED: (it) => {
       const licence = granted(it);
       const { version } = must(it.ledger.view.get(licences, licence), "a licence");
       const who = { version, machine: undefined, order: undefined, test: false };
-      it.press("Mia", { kind: "press.reserve", licence, ...who, units: 3 });
+      it.sendStub("Mia", { kind: "stub.reserve", licence, ...who, units: 3 });
     },
   },
 });
 
-function publish(studio: PressStudio, job: Id<"job">, by = "Otto"): string {
-  return studio.press(by, { kind: "kit.publish", job, reportDigest: digestOf("report"), fee: amount(80) });
+function publish(fixture: RoyaltyFixture, job: Id<"job">, by = "Otto"): string {
+  return fixture.sendStub(by, {
+    kind: "kit.publish",
+    job,
+    reportDigest: digestOf("report"),
+    fee: amount(80),
+  });
 }
 
-function tested(studio: PressStudio): Id<"job"> {
-  return studio.testJob("Otto", studio.register("Ada"), digestOf("settings"));
+function tested(fixture: RoyaltyFixture): Id<"job"> {
+  return fixture.testJob("Otto", fixture.register("Ada"), digestOf("settings"));
 }
 
-const KITS = casesOf(begin, {
+const KITS = casesOf(setUp, {
   "kit.publish": {
     ok: (it) => publish(it, tested(it)),
     ROLE_MISSING: (it) => {
@@ -145,22 +155,22 @@ const KITS = casesOf(begin, {
     },
   },
   "kit.reprice": {
-    ok: (it) => it.press("Otto", { kind: "kit.reprice", kit: kitOf(it), fee: amount(1) }),
-    NOT_YOURS: (it) => it.press("Mia", { kind: "kit.reprice", kit: kitOf(it), fee: amount(1) }),
+    ok: (it) => it.sendStub("Otto", { kind: "kit.reprice", kit: kitOf(it), fee: amount(1) }),
+    NOT_YOURS: (it) => it.sendStub("Mia", { kind: "kit.reprice", kit: kitOf(it), fee: amount(1) }),
   },
   "kit.retire": {
-    ok: (it) => it.press("Otto", { kind: "kit.retire", kit: kitOf(it) }),
-    NOT_YOURS: (it) => it.press("Mia", { kind: "kit.retire", kit: kitOf(it) }),
+    ok: (it) => it.sendStub("Otto", { kind: "kit.retire", kit: kitOf(it) }),
+    NOT_YOURS: (it) => it.sendStub("Mia", { kind: "kit.retire", kit: kitOf(it) }),
     WRONG_STATUS: (it) => {
       const id = kitOf(it);
-      it.press("Otto", { kind: "kit.retire", kit: id });
-      it.press("Otto", { kind: "kit.retire", kit: id });
+      it.sendStub("Otto", { kind: "kit.retire", kit: id });
+      it.sendStub("Otto", { kind: "kit.retire", kit: id });
     },
   },
 });
 
-function kitOf(studio: PressStudio): Id<"kit"> {
-  return studio.kit("Otto", studio.register("Ada"), digestOf("settings"));
+function kitOf(fixture: RoyaltyFixture): Id<"kit"> {
+  return fixture.kit("Otto", fixture.register("Ada"), digestOf("settings"));
 }
 
-export const LICENCES: readonly Case[] = [...LICENCES_OF_MAKERS, ...KITS];
+export const LICENCES: readonly Case[] = [...LICENCE_CASES, ...KITS];

@@ -1,13 +1,14 @@
 import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
-import { type ParameterName, parameterOf, parameters } from "../../src/engine/parameters.ts";
+import { expect } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
-import type { Ruling } from "../../src/modules/orders/records.ts";
-import { currencies } from "../../src/modules/payments/records.ts";
-import { Trade } from "../modules/orders/trade.ts";
-import type { LedgerOptions } from "../support/ledger.ts";
+import type { Ruling } from "../../src/records/orders.ts";
+import { type ParameterName, parameterOf, parameters } from "../../src/records/parameters.ts";
+import { currencies } from "../../src/records/payments.ts";
+import { OrderFixture } from "../modules/orders/order-fixture.ts";
+import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, fill, unverify } from "./cases.ts";
+import { type Case, casesOf, close, exhaustOpenObjects, unverify } from "./cases.ts";
 
 type Proposal = Extract<Op, { kind: "order.propose" }>["proposal"];
 
@@ -18,8 +19,8 @@ const NO_ORDER = toId("ordr", new Uint8Array(20));
 const NO_OFFER = toId("offr", new Uint8Array(20));
 const NO_UNIT = toId("unit", new Uint8Array(20));
 
-function place(it: Trade, change: Parameters<Trade["placeOf"]>[0] = {}, by = "Cy") {
-  return it.code(by, it.placeOf(change));
+function place(it: OrderFixture, change: Parameters<OrderFixture["placeOp"]>[0] = {}, by = "Cy") {
+  return it.code(by, it.placeOp(change));
 }
 
 function accept(order: Id<"ordr">, licence?: Id<"licn">) {
@@ -42,50 +43,50 @@ function dispute(order: Id<"ordr">) {
   return { kind: "order.dispute", order, digest } as const;
 }
 
-/** What an operation on an order alone refuses with, whatever it does. */
+/** Builds an operation whose only field is the order. */
 function onOrder(
   kind: "order.decline" | "order.withdraw" | "order.ship" | "order.deliver" | "order.confirm",
 ) {
   return (order: Id<"ordr">) => ({ kind, order }) as const;
 }
 
-export function freeze(it: Trade, name: string) {
-  const account = it.ledger.id(name);
-  it.must("Iss", { kind: "pay.freeze", currency: "EUR", account, order: digest });
+export function freeze({ ledger }: { readonly ledger: Ledger }, name: string) {
+  const op = { kind: "pay.freeze", currency: "EUR", account: ledger.id(name), order: digest } as const;
+  expect(ledger.send("Iss", op).refusal).toBeUndefined();
 }
 
-export function pause(it: Trade) {
-  it.ledger.plant(currencies, "EUR", { ...must(it.ledger.view.get(currencies, "EUR"), "EUR"), paused: true });
+export function pause({ ledger }: { readonly ledger: Ledger }) {
+  ledger.plant(currencies, "EUR", { ...must(ledger.view.get(currencies, "EUR"), "EUR"), paused: true });
 }
 
-export function vote(it: Trade, name: ParameterName, value: number) {
+export function setParameter(it: OrderFixture, name: ParameterName, value: number) {
   it.ledger.plant(parameters, parameterOf(name).number, { kind: "number", value });
 }
 
-/** Just before the end of an order's status, with no timer running: its time is over for the operation that follows. */
-function overdue(it: Trade, order: Id<"ordr">, by: string, op: Op) {
-  it.codeAt(must(it.order(order).until, "an end") + 1n, by, op);
+/** Sends the operation one nanosecond after the order's deadline. The fixture must not run timers. */
+function overdue(it: OrderFixture, order: Id<"ordr">, by: string, op: Op) {
+  it.codeAt(must(it.order(order).until, "a deadline") + 1n, by, op);
 }
 
-const begin = (options: LedgerOptions) => new Trade(options);
-const late = (options: LedgerOptions) => new Trade({ ...options, blockTimersMax: 0 });
+const setUp = (options: LedgerOptions) => new OrderFixture(options);
+const setUpWithoutTimers = (options: LedgerOptions) => new OrderFixture({ ...options, blockTimersMax: 0 });
 
-const OFFERS = casesOf(begin, {
+const OFFERS = casesOf(setUp, {
   "offer.publish": {
-    ok: (it) => it.code("Mia", it.offerOf()),
-    ROLE_MISSING: (it) => it.code("Sue", it.offerOf()),
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "Mia"), it.code("Mia", it.offerOf())],
-    WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), it.code("Mia", it.offerOf())],
-    PRICE_TOO_LOW: (it) => it.code("Mia", it.offerOf({ unitPrice: amount(435) })),
-    BOND_TOO_LOW: (it) => it.code("Mia", it.offerOf({ agreement: { ...it.agreement(), bond: amount(599) } })),
-    PENALTY_TOO_HIGH: (it) => [vote(it, "lateBpsMost", 999), it.code("Mia", it.offerOf())],
+    ok: (it) => it.code("Mia", it.offerOp()),
+    ROLE_MISSING: (it) => it.code("Sue", it.offerOp()),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "Mia"), it.code("Mia", it.offerOp())],
+    WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), it.code("Mia", it.offerOp())],
+    PRICE_TOO_LOW: (it) => it.code("Mia", it.offerOp({ unitPrice: amount(435) })),
+    BOND_TOO_LOW: (it) => it.code("Mia", it.offerOp({ agreement: { ...it.agreement(), bond: amount(599) } })),
+    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMost", 999), it.code("Mia", it.offerOp())],
     TERMS_INCOMPLETE: (it) =>
-      it.code("Mia", it.offerOf({ agreement: { ...it.agreement(), inspector: undefined } })),
-    CURRENCY_DIFFERS: (it) => [it.plantKit({ currency: "USD" }), it.code("Mia", it.offerOf())],
-    KIT_DIFFERS: (it) => [it.plantKit({ version: toId("vers", NO_UNIT) }), it.code("Mia", it.offerOf())],
-    DEADLINE_PASSED: (it) => it.code("Mia", it.offerOf({ until: it.ledger.now })),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Mia", it.offerOf({ until: it.after(731n * DAY) })),
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Mia"), it.code("Mia", it.offerOf())],
+      it.code("Mia", it.offerOp({ agreement: { ...it.agreement(), inspector: undefined } })),
+    CURRENCY_MISMATCH: (it) => [it.plantKit({ currency: "USD" }), it.code("Mia", it.offerOp())],
+    KIT_MISMATCH: (it) => [it.plantKit({ version: toId("vers", NO_UNIT) }), it.code("Mia", it.offerOp())],
+    DEADLINE_PASSED: (it) => it.code("Mia", it.offerOp({ until: it.ledger.now })),
+    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Mia", it.offerOp({ until: it.after(731n * DAY) })),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", it.offerOp())],
   },
   "offer.withdraw": {
     ok: (it) => it.code("Mia", { kind: "offer.withdraw", offer: it.offer() }),
@@ -107,19 +108,19 @@ const OFFERS = casesOf(begin, {
       it.plantKit({ feeSeq: 2 });
       it.code("Cy", take(offer));
     },
-    CURRENCY_DIFFERS: (it) => {
+    CURRENCY_MISMATCH: (it) => {
       const offer = it.offer();
       it.plantKit({ currency: "USD" });
       it.code("Cy", take(offer));
     },
     PRICE_TOO_LOW: (it) => {
       const offer = it.offer({ unitPrice: amount(436) });
-      vote(it, "fundBps", 2_000);
+      setParameter(it, "fundBps", 2_000);
       it.code("Cy", take(offer));
     },
     PENALTY_TOO_HIGH: (it) => {
       const offer = it.offer();
-      vote(it, "lateBpsMost", 999);
+      setParameter(it, "lateBpsMost", 999);
       it.code("Cy", take(offer));
     },
     INSUFFICIENT_FUNDS: (it) => it.code("Cy", take(it.offer({ unitPrice: amount(40_000) }))),
@@ -133,8 +134,8 @@ const OFFERS = casesOf(begin, {
       pause(it);
       it.code("Cy", take(offer));
     },
-    LICENCE_USED_UP: (it) => it.code("Cy", take(it.offer({ licence: it.plantLicence(1) }), 2)),
-    LICENCE_DIFFERS: (it) => {
+    LICENCE_EXHAUSTED: (it) => it.code("Cy", take(it.offer({ licence: it.plantLicence(1) }), 2)),
+    LICENCE_MISMATCH: (it) => {
       const licence = it.plantLicence(1, { order: NO_ORDER });
       it.code("Cy", take(it.offer({ licence })));
     },
@@ -142,15 +143,15 @@ const OFFERS = casesOf(begin, {
   "offer.ends": { ok: (it) => [it.offer(), it.ledger.wait(21n * DAY)] },
 });
 
-const BEGINNINGS = casesOf(begin, {
+const PLACEMENT = casesOf(setUp, {
   "order.place": {
     ok: (it) => place(it),
     PRICE_TOO_LOW: (it) => place(it, { unitPrice: amount(435) }),
     BOND_TOO_LOW: (it) => place(it, { bond: amount(599) }),
-    PENALTY_TOO_HIGH: (it) => [vote(it, "lateBpsMost", 999), place(it)],
+    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMost", 999), place(it)],
     TERMS_INCOMPLETE: (it) => place(it, { releaseCertificates: true }),
-    CURRENCY_DIFFERS: (it) => [it.plantKit({ currency: "USD" }), place(it)],
-    KIT_DIFFERS: (it) => [it.plantKit({ version: toId("vers", NO_UNIT) }), place(it)],
+    CURRENCY_MISMATCH: (it) => [it.plantKit({ currency: "USD" }), place(it)],
+    KIT_MISMATCH: (it) => [it.plantKit({ version: toId("vers", NO_UNIT) }), place(it)],
     WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), place(it)],
     NOT_FOUND: (it) => place(it, { kit: toId("kit", NO_UNIT) }),
     NOT_VERIFIED: (it) => [unverify(it.ledger, "Cy"), place(it)],
@@ -163,7 +164,7 @@ const BEGINNINGS = casesOf(begin, {
       close(it.ledger, "Sue");
       place(it, { lines: [{ payee: it.ledger.id("Sue"), amount: amount(1), when: "shipped" }] });
     },
-    TOO_MANY_OPEN: (it) => [fill(it.ledger, "Cy"), place(it)],
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Cy"), place(it)],
     INSUFFICIENT_FUNDS: (it) => place(it, { unitPrice: amount(10_000) }),
     FROZEN: (it) => [freeze(it, "Cy"), place(it)],
     CURRENCY_PAUSED: (it) => [pause(it), place(it)],
@@ -189,16 +190,16 @@ const BEGINNINGS = casesOf(begin, {
       pause(it);
       it.code("Mia", accept(order));
     },
-    LICENCE_USED_UP: (it) => it.code("Mia", accept(it.place(), it.plantLicence(2))),
-    LICENCE_DIFFERS: (it) => it.code("Mia", accept(it.place(), it.plantLicence(3, { order: NO_ORDER }))),
+    LICENCE_EXHAUSTED: (it) => it.code("Mia", accept(it.place(), it.plantLicence(2))),
+    LICENCE_MISMATCH: (it) => it.code("Mia", accept(it.place(), it.plantLicence(3, { order: NO_ORDER }))),
   },
   "order.useLicence": {
     ok: (it) => it.code("Mia", useLicence(it.accepted(), it.plantLicence(3))),
     NOT_FOUND: (it) => it.code("Mia", useLicence(NO_ORDER, it.plantLicence(3))),
     NOT_YOURS: (it) => it.code("Max", useLicence(it.accepted(), it.plantLicence(3))),
     WRONG_STATUS: (it) => it.code("Mia", useLicence(it.place(), it.plantLicence(3))),
-    LICENCE_USED_UP: (it) => it.code("Mia", useLicence(it.accepted(), it.plantLicence(2))),
-    LICENCE_DIFFERS: (it) =>
+    LICENCE_EXHAUSTED: (it) => it.code("Mia", useLicence(it.accepted(), it.plantLicence(2))),
+    LICENCE_MISMATCH: (it) =>
       it.code("Mia", useLicence(it.accepted(), it.plantLicence(3, { order: NO_ORDER }))),
   },
   "order.decline": {
@@ -216,7 +217,7 @@ const BEGINNINGS = casesOf(begin, {
   "order.acceptanceEnds": { ok: (it) => [it.place(), it.ledger.wait(2n * DAY)] },
 });
 
-const ROADS = casesOf(begin, {
+const FULFILMENT = casesOf(setUp, {
   "order.productionEnds": { ok: (it) => [it.accepted(), it.ledger.wait(21n * DAY)] },
   "order.ship": {
     ok: (it) => it.code("Mia", onOrder("order.ship")(it.ready())),
@@ -249,7 +250,7 @@ const ROADS = casesOf(begin, {
     NOT_FOUND: (it) => it.code("Arb", rule(NO_ORDER)),
     NOT_YOURS: (it) => it.code("Backup", rule(it.disputed())),
     WRONG_STATUS: (it) => it.code("Arb", rule(it.delivered())),
-    UNITS_DIFFER: (it) => it.code("Arb", rule(it.disputed(), { ...RULING, voidUnits: [NO_UNIT] })),
+    INVALID_VOID_UNITS: (it) => it.code("Arb", rule(it.disputed(), { ...RULING, voidUnits: [NO_UNIT] })),
   },
   "order.rulingTermEnds": { ok: (it) => [it.disputed(), it.ledger.wait(15n * DAY)] },
   "order.rulingTakesEffect": { ok: (it) => [it.code("Arb", rule(it.disputed())), it.ledger.wait(4n * DAY)] },
@@ -260,38 +261,43 @@ const ROADS = casesOf(begin, {
   },
 });
 
-function amendment(it: Trade, order: Id<"ordr">, changes: object = {}): Proposal {
+function amendment(it: OrderFixture, order: Id<"ordr">, changes: object = {}): Proposal {
   const { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = it.terms(order);
   const terms = { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...changes };
   return { kind: "amend", terms };
 }
 
-/** Cy proposes it; then something may happen, and Mia approves. */
-function agree(it: Trade, order: Id<"ordr">, proposal: Proposal, meanwhile: () => unknown = () => undefined) {
-  it.must("Cy", { kind: "order.propose", order, proposal });
+/** The buyer proposes, `meanwhile` runs, and the maker approves. */
+function agree(
+  it: OrderFixture,
+  order: Id<"ordr">,
+  proposal: Proposal,
+  meanwhile: () => unknown = () => undefined,
+) {
+  it.mustSend("Cy", { kind: "order.propose", order, proposal });
   meanwhile();
   return it.code("Mia", { kind: "order.approve", order, proposal });
 }
 
-/** Cy proposes to amend an order that Mia has accepted. */
+/** Proposes and approves an amendment to a newly accepted order. */
 function amend(
-  it: Trade,
+  it: OrderFixture,
   changes: object,
   meanwhile?: () => unknown,
-  placing: Parameters<Trade["placeOf"]>[0] = {},
+  placing: Parameters<OrderFixture["placeOp"]>[0] = {},
 ) {
   const order = it.accepted(placing);
   return agree(it, order, amendment(it, order, changes), meanwhile);
 }
 
-/** An order whose inspection was paid, with one unit to be made anew. */
-function inspected(it: Trade): Id<"ordr"> {
+/** An order whose inspection fee is paid and that is missing one scrapped unit. */
+function inspected(it: OrderFixture): Id<"ordr"> {
   const order = it.ready();
-  it.must("Mia", { kind: "workshop.scrap", order, unit: must(it.order(order).units[0], "a unit") });
+  it.mustSend("Mia", { kind: "stub.scrap", order, unit: must(it.order(order).units[0], "a unit") });
   return order;
 }
 
-const AGREEMENTS = casesOf(begin, {
+const AGREEMENTS = casesOf(setUp, {
   "order.propose": {
     ok: (it) => it.code("Cy", { kind: "order.propose", order: it.accepted(), proposal: { kind: "cancel" } }),
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.propose", order: NO_ORDER, proposal: SETTLE }),
@@ -303,12 +309,12 @@ const AGREEMENTS = casesOf(begin, {
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.approve", order: NO_ORDER, proposal: SETTLE }),
     NOT_YOURS: (it) => {
       const order = it.delivered();
-      it.must("Cy", { kind: "order.propose", order, proposal: SETTLE });
+      it.mustSend("Cy", { kind: "order.propose", order, proposal: SETTLE });
       it.code("Cy", { kind: "order.approve", order, proposal: SETTLE });
     },
     WRONG_STATUS: (it) => it.code("Cy", { kind: "order.approve", order: it.place(), proposal: SETTLE }),
     TERMS_CHANGED: (it) => it.code("Cy", { kind: "order.approve", order: it.delivered(), proposal: SETTLE }),
-    UNITS_DIFFER: (it) =>
+    INVALID_VOID_UNITS: (it) =>
       agree(it, it.delivered(), { kind: "settle", ruling: { ...RULING, voidUnits: [NO_UNIT] } }),
     ALREADY_PAID: (it) => {
       const order = inspected(it);
@@ -320,16 +326,16 @@ const AGREEMENTS = casesOf(begin, {
     },
     NOT_VERIFIED: (it) => amend(it, {}, () => unverify(it.ledger, "Cy")),
     PRICE_TOO_LOW: (it) => amend(it, { unitPrice: amount(435) }),
-    PENALTY_TOO_HIGH: (it) => amend(it, {}, () => vote(it, "lateBpsMost", 999)),
+    PENALTY_TOO_HIGH: (it) => amend(it, {}, () => setParameter(it, "lateBpsMost", 999)),
     TERMS_INCOMPLETE: (it) => {
       const none = { inspector: undefined, inspectionFee: amount(0), releaseInspection: false } as const;
       amend(it, { inspectionFee: amount(1) }, undefined, { ...none, activation: "buyer" });
     },
     DEADLINE_PASSED: (it) => amend(it, { dueAt: Nanos.of(0n), lateMax: Nanos.of(0n) }),
     DEADLINE_OUT_OF_BOUNDS: (it) => amend(it, { lateMax: Nanos.of(731n * DAY) }),
-    LICENCE_USED_UP: (it) => {
+    LICENCE_EXHAUSTED: (it) => {
       const order = it.place();
-      it.must("Mia", accept(order, it.plantLicence(3)));
+      it.mustSend("Mia", accept(order, it.plantLicence(3)));
       agree(it, order, amendment(it, order, { qty: 4 }));
     },
     INSUFFICIENT_FUNDS: (it) => amend(it, { qty: 200 }),
@@ -338,8 +344,8 @@ const AGREEMENTS = casesOf(begin, {
   },
 });
 
-/** L-11: the timer that ends it still waits for the next block. */
-const OVERDUE = casesOf(late, {
+/** L-11: the deadline has passed but the timer is still queued. */
+const OVERDUE = casesOf(setUpWithoutTimers, {
   "order.accept": {
     DEADLINE_PASSED: (it) => {
       const order = it.place();
@@ -384,4 +390,4 @@ const OVERDUE = casesOf(late, {
   },
 });
 
-export const ORDERS: readonly Case[] = [...OFFERS, ...BEGINNINGS, ...ROADS, ...AGREEMENTS, ...OVERDUE];
+export const ORDERS: readonly Case[] = [...OFFERS, ...PLACEMENT, ...FULFILMENT, ...AGREEMENTS, ...OVERDUE];

@@ -1,168 +1,171 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import type { Op } from "../../src/modules/all.ts";
-import { sealSlots } from "../../src/modules/seals/records.ts";
-import { plantRole, plantSameLegalPerson } from "../modules/certification/certified.ts";
+import { sealSlots } from "../../src/records/seals.ts";
+import { plantRole, plantSameLegalEntity } from "../modules/certification/world.ts";
 import { TestChip } from "../modules/seals/chips.ts";
-import { accuseOf, clearOf, reportOf, twinOf, Workbench } from "../modules/seals/workbench.ts";
+import { clearOp, malleated, reportCloneOp, reportOp, SealFixture } from "../modules/seals/seal-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, dropRoles, fill, unverify } from "./cases.ts";
+import { type Case, casesOf, dropRoles, exhaustOpenObjects, unverify } from "./cases.ts";
 import { freeze, pause } from "./orders.ts";
 
-const begin = (options: LedgerOptions) => new Workbench(options);
+const setUp = (options: LedgerOptions) => new SealFixture(options);
 
 const NO_SEAL = toId("seal", new Uint8Array(20));
 const NO_UNIT = toId("unit", new Uint8Array(20));
-const one = () => new TestChip("one");
+const newChip = () => new TestChip("one");
 const activate = { kind: "activate" } as const;
 
-/** A unit of an order, and a new chip that isn't on anything. */
-function loose(it: Workbench, chip = one()) {
+/** An order's unit and a provisioned seal that is not bound yet. */
+function unboundSeal(it: SealFixture, chip = newChip()) {
   const order = it.ready({ qty: 1 });
   const unit = must(it.order(order).units[0], "a unit");
   return { order, unit, chip, seal: it.provision(chip) };
 }
 
-function bind(it: Workbench, { chip, seal, unit }: ReturnType<typeof loose>, by = "Mia") {
-  return it.code(by, it.bindOf(chip, seal, unit));
+function bind(it: SealFixture, { chip, seal, unit }: ReturnType<typeof unboundSeal>, by = "Mia") {
+  return it.code(by, it.bindOp(chip, seal, unit));
 }
 
-const PROVISION = casesOf(begin, {
+const PROVISION = casesOf(setUp, {
   "seal.provision": {
-    ok: (it) => it.code("SealIss", it.provisionOf(one())),
-    ROLE_MISSING: (it) => it.code("Mia", it.provisionOf(one(), "Mia")),
-    NOT_VERIFIED: (it) => [unverify(it.ledger, "SealIss"), it.code("SealIss", it.provisionOf(one()))],
-    UID_USED: (it) => [it.provision(one()), it.code("SealIss", it.provisionOf(one()))],
+    ok: (it) => it.code("SealIss", it.provisionOp(newChip())),
+    ROLE_MISSING: (it) => it.code("Mia", it.provisionOp(newChip(), "Mia")),
+    NOT_VERIFIED: (it) => [unverify(it.ledger, "SealIss"), it.code("SealIss", it.provisionOp(newChip()))],
+    UID_USED: (it) => [it.provision(newChip()), it.code("SealIss", it.provisionOp(newChip()))],
     KEY_USED: (it) => {
-      it.provision(one());
-      it.code("SealIss", { ...it.provisionOf(one()), uid: digestOf("another").slice(0, 7) });
+      it.provision(newChip());
+      it.code("SealIss", { ...it.provisionOp(newChip()), uid: digestOf("another").slice(0, 7) });
     },
     KEY_UNFIT: (it) => {
       const key = new Uint8Array(32).with(0, 1);
-      it.code("SealIss", { ...it.provisionOf(one()), chip: { kind: "counter", algorithm: "ed25519", key } });
+      it.code("SealIss", {
+        ...it.provisionOp(newChip()),
+        chip: { kind: "counter", algorithm: "ed25519", key },
+      });
     },
-    PROOF_INVALID: (it) => it.code("SealIss", it.provisionOf(one(), "Cy")),
-    PROFILE_DIFFERS: (it) => it.code("SealIss", { ...it.provisionOf(one()), answer: undefined }),
-    CHIP_OPENED: (it) => {
-      const chip = one();
+    PROOF_INVALID: (it) => it.code("SealIss", it.provisionOp(newChip(), "Cy")),
+    PROFILE_MISMATCH: (it) => it.code("SealIss", { ...it.provisionOp(newChip()), response: undefined }),
+    CHIP_TAMPERED: (it) => {
+      const chip = newChip();
       chip.tampered = true;
-      it.code("SealIss", it.provisionOf(chip));
+      it.code("SealIss", it.provisionOp(chip));
     },
-    THRESHOLD_TOO_HIGH: (it) => it.code("SealIss", it.attestedOf(["Aud"], 2)),
-    NOT_INDEPENDENT: (it) => it.code("SealIss", it.attestedOf(["Aud", "Aud"], 1)),
+    THRESHOLD_TOO_HIGH: (it) => it.code("SealIss", it.provisionAttestedOp(["Aud"], 2)),
+    NOT_INDEPENDENT: (it) => it.code("SealIss", it.provisionAttestedOp(["Aud", "Aud"], 1)),
   },
   "seal.bind": {
-    ok: (it) => bind(it, loose(it)),
-    NOT_FOUND: (it) => bind(it, { ...loose(it), unit: NO_UNIT }),
-    NOT_YOURS: (it) => bind(it, loose(it), "Cy"),
+    ok: (it) => bind(it, unboundSeal(it)),
+    NOT_FOUND: (it) => bind(it, { ...unboundSeal(it), unit: NO_UNIT }),
+    NOT_YOURS: (it) => bind(it, unboundSeal(it), "Cy"),
     WRONG_STATUS: (it) => {
-      const found = loose(it);
-      bind(it, found);
-      bind(it, found);
+      const setup = unboundSeal(it);
+      bind(it, setup);
+      bind(it, setup);
     },
     SLOT_TAKEN: (it) => {
       const { unit } = it.sealedOrder();
       const chip = new TestChip("two");
-      bind(it, { ...loose(it, chip), unit });
+      bind(it, { ...unboundSeal(it, chip), unit });
     },
     LIST_FULL: (it) => {
-      const found = loose(it);
+      const setup = unboundSeal(it);
       const seal = it.provision(new TestChip("two"));
       const slots = Array.from({ length: 8 }, (_, i) => ({ slot: `place ${i}`, seal }));
-      it.ledger.plant(sealSlots, found.unit, slots);
-      bind(it, found);
+      it.ledger.plant(sealSlots, setup.unit, slots);
+      bind(it, setup);
     },
-    PROFILE_DIFFERS: (it) => {
-      const { unit, seal } = loose(it);
-      it.code("Mia", { kind: "seal.bind", seal, unit, slot: "lid", answer: undefined });
+    PROFILE_MISMATCH: (it) => {
+      const { unit, seal } = unboundSeal(it);
+      it.code("Mia", { kind: "seal.bind", seal, unit, slot: "lid", response: undefined });
     },
     PROOF_INVALID: (it) => {
-      const { unit, seal, chip } = loose(it);
-      it.code("Mia", { ...it.bindOf(chip, seal, unit), slot: "back" });
+      const { unit, seal, chip } = unboundSeal(it);
+      it.code("Mia", { ...it.bindOp(chip, seal, unit), slot: "back" });
     },
     COUNTER_STALE: (it) => {
-      const found = loose(it);
-      found.chip.counter = 0;
-      bind(it, found);
+      const setup = unboundSeal(it);
+      setup.chip.counter = 0;
+      bind(it, setup);
     },
-    CHIP_OPENED: (it) => {
-      const found = loose(it);
-      found.chip.tampered = true;
-      bind(it, found);
+    CHIP_TAMPERED: (it) => {
+      const setup = unboundSeal(it);
+      setup.chip.tampered = true;
+      bind(it, setup);
     },
-    UNIT_ON_ITS_WAY: (it) => {
-      const found = loose(it);
-      it.must("Mia", { kind: "order.ship", order: found.order });
-      bind(it, found);
+    UNIT_IN_DELIVERY: (it) => {
+      const setup = unboundSeal(it);
+      it.mustSend("Mia", { kind: "order.ship", order: setup.order });
+      bind(it, setup);
     },
   },
 });
 
-/** Three verifiers, of whom two must agree, and what they have seen. */
-function attested(it: Workbench, change: Partial<Extract<Op, { kind: "seal.attest" }>> = {}) {
-  const { unit } = loose(it);
+/** Binds a two-of-three attested seal and returns an attestation for it. */
+function attested(it: SealFixture, change: Partial<Extract<Op, { kind: "seal.attest" }>> = {}) {
+  const { unit } = unboundSeal(it);
   for (const name of ["Aud", "Sue", "Otto"]) plantRole(it.ledger, name, "sealVerifier");
-  const seal = it.sealIn(it.must("SealIss", it.attestedOf(["Aud", "Sue", "Otto"], 2)));
-  it.must("Mia", { kind: "seal.bind", seal, unit, slot: "lid", answer: undefined });
-  return { ...it.seenOf(seal, "Ivo", activate), ...change };
+  const seal = it.sealIn(it.mustSend("SealIss", it.provisionAttestedOp(["Aud", "Sue", "Otto"], 2)));
+  it.mustSend("Mia", { kind: "seal.bind", seal, unit, slot: "lid", response: undefined });
+  return { ...it.attestOp(seal, "Ivo", activate), ...change };
 }
 
-const PROOFS = casesOf(begin, {
+const PROOFS = casesOf(setUp, {
   "seal.prove": {
     ok: (it) => it.sealedOrder(),
     NOT_FOUND: (it) => {
       const { chip, seal } = it.sealedOrder();
-      it.code("Cy", { ...it.proveOf(chip, seal), seal: NO_SEAL });
+      it.code("Cy", { ...it.proveOp(chip, seal), seal: NO_SEAL });
     },
     WRONG_STATUS: (it) => {
-      const { chip, seal } = loose(it);
+      const { chip, seal } = unboundSeal(it);
       it.prove(chip, seal);
     },
     NOT_YOURS: (it) => {
-      const found = loose(it);
-      bind(it, found);
-      it.prove(found.chip, found.seal, { by: "Max", purpose: activate });
+      const setup = unboundSeal(it);
+      bind(it, setup);
+      it.prove(setup.chip, setup.seal, { by: "Max", purpose: activate });
     },
     NOT_VERIFIED: (it) => it.activateLater((name) => unverify(it.ledger, name)),
-    NOT_INDEPENDENT: (it) => it.activateLater((name) => plantSameLegalPerson(it.ledger, name, "Cy")),
+    NOT_INDEPENDENT: (it) => it.activateLater((name) => plantSameLegalEntity(it.ledger, name, "Cy")),
     ROLE_MISSING: (it) => it.activateLater(() => undefined, "Max"),
     CHALLENGE_EXPIRED: (it) => {
       const { chip, seal } = it.sealedOrder();
-      const proof = it.proveOf(chip, seal);
+      const proof = it.proveOp(chip, seal);
       it.ledger.wait(DAY);
       it.code("Cy", proof);
     },
     CHALLENGE_USED: (it) => {
       const { chip, seal } = it.sealedOrder(new TestChip("one", { profile: "challenge" }));
-      for (const proof of [it.proveOf(chip, seal), it.proveOf(chip, seal, { salt: "two" })])
+      for (const proof of [it.proveOp(chip, seal), it.proveOp(chip, seal, { salt: "two" })])
         it.code("Cy", proof);
     },
     COUNTER_STALE: (it) => {
       const { chip, seal } = it.sealedOrder();
-      for (const proof of [it.proveOf(chip, seal), it.proveOf(chip, seal)].reverse()) it.code("Cy", proof);
+      for (const proof of [it.proveOp(chip, seal), it.proveOp(chip, seal)].reverse()) it.code("Cy", proof);
     },
-    ANSWER_USED: (it) => {
+    RESPONSE_REPLAYED: (it) => {
       const { chip, seal } = it.sealedOrder();
-      const proof = it.proveOf(chip, seal);
+      const proof = it.proveOp(chip, seal);
       it.code("Cy", proof);
       it.code("Cy", proof);
     },
-    ANSWER_ALTERED: (it) => {
+    RESPONSE_MALLEATED: (it) => {
       const { chip, seal } = it.sealedOrder();
       chip.form = "low";
-      const proof = it.proveOf(chip, seal);
+      const proof = it.proveOp(chip, seal);
       it.code("Cy", proof);
-      it.code("Cy", twinOf(proof));
+      it.code("Cy", malleated(proof));
     },
-    PURPOSE_DIFFERS: (it) => {
+    PURPOSE_MISMATCH: (it) => {
       const { chip, seal } = it.sealedOrder();
-      it.code("Cy", { ...it.proveOf(chip, seal), purpose: activate });
+      it.code("Cy", { ...it.proveOp(chip, seal), purpose: activate });
     },
     NOT_RECEIVED: (it) => {
-      const { chip, seal, order } = it.sentOrder();
+      const { chip, seal, order } = it.shippedSealedOrder();
       it.prove(chip, seal, { purpose: { kind: "receive", order } });
     },
-    PROFILE_DIFFERS: (it) => {
+    PROFILE_MISMATCH: (it) => {
       const { seal } = it.sealedOrder();
       it.prove(new TestChip("one", { profile: "challenge" }), seal);
     },
@@ -175,147 +178,147 @@ const PROOFS = casesOf(begin, {
     ok: (it) => it.code("Aud", attested(it)),
     NOT_FOUND: (it) => it.code("Aud", attested(it, { seal: NO_SEAL })),
     NOT_YOURS: (it) => {
-      const seen = attested(it);
-      it.code("Max", seen);
+      const attestation = attested(it);
+      it.code("Max", attestation);
     },
     ROLE_MISSING: (it) => {
-      const seen = attested(it);
+      const attestation = attested(it);
       dropRoles(it.ledger, "Aud");
-      it.code("Aud", seen);
+      it.code("Aud", attestation);
     },
     DUPLICATE: (it) => {
-      const seen = attested(it);
-      it.code("Aud", seen);
-      it.code("Aud", seen);
+      const attestation = attested(it);
+      it.code("Aud", attestation);
+      it.code("Aud", attestation);
     },
     TOO_MANY_OPEN: (it) => {
-      const seen = attested(it);
-      fill(it.ledger, "Aud");
-      it.code("Aud", seen);
+      const attestation = attested(it);
+      exhaustOpenObjects(it.ledger, "Aud");
+      it.code("Aud", attestation);
     },
-    PROFILE_DIFFERS: (it) => {
+    PROFILE_MISMATCH: (it) => {
       const { seal } = it.sealedOrder();
-      it.code("Aud", it.seenOf(seal, "Ivo", activate));
+      it.code("Aud", it.attestOp(seal, "Ivo", activate));
     },
     CHALLENGE_EXPIRED: (it) => {
-      const seen = attested(it);
+      const attestation = attested(it);
       it.ledger.wait(DAY);
-      it.code("Aud", seen);
+      it.code("Aud", attestation);
     },
     COUNTER_STALE: (it) => {
-      const seen = attested(it, { counter: 0 });
-      it.code("Aud", seen);
-      it.code("Sue", seen);
+      const attestation = attested(it, { counter: 0 });
+      it.code("Aud", attestation);
+      it.code("Sue", attestation);
     },
     NOT_RECEIVED: (it) => {
-      const seen = attested(it);
-      for (const name of ["Aud", "Sue"]) it.code(name, seen);
-      const order = must(it.unit(must(it.seal(seen.seal).unit, "a unit")).order, "an order");
-      const receive = { ...seen, counter: 9, purpose: { kind: "receive", order } } as const;
+      const attestation = attested(it);
+      for (const name of ["Aud", "Sue"]) it.code(name, attestation);
+      const order = must(it.unit(must(it.seal(attestation.seal).unit, "a unit")).order, "an order");
+      const receive = { ...attestation, counter: 9, purpose: { kind: "receive", order } } as const;
       for (const name of ["Aud", "Sue"]) it.code(name, receive);
     },
   },
   "seal.attestationEnds": { ok: (it) => [it.code("Aud", attested(it)), it.ledger.wait(DAY)] },
 });
 
-const DOUBTS = casesOf(begin, {
-  "seal.accuse": {
+const REPORTS = casesOf(setUp, {
+  "seal.reportClone": {
     ok: (it) => {
       const { seal, chip } = it.sealedOrder();
-      it.code("Max", accuseOf(it, seal, chip));
+      it.code("Max", reportCloneOp(it, seal, chip));
     },
-    NOT_FOUND: (it) => it.code("Max", accuseOf(it, NO_SEAL, one())),
+    NOT_FOUND: (it) => it.code("Max", reportCloneOp(it, NO_SEAL, newChip())),
     WRONG_STATUS: (it) => {
-      const { seal, chip } = loose(it);
-      it.code("Max", accuseOf(it, seal, chip));
+      const { seal, chip } = unboundSeal(it);
+      it.code("Max", reportCloneOp(it, seal, chip));
     },
-    PROFILE_DIFFERS: (it) => {
+    PROFILE_MISMATCH: (it) => {
       const { seal } = it.sealedOrder(new TestChip("one", { profile: "challenge" }));
-      it.code("Max", accuseOf(it, seal, one()));
+      it.code("Max", reportCloneOp(it, seal, newChip()));
     },
     PROOF_INVALID: (it) => {
       const { seal } = it.sealedOrder();
-      it.code("Max", accuseOf(it, seal, new TestChip("two")));
+      it.code("Max", reportCloneOp(it, seal, new TestChip("two")));
     },
     EVIDENCE_INVALID: (it) => {
       const { seal, chip } = it.sealedOrder();
-      const accusation = accuseOf(it, seal, chip);
-      it.code("Max", { ...accusation, second: accusation.first });
+      const cloneReport = reportCloneOp(it, seal, chip);
+      it.code("Max", { ...cloneReport, second: cloneReport.first });
     },
   },
   "seal.report": {
-    ok: (it) => it.code("Cy", reportOf(it.sentOrder().seal)),
-    NOT_FOUND: (it) => it.code("Cy", reportOf(NO_SEAL)),
-    NOT_YOURS: (it) => it.code("Cy", reportOf(it.sealedOrder().seal)),
-    WRONG_STATUS: (it) => it.code("SealIss", reportOf(loose(it).seal)),
+    ok: (it) => it.code("Cy", reportOp(it.shippedSealedOrder().seal)),
+    NOT_FOUND: (it) => it.code("Cy", reportOp(NO_SEAL)),
+    NOT_YOURS: (it) => it.code("Cy", reportOp(it.sealedOrder().seal)),
+    WRONG_STATUS: (it) => it.code("SealIss", reportOp(unboundSeal(it).seal)),
     TOO_MANY_OPEN: (it) => {
-      const { seal } = it.sentOrder();
-      fill(it.ledger, "Cy");
-      it.code("Cy", reportOf(seal));
+      const { seal } = it.shippedSealedOrder();
+      exhaustOpenObjects(it.ledger, "Cy");
+      it.code("Cy", reportOp(seal));
     },
-    INSUFFICIENT_FUNDS: (it) => it.code("SealIss", reportOf(it.sealedOrder().seal)),
+    INSUFFICIENT_FUNDS: (it) => it.code("SealIss", reportOp(it.sealedOrder().seal)),
     FROZEN: (it) => {
-      const { seal } = it.sentOrder();
+      const { seal } = it.shippedSealedOrder();
       freeze(it, "Cy");
-      it.code("Cy", reportOf(seal));
+      it.code("Cy", reportOp(seal));
     },
     CURRENCY_PAUSED: (it) => {
-      const { seal } = it.sentOrder();
+      const { seal } = it.shippedSealedOrder();
       pause(it);
-      it.code("Cy", reportOf(seal));
+      it.code("Cy", reportOp(seal));
     },
   },
   "seal.caseEnds": {
-    ok: (it) => [it.code("Cy", reportOf(it.sentOrder().seal)), it.ledger.wait(15n * DAY)],
+    ok: (it) => [it.code("Cy", reportOp(it.shippedSealedOrder().seal)), it.ledger.wait(15n * DAY)],
   },
   "seal.clear": {
-    ok: (it) => it.code("Arb", clearOf(it.suspect(), true)),
-    NOT_FOUND: (it) => it.code("Arb", clearOf(NO_SEAL, true)),
-    WRONG_STATUS: (it) => it.code("Arb", clearOf(it.sealedOrder().seal, true)),
-    ROLE_MISSING: (it) => it.code("Max", clearOf(it.suspect(), true)),
+    ok: (it) => it.code("Arb", clearOp(it.suspect(), true)),
+    NOT_FOUND: (it) => it.code("Arb", clearOp(NO_SEAL, true)),
+    WRONG_STATUS: (it) => it.code("Arb", clearOp(it.sealedOrder().seal, true)),
+    ROLE_MISSING: (it) => it.code("Max", clearOp(it.suspect(), true)),
     NOT_INDEPENDENT: (it) => {
       const seal = it.suspect();
-      plantSameLegalPerson(it.ledger, "Arb", "Cy");
-      it.code("Arb", clearOf(seal, true));
+      plantSameLegalEntity(it.ledger, "Arb", "Cy");
+      it.code("Arb", clearOp(seal, true));
     },
   },
 });
 
-/** What owner and issuer are refused with, whatever they do. */
-function keepingRefusals(kind: "seal.suspend" | "seal.resume" | "seal.retire") {
+/** Refusals shared by suspend, resume and retire. */
+function maintenanceRefusals(kind: "seal.suspend" | "seal.resume" | "seal.retire") {
   return {
-    NOT_FOUND: (it: Workbench) => it.code("Mia", { kind, seal: NO_SEAL }),
-    NOT_YOURS: (it: Workbench) => it.code("Max", { kind, seal: it.sealedOrder().seal }),
-    UNIT_ON_ITS_WAY: (it: Workbench) => it.code("Mia", { kind, seal: it.sentOrder().seal }),
+    NOT_FOUND: (it: SealFixture) => it.code("Mia", { kind, seal: NO_SEAL }),
+    NOT_YOURS: (it: SealFixture) => it.code("Max", { kind, seal: it.sealedOrder().seal }),
+    UNIT_IN_DELIVERY: (it: SealFixture) => it.code("Mia", { kind, seal: it.shippedSealedOrder().seal }),
   };
 }
 
-function suspended(it: Workbench): Id<"seal"> {
+function suspended(it: SealFixture): Id<"seal"> {
   const { seal } = it.sealedOrder();
-  it.must("Mia", { kind: "seal.suspend", seal });
+  it.mustSend("Mia", { kind: "seal.suspend", seal });
   return seal;
 }
 
-const KEEPING = casesOf(begin, {
+const MAINTENANCE = casesOf(setUp, {
   "seal.suspend": {
-    ...keepingRefusals("seal.suspend"),
+    ...maintenanceRefusals("seal.suspend"),
     ok: (it) => suspended(it),
     WRONG_STATUS: (it) => it.code("Mia", { kind: "seal.suspend", seal: suspended(it) }),
   },
   "seal.resume": {
-    ...keepingRefusals("seal.resume"),
+    ...maintenanceRefusals("seal.resume"),
     ok: (it) => it.code("Mia", { kind: "seal.resume", seal: suspended(it) }),
     WRONG_STATUS: (it) => it.code("Mia", { kind: "seal.resume", seal: it.sealedOrder().seal }),
   },
   "seal.retire": {
-    ...keepingRefusals("seal.retire"),
+    ...maintenanceRefusals("seal.retire"),
     ok: (it) => it.code("Mia", { kind: "seal.retire", seal: it.sealedOrder().seal }),
     WRONG_STATUS: (it) => {
-      const { seal } = loose(it);
+      const { seal } = unboundSeal(it);
       const retire = { kind: "seal.retire", seal } as const;
       it.code("SealIss", retire, retire);
     },
   },
 });
 
-export const SEALS: readonly Case[] = [...PROVISION, ...PROOFS, ...DOUBTS, ...KEEPING];
+export const SEALS: readonly Case[] = [...PROVISION, ...PROOFS, ...REPORTS, ...MAINTENANCE];

@@ -1,16 +1,17 @@
 import { DAY, type Id, must, Nanos } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
-import { balances, currencies } from "../../src/modules/payments/records.ts";
-import { units } from "../../src/modules/units/records.ts";
-import { plantRole } from "../modules/certification/certified.ts";
-import { Factory, NO_UNIT } from "../modules/fabrication/factory.ts";
+import { balances } from "../../src/records/payments.ts";
+import { units } from "../../src/records/units.ts";
+import { plantRole } from "../modules/certification/world.ts";
+import { FabricationFixture, NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
 import { type Case, casesOf, close, session } from "./cases.ts";
+import { freeze, pause } from "./orders.ts";
 
-const begin = (options: LedgerOptions) => new Factory(options);
-const MOST = Number.MAX_SAFE_INTEGER;
+const setUp = (options: LedgerOptions) => new FabricationFixture(options);
+const MAX_AMOUNT = Number.MAX_SAFE_INTEGER;
 const digest = digestOf("a remark");
 
 function euro(value: number) {
@@ -18,52 +19,56 @@ function euro(value: number) {
 }
 
 /** A unit that Mia offers to Cy. */
-function offered(it: Factory, changes: Partial<Named> = {}): Id<"unit"> {
-  const unit = it.one();
-  it.done("Mia", it.offerOf(unit, changes));
+function offered(it: FabricationFixture, changes: Partial<Named> = {}): Id<"unit"> {
+  const unit = it.liveUnit();
+  it.mustSend("Mia", it.offerOp(unit, changes));
   return unit;
 }
 
-function flagged(it: Factory, unit = it.one()): Id<"unit"> {
-  it.done("Mia", { kind: "unit.flag", unit, flag: "lost" });
+function flagged(it: FabricationFixture, unit = it.liveUnit()): Id<"unit"> {
+  it.mustSend("Mia", { kind: "unit.flag", unit, flag: "lost" });
   return unit;
 }
 
-function pledgeOf(it: Factory, unit: Id<"unit">, to = "Max"): Named {
+function pledgeOp(it: FabricationFixture, unit: Id<"unit">, to = "Max"): Named {
   return { kind: "unit.pledge", unit, to: it.ledger.id(to) };
 }
 
-function pledged(it: Factory, unit = it.one()): Id<"unit"> {
+function pledged(it: FabricationFixture, unit = it.liveUnit()): Id<"unit"> {
   plantRole(it.ledger, "Max", "financier");
-  it.done("Mia", pledgeOf(it, unit));
+  it.mustSend("Mia", pledgeOp(it, unit));
   return unit;
 }
 
-function plant(it: Factory, unit: Id<"unit">, changes: Partial<ReturnType<Factory["unit"]>>): Id<"unit"> {
+function plant(
+  it: FabricationFixture,
+  unit: Id<"unit">,
+  changes: Partial<ReturnType<FabricationFixture["unit"]>>,
+): Id<"unit"> {
   it.ledger.plant(units, unit, { ...it.unit(unit), ...changes });
   return unit;
 }
 
-function install(it: Factory, unit = it.one(), into = it.one(), slot = "left"): Named {
+function install(it: FabricationFixture, unit = it.liveUnit(), into = it.liveUnit(), slot = "left"): Named {
   return { kind: "unit.install", unit, into, slot };
 }
 
-function installed(it: Factory): readonly [part: Id<"unit">, whole: Id<"unit">] {
-  const [part, whole] = [it.one(), it.one()];
-  it.done("Mia", install(it, part, whole));
-  return [part, whole];
+function installed(it: FabricationFixture): readonly [part: Id<"unit">, assembly: Id<"unit">] {
+  const [part, assembly] = [it.liveUnit(), it.liveUnit()];
+  it.mustSend("Mia", install(it, part, assembly));
+  return [part, assembly];
 }
 
-function failed(it: Factory): Id<"unit"> {
-  const unit = it.one();
-  it.done("Mia", it.inspectOf(unit, 0));
+function failed(it: FabricationFixture): Id<"unit"> {
+  const unit = it.liveUnit();
+  it.mustSend("Mia", it.inspectOp(unit, 0));
   return unit;
 }
 
-/** A unit of an order that came to nothing. */
-function due(it: Factory): Id<"unit"> {
+/** A unit of a cancelled order, with royalties due. */
+function due(it: FabricationFixture): Id<"unit"> {
   const order = it.plantOrder();
-  const [unit] = it.ordered(order);
+  const [unit] = it.orderUnits(order);
   it.changeOrder(order, { status: "CANCELLED" });
   return must(unit, "a unit");
 }
@@ -72,225 +77,216 @@ function end(what: "scrap" | "retire", unit: Id<"unit">): Named {
   return { kind: `unit.${what}`, unit, how: "recycled" };
 }
 
-function freeze(it: Factory, name: string): void {
-  const account = it.ledger.id(name);
-  it.done("Iss", { kind: "pay.freeze", currency: "EUR", account, order: digestOf("order") });
-}
-
-function pause(it: Factory): void {
-  const record = must(it.view.get(currencies, "EUR"), "EUR");
-  it.ledger.plant(currencies, "EUR", { ...record, paused: true });
-}
-
-const SALES = casesOf(begin, {
+const SALES = casesOf(setUp, {
   "unit.offer": {
-    ok: (it) => it.say("Mia", it.offerOf(it.one())),
-    NOT_FOUND: (it) => it.say("Mia", it.offerOf(NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", it.offerOf(it.one())),
-    WRONG_STATUS: (it) => it.say("Mia", it.offerOf(offered(it))),
-    SAME_PARTY: (it) => it.say("Mia", it.offerOf(it.one(), { to: it.ledger.id("Mia") })),
-    CLOSED: (it) => [close(it.ledger, "Cy"), it.say("Mia", it.offerOf(it.one()))],
-    AMOUNT_ZERO: (it) => it.say("Mia", it.offerOf(it.one(), euro(0))),
-    UNIT_FLAGGED: (it) => it.say("Mia", it.offerOf(flagged(it))),
-    UNIT_PLEDGED: (it) => it.say("Mia", it.offerOf(pledged(it))),
-    DEADLINE_PASSED: (it) => it.say("Mia", it.offerOf(it.one(), { until: it.ledger.now })),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.say("Mia", it.offerOf(it.one(), { until: it.after(731n * DAY) })),
+    ok: (it) => it.trySend("Mia", it.offerOp(it.liveUnit())),
+    NOT_FOUND: (it) => it.trySend("Mia", it.offerOp(NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", it.offerOp(it.liveUnit())),
+    WRONG_STATUS: (it) => it.trySend("Mia", it.offerOp(offered(it))),
+    SAME_PARTY: (it) => it.trySend("Mia", it.offerOp(it.liveUnit(), { to: it.ledger.id("Mia") })),
+    CLOSED: (it) => [close(it.ledger, "Cy"), it.trySend("Mia", it.offerOp(it.liveUnit()))],
+    AMOUNT_ZERO: (it) => it.trySend("Mia", it.offerOp(it.liveUnit(), euro(0))),
+    UNIT_FLAGGED: (it) => it.trySend("Mia", it.offerOp(flagged(it))),
+    UNIT_PLEDGED: (it) => it.trySend("Mia", it.offerOp(pledged(it))),
+    DEADLINE_PASSED: (it) => it.trySend("Mia", it.offerOp(it.liveUnit(), { until: it.ledger.now })),
+    DEADLINE_OUT_OF_BOUNDS: (it) =>
+      it.trySend("Mia", it.offerOp(it.liveUnit(), { until: it.after(731n * DAY) })),
   },
   "unit.accept": {
-    ok: (it) => it.say("Cy", it.acceptOf(offered(it))),
-    NOT_FOUND: (it) => it.say("Cy", it.acceptOf(NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", it.acceptOf(offered(it))),
-    WRONG_STATUS: (it) => it.say("Cy", it.acceptOf(it.one())),
-    TERMS_CHANGED: (it) => it.say("Cy", it.acceptOf(offered(it), { what: "custody" })),
-    UNIT_FLAGGED: (it) => it.say("Cy", it.acceptOf(flagged(it, offered(it)))),
-    UNIT_PLEDGED: (it) => it.say("Cy", it.acceptOf(pledged(it, offered(it)))),
-    INSUFFICIENT_FUNDS: (it) => it.say("Cy", it.acceptOf(offered(it, euro(10_001)), euro(10_001))),
-    FROZEN: (it) => [freeze(it, "Cy"), it.say("Cy", it.acceptOf(offered(it, euro(5)), euro(5)))],
+    ok: (it) => it.trySend("Cy", it.acceptOp(offered(it))),
+    NOT_FOUND: (it) => it.trySend("Cy", it.acceptOp(NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", it.acceptOp(offered(it))),
+    WRONG_STATUS: (it) => it.trySend("Cy", it.acceptOp(it.liveUnit())),
+    TERMS_CHANGED: (it) => it.trySend("Cy", it.acceptOp(offered(it), { what: "custody" })),
+    UNIT_FLAGGED: (it) => it.trySend("Cy", it.acceptOp(flagged(it, offered(it)))),
+    UNIT_PLEDGED: (it) => it.trySend("Cy", it.acceptOp(pledged(it, offered(it)))),
+    INSUFFICIENT_FUNDS: (it) => it.trySend("Cy", it.acceptOp(offered(it, euro(10_001)), euro(10_001))),
+    FROZEN: (it) => [freeze(it, "Cy"), it.trySend("Cy", it.acceptOp(offered(it, euro(5)), euro(5)))],
     CURRENCY_PAUSED: (it) => {
       const unit = offered(it, euro(5));
       pause(it);
-      it.say("Cy", it.acceptOf(unit, euro(5)));
+      it.trySend("Cy", it.acceptOp(unit, euro(5)));
     },
     OVERFLOW: (it) => {
       const unit = offered(it, euro(5));
-      const balance = { free: amount(MOST), held: amount(0), frozen: undefined };
+      const balance = { free: amount(MAX_AMOUNT), held: amount(0), frozen: undefined };
       it.ledger.plant(balances, { account: it.ledger.id("Mia"), currency: "EUR" }, balance);
-      it.say("Cy", it.acceptOf(unit, euro(5)));
+      it.trySend("Cy", it.acceptOp(unit, euro(5)));
     },
     SPENDING_LIMIT: (it) => {
       const unit = offered(it, euro(5));
-      it.say(session(it.ledger, "Cy", 801), it.acceptOf(unit, euro(5)));
+      it.trySend(session(it.ledger, "Cy", 801), it.acceptOp(unit, euro(5)));
     },
   },
   "unit.rescind": {
-    ok: (it) => it.say("Mia", { kind: "unit.rescind", unit: offered(it) }),
-    NOT_FOUND: (it) => it.say("Mia", { kind: "unit.rescind", unit: NO_UNIT }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.rescind", unit: offered(it) }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.rescind", unit: it.one() }),
+    ok: (it) => it.trySend("Mia", { kind: "unit.rescind", unit: offered(it) }),
+    NOT_FOUND: (it) => it.trySend("Mia", { kind: "unit.rescind", unit: NO_UNIT }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.rescind", unit: offered(it) }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.rescind", unit: it.liveUnit() }),
   },
   "unit.offerExpires": { ok: (it) => [offered(it), it.ledger.wait(2n * DAY)] },
 });
 
-const ASSEMBLIES = casesOf(begin, {
+const ASSEMBLIES = casesOf(setUp, {
   "unit.install": {
     ok: (it) => installed(it),
-    NOT_FOUND: (it) => it.say("Mia", install(it, NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", install(it)),
-    WRONG_STATUS: (it) => it.say("Mia", install(it, offered(it))),
+    NOT_FOUND: (it) => it.trySend("Mia", install(it, NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", install(it)),
+    WRONG_STATUS: (it) => it.trySend("Mia", install(it, offered(it))),
     DUPLICATE: (it) => {
-      const unit = it.one();
-      it.say("Mia", install(it, unit, unit));
+      const unit = it.liveUnit();
+      it.trySend("Mia", install(it, unit, unit));
     },
-    UNIT_FLAGGED: (it) => it.say("Mia", install(it, flagged(it))),
-    UNIT_PLEDGED: (it) => it.say("Mia", install(it, pledged(it))),
-    CUSTODY_DIFFERS: (it) => {
+    UNIT_FLAGGED: (it) => it.trySend("Mia", install(it, flagged(it))),
+    UNIT_PLEDGED: (it) => it.trySend("Mia", install(it, pledged(it))),
+    CUSTODY_MISMATCH: (it) => {
       const unit = offered(it, { what: "custody" });
-      it.done("Cy", it.acceptOf(unit, { what: "custody" }));
-      it.say("Mia", install(it, unit));
+      it.mustSend("Cy", it.acceptOp(unit, { what: "custody" }));
+      it.trySend("Mia", install(it, unit));
     },
-    SLOT_TAKEN: (it) => it.say("Mia", install(it, it.one(), installed(it)[1])),
+    SLOT_TAKEN: (it) => it.trySend("Mia", install(it, it.liveUnit(), installed(it)[1])),
     LIST_FULL: (it) => {
       const children = Array.from({ length: 64 }, (_, i) => ({ unit: NO_UNIT, slot: `slot ${i}` }));
-      it.say("Mia", install(it, it.one(), plant(it, it.one(), { children })));
+      it.trySend("Mia", install(it, it.liveUnit(), plant(it, it.liveUnit(), { children })));
     },
-    ASSEMBLY_TOO_DEEP: (it) => it.say("Mia", install(it, plant(it, it.one(), { height: 8 }))),
+    ASSEMBLY_TOO_DEEP: (it) => it.trySend("Mia", install(it, plant(it, it.liveUnit(), { height: 8 }))),
   },
   "unit.remove": {
-    ok: (it) => it.say("Mia", { kind: "unit.remove", unit: installed(it)[0] }),
-    NOT_FOUND: (it) => it.say("Mia", { kind: "unit.remove", unit: NO_UNIT }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.remove", unit: installed(it)[0] }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.remove", unit: it.one() }),
+    ok: (it) => it.trySend("Mia", { kind: "unit.remove", unit: installed(it)[0] }),
+    NOT_FOUND: (it) => it.trySend("Mia", { kind: "unit.remove", unit: NO_UNIT }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.remove", unit: installed(it)[0] }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.remove", unit: it.liveUnit() }),
     UNIT_PLEDGED: (it) => {
-      const [part, whole] = installed(it);
-      pledged(it, whole);
-      it.say("Mia", { kind: "unit.remove", unit: part });
+      const [part, assembly] = installed(it);
+      pledged(it, assembly);
+      it.trySend("Mia", { kind: "unit.remove", unit: part });
     },
   },
 });
 
-const ENDS = casesOf(begin, {
+const DISPOSITION = casesOf(setUp, {
   "unit.rework": {
-    ok: (it) => it.say("Mia", { kind: "unit.rework", unit: failed(it), digest }),
-    NOT_FOUND: (it) => it.say("Mia", { kind: "unit.rework", unit: NO_UNIT, digest }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.rework", unit: failed(it), digest }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.rework", unit: it.one(), digest }),
+    ok: (it) => it.trySend("Mia", { kind: "unit.rework", unit: failed(it), digest }),
+    NOT_FOUND: (it) => it.trySend("Mia", { kind: "unit.rework", unit: NO_UNIT, digest }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.rework", unit: failed(it), digest }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.rework", unit: it.liveUnit(), digest }),
   },
   "unit.concede": {
-    ok: (it) => it.say("Ada", { kind: "unit.concede", unit: failed(it), digest }),
-    NOT_FOUND: (it) => it.say("Ada", { kind: "unit.concede", unit: NO_UNIT, digest }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.concede", unit: failed(it), digest }),
-    WRONG_STATUS: (it) => it.say("Ada", { kind: "unit.concede", unit: it.one(), digest }),
+    ok: (it) => it.trySend("Ada", { kind: "unit.concede", unit: failed(it), digest }),
+    NOT_FOUND: (it) => it.trySend("Ada", { kind: "unit.concede", unit: NO_UNIT, digest }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.concede", unit: failed(it), digest }),
+    WRONG_STATUS: (it) => it.trySend("Ada", { kind: "unit.concede", unit: it.liveUnit(), digest }),
   },
   "unit.regularise": {
-    ok: (it) => it.say("Mia", { kind: "unit.regularise", unit: due(it) }),
-    NOT_FOUND: (it) => it.say("Mia", { kind: "unit.regularise", unit: NO_UNIT }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.regularise", unit: due(it) }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.regularise", unit: it.one() }),
+    ok: (it) => it.trySend("Mia", { kind: "unit.regularise", unit: due(it) }),
+    NOT_FOUND: (it) => it.trySend("Mia", { kind: "unit.regularise", unit: NO_UNIT }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.regularise", unit: due(it) }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.regularise", unit: it.liveUnit() }),
     INSUFFICIENT_FUNDS: (it) => {
       const unit = due(it);
       const balance = { free: amount(99), held: amount(0), frozen: undefined };
       it.ledger.plant(balances, { account: it.ledger.id("Mia"), currency: "EUR" }, balance);
-      it.say("Mia", { kind: "unit.regularise", unit });
+      it.trySend("Mia", { kind: "unit.regularise", unit });
     },
-    FROZEN: (it) => [freeze(it, "Mia"), it.say("Mia", { kind: "unit.regularise", unit: due(it) })],
-    CURRENCY_PAUSED: (it) => [pause(it), it.say("Mia", { kind: "unit.regularise", unit: due(it) })],
+    FROZEN: (it) => [freeze(it, "Mia"), it.trySend("Mia", { kind: "unit.regularise", unit: due(it) })],
+    CURRENCY_PAUSED: (it) => [pause(it), it.trySend("Mia", { kind: "unit.regularise", unit: due(it) })],
   },
   "unit.scrap": {
-    ok: (it) => it.say("Mia", end("scrap", it.one())),
-    NOT_FOUND: (it) => it.say("Mia", end("scrap", NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", end("scrap", it.one())),
-    WRONG_STATUS: (it) => it.say("Mia", end("scrap", installed(it)[0])),
-    UNIT_PLEDGED: (it) => it.say("Mia", end("scrap", pledged(it))),
+    ok: (it) => it.trySend("Mia", end("scrap", it.liveUnit())),
+    NOT_FOUND: (it) => it.trySend("Mia", end("scrap", NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", end("scrap", it.liveUnit())),
+    WRONG_STATUS: (it) => it.trySend("Mia", end("scrap", installed(it)[0])),
+    UNIT_PLEDGED: (it) => it.trySend("Mia", end("scrap", pledged(it))),
   },
   "unit.retire": {
-    ok: (it) => it.say("Mia", end("retire", it.one())),
-    NOT_FOUND: (it) => it.say("Mia", end("retire", NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", end("retire", it.one())),
-    WRONG_STATUS: (it) => it.say("Mia", end("retire", due(it))),
-    UNIT_FLAGGED: (it) => it.say("Mia", end("retire", flagged(it))),
-    UNIT_PLEDGED: (it) => it.say("Mia", end("retire", pledged(it))),
+    ok: (it) => it.trySend("Mia", end("retire", it.liveUnit())),
+    NOT_FOUND: (it) => it.trySend("Mia", end("retire", NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", end("retire", it.liveUnit())),
+    WRONG_STATUS: (it) => it.trySend("Mia", end("retire", due(it))),
+    UNIT_FLAGGED: (it) => it.trySend("Mia", end("retire", flagged(it))),
+    UNIT_PLEDGED: (it) => it.trySend("Mia", end("retire", pledged(it))),
   },
 });
 
-function conditionOf(it: Factory, changes: Partial<Named> = {}): Named {
+function conditionOp(it: FabricationFixture, changes: Partial<Named> = {}): Named {
   it.machine("Mia", "reader", "reader");
   const { now } = it.ledger;
   const range = { measured: "temperature", in: "mC", min: 2, max: 8, from: now, to: now };
-  return { kind: "unit.condition", unit: it.one(), ...range, digest, ...changes };
+  return { kind: "unit.condition", unit: it.liveUnit(), ...range, digest, ...changes };
 }
 
-function fingerprintOf(unit: Id<"unit">, text = "grain"): Named {
+function fingerprintOp(unit: Id<"unit">, text = "grain"): Named {
   return { kind: "unit.fingerprint", unit, fingerprint: digestOf(text) };
 }
 
-function noteOf(unit: Id<"unit">, corrects?: number): Named {
+function noteOp(unit: Id<"unit">, corrects?: number): Named {
   return { kind: "unit.note", unit, digest, corrects };
 }
 
-const REMARKS = casesOf(begin, {
+const ANNOTATIONS = casesOf(setUp, {
   "unit.flag": {
     ok: (it) => flagged(it),
-    NOT_FOUND: (it) => it.say("Mia", { kind: "unit.flag", unit: NO_UNIT, flag: "lost" }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.flag", unit: it.one(), flag: "lost" }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.flag", unit: flagged(it), flag: "lost" }),
+    NOT_FOUND: (it) => it.trySend("Mia", { kind: "unit.flag", unit: NO_UNIT, flag: "lost" }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.flag", unit: it.liveUnit(), flag: "lost" }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.flag", unit: flagged(it), flag: "lost" }),
   },
   "unit.unflag": {
-    ok: (it) => it.say("Mia", { kind: "unit.unflag", unit: flagged(it) }),
-    NOT_FOUND: (it) => it.say("Mia", { kind: "unit.unflag", unit: NO_UNIT }),
-    NOT_YOURS: (it) => it.say("Max", { kind: "unit.unflag", unit: flagged(it) }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.unflag", unit: it.one() }),
+    ok: (it) => it.trySend("Mia", { kind: "unit.unflag", unit: flagged(it) }),
+    NOT_FOUND: (it) => it.trySend("Mia", { kind: "unit.unflag", unit: NO_UNIT }),
+    NOT_YOURS: (it) => it.trySend("Max", { kind: "unit.unflag", unit: flagged(it) }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.unflag", unit: it.liveUnit() }),
   },
   "unit.pledge": {
     ok: (it) => pledged(it),
-    NOT_FOUND: (it) => it.say("Mia", pledgeOf(it, NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", pledgeOf(it, it.one())),
-    WRONG_STATUS: (it) => it.say("Mia", pledgeOf(it, due(it))),
-    SAME_PARTY: (it) => it.say("Mia", pledgeOf(it, it.one(), "Mia")),
-    ROLE_MISSING: (it) => it.say("Mia", pledgeOf(it, it.one())),
-    UNIT_FLAGGED: (it) => it.say("Mia", pledgeOf(it, flagged(it))),
-    UNIT_PLEDGED: (it) => it.say("Mia", pledgeOf(it, pledged(it))),
+    NOT_FOUND: (it) => it.trySend("Mia", pledgeOp(it, NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", pledgeOp(it, it.liveUnit())),
+    WRONG_STATUS: (it) => it.trySend("Mia", pledgeOp(it, due(it))),
+    SAME_PARTY: (it) => it.trySend("Mia", pledgeOp(it, it.liveUnit(), "Mia")),
+    ROLE_MISSING: (it) => it.trySend("Mia", pledgeOp(it, it.liveUnit())),
+    UNIT_FLAGGED: (it) => it.trySend("Mia", pledgeOp(it, flagged(it))),
+    UNIT_PLEDGED: (it) => it.trySend("Mia", pledgeOp(it, pledged(it))),
   },
   "unit.release": {
-    ok: (it) => it.say("Max", { kind: "unit.release", unit: pledged(it) }),
-    NOT_FOUND: (it) => it.say("Max", { kind: "unit.release", unit: NO_UNIT }),
-    NOT_YOURS: (it) => it.say("Mia", { kind: "unit.release", unit: pledged(it) }),
-    WRONG_STATUS: (it) => it.say("Mia", { kind: "unit.release", unit: it.one() }),
+    ok: (it) => it.trySend("Max", { kind: "unit.release", unit: pledged(it) }),
+    NOT_FOUND: (it) => it.trySend("Max", { kind: "unit.release", unit: NO_UNIT }),
+    NOT_YOURS: (it) => it.trySend("Mia", { kind: "unit.release", unit: pledged(it) }),
+    WRONG_STATUS: (it) => it.trySend("Mia", { kind: "unit.release", unit: it.liveUnit() }),
   },
   "unit.condition": {
-    ok: (it) => it.say("reader", conditionOf(it)),
-    NOT_FOUND: (it) => it.say("reader", conditionOf(it, { unit: NO_UNIT })),
-    NOT_YOURS: (it) => it.say("gauge", conditionOf(it)),
+    ok: (it) => it.trySend("reader", conditionOp(it)),
+    NOT_FOUND: (it) => it.trySend("reader", conditionOp(it, { unit: NO_UNIT })),
+    NOT_YOURS: (it) => it.trySend("gauge", conditionOp(it)),
     WRONG_STATUS: (it) => {
-      const unit = it.one();
-      it.done("Mia", end("scrap", unit));
-      it.say("reader", conditionOf(it, { unit }));
+      const unit = it.liveUnit();
+      it.mustSend("Mia", end("scrap", unit));
+      it.trySend("reader", conditionOp(it, { unit }));
     },
-    MACHINE_UNFIT: (it) => it.say("printer", conditionOf(it)),
-    BOUNDS_CROSSED: (it) => it.say("reader", conditionOf(it, { min: 9 })),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.say("reader", conditionOf(it, { to: Nanos.of(0n) })),
+    MACHINE_UNSUITABLE: (it) => it.trySend("printer", conditionOp(it)),
+    INVALID_BOUNDS: (it) => it.trySend("reader", conditionOp(it, { min: 9 })),
+    DEADLINE_OUT_OF_BOUNDS: (it) => it.trySend("reader", conditionOp(it, { to: Nanos.of(0n) })),
   },
   "unit.fingerprint": {
-    ok: (it) => it.say("Mia", fingerprintOf(it.one())),
-    NOT_FOUND: (it) => it.say("Mia", fingerprintOf(NO_UNIT)),
-    NOT_YOURS: (it) => it.say("Max", fingerprintOf(it.one())),
+    ok: (it) => it.trySend("Mia", fingerprintOp(it.liveUnit())),
+    NOT_FOUND: (it) => it.trySend("Mia", fingerprintOp(NO_UNIT)),
+    NOT_YOURS: (it) => it.trySend("Max", fingerprintOp(it.liveUnit())),
     WRONG_STATUS: (it) => {
-      const unit = it.one();
-      it.say("Mia", end("scrap", unit), fingerprintOf(unit));
+      const unit = it.liveUnit();
+      it.trySend("Mia", end("scrap", unit), fingerprintOp(unit));
     },
     DUPLICATE: (it) => {
-      const unit = it.one();
-      it.say("Mia", fingerprintOf(unit), fingerprintOf(unit));
+      const unit = it.liveUnit();
+      it.trySend("Mia", fingerprintOp(unit), fingerprintOp(unit));
     },
     LIST_FULL: (it) => {
-      const unit = it.one();
-      it.say("Mia", ...["a", "b", "c", "d", "e"].map((text) => fingerprintOf(unit, text)));
+      const unit = it.liveUnit();
+      it.trySend("Mia", ...["a", "b", "c", "d", "e"].map((text) => fingerprintOp(unit, text)));
     },
   },
   "unit.note": {
-    ok: (it) => it.say("Mia", noteOf(it.one(), 0)),
-    NOT_FOUND: (it) => it.say("Mia", noteOf(it.one(), 9)),
-    NOT_YOURS: (it) => it.say("Max", noteOf(it.one())),
+    ok: (it) => it.trySend("Mia", noteOp(it.liveUnit(), 0)),
+    NOT_FOUND: (it) => it.trySend("Mia", noteOp(it.liveUnit(), 9)),
+    NOT_YOURS: (it) => it.trySend("Max", noteOp(it.liveUnit())),
   },
 });
 
-export const UNITS: readonly Case[] = [...SALES, ...ASSEMBLIES, ...ENDS, ...REMARKS];
+export const UNITS: readonly Case[] = [...SALES, ...ASSEMBLIES, ...DISPOSITION, ...ANNOTATIONS];

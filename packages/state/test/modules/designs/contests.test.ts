@@ -1,137 +1,137 @@
 import { addNanos, DAY, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { contests } from "../../../src/modules/designs/records.ts";
+import { contests } from "../../../src/records/designs.ts";
 import { amount, free, held } from "../../support/money.ts";
-import { participantOf, plantSameLegalPerson } from "../certification/certified.ts";
-import { PressStudio } from "./press-studio.ts";
-import { Studio } from "./studio.ts";
+import { participantOf, plantSameLegalEntity } from "../certification/world.ts";
+import { DesignFixture } from "./design-fixture.ts";
+import { RoyaltyFixture } from "./royalty-fixture.ts";
 
 describe("D-8 contests", () => {
-  test("D-8 what the version earns waits, what its parent earns doesn't, and a dismissal pays it out", () => {
-    const studio = new PressStudio();
-    const parent = studio.register("Ada", { price: 10 });
+  test("D-8 a contest withholds the version's royalties but not its parent's, and a dismissal pays them out", () => {
+    const fixture = new RoyaltyFixture();
+    const parent = fixture.register("Ada", { price: 10 });
     const parents = [{ version: parent, bps: 3_333 }];
-    const version = studio.register("Ben", { price: 349, parents, authors: { Ben: 5_000, Otto: 5_000 } });
-    const arbiter = studio.contest(version);
-    expect(studio.press("Mia", { kind: "press.pay", version, units: 3 })).toBe("ok");
-    expect([free(studio.ledger, "Ada"), free(studio.ledger, "Ben")]).toEqual([10_348, 0]);
-    expect([held(studio.ledger, "Cy"), free(studio.ledger, "Cy")]).toEqual([1_699, 99_000]);
-    expect(studio.code("Ben", { kind: "design.reprice", version, price: amount(0) })).toBe("WRONG_STATUS");
-    expect(studio.code("Ada", studio.resolutionOf(version, false))).toBe("NOT_YOURS");
-    expect(studio.code(arbiter, studio.resolutionOf(version, false))).toBe("ok");
-    const [ben, otto] = [free(studio.ledger, "Ben"), free(studio.ledger, "Otto")];
+    const version = fixture.register("Ben", { price: 349, parents, authors: { Ben: 5_000, Otto: 5_000 } });
+    const arbiter = fixture.contest(version);
+    expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 3 })).toBe("ok");
+    expect([free(fixture.ledger, "Ada"), free(fixture.ledger, "Ben")]).toEqual([10_348, 0]);
+    expect([held(fixture.ledger, "Cy"), free(fixture.ledger, "Cy")]).toEqual([1_699, 99_000]);
+    expect(fixture.code("Ben", { kind: "design.reprice", version, price: amount(0) })).toBe("WRONG_STATUS");
+    expect(fixture.code("Ada", fixture.resolveOp(version, false))).toBe("NOT_YOURS");
+    expect(fixture.code(arbiter, fixture.resolveOp(version, false))).toBe("ok");
+    const [ben, otto] = [free(fixture.ledger, "Ben"), free(fixture.ledger, "Otto")];
     expect([ben + otto, Math.abs(ben - otto)]).toEqual([699, 1]);
-    expect([held(studio.ledger, "Cy"), free(studio.ledger, "Fund")]).toEqual([0, 1_000]);
-    expect(studio.version(version)).toMatchObject({ status: "LIVE", dismissals: 1 });
-    studio.expectSound();
+    expect([held(fixture.ledger, "Cy"), free(fixture.ledger, "Fund")]).toEqual([0, 1_000]);
+    expect(fixture.version(version)).toMatchObject({ status: "LIVE", dismissals: 1 });
+    fixture.expectInvariants();
   });
 
-  test("D-8 upheld, the version is the contester's, with all that waited and all that still comes", () => {
-    const studio = new PressStudio();
-    const version = studio.register("Ben", { price: 100 });
-    const arbiter = studio.contest(version);
-    expect(studio.press("Mia", { kind: "press.pay", version, units: 2 })).toBe("ok");
-    expect(studio.code(arbiter, studio.resolutionOf(version, true))).toBe("ok");
-    expect([free(studio.ledger, "Cy"), held(studio.ledger, "Cy")]).toEqual([100_200, 0]);
-    expect(studio.press("Mia", { kind: "press.pay", version, units: 1 })).toBe("ok");
-    expect([free(studio.ledger, "Cy"), free(studio.ledger, "Ben")]).toEqual([100_300, 0]);
-    expect(studio.version(version)).toMatchObject({ status: "RETIRED", wrongful: true });
-    expect(participantOf(studio.ledger, "Ben")).toMatchObject({ openObjects: 0, ties: 0 });
-    studio.expectSound();
+  test("D-8 an upheld contest gives the contester the withheld and all future royalties", () => {
+    const fixture = new RoyaltyFixture();
+    const version = fixture.register("Ben", { price: 100 });
+    const arbiter = fixture.contest(version);
+    expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 2 })).toBe("ok");
+    expect(fixture.code(arbiter, fixture.resolveOp(version, true))).toBe("ok");
+    expect([free(fixture.ledger, "Cy"), held(fixture.ledger, "Cy")]).toEqual([100_200, 0]);
+    expect(fixture.sendStub("Mia", { kind: "stub.pay", version, units: 1 })).toBe("ok");
+    expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Ben")]).toEqual([100_300, 0]);
+    expect(fixture.version(version)).toMatchObject({ status: "RETIRED", wrongful: true });
+    expect(participantOf(fixture.ledger, "Ben")).toMatchObject({ openObjects: 0, dependents: 0 });
+    fixture.expectInvariants();
   });
 
-  test("D-1 D-8 who got its content back registers it anew, and nobody else does", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben");
-    const { contentDigest } = studio.version(version);
-    const arbiter = studio.contest(version, "Ada");
-    expect(studio.code(arbiter, studio.resolutionOf(version, true))).toBe("ok");
-    for (const name of ["Ben", "Ada"]) studio.claimed(name, contentDigest);
-    expect(studio.code("Ben", studio.registrationOf("Ben", { contentDigest }))).toBe("DUPLICATE");
-    expect(studio.code("Ada", studio.registrationOf("Ada", { contentDigest }))).toBe("ok");
-    studio.expectSound();
+  test("D-1 D-8 only the winner of a contest can register the content again", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben");
+    const { contentDigest } = fixture.version(version);
+    const arbiter = fixture.contest(version, "Ada");
+    expect(fixture.code(arbiter, fixture.resolveOp(version, true))).toBe("ok");
+    for (const name of ["Ben", "Ada"]) fixture.claim(name, contentDigest);
+    expect(fixture.code("Ben", fixture.registerOp("Ben", { contentDigest }))).toBe("DUPLICATE");
+    expect(fixture.code("Ada", fixture.registerOp("Ada", { contentDigest }))).toBe("ok");
+    fixture.expectInvariants();
   });
 
-  test("D-8 the arbiter decides up to and with the last nanosecond; then the contest is dismissed by itself", () => {
+  test("D-8 the arbiter can rule at the exact deadline, after which the contest is dismissed automatically", () => {
     for (const late of [0n, 1n]) {
-      const studio = new Studio();
-      const version = studio.register("Ben");
-      const arbiter = studio.contest(version);
-      const { until } = must(studio.ledger.view.get(contests, version), "a contest");
+      const fixture = new DesignFixture();
+      const version = fixture.register("Ben");
+      const arbiter = fixture.contest(version);
+      const { until } = must(fixture.ledger.view.get(contests, version), "a contest");
       const at = addNanos(until, Nanos.of(late));
-      expect(studio.codeAt(at, arbiter, studio.resolutionOf(version, true))).toBe(
+      expect(fixture.codeAt(at, arbiter, fixture.resolveOp(version, true))).toBe(
         late === 0n ? "ok" : "NOT_FOUND",
       );
-      expect(studio.version(version).status).toBe(late === 0n ? "RETIRED" : "LIVE");
-      expect(free(studio.ledger, "Fund")).toBe(late === 0n ? 0 : 1_000);
-      studio.expectSound();
+      expect(fixture.version(version).status).toBe(late === 0n ? "RETIRED" : "LIVE");
+      expect(free(fixture.ledger, "Fund")).toBe(late === 0n ? 0 : 1_000);
+      fixture.expectInvariants();
     }
   });
 
-  test("D-8 a retired version can be contested, and is not made or ordered again by that", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben", { policy: "licensed" });
-    expect(studio.code("Ben", { kind: "design.retire", version })).toBe("ok");
+  test("D-8 contesting a retired version does not make it available again", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben", { policy: "licensed" });
+    expect(fixture.code("Ben", { kind: "design.retire", version })).toBe("ok");
     const take = {
       kind: "licence.take",
       version,
       order: undefined,
       quota: 1,
-      until: studio.after(DAY),
+      until: fixture.after(DAY),
     } as const;
-    expect(studio.code("Mia", take)).toBe("WRONG_STATUS");
-    studio.contest(version);
-    expect(studio.code("Mia", take)).toBe("WRONG_STATUS");
-    studio.ledger.wait(31n * DAY);
-    expect(studio.version(version).status).toBe("RETIRED");
-    studio.expectSound();
+    expect(fixture.code("Mia", take)).toBe("WRONG_STATUS");
+    fixture.contest(version);
+    expect(fixture.code("Mia", take)).toBe("WRONG_STATUS");
+    fixture.ledger.wait(31n * DAY);
+    expect(fixture.version(version).status).toBe("RETIRED");
+    fixture.expectInvariants();
   });
 
   test("D-8 each dismissed contest doubles the bond of the next", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben");
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben");
     for (const bond of [1_000, 2_000, 4_000]) {
-      expect(studio.code("Cy", studio.contestOf(version, bond - 1))).toBe("BOND_TOO_LOW");
-      const arbiter = studio.contest(version, "Cy", bond);
-      expect(studio.code("Mia", studio.contestOf(version, bond))).toBe("WRONG_STATUS");
-      expect(studio.code(arbiter, studio.resolutionOf(version, false))).toBe("ok");
+      expect(fixture.code("Cy", fixture.contestOp(version, bond - 1))).toBe("BOND_TOO_LOW");
+      const arbiter = fixture.contest(version, "Cy", bond);
+      expect(fixture.code("Mia", fixture.contestOp(version, bond))).toBe("WRONG_STATUS");
+      expect(fixture.code(arbiter, fixture.resolveOp(version, false))).toBe("ok");
     }
-    expect([free(studio.ledger, "Ben"), free(studio.ledger, "Fund")]).toEqual([0, 7_000]);
-    studio.expectSound();
+    expect([free(fixture.ledger, "Ben"), free(fixture.ledger, "Fund")]).toEqual([0, 7_000]);
+    fixture.expectInvariants();
   });
 
-  test("D-8 who names all arbiters as authors is judged all the same", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben", { authors: { Ben: 9_998, Arb: 1, Backup: 1 } });
-    const arbiter = studio.contest(version);
-    expect(studio.code(arbiter, studio.resolutionOf(version, true))).toBe("ok");
-    expect(studio.version(version).authors).toMatchObject([{ payee: studio.ledger.id("Cy") }]);
-    studio.expectSound();
+  test("D-8 naming every arbiter as an author does not prevent a contest", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben", { authors: { Ben: 9_998, Arb: 1, Backup: 1 } });
+    const arbiter = fixture.contest(version);
+    expect(fixture.code(arbiter, fixture.resolveOp(version, true))).toBe("ok");
+    expect(fixture.version(version).authors).toMatchObject([{ payee: fixture.ledger.id("Cy") }]);
+    fixture.expectInvariants();
   });
 
-  test("D-8 no author judges its own version where there is somebody else", () => {
-    const studio = new Studio();
+  test("D-8 a major author is not drawn as arbiter when another arbiter is available", () => {
+    const fixture = new DesignFixture();
     const authors = { Ben: 5_001, Arb: 4_999 };
-    expect([1, 2, 3].map(() => studio.contest(studio.register("Ben", { authors })))).toEqual([
+    expect([1, 2, 3].map(() => fixture.contest(fixture.register("Ben", { authors })))).toEqual([
       "Backup",
       "Backup",
       "Backup",
     ]);
   });
 
-  test("D-8 neither the owner's friend contests, nor one of either side judges", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben", { authors: { Otto: 10_000 } });
-    plantSameLegalPerson(studio.ledger, "Arb", "Otto");
+  test("D-8 the contester must be independent of the owner, and the arbiter of both", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben", { authors: { Otto: 10_000 } });
+    plantSameLegalEntity(fixture.ledger, "Arb", "Otto");
     expect(
-      [1, 2, 3].map(() => studio.contest(studio.register("Ben", { authors: { Otto: 10_000 } }))),
+      [1, 2, 3].map(() => fixture.contest(fixture.register("Ben", { authors: { Otto: 10_000 } }))),
     ).toEqual(["Backup", "Backup", "Backup"]);
-    plantSameLegalPerson(studio.ledger, "Backup", "Cy");
-    plantSameLegalPerson(studio.ledger, "Arb", "Ben");
-    expect(studio.code("Cy", studio.contestOf(version))).toBe("NOT_INDEPENDENT");
-    const other = new Studio();
-    const theirs = other.register("Ben");
-    plantSameLegalPerson(other.ledger, "Cy", "Ben");
-    expect(other.code("Cy", other.contestOf(theirs))).toBe("NOT_INDEPENDENT");
+    plantSameLegalEntity(fixture.ledger, "Backup", "Cy");
+    plantSameLegalEntity(fixture.ledger, "Arb", "Ben");
+    expect(fixture.code("Cy", fixture.contestOp(version))).toBe("NOT_INDEPENDENT");
+    const other = new DesignFixture();
+    const otherVersion = other.register("Ben");
+    plantSameLegalEntity(other.ledger, "Cy", "Ben");
+    expect(other.code("Cy", other.contestOp(otherVersion))).toBe("NOT_INDEPENDENT");
   });
 });

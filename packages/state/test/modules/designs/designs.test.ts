@@ -1,189 +1,194 @@
 import { addNanos, DAY, Nanos, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { contentDigests } from "../../../src/modules/designs/records.ts";
+import { contentDigests } from "../../../src/records/designs.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn, participantOf, plantParticipant } from "../certification/certified.ts";
-import { SALT, Studio } from "./studio.ts";
+import { idIn, participantOf, plantParticipant } from "../certification/world.ts";
+import { DesignFixture, SALT } from "./design-fixture.ts";
 
-const ONE = Nanos.of(1n);
+const NANOSECOND = Nanos.of(1n);
 const CONTENT = digestOf("a bracket");
 
 describe("claims", () => {
-  test("D-1 content that is seen on its way can't be registered by another", () => {
-    const studio = new Studio();
-    studio.claimed("Ada", CONTENT);
-    const theirs = { ...studio.registrationOf("Ben", { contentDigest: CONTENT }) };
-    expect(studio.code("Ben", theirs)).toBe("NOT_FOUND");
-    // Ben sees all of Ada's registration, and says her claim as well as one of his own.
-    expect(studio.code("Ben", studio.claimOf("Ada", CONTENT), studio.claimOf("Ben", CONTENT))).toBe("ok");
-    expect(studio.code("Ben", theirs)).toBe("CLAIM_TOO_YOUNG");
-    expect(studio.code("Ada", studio.registrationOf("Ada", { contentDigest: CONTENT }))).toBe("ok");
-    expect(studio.code("Ben", theirs)).toBe("DUPLICATE");
-    studio.expectSound();
+  test("D-1 a pending registration cannot be front-run", () => {
+    const fixture = new DesignFixture();
+    fixture.claim("Ada", CONTENT);
+    const copiedRegistration = { ...fixture.registerOp("Ben", { contentDigest: CONTENT }) };
+    expect(fixture.code("Ben", copiedRegistration)).toBe("NOT_FOUND");
+    // Ben sees Ada's pending registration, then submits both a copy of her claim and his own.
+    expect(fixture.code("Ben", fixture.claimOp("Ada", CONTENT), fixture.claimOp("Ben", CONTENT))).toBe("ok");
+    expect(fixture.code("Ben", copiedRegistration)).toBe("CLAIM_TOO_RECENT");
+    expect(fixture.code("Ada", fixture.registerOp("Ada", { contentDigest: CONTENT }))).toBe("ok");
+    expect(fixture.code("Ben", copiedRegistration)).toBe("DUPLICATE");
+    fixture.expectInvariants();
   });
 
-  test("D-1 a claim serves once it is older than a second, and up to and with its last nanosecond", () => {
+  test("D-1 a claim is usable from just after one second until its exact deadline", () => {
     for (const [after, code] of [
-      [SECOND, "CLAIM_TOO_YOUNG"],
+      [SECOND, "CLAIM_TOO_RECENT"],
       [SECOND + 1n, "ok"],
       [30n * DAY, "ok"],
     ] as const) {
-      const studio = new Studio();
-      const registration = studio.registrationOf("Ada", { contentDigest: CONTENT });
-      expect(studio.code("Ada", studio.claimOf("Ada", CONTENT))).toBe("ok");
-      expect(studio.codeAt(studio.after(after), "Ada", registration)).toBe(code);
+      const fixture = new DesignFixture();
+      const registration = fixture.registerOp("Ada", { contentDigest: CONTENT });
+      expect(fixture.code("Ada", fixture.claimOp("Ada", CONTENT))).toBe("ok");
+      expect(fixture.codeAt(fixture.after(after), "Ada", registration)).toBe(code);
     }
-    const studio = new Studio();
-    const registration = studio.registrationOf("Ada", { contentDigest: CONTENT });
-    expect(studio.code("Ada", studio.claimOf("Ada", CONTENT))).toBe("ok");
-    const last = studio.after(30n * DAY);
-    expect(studio.codeAt(addNanos(last, ONE), "Ada", registration)).toBe("NOT_FOUND");
-    expect(participantOf(studio.ledger, "Ada")).toMatchObject({ openObjects: 0 });
-    studio.expectSound();
+    const fixture = new DesignFixture();
+    const registration = fixture.registerOp("Ada", { contentDigest: CONTENT });
+    expect(fixture.code("Ada", fixture.claimOp("Ada", CONTENT))).toBe("ok");
+    const last = fixture.after(30n * DAY);
+    expect(fixture.codeAt(addNanos(last, NANOSECOND), "Ada", registration)).toBe("NOT_FOUND");
+    expect(participantOf(fixture.ledger, "Ada")).toMatchObject({ openObjects: 0 });
+    fixture.expectInvariants();
   });
 
-  test("D-1 another form of the content needs its claim too, and no digest is two versions'", () => {
-    const studio = new Studio();
-    const version = studio.register("Ada", { contentDigest: studio.claimed("Ada", CONTENT) });
-    const other = studio.register("Ben");
-    const represent = { kind: "design.represent", version: other, digest: CONTENT, salt: SALT } as const;
-    expect(studio.code("Ben", represent)).toBe("NOT_FOUND");
-    studio.claimed("Ben", CONTENT);
-    expect(studio.code("Ben", represent)).toBe("DUPLICATE");
-    const digest = studio.claimed("Ada");
-    expect(studio.code("Ada", { ...represent, version, digest })).toBe("ok");
-    expect(studio.version(version).representations).toEqual([digest]);
-    expect(studio.ledger.view.get(contentDigests, digest)).toEqual(version);
-    studio.expectSound();
+  test("D-1 a representation needs a claim, and a digest belongs to only one version", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ada", { contentDigest: fixture.claim("Ada", CONTENT) });
+    const other = fixture.register("Ben");
+    const represent = {
+      kind: "design.addRepresentation",
+      version: other,
+      digest: CONTENT,
+      salt: SALT,
+    } as const;
+    expect(fixture.code("Ben", represent)).toBe("NOT_FOUND");
+    fixture.claim("Ben", CONTENT);
+    expect(fixture.code("Ben", represent)).toBe("DUPLICATE");
+    const digest = fixture.claim("Ada");
+    expect(fixture.code("Ada", { ...represent, version, digest })).toBe("ok");
+    expect(fixture.version(version).representations).toEqual([digest]);
+    expect(fixture.ledger.view.get(contentDigests, digest)).toEqual(version);
+    fixture.expectInvariants();
   });
 });
 
 describe("derivation", () => {
-  test("D-3 a parent is derived from as its owner lets: by anybody, by whom it approves, or by nobody else", () => {
-    const studio = new Studio();
-    const parents = (version: Parameters<Studio["version"]>[0], bps = 5_000) => ({
+  test("D-3 deriving from a version follows its remix policy", () => {
+    const fixture = new DesignFixture();
+    const parents = (version: Parameters<DesignFixture["version"]>[0], bps = 5_000) => ({
       price: 100,
       parents: [{ version, bps }],
     });
-    const closed = studio.register("Ada", { remix: "none" });
-    expect(studio.code("Ben", studio.registrationOf("Ben", parents(closed)))).toBe("REMIX_REFUSED");
-    expect(studio.code("Ada", studio.registrationOf("Ada", parents(closed)))).toBe("ok");
-    const asked = studio.register("Ada", { remix: "approval", remixBps: 3_000 });
+    const closed = fixture.register("Ada", { remix: "none" });
+    expect(fixture.code("Ben", fixture.registerOp("Ben", parents(closed)))).toBe("REMIX_REFUSED");
+    expect(fixture.code("Ada", fixture.registerOp("Ada", parents(closed)))).toBe("ok");
+    const restricted = fixture.register("Ada", { remix: "approval", remixBps: 3_000 });
     const approve = {
       kind: "design.approveRemix",
-      version: asked,
-      designer: studio.ledger.id("Ben"),
+      version: restricted,
+      designer: fixture.ledger.id("Ben"),
     } as const;
-    expect(studio.code("Ben", studio.registrationOf("Ben", parents(asked)))).toBe("REMIX_REFUSED");
-    expect(studio.code("Ben", approve)).toBe("NOT_YOURS");
-    expect(studio.code("Ada", approve)).toBe("ok");
-    expect(studio.code("Ben", studio.registrationOf("Ben", parents(asked, 2_999)))).toBe(
+    expect(fixture.code("Ben", fixture.registerOp("Ben", parents(restricted)))).toBe("REMIX_REFUSED");
+    expect(fixture.code("Ben", approve)).toBe("NOT_YOURS");
+    expect(fixture.code("Ada", approve)).toBe("ok");
+    expect(fixture.code("Ben", fixture.registerOp("Ben", parents(restricted, 2_999)))).toBe(
       "PARENT_TERMS_UNMET",
     );
-    expect(studio.code("Ben", studio.registrationOf("Ben", parents(asked, 3_000)))).toBe("ok");
-    expect(studio.code("Ada", { kind: "design.retire", version: asked })).toBe("ok");
-    expect(studio.code("Ben", studio.registrationOf("Ben", parents(asked)))).toBe("WRONG_STATUS");
-    studio.expectSound();
+    expect(fixture.code("Ben", fixture.registerOp("Ben", parents(restricted, 3_000)))).toBe("ok");
+    expect(fixture.code("Ada", { kind: "design.retire", version: restricted })).toBe("ok");
+    expect(fixture.code("Ben", fixture.registerOp("Ben", parents(restricted)))).toBe("WRONG_STATUS");
+    fixture.expectInvariants();
   });
 
-  test("D-4 a new price makes a new table; what is derived keeps its own", () => {
-    const studio = new Studio();
-    const parent = studio.register("Ada", { price: 100, remixFloor: 50 });
-    const child = studio.register("Ben", { price: 200, parents: [{ version: parent, bps: 1_000 }] });
-    expect(studio.code("Ada", { kind: "design.reprice", version: parent, price: amount(7) })).toBe("ok");
-    expect(studio.version(parent)).toMatchObject({ price: 7, priceSeq: 2 });
-    expect([studio.paid(child, parent), studio.paid(child, child)]).toEqual([50, 150]);
+  test("D-4 repricing recomputes the version's table and leaves derived versions unchanged", () => {
+    const fixture = new DesignFixture();
+    const parent = fixture.register("Ada", { price: 100, remixFloor: 50 });
+    const child = fixture.register("Ben", { price: 200, parents: [{ version: parent, bps: 1_000 }] });
+    expect(fixture.code("Ada", { kind: "design.reprice", version: parent, price: amount(7) })).toBe("ok");
+    expect(fixture.version(parent)).toMatchObject({ price: 7, priceSeq: 2 });
+    expect([fixture.payoutTo(child, parent), fixture.payoutTo(child, child)]).toEqual([50, 150]);
     const reprice = { kind: "design.reprice", version: child, price: amount(49) } as const;
-    expect(studio.code("Ben", reprice)).toBe("PARENT_TERMS_UNMET");
-    expect(studio.code("Ben", { ...reprice, price: amount(50) })).toBe("ok");
-    expect([studio.paid(child, parent), studio.paid(child, child)]).toEqual([50, 0]);
-    studio.expectSound();
+    expect(fixture.code("Ben", reprice)).toBe("PARENT_TERMS_UNMET");
+    expect(fixture.code("Ben", { ...reprice, price: amount(50) })).toBe("ok");
+    expect([fixture.payoutTo(child, parent), fixture.payoutTo(child, child)]).toEqual([50, 0]);
+    fixture.expectInvariants();
   });
 });
 
-describe("handing over", () => {
-  test("D-6 an author gives its share away, and can then leave", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben", { authors: { Ben: 7_000, Ada: 3_000 } });
-    expect(participantOf(studio.ledger, "Ada")).toMatchObject({ ties: 1 });
-    const assign = { kind: "design.assign", version, to: studio.ledger.id("Ben") } as const;
-    expect(studio.code("Cy", assign)).toBe("NOT_YOURS");
-    expect(studio.code("Ada", { ...assign, to: studio.ledger.id("Cy") })).toBe("ok");
-    expect(studio.code("Cy", assign)).toBe("ok");
-    expect(studio.version(version).authors).toEqual([{ payee: studio.ledger.id("Ben"), bps: 10_000 }]);
-    const ties = ["Ada", "Cy", "Ben"].map((name) => participantOf(studio.ledger, name)?.ties);
+describe("transfers and retirement", () => {
+  test("D-6 assigning a share moves it to the receiver and frees the former author", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben", { authors: { Ben: 7_000, Ada: 3_000 } });
+    expect(participantOf(fixture.ledger, "Ada")).toMatchObject({ dependents: 1 });
+    const assign = { kind: "design.assign", version, to: fixture.ledger.id("Ben") } as const;
+    expect(fixture.code("Cy", assign)).toBe("NOT_YOURS");
+    expect(fixture.code("Ada", { ...assign, to: fixture.ledger.id("Cy") })).toBe("ok");
+    expect(fixture.code("Cy", assign)).toBe("ok");
+    expect(fixture.version(version).authors).toEqual([{ payee: fixture.ledger.id("Ben"), bps: 10_000 }]);
+    const ties = ["Ada", "Cy", "Ben"].map((name) => participantOf(fixture.ledger, name)?.dependents);
     expect(ties).toEqual([0, 0, 1]);
-    studio.expectSound();
+    fixture.expectInvariants();
   });
 
-  test("D-7 a design changes hands as the receiver saw it, and its authors earn on", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben", { price: 5 });
-    const design = studio.designOf(version);
+  test("D-7 a design is transferred on the terms the receiver saw, and its authors keep their shares", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben", { price: 5 });
+    const design = fixture.designOf(version);
     const price = { currency: "EUR", amount: amount(400) };
-    const until = studio.after(DAY);
-    const to = studio.ledger.id("Cy");
-    expect(studio.code("Ben", { kind: "design.offer", design, to, price, until })).toBe("ok");
+    const until = fixture.after(DAY);
+    const to = fixture.ledger.id("Cy");
+    expect(fixture.code("Ben", { kind: "design.offer", design, to, price, until })).toBe("ok");
     for (const op of [
-      studio.revisionOf("Ben", design, { contentDigest: CONTENT }),
+      fixture.reviseOp("Ben", design, { contentDigest: CONTENT }),
       { kind: "design.reprice", version, price: amount(6) } as const,
       { kind: "design.retire", version } as const,
     ])
-      expect(studio.code("Ben", op)).toBe("WRONG_STATUS");
+      expect(fixture.code("Ben", op)).toBe("WRONG_STATUS");
     const accept = { kind: "design.accept", design, head: version, current: 1, price } as const;
-    expect(studio.code("Cy", { ...accept, current: 2 })).toBe("TERMS_CHANGED");
-    const receipt = studio.ledger.send("Cy", accept);
+    expect(fixture.code("Cy", { ...accept, current: 2 })).toBe("TERMS_CHANGED");
+    const receipt = fixture.ledger.send("Cy", accept);
     expect(eventsOf(receipt)).toEqual(["pay.transferred", "design.accepted"]);
-    expect([free(studio.ledger, "Cy"), free(studio.ledger, "Ben")]).toEqual([99_600, 400]);
-    expect(studio.code("Ben", { kind: "design.retire", version })).toBe("NOT_YOURS");
-    expect(studio.version(version).authors).toEqual([{ payee: studio.ledger.id("Ben"), bps: 10_000 }]);
-    const open = ["Ben", "Cy"].map((name) => participantOf(studio.ledger, name)?.openObjects);
+    expect([free(fixture.ledger, "Cy"), free(fixture.ledger, "Ben")]).toEqual([99_600, 400]);
+    expect(fixture.code("Ben", { kind: "design.retire", version })).toBe("NOT_YOURS");
+    expect(fixture.version(version).authors).toEqual([{ payee: fixture.ledger.id("Ben"), bps: 10_000 }]);
+    const open = ["Ben", "Cy"].map((name) => participantOf(fixture.ledger, name)?.openObjects);
     expect(open).toEqual([0, 1]);
-    studio.expectSound();
+    fixture.expectInvariants();
   });
 
-  test("D-7 an offer holds up to and with its last nanosecond", () => {
+  test("D-7 an offer can be accepted at its exact deadline and no later", () => {
     for (const [late, code] of [
       [0n, "ok"],
       [1n, "WRONG_STATUS"],
     ] as const) {
-      const studio = new Studio();
-      const version = studio.register("Ben");
-      const design = studio.designOf(version);
-      const until = studio.after(DAY);
-      const terms = { to: studio.ledger.id("Cy"), price: undefined, until };
-      expect(studio.code("Ben", { kind: "design.offer", design, ...terms })).toBe("ok");
+      const fixture = new DesignFixture();
+      const version = fixture.register("Ben");
+      const design = fixture.designOf(version);
+      const until = fixture.after(DAY);
+      const terms = { to: fixture.ledger.id("Cy"), price: undefined, until };
+      expect(fixture.code("Ben", { kind: "design.offer", design, ...terms })).toBe("ok");
       const accept = { kind: "design.accept", design, head: version, current: 1, price: undefined } as const;
-      expect(studio.codeAt(addNanos(until, Nanos.of(late)), "Cy", accept)).toBe(code);
-      studio.expectSound();
+      expect(fixture.codeAt(addNanos(until, Nanos.of(late)), "Cy", accept)).toBe(code);
+      fixture.expectInvariants();
     }
   });
 
-  test("D-2 D-5 who has retired all versions has nothing open; the next version opens the design again", () => {
-    const studio = new Studio();
-    const first = studio.register("Ben");
-    const design = studio.designOf(first);
-    const second = studio.revise("Ben", design);
-    expect(studio.design(design)).toMatchObject({ head: second, seq: 2, current: 2 });
-    const open = () => participantOf(studio.ledger, "Ben")?.openObjects;
+  test("D-2 D-5 a design counts as an open object only while it has an available version", () => {
+    const fixture = new DesignFixture();
+    const first = fixture.register("Ben");
+    const design = fixture.designOf(first);
+    const second = fixture.revise("Ben", design);
+    expect(fixture.design(design)).toMatchObject({ head: second, seq: 2, current: 2 });
+    const open = () => participantOf(fixture.ledger, "Ben")?.openObjects;
     for (const version of [first, second])
-      expect([open(), studio.code("Ben", { kind: "design.retire", version })]).toEqual([1, "ok"]);
+      expect([open(), fixture.code("Ben", { kind: "design.retire", version })]).toEqual([1, "ok"]);
     expect(open()).toBe(0);
-    studio.revise("Ben", design);
+    fixture.revise("Ben", design);
     expect(open()).toBe(1);
-    studio.expectSound();
+    fixture.expectInvariants();
   });
 
-  test("I-12 a victim that was made an author against its will hands the share on", () => {
-    const studio = new Studio();
-    const version = studio.register("Ben", { authors: { Max: 10_000 } });
-    expect(studio.code("Max", { kind: "participant.close" })).toBe("STILL_OPEN");
-    expect(studio.code("Max", { kind: "design.assign", version, to: studio.ledger.id("Fund") })).toBe("ok");
-    expect(studio.code("Max", { kind: "participant.close" })).toBe("ok");
-    plantParticipant(studio.ledger, "Ben", () => ({ status: "CLOSED" }));
-    const receipt = studio.ledger.send("Cy", studio.contestOf(version));
+  test("I-12 a participant named as author without consent can assign the share and close its account", () => {
+    const fixture = new DesignFixture();
+    const version = fixture.register("Ben", { authors: { Max: 10_000 } });
+    expect(fixture.code("Max", { kind: "participant.close" })).toBe("STILL_OPEN");
+    expect(fixture.code("Max", { kind: "design.assign", version, to: fixture.ledger.id("Fund") })).toBe("ok");
+    expect(fixture.code("Max", { kind: "participant.close" })).toBe("ok");
+    plantParticipant(fixture.ledger, "Ben", () => ({ status: "CLOSED" }));
+    const receipt = fixture.ledger.send("Cy", fixture.contestOp(version));
     expect(idIn(receipt, "design.contested", "vers", "version")).toEqual(version);
   });
 });

@@ -1,125 +1,125 @@
 import { bytesToHex, HOUR } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { KEYSPACE_NUMBERS } from "../../../src/store/keyspace.ts";
+import { KEYSPACES } from "../../../src/records/all.ts";
 import { amount } from "../../support/money.ts";
-import { plantSameLegalPerson } from "../certification/certified.ts";
-import { Market, type Offered } from "./market.ts";
+import { plantSameLegalEntity } from "../certification/world.ts";
+import { type BidOptions, RfqFixture } from "./rfq-fixture.ts";
 
 describe("sealed bids", () => {
-  test("R-3 a commitment counts up to and with the last nanosecond, a price only behind it", () => {
-    const market = new Market();
-    const rfq = market.publish();
-    const closesAt = market.rfq(rfq).until ?? 0n;
-    const mia = market.commit("Mia", rfq, { price: 5_000 });
-    expect(market.codeAt(closesAt - 1n, "Mia", market.revealOf("Mia", mia, { price: 5_000 }))).toBe(
+  test("R-3 commitments are accepted until the exact close, and reveals only after it", () => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.publish();
+    const closesAt = fixture.rfq(rfq).until ?? 0n;
+    const mia = fixture.commit("Mia", rfq, { price: 5_000 });
+    expect(fixture.codeAt(closesAt - 1n, "Mia", fixture.revealOp("Mia", mia, { price: 5_000 }))).toBe(
       "TOO_EARLY",
     );
-    expect(market.codeAt(closesAt, "Max", market.commitOf("Max", rfq, { price: 4_000 }))).toBe("ok");
-    expect(market.codeAt(closesAt + 1n, "Moe", market.commitOf("Moe", rfq, { price: 500 }))).toBe(
+    expect(fixture.codeAt(closesAt, "Max", fixture.commitOp("Max", rfq, { price: 4_000 }))).toBe("ok");
+    expect(fixture.codeAt(closesAt + 1n, "Moe", fixture.commitOp("Moe", rfq, { price: 500 }))).toBe(
       "WRONG_STATUS",
     );
-    expect(market.codeAt(closesAt + 1n, "Mia", market.revealOf("Mia", mia, { price: 5_000 }))).toBe("ok");
-    market.expectSound();
+    expect(fixture.codeAt(closesAt + 1n, "Mia", fixture.revealOp("Mia", mia, { price: 5_000 }))).toBe("ok");
+    fixture.expectInvariants();
   });
 
-  test("R-3 a price counts up to and with the last nanosecond of the reveal", () => {
-    const market = new Market();
-    const [first, second] = [market.publish({ qty: 1 }), market.publish({ qty: 1 })];
-    const bids = [first, second].map((rfq) => market.commit("Mia", rfq, { price: 5_000 }));
-    const [inTime, late] = bids.map((bid) => market.revealOf("Mia", bid, { price: 5_000 }));
-    const ends = [first, second].map((rfq) => (market.rfq(rfq).until ?? 0n) + HOUR);
-    expect(market.codeAt(ends[0] ?? 0n, "Mia", ...(inTime ? [inTime] : []))).toBe("ok");
-    expect(market.codeAt((ends[1] ?? 0n) + 1n, "Mia", ...(late ? [late] : []))).toBe("WRONG_STATUS");
-    expect(market.rfq(first).status).toBe("AWARDED");
-    expect(market.rfq(second).status).toBe("FAILED");
-    market.expectSound();
+  test("R-3 a reveal is accepted at exactly revealsBy and no later", () => {
+    const fixture = new RfqFixture();
+    const [first, second] = [fixture.publish({ qty: 1 }), fixture.publish({ qty: 1 })];
+    const bids = [first, second].map((rfq) => fixture.commit("Mia", rfq, { price: 5_000 }));
+    const [inTime, late] = bids.map((bid) => fixture.revealOp("Mia", bid, { price: 5_000 }));
+    const ends = [first, second].map((rfq) => (fixture.rfq(rfq).until ?? 0n) + HOUR);
+    expect(fixture.codeAt(ends[0] ?? 0n, "Mia", ...(inTime ? [inTime] : []))).toBe("ok");
+    expect(fixture.codeAt((ends[1] ?? 0n) + 1n, "Mia", ...(late ? [late] : []))).toBe("WRONG_STATUS");
+    expect(fixture.rfq(first).status).toBe("AWARDED");
+    expect(fixture.rfq(second).status).toBe("FAILED");
+    fixture.expectInvariants();
   });
 
-  test("R-3 only what was committed opens it, and a copied digest opens for nobody", () => {
-    const market = new Market();
-    const rfq = market.publish();
-    const mia = market.commit("Mia", rfq, { price: 5_000 });
+  test("R-3 a reveal must match the commitment, and a copied commitment cannot be revealed", () => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.publish();
+    const mia = fixture.commit("Mia", rfq, { price: 5_000 });
     const copied = {
-      ...market.commitOf("Max", rfq, { price: 1 }),
-      commitment: market.commitmentOf("Mia", rfq, { price: 5_000 }),
+      ...fixture.commitOp("Max", rfq, { price: 1 }),
+      commitment: fixture.commitmentOf("Mia", rfq, { price: 5_000 }),
     };
-    expect(market.code("Max", copied)).toBe("ok");
-    market.pass(rfq);
-    expect(market.code("Mia", market.revealOf("Mia", mia, { price: 4_000 }))).toBe("REVEAL_DIFFERS");
-    expect(market.code("Mia", market.revealOf("Mia", mia, { price: 5_000, salt: "other" }))).toBe(
-      "REVEAL_DIFFERS",
+    expect(fixture.code("Max", copied)).toBe("ok");
+    fixture.passDeadline(rfq);
+    expect(fixture.code("Mia", fixture.revealOp("Mia", mia, { price: 4_000 }))).toBe("REVEAL_MISMATCH");
+    expect(fixture.code("Mia", fixture.revealOp("Mia", mia, { price: 5_000, salt: "other" }))).toBe(
+      "REVEAL_MISMATCH",
     );
-    expect(market.code("Max", market.revealOf("Mia", mia, { price: 5_000 }))).toBe("NOT_YOURS");
-    const max = market.rfq(rfq).bids[1] ?? mia;
-    expect(market.code("Max", market.revealOf("Mia", max, { price: 5_000 }))).toBe("REVEAL_DIFFERS");
-    expect(market.code("Mia", market.revealOf("Mia", mia, { price: 5_000 }))).toBe("ok");
-    market.pass(rfq);
-    expect(market.bidRecord(max).status).toBe("FORFEITED");
-    market.expectSound();
+    expect(fixture.code("Max", fixture.revealOp("Mia", mia, { price: 5_000 }))).toBe("NOT_YOURS");
+    const max = fixture.rfq(rfq).bids[1] ?? mia;
+    expect(fixture.code("Max", fixture.revealOp("Mia", max, { price: 5_000 }))).toBe("REVEAL_MISMATCH");
+    expect(fixture.code("Mia", fixture.revealOp("Mia", mia, { price: 5_000 }))).toBe("ok");
+    fixture.passDeadline(rfq);
+    expect(fixture.bidRecord(max).status).toBe("FORFEITED");
+    fixture.expectInvariants();
   });
 
   test.each([
-    { price: 6_001, why: "a price above what the buyer pays" },
-    { price: 435, why: "a price that doesn't cover what a unit owes" },
-    { price: 5_000, days: 90n, why: "a date after the one asked for" },
-  ])("R-3 $why is forfeited with its reveal", ({ price, days }) => {
-    const market = new Market();
-    const rfq = market.publish();
-    const dueAt = days === undefined ? market.delivery : market.after(days * 24n * HOUR);
+    { price: 6_001, reason: "a price above the maximum" },
+    { price: 435, reason: "a price below royalties and fees" },
+    { price: 5_000, days: 90n, reason: "a delivery date after dueAt" },
+  ])("R-3 revealing $reason forfeits the deposit", ({ price, days }) => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.publish();
+    const dueAt = days === undefined ? fixture.delivery : fixture.after(days * 24n * HOUR);
     const hidden = { price, dueAt };
-    const [mia, max] = [market.commit("Mia", rfq, hidden), market.commit("Max", rfq, { price: 6_000 })];
-    market.pass(rfq);
-    market.reveal("Mia", mia, hidden);
-    expect(market.free("Fund", "Mia")).toEqual([1_000, 1_000]);
-    market.reveal("Max", max, { price: 6_000 });
-    expect(market.bidRecord(max).status).toBe("AWARDED");
-    market.expectSound();
+    const [mia, max] = [fixture.commit("Mia", rfq, hidden), fixture.commit("Max", rfq, { price: 6_000 })];
+    fixture.passDeadline(rfq);
+    fixture.reveal("Mia", mia, hidden);
+    expect(fixture.free("Fund", "Mia")).toEqual([1_000, 1_000]);
+    fixture.reveal("Max", max, { price: 6_000 });
+    expect(fixture.bidRecord(max).status).toBe("AWARDED");
+    fixture.expectInvariants();
   });
 
-  test("R-3 a kit's author can't spoil a sealed bid by asking more for the kit", () => {
-    const market = new Market();
-    const rfq = market.publish();
-    const mia = market.commit("Mia", rfq, { price: 450 });
-    market.plantKit({ fee: amount(5_000), feeSeq: 2 });
-    market.pass(rfq);
-    market.reveal("Mia", mia, { price: 450 });
-    expect(market.bidRecord(mia).status).toBe("AWARDED");
+  test("R-3 raising the kit fee does not invalidate a sealed bid", () => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.publish();
+    const mia = fixture.commit("Mia", rfq, { price: 450 });
+    fixture.plantKit({ fee: amount(5_000), feeSeq: 2 });
+    fixture.passDeadline(rfq);
+    fixture.reveal("Mia", mia, { price: 450 });
+    expect(fixture.bidRecord(mia).status).toBe("AWARDED");
   });
 
-  test("R-3 one for each group, and no second one", () => {
-    const market = new Market();
-    const rfq = market.publish();
-    market.commit("Mia", rfq, { price: 5_000 });
-    expect(market.code("Mia", market.commitOf("Mia", rfq, { price: 4_000 }))).toBe("DUPLICATE");
-    plantSameLegalPerson(market.ledger, "Max", "Mia");
-    expect(market.code("Max", market.commitOf("Max", rfq, { price: 4_000 }))).toBe("NOT_INDEPENDENT");
-    expect(market.code("Moe", market.bidOf(rfq, { price: 4_000 }))).toBe("BIDDING_DIFFERS");
-    expect(market.code("Moe", market.commitOf("Moe", market.auction({ qty: 1 }), { price: 1 }))).toBe(
-      "BIDDING_DIFFERS",
+  test("R-3 a bidder and its affiliates can commit only once, and only to a sealed RFQ", () => {
+    const fixture = new RfqFixture();
+    const rfq = fixture.publish();
+    fixture.commit("Mia", rfq, { price: 5_000 });
+    expect(fixture.code("Mia", fixture.commitOp("Mia", rfq, { price: 4_000 }))).toBe("DUPLICATE");
+    plantSameLegalEntity(fixture.ledger, "Max", "Mia");
+    expect(fixture.code("Max", fixture.commitOp("Max", rfq, { price: 4_000 }))).toBe("NOT_INDEPENDENT");
+    expect(fixture.code("Moe", fixture.bidOp(rfq, { price: 4_000 }))).toBe("BIDDING_MISMATCH");
+    expect(fixture.code("Moe", fixture.commitOp("Moe", fixture.auction({ qty: 1 }), { price: 1 }))).toBe(
+      "BIDDING_MISMATCH",
     );
   });
 });
 
-/** All that anybody can read before the first reveal, with the digest itself taken out. */
-function publicOf(offered: Offered): readonly string[] {
-  const market = new Market();
-  const rfq = market.publish();
-  market.commit("Max", rfq, { price: 5_150 });
-  market.commit("Mia", rfq, offered);
-  market.pass(rfq);
-  const { store, blocks } = market.ledger;
-  // A block's leaf has the root over its receipts, and so over the digest.
-  const spaces = Object.entries(KEYSPACE_NUMBERS).filter(([name]) => name !== "blocks");
-  const leaves = spaces.flatMap(([, number]) =>
+/** All state and receipts before the first reveal, with the commitment masked. */
+function publicData(offered: BidOptions): readonly string[] {
+  const fixture = new RfqFixture();
+  const rfq = fixture.publish();
+  fixture.commit("Max", rfq, { price: 5_150 });
+  fixture.commit("Mia", rfq, offered);
+  fixture.passDeadline(rfq);
+  const { store, blocks } = fixture.ledger;
+  // Block records contain the receipts root, which depends on the commitment.
+  const spaces = KEYSPACES.filter(({ name }) => name !== "blocks");
+  const entries = spaces.flatMap(({ number }) =>
     [...store.entries(number)].flatMap(({ key, value }) => [key, value]),
   );
   const receipts = blocks.flatMap((it) => it.encodedReceipts);
-  const digest = bytesToHex(market.commitmentOf("Mia", rfq, offered));
-  const texts = [...leaves, ...receipts].map(bytesToHex);
+  const digest = bytesToHex(fixture.commitmentOf("Mia", rfq, offered));
+  const texts = [...entries, ...receipts].map(bytesToHex);
   expect(texts.filter((it) => it.includes(digest))).toHaveLength(2);
   return texts.map((it) => it.replaceAll(digest, "(commitment)"));
 }
 
-test("R-3 two stories that differ in a hidden price and salt differ in nothing that anybody can read", () => {
-  expect(publicOf({ price: 4_999, salt: "one" })).toEqual(publicOf({ price: 4_321, salt: "another" }));
+test("R-3 runs that differ only in the hidden price and salt have identical public data", () => {
+  expect(publicData({ price: 4_999, salt: "one" })).toEqual(publicData({ price: 4_321, salt: "another" }));
 });

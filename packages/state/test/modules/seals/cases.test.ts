@@ -1,257 +1,259 @@
 import { DAY, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { attestations, sealSlots } from "../../../src/modules/seals/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { attestations, sealSlots } from "../../../src/records/seals.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { plantSameLegalPerson } from "../certification/certified.ts";
+import { plantSameLegalEntity } from "../certification/world.ts";
 import { TestChip } from "./chips.ts";
-import { accuseOf, clearOf, reportOf, Workbench } from "./workbench.ts";
+import { clearOp, reportCloneOp, reportOp, SealFixture } from "./seal-fixture.ts";
 
-describe("a seal in doubt", () => {
-  test("SE-6 on its way to the buyer it holds the money, and takes the unit from nobody", () => {
-    const bench = new Workbench();
-    const { order, unit, seal } = bench.sentOrder();
-    expect(bench.code("Max", reportOf(seal))).toBe("NOT_YOURS");
-    bench.must("Cy", reportOf(seal));
-    expect(bench.seal(seal).status).toBe("SUSPECT");
-    expect(bench.order(order).status).toBe("DISPUTED");
-    expect(bench.unit(unit).owner).toEqual(bench.ledger.id("Mia"));
-    expect(bench.held("Cy")).toEqual([6_599]);
-    bench.expectSound();
+describe("suspect seals", () => {
+  test("SE-6 a report during delivery disputes the order and does not change the unit's owner", () => {
+    const fixture = new SealFixture();
+    const { order, unit, seal } = fixture.shippedSealedOrder();
+    expect(fixture.code("Max", reportOp(seal))).toBe("NOT_YOURS");
+    fixture.mustSend("Cy", reportOp(seal));
+    expect(fixture.seal(seal).status).toBe("SUSPECT");
+    expect(fixture.order(order).status).toBe("DISPUTED");
+    expect(fixture.unit(unit).owner).toEqual(fixture.ledger.id("Mia"));
+    expect(fixture.held("Cy")).toEqual([6_599]);
+    fixture.expectInvariants();
   });
 
-  test("SE-6 nobody looks at it in time: it is good again, and the owner has the bond", () => {
-    const bench = new Workbench();
-    const { seal } = bench.sentOrder();
-    const before = bench.free("Mia")[0] ?? 0;
-    bench.must("Cy", reportOf(seal));
-    bench.ledger.wait(14n * DAY);
-    expect(bench.seal(seal).status).toBe("ACTIVE");
-    expect(bench.free("Mia")).toEqual([before + 1_000]);
-    bench.expectSound();
+  test("SE-6 an undecided case reactivates the seal and pays the bond to the owner", () => {
+    const fixture = new SealFixture();
+    const { seal } = fixture.shippedSealedOrder();
+    const before = fixture.free("Mia")[0] ?? 0;
+    fixture.mustSend("Cy", reportOp(seal));
+    fixture.ledger.wait(14n * DAY);
+    expect(fixture.seal(seal).status).toBe("ACTIVE");
+    expect(fixture.free("Mia")).toEqual([before + 1_000]);
+    fixture.expectInvariants();
   });
 
-  test("SE-6 an arbiter says that it is good, or that it isn't", () => {
-    const bench = new Workbench();
-    const { seal, unit } = bench.sentOrder();
-    const before = bench.free("Mia", "Cy");
-    bench.must("Cy", reportOf(seal));
-    expect(bench.code("Max", clearOf(seal, true))).toBe("ROLE_MISSING");
-    bench.must("Arb", clearOf(seal, true));
-    expect(bench.seal(seal).status).toBe("ACTIVE");
-    expect(bench.free("Mia", "Cy")).toEqual([(before[0] ?? 0) + 1_000, (before[1] ?? 0) - 1_000]);
-    const mias = bench.free("Mia");
-    bench.must("Mia", reportOf(seal));
-    bench.must("Arb", clearOf(seal, false));
-    expect(bench.seal(seal).status).toBe("RETIRED");
-    expect(bench.ledger.view.get(sealSlots, unit)).toBeUndefined();
-    expect(bench.free("Mia")).toEqual(mias);
-    bench.expectSound();
+  test("SE-6 an arbiter reactivates a genuine seal and retires a counterfeit one", () => {
+    const fixture = new SealFixture();
+    const { seal, unit } = fixture.shippedSealedOrder();
+    const before = fixture.free("Mia", "Cy");
+    fixture.mustSend("Cy", reportOp(seal));
+    expect(fixture.code("Max", clearOp(seal, true))).toBe("ROLE_MISSING");
+    fixture.mustSend("Arb", clearOp(seal, true));
+    expect(fixture.seal(seal).status).toBe("ACTIVE");
+    expect(fixture.free("Mia", "Cy")).toEqual([(before[0] ?? 0) + 1_000, (before[1] ?? 0) - 1_000]);
+    const makerBalance = fixture.free("Mia");
+    fixture.mustSend("Mia", reportOp(seal));
+    fixture.mustSend("Arb", clearOp(seal, false));
+    expect(fixture.seal(seal).status).toBe("RETIRED");
+    expect(fixture.ledger.view.get(sealSlots, unit)).toBeUndefined();
+    expect(fixture.free("Mia")).toEqual(makerBalance);
+    fixture.expectInvariants();
   });
 
-  test("SE-6 who reports what is its own, to hold up a buyer, pays the fund", () => {
-    const bench = new Workbench();
-    const { seal } = bench.sentOrder();
-    const before = bench.free("Mia")[0] ?? 0;
-    bench.must("Mia", reportOf(seal));
-    bench.ledger.wait(14n * DAY);
-    expect(bench.free("Mia", "Fund")).toEqual([before - 1_000, 1_000]);
-    bench.expectSound();
+  test("SE-6 an owner that falsely reports its own seal forfeits the bond to the fund", () => {
+    const fixture = new SealFixture();
+    const { seal } = fixture.shippedSealedOrder();
+    const before = fixture.free("Mia")[0] ?? 0;
+    fixture.mustSend("Mia", reportOp(seal));
+    fixture.ledger.wait(14n * DAY);
+    expect(fixture.free("Mia", "Fund")).toEqual([before - 1_000, 1_000]);
+    fixture.expectInvariants();
   });
 
-  test("SE-6 an arbiter judges nothing of its own", () => {
-    const bench = new Workbench();
-    const { seal } = bench.sentOrder();
-    bench.must("Cy", reportOf(seal));
-    plantSameLegalPerson(bench.ledger, "Arb", "Cy");
-    expect(bench.code("Arb", clearOf(seal, false))).toBe("NOT_INDEPENDENT");
+  test("SE-6 an arbiter affiliated with the reporter cannot decide the case", () => {
+    const fixture = new SealFixture();
+    const { seal } = fixture.shippedSealedOrder();
+    fixture.mustSend("Cy", reportOp(seal));
+    plantSameLegalEntity(fixture.ledger, "Arb", "Cy");
+    expect(fixture.code("Arb", clearOp(seal, false))).toBe("NOT_INDEPENDENT");
   });
 
-  test("SE-6 one number on two things proves two chips, whoever brings it; what was paid for the word comes back", () => {
-    const bench = new Workbench();
-    const { order, seal, chip } = bench.sentOrder();
-    const before = bench.free("Cy");
-    bench.must("Cy", reportOf(seal));
-    const accusation = accuseOf(bench, seal, chip);
-    const same = { ...accusation, second: accusation.first };
-    expect(bench.code("Max", same)).toBe("EVIDENCE_INVALID");
-    bench.must("Max", accusation);
-    expect(bench.free("Cy")).toEqual(before);
-    expect(bench.code("Max", accusation)).toBe("WRONG_STATUS");
-    bench.ledger.wait(15n * DAY);
-    expect(bench.seal(seal).status).toBe("SUSPECT");
-    expect(bench.order(order).status).toBe("DISPUTED");
-    bench.must("Arb", clearOf(seal, false));
-    bench.expectSound();
+  test("SE-6 two messages with one counter prove a clone, and an open report's bond is returned", () => {
+    const fixture = new SealFixture();
+    const { order, seal, chip } = fixture.shippedSealedOrder();
+    const before = fixture.free("Cy");
+    fixture.mustSend("Cy", reportOp(seal));
+    const cloneReport = reportCloneOp(fixture, seal, chip);
+    const same = { ...cloneReport, second: cloneReport.first };
+    expect(fixture.code("Max", same)).toBe("EVIDENCE_INVALID");
+    fixture.mustSend("Max", cloneReport);
+    expect(fixture.free("Cy")).toEqual(before);
+    expect(fixture.code("Max", cloneReport)).toBe("WRONG_STATUS");
+    fixture.ledger.wait(15n * DAY);
+    expect(fixture.seal(seal).status).toBe("SUSPECT");
+    expect(fixture.order(order).status).toBe("DISPUTED");
+    fixture.mustSend("Arb", clearOp(seal, false));
+    fixture.expectInvariants();
   });
 });
 
-describe("an order whose seals are in doubt", () => {
+describe("orders with suspect seals", () => {
   const lateBps = { lateBpsPerDay: 100, lateCapBps: 1_000 } as const;
 
-  test("A-5 hears of the delivery all the same: who was in time isn't late, and who brought the units is paid", () => {
-    const bench = new Workbench();
-    const moe = bench.ledger.id("Moe");
+  test("A-5 a disputed order still records tender and delivery, and pays the carrier", () => {
+    const fixture = new SealFixture();
+    const moe = fixture.ledger.id("Moe");
     const lines = [{ payee: moe, amount: amount(30), when: "delivered" as const }];
     for (const isRefused of [false, true]) {
-      const { order, unit, seal } = bench.sentOrder(new TestChip(`${isRefused}`), {
+      const { order, unit, seal } = fixture.shippedSealedOrder(new TestChip(`${isRefused}`), {
         carrier: moe,
         lines,
         ...lateBps,
       });
-      bench.must("Moe", { kind: "workshop.take", order, unit });
-      const before = bench.free("Moe")[0] ?? 0;
-      bench.must("Cy", reportOf(seal));
-      const to = bench.ledger.id("Cy");
-      bench.must("Moe", { kind: "workshop.tender", order, to });
-      const { tendered } = bench.order(order);
-      expect(tendered).toEqual([{ unit, at: bench.ledger.now }]);
-      bench.expectSound();
-      // The buyer may take it, or leave it to the carrier to say that it is there.
-      if (isRefused) bench.must("Moe", { kind: "order.deliver", order });
-      else bench.must("Cy", { kind: "workshop.take", order, unit });
-      expect(bench.order(order)).toMatchObject({ status: "DISPUTED", tendered });
-      expect(bench.free("Moe")).toEqual([before + 30]);
-      expect(bench.code("Moe", { kind: "order.deliver", order })).toBe("WRONG_STATUS");
-      bench.expectSound();
+      fixture.mustSend("Moe", { kind: "stub.take", order, unit });
+      const before = fixture.free("Moe")[0] ?? 0;
+      fixture.mustSend("Cy", reportOp(seal));
+      const to = fixture.ledger.id("Cy");
+      fixture.mustSend("Moe", { kind: "stub.tender", order, to });
+      const { tendered } = fixture.order(order);
+      expect(tendered).toEqual([{ unit, at: fixture.ledger.now }]);
+      fixture.expectInvariants();
+      // Either the buyer accepts the unit or the carrier reports the delivery.
+      if (isRefused) fixture.mustSend("Moe", { kind: "order.deliver", order });
+      else fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+      expect(fixture.order(order)).toMatchObject({ status: "DISPUTED", tendered });
+      expect(fixture.free("Moe")).toEqual([before + 30]);
+      expect(fixture.code("Moe", { kind: "order.deliver", order })).toBe("WRONG_STATUS");
+      fixture.expectInvariants();
     }
   });
 
-  test("SE-6 the same two answers hold it up once, whatever an arbiter has made of them", () => {
-    const bench = new Workbench();
-    const { seal, chip } = bench.sealedOrder();
-    const accusation = accuseOf(bench, seal, chip);
-    bench.must("Max", accusation);
-    bench.must("Arb", clearOf(seal, true));
-    expect(bench.code("Max", accusation)).toBe("DUPLICATE");
-    expect(bench.seal(seal).status).toBe("ACTIVE");
-    expect(bench.code("Max", accuseOf(bench, seal, chip))).toBe("ok");
-    bench.expectSound();
+  test("SE-6 the same clone evidence cannot be submitted again after the seal is cleared", () => {
+    const fixture = new SealFixture();
+    const { seal, chip } = fixture.sealedOrder();
+    const cloneReport = reportCloneOp(fixture, seal, chip);
+    fixture.mustSend("Max", cloneReport);
+    fixture.mustSend("Arb", clearOp(seal, true));
+    expect(fixture.code("Max", cloneReport)).toBe("DUPLICATE");
+    expect(fixture.seal(seal).status).toBe("ACTIVE");
+    expect(fixture.code("Max", reportCloneOp(fixture, seal, chip))).toBe("ok");
+    fixture.expectInvariants();
   });
 
-  test("A-10 an issuer that calls its seals back takes no maker's bond", () => {
-    const bench = new Workbench();
-    const { order, seal } = bench.sealedOrder(undefined, lateBps);
-    expect(bench.code("SealIss", { kind: "seal.retire", seal })).toBe("UNIT_ON_ITS_WAY");
-    bench.must("SealIss", { kind: "seal.suspend", seal });
-    expect(bench.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
-    bench.ledger.wait(must(bench.order(order).until, "an end") - bench.ledger.now + 1n);
-    expect(bench.order(order).status).toBe("DISPUTED");
-    // Whatever an arbiter makes of it, whoever was kept from shipping isn't late.
+  test("A-10 an issuer's recall does not cost the maker its bond", () => {
+    const fixture = new SealFixture();
+    const { order, seal } = fixture.sealedOrder(undefined, lateBps);
+    expect(fixture.code("SealIss", { kind: "seal.retire", seal })).toBe("UNIT_IN_DELIVERY");
+    fixture.mustSend("SealIss", { kind: "seal.suspend", seal });
+    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    fixture.ledger.wait(must(fixture.order(order).until, "a deadline") - fixture.ledger.now + 1n);
+    expect(fixture.order(order).status).toBe("DISPUTED");
+    // Whatever the ruling, a maker that was blocked from shipping pays no late penalty.
     const ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
-    bench.must("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
-    bench.ledger.wait(4n * DAY);
-    const events = bench.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
+    fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+    fixture.ledger.wait(4n * DAY);
+    const events = fixture.ledger.blocks.flatMap(({ receipts }) => receipts).flatMap((it) => it.events);
     expect(events.find((it) => it.kind === "order.settled")).toMatchObject({ penalty: 0 });
-    bench.expectSound();
+    fixture.expectInvariants();
   });
 
-  test("A-6 what the buyer proved of a unit that it gave back counts no more", () => {
-    const bench = new Workbench();
-    const { order, unit, chip, seal } = bench.sentOrder(undefined, { releaseInspection: true });
-    const take = { kind: "workshop.take", order, unit } as const;
-    bench.must("Cy", take);
-    bench.must("Cy", reportOf(seal));
-    bench.must("Arb", clearOf(seal, true));
-    expect(bench.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
-    expect(bench.seal(seal).receivedFor).toEqual(order);
-    bench.must("Mia", take);
-    expect(bench.seal(seal).receivedFor).toBeUndefined();
-    bench.expectSound();
+  test("A-6 the buyer's receipt proof is cleared when the unit returns to the maker", () => {
+    const fixture = new SealFixture();
+    const { order, unit, chip, seal } = fixture.shippedSealedOrder(undefined, { releaseInspection: true });
+    const take = { kind: "stub.take", order, unit } as const;
+    fixture.mustSend("Cy", take);
+    fixture.mustSend("Cy", reportOp(seal));
+    fixture.mustSend("Arb", clearOp(seal, true));
+    expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+    expect(fixture.seal(seal).receivedFor).toEqual(order);
+    fixture.mustSend("Mia", take);
+    expect(fixture.seal(seal).receivedFor).toBeUndefined();
+    fixture.expectInvariants();
   });
 });
 
-describe("keeping a seal", () => {
-  test("SE-7 owner and issuer may stop and replace it, until the unit is on its way", () => {
-    const bench = new Workbench();
-    const { order, unit, seal } = bench.sealedOrder();
-    bench.must("SealIss", { kind: "seal.suspend", seal });
-    expect(bench.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
-    expect(bench.code("Mia", { kind: "seal.resume", seal })).toBe("NOT_YOURS");
-    bench.must("SealIss", { kind: "seal.resume", seal });
+describe("seal maintenance", () => {
+  test("SE-7 the owner and issuer can suspend or replace a seal until the unit ships", () => {
+    const fixture = new SealFixture();
+    const { order, unit, seal } = fixture.sealedOrder();
+    fixture.mustSend("SealIss", { kind: "seal.suspend", seal });
+    expect(fixture.code("Mia", { kind: "order.ship", order })).toBe("RELEASE_UNMET");
+    expect(fixture.code("Mia", { kind: "seal.resume", seal })).toBe("NOT_YOURS");
+    fixture.mustSend("SealIss", { kind: "seal.resume", seal });
     const chip = new TestChip("new");
-    const next = bench.provision(chip);
-    expect(bench.code("Mia", bench.bindOf(chip, next, unit))).toBe("SLOT_TAKEN");
-    bench.must("Mia", { kind: "seal.retire", seal }, bench.bindOf(chip, next, unit));
-    expect(bench.prove(chip, next, { by: "Ivo", purpose: { kind: "activate" } })).toBe("ok");
-    bench.must("Mia", { kind: "order.ship", order });
+    const next = fixture.provision(chip);
+    expect(fixture.code("Mia", fixture.bindOp(chip, next, unit))).toBe("SLOT_TAKEN");
+    fixture.mustSend("Mia", { kind: "seal.retire", seal }, fixture.bindOp(chip, next, unit));
+    expect(fixture.prove(chip, next, { by: "Ivo", purpose: { kind: "activate" } })).toBe("ok");
+    fixture.mustSend("Mia", { kind: "order.ship", order });
     for (const kind of ["seal.suspend", "seal.retire"] as const)
-      expect(bench.code("Mia", { kind, seal: next })).toBe("UNIT_ON_ITS_WAY");
-    bench.expectSound();
+      expect(fixture.code("Mia", { kind, seal: next })).toBe("UNIT_IN_DELIVERY");
+    fixture.expectInvariants();
   });
 
-  test("SE-7 with its unit a seal is retired, and a case about it gives the bond back", () => {
+  test("SE-7 retiring or scrapping a unit retires its seal and returns an open case's bond", () => {
     for (const kind of ["unit.retire", "unit.scrap"] as const) {
-      const bench = new Workbench();
-      const { order, unit, chip, seal } = bench.sentOrder();
-      bench.must("Cy", { kind: "workshop.take", order, unit });
-      expect(bench.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
-      const before = bench.free("Cy");
-      bench.must("Cy", reportOf(seal));
-      bench.must("Cy", { kind, unit, how: "recycled" });
-      expect(bench.seal(seal).status).toBe("RETIRED");
-      bench.ledger.wait(15n * DAY);
-      expect(bench.free("Cy")).toEqual(before);
-      bench.expectSound();
+      const fixture = new SealFixture();
+      const { order, unit, chip, seal } = fixture.shippedSealedOrder();
+      fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+      expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+      const before = fixture.free("Cy");
+      fixture.mustSend("Cy", reportOp(seal));
+      fixture.mustSend("Cy", { kind, unit, how: "recycled" });
+      expect(fixture.seal(seal).status).toBe("RETIRED");
+      fixture.ledger.wait(15n * DAY);
+      expect(fixture.free("Cy")).toEqual(before);
+      fixture.expectInvariants();
     }
   });
 
-  test("SE-3 once a unit has left its maker, a new seal counts by a certifier's word only", () => {
-    const bench = new Workbench();
-    const { order, unit, chip, seal } = bench.sentOrder();
-    bench.must("Cy", { kind: "workshop.take", order, unit });
-    expect(bench.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
+  test("SE-3 a seal bound by a later owner must be activated by a certifier", () => {
+    const fixture = new SealFixture();
+    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
+    fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+    expect(fixture.prove(chip, seal, { purpose: { kind: "receive", order } })).toBe("ok");
     const another = new TestChip("new");
-    const next = bench.provision(another);
-    bench.must("Cy", { kind: "seal.retire", seal }, bench.bindOf(another, next, unit));
+    const next = fixture.provision(another);
+    fixture.mustSend("Cy", { kind: "seal.retire", seal }, fixture.bindOp(another, next, unit));
     const purpose = { kind: "activate" } as const;
-    expect(bench.prove(another, next, { by: "Max", purpose })).toBe("ROLE_MISSING");
-    expect(bench.prove(another, next, { by: "Cert", purpose })).toBe("ok");
-    bench.expectSound();
+    expect(fixture.prove(another, next, { by: "Max", purpose })).toBe("ROLE_MISSING");
+    expect(fixture.prove(another, next, { by: "Cert", purpose })).toBe("ok");
+    fixture.expectInvariants();
   });
 });
 
-test("SE-1 who may bind a chip without a key is said beforehand, and none of its verifiers is his", () => {
-  const bench = new Workbench();
-  const unit = must(bench.order(bench.ready({ qty: 1 })).units[0], "a unit");
-  const provision = bench.attestedOf(["Aud"], 1);
-  const seal = bench.sealIn(
-    bench.must("SealIss", {
+test("SE-1 an attested chip can be bound only by its binder, who must be independent of its verifiers", () => {
+  const fixture = new SealFixture();
+  const unit = must(fixture.order(fixture.ready({ qty: 1 })).units[0], "a unit");
+  const provision = fixture.provisionAttestedOp(["Aud"], 1);
+  const seal = fixture.sealIn(
+    fixture.mustSend("SealIss", {
       ...provision,
       uid: digestOf("another").slice(0, 7),
       chip: {
         kind: "attested",
-        verifiers: [bench.ledger.id("Aud")],
+        verifiers: [fixture.ledger.id("Aud")],
         threshold: 1,
-        binder: bench.ledger.id("Cy"),
+        binder: fixture.ledger.id("Cy"),
       },
     }),
   );
-  const bind = { kind: "seal.bind", seal, unit, slot: "lid", answer: undefined } as const;
-  expect(bench.code("Mia", bind)).toBe("NOT_YOURS");
-  plantSameLegalPerson(bench.ledger, "Aud", "Mia");
-  expect(bench.code("SealIss", provision)).toBe("NOT_INDEPENDENT");
+  const bind = { kind: "seal.bind", seal, unit, slot: "lid", response: undefined } as const;
+  expect(fixture.code("Mia", bind)).toBe("NOT_YOURS");
+  plantSameLegalEntity(fixture.ledger, "Aud", "Mia");
+  expect(fixture.code("SealIss", provision)).toBe("NOT_INDEPENDENT");
 });
 
-test("SE-5 of a chip that shares its secret, enough verifiers must have seen the same", () => {
-  const bench = new Workbench();
-  const order = bench.ready({ qty: 1 });
-  const unit = must(bench.order(order).units[0], "a unit");
-  const seal = bench.sealIn(bench.must("SealIss", bench.attestedOf(["Aud", "Sue", "Otto"], 2)));
-  bench.must("Mia", { kind: "seal.bind", seal, unit, slot: "lid", answer: undefined });
-  const seen = bench.seenOf(seal, "Ivo", { kind: "activate" });
-  expect(bench.code("Max", seen)).toBe("NOT_YOURS");
-  expect(bench.code("Aud", seen)).toBe("ok");
-  expect(bench.code("Aud", seen)).toBe("DUPLICATE");
-  expect(bench.code("Sue", { ...seen, counter: 8 })).toBe("ok");
-  expect(bench.seal(seal).status).toBe("BOUND");
-  bench.expectSound();
-  expect(bench.code("Otto", seen)).toBe("ok");
-  expect(bench.seal(seal)).toMatchObject({ status: "ACTIVE", counter: 7 });
-  // What only one has seen is forgotten.
-  bench.ledger.wait(DAY);
-  bench.expectSound();
-  expect([...readAll(bench.ledger.store, attestations)]).toEqual([]);
-  expect(bench.code("Aud", seen)).toBe("CHALLENGE_EXPIRED");
+test("SE-5 an attested chip's proof needs a threshold of matching attestations", () => {
+  const fixture = new SealFixture();
+  const order = fixture.ready({ qty: 1 });
+  const unit = must(fixture.order(order).units[0], "a unit");
+  const seal = fixture.sealIn(
+    fixture.mustSend("SealIss", fixture.provisionAttestedOp(["Aud", "Sue", "Otto"], 2)),
+  );
+  fixture.mustSend("Mia", { kind: "seal.bind", seal, unit, slot: "lid", response: undefined });
+  const attestation = fixture.attestOp(seal, "Ivo", { kind: "activate" });
+  expect(fixture.code("Max", attestation)).toBe("NOT_YOURS");
+  expect(fixture.code("Aud", attestation)).toBe("ok");
+  expect(fixture.code("Aud", attestation)).toBe("DUPLICATE");
+  expect(fixture.code("Sue", { ...attestation, counter: 8 })).toBe("ok");
+  expect(fixture.seal(seal).status).toBe("BOUND");
+  fixture.expectInvariants();
+  expect(fixture.code("Otto", attestation)).toBe("ok");
+  expect(fixture.seal(seal)).toMatchObject({ status: "ACTIVE", counter: 7 });
+  // The attestation that missed the threshold expires.
+  fixture.ledger.wait(DAY);
+  fixture.expectInvariants();
+  expect([...readAll(fixture.ledger.store, attestations)]).toEqual([]);
+  expect(fixture.code("Aud", attestation)).toBe("CHALLENGE_EXPIRED");
 });

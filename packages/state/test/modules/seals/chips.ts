@@ -1,18 +1,18 @@
 import { createECDH, createPrivateKey, type KeyObject, sign } from "node:crypto";
 import { must, normalizeP256 } from "@touchmark/core";
 import type { Chain } from "../../../src/engine/module.ts";
-import { type Answer, countedDigest, type Reading } from "../../../src/modules/seals/chip.ts";
-import type { Chip } from "../../../src/modules/seals/records.ts";
+import { type ChipReading, type ChipResponse, counterDigest } from "../../../src/modules/seals/chip.ts";
+import type { Chip } from "../../../src/records/seals.ts";
 import { digestOf } from "../../support/parties.ts";
 
 export type Profile = "challenge" | "counter";
 type Algorithm = "ed25519" | "p256";
 
-/** As hardware may write a P-256 signature: it can't be told which form to use, nor which s. */
+/** Hardware can return a P-256 signature in any of these encodings. */
 type Form = "der" | "raw" | "high" | "low";
 
 const ED25519_PKCS8 = Buffer.from("302e020100300506032b657004220420", "hex");
-/** n of P-256, by which a signature has its twin. */
+/** The order n of the P-256 group. */
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
 function p256Key(secret: Uint8Array): { readonly key: KeyObject; readonly publicKey: Uint8Array } {
@@ -39,15 +39,15 @@ function ed25519Key(seed: Uint8Array): { readonly key: KeyObject; readonly publi
   return { key, publicKey: Buffer.from(must(x, "a public key"), "base64url") };
 }
 
-/** The other signature that says the same. */
-export function highTwin(raw: Uint8Array): Uint8Array {
+/** The equivalent signature with high s. */
+export function withHighS(raw: Uint8Array): Uint8Array {
   const low = must(normalizeP256(raw), "a signature");
   const s = BigInt(`0x${Buffer.from(low.subarray(32)).toString("hex")}`);
   const twin = (ORDER - s).toString(16).padStart(64, "0");
   return new Uint8Array(Buffer.concat([low.subarray(0, 32), Buffer.from(twin, "hex")]));
 }
 
-/** A chip whose signatures OpenSSL makes: an implementation that shares nothing with ours. */
+/** A simulated chip that signs with OpenSSL, independently of the ledger's cryptography. */
 export class TestChip {
   counter = 0;
   tampered = false;
@@ -63,12 +63,12 @@ export class TestChip {
     { profile = "counter", algorithm = "p256" }: { profile?: Profile; algorithm?: Algorithm } = {},
   ) {
     const seed = digestOf(`chip ${name}`);
-    const made = algorithm === "p256" ? p256Key(seed) : ed25519Key(seed);
+    const keyPair = algorithm === "p256" ? p256Key(seed) : ed25519Key(seed);
     this.name = name;
     this.profile = profile;
     this.algorithm = algorithm;
-    this.key = made.key;
-    this.publicKey = new Uint8Array(made.publicKey);
+    this.key = keyPair.key;
+    this.publicKey = new Uint8Array(keyPair.publicKey);
   }
 
   get uid(): Uint8Array {
@@ -83,17 +83,17 @@ export class TestChip {
     if (this.algorithm === "ed25519") return new Uint8Array(sign(null, message, this.key));
     if (this.form === "der") return new Uint8Array(sign("sha256", message, this.key));
     const raw = sign("sha256", message, { key: this.key, dsaEncoding: "ieee-p1363" });
-    if (this.form === "high") return highTwin(new Uint8Array(raw));
+    if (this.form === "high") return withHighS(new Uint8Array(raw));
     return this.form === "low"
       ? must(normalizeP256(new Uint8Array(raw)), "a signature")
       : new Uint8Array(raw);
   }
 
-  /** What it answers to a digest: it counts each time, as hardware does. */
-  answer(chain: Pick<Chain, "hasher" | "chainId">, digest: Uint8Array): Answer {
+  /** Signs the digest. A counter chip increments its counter first, as hardware does. */
+  respond(chain: Pick<Chain, "hasher" | "chainId">, digest: Uint8Array): ChipResponse {
     if (this.profile === "challenge") return { kind: "challenge", signature: this.signature(digest) };
     this.counter++;
-    const reading: Reading = { counter: this.counter, tampered: this.tampered };
-    return { kind: "counter", signature: this.signature(countedDigest(chain, digest, reading)), ...reading };
+    const reading: ChipReading = { counter: this.counter, tampered: this.tampered };
+    return { kind: "counter", signature: this.signature(counterDigest(chain, digest, reading)), ...reading };
   }
 }

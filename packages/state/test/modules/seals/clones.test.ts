@@ -2,66 +2,69 @@ import { Height, Prng, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
 import { prove } from "../../../src/modules/seals/proofs.ts";
-import { seals } from "../../../src/modules/seals/records.ts";
+import { seals } from "../../../src/records/seals.ts";
 import { machinesWith } from "../../walk/flaws/flaws.ts";
-import { WORKSHOP, workshop } from "../orders/workshop.ts";
+import { orderStubRegistry, orderStubs } from "../orders/stubs.ts";
 import { TestChip } from "./chips.ts";
-import { Workbench } from "./workbench.ts";
+import { SealFixture } from "./seal-fixture.ts";
 
-interface Walked {
-  /** What the ledger said of the chip. */
+interface WalkResult {
+  /** The seal's final status. */
   readonly status: string;
-  /** How many answers counted, of how many that were given. */
-  readonly counted: number;
-  readonly given: number;
+  /** The number of responses accepted, and the number produced. */
+  readonly accepted: number;
+  readonly produced: number;
 }
 
-/** Answers of one chip, and perhaps of its clone, that are kept for a while and sent in any order, some of them twice. */
-function walk(seed: number, hasClone: boolean, registry: Registry = WORKSHOP): Walked {
+/**
+ * Collects responses from a chip, and optionally its clone, and submits them late, out of order and sometimes
+ * twice.
+ */
+function walk(seed: number, hasClone: boolean, registry: Registry = orderStubRegistry): WalkResult {
   const prng = new Prng(seed).fork("answers");
-  const bench = new Workbench({ registry });
-  const { chip, seal } = bench.sealedOrder();
+  const fixture = new SealFixture({ registry });
+  const { chip, seal } = fixture.sealedOrder();
   const clone = new TestChip("one");
   clone.counter = chip.counter;
-  const waiting: ReturnType<Workbench["proveOf"]>[] = [];
-  let [counted, given] = [0, 0];
+  const waiting: ReturnType<SealFixture["proveOp"]>[] = [];
+  let [accepted, produced] = [0, 0];
   for (let i = 0; i < 16; i++) {
     if (prng.chance(0.6)) {
-      waiting.push(bench.proveOf(hasClone && prng.chance(0.5) ? clone : chip, seal));
-      given++;
+      waiting.push(fixture.proveOp(hasClone && prng.chance(0.5) ? clone : chip, seal));
+      produced++;
     }
-    if (prng.chance(0.4)) bench.ledger.wait(SECOND);
+    if (prng.chance(0.4)) fixture.ledger.wait(SECOND);
     const next = waiting.length === 0 ? undefined : prng.pick(waiting);
     if (next === undefined || prng.chance(0.3)) continue;
     if (prng.chance(0.8)) waiting.splice(waiting.indexOf(next), 1);
-    if (bench.code("Cy", next) === "ok") counted++;
+    if (fixture.code("Cy", next) === "ok") accepted++;
   }
-  bench.expectSound();
-  return { status: bench.seal(seal).status, counted, given };
+  fixture.expectInvariants();
+  return { status: fixture.seal(seal).status, accepted, produced };
 }
 
 const SEEDS = Array.from({ length: 12 }, (_, i) => i + 1);
 
-test("SE-4 a genuine chip is never called a clone, in whatever order its answers come, and none counts twice", () => {
+test("SE-4 a genuine chip is never flagged as a clone and no response counts twice, in any order", () => {
   for (const seed of SEEDS) {
-    const { status, counted, given } = walk(seed, false);
+    const { status, accepted, produced } = walk(seed, false);
     expect(status, `seed ${seed}`).toBe("ACTIVE");
-    expect(counted, `seed ${seed}`).toBeLessThanOrEqual(given);
+    expect(accepted, `seed ${seed}`).toBeLessThanOrEqual(produced);
   }
 });
 
-test("SE-4 two chips with one key are found out when both are used", () => {
+test("SE-4 a clone is detected when both chips are used", () => {
   const found = SEEDS.filter((seed) => walk(seed, true).status === "SUSPECT");
   expect(found.length).toBeGreaterThan(SEEDS.length / 3);
 });
 
-test("SE-4 these walks find a ledger that calls every late answer a clone's", () => {
-  const machines = machinesWith(prove, (ctx, fields) => {
+test("SE-4 the random walks detect a ledger that treats every late response as a clone", () => {
+  const modules = machinesWith(prove, (ctx, fields) => {
     const seal = ctx.get(seals, fields.seal);
-    // As if the last answer had been taken in before the chip was asked at all.
-    if (seal !== undefined) ctx.put(seals, fields.seal, { ...seal, shownAt: Height.of(0) });
+    // Makes every challenge look newer than the last accepted response.
+    if (seal !== undefined) ctx.put(seals, fields.seal, { ...seal, counterHeight: Height.of(0) });
     prove.run(ctx, fields);
   });
-  const registry = createRegistry([...machines, workshop]);
+  const registry = createRegistry([...modules, orderStubs]);
   expect(SEEDS.some((seed) => walk(seed, false, registry).status === "SUSPECT")).toBe(true);
 });

@@ -2,222 +2,222 @@ import { DAY, Height, MINUTE, must, SECOND, ZERO_DIGEST } from "@touchmark/core"
 import { describe, expect, test } from "vitest";
 import { eventsOf } from "../../support/ledger.ts";
 import { type Profile, TestChip } from "./chips.ts";
-import { twinOf, Workbench } from "./workbench.ts";
+import { malleated, SealFixture } from "./seal-fixture.ts";
 
-test("SE-1 a chip comes into the state once, by whoever issues it, and with its own word", () => {
-  const bench = new Workbench();
+test("SE-1 only a seal issuer can provision a chip, and its UID and key must be unused", () => {
+  const fixture = new SealFixture();
   const [chip, twin] = [new TestChip("one"), new TestChip("one")];
-  const birth = bench.provisionOf(chip);
-  // Who overhears the birth can't issue the chip itself.
-  expect(bench.code("Mia", birth)).toBe("ROLE_MISSING");
-  expect(bench.code("SealIss", birth)).toBe("ok");
-  expect(bench.code("SealIss", bench.provisionOf(twin))).toBe("UID_USED");
-  expect(bench.code("SealIss", { ...bench.provisionOf(twin), uid: new Uint8Array(7) })).toBe("KEY_USED");
-  bench.expectSound();
+  const provisioning = fixture.provisionOp(chip);
+  // Copying the device attestation does not let another participant provision the chip.
+  expect(fixture.code("Mia", provisioning)).toBe("ROLE_MISSING");
+  expect(fixture.code("SealIss", provisioning)).toBe("ok");
+  expect(fixture.code("SealIss", fixture.provisionOp(twin))).toBe("UID_USED");
+  expect(fixture.code("SealIss", { ...fixture.provisionOp(twin), uid: new Uint8Array(7) })).toBe("KEY_USED");
+  fixture.expectInvariants();
 });
 
-describe("what a chip says", () => {
+describe("chip responses", () => {
   test.each([
     { algorithm: "p256", form: "der" },
     { algorithm: "p256", form: "raw" },
     { algorithm: "p256", form: "high" },
     { algorithm: "p256", form: "low" },
     { algorithm: "ed25519", form: "raw" },
-  ] as const)("SE-2 OpenSSL's signature of $algorithm, $form", ({ algorithm, form }) => {
+  ] as const)("SE-2 an OpenSSL $algorithm signature in $form form is accepted", ({ algorithm, form }) => {
     for (const profile of ["challenge", "counter"] as const) {
-      const bench = new Workbench();
+      const fixture = new SealFixture();
       const chip = new TestChip("one", { profile, algorithm });
       chip.form = form;
-      const { seal } = bench.sealedOrder(chip);
-      expect(bench.seal(seal).status).toBe("ACTIVE");
-      bench.expectSound();
+      const { seal } = fixture.sealedOrder(chip);
+      expect(fixture.seal(seal).status).toBe("ACTIVE");
+      fixture.expectInvariants();
     }
   });
 
-  test("SE-2 of another seal, another purpose, another participant, another salt: none is this one's", () => {
-    const bench = new Workbench();
-    const { chip, seal, order } = bench.sealedOrder();
-    const other = bench.provision(new TestChip("other"));
-    const good = bench.proveOf(chip, seal);
-    expect(bench.code("Cy", bench.proveOf(chip, seal, { seal: other }))).toBe("PROOF_INVALID");
-    expect(bench.code("Cy", { ...good, purpose: { kind: "receive", order } })).toBe("PURPOSE_DIFFERS");
-    expect(bench.code("Max", good)).toBe("PROOF_INVALID");
-    expect(bench.code("Cy", { ...good, salt: new Uint8Array(16) })).toBe("PROOF_INVALID");
-    expect(bench.code("Cy", { ...good, height: Height.of(good.height - 1) })).toBe("PROOF_INVALID");
-    expect(bench.code("Cy", good)).toBe("ok");
+  test("SE-2 a response for another seal, purpose, participant, salt or block is refused", () => {
+    const fixture = new SealFixture();
+    const { chip, seal, order } = fixture.sealedOrder();
+    const other = fixture.provision(new TestChip("other"));
+    const good = fixture.proveOp(chip, seal);
+    expect(fixture.code("Cy", fixture.proveOp(chip, seal, { seal: other }))).toBe("PROOF_INVALID");
+    expect(fixture.code("Cy", { ...good, purpose: { kind: "receive", order } })).toBe("PURPOSE_MISMATCH");
+    expect(fixture.code("Max", good)).toBe("PROOF_INVALID");
+    expect(fixture.code("Cy", { ...good, salt: new Uint8Array(16) })).toBe("PROOF_INVALID");
+    expect(fixture.code("Cy", { ...good, height: Height.of(good.height - 1) })).toBe("PROOF_INVALID");
+    expect(fixture.code("Cy", good)).toBe("ok");
   });
 
-  test("SE-2 a chip with a counter proves nothing by a plain digest", () => {
-    const bench = new Workbench();
-    const { seal, chip } = bench.sealedOrder();
+  test("SE-2 a counter chip's signature over a plain digest is refused", () => {
+    const fixture = new SealFixture();
+    const { seal, chip } = fixture.sealedOrder();
     const plain = new TestChip("one", { profile: "challenge" });
-    expect(bench.code("Cy", bench.proveOf(plain, seal))).toBe("PROFILE_DIFFERS");
-    const { answer, ...question } = bench.proveOf(plain, seal);
+    expect(fixture.code("Cy", fixture.proveOp(plain, seal))).toBe("PROFILE_MISMATCH");
+    const { response, ...request } = fixture.proveOp(plain, seal);
     const counted = {
       kind: "counter",
-      signature: answer.signature,
+      signature: response.signature,
       counter: chip.counter + 1,
       tampered: false,
     } as const;
-    expect(bench.code("Cy", { ...question, answer: counted })).toBe("PROOF_INVALID");
+    expect(fixture.code("Cy", { ...request, response: counted })).toBe("PROOF_INVALID");
   });
 });
 
 describe("freshness", () => {
-  test("SE-4 a block counts for proofAge, to the nanosecond, and one that isn't there yet never", () => {
-    const bench = new Workbench();
-    const { chip, seal } = bench.sealedOrder();
-    const now = bench.ledger.now;
-    const [inTime, late] = [bench.proveOf(chip, seal), bench.proveOf(chip, seal)];
-    expect(bench.codeAt(now + 5n * MINUTE, "Cy", inTime)).toBe("ok");
-    expect(bench.codeAt(now + 5n * MINUTE + 1n, "Cy", late)).toBe("CHALLENGE_EXPIRED");
-    expect(bench.code("Cy", { ...late, height: Height.of(bench.height + 9) })).toBe("CHALLENGE_EXPIRED");
+  test("SE-4 a challenge is valid for exactly proofAge, and a future block is refused", () => {
+    const fixture = new SealFixture();
+    const { chip, seal } = fixture.sealedOrder();
+    const now = fixture.ledger.now;
+    const [inTime, late] = [fixture.proveOp(chip, seal), fixture.proveOp(chip, seal)];
+    expect(fixture.codeAt(now + 5n * MINUTE, "Cy", inTime)).toBe("ok");
+    expect(fixture.codeAt(now + 5n * MINUTE + 1n, "Cy", late)).toBe("CHALLENGE_EXPIRED");
+    expect(fixture.code("Cy", { ...late, height: Height.of(fixture.height + 9) })).toBe("CHALLENGE_EXPIRED");
   });
 
   test.each<{ profile: Profile; code: string }>([
     { profile: "challenge", code: "CHALLENGE_USED" },
     { profile: "counter", code: "COUNTER_STALE" },
-  ])("SE-4 no answer of a $profile chip counts twice, nor its twin with the other s", ({ profile, code }) => {
-    const bench = new Workbench();
-    const { chip, seal } = bench.sealedOrder(new TestChip("one", { profile }));
+  ])("SE-4 a replayed or malleated response from a $profile chip is refused", ({ profile, code }) => {
+    const fixture = new SealFixture();
+    const { chip, seal } = fixture.sealedOrder(new TestChip("one", { profile }));
     chip.form = "low";
-    const [earlier, proof] = [bench.proveOf(chip, seal, { salt: "earlier" }), bench.proveOf(chip, seal)];
-    expect(bench.code("Cy", proof)).toBe("ok");
-    expect(bench.code("Cy", proof)).toBe("ANSWER_USED");
-    expect(bench.code("Cy", twinOf(proof))).toBe("ANSWER_ALTERED");
-    expect(bench.code("Cy", earlier)).toBe(code);
-    expect(bench.prove(chip, seal)).toBe("ok");
-    bench.expectSound();
+    const [earlier, proof] = [fixture.proveOp(chip, seal, { salt: "earlier" }), fixture.proveOp(chip, seal)];
+    expect(fixture.code("Cy", proof)).toBe("ok");
+    expect(fixture.code("Cy", proof)).toBe("RESPONSE_REPLAYED");
+    expect(fixture.code("Cy", malleated(proof))).toBe("RESPONSE_MALLEATED");
+    expect(fixture.code("Cy", earlier)).toBe(code);
+    expect(fixture.prove(chip, seal)).toBe("ok");
+    fixture.expectInvariants();
   });
 });
 
-describe("two chips with one key", () => {
-  test("SE-4 two answers with one number show the clone, however late the second one comes", () => {
-    const bench = new Workbench();
-    const { chip, seal } = bench.sealedOrder();
+describe("cloned chips", () => {
+  test("SE-4 two responses with the same counter prove a clone, however late the second arrives", () => {
+    const fixture = new SealFixture();
+    const { chip, seal } = fixture.sealedOrder();
     const clone = new TestChip("one");
     clone.counter = chip.counter;
-    const late = bench.proveOf(clone, seal);
-    expect(bench.prove(chip, seal)).toBe("ok");
-    expect(bench.code("Cy", late)).toBe("ok");
-    expect(bench.seal(seal).status).toBe("SUSPECT");
-    bench.expectSound();
+    const late = fixture.proveOp(clone, seal);
+    expect(fixture.prove(chip, seal)).toBe("ok");
+    expect(fixture.code("Cy", late)).toBe("ok");
+    expect(fixture.seal(seal).status).toBe("SUSPECT");
+    fixture.expectInvariants();
   });
 
-  test("SE-4 an old answer that comes late is late, and no clone", () => {
-    const bench = new Workbench();
-    const { chip, seal } = bench.sealedOrder();
-    const [first, second] = [bench.proveOf(chip, seal), bench.proveOf(chip, seal)];
-    expect(bench.code("Cy", second)).toBe("ok");
-    expect(bench.code("Cy", first)).toBe("COUNTER_STALE");
-    expect(bench.seal(seal).status).toBe("ACTIVE");
+  test("SE-4 an old response that arrives late is refused and does not flag a clone", () => {
+    const fixture = new SealFixture();
+    const { chip, seal } = fixture.sealedOrder();
+    const [first, second] = [fixture.proveOp(chip, seal), fixture.proveOp(chip, seal)];
+    expect(fixture.code("Cy", second)).toBe("ok");
+    expect(fixture.code("Cy", first)).toBe("COUNTER_STALE");
+    expect(fixture.seal(seal).status).toBe("ACTIVE");
   });
 
-  test("SE-4 a number that goes back in answer to a later block shows the clone", () => {
-    const bench = new Workbench();
-    const { chip, seal, unit } = bench.sealedOrder();
+  test("SE-4 a lower counter in response to a newer block proves a clone", () => {
+    const fixture = new SealFixture();
+    const { chip, seal, unit } = fixture.sealedOrder();
     const clone = new TestChip("one");
-    expect(bench.prove(chip, seal)).toBe("ok");
+    expect(fixture.prove(chip, seal)).toBe("ok");
     clone.counter = 1;
-    // To the block that has the last proof both could have answered.
-    expect(bench.prove(clone, seal)).toBe("COUNTER_STALE");
-    bench.ledger.wait(SECOND);
+    // The challenge uses the block of the last proof, so this could be a late genuine response.
+    expect(fixture.prove(clone, seal)).toBe("COUNTER_STALE");
+    fixture.ledger.wait(SECOND);
     clone.counter = 1;
-    expect(bench.prove(clone, seal)).toBe("ok");
-    expect(bench.seal(seal).status).toBe("SUSPECT");
-    expect(bench.prove(chip, seal)).toBe("WRONG_STATUS");
-    expect(bench.unit(unit).seq).toBeGreaterThan(0);
-    bench.expectSound();
+    expect(fixture.prove(clone, seal)).toBe("ok");
+    expect(fixture.seal(seal).status).toBe("SUSPECT");
+    expect(fixture.prove(chip, seal)).toBe("WRONG_STATUS");
+    expect(fixture.unit(unit).seq).toBeGreaterThan(0);
+    fixture.expectInvariants();
   });
 });
 
-describe("what the proof is for", () => {
-  test("SE-3 the terms say who activates, and nobody else does", () => {
+describe("proof purposes", () => {
+  test("SE-3 only the party named in the order's terms can activate a seal", () => {
     for (const [activation, who] of [
       ["inspector", "Ivo"],
       ["buyer", "Cy"],
       ["maker", "Mia"],
     ] as const) {
-      const bench = new Workbench();
-      const order = bench.ready({ qty: 1, activation });
-      const unit = must(bench.order(order).units[0], "a unit");
+      const fixture = new SealFixture();
+      const order = fixture.ready({ qty: 1, activation });
+      const unit = must(fixture.order(order).units[0], "a unit");
       const chip = new TestChip("one");
-      const seal = bench.provision(chip);
-      bench.must("Mia", bench.bindOf(chip, seal, unit));
+      const seal = fixture.provision(chip);
+      fixture.mustSend("Mia", fixture.bindOp(chip, seal, unit));
       const purpose = { kind: "activate" } as const;
       for (const other of ["Ivo", "Cy", "Mia", "Max"].filter((it) => it !== who))
-        expect(bench.prove(chip, seal, { by: other, purpose })).toBe("NOT_YOURS");
-      expect(bench.prove(chip, seal, { by: who, purpose })).toBe("ok");
-      expect(bench.prove(chip, seal, { by: who, purpose })).toBe("WRONG_STATUS");
-      bench.expectSound();
+        expect(fixture.prove(chip, seal, { by: other, purpose })).toBe("NOT_YOURS");
+      expect(fixture.prove(chip, seal, { by: who, purpose })).toBe("ok");
+      expect(fixture.prove(chip, seal, { by: who, purpose })).toBe("WRONG_STATUS");
+      fixture.expectInvariants();
     }
   });
 
-  test("SE-4 the buyer's proof on receiving it is what the money waits for", () => {
-    const bench = new Workbench();
-    const { order, unit, chip, seal } = bench.sentOrder();
+  test("SE-4 the buyer's receipt proof settles the order", () => {
+    const fixture = new SealFixture();
+    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
     const purpose = { kind: "receive", order } as const;
-    expect(bench.prove(chip, seal, { purpose })).toBe("NOT_RECEIVED");
-    bench.must("Cy", { kind: "workshop.take", order, unit });
-    expect(bench.order(order).status).toBe("DELIVERED");
-    expect(bench.prove(chip, seal, { by: "Max", purpose })).toBe("NOT_RECEIVED");
-    const receipt = bench.send("Cy", bench.proveOf(chip, seal, { purpose }));
+    expect(fixture.prove(chip, seal, { purpose })).toBe("NOT_RECEIVED");
+    fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+    expect(fixture.order(order).status).toBe("DELIVERED");
+    expect(fixture.prove(chip, seal, { by: "Max", purpose })).toBe("NOT_RECEIVED");
+    const receipt = fixture.send("Cy", fixture.proveOp(chip, seal, { purpose }));
     expect(eventsOf(receipt)).toContain("order.settled");
-    expect(bench.order(order).status).toBe("SETTLED");
-    bench.expectSound();
+    expect(fixture.order(order).status).toBe("SETTLED");
+    fixture.expectInvariants();
   });
 
-  test("SE-4 a chip that was opened says so once and for all: before the buyer has it, the money waits", () => {
-    const bench = new Workbench();
-    const { order, chip, seal } = bench.sentOrder();
+  test("SE-4 tampering before receipt is permanent and disputes the order", () => {
+    const fixture = new SealFixture();
+    const { order, chip, seal } = fixture.shippedSealedOrder();
     chip.tampered = true;
-    expect(bench.prove(chip, seal, { by: "Max" })).toBe("ok");
-    expect(bench.seal(seal).status).toBe("TAMPERED");
-    expect(bench.order(order).status).toBe("DISPUTED");
+    expect(fixture.prove(chip, seal, { by: "Max" })).toBe("ok");
+    expect(fixture.seal(seal).status).toBe("TAMPERED");
+    expect(fixture.order(order).status).toBe("DISPUTED");
     chip.tampered = false;
-    expect(bench.prove(chip, seal)).toBe("WRONG_STATUS");
-    expect(bench.held("Cy")).toEqual([5_599]);
-    bench.expectSound();
+    expect(fixture.prove(chip, seal)).toBe("WRONG_STATUS");
+    expect(fixture.held("Cy")).toEqual([5_599]);
+    fixture.expectInvariants();
   });
 
-  test("SE-4 who opens it in its own hands has no dispute by that", () => {
-    const bench = new Workbench();
-    const { order, unit, chip, seal } = bench.sentOrder();
-    bench.must("Cy", { kind: "workshop.take", order, unit });
+  test("SE-4 tampering after the buyer received the unit does not open a dispute", () => {
+    const fixture = new SealFixture();
+    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
+    fixture.mustSend("Cy", { kind: "stub.take", order, unit });
     chip.tampered = true;
-    expect(bench.prove(chip, seal)).toBe("ok");
-    expect(bench.order(order).status).toBe("DELIVERED");
-    bench.ledger.wait(2n * DAY + SECOND);
-    expect(bench.order(order).status).toBe("SETTLED");
-    bench.expectSound();
+    expect(fixture.prove(chip, seal)).toBe("ok");
+    expect(fixture.order(order).status).toBe("DELIVERED");
+    fixture.ledger.wait(2n * DAY + SECOND);
+    expect(fixture.order(order).status).toBe("SETTLED");
+    fixture.expectInvariants();
   });
 
   test.each([
-    ["before the buyer has the unit holds the money", false, "DISPUTED"],
-    ["in the buyer's hands gives no dispute, which the buyer may still open", true, "DELIVERED"],
-  ])("SE-4, A-7 a clone %s, and takes the unit from nobody", (_, isTaken, status) => {
-    const bench = new Workbench();
-    const { order, unit, chip, seal } = bench.sentOrder();
-    if (isTaken) bench.must("Cy", { kind: "workshop.take", order, unit });
-    const { owner, custodian } = bench.unit(unit);
-    bench.ledger.wait(SECOND);
+    ["before receipt opens a dispute", false, "DISPUTED"],
+    ["after receipt leaves the dispute to the buyer", true, "DELIVERED"],
+  ])("SE-4, A-7 a clone detected %s, and ownership and custody are unchanged", (_, isTaken, status) => {
+    const fixture = new SealFixture();
+    const { order, unit, chip, seal } = fixture.shippedSealedOrder();
+    if (isTaken) fixture.mustSend("Cy", { kind: "stub.take", order, unit });
+    const { owner, custodian } = fixture.unit(unit);
+    fixture.ledger.wait(SECOND);
     chip.counter = 0;
-    expect(bench.prove(chip, seal)).toBe("ok");
-    expect(bench.seal(seal).status).toBe("SUSPECT");
-    expect(bench.order(order).status).toBe(status);
-    expect(bench.held("Cy")).toEqual([5_599]);
-    expect(bench.unit(unit)).toMatchObject({ owner, custodian });
+    expect(fixture.prove(chip, seal)).toBe("ok");
+    expect(fixture.seal(seal).status).toBe("SUSPECT");
+    expect(fixture.order(order).status).toBe(status);
+    expect(fixture.held("Cy")).toEqual([5_599]);
+    expect(fixture.unit(unit)).toMatchObject({ owner, custodian });
     const dispute = { kind: "order.dispute", order, digest: ZERO_DIGEST } as const;
-    expect(bench.code("Cy", dispute)).toBe(isTaken ? "ok" : "WRONG_STATUS");
-    bench.expectSound();
+    expect(fixture.code("Cy", dispute)).toBe(isTaken ? "ok" : "WRONG_STATUS");
+    fixture.expectInvariants();
   });
 
-  test("SE-4 an answer may be to any block of the last minutes, and a chip without counter answers to newer ones only", () => {
-    const bench = new Workbench();
-    const { chip, seal } = bench.sealedOrder(new TestChip("one", { profile: "challenge" }));
-    const older = bench.height;
-    bench.ledger.wait(SECOND);
-    expect(bench.prove(chip, seal)).toBe("ok");
-    expect(bench.prove(chip, seal, { height: older })).toBe("CHALLENGE_USED");
+  test("SE-4 a chip without a counter must respond to a newer block each time", () => {
+    const fixture = new SealFixture();
+    const { chip, seal } = fixture.sealedOrder(new TestChip("one", { profile: "challenge" }));
+    const older = fixture.height;
+    fixture.ledger.wait(SECOND);
+    expect(fixture.prove(chip, seal)).toBe("ok");
+    expect(fixture.prove(chip, seal, { height: older })).toBe("CHALLENGE_USED");
   });
 });

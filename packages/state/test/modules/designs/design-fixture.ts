@@ -2,12 +2,12 @@ import { addNanos, type Digest, type Id, must, Nanos, SECOND } from "@touchmark/
 import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { claimDigest } from "../../../src/modules/designs/claims.ts";
-import { designViolations } from "../../../src/modules/designs/invariants.ts";
-import { contests, designs, designVersions } from "../../../src/modules/designs/records.ts";
+import { contests, designs, designVersions } from "../../../src/records/designs.ts";
+import { designViolations } from "../../invariants/designs.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn } from "../certification/certified.ts";
+import { idIn } from "../certification/world.ts";
 
 type Registration = Extract<Op, { kind: "design.register" }>;
 
@@ -16,22 +16,22 @@ interface Parent {
   readonly bps: number;
 }
 
-/** What a test says of a version; the rest is as usual. */
+/** Overrides for the default registration fields. */
 export interface Draft
   extends Partial<Omit<Registration, "kind" | "price" | "remixFloor" | "authors" | "parents">> {
   readonly price?: number;
   readonly remixFloor?: number;
-  /** By name, in basis points; the claimant alone where nobody is named. */
+  /** Basis points by participant name. Defaults to the claimant alone. */
   readonly authors?: Readonly<Record<string, number>>;
   readonly parents?: readonly Parent[];
 }
 
 export const SALT = digestOf("salt");
 
-/** A ledger on which designs are claimed, registered and derived. */
-export class Studio {
+/** A test ledger with helpers to claim, register and contest designs. */
+export class DesignFixture {
   readonly ledger: Ledger;
-  private made = 0;
+  private contentCount = 0;
 
   constructor(options: LedgerOptions = {}) {
     this.ledger = fundedLedger({ Cy: 100_000, Mia: 100_000, Ada: 10_000 }, options);
@@ -45,33 +45,29 @@ export class Studio {
     return codeOf(this.ledger.send(by, ...ops));
   }
 
-  /** At just this time. */
   codeAt(time: Nanos, by: string, op: Op): string {
     return codeOf(this.ledger.sendAny({ by, ops: [op], time }));
   }
 
-  claimOf(by: string, contentDigest: Digest, salt: Digest = SALT) {
-    const claim = claimDigest(this.ledger.chain, this.ledger.id(by), { contentDigest, salt });
-    return { kind: "design.claim", claim } as const;
+  claimOp(by: string, contentDigest: Digest, salt: Digest = SALT) {
+    const digest = claimDigest(this.ledger.chain, this.ledger.id(by), { contentDigest, salt });
+    return { kind: "design.claim", claim: digest } as const;
   }
 
-  /** Content that this designer has claimed, long enough ago. */
-  claimed(by: string, contentDigest: Digest = this.newContent()): Digest {
-    expect(this.code(by, this.claimOf(by, contentDigest))).toBe("ok");
+  /** Claims content and waits until the claim is usable. */
+  claim(by: string, contentDigest: Digest = this.newContent()): Digest {
+    expect(this.code(by, this.claimOp(by, contentDigest))).toBe("ok");
     this.ledger.wait(2n * SECOND);
     return contentDigest;
   }
 
   newContent(): Digest {
-    this.made++;
-    return digestOf(`content ${this.made}`);
+    this.contentCount++;
+    return digestOf(`content ${this.contentCount}`);
   }
 
-  registrationOf(
-    by: string,
-    { price = 0, remixFloor = 0, authors = { [by]: 10_000 }, ...draft }: Draft = {},
-  ) {
-    const contentDigest = draft.contentDigest ?? this.claimed(by);
+  registerOp(by: string, { price = 0, remixFloor = 0, authors = { [by]: 10_000 }, ...draft }: Draft = {}) {
+    const contentDigest = draft.contentDigest ?? this.claim(by);
     return {
       kind: "design.register",
       salt: SALT,
@@ -96,18 +92,18 @@ export class Studio {
     } as const;
   }
 
-  /** A version of a new design. */
+  /** Registers a new design and returns its first version. */
   register(by: string, draft: Draft = {}): Id<"vers"> {
-    const receipt = this.ledger.send(by, this.registrationOf(by, draft));
+    const receipt = this.ledger.send(by, this.registerOp(by, draft));
     return idIn(receipt, "design.registered", "vers", "version");
   }
 
-  revisionOf(by: string, design: Id<"dsgn">, draft: Draft = {}) {
-    return { ...this.registrationOf(by, draft), kind: "design.revise", design } as const;
+  reviseOp(by: string, design: Id<"dsgn">, draft: Draft = {}) {
+    return { ...this.registerOp(by, draft), kind: "design.revise", design } as const;
   }
 
   revise(by: string, design: Id<"dsgn">, draft: Draft = {}): Id<"vers"> {
-    const receipt = this.ledger.send(by, this.revisionOf(by, design, draft));
+    const receipt = this.ledger.send(by, this.reviseOp(by, design, draft));
     return idIn(receipt, "design.registered", "vers", "version");
   }
 
@@ -123,28 +119,28 @@ export class Studio {
     return must(this.ledger.view.get(designs, id), "a design");
   }
 
-  /** The amounts of a version's table, each behind the version that it goes to. */
-  paid(id: Id<"vers">, to: Id<"vers">): number | undefined {
+  /** The amount that the payout table of `id` assigns to `to`. */
+  payoutTo(id: Id<"vers">, to: Id<"vers">): number | undefined {
     const row = this.version(id).table.find((it) => Buffer.compare(it.version, to) === 0);
     return row?.amount;
   }
 
-  contestOf(version: Id<"vers">, bond = 1_000) {
+  contestOp(version: Id<"vers">, bond = 1_000) {
     return { kind: "design.contest", version, bond: amount(bond), reason: digestOf("mine") } as const;
   }
 
-  /** Gives who judges it. */
+  /** Opens a contest and returns the name of its arbiter. */
   contest(version: Id<"vers">, by = "Cy", bond?: number): "Arb" | "Backup" {
-    expect(this.code(by, this.contestOf(version, bond))).toBe("ok");
+    expect(this.code(by, this.contestOp(version, bond))).toBe("ok");
     const { arbiter } = must(this.ledger.view.get(contests, version), "a contest");
     return Buffer.compare(arbiter, this.ledger.id("Arb")) === 0 ? "Arb" : "Backup";
   }
 
-  resolutionOf(version: Id<"vers">, upheld: boolean) {
+  resolveOp(version: Id<"vers">, upheld: boolean) {
     return { kind: "design.resolve", version, upheld, reason: digestOf("compared") } as const;
   }
 
-  expectSound(): void {
+  expectInvariants(): void {
     expect(designViolations(this.ledger.store)).toEqual([]);
     expectMoneyConserved(this.ledger);
     const timers = this.ledger.blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "timer");

@@ -1,24 +1,24 @@
 import { Amount, DAY, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import { expect } from "vitest";
-import type { Machine } from "../../../src/engine/module.ts";
+import type { Module } from "../../../src/engine/module.ts";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import { createRegistry, type Named } from "../../../src/engine/registry.ts";
-import { MACHINES } from "../../../src/modules/all.ts";
-import { designs, designVersions, type Version } from "../../../src/modules/designs/records.ts";
-import { fabricationViolations } from "../../../src/modules/fabrication/invariants.ts";
-import { fabrication } from "../../../src/modules/fabrication/module.ts";
-import { type Job, jobs } from "../../../src/modules/fabrication/records.ts";
-import { type Licence, licences } from "../../../src/modules/licences/records.ts";
-import { materialViolations } from "../../../src/modules/materials/invariants.ts";
-import { ordering } from "../../../src/modules/orders/module.ts";
-import { type Order, orders, type Terms } from "../../../src/modules/orders/records.ts";
-import { unitViolations } from "../../../src/modules/units/invariants.ts";
-import { tracing } from "../../../src/modules/units/module.ts";
-import { type Unit, units } from "../../../src/modules/units/records.ts";
+import { MODULES } from "../../../src/modules/all.ts";
+import { fabricationModule } from "../../../src/modules/fabrication/module.ts";
+import { ordersModule } from "../../../src/modules/orders/module.ts";
+import { unitsModule } from "../../../src/modules/units/module.ts";
+import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
+import { type Job, jobs } from "../../../src/records/fabrication.ts";
+import { type Licence, licences } from "../../../src/records/licences.ts";
+import { type Order, orders, type Terms } from "../../../src/records/orders.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
+import { fabricationViolations } from "../../invariants/fabrication.ts";
+import { materialViolations } from "../../invariants/materials.ts";
+import { unitViolations } from "../../invariants/units.ts";
 import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { Certified, idIn, quantity } from "../certification/certified.ts";
+import { CertificationWorld, idIn, quantity } from "../certification/world.ts";
 import { machineRegistration } from "../identity/world.ts";
 
 function idOf<Kind extends Parameters<typeof toId>[0]>(kind: Kind, name: string): Id<Kind> {
@@ -30,14 +30,13 @@ export const SETTINGS = digestOf("settings");
 export const NO_JOB = idOf("job", "none");
 export const NO_UNIT = idOf("unit", "none");
 
-const making: readonly Machine[] = [ordering, fabrication, tracing];
-/** The machines of making, as far as they aren't the ledger's yet. */
+const making: readonly Module[] = [ordersModule, fabricationModule, unitsModule];
 const registry = createRegistry([
-  ...MACHINES,
-  ...making.filter((it) => !MACHINES.some(({ name }) => name === it.name)),
+  ...MODULES,
+  ...making.filter((it) => !MODULES.some(({ name }) => name === it.name)),
 ]);
 
-interface Opening {
+interface OpenOptions {
   readonly by?: string;
   readonly qty?: number;
   readonly lot?: Id<"lot">;
@@ -46,8 +45,11 @@ interface Opening {
   readonly machine?: Id<"mach">;
 }
 
-/** A design of Ada's, material and machines: Mia's `printer`, Ivo's `gauge` and her own `calliper`, calibrated. */
-export class Factory extends Certified {
+/**
+ * A test ledger with a design by Ada, Mia's `printer`, and two calibrated instruments: Ivo's `gauge` and
+ * Mia's `calliper`.
+ */
+export class FabricationFixture extends CertificationWorld {
   readonly version = idOf("vers", "bracket");
   readonly printer: Id<"mach">;
   readonly gauge: Id<"mach">;
@@ -116,16 +118,16 @@ export class Factory extends Certified {
     const machine = this.machine(owner, key, "instrument");
     const { standard } = this;
     const report = { standard, until: this.after(300n * DAY), digest: digestOf("calibration") };
-    this.done(owner === "Ivo" ? "Aud" : "Ivo", { kind: "machine.calibrate", machine, ...report });
+    this.mustSend(owner === "Ivo" ? "Aud" : "Ivo", { kind: "machine.calibrate", machine, ...report });
     return machine;
   }
 
-  /** PA12 that Sue registers and gives away. */
-  give(to: string, count: number, changes: { class?: string } = {}): Id<"lot"> {
+  /** Sue registers a lot of PA12 and transfers it to `to`. */
+  giveLot(to: string, count: number, changes: { class?: string } = {}): Id<"lot"> {
     const lot = this.register(count, changes);
     const terms = { to: this.ledger.id(to), price: undefined, until: this.after(DAY) };
-    this.done("Sue", { kind: "lot.offer", lot, ...terms });
-    this.done(to, { kind: "lot.accept", lot, quantity: quantity(count), price: undefined });
+    this.mustSend("Sue", { kind: "lot.offer", lot, ...terms });
+    this.mustSend(to, { kind: "lot.accept", lot, quantity: quantity(count), price: undefined });
     return lot;
   }
 
@@ -133,22 +135,22 @@ export class Factory extends Certified {
     return this.ledger.sendAny({ by, ops });
   }
 
-  /** The code of what anybody sends, of any machine. */
-  say(by: string, ...ops: readonly Named[]): string {
+  /** Sends the operations and returns the refusal code, or "ok". */
+  trySend(by: string, ...ops: readonly Named[]): string {
     return codeOf(this.send(by, ...ops));
   }
 
-  done(by: string, ...ops: readonly Named[]): Receipt {
+  mustSend(by: string, ...ops: readonly Named[]): Receipt {
     const receipt = this.send(by, ...ops);
     if (receipt.refusal === undefined) return receipt;
     const { code, opIndex } = receipt.refusal;
-    throw new Error(`${by} may not: ${code} in ${ops[opIndex ?? 0]?.kind}`);
+    throw new Error(`${ops[opIndex ?? 0]?.kind} by ${by} was refused with ${code}`);
   }
 
-  openingOf(purpose: Named, opening: Opening = {}): Named {
+  openOp(purpose: Named, opening: OpenOptions = {}): Named {
     const { by = "Mia", qty = 2, reserve = qty * 6, dueBy = this.after(30n * DAY) } = opening;
     const { machine = this.printer } = opening;
-    const lot = opening.lot ?? this.give(by, 1_000);
+    const lot = opening.lot ?? this.giveLot(by, 1_000);
     const lots = [{ lot, quantity: quantity(reserve) }];
     return { kind: "job.open", purpose, machine, lots, qty, settingsDigest: SETTINGS, dueBy };
   }
@@ -161,25 +163,25 @@ export class Factory extends Certified {
     return { kind: "test", version: this.version, licence };
   }
 
-  open(purpose: Named = this.stock(), opening: Opening = {}): Id<"job"> {
-    const receipt = this.done(opening.by ?? "Mia", this.openingOf(purpose, opening));
+  open(purpose: Named = this.stock(), opening: OpenOptions = {}): Id<"job"> {
+    const receipt = this.mustSend(opening.by ?? "Mia", this.openOp(purpose, opening));
     return idIn(receipt, "job.opened", "job", "job");
   }
 
-  startOf(job: Id<"job">, content = CONTENT): Named {
+  startOp(job: Id<"job">, content = CONTENT): Named {
     return { kind: "job.start", job, content };
   }
 
-  stepOf(job: Id<"job">, step = "print"): Named {
+  stepOp(job: Id<"job">, step = "print"): Named {
     const at = this.ledger.now;
     const digests = { paramsDigest: digestOf("params"), telemetryRoot: digestOf("telemetry") };
     return { kind: "job.step", job, step, ...digests, from: at, to: at };
   }
 
-  /** A job that its machine works on, with all steps done. */
-  running(purpose: Named = this.stock(), opening: Opening = {}): Id<"job"> {
+  /** Opens and starts a job and records its required step. */
+  running(purpose: Named = this.stock(), opening: OpenOptions = {}): Id<"job"> {
     const job = this.open(purpose, opening);
-    this.done("printer", this.startOf(job), this.stepOf(job));
+    this.mustSend("printer", this.startOp(job), this.stepOp(job));
     return job;
   }
 
@@ -196,8 +198,8 @@ export class Factory extends Certified {
     return `S-${this.serials}`;
   }
 
-  /** So many units, each of 5 mg out of the job's first lot. */
-  produceOf(job: Id<"job">, count: number, scrap = 0, serials: readonly string[] = []): Named {
+  /** Produces `count` units, each from 5 mg of the job's first lot. */
+  produceOp(job: Id<"job">, count: number, scrap = 0, serials: readonly string[] = []): Named {
     const lot = must(this.job(job).lots[0], "a lot").lot;
     const made = Array.from({ length: count }, (_, i) => {
       return { serial: serials[i] ?? this.serial(), fingerprints: [], bestBefore: undefined };
@@ -207,41 +209,41 @@ export class Factory extends Certified {
   }
 
   produce(job: Id<"job">, count: number): readonly Id<"unit">[] {
-    return unitsIn(this.done("printer", this.produceOf(job, count)));
+    return unitsIn(this.mustSend("printer", this.produceOp(job, count)));
   }
 
-  /** LIVE units of Mia's stock. */
+  /** Makes LIVE stock units for Mia. */
   made(count = 1): readonly Id<"unit">[] {
     const job = this.running(this.stock(), { qty: count });
     const made = this.produce(job, count);
-    this.done("Mia", { kind: "job.close", job });
+    this.mustSend("Mia", { kind: "job.close", job });
     return made;
   }
 
-  one(): Id<"unit"> {
+  liveUnit(): Id<"unit"> {
     return must(this.made()[0], "a unit");
   }
 
-  inspectOf(unit: Id<"unit">, value = 100, instrument = this.calliper): Named {
+  inspectOp(unit: Id<"unit">, value = 100, instrument = this.calliper): Named {
     const values = [{ code: "D1", value }];
     return { kind: "job.inspect", unit, instrument, values, digest: digestOf("sheet"), standard: undefined };
   }
 
-  offerOf(unit: Id<"unit">, changes: Partial<Named> = {}): Named {
+  offerOp(unit: Id<"unit">, changes: Partial<Named> = {}): Named {
     const terms = { what: "both", to: this.ledger.id("Cy"), price: undefined, until: this.after(DAY) };
     return { kind: "unit.offer", unit, ...terms, ...changes };
   }
 
-  acceptOf(unit: Id<"unit">, changes: Partial<Named> = {}): Named {
+  acceptOp(unit: Id<"unit">, changes: Partial<Named> = {}): Named {
     return { kind: "unit.accept", unit, what: "both", price: undefined, ...changes };
   }
 
   sell(unit: Id<"unit">, from: string, to: string): void {
-    this.done(from, this.offerOf(unit, { to: this.ledger.id(to) }));
-    this.done(to, this.acceptOf(unit));
+    this.mustSend(from, this.offerOp(unit, { to: this.ledger.id(to) }));
+    this.mustSend(to, this.acceptOp(unit));
   }
 
-  /** A licence of Mia's for the version. */
+  /** Plants a licence for Mia on the version. */
   plantLicence(changes: Partial<Licence> = {}): Id<"licn"> {
     const licence = idOf("licn", this.serial());
     const ids = { grantor: this.ledger.id("Ada"), grantee: this.ledger.id("Mia") };
@@ -265,7 +267,7 @@ export class Factory extends Certified {
     return licence;
   }
 
-  /** An order of Cy's that Mia has accepted, over two units, inspected by Ivo. */
+  /** Plants an accepted order of two units, with buyer Cy, maker Mia and inspector Ivo. */
   plantOrder(changes: Partial<Order> = {}, terms: Partial<Terms> = {}): Id<"ordr"> {
     const order = idOf("ordr", this.serial());
     this.ledger.plant(orders, order, {
@@ -344,8 +346,8 @@ export class Factory extends Certified {
     this.ledger.plant(orders, id, { ...this.order(id), ...changes });
   }
 
-  /** L-22, B-1, J-1, U-3; and no timer was ever refused (L-10). */
-  override expectSound(): void {
+  /** Checks L-22, B-1, J-1 and U-3, and that no timer was refused (L-10). */
+  override expectInvariants(): void {
     const { store, blocks } = this.ledger;
     expect(materialViolations(store)).toEqual([]);
     expect(fabricationViolations(store)).toEqual([]);
@@ -355,8 +357,8 @@ export class Factory extends Certified {
     expect(timers.filter((it) => it.refusal !== undefined)).toEqual([]);
   }
 
-  /** Two units that Mia made for an order. */
-  ordered(order = this.plantOrder()): readonly Id<"unit">[] {
+  /** Makes the two units of an order. */
+  orderUnits(order = this.plantOrder()): readonly Id<"unit">[] {
     return this.produce(this.running({ kind: "order", order }), 2);
   }
 }

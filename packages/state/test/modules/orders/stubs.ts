@@ -1,30 +1,31 @@
 /**
- * Orders among whatever designs, jobs, units and seals a test wants: these are put into the state as they are, and what
- * their machines tell an order is told by bare operations. So a test of orders says all that it depends on.
+ * Stub operations that stand in for the fabrication, units and seals modules. They write records directly and
+ * call the order hooks, so order tests do not depend on those modules' rules.
  */
+
 import { bytesToHex, Height, integer, must, optional, ZERO_DIGEST } from "@touchmark/core";
-import { choice } from "../../../src/engine/choice.ts";
-import { type Machine, operation, timer } from "../../../src/engine/module.ts";
+import { type Module, operation, timer } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
-import { MACHINES } from "../../../src/modules/all.ts";
-import { JOB_OVERDUE } from "../../../src/modules/fabrication/abort.ts";
-import { jobs } from "../../../src/modules/fabrication/records.ts";
+import { MODULES } from "../../../src/modules/all.ts";
 import { openObject } from "../../../src/modules/identity/guards.ts";
-import { acct, type Equipment, machines } from "../../../src/modules/identity/records.ts";
-import { PROGRESS_EVENTS } from "../../../src/modules/orders/events.ts";
-import * as progress from "../../../src/modules/orders/progress.ts";
-import { orderId, orders } from "../../../src/modules/orders/records.ts";
-import { type Seal, sealSlots, seals } from "../../../src/modules/seals/records.ts";
-import { CUSTODY_EVENTS } from "../../../src/modules/units/events.ts";
-import { type Unit, unitId } from "../../../src/modules/units/records.ts";
-import { addUnit, changeUnit } from "../../../src/modules/units/thread.ts";
-import { offerExpires } from "../../../src/modules/units/unit.ts";
+import { JOB_OVERDUE } from "../../../src/modules/job-lifecycle/transitions.ts";
+import { ORDER_HOOK_EVENTS } from "../../../src/modules/orders/events.ts";
+import * as hooks from "../../../src/modules/orders/hooks.ts";
+import { addUnit, changeUnit } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
+import { offerExpires } from "../../../src/modules/unit-lifecycle/guards.ts";
+import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/unit-events.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
+import { choice } from "../../../src/records/fields.ts";
+import { acct, type Equipment, machines } from "../../../src/records/identity.ts";
+import { orderId, orders } from "../../../src/records/orders.ts";
+import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
+import { type Unit, unitId } from "../../../src/records/units.ts";
 
 const common = {
-  who: "anybody",
-  guard: "as the functions of progress.ts say",
+  who: "Any participant",
+  guard: "Test stub.",
   codes: ["QUANTITY_EXCEEDED"],
-  events: [...PROGRESS_EVENTS, ...CUSTODY_EVENTS],
+  events: [...ORDER_HOOK_EVENTS, ...CUSTODY_EVENTS],
   since: 1,
 } as const;
 
@@ -42,17 +43,17 @@ const PRINTER: Omit<Equipment, "owner" | "key"> = {
   status: "ACTIVE",
 };
 
-const begin = operation({
+const openJob = operation({
   ...common,
-  name: "workshop.open",
+  name: "stub.open",
   number: 60_101,
   fields: { order: orderId, qty: integer(1, 256) },
   run(ctx, { order, qty }) {
-    const { terms } = ctx.need(orders, order);
+    const { terms } = ctx.require(orders, order);
     const job = ctx.newId("job");
     const { version, currency, table, priceSeq, kit, fee, maker } = terms;
-    const licence = ctx.need(orders, order).licence;
-    const reserved = progress.jobOpened(ctx, order, job, qty);
+    const licence = ctx.require(orders, order).licence;
+    const reserved = hooks.jobOpened(ctx, order, job, qty);
     const machine = ctx.newId("mach");
     ctx.put(machines, machine, { ...PRINTER, owner: maker, key: ctx.cause });
     openObject(ctx, maker);
@@ -106,14 +107,14 @@ const UNIT: Omit<Unit, "job" | "order" | "version" | "maker" | "owner" | "custod
   status: "MADE",
 };
 
-/** The units of the last job. */
+/** Makes units in the order's latest job. */
 const make = operation({
   ...common,
-  name: "workshop.make",
+  name: "stub.make",
   number: 60_102,
   fields: { order: orderId, count: integer(1, 256) },
   run(ctx, { order, count }) {
-    const { terms, jobs: open } = ctx.need(orders, order);
+    const { terms, jobs: open } = ctx.require(orders, order);
     const job = must(open.at(-1), "a job");
     const { version, maker } = terms;
     const made = Array.from({ length: count }, () => {
@@ -122,65 +123,65 @@ const make = operation({
       addUnit(ctx, id, { ...UNIT, job, order, version, maker, ...holders, serial: bytesToHex(id) });
       return id;
     });
-    const record = ctx.need(jobs, job);
+    const record = ctx.require(jobs, job);
     ctx.put(jobs, job, { ...record, made: record.made + count });
-    progress.unitsMade(ctx, order, made);
+    hooks.unitsMade(ctx, order, made);
   },
 });
 
 const end = operation({
   ...common,
-  name: "workshop.end",
+  name: "stub.end",
   number: 60_103,
   fields: { order: orderId },
   run(ctx, { order }) {
-    const job = must(ctx.need(orders, order).jobs.at(-1), "a job");
-    progress.jobEnded(ctx, order, job);
+    const job = must(ctx.require(orders, order).jobs.at(-1), "a job");
+    hooks.jobEnded(ctx, order, job);
   },
 });
 
-/** By the acting participant, of all units. */
+/** Records a verdict by the acting participant. */
 const inspect = operation({
   ...common,
-  name: "workshop.inspect",
+  name: "stub.inspect",
   number: 60_104,
   fields: { order: orderId, unit: unitId, verdict: choice(["PASS", "FAIL"]) },
   run(ctx, { order, unit, verdict }) {
     changeUnit(ctx, unit, { quality: verdict });
-    progress.unitsInspected(ctx, order, ctx.acting);
+    hooks.unitsInspected(ctx, order, ctx.acting);
   },
 });
 
 const scrap = operation({
   ...common,
-  name: "workshop.scrap",
+  name: "stub.scrap",
   number: 60_105,
   fields: { order: orderId, unit: unitId },
   run(ctx, { order, unit }) {
     changeUnit(ctx, unit, { status: "SCRAPPED", royalty: "VOID" });
-    progress.unitScrapped(ctx, order, unit);
+    hooks.unitScrapped(ctx, order, unit);
   },
 });
 
 const tender = operation({
   ...common,
-  name: "workshop.tender",
+  name: "stub.tender",
   number: 60_106,
   fields: { order: orderId, to: acct, unit: optional(unitId) },
   run(ctx, { order, to, unit }) {
-    const tendered = unit === undefined ? ctx.need(orders, order).units : [unit];
-    for (const it of tendered) progress.custodyOffered(ctx, order, it, to);
+    const tendered = unit === undefined ? ctx.require(orders, order).units : [unit];
+    for (const it of tendered) hooks.custodyOffered(ctx, order, it, to);
   },
 });
 
 const take = operation({
   ...common,
-  name: "workshop.take",
+  name: "stub.take",
   number: 60_107,
   fields: { order: orderId, unit: unitId },
   run(ctx, { order, unit }) {
     changeUnit(ctx, unit, { custodian: ctx.acting, offer: undefined });
-    progress.custodyTaken(ctx, order, unit, ctx.acting);
+    hooks.custodyTaken(ctx, order, unit, ctx.acting);
   },
 });
 
@@ -189,39 +190,39 @@ const SEAL: Omit<Seal, "issuer" | "uid" | "unit" | "receivedFor" | "status"> = {
   slot: "lid",
   boundBy: undefined,
   counter: 0,
-  shownAt: Height.of(0),
+  counterHeight: Height.of(0),
   signature: undefined,
-  answeredTo: Height.of(0),
+  challengeHeight: Height.of(0),
   lastProof: undefined,
-  accused: undefined,
+  cloneCounter: undefined,
   suspendedBy: undefined,
 };
 
-/** The unit's one seal, as it is to be. */
+/** Creates or overwrites the unit's only seal. */
 const seal = operation({
   ...common,
-  name: "workshop.seal",
+  name: "stub.seal",
   number: 60_108,
   fields: { unit: unitId, status: choice(["BOUND", "ACTIVE", "SUSPECT"]), receivedFor: optional(orderId) },
   run(ctx, { unit, status, receivedFor }) {
     const id = ctx.get(sealSlots, unit)?.[0]?.seal ?? ctx.newId("seal");
     ctx.put(seals, id, { ...SEAL, issuer: ctx.acting, uid: id.slice(0, 7), unit, receivedFor, status });
     ctx.put(sealSlots, unit, [{ slot: "lid", seal: id }]);
-    if (receivedFor !== undefined) progress.sealProven(ctx, receivedFor);
+    if (receivedFor !== undefined) hooks.sealProven(ctx, receivedFor);
   },
 });
 
-const doubt = operation({
+const suspect = operation({
   ...common,
-  name: "workshop.doubt",
+  name: "stub.suspect",
   number: 60_109,
   fields: { order: orderId, unit: unitId, status: choice(["REPORTED", "CLONED", "TAMPERED"]) },
-  run: (ctx, { order, unit, status }) => progress.sealDoubted(ctx, order, unit, status),
+  run: (ctx, { order, unit, status }) => hooks.sealSuspected(ctx, order, unit, status),
 });
 
-const TIMERS = new Set(MACHINES.flatMap((it) => it.timers.map(({ name }) => name)));
+const TIMERS = new Set(MODULES.flatMap((it) => it.timers.map(({ name }) => name)));
 
-/** No job is ever overdue here: orders end them. */
+/** Jobs never become overdue here. Their orders end them. */
 const jobOverdue = timer({
   ...JOB_OVERDUE,
   number: 60_101,
@@ -231,20 +232,20 @@ const jobOverdue = timer({
   run: () => undefined,
 });
 
-export const workshop = {
-  name: "workshop",
+export const orderStubs = {
+  name: "stubs",
   operations: {
-    "workshop.open": begin,
-    "workshop.make": make,
-    "workshop.end": end,
-    "workshop.inspect": inspect,
-    "workshop.scrap": scrap,
-    "workshop.tender": tender,
-    "workshop.take": take,
-    "workshop.seal": seal,
-    "workshop.doubt": doubt,
+    "stub.open": openJob,
+    "stub.make": make,
+    "stub.end": end,
+    "stub.inspect": inspect,
+    "stub.scrap": scrap,
+    "stub.tender": tender,
+    "stub.take": take,
+    "stub.seal": seal,
+    "stub.suspect": suspect,
   },
   timers: [offerExpires, jobOverdue].filter(({ name }) => !TIMERS.has(name)),
-} as const satisfies Machine;
+} as const satisfies Module;
 
-export const WORKSHOP = createRegistry([...MACHINES, workshop]);
+export const orderStubRegistry = createRegistry([...MODULES, orderStubs]);

@@ -3,38 +3,42 @@ import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { designs, designVersions, type Version } from "../../../src/modules/designs/records.ts";
-import { type Kit, kits } from "../../../src/modules/kits/records.ts";
-import { type Licence, licences } from "../../../src/modules/licences/records.ts";
-import { orderViolations } from "../../../src/modules/orders/invariants.ts";
-import { type Order, orders, type Terms } from "../../../src/modules/orders/records.ts";
+import { designs, designVersions, type Version } from "../../../src/records/designs.ts";
+import { type Kit, kits } from "../../../src/records/kits.ts";
+import { type Licence, licences } from "../../../src/records/licences.ts";
+import { type Order, orders, type Terms } from "../../../src/records/orders.ts";
+import { orderViolations } from "../../invariants/orders.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { idIn, plantRole } from "../certification/certified.ts";
-import { WORKSHOP } from "./workshop.ts";
+import { idIn, plantRole } from "../certification/world.ts";
+import { orderStubRegistry } from "./stubs.ts";
 
 const D1 = toId("vers", digestOf("Ada's D1").slice(0, 20));
 const D2 = toId("vers", digestOf("Ben's D2").slice(0, 20));
 const KIT = toId("kit", digestOf("Otto's kit").slice(0, 20));
 
 type Agreement = Extract<Op, { kind: "order.place" }>["agreement"];
-type Placing = Partial<Agreement & Omit<Extract<Op, { kind: "order.place" }>, "kind" | "agreement">>;
+type PlaceOptions = Partial<Agreement & Omit<Extract<Op, { kind: "order.place" }>, "kind" | "agreement">>;
 
 /**
- * Cy, who buys, Mia, who makes, and all whom they need: the terms and prices of 2b §13, but for what a test says otherwise.
+ * A test ledger with buyer Cy, maker Mia and the other parties of an order. The default terms and prices are
+ * those of the worked example in settlement.test.ts.
  */
-export class Trade {
+export class OrderFixture {
   readonly ledger: Ledger;
   readonly version = D2;
   readonly kit = KIT;
 
   constructor({
-    cash = 30_000,
-    mias = 2_000,
+    buyerCash = 30_000,
+    makerCash = 2_000,
     ...options
-  }: LedgerOptions & { readonly cash?: number; readonly mias?: number } = {}) {
-    this.ledger = fundedLedger({ Cy: cash, Mia: mias, Max: 2_000 }, { registry: WORKSHOP, ...options });
+  }: LedgerOptions & { readonly buyerCash?: number; readonly makerCash?: number } = {}) {
+    this.ledger = fundedLedger(
+      { Cy: buyerCash, Mia: makerCash, Max: 2_000 },
+      { registry: orderStubRegistry, ...options },
+    );
     plantRole(this.ledger, "Moe", "carrier");
     this.plantVersion(D1, "Ada", [{ version: D1, amount: 199 }]);
     this.plantVersion(D2, "Ben", [
@@ -85,7 +89,7 @@ export class Trade {
     });
   }
 
-  /** The design that orders are of, as this one's. */
+  /** Plants the ordered design with the given owner. */
   plantDesign(owner: string): void {
     const record = { owner: this.ledger.id(owner), head: D2, seq: 1, current: 1, offer: undefined };
     this.ledger.plant(designs, toId("dsgn", D2), record);
@@ -109,7 +113,7 @@ export class Trade {
     });
   }
 
-  /** Mia's, for so many units of the version that orders are of. */
+  /** Plants a licence for Mia on the ordered version. */
   plantLicence(quota: number, change: Partial<Licence> = {}): Id<"licn"> {
     const { ledger } = this;
     const id = toId("licn", KIT);
@@ -170,7 +174,7 @@ export class Trade {
     };
   }
 
-  placeOf(change: Placing = {}): Extract<Op, { kind: "order.place" }> {
+  placeOp(change: PlaceOptions = {}): Extract<Op, { kind: "order.place" }> {
     const { maker, kit, unitPrice, acceptBy, dueAt, ...agreement } = change;
     return {
       kind: "order.place",
@@ -195,24 +199,24 @@ export class Trade {
     return codeOf(this.ledger.sendAny({ by, ops, time: Nanos.of(time) }));
   }
 
-  /** Sends it, and expects it to be taken. */
-  must(by: string, ...ops: readonly (Op | Named)[]): Receipt {
+  /** Sends the operations and expects them to succeed. */
+  mustSend(by: string, ...ops: readonly (Op | Named)[]): Receipt {
     const receipt = this.send(by, ...ops);
     expect(codeOf(receipt), `${by}: ${ops.map((it) => it.kind).join()}`).toBe("ok");
     return receipt;
   }
 
-  place(change: Placing = {}): Id<"ordr"> {
-    return idIn(this.must("Cy", this.placeOf(change)), "order.placed", "ordr", "order");
+  place(change: PlaceOptions = {}): Id<"ordr"> {
+    return idIn(this.mustSend("Cy", this.placeOp(change)), "order.placed", "ordr", "order");
   }
 
-  accepted(change: Placing = {}): Id<"ordr"> {
+  accepted(change: PlaceOptions = {}): Id<"ordr"> {
     const order = this.place(change);
-    this.must("Mia", { kind: "order.accept", order, licence: undefined });
+    this.mustSend("Mia", { kind: "order.accept", order, licence: undefined });
     return order;
   }
 
-  offerOf(
+  offerOp(
     change: Partial<Extract<Op, { kind: "offer.publish" }>> = {},
   ): Extract<Op, { kind: "offer.publish" }> {
     const { qty: _, configDigest: __, ...agreement } = this.agreement();
@@ -232,48 +236,48 @@ export class Trade {
     };
   }
 
-  offer(change: Parameters<Trade["offerOf"]>[0] = {}): Id<"offr"> {
-    return idIn(this.must("Mia", this.offerOf(change)), "offer.published", "offr", "offer");
+  offer(change: Parameters<OrderFixture["offerOp"]>[0] = {}): Id<"offr"> {
+    return idIn(this.mustSend("Mia", this.offerOp(change)), "offer.published", "offr", "offer");
   }
 
-  /** All units made, and each with this verdict. */
-  ready(change: Placing = {}, verdicts: readonly ("PASS" | "FAIL")[] = []): Id<"ordr"> {
+  /** An order with all units made and inspected. Verdicts default to PASS. */
+  ready(change: PlaceOptions = {}, verdicts: readonly ("PASS" | "FAIL")[] = []): Id<"ordr"> {
     const order = this.accepted(change);
     this.makeAll(order);
     for (const [i, unit] of this.order(order).units.entries())
-      this.must("Ivo", { kind: "workshop.inspect", order, unit, verdict: verdicts[i] ?? "PASS" });
+      this.mustSend("Ivo", { kind: "stub.inspect", order, unit, verdict: verdicts[i] ?? "PASS" });
     return order;
   }
 
   makeAll(order: Id<"ordr">): void {
     const { qty } = this.order(order).terms;
-    this.must("Mia", { kind: "workshop.open", order, qty }, { kind: "workshop.make", order, count: qty });
+    this.mustSend("Mia", { kind: "stub.open", order, qty }, { kind: "stub.make", order, count: qty });
   }
 
-  shipped(change: Placing = {}): Id<"ordr"> {
+  shipped(change: PlaceOptions = {}): Id<"ordr"> {
     const order = this.ready(change);
-    this.must("Mia", { kind: "order.ship", order });
+    this.mustSend("Mia", { kind: "order.ship", order });
     return order;
   }
 
-  /** The buyer takes so many of the units that it hasn't got. */
+  /** The buyer accepts custody of the next `count` units. */
   take(order: Id<"ordr">, count: number): void {
     const { units, received } = this.order(order);
     for (const unit of units.slice(received.length, received.length + count))
-      this.must("Cy", { kind: "workshop.take", order, unit });
+      this.mustSend("Cy", { kind: "stub.take", order, unit });
   }
 
-  /** Delivered by the carrier's word, so that nothing settles it by itself. */
-  delivered(change: Placing = {}): Id<"ordr"> {
+  /** Delivered by the carrier's report, so the order does not settle automatically. */
+  delivered(change: PlaceOptions = {}): Id<"ordr"> {
     const order = this.shipped({ carrier: this.ledger.id("Moe"), ...change });
-    for (const unit of this.order(order).units) this.must("Moe", { kind: "workshop.take", order, unit });
-    this.must("Moe", { kind: "order.deliver", order });
+    for (const unit of this.order(order).units) this.mustSend("Moe", { kind: "stub.take", order, unit });
+    this.mustSend("Moe", { kind: "order.deliver", order });
     return order;
   }
 
-  disputed(change: Placing = {}): Id<"ordr"> {
+  disputed(change: PlaceOptions = {}): Id<"ordr"> {
     const order = this.delivered(change);
-    this.must("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
+    this.mustSend("Cy", { kind: "order.dispute", order, digest: digestOf("why") });
     return order;
   }
 
@@ -293,8 +297,8 @@ export class Trade {
     return names.map((name) => held(this.ledger, name));
   }
 
-  /** Everything that must hold in every state, and no timer refused. */
-  expectSound(): void {
+  /** Checks the invariants and that no timer was refused. */
+  expectInvariants(): void {
     expectMoneyConserved(this.ledger);
     expect(orderViolations(this.ledger.store)).toEqual([]);
     const timers = this.ledger.blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "timer");

@@ -1,10 +1,10 @@
 import { encode, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { appendToThread, EMPTY_THREAD, eventDigest } from "../../../src/engine/digital-thread.ts";
 import type { Context } from "../../../src/engine/module.ts";
-import { EMPTY_THREAD, eventDigest, threadAfter } from "../../../src/engine/thread.ts";
-import { noted, offerLapsed } from "../../../src/modules/units/events.ts";
-import { type Unit, units } from "../../../src/modules/units/records.ts";
-import { addUnit, changeUnit, extendThread } from "../../../src/modules/units/thread.ts";
+import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
+import { noted, offerLapsed } from "../../../src/modules/unit-lifecycle/unit-events.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
@@ -41,7 +41,7 @@ function unitOf(holder: Id<"acct">): Unit {
 }
 
 function note(ctx: Context, text: string): void {
-  extendThread(ctx, noted, { unit: id, by: ctx.acting, digest: digestOf(text), corrects: undefined });
+  emitUnitEvent(ctx, noted, { unit: id, by: ctx.acting, digest: digestOf(text), corrects: undefined });
 }
 
 function notedUnit() {
@@ -53,7 +53,7 @@ function notedUnit() {
     note(ctx, "two");
   };
   expect(probe(ledger, "Mia", notes)).toBe("ok");
-  expect(probe(ledger, "Cy", (ctx) => extendThread(ctx, offerLapsed, { unit: id }))).toBe("ok");
+  expect(probe(ledger, "Cy", (ctx) => emitUnitEvent(ctx, offerLapsed, { unit: id }))).toBe("ok");
   const unit = must(ledger.view.get(units, id), "the unit");
   return {
     ledger,
@@ -65,18 +65,19 @@ function notedUnit() {
   };
 }
 
-test("U-1 whoever has a unit's leaf and the list of its events finds its head again", () => {
+test("U-1 the head can be recomputed from the unit's events", () => {
   const { ledger, unit, entries } = notedUnit();
   expect(entries.map((it) => it.event.kind)).toEqual(["unit.noted", "unit.noted", "unit.offerLapsed"]);
   expect(unit).toMatchObject({ seq: 3, flag: "lost" });
   expect(headOf(ledger.registry, ledger.chain.chainId, entries)).toEqual(unit.head);
 });
 
-test("U-1 an event that is left out, changed, moved or of another transaction gives another head", () => {
+test("U-1 omitting, changing, reordering or reattributing an event changes the head", () => {
   const { ledger, unit, entries } = notedUnit();
   const head = (changed: typeof entries) => headOf(ledger.registry, ledger.chain.chainId, changed);
   const [first, second, third] = entries;
-  if (first === undefined || second === undefined || third === undefined) throw new Error("three events");
+  if (first === undefined || second === undefined || third === undefined)
+    throw new Error("expected three events");
   expect(head([first, second])).not.toEqual(unit.head);
   expect(head([second, first, third])).not.toEqual(unit.head);
   expect(head([first, { ...second, cause: third.cause }, third])).not.toEqual(unit.head);
@@ -84,12 +85,12 @@ test("U-1 an event that is left out, changed, moved or of another transaction gi
   expect(head([forged, second, third])).not.toEqual(unit.head);
 });
 
-test("U-1 an event may be shown by its digest only, and the others still hold", () => {
+test("U-1 the head can be recomputed from event digests alone", () => {
   const { ledger, unit, entries } = notedUnit();
   const { chain, registry } = ledger;
   const digests = entries.map(({ cause, event }) => {
     return { cause, event: eventDigest(chain, encode(registry.eventSchema, event)) };
   });
-  const thread = digests.reduce((before, entry) => threadAfter(chain, before, entry), EMPTY_THREAD);
+  const thread = digests.reduce((before, entry) => appendToThread(chain, before, entry), EMPTY_THREAD);
   expect(thread).toEqual({ head: unit.head, seq: unit.seq });
 });

@@ -1,11 +1,9 @@
 import { Amount, boolean, idSchema, integer, optional } from "@touchmark/core";
-import { type Machine, operation } from "../../../src/engine/module.ts";
+import { type Module, operation } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
-import { MACHINES } from "../../../src/modules/all.ts";
-import { designVersions } from "../../../src/modules/designs/records.ts";
-import { postRoyalties, ROYALTY_EVENTS, tableCost } from "../../../src/modules/designs/royalties.ts";
+import { MODULES } from "../../../src/modules/all.ts";
+import { postRoyalties, ROYALTY_EVENTS, royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
 import { KIT_FEE_EVENTS, postKitFee } from "../../../src/modules/kits/fees.ts";
-import { kits } from "../../../src/modules/kits/records.ts";
 import {
   RESERVE_QUOTA_CODES,
   releaseQuota,
@@ -13,47 +11,49 @@ import {
   USE_QUOTA_CODES,
   useQuota,
 } from "../../../src/modules/licences/quota.ts";
-import { DEBIT_CODES, takeHold, timesAmount } from "../../../src/modules/payments/money.ts";
+import { DEBIT_CODES, multiplyAmount, takeHold } from "../../../src/modules/payments/money.ts";
+import { designVersions } from "../../../src/records/designs.ts";
+import { kits } from "../../../src/records/kits.ts";
 
 /**
- * What orders and jobs do with designs, kits and licences, as bare operations: when they may is said by machines of
- * their own. Numbers are far from those of the ledger's machines.
+ * Stub operations that call the royalty, kit fee and quota functions directly, without the checks of orders
+ * and jobs. Their numbers are far from those of real operations.
  */
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const common = { who: "maker", guard: "as the functions say", since: 1 } as const;
+const common = { who: "maker", guard: "Test stub.", since: 1 } as const;
 
-/** Pays for so many units of a version, as the table is now. */
+/** Pays royalties for a number of units, using the version's current table. */
 const pay = operation({
   ...common,
-  name: "press.pay",
+  name: "stub.pay",
   number: 60_101,
   fields: { version: idSchema("vers"), units: count },
   codes: DEBIT_CODES,
   events: ROYALTY_EVENTS,
   run(ctx, { version: id, units }) {
-    const { currency, table } = ctx.need(designVersions, id);
-    const amount = timesAmount(tableCost(table), units);
+    const { currency, table } = ctx.require(designVersions, id);
+    const amount = multiplyAmount(royaltyPerUnit(table), units);
     const hold = takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
     postRoyalties(ctx, hold, table, units);
   },
 });
 const fee = operation({
   ...common,
-  name: "press.fee",
+  name: "stub.fee",
   number: 60_102,
   fields: { kit: idSchema("kit"), units: count },
   codes: DEBIT_CODES,
   events: KIT_FEE_EVENTS,
   run(ctx, { kit: id, units }) {
-    const { currency, fee: each } = ctx.need(kits, id);
-    const amount = Amount.of(timesAmount(each, units) + 1);
+    const { currency, fee: unitFee } = ctx.require(kits, id);
+    const amount = Amount.of(multiplyAmount(unitFee, units) + 1);
     const hold = takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id } });
-    postKitFee(ctx, hold, id, each, units);
+    postKitFee(ctx, hold, id, unitFee, units);
   },
 });
 const reserve = operation({
   ...common,
-  name: "press.reserve",
+  name: "stub.reserve",
   number: 60_103,
   fields: {
     licence: idSchema("licn"),
@@ -69,7 +69,7 @@ const reserve = operation({
 });
 const use = operation({
   ...common,
-  name: "press.use",
+  name: "stub.use",
   number: 60_104,
   fields: { licence: idSchema("licn"), made: count, scrapped: count, test: boolean },
   codes: USE_QUOTA_CODES,
@@ -78,24 +78,24 @@ const use = operation({
 });
 const release = operation({
   ...common,
-  name: "press.release",
+  name: "stub.release",
   number: 60_105,
   fields: { licence: idSchema("licn"), units: count, test: boolean },
   codes: [],
   events: [],
-  run: (ctx, { licence, ...given }) => releaseQuota(ctx, licence, given),
+  run: (ctx, { licence, ...unused }) => releaseQuota(ctx, licence, unused),
 });
 
-const press = {
-  name: "press",
+const stubModule = {
+  name: "stubs",
   operations: {
-    "press.pay": pay,
-    "press.fee": fee,
-    "press.reserve": reserve,
-    "press.use": use,
-    "press.release": release,
+    "stub.pay": pay,
+    "stub.fee": fee,
+    "stub.reserve": reserve,
+    "stub.use": use,
+    "stub.release": release,
   },
   timers: [],
-} as const satisfies Machine;
+} as const satisfies Module;
 
-export const pressRegistry = createRegistry([...MACHINES, press]);
+export const royaltyStubRegistry = createRegistry([...MODULES, stubModule]);

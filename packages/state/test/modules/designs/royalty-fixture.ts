@@ -1,38 +1,38 @@
 import { addNanos, DAY, type Digest, type Id, Nanos, toId } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
-import { type Job, jobs } from "../../../src/modules/fabrication/records.ts";
-import { machines } from "../../../src/modules/identity/records.ts";
-import { type Order, orders } from "../../../src/modules/orders/records.ts";
+import { type Job, jobs } from "../../../src/records/fabrication.ts";
+import { machines } from "../../../src/records/identity.ts";
+import { type Order, orders } from "../../../src/records/orders.ts";
 import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
-import { idIn } from "../certification/certified.ts";
-import { pressRegistry } from "./press.ts";
-import { Studio } from "./studio.ts";
+import { idIn } from "../certification/world.ts";
+import { DesignFixture } from "./design-fixture.ts";
+import { royaltyStubRegistry } from "./stubs.ts";
 
-/** A studio in which things are made and paid for, as far as designs, kits and licences see it. */
-export class PressStudio extends Studio {
+/** Adds the stub operations and planted jobs and orders that kit, licence and royalty tests need. */
+export class RoyaltyFixture extends DesignFixture {
   private entities = 0;
 
   constructor(options: LedgerOptions = {}) {
-    super({ registry: pressRegistry, ...options });
+    super({ registry: royaltyStubRegistry, ...options });
   }
 
-  press(by: string, op: Named): string {
+  sendStub(by: string, op: Named): string {
     return codeOf(this.ledger.sendAny({ by, ops: [op] }));
   }
 
-  /** A test job that is over, and whose one unit passed. */
+  /** Plants a completed test job with one unit that passed inspection. */
   testJob(by: string, version: Id<"vers">, settingsDigest: Digest, changes: Partial<Job> = {}): Id<"job"> {
     this.entities++;
     const { ledger } = this;
     const maker = ledger.id(by);
     const machine = toId("mach", new Uint8Array(20).fill(this.entities));
-    const none = { site: "", region: "", tags: [], parent: undefined, calibratedUntil: undefined };
+    const defaults = { site: "", region: "", tags: [], parent: undefined, calibratedUntil: undefined };
     const model = { kind: "fabricator", model: "P400", serial: `${this.entities}`, openJobs: 0 } as const;
     const key = keyOf(`machine ${this.entities}`);
     ledger.plant(machines, machine, {
-      ...none,
+      ...defaults,
       ...model,
       owner: maker,
       key,
@@ -41,7 +41,7 @@ export class PressStudio extends Studio {
     });
     const job = toId("job", new Uint8Array(20).fill(this.entities));
     const { priceSeq, currency, table } = this.version(version);
-    const nothing = {
+    const unset = {
       order: undefined,
       kit: undefined,
       licence: undefined,
@@ -49,7 +49,7 @@ export class PressStudio extends Studio {
       lots: [],
     };
     ledger.plant(jobs, job, {
-      ...{ maker, type: "test", version, machine, priceSeq, currency, table, settingsDigest, ...nothing },
+      ...{ maker, type: "test", version, machine, priceSeq, currency, table, settingsDigest, ...unset },
       ...{
         fee: amount(0),
         qty: 1,
@@ -73,7 +73,7 @@ export class PressStudio extends Studio {
     return idIn(this.ledger.sendAny({ by, ops }), "kit.published", "kit", "kit");
   }
 
-  /** An order that `by` has accepted. */
+  /** Plants an order that `by` has accepted. */
   order(by: string, version: Id<"vers">, changes: Partial<Order> = {}): Id<"ordr"> {
     this.entities++;
     const { ledger } = this;
@@ -93,7 +93,7 @@ export class PressStudio extends Studio {
     };
     const late = { lateMax: day, lateBpsPerDay: 0, lateCapBps: 0, window: day, fundBps: 0 };
     const release = { releaseSeal: false, releaseInspection: false, releaseCertificates: false };
-    const papers = {
+    const documents = {
       lotStandards: [],
       unitStandards: [],
       configDigest: undefined,
@@ -103,18 +103,23 @@ export class PressStudio extends Studio {
     const kit = { kit: undefined, feeSeq: undefined, carrier: undefined, activation: "buyer" } as const;
     const where = { jurisdiction: "", market: "", acceptBy: soon, dueAt: soon };
     const work = { version, priceSeq, currency, table, qty: 2 };
-    const terms = { ...work, ...money, ...late, ...release, ...papers, ...parties, ...kit, ...where };
-    const nothing = { escrow: undefined, reserve: undefined, bond: undefined, licence: undefined };
-    const never = {
+    const terms = { ...work, ...money, ...late, ...release, ...documents, ...parties, ...kit, ...where };
+    const unset = { escrow: undefined, reserve: undefined, bond: undefined, licence: undefined };
+    const undelivered = {
       tendered: [],
       shippedAt: undefined,
       deliveredAt: undefined,
       settleBy: undefined,
     };
-    const quiet = { dispute: undefined, ruling: undefined, proposal: undefined, isInspectionPaid: false };
+    const undisputed = {
+      dispute: undefined,
+      ruling: undefined,
+      proposal: undefined,
+      isInspectionPaid: false,
+    };
     const made = { quota: 0, jobs: [], units: [], received: [] };
-    const begun = { placedAt: ledger.now, until: undefined, ...made, status: "ACCEPTED" } as const;
-    ledger.plant(orders, id, { terms, ...nothing, ...never, ...quiet, ...begun, ...changes });
+    const initial = { placedAt: ledger.now, until: undefined, ...made, status: "ACCEPTED" } as const;
+    ledger.plant(orders, id, { terms, ...unset, ...undelivered, ...undisputed, ...initial, ...changes });
     return id;
   }
 }

@@ -1,0 +1,166 @@
+import { DAY, type Id, must, Nanos } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import type { Op } from "../../../src/modules/all.ts";
+import type { Ruling } from "../../../src/records/orders.ts";
+import { amount } from "../../support/money.ts";
+import { digestOf } from "../../support/parties.ts";
+import { plantParticipant } from "../certification/world.ts";
+import { sessionGrant } from "../identity/world.ts";
+import { OrderFixture } from "./order-fixture.ts";
+
+type Proposal = Extract<Op, { kind: "order.propose" }>["proposal"];
+const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
+const CANCEL: Proposal = { kind: "cancel" };
+
+function settleProposal(ruling: Partial<Ruling> = {}): Proposal {
+  return { kind: "settle", ruling: { ...PAY_IN_FULL, ...ruling } };
+}
+
+function amendProposal(fixture: OrderFixture, order: Id<"ordr">, change: object): Proposal {
+  const { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
+  const terms = { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
+  return { kind: "amend", terms };
+}
+
+/** The buyer proposes and the maker approves. Returns the first refusal code, or "ok". */
+function agree(fixture: OrderFixture, order: Id<"ordr">, proposal: Proposal): string {
+  const proposed = fixture.code("Cy", { kind: "order.propose", order, proposal });
+  return proposed === "ok" ? fixture.code("Mia", { kind: "order.approve", order, proposal }) : proposed;
+}
+
+describe("proposals", () => {
+  test("L-8 a session key cannot commit to a later payment that would bypass its spending limit", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const { ledger } = fixture;
+    for (const [name, key] of [
+      ["Cy", "Cy's session"],
+      ["Mia", "Mia's session"],
+    ] as const) {
+      const grant = sessionGrant(ledger, ledger.id(name), key);
+      fixture.mustSend(name, { ...grant, ops: [600, 619], limits: [] });
+    }
+    const { unitPrice, qty } = fixture.terms(order);
+    const propose = (by: string, change: object) =>
+      fixture.code(by, { kind: "order.propose", order, proposal: amendProposal(fixture, order, change) });
+    expect(propose("Cy's session", { unitPrice: amount(unitPrice + 1) })).toBe("NOT_PERMITTED");
+    expect(propose("Cy's session", { qty: qty + 1 })).toBe("NOT_PERMITTED");
+    expect(propose("Cy's session", { unitPrice: amount(unitPrice - 1) })).toBe("ok");
+    expect(propose("Mia's session", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
+    expect(propose("Cy", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
+    expect(fixture.code("Mia's session", fixture.offerOp({ firm: true }))).toBe("NOT_PERMITTED");
+    expect(fixture.code("Mia's session", fixture.offerOp({ firm: false }))).toBe("ok");
+    fixture.expectInvariants();
+  });
+
+  test("A-8 a proposal takes effect only when the other party approves the identical proposal", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const propose = (by: string, proposal: Proposal) =>
+      fixture.code(by, { kind: "order.propose", order, proposal });
+    const approve = (by: string, proposal: Proposal) =>
+      fixture.code(by, { kind: "order.approve", order, proposal });
+    expect(approve("Mia", CANCEL)).toBe("TERMS_CHANGED");
+    expect(propose("Max", CANCEL)).toBe("NOT_YOURS");
+    expect(propose("Cy", CANCEL)).toBe("ok");
+    expect(approve("Cy", CANCEL)).toBe("NOT_YOURS");
+    expect(approve("Max", CANCEL)).toBe("NOT_YOURS");
+    expect(approve("Mia", amendProposal(fixture, order, {}))).toBe("TERMS_CHANGED");
+    expect(approve("Mia", CANCEL)).toBe("ok");
+    expect(fixture.free("Cy", "Mia")).toEqual([30_000, 2_000]);
+    fixture.expectInvariants();
+  });
+
+  test("A-8 an agreed settlement follows the proposal and pays no arbiter", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.shipped();
+    const [unit] = fixture.order(order).units;
+    expect(
+      agree(fixture, order, settleProposal({ voidUnits: [must(unit, "a unit")], buyerBps: 3_333 })),
+    ).toBe("ok");
+    expect(fixture.free("Cy", "Mia", "Arb")).toEqual([21_798, 7_994, 0]);
+    fixture.expectInvariants();
+  });
+
+  test("A-8 either party can make a ruling final, or both can agree on another outcome", () => {
+    const fixture = new OrderFixture({ buyerCash: 100_000, makerCash: 20_000 });
+    const ruling = { ...PAY_IN_FULL, buyerBps: 5_000 };
+    const ruled = () => {
+      const order = fixture.disputed();
+      fixture.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("why") });
+      return order;
+    };
+    for (const name of ["Cy", "Mia"]) {
+      const order = ruled();
+      const other = { kind: "order.approve", order, proposal: settleProposal({ buyerBps: 4_999 }) } as const;
+      expect(fixture.code(name, other)).toBe("TERMS_CHANGED");
+      expect(fixture.code("Max", { kind: "order.approve", order, proposal: settleProposal(ruling) })).toBe(
+        "NOT_YOURS",
+      );
+      expect(fixture.code(name, { kind: "order.approve", order, proposal: settleProposal(ruling) })).toBe(
+        "ok",
+      );
+      expect(fixture.order(order).status).toBe("SETTLED");
+    }
+    expect(agree(fixture, ruled(), settleProposal())).toBe("ok");
+    expect(fixture.free("Arb")).toEqual([1_800]);
+    fixture.expectInvariants();
+  });
+});
+
+describe("amendments", () => {
+  test("A-8 an amendment adjusts the escrow immediately", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    expect(agree(fixture, order, amendProposal(fixture, order, { qty: 4, unitPrice: amount(5_000) }))).toBe(
+      "ok",
+    );
+    expect(fixture.held("Cy")).toEqual([20_000 + 1_200 + 600]);
+    fixture.expectInvariants();
+    expect(agree(fixture, order, amendProposal(fixture, order, { qty: 1, inspectionFee: amount(0) }))).toBe(
+      "ok",
+    );
+    expect(fixture.held("Cy")).toEqual([5_600]);
+    fixture.expectInvariants();
+    expect(agree(fixture, order, amendProposal(fixture, order, { qty: 200 }))).toBe("INSUFFICIENT_FUNDS");
+  });
+
+  test("A-8 an amendment must pass the placement checks at the pinned prices", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    fixture.plantKit({ fee: amount(3_000), feeSeq: 2 });
+    expect(agree(fixture, order, amendProposal(fixture, order, { unitPrice: amount(435) }))).toBe(
+      "PRICE_TOO_LOW",
+    );
+    expect(agree(fixture, order, amendProposal(fixture, order, { unitPrice: amount(436) }))).toBe("ok");
+    const late = { dueAt: Nanos.of(fixture.ledger.now), lateMax: Nanos.of(0n) };
+    expect(agree(fixture, order, amendProposal(fixture, order, late))).toBe("DEADLINE_PASSED");
+    expect(agree(fixture, order, amendProposal(fixture, order, { lateMax: Nanos.of(731n * DAY) }))).toBe(
+      "DEADLINE_OUT_OF_BOUNDS",
+    );
+    fixture.expectInvariants();
+  });
+
+  test("A-8 amending dueAt moves the order's deadline", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const dueAt = fixture.after(30n * DAY);
+    expect(agree(fixture, order, amendProposal(fixture, order, { dueAt }))).toBe("ok");
+    fixture.ledger.block([], Nanos.of(dueAt + 10n * DAY - 1n));
+    expect(fixture.order(order).status).toBe("ACCEPTED");
+    fixture.ledger.block([], Nanos.of(dueAt + 10n * DAY));
+    expect(fixture.order(order).status).toBe("CANCELLED");
+    fixture.expectInvariants();
+  });
+
+  test("A-8 a suspended party can approve a cancellation but not an amendment", () => {
+    const fixture = new OrderFixture();
+    const order = fixture.accepted();
+    const proposal = amendProposal(fixture, order, { qty: 4 });
+    fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
+    plantParticipant(fixture.ledger, "Mia", () => ({ status: "SUSPENDED" }));
+    expect(fixture.code("Mia", { kind: "order.approve", order, proposal })).toBe("NOT_VERIFIED");
+    fixture.mustSend("Cy", { kind: "order.propose", order, proposal: CANCEL });
+    expect(fixture.code("Mia", { kind: "order.approve", order, proposal: CANCEL })).toBe("ok");
+  });
+});
