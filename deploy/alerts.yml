@@ -1,4 +1,4 @@
-# What wants a person, for Prometheus (rule_files).
+# Prometheus alerting rules. List this file under rule_files.
 groups:
   - name: touchmark
     rules:
@@ -6,27 +6,27 @@ groups:
         expr: up{job="touchmark"} == 0
         for: 2m
         annotations:
-          summary: "{{ $labels.instance }} doesn't answer"
+          summary: "{{ $labels.instance }} is not responding"
       - alert: TouchmarkHalted
         expr: touchmark_halted == 1
         annotations:
-          summary: "{{ $labels.instance }} says nothing more: its log says why"
+          summary: "{{ $labels.instance }} has halted. See its log for the reason."
       - alert: TouchmarkBehind
-        expr: touchmark_height{stage="told"} - on (instance) touchmark_height{stage="final"} > 500
+        expr: touchmark_height{stage="network"} - on (instance) touchmark_height{stage="final"} > 500
         for: 10m
         annotations:
-          summary: "{{ $labels.instance }} is {{ $value }} heights behind the others"
-      - alert: TouchmarkAlone
+          summary: "{{ $labels.instance }} is {{ $value }} heights behind the network"
+      - alert: TouchmarkNoPeers
         expr: touchmark_peers == 0
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} is connected to nobody"
-      - alert: TouchmarkOutdated
-        expr: touchmark_ends_at_height > 0
+          summary: "{{ $labels.instance }} has no peers"
+      - alert: TouchmarkUpgradeRequired
+        expr: touchmark_upgrade_height > 0
         annotations:
-          summary: "{{ $labels.instance }} stops at height {{ $value }}, unless it has a newer program by then"
-      - alert: TouchmarkClockOff
+          summary: "{{ $labels.instance }} must be upgraded before height {{ $value }}"
+      - alert: TouchmarkClockSkew
         expr: abs(touchmark_clock_offset_seconds) > 0.05
         for: 10m
         annotations:
-          summary: "{{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart"
+          summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart"

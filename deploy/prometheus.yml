@@ -1,4 +1,4 @@
-# What Prometheus needs to know of the nodes; grafana.json shows it.
+# Prometheus scrape configuration. Add the metrics address of each node to targets.
 scrape_configs:
   - job_name: touchmark
     scrape_interval: 10s

@@ -1,71 +1,70 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Height } from "@touchmark/core";
-import { saidIn } from "../config/config.ts";
-import { homePaths, type MadeHome, makeHome, readGenesis } from "../config/home.ts";
-import { syncDirectoryOf, syncTree } from "../config/own-file.ts";
+import { readOverrides } from "../config/config.ts";
+import { type CreatedHome, createHome, homePaths, readGenesis } from "../config/home.ts";
 import { readChainGenesis } from "../execution/chain-genesis.ts";
+import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { bytesIn } from "../storage/bytes-in.ts";
-import { LevelStore } from "../storage/level-store.ts";
-import { openState } from "../storage/open-state.ts";
-import { FixedDatabase } from "./copy-database.ts";
-import { newestCheckpoint, writeLog } from "./public-log.ts";
+import { LevelStore, openState } from "../storage/level-store.ts";
+import { directorySize } from "../storage/open-level.ts";
+import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint } from "./databases.ts";
 
-export interface MadeBackup {
+export interface BackupResult {
   readonly backup: string;
   readonly chainId: string;
-  /** The newest height that it has. */
+  /** The latest height in the backup. */
   readonly height: Height;
 }
 
-/** More than the copy takes: a node whose disk is full stops, and doesn't start again. */
-const ROOM_LEFT_BYTES = 256 * 1024 * 1024;
+/** Headroom beyond the size of the copy. A node whose disk fills up stops and cannot restart. */
+const HEADROOM_BYTES = 256 * 1024 * 1024;
 
-/** What isn't whole yet, or never will be. */
-export function draftOf(to: string): string {
+/** The temporary path that is renamed to `to` once it is complete. */
+export function tempPathOf(to: string): string {
   return `${resolve(to)}.new`;
 }
 
 /**
- * N-112: a home without keys, and with a log in which nothing is signed: both databases as they are at one moment, the
- * log cut down to the newest checkpoint (Y-1) without what this validator had signed behind it. So whoever restores it
- * can sign nothing twice, however old it is. Its state is read and judged before it is called a backup.
+ * N-112: Copies a home directory without its keys. Both databases are copied as of one moment, and the WAL is
+ * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node
+ * therefore cannot double-sign, however old the backup is. The state root is verified before the backup gets
+ * its final name.
  */
-export async function makeBackup(
+export async function createBackup(
   home: string,
   to: string,
   freeBytesAt: (directory: string) => number = freeBytes,
-): Promise<MadeBackup> {
-  const [paths, draft] = [homePaths(home), draftOf(to)];
+): Promise<BackupResult> {
+  const [paths, tempPath] = [homePaths(home), tempPathOf(to)];
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  if (existsSync(to)) throw new NodeError("BACKUP_EXISTS", { at: to });
-  const copy = homePaths(draft);
+  if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
+  const copy = homePaths(tempPath);
   const { chain } = readChainGenesis(readGenesis(paths.genesis).bytes);
   try {
-    rmSync(draft, { recursive: true, force: true });
+    rmSync(tempPath, { recursive: true, force: true });
     mkdirSync(dirname(copy.config), { recursive: true, mode: 0o700 });
     mkdirSync(copy.data, { mode: 0o700 });
-    const wanted = bytesIn(paths.chain) + bytesIn(paths.wal) + ROOM_LEFT_BYTES;
-    const free = freeBytesAt(draft);
-    if (free < wanted)
-      throw new NodeError("BACKUP_NO_ROOM", {
+    const required = directorySize(paths.chain) + directorySize(paths.wal) + HEADROOM_BYTES;
+    const free = freeBytesAt(tempPath);
+    if (free < required)
+      throw new NodeError("BACKUP_NO_SPACE", {
         at: to,
-        what: `${megabytes(wanted)} wanted, ${megabytes(free)} free`,
+        detail: `${megabytes(required)} required, ${megabytes(free)} free`,
       });
     await copyDatabases(paths, copy);
-    const height = await heightOf(copy.chain, chain);
-    const checkpoint = await newestCheckpoint(copy.wal, chain, height);
+    const height = await verifiedHeight(copy.chain, chain);
+    const checkpoint = await latestCheckpoint(copy.wal, chain, height);
     rmSync(copy.wal, { recursive: true });
-    await writeLog(copy.wal, chain, checkpoint);
+    await createCheckpointWal(copy.wal, chain, checkpoint);
     copyFileSync(paths.config, copy.config);
     copyFileSync(paths.genesis, copy.genesis);
-    syncTree(draft);
-    renameSync(draft, to);
+    syncTree(tempPath);
+    renameSync(tempPath, to);
     syncDirectoryOf(to);
     return { backup: resolve(to), chainId: chain.chainId, height };
   } catch (error) {
-    rmSync(draft, { recursive: true, force: true });
+    rmSync(tempPath, { recursive: true, force: true });
     throw error;
   }
 }
@@ -81,19 +80,19 @@ function megabytes(bytes: number): string {
 
 type Databases = Pick<ReturnType<typeof homePaths>, "wal" | "chain">;
 
-/** The log is fixed first: its checkpoints are then of heights that the chain has. */
+/** Snapshots the WAL first, so that the chain copy contains every height that a WAL checkpoint refers to. */
 async function copyDatabases(from: Databases, to: Databases): Promise<void> {
-  const fixed: FixedDatabase[] = [];
+  const snapshots: DatabaseSnapshot[] = [];
   try {
-    for (const name of ["wal", "chain"] as const) fixed.push(await FixedDatabase.open(from[name]));
-    for (const name of ["wal", "chain"] as const) await fixed.shift()?.copyTo(to[name]);
+    for (const name of ["wal", "chain"] as const) snapshots.push(await DatabaseSnapshot.open(from[name]));
+    for (const name of ["wal", "chain"] as const) await snapshots.shift()?.copyTo(to[name]);
   } finally {
-    for (const it of fixed) await it.close();
+    for (const it of snapshots) await it.close();
   }
 }
 
-/** L-23 */
-async function heightOf(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
+/** L-23: Opening the state verifies its root. */
+async function verifiedHeight(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
   const store = await LevelStore.open({ path });
   try {
     return openState(chain, store).head.height;
@@ -102,33 +101,33 @@ async function heightOf(path: string, chain: Parameters<typeof openState>[0]): P
   }
 }
 
-export interface RestorePlan {
+export interface RestoreOptions {
   readonly backup: string;
   readonly home: string;
-  /** Seals the key that is made; none keeps it plain. */
+  /** Encrypts the new key. Undefined stores it unencrypted. */
   readonly passphrase: string | undefined;
 }
 
-/** N-112: a new home of a backup, with a key of its own: the one that was backed up never signs again from here. */
-export async function restoreHome({ backup, home, passphrase }: RestorePlan): Promise<MadeHome> {
+/** N-112: Creates a home directory from a backup, with a new validator key. */
+export async function restoreHome({ backup, home, passphrase }: RestoreOptions): Promise<CreatedHome> {
   const from = homePaths(backup);
   const isBackup = [from.config, from.genesis, from.chain, from.wal].every((it) => existsSync(it));
-  // The home of a node has its key and its log: two nodes of one key are a validator that contradicts itself.
+  // Reject a real home directory: its WAL has messages signed by a key that may still be in use.
   if (!isBackup || existsSync(from.validatorKey)) throw new NodeError("BACKUP_INVALID", { at: backup });
   if (existsSync(home)) throw new NodeError("HOME_EXISTS", { at: home });
-  const draft = `${home}.restored`;
+  const tempPath = `${home}.restored`;
   try {
-    rmSync(draft, { recursive: true, force: true });
-    const { settings, peers } = saidIn(from.config);
-    // N-102: a signer would sign with the old key.
+    rmSync(tempPath, { recursive: true, force: true });
+    const { settings, peers } = readOverrides(from.config);
+    // N-102: Drop the signer setting, because that signer holds the old key.
     const { "signer.socket": _, ...kept } = settings;
     const plan = { genesisFile: from.genesis, validatorKeyFile: undefined, settings: kept, peers };
-    const made = await makeHome({ home: draft, passphrase, ...plan });
-    cpSync(from.data, homePaths(draft).data, { recursive: true });
-    renameSync(draft, home);
-    return { ...made, home };
+    const created = await createHome({ home: tempPath, passphrase, ...plan });
+    cpSync(from.data, homePaths(tempPath).data, { recursive: true });
+    renameSync(tempPath, home);
+    return { ...created, home };
   } catch (error) {
-    rmSync(draft, { recursive: true, force: true });
+    rmSync(tempPath, { recursive: true, force: true });
     throw error;
   }
 }

@@ -1,14 +1,21 @@
-import { rmSync } from "node:fs";
-import { assert, type Height, must } from "@touchmark/core";
-import { type AppliedBlock, Engine, registry, StateStore } from "@touchmark/state";
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { assert, Height, must } from "@touchmark/core";
+import { type AppliedBlock, Engine, registry, Snapshot, StateStore } from "@touchmark/state";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
-import { type BlockRecord, itemsIn, type RecordSource, recordIn, tables } from "../execution/tables.ts";
+import {
+  type BlockRecord,
+  firstStoredHeight,
+  type RecordSource,
+  readItems,
+  readRecord,
+  tables,
+} from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { LevelStore } from "../storage/level-store.ts";
-import { openState } from "../storage/open-state.ts";
-import { type StateChunks, takeChunks } from "./state-pieces.ts";
+import { LevelStore, openState } from "../storage/level-store.ts";
+import { importChunks, SnapshotFile, type StateChunks } from "./snapshot-file.ts";
 
-/** N-110: executes stored blocks again, on a state of its own beside the chain database. */
+/** N-110: Re-executes stored blocks on a temporary state next to the chain database. */
 export class Replay {
   readonly state: StateStore;
   readonly store: LevelStore;
@@ -21,8 +28,11 @@ export class Replay {
     this.engine = new Engine({ registry, chain, reader, commitment, recentList });
   }
 
-  /** From these pieces on, or from the genesis. What an earlier run has left in the folder is thrown away. */
-  static async begin(
+  /**
+   * Starts from the given chunks, or from genesis. Deletes anything that an earlier run left in the
+   * directory.
+   */
+  static async start(
     start: ChainGenesis,
     directory: string,
     chunks: StateChunks | undefined,
@@ -31,17 +41,17 @@ export class Replay {
     const store = await LevelStore.open({
       path: directory,
       sync: false,
-      keepsLeaves: true,
-      // The next block is executed while the last one is written.
-      writesBehind: true,
+      cacheEntries: true,
+      // Execute the next block while the previous one is being written.
+      writeBehind: true,
     });
     try {
       if (chunks === undefined)
-        return new Replay(start, store, StateStore.begin(start.chain, store, start.writes));
-      await takeChunks(start.chain, store, chunks, { at: directory });
+        return new Replay(start, store, StateStore.create(start.chain, store, start.writes));
+      await importChunks(start.chain, store, chunks, { at: directory });
       return new Replay(start, store, openState(start.chain, store));
     } catch (error) {
-      await remove(store);
+      await destroyStore(store);
       throw error;
     }
   }
@@ -50,23 +60,23 @@ export class Replay {
     return this.state.head.height;
   }
 
-  apply({ transactions, ...block }: BlockRecord, contents: readonly Uint8Array[]): AppliedBlock {
-    assert(contents.length === transactions.length, "each transaction comes with its content");
+  apply({ transactions, ...block }: BlockRecord, bodies: readonly Uint8Array[]): AppliedBlock {
+    assert(bodies.length === transactions.length, "every transaction must have a body");
     const applied = this.engine.applyBlock({
       ...block,
-      transactions: transactions.map((it, i) => ({ ...it, content: must(contents[i], "a content") })),
+      transactions: transactions.map((it, i) => ({ ...it, body: must(bodies[i], "a transaction body") })),
     });
     this.state.write(applied);
     return applied;
   }
 
   close(): Promise<void> {
-    return remove(this.store);
+    return destroyStore(this.store);
   }
 }
 
-/** Also where its last write has failed, which is heard here. */
-async function remove(store: LevelStore): Promise<void> {
+/** Removes the directory even if closing throws because the last write failed. */
+async function destroyStore(store: LevelStore): Promise<void> {
   try {
     await store.close();
   } finally {
@@ -74,13 +84,76 @@ async function remove(store: LevelStore): Promise<void> {
   }
 }
 
-/** A block as it is stored, with the bytes of its transactions. */
+/** Reads a stored block and its transaction bodies. */
 export function storedBlock(source: RecordSource, height: Height) {
-  const block = recordIn(source, tables.blocks, height);
+  const block = readRecord(source, tables.blocks, height);
   if (block === undefined)
     throw new NodeError("STORE_CORRUPT", {
       at: source.path,
-      what: `the block of height ${height} is missing`,
+      detail: `block ${height} is missing`,
     });
-  return { block, contents: [...itemsIn(source, tables.contents, height, block.transactions.length)] };
+  return { block, bodies: [...readItems(source, tables.bodies, height, block.transactions.length)] };
+}
+
+export interface ReplayOptions {
+  readonly start: ChainGenesis;
+  readonly source: RecordSource;
+  /** Path of a snapshot file to start from. */
+  readonly snapshot: string | undefined;
+  /** The target height. The base state must not be above it. */
+  readonly to: Height;
+  /** `newest` replays as few blocks as possible, `oldest` as many as possible. */
+  readonly from: "newest" | "oldest";
+}
+
+/**
+ * N-110: Starts a replay from a state whose next block is stored: the snapshot file if one is given,
+ * otherwise genesis or one of the state copies that this node keeps for peers (N-46). A copy is verified
+ * against its root (T-12) like any untrusted snapshot.
+ */
+export async function startReplay(options: ReplayOptions): Promise<Replay> {
+  const { start, source, snapshot } = options;
+  const directory = `${source.path}.replay`;
+  const first = firstStoredHeight(source);
+  if (snapshot !== undefined) {
+    const file = SnapshotFile.open(start, snapshot);
+    try {
+      const { height } = file.head;
+      if (height >= first - 1 && height <= options.to) return await Replay.start(start, directory, file);
+      const detail = `the snapshot is at height ${height}, but the stored blocks are ${first} to ${options.to}`;
+      throw new NodeError("REPLAY_BASE_MISSING", { at: snapshot, detail });
+    } finally {
+      file.close();
+    }
+  }
+  const copies = copiesIn(`${source.path}.copies`).filter((it) => it >= first - 1 && it <= options.to);
+  const height = options.from === "newest" ? copies.at(-1) : copies[0];
+  if (first === 1 && (options.from === "oldest" || height === undefined))
+    return await Replay.start(start, directory, undefined);
+  if (height === undefined)
+    throw new NodeError("REPLAY_BASE_MISSING", {
+      at: source.path,
+      detail: `the stored blocks start at height ${first}`,
+    });
+  return await fromCopy(start, directory, join(`${source.path}.copies`, `${height}`));
+}
+
+/** The heights of the state copies, in ascending order. */
+function copiesIn(directory: string): readonly Height[] {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
+  return names
+    .flatMap((name) => (Height.is(Number(name)) ? [Height.of(Number(name))] : []))
+    .sort((a, b) => a - b);
+}
+
+async function fromCopy(start: ChainGenesis, directory: string, path: string): Promise<Replay> {
+  const store = await LevelStore.open({ path, sync: false });
+  try {
+    const chunks = Snapshot.open(store);
+    if (chunks === undefined)
+      throw new NodeError("REPLAY_BASE_MISSING", { at: path, detail: "the state copy is incomplete" });
+    return await Replay.start(start, directory, chunks);
+  } finally {
+    await store.close();
+  }
 }

@@ -1,53 +1,58 @@
 import { equalBytes, Height } from "@touchmark/core";
-import { headOf, ONLY_KEY, type Write, writesBetween } from "@touchmark/state";
-import { executedRemoval } from "../execution/block-records.ts";
-import { dropUnfinished } from "../execution/state-import.ts";
-import { decodeRecord, firstIn, keyFrom, keyIn, recordIn, tables } from "../execution/tables.ts";
+import { diffStores, headOf, SINGLETON_KEY, type Write } from "@touchmark/state";
+import { rollbackWrites } from "../execution/block-records.ts";
+import { discardImport } from "../execution/state-import.ts";
+import {
+  decodeRecord,
+  decodeTableKey,
+  firstStoredHeight,
+  readRecord,
+  tableKey,
+  tables,
+} from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { beginReplay } from "./bases.ts";
-import { recordsOf } from "./public-log.ts";
-import { type Replay, storedBlock } from "./replay.ts";
-import { type StoppedChain, stoppedChain } from "./stopped-chain.ts";
+import { openStoppedChain, readWalRecords, type StoppedChain } from "./databases.ts";
+import { type Replay, startReplay, storedBlock } from "./replay.ts";
 
-export interface RollbackAsk {
+export interface RollbackOptions {
   readonly home: string;
   readonly to: Height;
-  /** A state to begin from, where the node has no blocks from the genesis on. */
+  /** A snapshot file to replay from if early blocks have been pruned. */
   readonly snapshot: string | undefined;
 }
 
-export interface Rollback {
+export interface RollbackResult {
   readonly from: Height;
   readonly to: Height;
   readonly executed: number;
 }
 
 /**
- * N-111: takes the chain database back to an earlier height, in one batch. What was agreed on and signed stays: the log
- * isn't touched, and the next start executes the same blocks again. So it mends what a faulty program or disk has made
- * of them, and undoes nothing that is final.
+ * N-111: Resets the chain database to an earlier height in one atomic write. The WAL is not changed, so the
+ * next start executes the same blocks again. This repairs damage from a software or disk fault and cannot
+ * undo a final block.
  */
 export async function rollback(
-  { home, to, snapshot }: RollbackAsk,
-  told: (height: Height) => void,
-): Promise<Rollback> {
-  const chain = await stoppedChain(home);
+  { home, to, snapshot }: RollbackOptions,
+  onProgress: (height: Height) => void,
+): Promise<RollbackResult> {
+  const chain = await openStoppedChain(home);
   const { start, source } = chain;
   try {
     const from = headOf(source)?.height ?? Height.of(0);
     if (to > from)
-      throw new NodeError("ROLLBACK_TOO_FAR", { at: home, what: `the chain is at height ${from}` });
-    await checkLog(chain, to);
-    const replay = await beginReplay({ start, source, snapshot, to, from: "newest" });
+      throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
+    await checkTarget(chain, to);
+    const replay = await startReplay({ start, source, snapshot, to, from: "newest" });
     try {
-      const begun = replay.height;
+      const baseHeight = replay.height;
       while (replay.height < to) {
-        execute(chain, replay);
-        told(replay.height);
+        replayNextBlock(chain, replay);
+        onProgress(replay.height);
       }
-      dropUnfinished(chain.paths.chain);
-      source.write([...writesBetween(source, replay.store), ...removalAbove(chain, to, from)]);
-      return { from, to, executed: to - begun };
+      discardImport(chain.paths.chain);
+      source.write([...diffStores(source, replay.store), ...executionDeletions(chain, to, from)]);
+      return { from, to, executed: to - baseHeight };
     } finally {
       await replay.close();
     }
@@ -56,52 +61,55 @@ export async function rollback(
   }
 }
 
-/** Y-1: the log goes on from its checkpoints; behind all of them it couldn't say what follows. */
-async function checkLog({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
-  const records = await recordsOf(paths.wal, start.chain);
+/** Y-1: The node restarts from a WAL checkpoint, so the target must not be below the oldest one. */
+async function checkTarget({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
+  const records = await readWalRecords(paths.wal, start.chain);
   const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
-  const least = Math.min(...heights);
-  if (heights.length > 0 && to < least)
-    throw new NodeError("ROLLBACK_TOO_FAR", { at: source.path, what: `the log begins at height ${least}` });
-  if (to < firstIn(source) - 1)
+  const oldest = Math.min(...heights);
+  if (heights.length > 0 && to < oldest)
     throw new NodeError("ROLLBACK_TOO_FAR", {
       at: source.path,
-      what: `the blocks begin at height ${firstIn(source)}`,
+      detail: `the WAL starts at height ${oldest}`,
+    });
+  if (to < firstStoredHeight(source) - 1)
+    throw new NodeError("ROLLBACK_TOO_FAR", {
+      at: source.path,
+      detail: `the stored blocks start at height ${firstStoredHeight(source)}`,
     });
 }
 
-function execute({ source }: StoppedChain, replay: Replay): void {
-  const { block, contents } = storedBlock(source, Height.of(replay.height + 1));
+function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
+  const { block, bodies: contents } = storedBlock(source, Height.of(replay.height + 1));
   const { stateRoot } = replay.apply(block, contents);
-  const stored = recordIn(source, tables.outcomes, block.height)?.stateRoot;
+  const stored = readRecord(source, tables.outcomes, block.height)?.stateRoot;
   if (stored !== undefined && equalBytes(stored, stateRoot)) return;
-  const what = `height ${block.height} comes to another state than is stored: go back to one below it`;
-  throw new NodeError("CHAIN_CONTRADICTED", { at: source.path, what });
+  const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
+  throw new NodeError("STATE_DIVERGED", { at: source.path, detail });
 }
 
-/** N-115: what later heights have changed never was; a history that began above `to` begins anew. */
-function forgottenAbove(source: StoppedChain["source"], to: Height): readonly Write[] {
-  const { earlier, earliestState } = tables;
-  const since = recordIn(source, earliestState, ONLY_KEY);
+/** N-115: Deletes the history above `to`. If history started above `to`, it starts again from there. */
+function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
+  const { history: earlier, earliestState } = tables;
+  const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
   const writes: Write[] = [];
-  if (since !== undefined && since > to)
-    writes.push({ key: keyIn(earliestState, ONLY_KEY), value: undefined });
+  if (historyStart !== undefined && historyStart > to)
+    writes.push({ key: tableKey(earliestState, SINGLETON_KEY), value: undefined });
   for (const { key } of source.entries(earlier.number)) {
-    if (keyFrom(earlier, key, source.path).height > to) writes.push({ key, value: undefined });
+    if (decodeTableKey(earlier, key, source.path).height > to) writes.push({ key, value: undefined });
   }
   return writes;
 }
 
-/** What execution had made of the later blocks; what was agreed on stays. */
-function removalAbove({ source }: StoppedChain, to: Height, from: Height): readonly Write[] {
+/** Deletes the execution results above `to`. Consensus data is kept. */
+function executionDeletions({ source }: StoppedChain, to: Height, from: Height): readonly Write[] {
   const writes: Write[] = [];
   for (let height = to + 1; height <= from; height++)
-    writes.push(...executedRemoval(source, Height.of(height)));
-  // A set changes with the first block behind its last height.
+    writes.push(...rollbackWrites(source, Height.of(height)));
+  // A set change takes effect with the block after its height.
   const { number, name, value } = tables.setChanges;
   for (const entry of source.entries(number)) {
     const { height } = decodeRecord({ name, value }, entry.value, source.path);
     if (height >= to) writes.push({ key: entry.key, value: undefined });
   }
-  return [...writes, ...forgottenAbove(source, to)];
+  return [...writes, ...historyDeletions(source, to)];
 }

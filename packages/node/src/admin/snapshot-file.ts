@@ -1,3 +1,5 @@
+/** The snapshot file format, and verified import of state chunks. */
+
 import { closeSync, existsSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 import {
   type Checkpoint,
@@ -25,78 +27,133 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {
-  KEYSPACE_NUMBERS,
+  type Chain,
+  type ImportCode,
   MemoryStore,
   numberOfKey,
+  recent,
+  SnapshotImport,
   type StateHead,
+  type Store,
   toStateRoot,
   type Write,
 } from "@touchmark/state";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
-import { refused, type StateChunks, takeChunks } from "./state-pieces.ts";
+import { NodeError } from "../runtime/errors.ts";
+import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
+
+type ChunkBytes = Uint8Array | undefined;
+
+/** T-10: A source of state chunks: a local state copy, a snapshot file or a running node. */
+export interface StateChunks {
+  readonly head: StateHead;
+  /** The chunk that contains this key hash. */
+  chunk(at: Uint8Array): ChunkBytes | Promise<ChunkBytes>;
+  list(of: Height): ChunkBytes | Promise<ChunkBytes>;
+}
+
+export function invalidSnapshot(at: string, detail: string): NodeError {
+  return new NodeError("SNAPSHOT_INVALID", { at, detail });
+}
+
+/** Fetches the chunk or list that an import needs next. */
+export async function nextChunk(
+  chunks: StateChunks,
+  { chunk, lists }: ImportNeeds,
+  at: string,
+): Promise<ImportChunk> {
+  const [of] = lists;
+  const bytes = await (chunk === undefined ? of && chunks.list(of) : chunks.chunk(chunk));
+  if (bytes === undefined) throw invalidSnapshot(at, "a chunk is missing");
+  return chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
+}
+
+/**
+ * T-12: Imports a state into an empty store. Each chunk is verified against the root, and an invalid one
+ * throws.
+ */
+export async function importChunks(
+  chain: Pick<Chain, "hasher" | "chainId">,
+  store: Store,
+  chunks: StateChunks,
+  { at, onChunk = () => undefined }: { readonly at: string; readonly onChunk?: (bytes: Uint8Array) => void },
+): Promise<void> {
+  const importer = SnapshotImport.begin(chain, store, chunks.head);
+  if (isRejection(importer)) throw invalidSnapshot(at, `${importer}`);
+  while (!importer.isComplete) {
+    const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);
+    const result =
+      chunk.kind === "list" ? importer.acceptList(chunk.of, chunk.bytes) : importer.acceptChunk(chunk.bytes);
+    if (isRejection<ImportCode>(result)) throw invalidSnapshot(at, `${result}`);
+    onChunk(chunk.bytes);
+  }
+}
 
 type SnapshotMessage = Extract<Message, { readonly kind: "snapshot" }>;
 
 const FORMAT = utf8ToBytes("touchmark snapshot 1");
 const LENGTH_BYTES = 4;
-/** The longest list of recent transactions is longer than any other entry. */
+/** Fits the largest entry, which is a list of recent transactions. */
 const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Keeps of a state only what says which lists belong to it. */
-class ListsOnly extends MemoryStore {
+/** Discards all state except the entries that determine which recent-transaction lists are needed. */
+class ListIndexStore extends MemoryStore {
   override write(batch: readonly Write[]): void {
-    super.write(batch.filter(({ key }) => [0, KEYSPACE_NUMBERS.recent].includes(numberOfKey(key))));
+    super.write(batch.filter(({ key }) => [0, recent.number].includes(numberOfKey(key))));
   }
 }
 
-export interface SnapshotParts {
-  /** A height at which consensus can begin; what this validator had signed stays out of it. */
+export interface SnapshotContents {
+  /** Without the validator's own signed messages. */
   readonly checkpoint: Omit<Checkpoint, "kept">;
-  /** Every change of the set up to there (N-86). */
+  /** N-86: Every validator set change up to the checkpoint. */
   readonly changes: readonly SetChange[];
   readonly state: StateChunks;
 }
 
 /**
- * N-113: a state for another operator, in one file: entries behind their lengths. First what makes it credible, as one
- * node says it to another (Y-1): the certificate of its height, and the changes of the set from the genesis on. Then
- * what consensus remembers, then the state's chunks and lists, in the order in which an import wants them.
+ * N-113: Writes a snapshot file, which is a sequence of length-prefixed entries:
+ * 1. The format name.
+ * 2. A `snapshot` message (Y-1) with the finality certificate and the set changes since genesis.
+ * 3. The chunks of consensus state.
+ * 4. The ledger state chunks and lists, in the order in which an import requests them.
  */
 export async function writeSnapshotFile(
   start: ChainGenesis,
   to: string,
-  parts: SnapshotParts,
+  contents: SnapshotContents,
 ): Promise<void> {
-  const { checkpoint, changes, state } = parts;
+  const { checkpoint, changes, state } = contents;
   const { finality, manifest, chunks } = checkpoint;
-  const said: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
-  judge(start, said, to);
-  const draft = `${to}.new`;
-  const file = openSync(draft, "w", 0o600);
-  const put = (bytes: Uint8Array): void => {
+  const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
+  verifyHeader(start, header, to);
+  const tempPath = `${to}.new`;
+  const file = openSync(tempPath, "w", 0o600);
+  const writeEntry = (bytes: Uint8Array): void => {
     writeSync(file, u32ToBytes(bytes.length));
     writeSync(file, bytes);
   };
   try {
-    for (const bytes of [FORMAT, encode(message, said), ...chunks.map((it) => encode(chunk, it))]) put(bytes);
-    await takeChunks(start.chain, new ListsOnly(), state, { at: to, taken: put });
+    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => encode(chunk, it))])
+      writeEntry(bytes);
+    await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
     fsyncSync(file);
-    renameSync(draft, to);
+    renameSync(tempPath, to);
   } finally {
     closeSync(file);
-    if (existsSync(draft)) rmSync(draft);
+    if (existsSync(tempPath)) rmSync(tempPath);
   }
 }
 
-/** What its certificate signs, and that q of a set that follows from the genesis have signed it. */
-function judge({ chain, genesis }: ChainGenesis, said: SnapshotMessage, at: string): void {
+/** Verifies that a quorum of a validator set derived from genesis signed the certificate. */
+function verifyHeader({ chain, genesis }: ChainGenesis, header: SnapshotMessage, at: string): void {
   const committeeOf = (epoch: SnapshotMessage["knownEpoch"]) =>
-    epoch === said.knownEpoch && epoch === 0 ? new Committee(epoch, genesis.validators) : undefined;
-  const judged = new MessageVerifier(chain, committeeOf, nativeVerifier).verify(said);
-  if (isRejection(judged)) throw refused(at, `${judged}`);
+    epoch === header.knownEpoch && epoch === 0 ? new Committee(epoch, genesis.validators) : undefined;
+  const result = new MessageVerifier(chain, committeeOf, nativeVerifier).verify(header);
+  if (isRejection(result)) throw invalidSnapshot(at, `${result}`);
 }
 
-/** N-113: such a file, read from front to end. Nothing of it is believed before it is proven. */
+/** N-113: Reads a snapshot file sequentially. The file is untrusted, and every entry is verified. */
 export class SnapshotFile implements StateChunks {
   readonly head: StateHead;
   readonly finality: SnapshotMessage["finality"];
@@ -107,15 +164,17 @@ export class SnapshotFile implements StateChunks {
   private constructor(start: ChainGenesis, path: string, file: number) {
     this.path = path;
     this.file = file;
-    if (!equalBytes(this.next(), FORMAT)) throw refused(path, "it is no snapshot, or of another version");
-    const said = decode(message, this.next());
-    if (isRejection(said) || said.kind !== "snapshot") throw refused(path, "its beginning is damaged");
-    judge(start, said, path);
-    const { finality, manifest, changes } = said;
+    if (!equalBytes(this.readEntry(), FORMAT))
+      throw invalidSnapshot(path, "not a snapshot file, or an unsupported format version");
+    const header = decode(message, this.readEntry());
+    if (isRejection(header) || header.kind !== "snapshot")
+      throw invalidSnapshot(path, "the header is corrupt");
+    verifyHeader(start, header, path);
+    const { finality, manifest, changes } = header;
     const snapshot = snapshotOf(start.chain, manifest, this.chunks(start, manifest));
     this.finality = finality;
     this.head = { height: finality.height, root: toStateRoot(finality.stateRoot) };
-    this.checkpoint = { ...snapshot, finality, ends: changes, kept: [] };
+    this.checkpoint = { ...snapshot, finality, epochEnds: changes, retained: [] };
   }
 
   static open(start: ChainGenesis, path: string): SnapshotFile {
@@ -129,11 +188,11 @@ export class SnapshotFile implements StateChunks {
   }
 
   chunk(): Uint8Array {
-    return this.next();
+    return this.readEntry();
   }
 
   list(_of: Height): Uint8Array {
-    return this.next();
+    return this.readEntry();
   }
 
   close(): void {
@@ -142,16 +201,16 @@ export class SnapshotFile implements StateChunks {
 
   private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly Chunk[] {
     return chunkDigests(manifest).map((digest) => {
-      const found = decode(chunk, this.next());
+      const found = decode(chunk, this.readEntry());
       if (!isRejection(found) && equalBytes(chunkDigest(chain, found), digest)) return found;
-      throw refused(this.path, "what consensus remembers isn't what was signed");
+      throw invalidSnapshot(this.path, "the consensus state does not match its signed digest");
     });
   }
 
-  private next(): Uint8Array {
+  private readEntry(): Uint8Array {
     const length = this.read(LENGTH_BYTES);
     const size = new DataView(length.buffer).getUint32(0);
-    if (size > ENTRY_BYTES_MAX) throw refused(this.path, "it is damaged");
+    if (size > ENTRY_BYTES_MAX) throw invalidSnapshot(this.path, "an entry has an invalid length");
     return this.read(size);
   }
 
@@ -159,7 +218,7 @@ export class SnapshotFile implements StateChunks {
     const bytes = new Uint8Array(size);
     for (let at = 0; at < size; ) {
       const count = readSync(this.file, bytes, at, size - at, null);
-      if (count === 0) throw refused(this.path, "it ends too early");
+      if (count === 0) throw invalidSnapshot(this.path, "the file is truncated");
       at += count;
     }
     return bytes;

@@ -1,38 +1,38 @@
-import { PROGRAM_VERSION, type StateView, unknownVersion } from "@touchmark/state";
+import { firstUnsupportedVersion, type StateView, SUPPORTED_VERSION } from "@touchmark/state";
 import type { Log } from "../telemetry/log.ts";
 
-const LOOK_EVERY_MS = 60_000;
-const SAID_EVERY_LOOKS = 60;
+const CHECK_INTERVAL_MS = 60_000;
+const CHECKS_PER_WARNING = 60;
 
 /**
- * L-18: members have voted for a version of the state machines that this program doesn't have. At its height the node
- * stops (N-41), so its operator hears of it while there is time.
+ * L-18: Warns hourly when governance has scheduled a ledger version that this binary does not support, so
+ * that the operator can upgrade before the node stops at the activation height (N-41).
  */
 export class VersionWatch {
   private readonly view: StateView;
   private readonly log: Pick<Log, "warn">;
   private readonly timer: NodeJS.Timeout;
-  private looks = 0;
+  private checks = 0;
 
   constructor(view: StateView, log: Pick<Log, "warn">) {
     this.view = view;
     this.log = log;
-    this.timer = setInterval(() => this.look(), LOOK_EVERY_MS);
-    this.look();
+    this.timer = setInterval(() => this.check(), CHECK_INTERVAL_MS);
+    this.check();
   }
 
   close(): void {
     clearInterval(this.timer);
   }
 
-  private look(): void {
-    const next = unknownVersion(this.view);
-    if (next !== undefined && this.looks % SAID_EVERY_LOOKS === 0)
-      this.log.warn("a newer program is needed before this height, where this node stops", {
+  private check(): void {
+    const next = firstUnsupportedVersion(this.view);
+    if (next !== undefined && this.checks % CHECKS_PER_WARNING === 0)
+      this.log.warn("upgrade required: this node will stop at the activation height", {
         height: next.from,
-        needs: next.version,
-        has: PROGRAM_VERSION,
+        required: next.version,
+        supported: SUPPORTED_VERSION,
       });
-    this.looks = next === undefined ? 0 : this.looks + 1;
+    this.checks = next === undefined ? 0 : this.checks + 1;
   }
 }

@@ -1,98 +1,52 @@
-import { parentPort, workerData } from "node:worker_threads";
+/** The entry point of the API thread. */
+import { workerData } from "node:worker_threads";
 import { finalityCertificate } from "@touchmark/consensus";
-import { assertNever, decode, isRejection, must } from "@touchmark/core";
+import { assert, decode, isRejection, must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "../execution/chain-reader.ts";
-import { NodeError } from "../runtime/errors.ts";
-import { AdminServer } from "./admin-server.ts";
-import type { ApiThreadData, FromApi, ToApi } from "./link-protocol.ts";
-import { MessageLink } from "./message-link.ts";
-import { OperatorServer } from "./operator-server.ts";
+import { serializeError, workerPort } from "../runtime/worker-rpc.ts";
+import type { ApiConfig } from "./api-thread.ts";
+import { API_LIMITS } from "./limits.ts";
+import { MetricsServer } from "./metrics-server.ts";
+import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { ApiServer } from "./server.ts";
 
-const port = must(parentPort ?? undefined, "the port of a worker");
+const { path, api, metrics, limits = API_LIMITS, ...config }: ApiConfig = workerData;
+let running: { chain: ChainReader; server: ApiServer; metricsServer: MetricsServer } | undefined;
+const started = () => must(running, "a started API");
 
-function post(message: FromApi, moved: ArrayBuffer[] = []): void {
-  port.postMessage(message, moved);
-}
-
-function causeOf(error: unknown): string {
-  return error instanceof Error ? `${error.stack}` : String(error);
-}
-
-async function start({
-  path,
-  finalHeight,
-  api,
-  metrics,
-  limits,
-  admin,
-  ...rations
-}: ApiThreadData): Promise<void> {
-  const chain = await ChainReader.open(path);
-  const link = new MessageLink({ post, timeoutMs: limits.linkMs });
-  const onFailure = (error: unknown) => post({ kind: "mistake", message: causeOf(error) });
-  const server = await ApiServer.start({
-    listen: api,
-    chain,
-    link,
-    finalHeight,
-    hasher: nativeHasher,
-    limits,
-    ...rations,
-    onFailure,
-  });
-  const operator = await OperatorServer.start({ listen: metrics, link, metrics: server.metrics, limits });
-
-  const adminServer =
-    admin === undefined
-      ? undefined
-      : await AdminServer.start({ ...admin, limits, perform: (action) => link.perform(action) });
-
-  const close = async (): Promise<void> => {
-    await adminServer?.close();
-    await operator.close();
-    await server.close();
-    await chain.close();
-    post({ kind: "closed" });
-  };
-
-  port.on("message", (message: ToApi) => {
-    switch (message.kind) {
-      case "answer":
-        link.answered(message.id, message.answer);
-        break;
-      case "failed":
-        link.failed(message.id);
-        break;
-      case "final": {
-        const finality = decode(finalityCertificate, message.finality);
-        server.progress.final(
-          message.height,
-          must(isRejection(finality) ? undefined : finality, "what the loop has encoded"),
-        );
-        break;
-      }
-      case "halted":
-        server.progress.halted = message.diagnosis;
-        break;
-      case "close":
-        void close();
-        break;
-      default:
-        assertNever(message);
-    }
-  });
-  const adminPort = adminServer?.port ?? 0;
-  post({ kind: "ready", apiPort: server.port, metricsPort: operator.port, adminPort });
-}
-
-// api-thread.ts is the only one that starts it.
-const given: ApiThreadData = workerData;
-start(given).catch((error: unknown) => {
-  const cause = causeOf(error);
-  if (error instanceof NodeError) {
-    const { code, at, what } = error;
-    post({ kind: "failure", code, at, what, cause });
-  } else post({ kind: "failure", code: "API_FAILED", at: "api", what: undefined, cause });
+const link = connectToNode(workerPort(), limits.linkMs, {
+  async start(): Promise<{ api: number; metrics: number }> {
+    const chain = await ChainReader.open(path);
+    const onFailure = (error: unknown) => link.internalError(serializeError(error, API_ORIGIN).cause);
+    const server = await ApiServer.start({
+      ...config,
+      listen: api,
+      chain,
+      link,
+      hasher: nativeHasher,
+      limits,
+      onFailure,
+    });
+    const metricsServer = await MetricsServer.start({
+      listen: metrics,
+      link,
+      metrics: server.metrics,
+      limits,
+    });
+    running = { chain, server, metricsServer };
+    return { api: server.port, metrics: metricsServer.port };
+  },
+  final(height, encodedCertificate) {
+    const certificate = decode(finalityCertificate, encodedCertificate);
+    assert(!isRejection(certificate), "a certificate from the consensus thread must decode");
+    started().server.finality.final(height, certificate);
+  },
+  halted(diagnosis) {
+    started().server.finality.halted = diagnosis;
+  },
+  async close() {
+    const { metricsServer, server, chain } = started();
+    for (const resource of [metricsServer, server, chain]) await resource.close();
+  },
 });

@@ -1,124 +1,121 @@
+/** Reads and decodes request bodies within per-route and global size limits. */
 import type { IncomingMessage } from "node:http";
 import { concatBytes } from "@touchmark/core";
 import { busy, Problem } from "./problems.ts";
-import type { BodyForms } from "./route.ts";
+import type { BodyFormats } from "./router.ts";
 
-/** N-73: what all bodies that are read or worked on take together. */
+/** N-73: Bounds the memory used by all request bodies that are being read or processed. */
 export class BodyBudget {
-  private readonly most: number;
+  private readonly maxBytes: number;
   private used = 0;
 
-  constructor(most: number) {
-    this.most = most;
+  constructor(maxBytes: number) {
+    this.maxBytes = maxBytes;
   }
 
-  /** False where there is no room for so many more. */
-  take(bytes: number): boolean {
-    if (this.used + bytes > this.most) return false;
+  /** Returns false if the budget does not have that many bytes left. */
+  reserve(bytes: number): boolean {
+    if (this.used + bytes > this.maxBytes) return false;
     this.used += bytes;
     return true;
   }
 
-  give(bytes: number): void {
+  release(bytes: number): void {
     this.used -= bytes;
   }
 }
 
-/** A body with what it took of the budget, until its request is answered. */
-export interface ReadBody<T> {
+/** A decoded body and the bytes it holds in the budget. Release them after responding. */
+export interface ReceivedBody<T> {
   readonly value: T;
-  readonly taken: number;
+  readonly reservedBytes: number;
 }
 
-const NO_BODY: ReadBody<undefined> = { value: undefined, taken: 0 };
+const NO_BODY: ReceivedBody<undefined> = { value: undefined, reservedBytes: 0 };
 
 function hasBody({ headers }: IncomingMessage): boolean {
   return headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
 }
 
-/** The type without its parameters; text in another alphabet than UTF-8 isn't taken. */
-function typeOf({ headers }: IncomingMessage): string {
+/** The media type without parameters. Empty if the body is compressed or its charset is not UTF-8. */
+function mediaTypeOf({ headers }: IncomingMessage): string {
   const [type = "", ...parameters] = (headers["content-type"] ?? "").toLowerCase().split(";");
-  const isPlain = parameters.every((it) => /^\s*charset="?utf-8"?\s*$/.test(it));
+  const isUtf8 = parameters.every((it) => /^\s*charset="?utf-8"?\s*$/.test(it));
   const isEncoded = (headers["content-encoding"] ?? "identity") !== "identity";
-  return isPlain && !isEncoded ? type.trim() : "";
+  return isUtf8 && !isEncoded ? type.trim() : "";
 }
 
-/** N-71: the body that a route takes, if it takes one. */
+/** N-71: Reads the body of a route, and rejects a body if the route takes none. */
 export async function readBody(
   request: IncomingMessage,
-  forms: BodyForms<unknown> | undefined,
+  formats: BodyFormats<unknown> | undefined,
   budget: BodyBudget,
-): Promise<ReadBody<unknown>> {
-  if (forms !== undefined) return await readForm(request, forms, budget);
+): Promise<ReceivedBody<unknown>> {
+  if (formats !== undefined) return await readForm(request, formats, budget);
   if (hasBody(request)) throw new Problem("BODY_UNEXPECTED");
   return NO_BODY;
 }
 
-/** N-71: a body in one of these forms. */
-export async function readForm<T>(
+async function readForm<T>(
   request: IncomingMessage,
-  forms: BodyForms<T>,
+  formats: BodyFormats<T>,
   budget: BodyBudget,
-): Promise<ReadBody<T>> {
-  const type = typeOf(request);
+): Promise<ReceivedBody<T>> {
+  const type = mediaTypeOf(request);
   const isJson = type === "application/json";
-  if (!isJson && type !== "application/octet-stream") throw new Problem("BODY_TYPE", type);
-  const form = isJson ? forms.json : forms.raw;
-  const bytes = await collect(request, form.bytesMax, budget);
+  if (!isJson && type !== "application/octet-stream") throw new Problem("UNSUPPORTED_MEDIA_TYPE", type);
+  const format = isJson ? formats.json : formats.raw;
+  const bytes = await collect(request, format.bytesMax, budget);
   try {
-    return { value: isJson ? forms.json.read(parsed(bytes)) : forms.raw.read(bytes), taken: bytes.length };
+    return {
+      value: isJson ? formats.json.read(parseJson(bytes)) : formats.raw.read(bytes),
+      reservedBytes: bytes.length,
+    };
   } catch (error) {
-    budget.give(bytes.length);
+    budget.release(bytes.length);
     throw error;
   }
 }
 
-/** None where it isn't JSON in UTF-8; nor is a whole body ever nothing. */
-function parse(bytes: Uint8Array): unknown {
+function parseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   } catch {
-    return undefined;
+    throw new Problem("BODY_MALFORMED", "The body is not valid UTF-8 JSON.");
   }
 }
 
-function parsed(bytes: Uint8Array): unknown {
-  const json = parse(bytes);
-  if (json === undefined) throw new Problem("BODY_MALFORMED", "the body isn't JSON in UTF-8");
-  return json;
-}
-
-function collect(request: IncomingMessage, most: number, budget: BodyBudget): Promise<Uint8Array> {
-  const tooLong = () => new Problem("BODY_TOO_LONG", `at most ${most} bytes`);
-  if (Number(request.headers["content-length"] ?? 0) > most) throw tooLong();
+function collect(request: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<Uint8Array> {
+  const tooLarge = () => new Problem("BODY_TOO_LARGE", `The limit is ${maxBytes} bytes.`);
+  if (Number(request.headers["content-length"] ?? 0) > maxBytes) throw tooLarge();
   return new Promise((resolve, reject) => {
     const chunks: Uint8Array[] = [];
     let size = 0;
-    let isOver = false;
-    const end = (problem: Problem): void => {
-      if (isOver) return;
-      isOver = true;
-      budget.give(size);
-      // What is still on its way is read and let go, so that the answer gets through.
+    let isSettled = false;
+    const fail = (problem: Problem): void => {
+      if (isSettled) return;
+      isSettled = true;
+      budget.release(size);
+      // Discard the rest of the body so that the client can receive the error response.
       request.resume();
       reject(problem);
     };
     request.on("data", (chunk: Uint8Array) => {
-      if (isOver) return;
-      if (size + chunk.length > most) end(tooLong());
-      else if (!budget.take(chunk.length)) end(busy("too much is being sent at once"));
+      if (isSettled) return;
+      if (size + chunk.length > maxBytes) fail(tooLarge());
+      else if (!budget.reserve(chunk.length))
+        fail(busy("The node is receiving too many request bodies at once."));
       else {
         size += chunk.length;
         chunks.push(chunk);
       }
     });
     request.once("end", () => {
-      if (isOver) return;
-      isOver = true;
+      if (isSettled) return;
+      isSettled = true;
       resolve(concatBytes(...chunks));
     });
-    request.once("error", () => end(new Problem("REQUEST_MALFORMED")));
-    request.once("close", () => end(new Problem("REQUEST_MALFORMED")));
+    request.once("error", () => fail(new Problem("REQUEST_MALFORMED")));
+    request.once("close", () => fail(new Problem("REQUEST_MALFORMED")));
   });
 }

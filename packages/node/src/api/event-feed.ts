@@ -1,178 +1,279 @@
+/** The server-sent event feed and its cursors. */
+
 import type { Writable } from "node:stream";
-import { Height } from "@touchmark/core";
-import { isBlocksGone } from "../runtime/errors.ts";
-import { type Cursor, cursorToText } from "./cursor.ts";
-import { EventPages } from "./event-pages.ts";
+import { feedEvent } from "@touchmark/client";
+import { Height, toJson, type ValueOf } from "@touchmark/core";
+import type { IndexedEvent } from "../execution/chain-reader.ts";
+import { isBlocksPruned } from "../runtime/errors.ts";
+import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ChainReads } from "./ports.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
-import type { Progress } from "./progress.ts";
 
-/** Where a reader's text goes: the body of its answer. */
+/** N-73: A position in the feed: after the first `index` events of `height`. */
+export interface Cursor {
+  readonly height: Height;
+  readonly index: number;
+}
+
+export const CURSOR_PATTERN = /^(0|[1-9][0-9]{0,15})\.(0|[1-9][0-9]{0,15})$/;
+
+export function cursorFromText(text: string): Cursor | undefined {
+  const [, height, index] = CURSOR_PATTERN.exec(text) ?? [];
+  if (height === undefined || index === undefined) return undefined;
+  const [at, eventCount] = [Number(height), Number(index)];
+  return Height.is(at) && Number.isSafeInteger(eventCount) ? { height: at, index: eventCount } : undefined;
+}
+
+export function cursorToText({ height, index }: Cursor): string {
+  return `${height}.${index}`;
+}
+
+const PAGE_EVENTS = 256;
+const CACHED_PAGES = 64;
+
+interface Scan {
+  readonly height: Height;
+  readonly events: Iterator<IndexedEvent>;
+  next: number;
+}
+
+export function toFeedEvent({ height, index, event, receipt }: IndexedEvent): ValueOf<typeof feedEvent> {
+  const isTransaction = receipt.kind === "transaction";
+  return {
+    cursor: cursorToText({ height, index: index + 1 }),
+    height,
+    time: isTransaction ? receipt.time : receipt.due,
+    txid: isTransaction ? receipt.txid : undefined,
+    timer: isTransaction ? undefined : receipt.id,
+    event,
+  };
+}
+
+function toSseMessage(stored: IndexedEvent): string {
+  const event = toFeedEvent(stored);
+  return `id: ${event.cursor}\ndata: ${JSON.stringify(toJson(feedEvent, event))}\n\n`;
+}
+
+/** N-73: Caches pages of serialised events, so recent events are encoded once for all subscribers. */
+export class EventPageCache {
+  private readonly chain: ChainReads;
+  private readonly pages = new Map<string, readonly string[]>();
+  /**
+   * The iterator of the last page read. Reusing it avoids scanning the block from its start for each page.
+   */
+  private scan: Scan | undefined;
+
+  constructor(chain: ChainReads) {
+    this.chain = chain;
+  }
+
+  /** The number of events at a height, or undefined if the height is not stored. */
+  countOf(height: Height): number | undefined {
+    return height === 0 ? 0 : this.chain.outcome(height)?.events;
+  }
+
+  /** The events from `index` to the end of its page. */
+  from(height: Height, index: number): readonly string[] {
+    const first = index - (index % PAGE_EVENTS);
+    return this.page(height, first).slice(index - first);
+  }
+
+  private page(height: Height, first: number): readonly string[] {
+    const name = `${height}.${first}`;
+    const cached = this.pages.get(name);
+    if (cached !== undefined) return cached;
+    const page = this.read(height, first);
+    const oldest = this.pages.size < CACHED_PAGES ? undefined : this.pages.keys().next().value;
+    if (oldest !== undefined) this.pages.delete(oldest);
+    this.pages.set(name, page);
+    return page;
+  }
+
+  private read(height: Height, first: number): readonly string[] {
+    const { scan } = this;
+    const canResume = scan?.height === height && scan.next === first;
+    const events = canResume ? scan.events : this.chain.events(height, first)[Symbol.iterator]();
+    const page: string[] = [];
+    while (page.length < PAGE_EVENTS) {
+      const { value, done } = events.next();
+      if (done === true) break;
+      page.push(toSseMessage(value));
+    }
+    this.scan = { height, events, next: first + page.length };
+    return page;
+  }
+}
+
 export type FeedSink = Pick<Writable, "write" | "once" | "end" | "destroy">;
 
-/** Heights without events that are passed over in one go. */
+/** Maximum number of empty heights to skip before yielding to the event loop. */
 const EMPTY_HEIGHTS_MAX = 1_024;
 const RECONNECT_MS = 1_000;
 
-interface EventFeedParts {
+interface EventFeedOptions {
   readonly chain: ChainReads;
-  readonly progress: Progress;
+  readonly progress: FinalityTracker;
   readonly limits: ApiLimits;
-  /** What is there couldn't be read. */
+  /** Called when stored events cannot be read. */
   readonly onFailure: (error: unknown) => void;
 }
 
 /**
- * N-73: the feed of events: of final heights, in their order, each once. A reader is only a cursor and a connection:
- * what it gets is read from the chain when it has room for it, so a slow one costs nothing and loses nothing.
+ * N-73: Streams the events of final heights in order, each exactly once. A subscriber is a cursor and a
+ * connection, with no queue: events are read from the database when the connection can accept them. A slow
+ * subscriber therefore uses no memory and misses no events.
  */
 export class EventFeed {
-  private readonly pages: EventPages;
-  private readonly progress: Progress;
+  private readonly pages: EventPageCache;
+  private readonly progress: FinalityTracker;
   private readonly limits: ApiLimits;
-  private readonly readers = new Set<FeedReader>();
+  private readonly subscribers = new Set<Subscriber>();
   private readonly heartbeat: NodeJS.Timeout;
   private readonly onFailure: (error: unknown) => void;
 
-  constructor({ chain, progress, limits, onFailure }: EventFeedParts) {
-    this.pages = new EventPages(chain);
+  constructor({ chain, progress, limits, onFailure }: EventFeedOptions) {
+    this.pages = new EventPageCache(chain);
     this.progress = progress;
     this.limits = limits;
     this.onFailure = onFailure;
     progress.onFinal(() => {
-      for (const reader of this.readers) reader.pump();
+      for (const subscriber of this.subscribers) subscriber.pump();
     });
     this.heartbeat = setInterval(() => {
-      for (const reader of this.readers) reader.beat();
+      for (const subscriber of this.subscribers) subscriber.heartbeat();
     }, limits.heartbeatMs);
     this.heartbeat.unref();
   }
 
   get size(): number {
-    return this.readers.size;
+    return this.subscribers.size;
   }
 
-  /** Behind all that is final now. */
+  /** The cursor after the last final event. */
   get newest(): Cursor {
     const { finalHeight } = this.progress;
     return { height: finalHeight, index: this.pages.countOf(finalHeight) ?? 0 };
   }
 
-  /** Before the answer begins: whether somebody may read from there. */
+  /** Throws a problem if the subscription cannot be opened. Call this before sending response headers. */
   check({ height, index }: Cursor, address: string): void {
     const { progress, limits, pages } = this;
     if (height > progress.finalHeight) throw new Problem("CURSOR_AHEAD");
     const count = pages.countOf(height);
     const next = Height.of(height + 1);
-    const isCut = next <= progress.finalHeight && pages.countOf(next) === undefined;
-    if (count === undefined || isCut) throw new Problem("CURSOR_GONE");
+    const isNextPruned = next <= progress.finalHeight && pages.countOf(next) === undefined;
+    if (count === undefined || isNextPruned) throw new Problem("CURSOR_PRUNED");
     if (index > count) throw new Problem("CURSOR_AHEAD");
-    const own = [...this.readers].filter((it) => it.address === address).length;
-    if (own >= limits.readersPerClient)
-      throw new Problem("TOO_MANY_REQUESTS", "readers of events", RETRY_AFTER);
-    if (this.readers.size >= limits.readers) throw new Problem("READERS_FULL", "", RETRY_AFTER);
+    const fromAddress = [...this.subscribers].filter((it) => it.address === address).length;
+    if (fromAddress >= limits.subscribersPerClient)
+      throw new Problem("TOO_MANY_REQUESTS", "This address has too many event subscriptions.", RETRY_AFTER);
+    if (this.subscribers.size >= limits.subscribers)
+      throw new Problem("TOO_MANY_SUBSCRIBERS", "", RETRY_AFTER);
   }
 
   open(response: FeedSink, cursor: Cursor, address: string): void {
-    const { pages, progress, limits, readers, onFailure } = this;
-    const reader = new FeedReader({ response, address, pages, progress, limits, onFailure }, cursor);
-    readers.add(reader);
+    const { pages, progress, limits, subscribers, onFailure } = this;
+    const subscriber = new Subscriber({ response, address, pages, progress, limits, onFailure }, cursor);
+    subscribers.add(subscriber);
     response.once("close", () => {
-      readers.delete(reader);
-      reader.stop();
+      subscribers.delete(subscriber);
+      subscriber.stop();
     });
-    reader.start();
+    subscriber.start();
   }
 
   close(): void {
     clearInterval(this.heartbeat);
-    for (const reader of this.readers) reader.end();
+    for (const subscriber of this.subscribers) subscriber.end();
   }
 }
 
-interface ReaderParts {
+interface SubscriberOptions {
   readonly response: FeedSink;
   readonly address: string;
-  readonly pages: EventPages;
-  readonly progress: Progress;
+  readonly pages: EventPageCache;
+  readonly progress: FinalityTracker;
   readonly limits: ApiLimits;
   readonly onFailure: (error: unknown) => void;
 }
 
-class FeedReader {
+class Subscriber {
   readonly address: string;
-  private readonly parts: ReaderParts;
+  private readonly options: SubscriberOptions;
   private height: Height;
   private index: number;
   private isFull = false;
-  private isPlanned = false;
+  private isScheduled = false;
   private hasEnded = false;
-  private cutOff: NodeJS.Timeout | undefined;
+  private stallTimer: NodeJS.Timeout | undefined;
 
-  constructor(parts: ReaderParts, { height, index }: Cursor) {
-    this.parts = parts;
-    this.address = parts.address;
+  constructor(options: SubscriberOptions, { height, index }: Cursor) {
+    this.options = options;
+    this.address = options.address;
     this.height = height;
     this.index = index;
   }
 
   start(): void {
-    this.write(`retry: ${RECONNECT_MS}\n${this.place()}`);
+    this.write(`retry: ${RECONNECT_MS}\n${this.idLine()}`);
     this.pump();
   }
 
-  /** Gives what is there, as long as the reader takes it; other work comes in between. */
+  /** Writes events until the connection is full, yielding between pages. */
   pump(): void {
-    if (this.isPlanned || this.isFull || this.hasEnded) return;
+    if (this.isScheduled || this.isFull || this.hasEnded) return;
     const text = this.read();
     if (text === undefined) return;
     if (text !== "") this.write(text);
-    this.isPlanned = true;
+    this.isScheduled = true;
     setImmediate(() => {
-      this.isPlanned = false;
+      this.isScheduled = false;
       this.pump();
     });
   }
 
-  /** An id without data moves a reader's cursor on, past all heights in which nothing happened. */
-  beat(): void {
-    if (!this.isFull && !this.hasEnded) this.write(`: heartbeat\n${this.place()}`);
+  /** A message with an id and no data advances the client's cursor past heights without events. */
+  heartbeat(): void {
+    if (!this.isFull && !this.hasEnded) this.write(`: heartbeat\n${this.idLine()}`);
   }
 
   end(): void {
     this.stop();
-    this.parts.response.end();
+    this.options.response.end();
   }
 
   stop(): void {
     this.hasEnded = true;
-    clearTimeout(this.cutOff);
+    clearTimeout(this.stallTimer);
   }
 
-  private place(): string {
+  private idLine(): string {
     return `id: ${cursorToText({ height: this.height, index: this.index })}\n\n`;
   }
 
-  /** A damaged disk ends whoever reads there, and nobody else. */
+  /** A read error closes this subscription only. */
   private read(): string | undefined {
     try {
       return this.next();
     } catch (error) {
-      if (isBlocksGone(error)) {
+      if (isBlocksPruned(error)) {
         this.end();
         return undefined;
       }
-      this.parts.onFailure(error);
-      this.parts.response.destroy();
+      this.options.onFailure(error);
+      this.options.response.destroy();
       return undefined;
     }
   }
 
-  /** The next texts; empty where only empty heights were passed, none where all is given. Before heights that aren't here it ends: a feed has no gaps. */
+  /**
+   * Returns the next page of events, "" if it only skipped empty heights, or undefined if there is nothing to
+   * send. Ends the stream at a pruned height, because the feed must not have gaps.
+   */
   private next(): string | undefined {
-    const { pages, progress } = this.parts;
-    for (let passed = 0; passed < EMPTY_HEIGHTS_MAX; passed++) {
+    const { pages, progress } = this.options;
+    for (let skipped = 0; skipped < EMPTY_HEIGHTS_MAX; skipped++) {
       const count = pages.countOf(this.height);
       if (count === undefined) {
         this.end();
@@ -191,12 +292,12 @@ class FeedReader {
   }
 
   private write(text: string): void {
-    const { response, limits } = this.parts;
+    const { response, limits } = this.options;
     if (response.write(text)) return;
     this.isFull = true;
-    this.cutOff = setTimeout(() => response.destroy(), limits.slowReaderMs);
+    this.stallTimer = setTimeout(() => response.destroy(), limits.slowSubscriberMs);
     response.once("drain", () => {
-      clearTimeout(this.cutOff);
+      clearTimeout(this.stallTimer);
       this.isFull = false;
       this.pump();
     });

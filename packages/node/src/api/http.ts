@@ -10,19 +10,19 @@ const CHECK_MS = 1_000;
 const KEEP_ALIVE_MS = 65_000;
 const HEADERS_COUNT_MAX = 100;
 
-function problemOfParser(error: Error): Problem {
+function parserProblem(error: Error): Problem {
   const code = "code" in error ? error.code : undefined;
-  if (code === "HPE_HEADER_OVERFLOW") return new Problem("HEADERS_TOO_LONG");
-  return new Problem(code === "ERR_HTTP_REQUEST_TIMEOUT" ? "REQUEST_SLOW" : "REQUEST_MALFORMED");
+  if (code === "HPE_HEADER_OVERFLOW") return new Problem("HEADERS_TOO_LARGE");
+  return new Problem(code === "ERR_HTTP_REQUEST_TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_MALFORMED");
 }
 
-/** What never became a request has a problem document too. */
-function refuse(error: Error, socket: Duplex): void {
+/** Sends a problem document for input that the HTTP parser rejected. */
+function onClientError(error: Error, socket: Duplex): void {
   if (!socket.writable) {
     socket.destroy();
     return;
   }
-  const problem = problemOfParser(error);
+  const problem = parserProblem(error);
   const text = problemText(problem);
   socket.end(
     `HTTP/1.1 ${problem.status} ${problem.code}\r\ncontent-type: application/problem+json\r\n` +
@@ -30,7 +30,7 @@ function refuse(error: Error, socket: Duplex): void {
   );
 }
 
-/** A server of HTTP with the bounds of N-73. */
+/** A `node:http` server with the limits of N-73. */
 export class HttpServer {
   private readonly server: Server;
   private readonly address: ListenAddress;
@@ -43,7 +43,7 @@ export class HttpServer {
   static async listen(
     address: ListenAddress,
     limits: ApiLimits,
-    take: (request: IncomingMessage, response: ServerResponse) => void,
+    handler: (request: IncomingMessage, response: ServerResponse) => void,
   ): Promise<HttpServer> {
     const server = createServer(
       {
@@ -54,11 +54,11 @@ export class HttpServer {
         connectionsCheckingInterval: CHECK_MS,
         requireHostHeader: true,
       },
-      take,
+      handler,
     );
     server.maxConnections = limits.connections;
     server.maxHeadersCount = HEADERS_COUNT_MAX;
-    server.on("clientError", refuse);
+    server.on("clientError", onClientError);
     await new Promise<void>((resolve, reject) => {
       server.once("error", (cause) => {
         reject(new NodeError("API_LISTEN", { at: `${address.host}:${address.port}`, cause }));

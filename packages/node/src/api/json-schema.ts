@@ -1,16 +1,17 @@
-import type { Shape, ShapesOfFields } from "@touchmark/core";
+/** Converts codec shapes to JSON Schema for the OpenAPI document. */
+import type { FieldShapes, Shape } from "@touchmark/core";
 
-/** N-74: JSON Schema (2020-12), as far as OpenAPI 3.1 descriptions are made of it here. */
+/** N-74: A JSON Schema (2020-12), the dialect of OpenAPI 3.1. */
 export type JsonSchema = { readonly [name: string]: unknown };
 
 const HEX = "^(?:[0-9a-f]{2})*$";
 const DIGITS = "^(?:0|[1-9][0-9]{0,19})$";
 
-/** Shapes that have a name of their own in the description, and are said once. */
+/** Shapes that are defined once under `components/schemas` and referenced by name. */
 export type ShapeNames = ReadonlyMap<Shape, string>;
 const NO_NAMES: ShapeNames = new Map();
 
-function objectOf(fields: ShapesOfFields, names: ShapeNames, kind?: string): JsonSchema {
+function objectOf(fields: FieldShapes, names: ShapeNames, kind?: string): JsonSchema {
   const required = Object.keys(fields).filter((name) => fields[name]?.kind !== "optional");
   const properties = Object.fromEntries(
     Object.entries(fields).map(([name, shape]) => [name, jsonSchemaOf(shape, names)]),
@@ -23,26 +24,26 @@ function objectOf(fields: ShapesOfFields, names: ShapeNames, kind?: string): Jso
   };
 }
 
-/** W-12: the JSON form of what a schema allows. */
+/** W-12: The schema of a shape's JSON form, or a reference if the shape is named. */
 export function jsonSchemaOf(shape: Shape, names: ShapeNames = NO_NAMES): JsonSchema {
   const name = names.get(shape);
-  return name === undefined ? writtenOut(shape, names) : { $ref: `#/components/schemas/${name}` };
+  return name === undefined ? inlineSchemaOf(shape, names) : { $ref: `#/components/schemas/${name}` };
 }
 
-/** The same, of a shape that has a name. */
-export function writtenOut(shape: Shape, names: ShapeNames): JsonSchema {
+/** Like `jsonSchemaOf`, but expands the top-level shape even if it is named. */
+export function inlineSchemaOf(shape: Shape, names: ShapeNames): JsonSchema {
   switch (shape.kind) {
     case "integer":
-      return { type: "integer", minimum: shape.least, maximum: shape.most };
+      return { type: "integer", minimum: shape.min, maximum: shape.max };
     case "u64":
-      return { type: "string", pattern: DIGITS, description: "decimal digits, up to 2^64 - 1" };
+      return { type: "string", pattern: DIGITS, description: "Unsigned 64-bit integer as a decimal string." };
     case "boolean":
       return { type: "boolean" };
     case "binary":
-      return { type: "string", pattern: HEX, minLength: 2 * shape.least, maxLength: 2 * shape.most };
+      return { type: "string", pattern: HEX, minLength: 2 * shape.min, maxLength: 2 * shape.max };
     case "text":
-      // The bounds are of bytes; a character has at least one.
-      return { type: "string", maxLength: shape.most };
+      // The codec limits bytes and JSON Schema limits characters, so only the upper bound carries over.
+      return { type: "string", maxLength: shape.max };
     case "id":
       return { type: "string", pattern: `^${shape.of}1[02-9ac-hj-np-z]+$`, maxLength: 90 };
     case "choice":
@@ -51,8 +52,8 @@ export function writtenOut(shape: Shape, names: ShapeNames): JsonSchema {
       return {
         type: "array",
         items: jsonSchemaOf(shape.of, names),
-        minItems: shape.least,
-        maxItems: shape.most,
+        minItems: shape.min,
+        maxItems: shape.max,
       };
     case "optional":
       return jsonSchemaOf(shape.of, names);

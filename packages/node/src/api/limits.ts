@@ -1,31 +1,32 @@
+import { BATCH_MAX } from "@touchmark/client";
 import { assert } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 
-/** N-73: what one request, one client and all of them may take. */
+/** N-73: Size, time and concurrency limits of the API. Request rates are limited in rate-limit.ts. */
 export interface ApiLimits {
   readonly connections: number;
-  /** Requests under way from one address. */
+  /** Concurrent requests from one address. */
   readonly requestsPerClient: number;
   readonly headerBytes: number;
-  /** A request's head and body are there by then. */
+  /** Time allowed to receive the headers and body of a request. */
   readonly receiveMs: number;
-  /** `wait` ends then, with what is known. */
+  /** Longest wait for `wait=final`. After that the current status is returned. */
   readonly waitMs: number;
-  /** The loop answers by then, or the node isn't well. */
+  /** Timeout for calls to the consensus thread. */
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
-  /** N-68: of an address that brings too much, no batch is taken behind one that has waited for so long. */
-  readonly batchShutMs: number;
-  /** Of all bodies that are read or wait. */
+  /** N-68: Batches from an overloading address are shed once an earlier batch of it has waited this long. */
+  readonly batchShedMs: number;
+  /** Total size of all request bodies held in memory. */
   readonly bodyBytes: number;
-  /** Transactions whose submitters wait. */
+  /** Transactions that clients are waiting for. */
   readonly waiting: number;
-  readonly readers: number;
-  readonly readersPerClient: number;
+  readonly subscribers: number;
+  readonly subscribersPerClient: number;
   readonly heartbeatMs: number;
-  /** A reader of events that takes nothing for so long is cut off. */
-  readonly slowReaderMs: number;
+  /** An event subscriber that accepts no data for this long is disconnected. */
+  readonly slowSubscriberMs: number;
 }
 
 const MIB = 1024 * 1024;
@@ -37,28 +38,26 @@ export const API_LIMITS: ApiLimits = {
   receiveMs: 30_000,
   waitMs: 30_000,
   linkMs: 5_000,
-  batchTransactions: 1_000,
+  batchTransactions: BATCH_MAX,
   batchBytes: 2 * MIB,
-  batchShutMs: 750,
+  batchShedMs: 750,
   bodyBytes: 32 * MIB,
   waiting: 50_000,
-  readers: 256,
-  readersPerClient: 32,
+  subscribers: 256,
+  subscribersPerClient: 32,
   heartbeatMs: 15_000,
-  slowReaderMs: 30_000,
+  slowSubscriberMs: 30_000,
 };
 
-/** A page of a list. */
-export const PAGE_MAX = 1_000;
-export const PAGE_STANDARD = 100;
+export const PAGE_DEFAULT = 100;
 
-/** Bytes as JSON has them, and what stands around them. */
+/** An upper bound on the size of `items` byte strings, `bytes` long in total, when encoded as hex in JSON. */
 export function jsonBytesMax(bytes: number, items: number): number {
   return 2 * bytes + 64 * items + 64;
 }
 
-assert(API_LIMITS.batchBytes > TRANSACTION_BYTES_MAX, "a batch takes the longest transaction");
+assert(API_LIMITS.batchBytes > TRANSACTION_BYTES_MAX, "a batch must fit the largest transaction");
 assert(
   API_LIMITS.bodyBytes >= jsonBytesMax(API_LIMITS.batchBytes, 1_000),
-  "a batch is within what all may take",
+  "the body budget must fit the largest batch",
 );

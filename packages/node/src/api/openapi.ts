@@ -1,11 +1,11 @@
 import type { Schema, Shape } from "@touchmark/core";
 import { participants, proposals, registry } from "@touchmark/state";
-import { type JsonSchema, jsonSchemaOf, writtenOut } from "./json-schema.ts";
+import { inlineSchemaOf, type JsonSchema, jsonSchemaOf } from "./json-schema.ts";
 import type { Parameters } from "./parameters.ts";
 import { PROBLEMS, problemDocument } from "./problems.ts";
-import type { Answer, BodyForms, Route } from "./route.ts";
+import type { BodyFormats, ResponseSpec, Route } from "./router.ts";
 
-/** What stands in several answers is said once. */
+/** Schemas shared by several responses. */
 const COMPONENTS: Readonly<Record<string, Schema<unknown>>> = {
   Problem: problemDocument,
   Operation: registry.operationSchema,
@@ -18,26 +18,32 @@ const NAMES: ReadonlyMap<Shape, string> = new Map(
   Object.entries(COMPONENTS).map(([name, { shape }]) => [shape, name] as const),
 );
 
-/** Problems that any route may give. */
-const COMMON = [
+/** Problems that any route can return. */
+const COMMON_PROBLEMS = [
   "REQUEST_MALFORMED",
   "PARAMETER_UNKNOWN",
   "PARAMETER_REPEATED",
   "PARAMETER_INVALID",
   "TOO_MANY_REQUESTS",
-  "TOO_FAST",
+  "RATE_LIMITED",
   "INTERNAL",
 ];
-const WITHOUT_BODY = ["BODY_UNEXPECTED"];
-const WITH_BODY = ["BODY_TYPE", "BODY_MALFORMED", "BODY_TOO_LONG", "REQUEST_SLOW", "NODE_BUSY"];
+const NO_BODY_PROBLEMS = ["BODY_UNEXPECTED"];
+const BODY_PROBLEMS = [
+  "UNSUPPORTED_MEDIA_TYPE",
+  "BODY_MALFORMED",
+  "BODY_TOO_LARGE",
+  "REQUEST_TIMEOUT",
+  "NODE_BUSY",
+];
 
-function parametersOf(parameters: Parameters, where: "path" | "query"): readonly JsonSchema[] {
-  return Object.entries(parameters).map(([name, { about, schema, isNeeded }]) => {
-    return { name, in: where, required: isNeeded, description: about, schema };
+function parametersOf(parameters: Parameters, location: "path" | "query"): readonly JsonSchema[] {
+  return Object.entries(parameters).map(([name, { description: about, schema, isRequired: isNeeded }]) => {
+    return { name, in: location, required: isNeeded, description: about, schema };
   });
 }
 
-function bodyOf({ about, json }: BodyForms<unknown>): JsonSchema {
+function bodyOf({ description: about, json }: BodyFormats<unknown>): JsonSchema {
   return {
     description: about,
     required: true,
@@ -48,17 +54,19 @@ function bodyOf({ about, json }: BodyForms<unknown>): JsonSchema {
   };
 }
 
-function answerOf({ about, type, schema }: Answer): JsonSchema {
-  const described = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, NAMES);
-  return { description: about, content: { [type]: { schema: described } } };
+function responseOf({ description: about, type, schema }: ResponseSpec): JsonSchema {
+  const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, NAMES);
+  return { description: about, content: { [type]: { schema: jsonSchema } } };
 }
 
-function problemAnswers({ problems, body, method, path }: Route): Readonly<Record<string, JsonSchema>> {
-  const codes = [...new Set([...COMMON, ...(body === undefined ? WITHOUT_BODY : WITH_BODY), ...problems])];
+function problemResponses({ problems, body, method, path }: Route): Readonly<Record<string, JsonSchema>> {
+  const codes = [
+    ...new Set([...COMMON_PROBLEMS, ...(body === undefined ? NO_BODY_PROBLEMS : BODY_PROBLEMS), ...problems]),
+  ];
   const entries = codes.flatMap((code) => PROBLEMS.get(code) ?? []);
   const isSingle = method === "POST" && path === "/v1/transactions";
-  const refusals = isSingle ? [...PROBLEMS.values()].filter(({ status }) => status === 422) : [];
-  const byStatus = Map.groupBy([...entries, ...refusals], ({ status }) => `${status}`);
+  const rejections = isSingle ? [...PROBLEMS.values()].filter(({ status }) => status === 422) : [];
+  const byStatus = Map.groupBy([...entries, ...rejections], ({ status }) => `${status}`);
   return Object.fromEntries(
     [...byStatus].map(([status, all]) => {
       const description = all.map(({ code, title }) => `${code}: ${title}`).join("; ");
@@ -69,23 +77,23 @@ function problemAnswers({ problems, body, method, path }: Route): Readonly<Recor
 }
 
 function operationOf(route: Route): JsonSchema {
-  const answers = Object.entries(route.answers).map(([status, it]) => [status, answerOf(it)] as const);
+  const successes = Object.entries(route.responses).map(([status, it]) => [status, responseOf(it)] as const);
   const operation = {
-    description: route.about,
+    description: route.description,
     parameters: [...parametersOf(route.parameters, "path"), ...parametersOf(route.query, "query")],
-    responses: { ...Object.fromEntries(answers), ...problemAnswers(route) },
+    responses: { ...Object.fromEntries(successes), ...problemResponses(route) },
   };
   return route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body) };
 }
 
-/** N-74: the description of the routes, made of the schemas by which they answer. */
+/** N-74: Generates the OpenAPI document from the route table. */
 export function openApi(routes: readonly Route[]): JsonSchema {
   const byPath = Map.groupBy(routes, ({ path }) => path);
   const paths = [...byPath].map(([path, all]) => {
     return [path, Object.fromEntries(all.map((it) => [it.method.toLowerCase(), operationOf(it)]))] as const;
   });
   const schemas = Object.entries(COMPONENTS).map(
-    ([name, { shape }]) => [name, writtenOut(shape, NAMES)] as const,
+    ([name, { shape }]) => [name, inlineSchemaOf(shape, NAMES)] as const,
   );
   return {
     openapi: "3.1.0",
@@ -93,7 +101,7 @@ export function openApi(routes: readonly Route[]): JsonSchema {
       title: "Touchmark node",
       version: "1",
       description:
-        "Whole numbers are numbers, times decimal digits of nanoseconds in a text, bytes hexadecimal, ids their text. What isn't there is left out.",
+        "Integers are JSON numbers, times are decimal strings of Unix nanoseconds, bytes are hex strings, and ids are bech32m strings. Absent values are omitted.",
     },
     paths: Object.fromEntries(paths),
     components: { schemas: Object.fromEntries(schemas) },

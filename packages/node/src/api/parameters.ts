@@ -11,16 +11,15 @@ import {
 } from "@touchmark/core";
 import { type JsonSchema, jsonSchemaOf } from "./json-schema.ts";
 
-/** N-71: a part of the path or of the query: what it is, and how it is read from its text. */
+/** N-71: A path or query parameter: its OpenAPI description and its parser. */
 export interface Parameter<T> {
-  readonly about: string;
+  readonly description: string;
   readonly schema: JsonSchema;
-  /** Whether it must be there; one of the path always is. */
-  readonly isNeeded: boolean;
-  /** Of a text; undefined where it is none. */
+  /** Always true for path parameters. */
+  readonly isRequired: boolean;
+  /** Returns undefined if the text is invalid. */
   read(text: string): T | undefined;
-  /** Where it isn't given. */
-  readonly standard: T;
+  readonly defaultValue: T;
 }
 
 export type Parameters = Readonly<Record<string, Parameter<unknown>>>;
@@ -28,72 +27,77 @@ export type ValuesOf<P extends Parameters> = {
   readonly [Name in keyof P]: P[Name] extends Parameter<infer T> ? T : never;
 };
 
-/** Neither a sign, nor a leading zero, nor more digits than a safe integer has. */
+/** No sign, no leading zero, and at most as many digits as a safe integer. */
 const DIGITS = /^(?:0|[1-9][0-9]{0,15})$/;
 
-function readInteger(text: string, least: number, most: number): number | undefined {
+function readInteger(text: string, min: number, max: number): number | undefined {
   const value = DIGITS.test(text) ? Number(text) : Number.NaN;
-  return value >= least && value <= most ? value : undefined;
+  return value >= min && value <= max ? value : undefined;
 }
 
-interface Needed<T> {
-  readonly about: string;
+interface ParameterParser<T> {
+  readonly description: string;
   readonly schema: JsonSchema;
   read(text: string): T | undefined;
 }
 
-/** One that must be given. */
-function needed<T>({ about, schema, read }: Needed<T>): Parameter<T> {
+function required<T>({ description, schema, read }: ParameterParser<T>): Parameter<T> {
   return {
-    about,
+    description,
     schema,
-    isNeeded: true,
+    isRequired: true,
     read,
-    get standard(): T {
-      throw new TypeError("a parameter that must be given has no standard");
+    get defaultValue(): T {
+      throw new TypeError("A required parameter has no default value");
     },
   };
 }
 
 export function integerParameter<T extends number | undefined>(
-  about: string,
-  { least, most, standard }: { readonly least: number; readonly most: number; readonly standard: T },
+  description: string,
+  { min, max, defaultValue }: { readonly min: number; readonly max: number; readonly defaultValue: T },
 ): Parameter<number | T> {
-  const bounds = { type: "integer", minimum: least, maximum: most };
-  const schema = standard === undefined ? bounds : { ...bounds, default: standard };
-  return { about, schema, isNeeded: false, standard, read: (text) => readInteger(text, least, most) };
+  const bounds = { type: "integer", minimum: min, maximum: max };
+  const schema = defaultValue === undefined ? bounds : { ...bounds, default: defaultValue };
+  return {
+    description,
+    schema,
+    isRequired: false,
+    defaultValue,
+    read: (text) => readInteger(text, min, max),
+  };
 }
 
-export const heightParameter: Parameter<Height> = needed({
-  about: "a height",
+export const heightParameter: Parameter<Height> = required({
+  description: "A block height.",
   schema: jsonSchemaOf(Height.schema.shape),
   read: (text) => {
-    const value = readInteger(text, Height.least, Height.most);
+    const value = readInteger(text, Height.min, Height.max);
     return value === undefined ? undefined : Height.of(value);
   },
 });
 
-export function optionalHeight(about: string): Parameter<Height | undefined> {
+export function optionalHeight(description: string): Parameter<Height | undefined> {
   const { schema, read } = heightParameter;
-  return { about, schema, isNeeded: false, standard: undefined, read };
+  return { description, schema, isRequired: false, defaultValue: undefined, read };
 }
 
-export function hexParameter(about: string, least: number, most: number): Parameter<Uint8Array> {
-  return needed({
-    about,
-    schema: jsonSchemaOf({ kind: "binary", least, most }),
+export function hexParameter(description: string, min: number, max: number): Parameter<Uint8Array> {
+  return required({
+    description,
+    schema: jsonSchemaOf({ kind: "binary", min, max }),
     read: (text) => {
-      const bytes = text.length <= 2 * most ? hexToBytes(text) : undefined;
-      return bytes !== undefined && bytes.length >= least ? bytes : undefined;
+      const bytes = text.length <= 2 * max ? hexToBytes(text) : undefined;
+      return bytes !== undefined && bytes.length >= min ? bytes : undefined;
     },
   });
 }
 
 const TXID_BYTES = 32;
 
-export const txidParameter: Parameter<Txid> = needed({
-  about: "a transaction's id: the SHA-256 of its bytes",
-  schema: jsonSchemaOf({ kind: "binary", least: TXID_BYTES, most: TXID_BYTES }),
+export const txidParameter: Parameter<Txid> = required({
+  description: "A transaction id: the SHA-256 of the transaction bytes, in hex.",
+  schema: jsonSchemaOf({ kind: "binary", min: TXID_BYTES, max: TXID_BYTES }),
   read: (text) => {
     const bytes = text.length === 2 * TXID_BYTES ? hexToBytes(text) : undefined;
     return bytes && toTxid(bytes);
@@ -103,8 +107,8 @@ export const txidParameter: Parameter<Txid> = needed({
 const ID_CHARACTERS_MAX = 90;
 
 export function idParameter<Kind extends IdKind>(kind: Kind): Parameter<Id<Kind>> {
-  return needed({
-    about: `an id that begins with ${kind}1`,
+  return required({
+    description: `An id that starts with ${kind}1.`,
     schema: jsonSchemaOf(idSchema(kind).shape),
     read: (text) => {
       if (text.length > ID_CHARACTERS_MAX) return undefined;
@@ -114,36 +118,36 @@ export function idParameter<Kind extends IdKind>(kind: Kind): Parameter<Id<Kind>
   });
 }
 
-/** A text of this form; none where it isn't given. */
-export function textParameter(about: string, pattern: RegExp): Parameter<string | undefined> {
+/** An optional string that matches the pattern. */
+export function textParameter(description: string, pattern: RegExp): Parameter<string | undefined> {
   const schema = { type: "string", pattern: pattern.source };
   return {
-    about,
+    description,
     schema,
-    isNeeded: false,
-    standard: undefined,
+    isRequired: false,
+    defaultValue: undefined,
     read: (text) => (pattern.test(text) ? text : undefined),
   };
 }
 
-export function neededText(about: string, pattern: RegExp): Parameter<string> {
-  return needed({
-    about,
+export function requiredText(description: string, pattern: RegExp): Parameter<string> {
+  return required({
+    description,
     schema: { type: "string", pattern: pattern.source },
     read: (text) => (pattern.test(text) ? text : undefined),
   });
 }
 
 export function choiceParameter<const Name extends string>(
-  about: string,
+  description: string,
   names: readonly Name[],
-  standard: Name,
+  defaultValue: Name,
 ): Parameter<Name> {
   return {
-    about,
-    schema: { type: "string", enum: names, default: standard },
-    isNeeded: false,
-    standard,
+    description,
+    schema: { type: "string", enum: names, default: defaultValue },
+    isRequired: false,
+    defaultValue,
     read: (text) => names.find((name) => name === text),
   };
 }

@@ -1,60 +1,66 @@
+/** The interfaces through which the API reaches the chain database and the consensus thread. */
 import type { FinalityCertificate, SetChange } from "@touchmark/consensus";
 import type { Digest, Epoch, Height, Id, Txid } from "@touchmark/core";
 import type { Receipt, StateProof, StateView, StoredEntry } from "@touchmark/state";
-import type { ClockReport } from "../clock/clock-watch.ts";
-import type { FoundTransaction, PlacedEvent } from "../execution/chain-reader.ts";
+import type { ClockReport } from "../clock/clock-monitor.ts";
+import type { FoundTransaction, IndexedEvent } from "../execution/chain-reader.ts";
 import type { Link } from "../execution/links.ts";
 import type { BlockRecord, LaneTimestamp, OutcomeRecord } from "../execution/tables.ts";
-import type { SubmitAnswer } from "../mempool/ports.ts";
-import type { PeerReport } from "../p2p/admission.ts";
+import type { SubmitResult } from "../mempool/ports.ts";
+import type { PeerReport } from "../p2p/peer-manager.ts";
 
-/** N-43: what the API reads of the chain database; `ChainReader` is one. */
+/** N-43: Read access to the chain database. Implemented by `ChainReader`. */
 export interface ChainReads {
-  /** The newest height that is durable. */
+  /** The latest durable height. */
   readonly height: Height;
-  /** N-49: the first height whose block is here, or will be. */
+  /** N-49: The lowest height whose block is stored, or will be. */
   readonly first: Height;
   readonly view: StateView;
-  /** N-115: the first height whose state can still be read; none where no older ones are kept. */
+  /** N-115: The lowest height whose state can be read. Undefined if history is disabled. */
   readonly earliestState: Height | undefined;
-  /** N-115: what a leaf was behind this height, of which there must be the state. */
-  earlierLeaf(key: Uint8Array, height: Height): Promise<Uint8Array | undefined>;
+  /** N-115: The value of a state entry after `height`, which must be at least `earliestState`. */
+  entryAt(key: Uint8Array, height: Height): Promise<Uint8Array | undefined>;
   block(height: Height): BlockRecord | undefined;
   outcome(height: Height): OutcomeRecord | undefined;
-  /** What a block's transactions and timers came to, in their order. */
+  /** The receipts of a block's transactions and timers, in execution order. */
   receipts(height: Height): Iterable<Receipt>;
-  /** A block's events in their order, from this index on. */
-  events(height: Height, from?: number): Iterable<PlacedEvent>;
-  /** The events of a unit in their order, behind this place; at most so many. */
+  /** The events of a block in order, starting at index `from`. */
+  events(height: Height, from?: number): Iterable<IndexedEvent>;
+  /** A page of a unit's digital thread. */
   thread(
     unit: Id<"unit">,
-    after: Pick<PlacedEvent, "height" | "index"> | undefined,
+    after: Pick<IndexedEvent, "height" | "index"> | undefined,
     limit: number,
-  ): Promise<readonly PlacedEvent[]>;
+  ): Promise<readonly IndexedEvent[]>;
   receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined;
   transaction(txid: Txid): Promise<FoundTransaction | undefined>;
-  /** When each lane saw it, ascending: also of one that is in no block. */
+  /**
+   * The receive timestamp of each lane, in ascending order. Also available for a transaction that is in no
+   * block.
+   */
   timestamps(txid: Txid): Promise<readonly LaneTimestamp[]>;
-  /** The certificate that vouches for this height: its own, or the next one above. */
+  /** The certificate of this height, or else the nearest one above it. */
   finality(height: Height): Promise<FinalityCertificate | undefined>;
-  /** Changes of the set from this epoch on, ascending; none where this node's blocks begin later. */
+  /**
+   * Validator set changes from this epoch on, in ascending order. Undefined if they predate the stored
+   * blocks.
+   */
   setChanges(from: Epoch, limit: number): Promise<readonly SetChange[] | undefined>;
-  /** N-48: the ids of things of a kind that have to do with this id, ascending; those behind `after`. */
+  /** N-48: A page of the ids of one kind that are linked to an id, in ascending order. */
   linked(
     link: Pick<Link, "of" | "kind">,
     range: { readonly after: Uint8Array | undefined; readonly limit: number },
   ): Promise<readonly Uint8Array[]>;
-  /** Leaves whose keys in the store begin so, ascending; those behind `after`, at most so many. */
-  leaves(range: LeafRange): Promise<readonly StoredEntry[]>;
+  /** A page of the state entries whose store key has this prefix, in ascending order. */
+  entries(range: EntryRange): Promise<readonly StoredEntry[]>;
 }
 
-interface LeafRange {
+interface EntryRange {
   readonly prefix: Uint8Array;
   readonly after: Uint8Array | undefined;
   readonly limit: number;
 }
 
-/** How the node is, as the loop knows it. */
 export interface NodeStatus {
   readonly key: Uint8Array;
   readonly chainId: string;
@@ -64,47 +70,41 @@ export interface NodeStatus {
   readonly epoch: Epoch;
   readonly finalHeight: Height;
   readonly peers: number;
-  /** Validators of the set, this node among them where it is one. */
+  /** The size of the validator set. */
   readonly validators: number;
-  /** What others say is final at least; nothing while too few of them have spoken. */
-  readonly toldHeight: Height | undefined;
-  /** Why it has stopped for good. */
+  /**
+   * A height that at least one honest validator reports as final. Undefined until enough validators have
+   * reported.
+   */
+  readonly networkHeight: Height | undefined;
+  /** The reason the node halted, if it has. */
   readonly halted: string | undefined;
 }
 
-/** A leaf's proof under the root of an executed height. */
-export interface LeafProof {
+/** A Merkle proof of a state entry against the root of an executed height. */
+export interface EntryProof {
   readonly height: Height;
   readonly stateRoot: Digest;
   readonly value: Uint8Array | undefined;
   readonly proof: StateProof;
 }
 
-/** What the loop does for its clients, in whichever thread they are. */
+/** The calls that the API makes to the consensus thread. */
 export interface NodeLink {
-  /** N-61: the answers stand in the order of the transactions. */
-  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitAnswer[]>;
-  /** The bytes of a transaction that is here and in no block yet. */
-  held(txid: Txid): Promise<Uint8Array | undefined>;
+  /** N-61: Returns one result per transaction, in the same order. */
+  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitResult[]>;
+  /** The bytes of a transaction that this node has received but that is in no block yet. */
+  pendingTransaction(txid: Txid): Promise<Uint8Array | undefined>;
   status(): Promise<NodeStatus>;
   peers(): Promise<PeerReport>;
-  /** N-23 */
   clocks(): Promise<ClockReport>;
-  /** N-75 */
   metrics(): Promise<string>;
-  /** T-7: by the newest executed state. */
-  prove(key: Uint8Array): Promise<LeafProof>;
+  /** T-7: Proves a key against the latest executed state. */
+  prove(key: Uint8Array): Promise<EntryProof>;
 }
 
-/** What the loop says by itself. */
-export interface NodeNews {
-  final(height: Height, finality: FinalityCertificate): void;
-  halted(diagnosis: string): void;
-}
-
-/** Where a server listens. */
 export interface ListenAddress {
   readonly host: string;
-  /** 0: one that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
 }

@@ -1,3 +1,4 @@
+/** Error codes of the API and their RFC 9457 problem documents. */
 import {
   integer,
   list,
@@ -9,169 +10,154 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { REFUSAL_CODES } from "@touchmark/state";
-import { LEDGER_ADVICE } from "./ledger-advice.ts";
+import { REFUSALS } from "@touchmark/state";
 
-/** N-72: what a problem is called, and what whoever meets it can do. */
+/** N-72: Every code has a title and advice on what to do. */
 type Advice = readonly [title: string, advice: string];
 
-/** What the API itself says, with the status of its answer. */
+/** Errors raised by the API itself, with their HTTP status. */
 const API_PROBLEMS = {
-  REQUEST_MALFORMED: [
-    400,
-    "the request isn't well-formed HTTP",
-    "look at how the client writes its request line and headers",
-  ],
-  ROUTE_UNKNOWN: [404, "there is nothing under this path", "/v1/openapi.json lists every route"],
-  METHOD_NOT_ALLOWED: [405, "this path doesn't take this method", "use one that the header Allow names"],
-  PARAMETER_UNKNOWN: [
-    400,
-    "the route has no parameter of this name",
-    "look at its spelling; /v1/openapi.json lists all",
-  ],
-  PARAMETER_REPEATED: [400, "a parameter stands there twice", "give it once"],
-  PARAMETER_INVALID: [400, "a parameter isn't what it may be", "see the detail for what is wanted"],
-  BODY_TYPE: [
+  REQUEST_MALFORMED: [400, "Malformed HTTP request", "Check the request line and headers."],
+  ROUTE_NOT_FOUND: [404, "Route not found", "See /v1/openapi.json for the available routes."],
+  METHOD_NOT_ALLOWED: [405, "Method not allowed for this path", "Use a method listed in the Allow header."],
+  PARAMETER_UNKNOWN: [400, "Unknown parameter", "Check the spelling against /v1/openapi.json."],
+  PARAMETER_REPEATED: [400, "Parameter given more than once", "Pass each parameter once."],
+  PARAMETER_INVALID: [400, "Invalid parameter value", "See `detail` for the expected value."],
+  UNSUPPORTED_MEDIA_TYPE: [
     415,
-    "the body has a type that this route doesn't take",
-    "send application/octet-stream or application/json",
+    "Unsupported content type or encoding",
+    "Send uncompressed application/octet-stream or application/json.",
   ],
   BODY_MALFORMED: [
     400,
-    "the body isn't what the route takes",
-    "see the detail, and /v1/openapi.json for the form",
+    "Malformed request body",
+    "See `detail`, and /v1/openapi.json for the expected format.",
   ],
-  BODY_TOO_LONG: [413, "the body is longer than this route takes", "send less in one request"],
-  BODY_UNEXPECTED: [400, "this route takes no body", "send the request without one"],
-  BATCH_SIZE: [400, "a batch has from one to a thousand transactions", "cut it into several"],
-  HOST_FOREIGN: [
+  BODY_TOO_LARGE: [413, "Request body too large", "Send less data per request."],
+  BODY_UNEXPECTED: [400, "This route does not accept a body", "Send the request without a body."],
+  BATCH_SIZE: [
+    400,
+    "A batch must have 1 to 1000 transactions",
+    "Split large batches and do not send empty ones.",
+  ],
+  HOST_NOT_ALLOWED: [
     421,
-    "this node isn't known by that name to programs on its own machine",
-    "ask it by its address, or as localhost; a proxy in front of it is named in api.proxies",
+    "Host header not allowed for a local client",
+    "Connect by IP address or as localhost. A reverse proxy must send X-Forwarded-For and be listed in api.trusted-proxies.",
   ],
-  HEADERS_TOO_LONG: [431, "the request's head is too long", "send fewer or shorter headers"],
-  REQUEST_SLOW: [
-    408,
-    "the request didn't come in time",
-    "send it again; a body must be there within half a minute",
-  ],
-  RECORD_UNKNOWN: [
+  HEADERS_TOO_LARGE: [431, "Request headers too large", "Send fewer or shorter headers."],
+  REQUEST_TIMEOUT: [408, "Request timed out", "Retry. The whole request must arrive within 30 seconds."],
+  RECORD_NOT_FOUND: [
     404,
-    "there is no such record in the newest state",
-    "look at the id; what was just submitted may not be final yet",
+    "Record not found",
+    "Check the id. A transaction that was just submitted may not have been executed yet.",
   ],
-  HEIGHT_UNKNOWN: [404, "there is no block of this height here", "/v1/status says how far the chain is"],
-  BLOCK_GONE: [410, "the block of this height is no longer here", "ask a node that keeps all blocks"],
-  STATE_GONE: [
+  HEIGHT_NOT_FOUND: [404, "Height not found", "See /v1/status for the latest height."],
+  BLOCK_PRUNED: [410, "The block has been pruned", "Query a node that keeps all blocks."],
+  STATE_PRUNED: [
     410,
-    "what records were at that height isn't kept here",
-    "ask a node that runs with storage.history, and has done so since then; /v1/status says from which height on (`history`)",
+    "The state at that height is not available",
+    "Query a node that runs with storage.history. /v1/status shows its earliestStateHeight.",
   ],
-  TRANSACTION_UNKNOWN: [
+  TRANSACTION_NOT_FOUND: [
     404,
-    "the transaction is in no block, and isn't held here",
-    "ask where it was submitted, or submit the same bytes again: they are never executed twice",
+    "Transaction not found",
+    "Query the node that received it, or resubmit the same bytes. They are never executed twice.",
   ],
-  PROBLEM_UNKNOWN: [404, "there is no problem of this code", "/v1/problems lists all of them"],
+  PROBLEM_NOT_FOUND: [404, "Error code not found", "See /v1/problems for all codes."],
   CURSOR_AHEAD: [
     400,
-    "the cursor is of a height that isn't final yet",
-    "use a cursor that this chain's feed gave",
+    "The cursor is ahead of the last final event",
+    "Use a cursor returned by this chain's event feed.",
   ],
   TOO_MANY_REQUESTS: [
     429,
-    "too many requests of this client are under way",
-    "wait for answers, or send batches",
+    "Too many concurrent requests",
+    "Wait for pending responses, or submit in batches.",
   ],
-  TOKEN_WRONG: [
-    401,
-    "the admin port wants the token of the node's home",
-    "touchmark admin reads it from config/admin.json of --home, as the user that the node runs as",
-  ],
-  TOO_FAST: [
+  RATE_LIMITED: [
     429,
-    "this address asks for more than its share in a second",
-    "go on after the time in Retry-After, and ask less often: the event feed says what is new. Behind a proxy the operator names it in api.proxies",
+    "Rate limit exceeded",
+    "Retry after the time in Retry-After, and use the event feed instead of polling. Operators: list reverse proxies in api.trusted-proxies.",
   ],
   NODE_BUSY: [
     503,
-    "the node has no room at present",
-    "send it again after the time in Retry-After; the same bytes are never executed twice",
+    "The node is overloaded",
+    "Resend the same bytes after the time in Retry-After. They are never executed twice.",
   ],
-  READERS_FULL: [
+  TOO_MANY_SUBSCRIBERS: [
     503,
-    "as many read the event feed as may",
-    "come back after the time in Retry-After; a cursor misses nothing",
+    "Too many event subscribers",
+    "Reconnect with your cursor after the time in Retry-After.",
   ],
-  NODE_SILENT: [
+  NODE_UNRESPONSIVE: [
     503,
-    "the node's loop hasn't answered in time",
-    "ask another node; if it stays so, look at this node's log",
+    "The consensus thread did not respond in time",
+    "Try another node. If this persists, check the node's log.",
   ],
-  NODE_HALTED: [503, "the node has stopped for good", "ask another node; this one's log says why it stopped"],
-  CURSOR_GONE: [
+  NODE_HALTED: [503, "The node has halted", "Try another node. The log of this node gives the reason."],
+  CURSOR_PRUNED: [
     410,
-    "the events behind this cursor are no longer here",
-    "read them from a node that keeps all blocks",
+    "The events after this cursor have been pruned",
+    "Read them from a node that keeps all blocks.",
   ],
-  SETS_GONE: [
+  SET_CHANGES_PRUNED: [
     410,
-    "the sets of that epoch are no longer known here",
-    "ask a node that keeps all blocks, or begin with a newer set that you trust",
+    "The validator set changes from that epoch are not available",
+    "Query a node that keeps all blocks, or start from a more recent trusted set.",
   ],
-  PROOF_PENDING: [
-    503,
-    "the height that the proof is of isn't final yet",
-    "ask again after the time in Retry-After",
-  ],
-  INTERNAL: [500, "the node made a mistake", "report it with the node's log of this time"],
+  PROOF_PENDING: [503, "The state for this proof is not final yet", "Retry after the time in Retry-After."],
+  INTERNAL: [500, "Internal error", "Report a bug and include the node's log."],
 } as const satisfies Readonly<Record<string, readonly [status: number, ...Advice]>>;
 
 export type ApiCode = keyof typeof API_PROBLEMS;
 
-/** N-61: why bytes are turned away before they are in any lane. */
+/** N-61: Reasons for which the mempool rejects a transaction. */
 const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
-  TRANSACTION_TOO_LONG: ["a transaction has at most 64 KiB", "cut its operations into several transactions"],
+  TRANSACTION_TOO_LONG: [
+    "The transaction is larger than 64 KiB",
+    "Split its operations across several transactions.",
+  ],
   NO_TRANSACTION: [
-    "these bytes are no transaction of this chain",
-    "look at the chain's id in /v1/status, and send the signed bytes as they are",
+    "The bytes are not a transaction for this chain",
+    "Compare the chain id with /v1/status, and send the signed bytes unchanged.",
   ],
   OUTSIDE_WINDOW: [
-    "the transaction isn't valid now, or for too long",
-    "set `at` to now and `validUntil` a minute or so later",
+    "The transaction is not valid now, or is valid for too long",
+    "Set `at` to the current time and `validUntil` about a minute later.",
   ],
-  OUTCOME_GONE: [
-    "the transaction's time is over, and the blocks of that time are no longer here",
-    "ask a node that keeps all blocks what became of it, before you make it anew",
+  OUTCOME_PRUNED: [
+    "The transaction has expired and the blocks from that period have been pruned",
+    "Look up its outcome on a node that keeps all blocks before you sign it again.",
   ],
   BAD_SIGNATURE: [
-    "the signature doesn't fit the sender's key",
-    "sign the bytes again, with the key that is named as sender",
+    "The signature does not match the sender's key",
+    "Sign the transaction with the key named as its sender.",
   ],
-  CODEC_TRUNCATED: ["the bytes end too early", "send the signed bytes whole"],
-  CODEC_TRAILING: ["something stands behind the transaction", "send one transaction, and nothing behind it"],
-  CODEC_TYPE: [
-    "a value is of another type than its field",
-    "build the transaction by the schemas of this chain",
+  CODEC_TRUNCATED: ["The transaction is truncated", "Send all of the signed bytes."],
+  CODEC_TRAILING: ["There are extra bytes after the transaction", "Send exactly one transaction."],
+  CODEC_TYPE: ["A field has the wrong type", "Encode the transaction with the schemas of this chain."],
+  CODEC_NON_CANONICAL: ["A value is not canonically encoded", "Use the shortest encoding of each value."],
+  CODEC_RANGE: [
+    "A number is out of range",
+    "See docs/reference/operations.md for the fields of the operation.",
   ],
-  CODEC_NON_CANONICAL: ["a value isn't in its one form", "encode it with the shortest form that there is"],
-  CODEC_RANGE: ["a number is out of its bounds", "look at the operation's fields in docs/reference/operations.md"],
   CODEC_LENGTH: [
-    "a text, bytes or a list is too short or too long",
-    "look at the operation's fields in docs/reference/operations.md",
+    "A string, byte string or list has an invalid length",
+    "See docs/reference/operations.md for the fields of the operation.",
   ],
-  CODEC_TEXT: ["a text isn't well-formed UTF-8", "encode texts as UTF-8"],
+  CODEC_TEXT: ["A string is not valid UTF-8", "Encode strings as UTF-8."],
   CODEC_UNKNOWN_KIND: [
-    "there is no operation of this number",
-    "look at the operations in docs/reference/operations.md",
+    "Unknown operation number",
+    "See docs/reference/operations.md for the available operations.",
   ],
   CODEC_UNKNOWN_FIELD: [
-    "the operation has no such field",
-    "look at the operation's fields in docs/reference/operations.md",
+    "The operation has an unknown field",
+    "See docs/reference/operations.md for the fields of the operation.",
   ],
   CODEC_REFUSED: [
-    "a value breaks a condition of its field",
-    "look at the operation's fields in docs/reference/operations.md",
+    "A value violates a constraint of its field",
+    "See docs/reference/operations.md for the fields of the operation.",
   ],
 };
 
@@ -179,7 +165,7 @@ const SUBMIT_STATUS = 422;
 
 export interface ProblemEntry {
   readonly code: string;
-  /** Of the answer; none where it is said of a transaction and not of a request. */
+  /** The HTTP status. Undefined for ledger refusals, which appear in receipts instead. */
   readonly status: number | undefined;
   readonly title: string;
   readonly advice: string;
@@ -189,9 +175,11 @@ function entryOf(code: string, [title, advice]: Advice, status: number | undefin
   return { code, status, title, advice };
 }
 
-/** Every code that an answer can have. */
+/** Every code that can appear in a response. */
 export const PROBLEMS: ReadonlyMap<string, ProblemEntry> = new Map([
-  ...Object.keys(REFUSAL_CODES).map((code) => [code, entryOf(code, adviceOf(code), undefined)] as const),
+  ...REFUSALS.map(
+    ({ code, message, advice }) => [code, entryOf(code, [message, advice], undefined)] as const,
+  ),
   ...Object.entries(SUBMIT_ADVICE).map(
     ([code, advice]) => [code, entryOf(code, advice, SUBMIT_STATUS)] as const,
   ),
@@ -200,12 +188,7 @@ export const PROBLEMS: ReadonlyMap<string, ProblemEntry> = new Map([
   ),
 ]);
 
-function adviceOf(code: string): Advice {
-  const found = Object.entries(LEDGER_ADVICE).find(([name]) => name === code);
-  return found?.[1] ?? [code, ""];
-}
-
-/** RFC 9457. `type` leads to the code's own page. */
+/** RFC 9457 problem details. `type` links to the description of the code. */
 export const problemDocument = tuple({
   type: text(1, 128),
   title: text(1, 256),
@@ -221,7 +204,10 @@ export const problemList: Schema<readonly ValueOf<typeof problemEntry>[]> = list
 
 const DETAIL_CHARACTERS_MAX = 250;
 
-/** An answer that isn't what was asked for. Thrown by routes and caught by the server: it is no failure of the node. */
+/**
+ * An expected error response. Routes throw it and the server sends it. It is not an `Error`, so it captures
+ * no stack trace.
+ */
 export class Problem {
   readonly code: string;
   readonly status: number;
@@ -231,14 +217,14 @@ export class Problem {
   constructor(code: ApiCode, detail = "", headers: Readonly<Record<string, string>> = {}) {
     this.code = code;
     this.status = API_PROBLEMS[code][0];
-    // Parts of it come from outside: they are cut by characters, so that none is cut in two.
+    // The detail can contain client input. Truncate by code point to keep it well formed.
     this.detail = [...detail.toWellFormed()].slice(0, DETAIL_CHARACTERS_MAX).join("");
     this.headers = headers;
   }
 }
 
-/** N-61: the bytes were refused with this code. */
-export class Refused {
+/** N-61: The mempool rejected a single submitted transaction with this code. */
+export class SubmitRejection {
   static readonly status: number = SUBMIT_STATUS;
   readonly code: string;
 
@@ -254,24 +240,24 @@ export function busy(detail = ""): Problem {
 }
 
 export function detailOf(rejection: Rejection): string {
-  const facts: RejectionData = rejection.data;
-  const named = Object.entries(facts).map(([name, value]) => `${name} ${value}`);
-  return [rejection.code, ...named].join(", ");
+  const details: RejectionData = rejection.data;
+  const pairs = Object.entries(details).map(([name, value]) => `${name} ${value}`);
+  return [rejection.code, ...pairs].join(", ");
 }
 
-function documentOf(problem: Problem | Refused): ProblemDocument {
+function documentOf(problem: Problem | SubmitRejection): ProblemDocument {
   const entry = PROBLEMS.get(problem.code);
-  const isRefused = problem instanceof Refused;
+  const isRejection = problem instanceof SubmitRejection;
   return {
     type: `/v1/problems/${problem.code}`,
     title: entry?.title ?? problem.code,
-    status: isRefused ? Refused.status : problem.status,
-    detail: isRefused ? "" : problem.detail,
+    status: isRejection ? SubmitRejection.status : problem.status,
+    detail: isRejection ? "" : problem.detail,
     code: problem.code,
     advice: entry?.advice ?? "",
   };
 }
 
-export function problemText(problem: Problem | Refused): string {
+export function problemText(problem: Problem | SubmitRejection): string {
   return JSON.stringify(toJson(problemDocument, documentOf(problem)));
 }

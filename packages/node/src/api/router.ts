@@ -1,7 +1,123 @@
-import { Problem } from "./problems.ts";
-import type { Route } from "./route.ts";
+/** Route definitions and request routing. */
+import type { ServerResponse } from "node:http";
+import { closestMatch, type Schema, toJson } from "@touchmark/core";
+import type { Parameters, ValuesOf } from "./parameters.ts";
+import { type ApiCode, Problem } from "./problems.ts";
+import type { Service } from "./service.ts";
 
-export interface Found {
+/** A route accepts its body as raw bytes or as JSON, each with its own size limit. */
+export interface BodyFormats<B> {
+  readonly description: string;
+  readonly raw: { readonly description: string; readonly bytesMax: number; read(bytes: Uint8Array): B };
+  readonly json: { readonly schema: Schema<unknown>; readonly bytesMax: number; read(json: unknown): B };
+}
+
+export type Reply =
+  | { readonly kind: "json"; readonly status: number; readonly json: unknown }
+  | { readonly kind: "stream"; readonly start: (response: ServerResponse) => void };
+
+/** N-74: Describes one response of a route for the OpenAPI document. */
+export interface ResponseSpec {
+  readonly description: string;
+  readonly type: "application/json" | "text/event-stream";
+  /** Undefined means any JSON object. */
+  readonly schema: Schema<unknown> | undefined;
+}
+
+interface Client {
+  readonly address: string;
+  readonly lastEventId: string | undefined;
+}
+
+interface Call<P extends Parameters, Q extends Parameters, B> {
+  readonly path: ValuesOf<P>;
+  readonly query: ValuesOf<Q>;
+  readonly body: B;
+  readonly client: Client;
+}
+
+interface RouteDefinition<P extends Parameters, Q extends Parameters, B> {
+  readonly method: "GET" | "POST";
+  /** An OpenAPI path template, such as `/v1/blocks/{height}`. */
+  readonly path: string;
+  readonly description: string;
+  readonly parameters: P;
+  readonly query: Q;
+  readonly body?: BodyFormats<B>;
+  readonly responses: Readonly<Record<number, ResponseSpec>>;
+  /** Problems specific to this route. */
+  readonly problems: readonly ApiCode[];
+  handle(service: Service, call: Call<P, Q, B>): Reply | Promise<Reply>;
+}
+
+/** A request whose parameters have not been validated yet. */
+interface RawCall {
+  readonly path: ReadonlyMap<string, string>;
+  readonly query: ReadonlyMap<string, string>;
+  readonly body: unknown;
+  readonly client: Client;
+}
+
+/** N-70: One entry of the route table. */
+export interface Route extends Omit<RouteDefinition<Parameters, Parameters, never>, "handle" | "body"> {
+  readonly body: BodyFormats<unknown> | undefined;
+  run(service: Service, call: RawCall): Reply | Promise<Reply>;
+}
+
+/** N-71: Parses parameters. Unknown names are rejected, so a typo is never silently ignored. */
+export function parseParameters<P extends Parameters>(
+  parameters: P,
+  texts: ReadonlyMap<string, string>,
+): ValuesOf<P> {
+  const names = Object.keys(parameters);
+  for (const name of texts.keys()) {
+    if (names.includes(name)) continue;
+    const suggestion = closestMatch(name, names);
+    throw new Problem(
+      "PARAMETER_UNKNOWN",
+      suggestion === undefined ? name : `${name} (did you mean ${suggestion}?)`,
+    );
+  }
+  const values = Object.entries(parameters).map(([name, parameter]) => {
+    const text = texts.get(name);
+    if (text === undefined && !parameter.isRequired) return [name, parameter.defaultValue] as const;
+    const value = text === undefined ? undefined : parameter.read(text);
+    if (value === undefined)
+      throw new Problem("PARAMETER_INVALID", `Invalid ${name}. ${parameter.description}`);
+    return [name, value] as const;
+  });
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: each value comes from the parser of the same name
+  return Object.fromEntries(values) as ValuesOf<P>;
+}
+
+export function route<const P extends Parameters, const Q extends Parameters, B = undefined>(
+  definition: RouteDefinition<P, Q, B>,
+): Route {
+  const { handle, ...spec } = definition;
+  return {
+    ...spec,
+    body: definition.body,
+    run(service, { path, query, body, client }) {
+      return handle(service, {
+        path: parseParameters(definition.parameters, path),
+        query: parseParameters(definition.query, query),
+        // biome-ignore lint/nursery/noUnsafeTypeAssertion: the server decoded the body with this route's formats
+        body: body as B,
+        client,
+      });
+    },
+  };
+}
+
+export function reply<T>(schema: Schema<T>, value: T, status = 200): Reply {
+  return { kind: "json", status, json: toJson(schema, value) };
+}
+
+export function json(description: string, schema: Schema<unknown>): ResponseSpec {
+  return { description, type: "application/json", schema };
+}
+
+export interface RouteMatch {
   readonly route: Route;
   readonly path: ReadonlyMap<string, string>;
   readonly query: ReadonlyMap<string, string>;
@@ -12,26 +128,19 @@ interface Pattern {
   readonly parts: readonly string[];
 }
 
-function decodedOrNone(text: string): string | undefined {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return undefined;
+    throw new Problem("REQUEST_MALFORMED", "The path or query has invalid percent-encoding.");
   }
 }
 
-function decoded(text: string): string {
-  const plain = decodedOrNone(text);
-  if (plain === undefined)
-    throw new Problem("REQUEST_MALFORMED", "the path or the query isn't percent-encoded as it must be");
-  return plain;
-}
-
-function nameOf(part: string): string | undefined {
+function parameterName(part: string): string | undefined {
   return part.startsWith("{") && part.endsWith("}") ? part.slice(1, -1) : undefined;
 }
 
-/** N-71: which route a request is for. A path is one route's or nobody's. */
+/** N-71: Matches a request to its route. */
 export class Router {
   private readonly patterns: readonly Pattern[];
 
@@ -39,43 +148,43 @@ export class Router {
     this.patterns = routes.map((route) => ({ route, parts: route.path.split("/") }));
   }
 
-  find(method: string, target: string): Found {
+  find(method: string, target: string): RouteMatch {
     const [path = "", ...rest] = target.split("?");
     const parts = path.split("/");
-    const fitting = this.patterns.filter((it) => fits(it, parts));
-    if (fitting.length === 0) throw new Problem("ROUTE_UNKNOWN", path);
-    const found = fitting.find(({ route }) => route.method === method);
+    const candidates = this.patterns.filter((it) => matches(it, parts));
+    if (candidates.length === 0) throw new Problem("ROUTE_NOT_FOUND", path);
+    const found = candidates.find(({ route }) => route.method === method);
     if (found === undefined) {
-      const allow = fitting.map(({ route }) => route.method).join(", ");
+      const allow = candidates.map(({ route }) => route.method).join(", ");
       throw new Problem("METHOD_NOT_ALLOWED", method, { allow });
     }
-    return { route: found.route, path: partsOf(found, parts), query: queryOf(rest.join("?")) };
+    return { route: found.route, path: pathParameters(found, parts), query: parseQuery(rest.join("?")) };
   }
 }
 
-function fits({ parts }: Pattern, given: readonly string[]): boolean {
+function matches({ parts }: Pattern, segments: readonly string[]): boolean {
   return (
-    parts.length === given.length &&
-    parts.every((part, at) => nameOf(part) !== undefined || part === given[at])
+    parts.length === segments.length &&
+    parts.every((part, at) => parameterName(part) !== undefined || part === segments[at])
   );
 }
 
-function partsOf({ parts }: Pattern, given: readonly string[]): ReadonlyMap<string, string> {
+function pathParameters({ parts }: Pattern, segments: readonly string[]): ReadonlyMap<string, string> {
   const named = parts.flatMap((part, at) => {
-    const name = nameOf(part);
-    return name === undefined ? [] : [[name, decoded(given[at] ?? "")] as const];
+    const name = parameterName(part);
+    return name === undefined ? [] : [[name, percentDecode(segments[at] ?? "")] as const];
   });
   return new Map(named);
 }
 
-function queryOf(text: string): ReadonlyMap<string, string> {
+function parseQuery(text: string): ReadonlyMap<string, string> {
   const query = new Map<string, string>();
   for (const pair of text.split("&")) {
     if (pair === "") continue;
     const at = pair.indexOf("=");
-    const name = decoded(at < 0 ? pair : pair.slice(0, at));
+    const name = percentDecode(at < 0 ? pair : pair.slice(0, at));
     if (query.has(name)) throw new Problem("PARAMETER_REPEATED", name);
-    query.set(name, at < 0 ? "" : decoded(pair.slice(at + 1)));
+    query.set(name, at < 0 ? "" : percentDecode(pair.slice(at + 1)));
   }
   return query;
 }

@@ -2,74 +2,87 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Hasher, Height } from "@touchmark/core";
 import { Metrics } from "../telemetry/metrics.ts";
 import { BodyBudget, readBody } from "./body.ts";
-import { type ClientAddress, ClientAddresses } from "./client-address.ts";
+import { CorsPolicy, PREFLIGHT_HEADERS } from "./cors.ts";
 import { EventFeed } from "./event-feed.ts";
+import { FinalityTracker } from "./finality-tracker.ts";
 import { HttpServer } from "./http.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
-import { PageOrigins, PREFLIGHT_HEADERS } from "./page-origins.ts";
 import type { ChainReads, ListenAddress, NodeLink } from "./ports.ts";
-import { Problem, problemText, RETRY_AFTER, Refused } from "./problems.ts";
-import { Progress } from "./progress.ts";
-import { classOf, RequestRates } from "./request-rates.ts";
-import type { Reply } from "./route.ts";
-import { Router } from "./router.ts";
-import { ROUTES } from "./routes/all.ts";
+import { Problem, problemText, RETRY_AFTER, SubmitRejection } from "./problems.ts";
+import { type ClientAddress, ClientAddressResolver, RateLimiter, routeClassOf } from "./rate-limit.ts";
+import { type Reply, Router } from "./router.ts";
+import { ROUTES } from "./routes/table.ts";
 import { Service } from "./service.ts";
 
-export interface ApiServerOptions {
+export interface ApiSettings {
+  /** The final height at startup. */
+  readonly finalHeight: Height;
+  readonly limits?: ApiLimits;
+  /** N-100: Reads per second for each client address. 0 disables rate limiting. */
+  readonly readsPerSecond?: number;
+  /** N-100: Addresses of trusted reverse proxies. */
+  readonly proxies?: readonly string[];
+  /** N-129: Allowed CORS origins, or `*` for all. */
+  readonly origins?: readonly string[];
+}
+
+export interface ApiServerOptions extends ApiSettings {
   readonly listen: ListenAddress;
   readonly chain: ChainReads;
   readonly link: NodeLink;
-  readonly finalHeight: Height;
   readonly hasher: Hasher;
-  readonly limits?: ApiLimits;
-  /** N-100: what one address may read in a second; 0 sets no limit. */
-  readonly readsPerSecond?: number;
-  /** N-100: addresses of proxies that stand in front. */
-  readonly proxies?: readonly string[];
-  /** N-129: sites whose pages may use the API; `*` stands for all. */
-  readonly origins?: readonly string[];
-  /** A failure that is nobody's fault outside; its request has heard no more than that. */
+  /** Called with unexpected errors. The client only receives INTERNAL. */
   readonly onFailure: (error: unknown) => void;
 }
 
-/** N-70: the API: HTTP around the route table. */
+/**
+ * N-70: The HTTP server for the route table. It applies CORS, rate limits and body limits before calling a
+ * route.
+ */
 export class ApiServer {
-  readonly progress: Progress;
+  readonly finality: FinalityTracker;
   readonly metrics: Metrics = new Metrics();
   private readonly service: Service;
   private readonly limits: ApiLimits;
   private readonly router = new Router(ROUTES);
   private readonly budget: BodyBudget;
-  private readonly clients = new Map<string, number>();
-  private readonly addresses: ClientAddresses;
-  private readonly rates: RequestRates;
-  private readonly origins: PageOrigins;
+  private readonly activeRequests = new Map<string, number>();
+  private readonly addresses: ClientAddressResolver;
+  private readonly rateLimiter: RateLimiter;
+  private readonly cors: CorsPolicy;
   private readonly onFailure: (error: unknown) => void;
-  private readonly answered;
-  private readonly took;
+  private readonly responses;
+  private readonly duration;
   private http: HttpServer | undefined;
 
   private constructor(options: ApiServerOptions) {
     const { chain, link, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.limits = limits;
     this.onFailure = onFailure;
-    this.progress = new Progress(chain, finalHeight);
-    const feed = new EventFeed({ chain, progress: this.progress, limits, onFailure });
-    this.service = new Service({ chain, link, progress: this.progress, feed, hasher, limits });
+    this.finality = new FinalityTracker(chain, finalHeight);
+    const feed = new EventFeed({ chain, progress: this.finality, limits, onFailure });
+    this.service = new Service({ chain, link, finality: this.finality, feed, hasher, limits });
     this.budget = new BodyBudget(limits.bodyBytes);
-    this.addresses = new ClientAddresses(options.proxies ?? []);
-    this.origins = new PageOrigins(options.origins ?? []);
-    this.rates = new RequestRates(options.readsPerSecond ?? 0, () => performance.now());
-    this.answered = this.metrics.counter("touchmark_api_answers_total", "answers by their status");
-    this.took = this.metrics.histogram("touchmark_api_answer_seconds", "from a request's head to its answer");
-    this.metrics.gauge("touchmark_api_readers", "readers of the event feed", (it) => it.set(feed.size));
-    this.metrics.gauge("touchmark_api_clients", "addresses that are rationed, by class of routes", (it) => {
-      it.set(this.rates.clients);
-    });
-    this.metrics.gauge("touchmark_api_waiting", "transactions that are waited for", (it) => {
-      it.set(this.progress.waiting);
-    });
+    this.addresses = new ClientAddressResolver(options.proxies ?? []);
+    this.cors = new CorsPolicy(options.origins ?? []);
+    this.rateLimiter = new RateLimiter(options.readsPerSecond ?? 0, () => performance.now());
+    const { metrics, rateLimiter, finality } = this;
+    this.responses = metrics.counter("api_responses_total", "API responses by HTTP status", ["status"]);
+    this.duration = metrics.histogram(
+      "api_request_duration_seconds",
+      "Time from request headers to response",
+    );
+    metrics.sampledGauge("api_event_subscribers", "Open event feed connections", () => feed.size);
+    metrics.sampledGauge(
+      "api_rate_limit_buckets",
+      "Tracked pairs of address and route class",
+      () => rateLimiter.bucketCount,
+    );
+    metrics.sampledGauge(
+      "api_waiting_transactions",
+      "Transactions that clients are waiting for",
+      () => finality.waiting,
+    );
   }
 
   static async start(options: ApiServerOptions): Promise<ApiServer> {
@@ -80,7 +93,7 @@ export class ApiServer {
 
   private async listen(address: ListenAddress): Promise<void> {
     this.http = await HttpServer.listen(address, this.limits, (request, response) => {
-      void this.take(request, response);
+      void this.handle(request, response);
     });
   }
 
@@ -93,67 +106,70 @@ export class ApiServer {
     await this.http?.close();
   }
 
-  private async take(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  private async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const startedAt = performance.now();
-    response.setHeaders(new Map(Object.entries(this.origins.headersFor(request))));
-    if (this.origins.isPreflight(request)) {
+    response.setHeaders(new Map(Object.entries(this.cors.headersFor(request))));
+    if (this.cors.isPreflight(request)) {
       response.writeHead(204, PREFLIGHT_HEADERS).end();
       return;
     }
-    const client = this.addresses.of(
+    const client = this.addresses.resolve(
       request.socket.remoteAddress ?? "",
-      textOf(request.headers["x-forwarded-for"]),
+      headerValue(request.headers["x-forwarded-for"]),
     );
     try {
-      this.enter(client.source, response);
-      const reply = await this.answer(request, client);
-      if (reply.kind === "stream") this.leave(client.source, response);
+      this.acquireSlot(client.source, response);
+      const reply = await this.dispatch(request, client);
+      if (reply.kind === "stream") this.releaseSlot(client.source, response);
       send(response, reply);
     } catch (error) {
       this.sendProblem(response, error);
     }
-    this.answered.add({ status: `${response.statusCode}` });
-    this.took.observe((performance.now() - startedAt) / 1_000);
+    this.responses.inc({ status: `${response.statusCode}` });
+    this.duration.observe((performance.now() - startedAt) / 1_000);
   }
 
-  private async answer(request: IncomingMessage, { source, isLocal }: ClientAddress): Promise<Reply> {
-    if (isLocal && this.origins.isForeign(request)) throw new Problem("HOST_FOREIGN");
+  private async dispatch(request: IncomingMessage, { source, isLocal }: ClientAddress): Promise<Reply> {
+    if (isLocal && this.cors.isUntrustedHost(request)) throw new Problem("HOST_NOT_ALLOWED");
     const { route, path, query } = this.router.find(request.method ?? "", request.url ?? "");
-    const kind = classOf(route);
-    const wait = isLocal ? undefined : this.rates.take(source, kind);
-    if (wait !== undefined) throw new Problem("TOO_FAST", kind, { "retry-after": `${wait}` });
+    const kind = routeClassOf(route);
+    const retryAfter = isLocal ? undefined : this.rateLimiter.take(source, kind);
+    if (retryAfter !== undefined) throw new Problem("RATE_LIMITED", kind, { "retry-after": `${retryAfter}` });
     const body = await readBody(request, route.body, this.budget);
-    // A batch weighs as much as its transactions do one by one.
-    if (!isLocal && Array.isArray(body.value)) this.rates.weigh(source, kind, body.value.length - 1);
-    const client = { address: source, lastEventId: textOf(request.headers["last-event-id"]) };
+    // A batch costs one token per transaction.
+    if (!isLocal && Array.isArray(body.value)) this.rateLimiter.charge(source, kind, body.value.length - 1);
+    const client = { address: source, lastEventId: headerValue(request.headers["last-event-id"]) };
     try {
       return await route.run(this.service, { path, query, body: body.value, client });
     } finally {
-      this.budget.give(body.taken);
+      this.budget.release(body.reservedBytes);
     }
   }
 
-  /** N-73: so many requests of one address at a time. */
-  private enter(address: string, response: ServerResponse): void {
-    const count = this.clients.get(address) ?? 0;
+  /** N-73: Limits concurrent requests per address. */
+  private acquireSlot(address: string, response: ServerResponse): void {
+    const count = this.activeRequests.get(address) ?? 0;
     if (count >= this.limits.requestsPerClient) throw new Problem("TOO_MANY_REQUESTS", "", RETRY_AFTER);
-    this.clients.set(address, count + 1);
-    response.once("close", () => this.leave(address, response));
+    this.activeRequests.set(address, count + 1);
+    response.once("close", () => this.releaseSlot(address, response));
   }
 
-  private readonly left = new WeakSet<ServerResponse>();
+  private readonly released = new WeakSet<ServerResponse>();
 
-  /** Once for each request: readers of events leave when their stream begins, and are counted by the feed. */
-  private leave(address: string, response: ServerResponse): void {
-    if (this.left.has(response)) return;
-    this.left.add(response);
-    const count = (this.clients.get(address) ?? 1) - 1;
-    if (count === 0) this.clients.delete(address);
-    else this.clients.set(address, count);
+  /**
+   * Idempotent. An event subscription releases its slot when the stream starts, because the feed has its own
+   * limit.
+   */
+  private releaseSlot(address: string, response: ServerResponse): void {
+    if (this.released.has(response)) return;
+    this.released.add(response);
+    const count = (this.activeRequests.get(address) ?? 1) - 1;
+    if (count === 0) this.activeRequests.delete(address);
+    else this.activeRequests.set(address, count);
   }
 
   private sendProblem(response: ServerResponse, error: unknown): void {
-    const isKnown = error instanceof Problem || error instanceof Refused;
+    const isKnown = error instanceof Problem || error instanceof SubmitRejection;
     if (!isKnown) this.onFailure(error);
     const problem = isKnown ? error : new Problem("INTERNAL");
     if (response.headersSent || response.destroyed) {
@@ -162,12 +178,12 @@ export class ApiServer {
     }
     const headers = problem instanceof Problem ? problem.headers : {};
     const text = problemText(problem);
-    const status = problem instanceof Problem ? problem.status : Refused.status;
+    const status = problem instanceof Problem ? problem.status : SubmitRejection.status;
     write(response, status, { "content-type": "application/problem+json", ...headers }, text);
   }
 }
 
-function textOf(header: string | readonly string[] | undefined): string | undefined {
+function headerValue(header: string | readonly string[] | undefined): string | undefined {
   return typeof header === "string" ? header : header?.join(",");
 }
 

@@ -1,3 +1,4 @@
+import { type BatchItem, type SubmitResponse, signedEnvelope } from "@touchmark/client";
 import {
   bytesToKey,
   type Hasher,
@@ -9,137 +10,153 @@ import {
 } from "@touchmark/core";
 import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
 import type { FoundTransaction } from "../execution/chain-reader.ts";
-import type { SubmitAnswer } from "../mempool/ports.ts";
+import type { SubmitResult } from "../mempool/ports.ts";
 import type { EventFeed } from "./event-feed.ts";
+import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ChainReads, NodeLink } from "./ports.ts";
 import { busy, PROBLEMS, Problem } from "./problems.ts";
-import type { Progress } from "./progress.ts";
-import { envelope, type Submitted, type SubmittedOne } from "./schemas.ts";
-import { WaitingBatches } from "./waiting-batches.ts";
+import { BatchShedder } from "./rate-limit.ts";
 
-export interface ServiceParts {
+export interface ServiceOptions {
   readonly chain: ChainReads;
   readonly link: NodeLink;
-  readonly progress: Progress;
+  readonly finality: FinalityTracker;
   readonly feed: EventFeed;
   readonly hasher: Hasher;
   readonly limits: ApiLimits;
 }
 
-type Patience = "received" | "final";
+type WaitMode = "received" | "final";
 
-/** What a client has submitted. */
-interface Brought {
+interface Submission {
   readonly bytes: Uint8Array;
   readonly txid: Txid;
-  /** None where the bytes don't even begin as a transaction does. */
+  /** Undefined if the envelope header cannot be parsed. */
   readonly validUntil: Nanos | undefined;
 }
 
-/** Expired ones that nobody holds any more. */
-const EXPIRED_KEPT = 65_536;
+/** Number of expired txids to remember after the mempool has dropped them. */
+const EXPIRED_CACHE_SIZE = 65_536;
 
-/** What the routes work with. */
+/** The dependencies of route handlers, and the logic of transaction submission. */
 export class Service {
   readonly chain: ChainReads;
   readonly link: NodeLink;
-  readonly progress: Progress;
+  readonly finality: FinalityTracker;
   readonly feed: EventFeed;
   readonly limits: ApiLimits;
   private readonly hasher: Hasher;
-  private readonly batches: WaitingBatches;
+  private readonly shedder: BatchShedder;
   private readonly expired = new Set<string>();
 
-  constructor({ chain, link, progress, feed, hasher, limits }: ServiceParts) {
+  constructor({ chain, link, finality, feed, hasher, limits }: ServiceOptions) {
     this.chain = chain;
     this.link = link;
-    this.progress = progress;
+    this.finality = finality;
     this.feed = feed;
     this.hasher = hasher;
     this.limits = limits;
-    this.batches = new WaitingBatches(limits.batchShutMs, () => performance.now());
+    this.shedder = new BatchShedder(limits.batchShedMs, () => performance.now());
   }
 
   decode(bytes: Uint8Array): Transaction | undefined {
-    const transaction = decodeTransaction(envelope, this.hasher, bytes);
+    const transaction = decodeTransaction(signedEnvelope, this.hasher, bytes);
     return isRejection(transaction) ? undefined : transaction;
   }
 
-  /** N-71: each has a definite answer, and the same bytes again have the same one. */
+  /**
+   * N-71: Returns one result per transaction. Final blocks are checked first, which makes submission
+   * idempotent.
+   */
   async submit(
     transactions: readonly Uint8Array[],
-    patience: Patience,
+    wait: WaitMode,
     address: string,
-  ): Promise<readonly SubmittedOne[]> {
-    const { progress, limits } = this;
-    if (progress.halted !== undefined) throw new Problem("NODE_HALTED", progress.halted);
-    if (progress.waiting + transactions.length > limits.waiting) throw busy();
-    const lookedAt = progress.finalHeight;
-    const all = transactions.map((bytes) => this.broughtOf(bytes));
-    const known = all.map((it) => this.finalOf(it));
-    const fresh = all.filter((_, at) => known[at] === undefined);
-    const answers = fresh.length === 0 ? [] : await this.handOn(fresh, address);
-    const told = await Promise.all(fresh.map((it, at) => this.tell(it, answers[at], { patience, lookedAt })));
+  ): Promise<readonly BatchItem[]> {
+    const { finality, limits } = this;
+    if (finality.halted !== undefined) throw new Problem("NODE_HALTED", finality.halted);
+    if (finality.waiting + transactions.length > limits.waiting) throw busy();
+    const checkedHeight = finality.finalHeight;
+    const submissions = transactions.map((bytes) => this.parseHeader(bytes));
+    const outcomes = submissions.map((it) => this.finalOutcome(it));
+    const pending = submissions.filter((_, at) => outcomes[at] === undefined);
+    const admissions = pending.length === 0 ? [] : await this.sendToMempool(pending, address);
+    const results = await Promise.all(
+      pending.map((it, at) => this.resultOf(it, admissions[at], { wait, checkedHeight })),
+    );
     let next = 0;
-    return known.map((it) => it ?? told[next++] ?? BUSY);
+    return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
 
-  /** N-68: one by itself has its sender's turn at the door, whoever shares its address. */
-  private handOn(fresh: readonly Brought[], address: string): Promise<readonly SubmitAnswer[]> {
-    const ask = () => this.link.submit(fresh.map((it) => it.bytes));
-    return fresh.length === 1 ? ask() : this.batches.submit(address, ask);
+  /**
+   * N-68: A single transaction is never shed by address, so its sender keeps its turn in the admission queue.
+   */
+  private sendToMempool(pending: readonly Submission[], address: string): Promise<readonly SubmitResult[]> {
+    const send = () => this.link.submit(pending.map((it) => it.bytes));
+    return pending.length === 1 ? send() : this.shedder.submit(address, send);
   }
 
-  /** N-68: under too much load most of it is refused, so its operations aren't read here. */
-  private broughtOf(bytes: Uint8Array): Brought {
+  /**
+   * N-68: Reads only the header, because under overload most transactions are rejected and decoding would be
+   * wasted.
+   */
+  private parseHeader(bytes: Uint8Array): Submission {
     return { bytes, txid: toTxid(this.hasher.sha256(bytes)), validUntil: validUntilOf(bytes) };
   }
 
-  private tell(
-    { txid, validUntil }: Brought,
-    answer: SubmitAnswer | undefined,
-    { patience, lookedAt }: { readonly patience: Patience; readonly lookedAt: Height },
-  ): SubmittedOne | Promise<SubmittedOne> {
-    if (answer === undefined || answer.status === "busy") return BUSY;
-    if (answer.status === "refused") {
-      // Its signature is good, so nobody else's word ends it; and its time is over for everybody.
-      if (answer.code === "OUTSIDE_WINDOW" && validUntil !== undefined && this.progress.isPast(validUntil)) {
-        if (this.progress.coversValidity(validUntil))
-          return this.finalOf({ txid, validUntil }) ?? this.expiredOf(txid);
-        return { ...NOTHING, txid, status: "refused", failure: failureOf("OUTCOME_GONE") };
+  private resultOf(
+    { txid, validUntil }: Submission,
+    admission: SubmitResult | undefined,
+    { wait, checkedHeight }: { readonly wait: WaitMode; readonly checkedHeight: Height },
+  ): BatchItem | Promise<BatchItem> {
+    if (admission === undefined || admission.status === "busy") return BUSY;
+    if (admission.status === "refused") {
+      // The mempool verified the signature, so `validUntil` is authentic and has passed on every node.
+      if (
+        admission.code === "OUTSIDE_WINDOW" &&
+        validUntil !== undefined &&
+        this.finality.isPast(validUntil)
+      ) {
+        if (this.finality.coversValidity(validUntil))
+          return this.finalOutcome({ txid, validUntil }) ?? this.markExpired(txid);
+        return { ...EMPTY_ITEM, txid, status: "refused", failure: failureOf("OUTCOME_PRUNED") };
       }
-      return { ...NOTHING, txid, status: "refused", failure: failureOf(answer.code) };
+      return { ...EMPTY_ITEM, txid, status: "refused", failure: failureOf(admission.code) };
     }
-    return patience === "received" || validUntil === undefined
-      ? { ...NOTHING, txid, status: "received" }
-      : this.await(txid, validUntil, lookedAt);
+    return wait === "received" || validUntil === undefined
+      ? { ...EMPTY_ITEM, txid, status: "received" }
+      : this.waitForOutcome(txid, validUntil, checkedHeight);
   }
 
-  private async await(txid: Txid, validUntil: Nanos, lookedAt: Height): Promise<SubmittedOne> {
-    const { progress, limits } = this;
-    // What became final before anybody waited for it is in its block by now.
-    const before = progress.finalHeight === lookedAt ? undefined : this.finalOf({ txid, validUntil });
+  private async waitForOutcome(txid: Txid, validUntil: Nanos, checkedHeight: Height): Promise<BatchItem> {
+    const { finality, limits } = this;
+    // The transaction may have become final while the mempool call was in flight.
+    const before =
+      finality.finalHeight === checkedHeight ? undefined : this.finalOutcome({ txid, validUntil });
     if (before !== undefined) return before;
-    const end = await progress.wait(txid, validUntil, limits.waitMs);
-    if (end.kind === "final" && end.receipt !== undefined) return submittedOf(txid, end.height, end.receipt);
-    const final = this.finalOf({ txid, validUntil });
+    const end = await finality.wait(txid, validUntil, limits.waitMs);
+    if (end.kind === "final" && end.receipt !== undefined) return outcomeOf(txid, end.height, end.receipt);
+    const final = this.finalOutcome({ txid, validUntil });
     if (final !== undefined) return final;
-    return end.kind === "expired" ? this.expiredOf(txid) : { ...NOTHING, txid, status: "received" };
+    return end.kind === "expired" ? this.markExpired(txid) : { ...EMPTY_ITEM, txid, status: "received" };
   }
 
-  /** What became of a transaction whose block is final. What doesn't decode was never executed here. */
-  private finalOf({ txid, validUntil }: Pick<Brought, "txid" | "validUntil">): Submitted | undefined {
-    if (validUntil === undefined || !this.progress.mayBeFinal({ txid, validUntil })) return undefined;
+  /** The outcome of a transaction in a final block, if there is one. */
+  private finalOutcome({
+    txid,
+    validUntil,
+  }: Pick<Submission, "txid" | "validUntil">): SubmitResponse | undefined {
+    if (validUntil === undefined || !this.finality.mayBeFinal({ txid, validUntil })) return undefined;
     const found = this.chain.receipt(txid);
     return found !== undefined && this.isFinal(found)
-      ? submittedOf(txid, found.height, found.receipt)
+      ? outcomeOf(txid, found.height, found.receipt)
       : undefined;
   }
 
-  /** O-2: it can't be executed any more, whoever has it still. */
-  private expiredOf(txid: Txid): Submitted {
-    const oldest = this.expired.size < EXPIRED_KEPT ? undefined : this.expired.keys().next().value;
+  /** O-2: Records that the transaction can never be executed. */
+  private markExpired(txid: Txid): SubmitResponse {
+    const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);
     this.expired.add(bytesToKey(txid));
     return { txid, status: "expired", height: undefined, failure: failureOf("EXPIRED") };
@@ -150,14 +167,14 @@ export class Service {
   }
 
   isFinal({ height }: Pick<FoundTransaction, "height">): boolean {
-    return height <= this.progress.finalHeight;
+    return height <= this.finality.finalHeight;
   }
 }
 
-const NOTHING = { txid: undefined, height: undefined, failure: undefined } as const;
-const BUSY: SubmittedOne = { ...NOTHING, status: "busy" };
+const EMPTY_ITEM = { txid: undefined, height: undefined, failure: undefined } as const;
+const BUSY: BatchItem = { ...EMPTY_ITEM, status: "busy" };
 
-function submittedOf(txid: Txid, height: Height, receipt: Receipt): Submitted {
+function outcomeOf(txid: Txid, height: Height, receipt: Receipt): SubmitResponse {
   const code = receipt.refusal?.code;
   return { txid, height, status: statusOf(receipt), failure: code && failureOf(code) };
 }
@@ -170,7 +187,7 @@ function failureOf(code: string) {
   return { code, title: titleOf(code) };
 }
 
-/** O-4: one that was ordered too late is recorded as failed, with a code of its own. */
+/** O-4: A transaction that was ordered too late has a receipt with the refusal code EXPIRED. */
 export function statusOf({ refusal }: Receipt): "ok" | "failed" | "expired" {
   if (refusal === undefined) return "ok";
   return refusal.code === "EXPIRED" ? "expired" : "failed";

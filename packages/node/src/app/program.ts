@@ -1,323 +1,363 @@
-import { readFileSync } from "node:fs";
-import { type ParseArgsConfig, parseArgs } from "node:util";
+/** N-13: The `touchmark-node` command line. */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { KeyFileError } from "@touchmark/client/native";
-import { Height, nearest } from "@touchmark/core";
-import { type AuditListener, type AuditSummary, auditHome } from "../admin/audit/audit-home.ts";
-import { UPKEEP_COMMANDS, UPKEEP_USAGE, type UpkeepCall, wordsOf } from "../admin/commands.ts";
-import { peerOfText } from "../config/config.ts";
-import { homeOf, makeHome, openHome } from "../config/home.ts";
-import { recoverHome } from "../config/recover.ts";
+import { Height } from "@touchmark/core";
+import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { pino } from "pino";
+import { callRunningNode } from "../admin/admin-server.ts";
+import { auditHome, formatAuditSummary } from "../admin/audit/order-audit.ts";
+import { createBackup, restoreHome } from "../admin/backup.ts";
+import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
+import { recoverHome } from "../admin/recover.ts";
+import { rollback } from "../admin/rollback.ts";
+import { importSnapshot } from "../admin/snapshot.ts";
+import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
+import { parsePeerFlag } from "../config/config.ts";
+import { createHome, openHome, resolveHome } from "../config/home.ts";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "../config/settings.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { keepHeapsSmall } from "../runtime/heaps.ts";
-import { runSigner } from "../signer/run-signer.ts";
+import { limitHeapGrowth } from "../runtime/heaps.ts";
+import { runSigner } from "../signer/signer-server.ts";
 import { Log } from "../telemetry/log.ts";
-import { TouchmarkNode } from "./node.ts";
+import { type NodeOptions, TouchmarkNode } from "./node.ts";
 
-/** What a program has of its surroundings. */
+/** The process environment. Tests replace it. */
 export interface ProgramIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   out(text: string): void;
   err(text: string): void;
-  /** Calls back at the first wish to stop. */
+  /** Registers a callback for SIGINT and SIGTERM. */
   onSignal(stop: () => void): void;
 }
 
-/** N-13: 0 as asked; 1 a mistake of the program, or one that an audit has found; 2 arguments; 3 home, keys or genesis; 4 disk; 5 network; 6 halted. */
-const EXIT = { done: 0, mistake: 1, usage: 2, home: 3, disk: 4, network: 5, halted: 6 } as const;
+const EXIT = { ok: 0, mismatch: 1, internal: 1, usage: 2, setup: 3, disk: 4, network: 5, halted: 6 } as const;
 
-const USAGE = `Usage: touchmark-node init --home DIR --genesis FILE [--validator-key FILE] [--peer KEY@ADDRESS]...
-                           [--passphrase-file FILE | --insecure-plain-keys] [settings]
-       touchmark-node start --home DIR [--passphrase-file FILE] [settings]
-       touchmark-node signer --home DIR [--new] [--socket PATH] [--passphrase-file FILE]
-       touchmark-node recover --home DIR [--passphrase-file FILE | --insecure-plain-keys]
-       touchmark-node audit order --home DIR [--from HEIGHT] [--to HEIGHT] [--json]
-${UPKEEP_USAGE}
-A passphrase may also come by TOUCHMARK_PASSPHRASE. Settings, which go before TOUCHMARK_... and config.toml:
-${SETTING_NAMES.map((name) => `  ${flagOf(name).padEnd(24)} ${SETTINGS[name].about}`).join("\n")}
-`;
+const PLAIN_KEYS = ["--insecure-plain-keys", "store the new key unencrypted"] as const;
+const BASE_SNAPSHOT = [
+  "--snapshot <file>",
+  "replay from this snapshot if early blocks have been pruned",
+] as const;
 
-const VERBS = ["init", "start", "recover", "signer", "audit order", ...UPKEEP_COMMANDS.keys()].join(", ");
+type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
-class UsageError extends Error {}
-
-const OPTIONS = {
-  home: { type: "string" },
-  genesis: { type: "string" },
-  "validator-key": { type: "string" },
-  peer: { type: "string", multiple: true },
-  "passphrase-file": { type: "string" },
-  "insecure-plain-keys": { type: "boolean" },
-  from: { type: "string" },
-  to: { type: "string" },
-  snapshot: { type: "string" },
-  backup: { type: "string" },
-  signatures: { type: "boolean" },
-  json: { type: "boolean" },
-  new: { type: "boolean" },
-  socket: { type: "string" },
-  help: { type: "boolean" },
-  ...Object.fromEntries(SETTING_NAMES.map((name) => [flagOf(name).slice(2), { type: "string" } as const])),
-} as const satisfies ParseArgsConfig["options"];
-
-const SWITCHES: ReadonlySet<string> = new Set(["help", "insecure-plain-keys", "json", "new", "signatures"]);
-
-type Values = Readonly<Record<string, string | boolean | readonly (string | boolean)[] | undefined>>;
-
-interface Said {
-  readonly values: Values;
-  readonly verb: string;
-  /** What stands behind the command's words. */
-  readonly rest: readonly string[];
+interface NewKeyFlags {
+  readonly insecurePlainKeys?: true;
 }
 
-function parsed(args: readonly string[]): Said {
-  const { values, positionals, tokens } = parseArgs({
-    args: [...args],
-    options: OPTIONS,
-    strict: false,
-    allowPositionals: true,
-    tokens: true,
-  });
-  for (const token of tokens) {
-    if (token.kind !== "option") continue;
-    if (!Object.hasOwn(OPTIONS, token.name)) {
-      throw new UsageError(
-        `${token.rawName} is no flag. Is --${nearest(token.name, Object.keys(OPTIONS))} meant?`,
-      );
+interface InitFlags extends NewKeyFlags {
+  readonly genesis: string;
+  readonly validatorKey?: string;
+  readonly peer?: readonly string[];
+}
+
+/** The state of one run: the global flags, the output streams and the exit code. */
+class Invocation {
+  readonly io: ProgramIo;
+  readonly program: Command;
+  exitCode: number = EXIT.ok;
+
+  constructor(io: ProgramIo) {
+    this.io = io;
+    this.program = new Command("touchmark-node")
+      .description("Run and maintain a Touchmark node.")
+      .option("--home <dir>", "home directory (default: $TOUCHMARK_HOME or ~/.touchmark)")
+      .option(
+        "--passphrase-file <file>",
+        "read the key passphrase from a file instead of $TOUCHMARK_PASSPHRASE",
+      )
+      .option("--json", "print the results of verify, audit and diff as JSON")
+      .configureOutput({ writeOut: io.out, writeErr: io.err })
+      .configureHelp({ showGlobalOptions: true })
+      .showHelpAfterError("Add --help for usage.")
+      .exitOverride();
+  }
+
+  get flags(): GlobalFlags {
+    return this.program.opts<GlobalFlags>();
+  }
+
+  get home(): string {
+    return resolveHome(this.flags.home, this.io.env);
+  }
+
+  usageError(message: string): never {
+    return this.program.error(`error: ${message}`);
+  }
+
+  /** Prints `text`, or `result` as JSON if there is no text or --json is set. */
+  print(result: unknown, text?: string): void {
+    this.io.out(`${text === undefined || this.flags.json ? JSON.stringify(result) : text}\n`);
+  }
+
+  /** The passphrase of an existing key. Called only if the key is encrypted. */
+  requirePassphrase(): Promise<string> {
+    const message = "the key is encrypted. Pass --passphrase-file or set TOUCHMARK_PASSPHRASE.";
+    return Promise.resolve(this.passphrase() ?? this.usageError(message));
+  }
+
+  /** The passphrase for a new key, or undefined to store it unencrypted. */
+  newPassphrase({ insecurePlainKeys }: NewKeyFlags): string | undefined {
+    const passphrase = this.passphrase();
+    if ((passphrase === undefined) === (insecurePlainKeys === true)) return passphrase;
+    return this.usageError("a new key needs either a passphrase or --insecure-plain-keys, but not both.");
+  }
+
+  private passphrase(): string | undefined {
+    const file = this.flags.passphraseFile;
+    if (file === undefined) return this.io.env["TOUCHMARK_PASSPHRASE"];
+    try {
+      return readFileSync(file, "utf8").replace(/\r?\n$/, "");
+    } catch (cause) {
+      throw new NodeError("HOME_IO", { at: file, cause });
     }
-    const isSwitch = SWITCHES.has(token.name);
-    if (isSwitch !== (token.value === undefined)) {
-      throw new UsageError(`${token.rawName} ${isSwitch ? "takes no value" : "needs a value"}`);
-    }
-  }
-  const words = positionals[0] === "audit" ? 2 : wordsOf(positionals[0]);
-  const verb = positionals.slice(0, words).join(" ");
-  const rest = positionals.slice(words);
-  const other = rest[verb === "debug diff" ? 2 : 0];
-  if (other !== undefined) throw new UsageError(`what is ${other} for?`);
-  return { values, verb, rest };
-}
-
-function text(values: Values, name: string): string | undefined {
-  const value = values[name];
-  return typeof value === "string" ? value : undefined;
-}
-
-function settingsOf(values: Values): Readonly<Partial<Record<SettingName, string>>> {
-  const said = SETTING_NAMES.flatMap((name) => {
-    const value = text(values, flagOf(name).slice(2));
-    return value === undefined ? [] : [[name, value] as const];
-  });
-  return Object.fromEntries(said);
-}
-
-function passphraseOf(values: Values, env: ProgramIo["env"]): string | undefined {
-  const file = text(values, "passphrase-file");
-  if (file === undefined) return env["TOUCHMARK_PASSPHRASE"];
-  try {
-    return readFileSync(file, "utf8").replace(/\r?\n$/, "");
-  } catch (cause) {
-    throw new NodeError("HOME_IO", { at: file, cause });
   }
 }
 
-/** What seals a key that is made. */
-function newPassphraseOf(values: Values, env: ProgramIo["env"]): string | undefined {
-  const passphrase = passphraseOf(values, env);
-  const isPlain = values["insecure-plain-keys"] === true;
-  if ((passphrase === undefined) === isPlain) return passphrase;
-  throw new UsageError(
-    "a new key is sealed by a passphrase, or kept plain by --insecure-plain-keys: say which",
-  );
-}
-
-async function init(values: Values, io: ProgramIo): Promise<number> {
-  const genesisFile = text(values, "genesis");
-  if (genesisFile === undefined) throw new UsageError("init needs --genesis FILE");
-  const validatorKeyFile = text(values, "validator-key");
-  const settings = settingsOf(values);
-  const isElsewhere = (settings["signer.socket"] ?? "") !== "";
-  if (isElsewhere && validatorKeyFile !== undefined) {
-    throw new UsageError("the key is with the signer, or in a file: say which");
-  }
-  const isNew = !isElsewhere && validatorKeyFile === undefined;
-  const passphrase = isNew ? newPassphraseOf(values, io.env) : undefined;
-  const listed = values["peer"];
-  const peers = (Array.isArray(listed) ? listed : []).map((it) => peerOfText(String(it)));
-  const home = homeOf(text(values, "home"), io.env);
-  const made = await makeHome({
-    home,
-    genesisFile,
-    validatorKeyFile,
-    passphrase,
-    settings,
-    peers,
-  });
-  io.out(`${JSON.stringify(made)}\n`);
-  return EXIT.done;
-}
-
-/** Asked for only where a key is sealed. */
-function passphraseFor(values: Values, env: ProgramIo["env"]): () => Promise<string> {
-  const passphrase = passphraseOf(values, env);
-  return () =>
-    passphrase === undefined
-      ? Promise.reject(new UsageError("the key is sealed: give --passphrase-file or TOUCHMARK_PASSPHRASE"))
-      : Promise.resolve(passphrase);
-}
-
-async function signer(values: Values, io: ProgramIo): Promise<number> {
-  const home = text(values, "home");
-  if (home === undefined) throw new UsageError("signer needs --home DIR, a folder of its own");
-  const log = new Log({ level: "info", format: "json", write: io.out, now: Date.now });
-  const passphrase = passphraseFor(values, io.env);
-  const [isNew, socket] = [values["new"] === true, text(values, "socket")];
-  await runSigner({ home, isNew, socket, log, passphrase, onSignal: io.onSignal });
-  return EXIT.done;
-}
-
-/** N-66 */
-async function recover(values: Values, io: ProgramIo): Promise<number> {
-  const passphrase = newPassphraseOf(values, io.env);
-  const made = await recoverHome(homeOf(text(values, "home"), io.env), passphrase);
-  io.out(`${JSON.stringify(made)}\n`);
-  return EXIT.done;
-}
-
-async function start(values: Values, io: ProgramIo): Promise<number> {
-  keepHeapsSmall();
-  const opened = await openHome(homeOf(text(values, "home"), io.env), {
-    flags: settingsOf(values),
-    env: io.env,
-    passphrase: passphraseFor(values, io.env),
-  });
-  const { config } = opened;
-  const log = new Log({
-    level: config["log.level"],
-    format: config["log.format"],
-    write: io.out,
-    now: Date.now,
-  });
-  let node: TouchmarkNode | undefined;
-  let isToStop = false;
-  io.onSignal(() => {
-    isToStop = true;
-    void node?.stop();
-  });
-  do {
-    node = await TouchmarkNode.start(opened, log, node);
-    // Whoever says so while it starts is heard too.
-    if (isToStop) void node.stop();
-    const error = await node.ended;
-    if (error !== undefined) throw error;
-  } while (node.isToGoOn && !isToStop);
-  log.info("stopped");
-  return EXIT.done;
-}
-
-function heightOf(values: Values, name: string): Height | undefined {
-  const said = text(values, name);
-  if (said === undefined) return undefined;
-  const height = /^\d{1,15}$/.test(said) ? Number(said) : 0;
-  if (height < 1 || !Height.is(height)) throw new UsageError(`--${name} is a height, from 1 on`);
+function parseHeight(text: string): Height {
+  const height = /^\d{1,15}$/.test(text) ? Number(text) : 0;
+  if (height < 1 || !Height.is(height)) throw new InvalidArgumentError("Expected a height of at least 1.");
   return height;
 }
 
-async function auditOrder(values: Values, io: ProgramIo): Promise<number> {
-  const isJson = values["json"] === true;
-  const listener: AuditListener = {
-    mismatch: (height, what) =>
-      io.out(isJson ? `${JSON.stringify({ height, what })}\n` : `height ${height}: ${what}\n`),
-    progress: (height, to) => io.err(`audit: height ${height} of ${to}\n`),
-  };
-  const range = { from: heightOf(values, "from") ?? Height.of(1), to: heightOf(values, "to") };
-  const summary = await auditHome(homeOf(text(values, "home"), io.env), range, listener);
-  io.out(`${isJson ? JSON.stringify(summary) : summaryText(summary)}\n`);
-  return summary.mismatches === 0 ? EXIT.done : EXIT.mistake;
+function withSettings(command: Command): Command {
+  for (const name of SETTING_NAMES) command.option(`${flagOf(name)} <value>`, SETTINGS[name].description);
+  return command;
 }
 
-/** N-110 to N-114 */
-function upkeepCall({ values, rest }: Said, io: ProgramIo): UpkeepCall {
-  const needed = <T>(name: string, value: T | undefined): T => {
-    if (value === undefined) throw new UsageError(`--${name} is needed`);
-    return value;
-  };
-  return {
-    home: homeOf(text(values, "home"), io.env),
-    isJson: values["json"] === true,
-    rest,
-    text: (name) => text(values, name),
-    needed: (name) => needed(name, text(values, name)),
-    height: (name) => needed(name, heightOf(values, name)),
-    isSaid: (name) => values[name] === true,
-    newPassphrase: () => newPassphraseOf(values, io.env),
-    out: io.out,
-    err: io.err,
-  };
+function settingsOf(command: Command): Readonly<Partial<Record<SettingName, string>>> {
+  const entries = SETTING_NAMES.flatMap((name) => {
+    const value: unknown = command.getOptionValue(new Option(flagOf(name)).attributeName());
+    return typeof value === "string" ? [[name, value] as const] : [];
+  });
+  return Object.fromEntries(entries);
 }
 
-function summaryText({ from, to, computed, transactions, mismatches, unheld }: AuditSummary): string {
-  const rest = [
-    ...(unheld === 0 ? [] : [`${unheld} transactions of lanes are in no block`]),
-    ...(computed === to ? [] : [`no order can be computed behind height ${computed}`]),
-  ];
-  const counts = [`heights ${from} to ${to}`, `${transactions} transactions`, `${mismatches} mismatches`];
-  return `audit: ${[...counts, ...rest].join(", ")}`;
+async function init(run: Invocation, flags: InitFlags, command: Command): Promise<void> {
+  const { genesis: genesisFile, validatorKey: validatorKeyFile, peer = [] } = flags;
+  const settings = settingsOf(command);
+  const usesSigner = (settings["signer.socket"] ?? "") !== "";
+  if (usesSigner && validatorKeyFile !== undefined)
+    run.usageError("--signer-socket and --validator-key cannot be used together.");
+  const passphrase = usesSigner || validatorKeyFile !== undefined ? undefined : run.newPassphrase(flags);
+  const peers = peer.map(parsePeerFlag);
+  run.print(await createHome({ home: run.home, genesisFile, validatorKeyFile, passphrase, settings, peers }));
 }
 
-/** Runs the program in this process, and gives its exit code. */
-export async function runNode(args: readonly string[], io: ProgramIo): Promise<number> {
+async function start(run: Invocation, command: Command, options: NodeOptions): Promise<void> {
+  limitHeapGrowth();
+  const { io } = run;
+  const passphrase = () => run.requirePassphrase();
+  const home = await openHome(run.home, { flags: settingsOf(command), env: io.env, passphrase });
+  const { "log.level": level, "log.format": format } = home.config;
+  const log = new Log({ level, format, write: io.out, now: Date.now });
+  let node: TouchmarkNode | undefined;
+  let isStopping = false;
+  io.onSignal(() => {
+    isStopping = true;
+    void node?.stop();
+  });
+  do {
+    node = await TouchmarkNode.start(home, log, { ...options, previous: node });
+    // A signal may have arrived during startup.
+    if (isStopping) void node.stop();
+    const error = await node.ended;
+    if (error !== undefined) throw error;
+  } while (node.wantsRestart && !isStopping);
+  log.info("stopped");
+}
+
+function addNodeCommands(run: Invocation, options: NodeOptions): void {
+  const { program, io } = run;
+  const initCommand = program
+    .command("init")
+    .description("create a home directory")
+    .requiredOption("--genesis <file>", "genesis file of the chain")
+    .option("--validator-key <file>", "use this key file instead of generating a key")
+    .option("--peer <key@address>", "add a peer (repeatable)", (it, all: string[] = []) => [...all, it])
+    .option(...PLAIN_KEYS);
+  withSettings(initCommand).action((flags: InitFlags, command: Command) => init(run, flags, command));
+  withSettings(program.command("start"))
+    .description("run the node in the foreground; flags override TOUCHMARK_* variables and config.toml")
+    .action((_: object, command: Command) => start(run, command, options));
+  program
+    .command("signer")
+    .description("run a remote signer that holds the validator key")
+    .option("--new", "create the signing state (first run only)")
+    .option("--socket <path>", "listen here and allow access by the signer's group")
+    .action((flags: { readonly new?: true; readonly socket?: string }) =>
+      runSigner({
+        home: run.flags.home ?? run.usageError("the signer needs its own directory. Pass --home."),
+        isNew: flags.new === true,
+        socket: flags.socket,
+        log: new Log({ level: "info", format: "json", write: io.out, now: Date.now }),
+        passphrase: () => run.requirePassphrase(),
+        onSignal: io.onSignal,
+      }),
+    );
+  program
+    .command("recover")
+    .description("replace the validator key after the WAL was lost or corrupted")
+    .option(...PLAIN_KEYS)
+    .action(async (flags: NewKeyFlags) => run.print(await recoverHome(run.home, run.newPassphrase(flags))));
+}
+
+function addChainCommands(run: Invocation): void {
+  const { program, io } = run;
+  program
+    .command("verify")
+    .description("replay the blocks of a stopped node and compare the results")
+    .option(...BASE_SNAPSHOT)
+    .option("--signatures", "also verify the signature of every transaction")
+    .action(async ({ snapshot, signatures }: { readonly snapshot?: string; readonly signatures?: true }) => {
+      const options = { home: run.home, snapshot, checkSignatures: signatures === true };
+      const summary = await verifyChain(options, ({ height, to, blocksPerSecond }) =>
+        io.err(`verify: height ${height} of ${to}, ${blocksPerSecond} blocks/s\n`),
+      );
+      run.print(summary, formatVerifySummary(summary));
+      if (summary.difference !== undefined) run.exitCode = EXIT.mismatch;
+    });
+  program
+    .command("audit")
+    .description("audit a stopped node")
+    .command("order")
+    .description("recompute the transaction order from the archived lanes")
+    .option("--from <height>", "first height to report", parseHeight, Height.of(1))
+    .option("--to <height>", "last height (default: the latest archived height)", parseHeight)
+    .action(async (range: { readonly from: Height; readonly to: Height | undefined }) => {
+      const summary = await auditHome(run.home, range, {
+        mismatch: (height, detail) => run.print({ height, detail }, `height ${height}: ${detail}`),
+        progress: (height, to) => io.err(`audit: height ${height} of ${to}\n`),
+      });
+      run.print(summary, formatAuditSummary(summary));
+      if (summary.mismatches > 0) run.exitCode = EXIT.mismatch;
+    });
+  program
+    .command("rollback")
+    .description("reset the chain database of a stopped node to an earlier height")
+    .requiredOption("--to <height>", "target height", parseHeight)
+    .option(...BASE_SNAPSHOT)
+    .action(async ({ to, snapshot }: { readonly to: Height; readonly snapshot?: string }) => {
+      const onProgress = (height: Height): void => {
+        if (height % 1_000 === 0) io.err(`rollback: height ${height} of ${to}\n`);
+      };
+      run.print(await rollback({ home: run.home, to, snapshot }, onProgress));
+    });
+}
+
+interface Destination {
+  readonly to: string;
+}
+
+/** Has the running node write to `to`. Returns undefined if no node is running. */
+async function writeViaNode(home: string, kind: "backup" | "snapshot", to: string): Promise<unknown> {
+  const result = await callRunningNode(home, { kind, to: resolve(to) });
+  // A systemd service can have private directories that other processes do not see.
+  if (result !== undefined && !existsSync(to)) throw new NodeError("DESTINATION_NOT_VISIBLE", { at: to });
+  return result;
+}
+
+function addBackupCommands(run: Invocation): void {
+  run.program
+    .command("backup")
+    .description("back up a running or stopped node, without its keys")
+    .requiredOption("--to <dir>", "directory to create")
+    .action(async ({ to }: Destination) =>
+      run.print((await writeViaNode(run.home, "backup", to)) ?? (await createBackup(run.home, to))),
+    );
+  run.program
+    .command("restore")
+    .description("create a home directory from a backup, with a new key")
+    .requiredOption("--backup <dir>", "backup directory")
+    .option(...PLAIN_KEYS)
+    .action(async (flags: NewKeyFlags & { readonly backup: string }) =>
+      run.print(
+        await restoreHome({ backup: flags.backup, home: run.home, passphrase: run.newPassphrase(flags) }),
+      ),
+    );
+  const snapshot = run.program.command("snapshot").description("export or import a state snapshot");
+  snapshot
+    .command("export")
+    .description("write the latest checkpoint of a running node to a file")
+    .requiredOption("--to <file>", "file to create")
+    .action(async ({ to }: Destination) => {
+      const result = await writeViaNode(run.home, "snapshot", to);
+      if (result === undefined) throw new NodeError("NODE_STOPPED", { at: run.home });
+      run.print(result);
+    });
+  snapshot
+    .command("import")
+    .description("initialise the chain of a new home directory from a snapshot")
+    .requiredOption("--snapshot <file>", "snapshot file")
+    .action(async (flags: { readonly snapshot: string }) =>
+      run.print(await importSnapshot(run.home, flags.snapshot)),
+    );
+}
+
+function addDebugCommands(run: Invocation): void {
+  const debug = run.program.command("debug").description("collect diagnostics and compare nodes");
+  debug
+    .command("dump")
+    .description("write diagnostics for a bug report, without keys")
+    .requiredOption("--to <file>", "file to create")
+    .action(async ({ to }: Destination) => {
+      const dump = (await callRunningNode(run.home, { kind: "dump" })) ?? (await dumpStoppedNode(run.home));
+      try {
+        writeFileSync(to, `${JSON.stringify(dump, undefined, 1)}\n`, { flag: "wx", mode: 0o600 });
+      } catch (cause) {
+        throw new NodeError(existsSync(to) ? "DESTINATION_EXISTS" : "HOME_IO", { at: to, cause });
+      }
+      run.print({ dump: resolve(to) });
+    });
+  debug
+    .command("diff <a> <b>")
+    .description("find where two nodes diverge, given dump files or homes of stopped nodes")
+    .action(async (a: string, b: string) => {
+      const diff = await diffNodes(a, b);
+      run.print(diff, formatDiff(diff));
+      if (diff.first !== undefined || diff.entryCount > 0) run.exitCode = EXIT.mismatch;
+    });
+}
+
+/** Runs a command line in this process and returns its exit code. */
+export async function runNode(
+  args: readonly string[],
+  io: ProgramIo,
+  options: NodeOptions = {},
+): Promise<number> {
+  const run = new Invocation(io);
+  addNodeCommands(run, options);
+  addChainCommands(run);
+  addBackupCommands(run);
+  addDebugCommands(run);
   try {
-    const said = parsed(args);
-    const { values, verb } = said;
-    if (values["help"] === true) {
-      io.out(USAGE);
-      return EXIT.done;
-    }
-    if (verb === "init") return await init(values, io);
-    if (verb === "start") return await start(values, io);
-    if (verb === "signer") return await signer(values, io);
-    if (verb === "recover") return await recover(values, io);
-    if (verb === "audit order") return await auditOrder(values, io);
-    const upkeep = UPKEEP_COMMANDS.get(verb);
-    if (upkeep !== undefined) return (await upkeep(upkeepCall(said, io))) ? EXIT.done : EXIT.mistake;
-    throw new UsageError(verb === "" ? `say ${VERBS}` : `${verb} is none of ${VERBS}`);
+    await run.program.parseAsync(args, { from: "user" });
+    return run.exitCode;
   } catch (error) {
-    return failed(error, io);
+    // Commander has already printed its message or the help text.
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
+    if (error instanceof NodeError || error instanceof KeyFileError) {
+      io.err(`${error.code}: ${error.message}\n`);
+      return error instanceof NodeError ? EXIT[error.category] : EXIT.setup;
+    }
+    io.err(`Internal error. Please report this bug.\n${error instanceof Error ? error.stack : error}\n`);
+    return EXIT.internal;
   }
 }
 
-function failed(error: unknown, io: ProgramIo): number {
-  if (error instanceof UsageError) {
-    io.err(`${error.message}\ntouchmark-node --help lists what there is.\n`);
-    return EXIT.usage;
-  }
-  if (error instanceof KeyFileError) {
-    io.err(`${error.code}: ${error.message}\n`);
-    return EXIT.home;
-  }
-  if (error instanceof NodeError) {
-    io.err(`${error.code}: ${error.message}\n`);
-    return exitOf(error.code);
-  }
-  io.err(
-    `This is a mistake of the program: please report it.\n${error instanceof Error ? error.stack : String(error)}\n`,
-  );
-  return EXIT.mistake;
-}
-
-function exitOf(code: string): number {
-  if (code === "SIGNER_BOOK_IO") return EXIT.disk;
-  if (code === "SIGNER_AWAY" || code === "SIGNER_LISTEN") return EXIT.network;
-  if (
-    /^(?:BACKUP|CONFIG|DUMP|HOME|GENESIS|SIGNER|CHAIN_FOREIGN|CHAIN_NOT_ARCHIVED|LOG_LOST|LOG_OTHER)/.test(
-      code,
-    )
-  )
-    return EXIT.home;
-  if (/^(?:SNAPSHOT_REFUSED|STATE_NONE_TO_START|ROLLBACK_TOO_FAR|NODE_STOPPED)$/.test(code)) return EXIT.home;
-  if (/^(?:STORE|LOG)/.test(code)) return EXIT.disk;
-  if (/^(?:NETWORK|API_LISTEN)/.test(code)) return EXIT.network;
-  return code === "CHAIN_CONTRADICTED" || code === "PROGRAM_OUTDATED" ? EXIT.halted : EXIT.mistake;
+/** Runs `touchmark-node` as this process. A consensus fork calls this with its own replica factory. */
+export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
+  // Synchronous writes, so that the last log lines survive a crash.
+  const stdout = pino.destination({ dest: 1, sync: true });
+  const io: ProgramIo = {
+    env: process.env,
+    out: (text) => void stdout.write(text),
+    err: (text) => void process.stderr.write(text),
+    onSignal: (stop) => {
+      // The handlers stay installed, so a second signal does not interrupt a clean shutdown.
+      process.on("SIGINT", stop);
+      process.on("SIGTERM", stop);
+    },
+  };
+  process.exitCode = await runNode(process.argv.slice(2), io, options);
 }

@@ -1,12 +1,14 @@
+/** Reads, validates and renders the node configuration. */
 import { readFileSync } from "node:fs";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
-import { hexToBytes, nearest } from "@touchmark/core";
+import { bytesToHex, closestMatch, hexToBytes } from "@touchmark/core";
 import { parse, TomlError } from "smol-toml";
 import { NodeError } from "../runtime/errors.ts";
-import type { ConfigText } from "./config-text.ts";
 import {
+  flagOf,
   SETTING_NAMES,
   SETTINGS,
+  type Setting,
   type SettingKind,
   type SettingName,
   type Settings,
@@ -25,16 +27,16 @@ export interface Config extends Settings {
 
 export interface ConfigSources {
   readonly path: string;
-  /** What flags say, by the settings' names. */
+  /** Command-line values by setting name. */
   readonly flags: Readonly<Partial<Record<SettingName, string>>>;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 type Value = string | number | boolean;
 
-/** Where a value comes from, for whoever reads the error. */
-interface Said {
-  readonly where: string;
+/** An unvalidated value and its source, for error messages. */
+interface RawValue {
+  readonly source: string;
   readonly value: unknown;
 }
 
@@ -43,100 +45,104 @@ const PEERS_MAX = 256;
 export const ADDRESSES_MAX = 8;
 export const ADDRESS_CHARS_MAX = 256;
 
-function wrong(where: string, what: string): NodeError {
-  return new NodeError("CONFIG_INVALID", { at: where, what });
+function invalid(source: string, detail: string): NodeError {
+  return new NodeError("CONFIG_INVALID", { at: source, detail });
 }
 
-/** N-10: flag before variable before file before standard; whatever isn't known is an error. */
+/** N-10: Precedence is flag, environment variable, file, default. Unknown names are errors. */
 export function readConfig({ path, flags, env }: ConfigSources): Config {
   const file = readFile(path);
   const values: Partial<Record<SettingName, Value>> = {};
   for (const name of SETTING_NAMES) {
-    const said = saidOf(name, file, { path, flags, env });
+    const raw = rawValueOf(name, file, { path, flags, env });
     values[name] =
-      said === undefined ? standardOf(name, Number(values["port-base"])) : judge(SETTINGS[name], said);
+      raw === undefined ? defaultOf(name, Number(values["port-base"])) : parseValue(SETTINGS[name], raw);
   }
   checkVariables(env);
-  // biome-ignore lint/nursery/noUnsafeTypeAssertion: every name has a value of its kind
+  // biome-ignore lint/nursery/noUnsafeTypeAssertion: the loop above validated a value for every setting
   const settings = values as Settings;
   checkPorts(settings, path);
   checkHistory(settings, path);
   return { ...settings, peers: file.peers };
 }
 
-function saidOf(name: SettingName, file: ConfigFile, { path, flags, env }: ConfigSources): Said | undefined {
+function rawValueOf(
+  name: SettingName,
+  file: ConfigFile,
+  { path, flags, env }: ConfigSources,
+): RawValue | undefined {
   const flag = flags[name];
-  if (flag !== undefined) return { where: `--${name.replaceAll(".", "-")}`, value: flag };
+  if (flag !== undefined) return { source: flagOf(name), value: flag };
   const variable = env[variableOf(name)];
-  if (variable !== undefined) return { where: variableOf(name), value: variable };
+  if (variable !== undefined) return { source: variableOf(name), value: variable };
   const value = file.values.get(name);
-  return value === undefined ? undefined : { where: `${path}: ${name}`, value };
+  return value === undefined ? undefined : { source: `${path}: ${name}`, value };
 }
 
-function standardOf(name: SettingName, portBase: number): Value {
+function defaultOf(name: SettingName, portBase: number): Value {
   const setting: SettingKind = SETTINGS[name];
-  return setting.kind === "port" ? portBase + setting.above : setting.standard;
+  return setting.kind === "port" ? portBase + setting.offset : setting.defaultValue;
 }
 
-/** Texts from flags and variables are read as what the setting is; a file has types of its own. */
-function judge(setting: SettingKind, { where, value }: Said): Value {
+/** Flags and variables are always strings, while TOML values are typed. Both forms are accepted. */
+function parseValue(setting: SettingKind, { source, value }: RawValue): Value {
   switch (setting.kind) {
     case "switch": {
       if (value === true || value === "true") return true;
       if (value === false || value === "false") return false;
-      throw wrong(where, "it is true or false");
+      throw invalid(source, `expected true or false, got ${value}`);
     }
     case "choice":
-      if (typeof value === "string" && setting.of.includes(value)) return value;
-      throw wrong(where, `it is one of ${setting.of.join(", ")}`);
+      if (typeof value === "string" && setting.choices.includes(value)) return value;
+      throw invalid(source, `expected one of ${setting.choices.join(", ")}, got ${value}`);
     case "text":
       if (typeof value === "string" && setting.pattern.test(value)) return value;
-      throw wrong(where, `it is ${setting.means}`);
+      throw invalid(source, `expected ${setting.expected}, got ${value}`);
     case "port":
-      return integerOf(where, value, 1, 65_535);
+      return parseInteger(source, value, 1, 65_535);
     case "integer":
-      return integerOf(where, value, setting.least, setting.most);
+      return parseInteger(source, value, setting.min, setting.max);
   }
 }
 
-function integerOf(where: string, value: unknown, least: number, most: number): number {
+function parseInteger(source: string, value: unknown, min: number, max: number): number {
   const number = typeof value === "string" && /^\d{1,9}$/.test(value) ? Number(value) : value;
-  const isGood = typeof number === "number" && Number.isInteger(number) && number >= least && number <= most;
-  if (isGood) return number;
-  throw wrong(where, `it is a whole number from ${least} to ${most}`);
+  const isValid = typeof number === "number" && Number.isInteger(number) && number >= min && number <= max;
+  if (isValid) return number;
+  throw invalid(source, `expected an integer from ${min} to ${max}, got ${value}`);
 }
 
 function checkPorts(settings: Settings, path: string): void {
-  const names = ["p2p.port", "api.port", "metrics.port", "admin.port"] as const;
+  const names = ["p2p.port", "api.port", "metrics.port"] as const;
   for (const [i, name] of names.entries()) {
     const other = names.slice(0, i).find((it) => settings[it] === settings[name]);
-    if (other !== undefined) throw wrong(path, `${other} and ${name} are the same port, ${settings[name]}`);
+    if (other !== undefined) throw invalid(path, `${other} and ${name} both use port ${settings[name]}`);
   }
 }
 
-/** N-115: what records were is never deleted, so the room that N-49 gives back would be filled again. */
+/** N-115: History is never pruned, so it would refill the space that pruning (N-49) frees. */
 function checkHistory(settings: Settings, path: string): void {
-  if (settings["storage.history"] && settings["storage.keep-days"] > 0)
-    throw wrong(path, "storage.history keeps everything: it goes with storage.keep-days = 0");
+  if (settings["storage.history"] && settings["storage.retention-days"] > 0)
+    throw invalid(path, "storage.history requires storage.retention-days = 0");
 }
 
-/** A misspelt variable would be passed over in silence. */
+/** Rejects unknown TOUCHMARK_ variables so that a typo is not silently ignored. */
 function checkVariables(env: ConfigSources["env"]): void {
   const known = [...SETTING_NAMES.map(variableOf), ...OTHER_VARIABLES];
   const unknown = Object.keys(env).find((name) => name.startsWith("TOUCHMARK_") && !known.includes(name));
-  if (unknown !== undefined) throw wrong(unknown, `no such variable${hint(unknown, known)}`);
+  if (unknown !== undefined) throw invalid(unknown, `unknown environment variable${hint(unknown, known)}`);
 }
 
-/** What other parts read from the environment. */
+/** Valid variables that are not settings. */
 const OTHER_VARIABLES = ["TOUCHMARK_HOME", "TOUCHMARK_PASSPHRASE", "TOUCHMARK_VECTORS"];
 
 function hint(word: string, known: readonly string[]): string {
-  const near = nearest(word, known);
-  return near === undefined ? "" : `: is ${near} meant?`;
+  const suggestion = closestMatch(word, known);
+  return suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
 }
 
-/** What the file itself says otherwise than the standard. */
-export function saidIn(path: string): ConfigText {
+/** Reads only the values that the file sets explicitly. */
+export function readOverrides(path: string): ConfigOverrides {
   const { values, peers } = readFile(path);
   return { settings: Object.fromEntries([...values].map(([name, value]) => [name, `${value}`])), peers };
 }
@@ -153,11 +159,9 @@ function readFile(path: string): ConfigFile {
   } catch (cause) {
     throw new NodeError("CONFIG_MISSING", { at: path, cause });
   }
-  if (text.length > FILE_BYTES_MAX) throw wrong(path, "it is larger than a mebibyte");
-  return {
-    values: settingsOf(path, parseToml(path, text)),
-    peers: peersOf(path, parseToml(path, text)["peer"]),
-  };
+  if (text.length > FILE_BYTES_MAX) throw invalid(path, "the file is larger than 1 MiB");
+  const root = parseToml(path, text);
+  return { values: settingsOf(path, root), peers: peersOf(path, root["peer"]) };
 }
 
 function parseToml(path: string, text: string): Readonly<Record<string, unknown>> {
@@ -165,7 +169,7 @@ function parseToml(path: string, text: string): Readonly<Record<string, unknown>
     return parse(text);
   } catch (cause) {
     const line = cause instanceof TomlError ? `:${cause.line}` : "";
-    throw new NodeError("CONFIG_INVALID", { at: `${path}${line}`, what: "this is no TOML", cause });
+    throw new NodeError("CONFIG_INVALID", { at: `${path}${line}`, detail: "invalid TOML", cause });
   }
 }
 
@@ -178,56 +182,95 @@ function settingsOf(
   root: Readonly<Record<string, unknown>>,
 ): ReadonlyMap<SettingName, unknown> {
   const values = new Map<SettingName, unknown>();
-  const take = (name: string, value: unknown): void => {
+  const set = (name: string, value: unknown): void => {
     const known = SETTING_NAMES.find((it) => it === name);
-    if (known === undefined) throw wrong(path, `no setting is called ${name}${hint(name, SETTING_NAMES)}`);
+    if (known === undefined) throw invalid(path, `unknown setting ${name}${hint(name, SETTING_NAMES)}`);
     values.set(known, value);
   };
   for (const [name, value] of Object.entries(root)) {
     if (name === "peer") continue;
-    if (!isTable(value)) take(name, value);
-    else for (const [inner, it] of Object.entries(value)) take(`${name}.${inner}`, it);
+    if (!isTable(value)) set(name, value);
+    else for (const [inner, it] of Object.entries(value)) set(`${name}.${inner}`, it);
   }
   return values;
 }
 
-function peersOf(path: string, listed: unknown): readonly ConfiguredPeer[] {
-  if (listed === undefined) return [];
-  if (!Array.isArray(listed) || listed.length > PEERS_MAX)
-    throw wrong(path, `[[peer]] stands up to ${PEERS_MAX} times`);
-  const peers = listed.map((it: unknown, i) => peerOf(`${path}: peer ${i + 1}`, it));
+function peersOf(path: string, list: unknown): readonly ConfiguredPeer[] {
+  if (list === undefined) return [];
+  if (!Array.isArray(list) || list.length > PEERS_MAX)
+    throw invalid(path, `expected at most ${PEERS_MAX} [[peer]] tables`);
+  const peers = list.map((it: unknown, i) => peerOf(`${path}: peer ${i + 1}`, it));
   const keys = new Set(peers.map((it) => it.key.join()));
-  if (keys.size < peers.length) throw wrong(path, "a peer's key stands twice");
+  if (keys.size < peers.length) throw invalid(path, "two peers have the same key");
   return peers;
 }
 
-function peerOf(where: string, entry: unknown): ConfiguredPeer {
-  if (!isTable(entry)) throw wrong(where, "it is a table of key and addresses");
+function peerOf(source: string, entry: unknown): ConfiguredPeer {
+  if (!isTable(entry)) throw invalid(source, "expected a table with key and addresses");
   const unknown = Object.keys(entry).find((name) => name !== "key" && name !== "addresses");
   if (unknown !== undefined)
-    throw wrong(where, `a peer has no ${unknown}${hint(unknown, ["key", "addresses"])}`);
+    throw invalid(source, `unknown field ${unknown}${hint(unknown, ["key", "addresses"])}`);
   const { key, addresses } = entry;
   const bytes = typeof key === "string" ? hexToBytes(key) : undefined;
-  if (bytes === undefined || !isValidatorKey(bytes)) throw wrong(where, "key is 64 hexadecimal digits");
+  if (bytes === undefined || !isValidatorKey(bytes)) throw invalid(source, "key must be 64 hex digits");
   const isList = Array.isArray(addresses) && addresses.length >= 1 && addresses.length <= ADDRESSES_MAX;
   if (!isList || !addresses.every(isAddress))
-    throw wrong(where, "addresses are 1 to 8 texts such as /ip4/192.0.2.7/tcp/7701");
+    throw invalid(source, "addresses must be 1 to 8 multiaddresses such as /ip4/192.0.2.7/tcp/7701");
   return { key: bytes, addresses };
 }
 
-/** Of a peer, as a multiaddress. */
+/** True for a TCP multiaddress. */
 export function isAddress(value: unknown): value is string {
   const isText = typeof value === "string" && value.length <= ADDRESS_CHARS_MAX;
   return isText && /^\/(?:ip4|ip6|dns|dns4|dns6)\/[^/]+\/tcp\/\d{1,5}$/.test(value);
 }
 
-/** A peer as it is written on a command line: KEY@ADDRESS, with more addresses behind commas. */
-export function peerOfText(text: string): ConfiguredPeer {
-  const [key = "", listed = ""] = text.split("@");
-  return peerOf(`--peer ${text}`, { key, addresses: listed.split(",") });
+/** Parses the value of `--peer`: KEY@ADDRESS[,ADDRESS...]. */
+export function parsePeerFlag(text: string): ConfiguredPeer {
+  const [key = "", list = ""] = text.split("@");
+  return peerOf(`--peer ${text}`, { key, addresses: list.split(",") });
 }
 
-/** What a setting lists, between commas. */
-export function listOf(text: string): readonly string[] {
+/** Splits a comma-separated setting. */
+export function splitList(text: string): readonly string[] {
   return text.split(",").filter((it) => it !== "");
+}
+
+export interface ConfigOverrides {
+  /** The settings that differ from their defaults. */
+  readonly settings: Readonly<Partial<Record<SettingName, string>>>;
+  readonly peers: readonly ConfiguredPeer[];
+}
+
+function tomlValue(kind: SettingKind["kind"], value: string): string {
+  return kind === "text" || kind === "choice" ? JSON.stringify(value) : value;
+}
+
+/** N-11: Renders config.toml with a description of every setting. Defaults are commented out. */
+export function renderConfig({ settings, peers }: ConfigOverrides): string {
+  const lines = ["# Uncomment a setting to override its default.", ""];
+  let section = "";
+  for (const name of SETTING_NAMES) {
+    const setting: Setting = SETTINGS[name];
+    const [first = "", second] = name.split(".");
+    if (second !== undefined && first !== section) {
+      section = first;
+      lines.push(`[${section}]`);
+    }
+    const override = settings[name];
+    const defaultValue = setting.kind === "port" ? "" : String(setting.defaultValue);
+    const value = override ?? defaultValue;
+    lines.push(`# ${setting.description}`);
+    if (override !== undefined || value !== "") {
+      lines.push(
+        `${override === undefined ? "# " : ""}${second ?? first} = ${tomlValue(setting.kind, value)}`,
+      );
+    }
+    lines.push("");
+  }
+  for (const { key, addresses } of peers) {
+    const quoted = addresses.map((it) => JSON.stringify(it)).join(", ");
+    lines.push("[[peer]]", `key = "${bytesToHex(key)}"`, `addresses = [${quoted}]`, "");
+  }
+  return lines.join("\n");
 }

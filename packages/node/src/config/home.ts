@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { publicKeyOfFile, readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { adminSocketPath, readKeyFile, readPublicKey, writeKeyFile } from "@touchmark/client/native";
 import {
   bytesToHex,
   encode,
@@ -23,28 +23,27 @@ import {
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { genesisSchema, initialStateOf } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
-import { keyOfSigner } from "../signer/remote-signer.ts";
-import { type Config, readConfig } from "./config.ts";
-import { type ConfigText, configText } from "./config-text.ts";
+import { signerPublicKey } from "../signer/remote-signer.ts";
+import { type Config, type ConfigOverrides, readConfig, renderConfig } from "./config.ts";
 import type { SettingName } from "./settings.ts";
 
-/** N-11: where everything of a node stands. */
+/** N-11: The layout of a node's home directory. */
 export interface HomePaths {
   readonly home: string;
   readonly config: string;
   readonly genesis: string;
   readonly validatorKey: string;
-  /** The identity in libp2p: losing it costs nothing. */
+  /** The libp2p identity. It can be replaced freely. */
   readonly nodeKey: string;
   readonly data: string;
   readonly chain: string;
   readonly wal: string;
-  /** N-111 */
-  readonly operatorLink: string;
-  /** S-3: says that this validator has signed; it stands apart from the log, and from the key. */
+  readonly adminSocket: string;
+  /**
+   * S-3: A marker that this validator has signed. It is kept outside the WAL so that it survives the loss of
+   * the WAL.
+   */
   readonly signed: string;
-  /** N-101: what opens the admin port, while the node runs. */
-  readonly admin: string;
   readonly profile: string;
 }
 
@@ -59,137 +58,146 @@ export function homePaths(home: string): HomePaths {
     data: at("data"),
     chain: at("data", "chain"),
     wal: at("data", "wal"),
-    operatorLink: at("data", "operator"),
+    adminSocket: adminSocketPath(home),
     signed: at("config", "validator_has_signed.json"),
-    admin: at("config", "admin.json"),
     profile: at("data", "loop.cpuprofile"),
   };
 }
 
-/** Where a command line keeps the keys of its user. */
-const OWN_KEYS = "keys";
+/** The directory in which the CLI keeps user keys. */
+const USER_KEYS_DIRECTORY = "keys";
 
-/** A flag before the variable before `~/.touchmark`. */
-export function homeOf(flag: string | undefined, env: Readonly<Record<string, string | undefined>>): string {
+/** The flag, then TOUCHMARK_HOME, then `~/.touchmark`. */
+export function resolveHome(
+  flag: string | undefined,
+  env: Readonly<Record<string, string | undefined>>,
+): string {
   return resolve(flag ?? env["TOUCHMARK_HOME"] ?? join(homedir(), ".touchmark"));
 }
 
-export interface NewHome extends ConfigText {
+export interface CreateHomeOptions extends ConfigOverrides {
   readonly home: string;
   readonly genesisFile: string;
-  /** Taken as it is; where none is named one is made. */
+  /** An existing key file to copy. If undefined, a new key is generated. */
   readonly validatorKeyFile: string | undefined;
-  /** Seals the key that is made; none keeps it plain. */
+  /** Encrypts a generated key. Undefined stores it unencrypted. */
   readonly passphrase: string | undefined;
 }
 
-export interface MadeHome {
+export interface CreatedHome {
   readonly home: string;
   readonly chainId: string;
-  /** The validator's key. */
+  /** The validator's public key in hex. */
   readonly key: string;
 }
 
-/** N-11: makes a home whole or not at all; one that is there is left alone. */
-export async function makeHome(plan: NewHome): Promise<MadeHome> {
-  const isThere = existsSync(plan.home);
-  // People's own keys may have been there before.
-  if (isThere && readdirSync(plan.home).some((name) => name !== OWN_KEYS)) {
-    throw new NodeError("HOME_EXISTS", { at: plan.home });
+/** N-11: Creates a home directory atomically. Never overwrites an existing one. */
+export async function createHome(options: CreateHomeOptions): Promise<CreatedHome> {
+  const exists = existsSync(options.home);
+  // The CLI may already have stored user keys here.
+  if (exists && readdirSync(options.home).some((name) => name !== USER_KEYS_DIRECTORY)) {
+    throw new NodeError("HOME_EXISTS", { at: options.home });
   }
-  const { chainId } = readGenesis(plan.genesisFile);
-  const draft = `${plan.home}.new-${process.pid}`;
-  const paths = homePaths(draft);
+  const { chainId } = readGenesis(options.genesisFile);
+  const tempPath = `${options.home}.new-${process.pid}`;
+  const paths = homePaths(tempPath);
   try {
-    mkdirSync(join(draft, "config"), { recursive: true, mode: 0o700 });
+    mkdirSync(join(tempPath, "config"), { recursive: true, mode: 0o700 });
     mkdirSync(paths.data, { mode: 0o700 });
-    writeFileSync(paths.config, configText(plan));
-    // It must be one that this program reads back.
+    writeFileSync(paths.config, renderConfig(options));
+    // Validate the generated configuration by reading it back.
     readConfig({ path: paths.config, flags: {}, env: {} });
-    copyFileSync(plan.genesisFile, paths.genesis);
+    copyFileSync(options.genesisFile, paths.genesis);
     await writeKeyFile(paths.nodeKey, secretKeyFromSeed("ed25519", randomBytes(32)), undefined);
-    const key = bytesToHex(await placeKey(plan, paths.validatorKey));
-    if (isThere) {
-      // A home is one once it has its configuration.
-      for (const name of ["data", "config"]) renameSync(join(draft, name), join(plan.home, name));
-      rmSync(draft, { recursive: true });
+    const key = bytesToHex(await installValidatorKey(options, paths.validatorKey));
+    if (exists) {
+      // Move `config` last, because its presence marks the home as initialised.
+      for (const name of ["data", "config"]) renameSync(join(tempPath, name), join(options.home, name));
+      rmSync(tempPath, { recursive: true });
     } else {
-      renameSync(draft, plan.home);
+      renameSync(tempPath, options.home);
     }
-    return { home: plan.home, chainId, key };
+    return { home: options.home, chainId, key };
   } catch (error) {
-    rmSync(draft, { recursive: true, force: true });
-    throw errorOf(error, plan.home);
+    rmSync(tempPath, { recursive: true, force: true });
+    throw toHomeError(error, options.home);
   }
 }
 
-/** Taken as it is, made anew, or left with the signer that has it; gives the public one. */
-async function placeKey(
-  { validatorKeyFile, passphrase, settings }: NewHome,
+/** Copies or generates the validator key, unless a remote signer holds it. Returns the public key. */
+async function installValidatorKey(
+  { validatorKeyFile, passphrase, settings }: CreateHomeOptions,
   path: string,
 ): Promise<Uint8Array> {
   const socket = settings["signer.socket"] ?? "";
-  if (socket !== "") return await keyOfSigner(socket);
+  if (socket !== "") return await signerPublicKey(socket);
   if (validatorKeyFile === undefined) {
     await writeKeyFile(path, secretKeyFromSeed("ed25519", randomBytes(32)), passphrase);
   } else {
-    await publicKeyOfFile(validatorKeyFile);
+    await readPublicKey(validatorKeyFile);
     copyFileSync(validatorKeyFile, path);
   }
-  return await publicKeyOfFile(path);
+  return await readPublicKey(path);
 }
 
-export function errorOf(error: unknown, at: string): unknown {
+export function toHomeError(error: unknown, at: string): unknown {
   const isSystem = error instanceof Error && "syscall" in error;
   return isSystem ? new NodeError("HOME_IO", { at, cause: error }) : error;
 }
 
-interface ReadGenesis {
+interface GenesisFile {
   readonly chainId: string;
   readonly bytes: Uint8Array;
 }
 
-/** L-20: the genesis in its JSON form (W-12), judged as every node judges it. */
-export function readGenesis(path: string): ReadGenesis {
+/** L-20: Reads and validates a genesis file in its JSON form (W-12). */
+export function readGenesis(path: string): GenesisFile {
   let json: unknown;
   try {
     json = JSON.parse(readFileSync(path, "utf8"));
   } catch (cause) {
-    throw new NodeError("GENESIS_REFUSED", { at: path, what: "it can't be read as JSON", cause });
+    throw new NodeError("GENESIS_REFUSED", {
+      at: path,
+      detail: "the file is missing or is not valid JSON",
+      cause,
+    });
   }
   const genesis = fromJson(genesisSchema, json);
-  if (isRejection(genesis)) throw new NodeError("GENESIS_REFUSED", { at: path, what: `${genesis}` });
+  if (isRejection(genesis)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${genesis}` });
   const bytes = encode(genesisSchema, genesis);
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const initial = initialStateOf(ports, bytes);
-  if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, what: `${initial}` });
+  if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
   return { chainId: initial.chainId, bytes };
 }
 
 export interface OpenedHome {
   readonly paths: HomePaths;
   readonly config: Config;
-  readonly genesis: ReadGenesis;
-  /** None where a signer has it (N-102). */
+  readonly genesis: GenesisFile;
+  /** Undefined if a remote signer holds the key (N-102). */
   readonly validatorKey: SecretKey | undefined;
   readonly nodeKey: SecretKey;
 }
 
-export interface OpenSources {
+export interface OpenHomeOptions {
   readonly flags: Readonly<Partial<Record<SettingName, string>>>;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Asked for only where the key is sealed. */
+  /** Called only if a key file is encrypted. */
   passphrase(): Promise<string>;
 }
 
-/** N-11: all that a start needs of its home. */
-export async function openHome(home: string, { flags, env, passphrase }: OpenSources): Promise<OpenedHome> {
+/** N-11: Loads the configuration, genesis and keys that a node needs to start. */
+export async function openHome(
+  home: string,
+  { flags, env, passphrase }: OpenHomeOptions,
+): Promise<OpenedHome> {
   if (!existsSync(home)) throw new NodeError("HOME_MISSING", { at: home });
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags, env });
   const genesis = readGenesis(paths.genesis);
   const nodeKey = await readKeyFile(paths.nodeKey, passphrase);
-  const isElsewhere = config["signer.socket"] !== "";
-  const validatorKey = isElsewhere ? undefined : await readKeyFile(paths.validatorKey, passphrase);
+  const usesSigner = config["signer.socket"] !== "";
+  const validatorKey = usesSigner ? undefined : await readKeyFile(paths.validatorKey, passphrase);
   return { paths, config, genesis, nodeKey, validatorKey };
 }

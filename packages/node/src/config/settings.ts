@@ -1,142 +1,140 @@
 /**
- * N-10: everything that an operator can set, in one table: the name in config.toml, what it may be, and what it is
- * where nobody says. The name of the flag (`--api-port`) and of the variable (`TOUCHMARK_API_PORT`) follow from it.
- * What all nodes of a chain must agree on isn't here: it stands in the genesis.
+ * N-10: Every node setting, with its name in config.toml, valid values and default. The flag (`--api-port`)
+ * and the environment variable (`TOUCHMARK_API_PORT`) are derived from the name. Values that all nodes must
+ * share belong in the genesis instead.
  */
 export type SettingKind =
-  | { readonly kind: "text"; readonly standard: string; readonly pattern: RegExp; readonly means: string }
-  | { readonly kind: "integer"; readonly standard: number; readonly least: number; readonly most: number }
-  | { readonly kind: "switch"; readonly standard: boolean }
-  /** A port; where it isn't said, so many above `port-base`. */
-  | { readonly kind: "port"; readonly above: number }
-  | { readonly kind: "choice"; readonly standard: string; readonly of: readonly string[] };
+  | {
+      readonly kind: "text";
+      readonly defaultValue: string;
+      readonly pattern: RegExp;
+      readonly expected: string;
+    }
+  | { readonly kind: "integer"; readonly defaultValue: number; readonly min: number; readonly max: number }
+  | { readonly kind: "switch"; readonly defaultValue: boolean }
+  /** A port that defaults to `port-base` plus `offset`. */
+  | { readonly kind: "port"; readonly offset: number }
+  | { readonly kind: "choice"; readonly defaultValue: string; readonly choices: readonly string[] };
 
-interface Described {
-  readonly about: string;
-}
+export type Setting = SettingKind & { readonly description: string };
 
 const HOST = /^[0-9A-Za-z.:-]{1,255}$/;
-const host = { kind: "text", pattern: HOST, means: "a host name or address" } as const;
+const host = { kind: "text", pattern: HOST, expected: "a host name or IP address" } as const;
 
 const PORT_BASE = 7_700;
-const PORT_MOST = 65_535;
+const PORT_MAX = 65_535;
 
 export const SETTINGS = {
   "port-base": {
     kind: "integer",
-    standard: PORT_BASE,
-    least: 1_024,
-    most: PORT_MOST - 4,
-    about: "the four ports follow from it: peers +1, API +2, metrics +3, admin +4",
+    defaultValue: PORT_BASE,
+    min: 1_024,
+    max: PORT_MAX - 3,
+    description: "Base for the default ports: peers +1, API +2, metrics +3",
   },
-  "p2p.host": { ...host, standard: "127.0.0.1", about: "where peers are listened for" },
-  "p2p.port": { kind: "port", above: 1, about: "the port for peers" },
+  "p2p.host": { ...host, defaultValue: "127.0.0.1", description: "Address to listen on for peers" },
+  "p2p.port": { kind: "port", offset: 1, description: "Port to listen on for peers" },
   "p2p.allow-list": {
     kind: "text",
     pattern: /^[0-9A-Fa-f.:,]{0,65536}$/,
-    means: "keys in hexadecimal and host addresses, with commas between",
-    standard: "",
-    about: "keys and hosts, with commas between, that are never banned",
+    expected: "comma-separated hex keys and IP addresses",
+    defaultValue: "",
+    description: "Comma-separated peer keys and IP addresses that are never banned",
   },
   "p2p.announce": {
     kind: "text",
-    standard: "",
+    defaultValue: "",
     pattern: /^(?:\/(?:ip4|ip6|dns|dns4|dns6)\/[^/]+\/tcp\/\d{1,5})?$/,
-    means: "an address such as /dns4/node.example.com/tcp/7701",
-    about: "where other members reach this node, if that isn't where it listens",
+    expected: "a multiaddress such as /dns4/node.example.com/tcp/7701",
+    description: "Address to advertise to other validators, if it differs from the listen address",
   },
-  "p2p.followers": {
+  "p2p.max-followers": {
     kind: "integer",
-    standard: 0,
-    least: 0,
-    most: 64,
-    about: "how many nodes that are no members of the chain, nor peers below, may follow it through this one",
+    defaultValue: 0,
+    min: 0,
+    max: 64,
+    description: "Maximum number of followers to serve that are neither validators nor configured peers",
   },
-  "api.host": { ...host, standard: "127.0.0.1", about: "where the API is served" },
-  "api.port": { kind: "port", above: 2, about: "the API's port" },
+  "api.host": { ...host, defaultValue: "127.0.0.1", description: "Address to listen on for API requests" },
+  "api.port": { kind: "port", offset: 2, description: "Port of the API" },
   "api.reads-per-second": {
     kind: "integer",
-    standard: 500,
-    least: 0,
-    most: 1_000_000,
-    about:
-      "what one address may read in a second; a tenth as many lists and proofs, four times as many transactions; 0 sets no limit",
+    defaultValue: 500,
+    min: 0,
+    max: 1_000_000,
+    description:
+      "Reads per second for each client address (lists and proofs: a tenth of this; transactions: four times). 0 disables the limit",
   },
-  "api.proxies": {
+  "api.trusted-proxies": {
     kind: "text",
     pattern: /^[0-9A-Fa-f.:,]{0,4096}$/,
-    means: "addresses, with commas between",
-    standard: "",
-    about: "addresses of proxies in front of the API, whose X-Forwarded-For is believed",
+    expected: "comma-separated IP addresses",
+    defaultValue: "",
+    description: "Comma-separated addresses of reverse proxies whose X-Forwarded-For header is trusted",
   },
-  "api.origins": {
+  "api.cors-origins": {
     kind: "text",
     pattern: /^(?:\*|https?:\/\/[0-9a-z.:[\]-]{1,255}(?:,https?:\/\/[0-9a-z.:[\]-]{1,255}){0,31})?$/,
-    means: "* or sites such as https://shop.example.com, with commas between",
-    standard: "",
-    about: "sites whose pages may use the API from a browser; * for all of them",
+    expected: "* or comma-separated origins such as https://shop.example.com",
+    defaultValue: "",
+    description: "Comma-separated origins that may call the API from a browser, or * for all",
   },
-  "metrics.host": { ...host, standard: "127.0.0.1", about: "where metrics and health are served" },
-  "metrics.port": { kind: "port", above: 3, about: "the port of metrics and health" },
-  "admin.port": { kind: "port", above: 4, about: "the port for the operator, on loopback only" },
+  "metrics.host": {
+    ...host,
+    defaultValue: "127.0.0.1",
+    description: "Address to listen on for metrics and health checks",
+  },
+  "metrics.port": { kind: "port", offset: 3, description: "Port for metrics and health checks" },
   "signer.socket": {
     kind: "text",
     pattern: /^.{0,107}$/,
-    means: "a path of at most 107 characters",
-    standard: "",
-    about:
-      "the socket of a signer (touchmark-node signer) that holds the validator's key; empty: the key is here",
+    expected: "a path of at most 107 characters",
+    defaultValue: "",
+    description: "Socket of a remote signer (touchmark-node signer). Empty uses the local key file",
   },
   "storage.sync": {
     kind: "switch",
-    standard: true,
-    about:
-      "false leaves writes with the operating system: for tests only, since a power failure may then cost the key",
+    defaultValue: true,
+    description:
+      "Sync writes to disk. Disable only in tests: after a power failure the validator may need a new key",
   },
   "storage.archive": {
     kind: "switch",
-    standard: true,
-    about: "keep every block with all its batches, so that the order can be audited",
+    defaultValue: true,
+    description: "Keep the lane batches of every block, so that the order can be audited",
   },
-  "storage.keep-days": {
+  "storage.retention-days": {
     kind: "integer",
-    standard: 0,
-    least: 0,
-    most: 36_500,
-    about: "delete blocks, receipts and archived batches that are older, in days; 0 keeps all",
+    defaultValue: 0,
+    min: 0,
+    max: 36_500,
+    description: "Delete blocks, receipts and archived batches older than this many days. 0 keeps everything",
   },
   "storage.history": {
     kind: "switch",
-    standard: false,
-    about: "keep what every record was, so that the API tells the state of any height from now on (?height=)",
-  },
-  "storage.cache-mib": {
-    kind: "integer",
-    standard: 64,
-    least: 8,
-    most: 65_536,
-    about: "memory for what is read from disk",
+    defaultValue: false,
+    description: "Keep past values of all records for queries with ?height=",
   },
   "threads.verifiers": {
     kind: "integer",
-    standard: 1,
-    least: 1,
-    most: 64,
-    about: "threads that check signatures",
+    defaultValue: 1,
+    min: 1,
+    max: 64,
+    description: "Number of signature verification threads",
   },
   "log.level": {
     kind: "choice",
-    standard: "info",
-    of: ["trace", "debug", "info", "warn", "error", "silent"],
-    about: "how much is logged",
+    defaultValue: "info",
+    choices: ["trace", "debug", "info", "warn", "error", "silent"],
+    description: "Minimum log level",
   },
   "log.format": {
     kind: "choice",
-    standard: "json",
-    of: ["json", "pretty"],
-    about: "one JSON object a line, or for a person's eyes",
+    defaultValue: "json",
+    choices: ["json", "pretty"],
+    description: "Log format: json (one object per line) or pretty (for terminals)",
   },
-} as const satisfies Readonly<Record<string, SettingKind & Described>>;
+} as const satisfies Readonly<Record<string, Setting>>;
 
 export type SettingName = keyof typeof SETTINGS;
 
@@ -148,7 +146,7 @@ type ValueOfKind<K> = K extends { readonly kind: "switch" }
 
 export type Settings = { readonly [Name in SettingName]: ValueOfKind<(typeof SETTINGS)[Name]> };
 
-// biome-ignore lint/nursery/noUnsafeTypeAssertion: the keys of a literal object are its names
+// biome-ignore lint/nursery/noUnsafeTypeAssertion: Object.keys of a literal object returns exactly its keys
 export const SETTING_NAMES = Object.keys(SETTINGS) as readonly SettingName[];
 
 export function flagOf(name: SettingName): string {

@@ -1,102 +1,210 @@
-const MESSAGES = {
-  CONFIG_MISSING: "there is no configuration: make a home with init, or name another one with --home",
-  CONFIG_INVALID: "the configuration can't be used",
-  HOME_EXISTS: "there is a home already: name another folder, or start the node that lives there",
-  HOME_MISSING: "there is no home: make one with init",
-  HOME_IO: "the home can't be made or read",
-  LOG_LOST:
-    "this validator has signed, and its log is gone or empty: what it signed isn't known, so it must not sign again (recover)",
-  STORE_LOCKED: "the store is open already, in this process or another",
-  STORE_FOREIGN: "this is not the folder of a store, or of one that this program can't read",
-  STORE_CORRUPT: "the store is damaged",
-  STORE_UNFINISHED:
-    "the import of a snapshot isn't at its end: it must go on, or begin anew in an empty folder",
-  STORE_EMPTY: "the store has no state: it begins with a genesis or a snapshot",
-  STORE_IO: "the store can't be read or written",
-  BLOCKS_GONE: "blocks of that height are no longer here: take a node that keeps them for longer",
-  STATE_NONE_TO_START:
-    "blocks are executed again from a state whose next block is here, and there is none: name the file of a snapshot with --snapshot",
-  SNAPSHOT_REFUSED: "the snapshot isn't a state that this chain's validators have signed",
-  ROLLBACK_TOO_FAR:
-    "the log begins behind that height, and must not be lost: go back less far, or start from another node's state",
-  BACKUP_EXISTS: "there is something already: name a folder that isn't there yet",
-  BACKUP_NO_ROOM:
-    "there isn't room enough: the node itself would stop on a full disk; name a folder on another one",
-  BACKUP_ELSEWHERE:
-    "the node has written it, and it isn't there for this program: its service has a /tmp of its own, where it stays until the service ends; name a folder that both see (ReadWritePaths)",
-  BACKUP_INVALID: "this is no backup: one has no key, and a log in which nothing is signed",
-  GENESIS_REFUSED: "the genesis can't begin a chain: take the file that all validators have",
-  CHAIN_FOREIGN: "the folder holds the blocks of another genesis: take that genesis, or another home",
-  CHAIN_CONTRADICTED:
-    "what was executed isn't what is agreed on: keep the folders, and look into it before this node runs again",
-  CHAIN_NOT_ARCHIVED:
-    "the order can be computed again only where a node has archived every height (storage.archive): ask for fewer heights, or take another node's home",
-  PROGRAM_OUTDATED:
-    "the members have activated a version of the state machines that this program doesn't have: install one that has it, and start the node again",
-  EXECUTOR_FAILED:
-    "the thread that executes blocks has died: start the node again, and report it if it happens twice",
-  LOG_DAMAGED: "the log is damaged, and what was signed may be lost with it: start again with recover",
-  LOG_OTHER_CHAIN: "the log is of another chain: look at the home folder and its genesis",
-  VERIFIER_FAILED:
-    "a thread that checks signatures has died: start the node again, and report it if it happens twice",
-  NETWORK_LISTEN:
-    "the node can't listen there: another program may have the port, or the address isn't this machine's",
-  API_LISTEN:
-    "the API can't be served there: another program may have the port, or the address isn't this machine's",
-  API_FAILED: "the API's thread has died: start the node again, and report it if it happens twice",
-  SIGNER_AWAY:
-    "the signer doesn't answer: start it with touchmark-node signer, or look at signer.socket; this node goes on when it is back",
-  SIGNER_REFUSED:
-    "the signer refuses: this validator has signed otherwise there, so this node's log is older, or another node has its key",
-  SIGNER_BOOK_LOST:
-    "there is no book of what this key has signed: bring it back; --new begins one, only for a key that has never signed by a signer",
-  SIGNER_BOOK_THERE: "there is a book of what this key has signed already: leave --new out",
-  SIGNER_BOOK_DAMAGED: "the book of what this key has signed is damaged: what it signed isn't known",
-  SIGNER_BOOK_IO: "the book of what this key has signed can't be written",
-  SIGNER_RUNNING: "a signer runs there already",
-  SIGNER_LISTEN: "the signer can't listen there: a socket's path has at most 107 bytes",
-  NODE_STOPPED: "only a node that runs has that at hand: start it, and ask again",
-  DUMP_APART:
-    "there is no height that both have: take newer dumps of both, or a home that keeps older blocks",
-  DUMP_INVALID: "this is neither the home of a node nor what debug dump has written",
-  OPERATOR_LINK:
-    "the node and the operator's programs don't reach each other by the socket in the home: its path may be too long, or the node has just ended",
-  PEER_AWAY: "the peer isn't there; it is dialled again and again",
-  REQUEST_LATE: "the peer hasn't answered in time; ask another one, or later",
-  REQUEST_BUSY: "too many requests are under way with this peer; ask another one, or later",
-  REQUEST_FAILED: "the peer couldn't answer; ask another one",
-} as const;
+/** Every operational error of a node: its category, what went wrong, and what the operator can do about it. */
 
-export type NodeErrorCode = keyof typeof MESSAGES;
+/** N-13: The category determines the exit code of `touchmark-node`. */
+export type ErrorCategory = "setup" | "disk" | "network" | "halted" | "internal";
+
+const RESTART = "Restart the node, and report a bug if this happens again.";
+const CHECK_DISK = "Check free space, permissions and the health of the disk.";
+const CHECK_ADDRESS = "Check that the port is free and that the address belongs to this host.";
+const TRY_ANOTHER_PEER = "Retry later or use another peer.";
+
+const ERRORS = {
+  CONFIG_MISSING: [
+    "setup",
+    "Cannot read the configuration file",
+    "Run `touchmark-node init`, or pass another --home.",
+  ],
+  CONFIG_INVALID: ["setup", "Invalid configuration", "Correct it and try again."],
+  HOME_EXISTS: [
+    "setup",
+    "The home directory already exists",
+    "Choose another directory, or start the existing node.",
+  ],
+  HOME_MISSING: ["setup", "Home directory not found", "Create it with `touchmark-node init`."],
+  HOME_IO: [
+    "setup",
+    "Cannot read or write a file",
+    "Check that the path exists and that this user can access it.",
+  ],
+  GENESIS_REFUSED: ["setup", "Invalid genesis file", "Use the same genesis file as the other validators."],
+  GENESIS_MISMATCH: [
+    "setup",
+    "The data belongs to a different genesis",
+    "Use the matching genesis file, or another home directory.",
+  ],
+  CHAIN_NOT_ARCHIVED: [
+    "setup",
+    "The requested heights are not archived",
+    "Request fewer heights, or audit a node that has always run with storage.archive.",
+  ],
+  WAL_LOST: [
+    "setup",
+    "This validator has signed messages that are missing from its WAL",
+    "Its key must not sign again. Run `touchmark-node recover` to create a new key.",
+  ],
+  WAL_CHAIN_MISMATCH: [
+    "setup",
+    "The WAL belongs to a different chain",
+    "Check the home directory and its genesis file.",
+  ],
+  WAL_CORRUPT: [
+    "disk",
+    "The WAL is corrupt",
+    "Signed messages may be lost. Run `touchmark-node recover` to create a new key.",
+  ],
+  STORE_LOCKED: ["disk", "The database is already open", "Stop the process that is using it."],
+  STORE_FORMAT_UNKNOWN: [
+    "disk",
+    "The directory is not a database that this version can read",
+    "Check the path and the binary version.",
+  ],
+  STORE_CORRUPT: [
+    "disk",
+    "The database is corrupt",
+    "Run `touchmark-node rollback`, or restore from a backup or snapshot.",
+  ],
+  STORE_IMPORT_INCOMPLETE: [
+    "disk",
+    "The database holds an incomplete snapshot import",
+    "Resume the import, or start again in an empty directory.",
+  ],
+  STORE_EMPTY: ["disk", "The database has no state", "Start the node once, or import a snapshot."],
+  STORE_IO: ["disk", "Cannot read or write the database", CHECK_DISK],
+  BLOCKS_PRUNED: ["internal", "The requested blocks have been pruned", "Use a node with longer retention."],
+  STATE_DIVERGED: [
+    "halted",
+    "Local execution differs from the agreed result",
+    "Keep the data directory and investigate before restarting.",
+  ],
+  UPGRADE_REQUIRED: [
+    "halted",
+    "The chain has activated a ledger version that this binary does not support",
+    "Upgrade the binary and restart the node.",
+  ],
+  REPLAY_BASE_MISSING: [
+    "setup",
+    "No state is available to replay blocks from",
+    "Pass a snapshot within the stored block range with --snapshot.",
+  ],
+  ROLLBACK_TOO_FAR: [
+    "setup",
+    "Cannot roll back to that height",
+    "Choose a height in the available range, or restore from a backup or snapshot.",
+  ],
+  SNAPSHOT_INVALID: ["setup", "Snapshot rejected", "Export a new snapshot from a node of this chain."],
+  DESTINATION_EXISTS: ["setup", "The destination already exists", "Choose a new path."],
+  DESTINATION_NOT_VISIBLE: [
+    "setup",
+    "The node wrote the destination, but this process cannot see it",
+    "The service probably has a private /tmp. Choose a directory listed in its ReadWritePaths.",
+  ],
+  BACKUP_NO_SPACE: [
+    "setup",
+    "Not enough disk space for the backup",
+    "Free some space, or choose a directory on another disk.",
+  ],
+  BACKUP_INVALID: [
+    "setup",
+    "The directory is not a backup",
+    "Use a directory created by `touchmark-node backup`. A node's home cannot be restored.",
+  ],
+  DUMP_INVALID: [
+    "setup",
+    "Not a home directory or a dump file",
+    "Create a dump with `touchmark-node debug dump`.",
+  ],
+  DIFF_NO_OVERLAP: [
+    "setup",
+    "The two nodes have no height in common",
+    "Take new dumps of both, or use a home that still has the older blocks.",
+  ],
+  NODE_STOPPED: ["setup", "This command needs a running node", "Start the node and try again."],
+  ADMIN_SOCKET: [
+    "internal",
+    "The admin socket failed",
+    "Check that the node is running and that the path is at most 107 bytes.",
+  ],
+  ADMIN_REQUEST_INVALID: [
+    "internal",
+    "Invalid admin request",
+    "Run `touchmark admin --help` for the accepted values.",
+  ],
+  SIGNER_UNAVAILABLE: [
+    "network",
+    "The signer is not responding",
+    "Start `touchmark-node signer` and check signer.socket. A running node resumes when the signer is back.",
+  ],
+  SIGNER_REFUSED: [
+    "setup",
+    "The signer rejected a request",
+    "This node's WAL may be out of date, or another node may be using the same key.",
+  ],
+  SIGNER_RUNNING: [
+    "setup",
+    "Another signer is already listening",
+    "Stop it first, or choose another socket.",
+  ],
+  SIGNER_LISTEN: [
+    "network",
+    "The signer cannot listen on its socket",
+    "Check the directory's permissions and that the path is at most 107 bytes.",
+  ],
+  SIGNING_STATE_MISSING: [
+    "setup",
+    "The signing state file is missing",
+    "Restore it. Use --new only if this key has never been used with a signer.",
+  ],
+  SIGNING_STATE_EXISTS: ["setup", "The signing state file already exists", "Run the signer without --new."],
+  SIGNING_STATE_CORRUPT: [
+    "setup",
+    "The signing state file is corrupt",
+    "This key cannot sign safely any more. Replace the validator key.",
+  ],
+  SIGNING_STATE_IO: ["disk", "Cannot write the signing state file", CHECK_DISK],
+  EXECUTOR_FAILED: ["internal", "The executor thread crashed", RESTART],
+  VERIFIER_FAILED: ["internal", "A verifier thread crashed", RESTART],
+  API_FAILED: ["internal", "The API thread crashed", RESTART],
+  API_LISTEN: ["network", "Cannot listen for HTTP requests", CHECK_ADDRESS],
+  NETWORK_LISTEN: ["network", "Cannot listen for peers", CHECK_ADDRESS],
+  PEER_UNAVAILABLE: ["internal", "The peer is not connected", "The node keeps redialling it."],
+  REQUEST_TIMED_OUT: ["internal", "The peer did not respond in time", TRY_ANOTHER_PEER],
+  REQUEST_BUSY: ["internal", "Too many requests to the peer are in flight", TRY_ANOTHER_PEER],
+  REQUEST_FAILED: ["internal", "The peer could not serve the request", TRY_ANOTHER_PEER],
+} as const satisfies Readonly<Record<string, readonly [ErrorCategory, summary: string, hint: string]>>;
+
+export type NodeErrorCode = keyof typeof ERRORS;
 
 export function isNodeErrorCode(value: unknown): value is NodeErrorCode {
-  return typeof value === "string" && Object.hasOwn(MESSAGES, value);
+  return typeof value === "string" && Object.hasOwn(ERRORS, value);
 }
 
 export interface NodeErrorDetails {
-  /** What it happened to: a path, say. */
+  /** The path, address or peer that the error is about. */
   readonly at: string;
-  /** What exactly is wrong, where the code doesn't say it. */
-  readonly what?: string;
+  /** Specifics that the code alone does not convey. */
+  readonly detail?: string;
   readonly cause?: unknown;
 }
 
-/** A failure of the world: of a disk or a network, never of an argument or of another party. */
+/** An operational failure, such as a disk, network or configuration problem. Bugs throw assertion errors instead. */
 export class NodeError extends Error {
   override readonly name = "NodeError";
   readonly code: NodeErrorCode;
+  readonly category: ErrorCategory;
   readonly at: string;
-  readonly what: string | undefined;
+  readonly detail: string | undefined;
 
-  constructor(code: NodeErrorCode, { at, what, cause }: NodeErrorDetails) {
-    super([MESSAGES[code], at, ...(what === undefined ? [] : [what])].join(": "), { cause });
+  constructor(code: NodeErrorCode, { at, detail, cause }: NodeErrorDetails) {
+    const [category, summary, hint] = ERRORS[code];
+    super(`${summary}: ${at}${detail === undefined ? "" : `: ${detail}`}. ${hint}`, { cause });
+    this.category = category;
     this.code = code;
     this.at = at;
-    this.what = what;
+    this.detail = detail;
   }
 }
 
-/** N-49: what was asked for was deleted before it was read. */
-export function isBlocksGone(error: unknown): boolean {
-  return error instanceof NodeError && error.code === "BLOCKS_GONE";
+/** N-49: True if the requested blocks were pruned before they could be read. */
+export function isBlocksPruned(error: unknown): boolean {
+  return error instanceof NodeError && error.code === "BLOCKS_PRUNED";
 }

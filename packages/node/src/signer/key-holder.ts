@@ -3,57 +3,57 @@ import {
   type Chain,
   cutDigest,
   finalDigest,
-  type LogRecord,
   newViewDigest,
   type SignedOnce,
   viewChangeDigest,
   voteDigest,
+  type WalEntry,
 } from "@touchmark/consensus";
-import { type Digest, equalBytes, type Hasher, type Signer } from "@touchmark/core";
+import { type Digest, equalBytes, type Hasher, type SecretKey, type Signer } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
-import type { OpenedHome } from "../config/home.ts";
-import type { LogPort } from "../consensus/ports.ts";
+import type { WalPort } from "../consensus/ports.ts";
+import { NodeError } from "../runtime/errors.ts";
 import { RemoteSigner } from "./remote-signer.ts";
 
-/** Who has the validator's key: this process, or another one (N-102). */
+/** Access to the validator key, which is either local or held by a remote signer (N-102). */
 export interface KeyHolder {
   readonly signer: Signer;
-  /** By which everything is hashed that is signed. */
+  /** Everything that is signed must be hashed with this hasher. */
   readonly hasher: Hasher;
-  guard(log: LogPort): LogPort;
-  /** What the log says was signed, told again at each start. */
-  recall(chain: Chain, records: readonly LogRecord[]): void;
+  guard(wal: WalPort): WalPort;
+  /** Re-signs the messages in the WAL at startup. */
+  resign(chain: Chain, records: readonly WalEntry[]): void;
   close(): Promise<void>;
 }
 
-export async function openKeyHolder({ config, validatorKey }: OpenedHome): Promise<KeyHolder> {
+export async function openKeyHolder(validatorKey: SecretKey | undefined, socket: string): Promise<KeyHolder> {
   if (validatorKey !== undefined) {
     return {
       signer: nativeSigner(validatorKey),
       hasher: nativeHasher,
-      guard: (log) => log,
-      recall: () => undefined,
+      guard: (wal) => wal,
+      resign: () => undefined,
       close: () => Promise.resolve(),
     };
   }
-  const signer = await RemoteSigner.open(config["signer.socket"]);
+  const signer = await RemoteSigner.open(socket);
   return {
     signer,
     hasher: signer.hasher,
-    guard: (log) => signer.guard(log),
-    recall: (chain, records) => recall(signer, chain, records),
+    guard: (wal) => signer.guard(wal),
+    resign: (chain, records) => resign(signer, chain, records),
     close: () => signer.close(),
   };
 }
 
 /**
- * A signer that was killed may not have bound the last of what this node has in its log, and will send again. Signed
- * once more, it is bound with the next thing that leaves; and a log that contradicts the signer is found out here.
+ * A signer that crashed may not have persisted the last messages in the node's WAL, which the node is about
+ * to resend. Signing them again gets them persisted, and detects a WAL that conflicts with the signer.
  */
-function recall(signer: Signer, chain: Chain, records: readonly LogRecord[]): void {
+function resign(signer: Signer, chain: Chain, records: readonly WalEntry[]): void {
   for (const record of records) {
     if (record.kind === "sent") signer.sign(digestOf(chain, record.message));
-    // A copy, since a batch's digest is remembered, and then nothing is hashed.
+    // Copy the batch to bypass the digest cache. The remote signer needs to see the payload being hashed.
     else if (record.kind === "batch" && equalBytes(record.batch.lane, signer.publicKey))
       signer.sign(batchDigest(chain, { ...record.batch }));
   }
@@ -75,5 +75,15 @@ function digestOf(chain: Chain, message: SignedOnce): Digest {
       return viewChangeDigest(chain, message);
     case "newView":
       return newViewDigest(chain, message);
+  }
+}
+
+/** N-102: Returns undefined while the signer is unavailable. For signatures that can be retried later. */
+export function trySign(sign: () => Uint8Array): Uint8Array | undefined {
+  try {
+    return sign();
+  } catch (error) {
+    if (error instanceof NodeError) return undefined;
+    throw error;
   }
 }

@@ -1,142 +1,142 @@
 import { setTimeout } from "node:timers/promises";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import { assert, type Digest, equalBytes, type Hasher, type Signer } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import type { LogPort } from "../consensus/ports.ts";
+import type { WalPort } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import {
-  AnswerRoom,
-  type FromSignerThread,
   OUTCOME,
-  type SignerThreadData,
-  type ToSignerThread,
-} from "./signer-link.ts";
+  ResponseBuffer,
+  type SignerHostMethods,
+  type SignerWorkerData,
+  type SignerWorkerMethods,
+} from "./signer-protocol.ts";
 
-/** A signer takes a tenth of a millisecond; one that takes this long stands still. */
-const PATIENCE_MS = 2_000;
-/** One that has just lost a node takes a moment to notice. */
-const TRIES = 10;
-const TRIES_APART_MS = 200;
+/** A signature takes about 0.1 ms, so a signer that takes this long is hung. */
+const SIGN_TIMEOUT_MS = 2_000;
+/** A signer needs a moment to notice that its previous node has disconnected. */
+const CONNECT_ATTEMPTS = 10;
+const CONNECT_RETRY_MS = 200;
 
-interface Waiting {
+interface Waiter {
   readonly number: number;
   readonly run: () => void;
 }
 
 /**
- * N-102: the validator's key in another process. The replica signs in the middle of a step, so the loop waits for the
- * answer, which a thread of its own brings. Nothing leaves the node before the signer has bound what was signed.
+ * N-102: A `Signer` whose key is in another process. The replica signs synchronously, so the consensus thread
+ * blocks while a worker thread talks to the socket. No message is sent until the signer has persisted its
+ * signature.
  */
 export class RemoteSigner implements Signer {
   readonly algorithm = "ed25519";
-  readonly publicKey: Uint8Array;
+  publicKey: Uint8Array = new Uint8Array();
   private readonly path: string;
   private readonly worker: Worker;
-  private readonly room: AnswerRoom;
-  private readonly waiting: Waiting[] = [];
-  private last: { readonly text: Uint8Array; readonly digest: Digest } | undefined;
-  private signed = 0;
-  /** So many of these are in the log, or on their way there. */
-  private logged = 0;
-  private asked = 0;
-  private bound = 0;
-  private isLost = false;
+  private readonly rpc: WorkerRpc<SignerWorkerMethods, SignerHostMethods>;
+  private readonly responses = new ResponseBuffer();
+  private readonly waiters: Waiter[] = [];
+  private last: { readonly payload: Uint8Array; readonly digest: Digest } | undefined;
+  private signedCount = 0;
+  /** How many signatures had been made when the last WAL record was appended. */
+  private loggedCount = 0;
+  private requestedCount = 0;
+  private persistedCount = 0;
+  private isDisconnected = false;
 
-  private constructor(path: string, worker: Worker, room: AnswerRoom, publicKey: Uint8Array) {
+  private constructor(path: string, onConnect: (isConnected: boolean) => void) {
     this.path = path;
-    this.worker = worker;
-    this.room = room;
-    this.publicKey = publicKey;
-    worker.on("error", () => {
-      this.isLost = true;
-    });
-    worker.on("message", (message: FromSignerThread) => {
-      if (message.kind === "lost") this.isLost = true;
-      else if (message.kind === "bound") this.onBound(message.number);
-    });
+    const data: SignerWorkerData = { path, responses: this.responses.buffer };
+    this.worker = startWorker(new URL("./signer-worker.ts", import.meta.url), "signer", data);
+    const handlers: SignerHostMethods = {
+      connected: (publicKey) => {
+        this.publicKey = publicKey;
+        onConnect(true);
+      },
+      persisted: (number) => this.onPersisted(number),
+      disconnected: () => {
+        this.isDisconnected = true;
+        onConnect(false);
+      },
+    };
+    this.worker.on("error", handlers.disconnected);
+    this.rpc = new WorkerRpc(this.worker, { handlers, origin: { code: "SIGNER_UNAVAILABLE", at: path } });
   }
 
   static async open(path: string): Promise<RemoteSigner> {
-    for (let tries = 0; tries < TRIES; tries++) {
+    for (let attempt = 0; attempt < CONNECT_ATTEMPTS; attempt++) {
       const signer = await RemoteSigner.connect(path);
       if (signer !== undefined) return signer;
-      await setTimeout(TRIES_APART_MS);
+      await setTimeout(CONNECT_RETRY_MS);
     }
-    throw new NodeError("SIGNER_AWAY", { at: path });
+    throw new NodeError("SIGNER_UNAVAILABLE", { at: path });
   }
 
-  /** None where nobody answers there. */
+  /** Returns undefined if no signer accepts the connection. */
   static async connect(path: string): Promise<RemoteSigner | undefined> {
-    const room = new AnswerRoom();
-    const data: SignerThreadData = { path, room: room.buffer };
-    const worker = new Worker(new URL("./signer-worker.ts", import.meta.url), {
-      name: "signer",
-      workerData: data,
-      execArgv: [],
-    });
-    const first = await new Promise<FromSignerThread | undefined>((resolve) => {
-      const timer = globalThis.setTimeout(() => resolve(undefined), PATIENCE_MS);
-      worker.once("message", (message: FromSignerThread) => {
-        clearTimeout(timer);
-        resolve(message);
-      });
-    });
-    if (first?.kind === "key") return new RemoteSigner(path, worker, room, first.key);
-    await worker.terminate();
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const signer = new RemoteSigner(path, resolve);
+    const timer = globalThis.setTimeout(resolve, SIGN_TIMEOUT_MS, false);
+    const isConnected = await promise;
+    clearTimeout(timer);
+    if (isConnected) return signer;
+    await signer.close();
     return undefined;
   }
 
   /**
-   * W-9: a digest doesn't say what it is the digest of, and the signer wants to know. What is signed was hashed just
-   * before, by this hasher, which keeps the text that it was given last.
+   * W-9: The signer needs the payload, not only its digest. Every payload is hashed just before it is signed,
+   * so this hasher remembers its latest input.
    */
   readonly hasher: Hasher = {
-    sha256: (text) => {
-      const digest = nativeHasher.sha256(text);
-      // The text is the caller's, who may write something else there next.
-      this.last = { text: text.slice(), digest };
+    sha256: (payload) => {
+      const digest = nativeHasher.sha256(payload);
+      // Copy the input, because the caller may reuse its buffer.
+      this.last = { payload: payload.slice(), digest };
       return digest;
     },
-    sha256Pairs: (level, room) => nativeHasher.sha256Pairs(level, room),
+    sha256Pairs: (level, output) => nativeHasher.sha256Pairs(level, output),
   };
 
   sign(digest: Uint8Array): Uint8Array {
-    const { last, room, path } = this;
+    const { last, responses, path } = this;
     assert(
       last !== undefined && equalBytes(last.digest, digest),
-      "N-102: what is signed was hashed just before",
+      "N-102: the digest to sign must be the latest one hashed",
     );
-    if (this.isLost) throw new NodeError("SIGNER_AWAY", { at: path });
-    room.clear();
-    this.signed += 1;
-    this.post({ kind: "sign", text: last.text });
-    const { outcome, answer } = room.wait(PATIENCE_MS);
-    if (outcome === OUTCOME.signed) return answer;
+    if (this.isDisconnected) throw new NodeError("SIGNER_UNAVAILABLE", { at: path });
+    responses.clear();
+    this.signedCount += 1;
+    this.rpc.notify("sign", [last.payload]);
+    const { outcome, response } = responses.wait(SIGN_TIMEOUT_MS);
+    if (outcome === OUTCOME.signed) return response;
     if (outcome === OUTCOME.refused) {
-      throw new NodeError("SIGNER_REFUSED", { at: path, what: Buffer.from(answer).toString("utf8") });
+      throw new NodeError("SIGNER_REFUSED", { at: path, detail: Buffer.from(response).toString("utf8") });
     }
-    this.isLost = true;
-    // A signer that stood still serves one node at a time, and would take this connection for that.
+    this.isDisconnected = true;
+    // The signer serves one connection at a time, so release this one for the reconnect.
     void this.worker.terminate();
-    throw new NodeError("SIGNER_AWAY", { at: path });
+    throw new NodeError("SIGNER_UNAVAILABLE", { at: path });
   }
 
   /**
-   * P-7: what leaves the node waits for its log, and then until the signer will never sign otherwise. What isn't in the log
-   * yet is not bound with it: a node that died then would sign something else there, and be refused for good.
+   * P-7: Wraps the WAL so that a message is sent only after the WAL is durable and the signer has persisted
+   * it. Signatures that are not in the WAL yet are not persisted: after a crash the node would sign something
+   * else for that slot, and the signer would reject it forever.
    */
-  guard(log: LogPort): LogPort {
-    // What was signed by now was told again from the log.
-    this.logged = this.signed;
+  guard(wal: WalPort): WalPort {
+    // Signatures made so far were replayed from the WAL.
+    this.loggedCount = this.signedCount;
     return {
       append: (record) => {
-        this.logged = this.signed;
-        return log.append(record);
+        this.loggedCount = this.signedCount;
+        return wal.append(record);
       },
-      truncateBefore: (place) => log.truncateBefore(place),
+      truncateBefore: (position) => wal.truncateBefore(position),
       whenDurable: (run) => {
-        const number = this.logged;
-        log.whenDurable(() => this.whenBound(number, run));
+        const number = this.loggedCount;
+        wal.whenDurable(() => this.whenPersisted(number, run));
       },
     };
   }
@@ -145,36 +145,31 @@ export class RemoteSigner implements Signer {
     await this.worker.terminate();
   }
 
-  private post(message: ToSignerThread): void {
-    this.worker.postMessage(message);
-  }
-
-  private whenBound(number: number, run: () => void): void {
-    if (this.waiting.length === 0 && number <= this.bound) {
+  private whenPersisted(number: number, run: () => void): void {
+    if (this.waiters.length === 0 && number <= this.persistedCount) {
       run();
       return;
     }
-    this.waiting.push({ number, run });
-    if (number <= this.asked) return;
-    this.asked = number;
-    this.post({ kind: "bind", number });
+    this.waiters.push({ number, run });
+    if (number <= this.requestedCount) return;
+    this.requestedCount = number;
+    this.rpc.notify("persist", [number]);
   }
 
-  private onBound(number: number): void {
-    this.bound = number;
-    const end = this.waiting.findIndex((it) => it.number > number);
-    for (const { run } of this.waiting.splice(0, end < 0 ? this.waiting.length : end)) run();
+  private onPersisted(number: number): void {
+    this.persistedCount = number;
+    const end = this.waiters.findIndex((it) => it.number > number);
+    for (const { run } of this.waiters.splice(0, end < 0 ? this.waiters.length : end)) run();
   }
 }
 
-/** Whether a signer is there that would serve. */
-export async function signerAnswers(path: string): Promise<boolean> {
+export async function isSignerAvailable(path: string): Promise<boolean> {
   const signer = await RemoteSigner.connect(path);
   await signer?.close();
   return signer !== undefined;
 }
 
-export async function keyOfSigner(path: string): Promise<Uint8Array> {
+export async function signerPublicKey(path: string): Promise<Uint8Array> {
   const signer = await RemoteSigner.open(path);
   await signer.close();
   return signer.publicKey;

@@ -1,27 +1,35 @@
 import { chmodSync, existsSync, rmSync } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { isRejection, type Signer } from "@touchmark/core";
-import { nativeHasher } from "@touchmark/core/native";
-import { FrameReader } from "../p2p/frames.ts";
+import { join } from "node:path";
+import { readKeyFile } from "@touchmark/client/native";
+import { bytesToHex, type Signer } from "@touchmark/core";
+import { nativeHasher, nativeSigner } from "@touchmark/core/native";
 import { NodeError } from "../runtime/errors.ts";
 import type { Log } from "../telemetry/log.ts";
-import type { SignedBook } from "./signed-book.ts";
-import { readSignedText } from "./signed-text.ts";
-import { ANSWER, ASK, BIND_BYTES, FRAME_BYTES_MAX, frameOf, numberFrame, numberOf } from "./signer-wire.ts";
+import {
+  frameOf,
+  numberFrame,
+  numberOf,
+  PERSIST_FRAME_BYTES,
+  REQUEST,
+  RESPONSE,
+  readFrames,
+} from "./signer-protocol.ts";
+import { parseSigningPayload } from "./signing-payload.ts";
+import { SigningState } from "./signing-state.ts";
 
 export interface SignerServerOptions {
-  /** Of the socket. */
+  /** The socket path. */
   readonly path: string;
-  /** Whether the signer's group may open it too, and not its user alone. */
-  readonly isForGroup: boolean;
+  readonly isGroupAccessible: boolean;
   readonly signer: Signer;
-  readonly book: SignedBook;
+  readonly state: SigningState;
   readonly log: Log;
-  /** The book can't be written any more. */
+  /** Called if the signing state cannot be written. */
   readonly onFailure: (error: NodeError) => void;
 }
 
-/** N-102: signs for one node at a time, whatever the book allows. */
+/** N-102: Serves one node at a time, and signs only what the signing state allows. */
 export class SignerServer {
   private readonly options: SignerServerOptions;
   private readonly server: Server;
@@ -29,23 +37,23 @@ export class SignerServer {
 
   private constructor(options: SignerServerOptions) {
     this.options = options;
-    this.server = createServer((socket) => this.take(socket));
+    this.server = createServer((socket) => this.accept(socket));
   }
 
   static async listen(options: SignerServerOptions): Promise<SignerServer> {
-    const { path, isForGroup } = options;
-    if (await isServed(path)) throw new NodeError("SIGNER_RUNNING", { at: path });
-    // Left behind by one that was killed.
+    const { path, isGroupAccessible } = options;
+    if (await isListening(path)) throw new NodeError("SIGNER_RUNNING", { at: path });
+    // Remove a stale socket left by a crash.
     if (existsSync(path)) rmSync(path);
     const server = new SignerServer(options);
     await new Promise<void>((resolve, reject) => {
       server.server.once("error", (cause) => reject(new NodeError("SIGNER_LISTEN", { at: path, cause })));
-      // Nobody else gets as far as the socket at any moment.
-      const before = process.umask(isForGroup ? 0o117 : 0o177);
+      // Set the umask so that the socket is never open to other users, even briefly.
+      const previousMask = process.umask(isGroupAccessible ? 0o117 : 0o177);
       server.server.listen(path, resolve);
-      process.umask(before);
+      process.umask(previousMask);
     });
-    chmodSync(path, isForGroup ? 0o660 : 0o600);
+    chmodSync(path, isGroupAccessible ? 0o660 : 0o600);
     return server;
   }
 
@@ -54,68 +62,58 @@ export class SignerServer {
     await new Promise((resolve) => this.server.close(resolve));
   }
 
-  private take(socket: Socket): void {
-    const { log, signer, book } = this.options;
+  private accept(socket: Socket): void {
+    const { log, signer, state } = this.options;
     socket.on("error", () => socket.destroy());
     if (this.node !== undefined) {
-      log.warn("a second node wants signatures: two nodes have this validator's home");
+      log.warn("rejected a second connection: another node may be using this validator key");
       socket.destroy();
       return;
     }
     this.node = socket;
-    log.info("a node is here");
+    log.info("node connected");
     socket.once("close", () => {
       this.node = undefined;
-      book.forgetPending();
-      log.info("the node is gone");
+      state.discardPending();
+      log.info("node disconnected");
     });
-    socket.write(frameOf(ANSWER.key, signer.publicKey));
+    socket.write(frameOf(RESPONSE.key, signer.publicKey));
     this.serve(socket);
   }
 
   private serve(socket: Socket): void {
-    const reader = new FrameReader();
-    let signed = 0;
-    socket.on("data", (bytes) => {
-      reader.push(bytes);
-      for (;;) {
-        const frame = reader.take(FRAME_BYTES_MAX);
-        if (frame === undefined) return;
-        if (isRejection(frame)) {
-          socket.destroy();
-          return;
-        }
-        if (frame[0] === ASK.sign) {
-          signed += 1;
-          socket.write(this.sign(frame.slice(1), signed));
-        } else if (frame[0] === ASK.bind && frame.length === BIND_BYTES) {
-          this.bind(socket, numberOf(frame.slice(1)));
-        } else socket.destroy();
-      }
+    let requestNumber = 0;
+    readFrames(socket, (frame) => {
+      if (frame[0] === REQUEST.sign) {
+        requestNumber += 1;
+        socket.write(this.sign(frame.slice(1), requestNumber));
+      } else if (frame[0] === REQUEST.persist && frame.length === PERSIST_FRAME_BYTES) {
+        this.persist(socket, numberOf(frame.slice(1)));
+      } else socket.destroy();
     });
   }
 
-  private sign(text: Uint8Array, number: number): Uint8Array {
-    const { signer, book, log } = this.options;
-    const read = readSignedText(text);
-    const digest = nativeHasher.sha256(text);
-    const refusal = read === undefined ? "UNKNOWN_TEXT" : book.take(read, digest, number);
-    if (refusal === undefined) return frameOf(ANSWER.signed, signer.sign(digest));
-    const place = read?.place === undefined ? "" : `${read.place.type} ${read.place.at.join(" ")}`;
-    log.error("refused to sign", { code: refusal, place });
-    return frameOf(ANSWER.refused, Buffer.from(`${refusal} ${place}`.trim()));
+  private sign(bytes: Uint8Array, number: number): Uint8Array {
+    const { signer, state, log } = this.options;
+    const payload = parseSigningPayload(bytes);
+    const digest = nativeHasher.sha256(bytes);
+    const rejection = payload === undefined ? "UNKNOWN_PAYLOAD" : state.reserve(payload, digest, number);
+    if (rejection === undefined) return frameOf(RESPONSE.signed, signer.sign(digest));
+    const slot = payload?.slot === undefined ? "" : `${payload.slot.type} ${payload.slot.at.join(" ")}`;
+    log.error("signing request rejected", { code: rejection, place: slot });
+    return frameOf(RESPONSE.refused, Buffer.from(`${rejection} ${slot}`.trim()));
   }
 
-  private bind(socket: Socket, number: number): void {
-    this.options.book.bind(number).then(
-      () => void socket.write(numberFrame(ANSWER.bound, number)),
+  private persist(socket: Socket, number: number): void {
+    this.options.state.persist(number).then(
+      () => void socket.write(numberFrame(RESPONSE.persisted, number)),
       (cause: unknown) =>
-        this.options.onFailure(new NodeError("SIGNER_BOOK_IO", { at: this.options.path, cause })),
+        this.options.onFailure(new NodeError("SIGNING_STATE_IO", { at: this.options.path, cause })),
     );
   }
 }
 
-function isServed(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
     socket.once("connect", () => {
@@ -124,4 +122,43 @@ function isServed(path: string): Promise<boolean> {
     });
     socket.once("error", () => resolve(false));
   });
+}
+
+export interface RunSignerOptions {
+  /**
+   * The signer's directory, with `validator_key.json`, the signing state `signed`, and by default the socket.
+   */
+  readonly home: string;
+  readonly isNew: boolean;
+  /** A socket path that the signer's group can also open, for a node that runs as another user. */
+  readonly socket: string | undefined;
+  readonly log: Log;
+  passphrase(): Promise<string>;
+  onSignal(stop: () => void): void;
+}
+
+/** N-102: Runs the signer process until it receives a signal. */
+export async function runSigner({
+  home,
+  isNew,
+  socket,
+  log,
+  passphrase,
+  onSignal,
+}: RunSignerOptions): Promise<void> {
+  const signer = nativeSigner(await readKeyFile(join(home, "validator_key.json"), passphrase));
+  const state = await SigningState.open(join(home, "signed"), isNew);
+  let end: (error: NodeError | undefined) => void = () => undefined;
+  const ended = new Promise<NodeError | undefined>((resolve) => {
+    end = resolve;
+  });
+  onSignal(() => end(undefined));
+  const path = socket ?? join(home, "signer.sock");
+  const isGroupAccessible = socket !== undefined;
+  const server = await SignerServer.listen({ path, isGroupAccessible, signer, state, log, onFailure: end });
+  log.info("signing", { key: bytesToHex(signer.publicKey), at: path });
+  const error = await ended;
+  await server.close();
+  if (error !== undefined) throw error;
+  await state.close();
 }

@@ -1,68 +1,67 @@
-/** N-76: what a node says of itself: one JSON object a line, or a line for a person's eyes. */
+/** N-76: Structured logging with pino, as JSON lines or in a short format for terminals. */
+import { type Logger, pino } from "pino";
+
 export type LogFields = Readonly<Record<string, string | number | boolean | undefined>>;
 
 export const LOG_LEVELS = ["trace", "debug", "info", "warn", "error"] as const;
-export type LogLevel = (typeof LOG_LEVELS)[number];
 
-const LINES_KEPT = 500;
+const RECENT_LINES = 500;
 
 export interface LogOptions {
-  /** What is less than this isn't said; `silent` says nothing. */
+  /** One of `LOG_LEVELS`, or `silent`. */
   readonly level: string;
   readonly format: string;
+  /** Must write synchronously, or the last lines before a crash are lost. */
   write(line: string): void;
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   now(): number;
 }
 
-/** The message is always the same for the same thing; what differs stands in fields, which programs can search. */
+/** Keep messages constant and put variable data in fields, so that logs can be searched. */
 export class Log {
-  private readonly options: LogOptions;
-  private least = 0;
-  /** N-114: the last lines, for whoever looks into a failure. */
+  /** N-114: The most recent lines, for `debug dump`. */
   readonly lines: string[] = [];
+  private readonly logger: Logger;
 
-  constructor(options: LogOptions) {
-    this.options = options;
-    this.setLevel(options.level);
+  constructor({ level, format, write, now }: LogOptions) {
+    const options = {
+      level,
+      base: null,
+      timestamp: () => `,"time":"${new Date(now()).toISOString()}"`,
+      formatters: { level: (label: string) => ({ level: label }) },
+    };
+    this.logger = pino(options, {
+      write: (json) => {
+        const line = format === "pretty" ? toPretty(json) : json;
+        if (this.lines.push(line) > RECENT_LINES) this.lines.shift();
+        write(line);
+      },
+    });
   }
 
-  /** What is less than this isn't said from now on. */
   setLevel(level: string): void {
-    const at: number = LOG_LEVELS.map(String).indexOf(level);
-    this.least = at < 0 ? LOG_LEVELS.length : at;
+    this.logger.level = level;
   }
 
-  say(level: LogLevel, message: string, fields: LogFields = {}): void {
-    if (LOG_LEVELS.indexOf(level) < this.least) return;
-    const { write, now, format } = this.options;
-    const time = new Date(now()).toISOString();
-    const line = (format === "pretty" ? prettyOf : jsonOf)(time, level, message, fields);
-    this.lines.push(line);
-    if (this.lines.length > LINES_KEPT) this.lines.shift();
-    write(line);
+  debug(message: string, fields?: LogFields): void {
+    this.logger.debug({ message, ...fields });
   }
 
   info(message: string, fields?: LogFields): void {
-    this.say("info", message, fields);
+    this.logger.info({ message, ...fields });
   }
 
   warn(message: string, fields?: LogFields): void {
-    this.say("warn", message, fields);
+    this.logger.warn({ message, ...fields });
   }
 
   error(message: string, fields?: LogFields): void {
-    this.say("error", message, fields);
+    this.logger.error({ message, ...fields });
   }
 }
 
-function jsonOf(time: string, level: LogLevel, message: string, fields: LogFields): string {
-  return `${JSON.stringify({ time, level, message, ...fields })}\n`;
-}
-
-function prettyOf(time: string, level: LogLevel, message: string, fields: LogFields): string {
-  const told = Object.entries(fields).flatMap(([name, value]) =>
-    value === undefined ? [] : [`${name}=${value}`],
-  );
-  return `${time.slice(11, 23)} ${level.padEnd(5)} ${[message, ...told].join(" ")}\n`;
+function toPretty(json: string): string {
+  const { time, level, message, ...fields }: LogFields = JSON.parse(json);
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
+  return `${`${time}`.slice(11, 23)} ${`${level}`.padEnd(5)} ${[message, ...pairs].join(" ")}\n`;
 }

@@ -1,159 +1,141 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import type { Fact } from "@touchmark/consensus";
+import type { ReplicaEvent } from "@touchmark/consensus";
 import type { Height } from "@touchmark/core";
-import type { NodeStatus } from "../api/ports.ts";
-import type { ClockReport } from "../clock/clock-watch.ts";
+import type { Gauge } from "prom-client";
 import { Metrics } from "./metrics.ts";
 import { type DeliveredBlock, StageTimes } from "./stages.ts";
 
-type Standing = Pick<NodeStatus, "peers" | "halted" | "finalHeight" | "toldHeight">;
+interface StatusSample {
+  readonly peers: number;
+  readonly halted: string | undefined;
+  readonly finalHeight: Height;
+  readonly networkHeight: Height | undefined;
+}
+
+/** N-23: In nanoseconds. */
+interface ClockSample {
+  readonly uncertainty: number | undefined;
+  readonly lanes: readonly { readonly key: Uint8Array; readonly offset: number }[];
+}
 
 const NANOS_PER_SECOND = 1e9;
 const NANOS_PER_MS = 1e6;
 const MICROS_PER_SECOND = 1e6;
-/** Each look wakes the process, a hundred a second would be most of what an idle node does. */
-const DELAY_EVERY_MS = 50;
+/** Each sample wakes the process. The default of 10 ms would dominate the CPU use of an idle node. */
+const DELAY_SAMPLE_MS = 50;
 
-/** N-77: what a node measures of itself, stage by stage. N-103: deploy/grafana.json shows all of it. */
+/** N-77: The metrics of the consensus thread. N-103: deploy/grafana.json must show every one of them. */
 export class NodeMetrics {
   private readonly metrics = new Metrics();
-  private readonly facts = this.metrics.counter(
-    "touchmark_facts_total",
-    "what the replica tells of itself, by kind",
-  );
-  private readonly refusals = this.metrics.counter(
-    "touchmark_refused_total",
-    "what peers sent and was refused, by code",
-  );
-  private readonly ordered = this.metrics.counter(
-    "touchmark_transactions_total",
-    "transactions in delivered blocks",
-  );
-  private readonly heights = this.metrics.gauge("touchmark_height", "the newest height, by stage");
   readonly stages = new StageTimes(
-    this.metrics.histogram(
-      "touchmark_stage_seconds",
-      "how long each transaction was in each stage of its way",
-    ),
+    this.metrics.histogram("stage_seconds", "Transaction latency by stage", ["stage"]),
   );
-  private readonly faults = this.metrics.counter(
-    "touchmark_peer_faults_total",
-    "what peers did that no honest node does, by kind",
+  private readonly events = this.metrics.counter("replica_events_total", "Consensus events", ["kind"]);
+  private readonly rejections = this.metrics.counter(
+    "peer_messages_rejected_total",
+    "Rejected peer messages",
+    ["code"],
   );
-  private readonly bans = this.metrics.counter("touchmark_bans_total", "bans that began, by what came last");
-  private readonly holding = this.metrics.gauge("touchmark_banned", "keys and hosts that are banned");
+  private readonly transactions = this.metrics.counter("transactions_total", "Ordered transactions");
+  private readonly heights = this.metrics.gauge("height", "Block height by stage", ["stage"]);
+  private readonly faults = this.metrics.counter("peer_faults_total", "Peer protocol violations", ["fault"]);
+  private readonly bans = this.metrics.counter("bans_total", "Bans imposed", ["reason"]);
+  private readonly bannedPeers = this.metrics.gauge("banned_peers", "Currently banned keys and addresses");
   private readonly offsets = this.metrics.gauge(
-    "touchmark_clock_offset_seconds",
-    "how far each validator's clock is ahead of this one, by its place in the set",
+    "clock_offset_seconds",
+    "Clock of each validator minus the local clock, by index in the set",
+    ["validator"],
   );
-  private readonly uncertainty = this.metrics.gauge(
-    "touchmark_clock_uncertainty_seconds",
-    "how far this machine's clock may be off, by chrony",
-  );
-  private readonly stateShare = this.metrics.gauge(
-    "touchmark_state_fetched_ratio",
-    "how much of a state that was behind is here",
-  );
-
-  private readonly peers = this.metrics.gauge("touchmark_peers", "peers that are connected");
-  private readonly halted = this.metrics.gauge(
-    "touchmark_halted",
-    "1 where this node says nothing more, and its log says why",
-  );
-  private readonly endsAt = this.metrics.gauge(
-    "touchmark_ends_at_height",
-    "where this node stops for want of a newer program, if members have voted for one",
-  );
+  private readonly uncertainty = this.metrics.gauge("clock_uncertainty_seconds", "Error bound from chrony");
+  private readonly stateFetched = this.metrics.gauge("state_fetched_ratio", "State sync progress, 0 to 1");
+  private readonly peers = this.metrics.gauge("peers", "Connected peers");
+  private readonly halted = this.metrics.gauge("halted", "1 if the node has halted");
+  private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
+  private readonly cpu = this.metrics.counter("cpu_seconds_total", "CPU time of all threads");
 
   constructor() {
-    const delay = monitorEventLoopDelay({ resolution: DELAY_EVERY_MS });
+    for (const gauge of [this.uncertainty, this.stateFetched, this.upgradeHeight]) gauge.remove();
+    const delay = monitorEventLoopDelay({ resolution: DELAY_SAMPLE_MS });
     delay.enable();
-    this.metrics.gauge(
-      "touchmark_event_loop_delay_seconds",
-      "how late the loop was, 99th percentile since this was last read",
-      (gauge) => {
-        // What is recorded is the time between two looks.
-        const nanos = delay.count === 0 ? 0 : delay.percentile(99) - DELAY_EVERY_MS * NANOS_PER_MS;
-        gauge.set(Math.max(0, nanos) / NANOS_PER_SECOND);
+    this.metrics.sampledGauge(
+      "event_loop_delay_seconds",
+      "Event loop delay, p99 since the last scrape",
+      () => {
+        // The monitor records the time between samples, which includes the sampling interval.
+        const nanos = delay.count === 0 ? 0 : delay.percentile(99) - DELAY_SAMPLE_MS * NANOS_PER_MS;
         delay.reset();
+        return Math.max(0, nanos) / NANOS_PER_SECOND;
       },
     );
-    this.metrics.gauge("touchmark_memory_bytes", "resident memory", (gauge) =>
-      gauge.set(process.memoryUsage.rss()),
-    );
-    this.metrics.gauge("touchmark_cpu_seconds", "processor time of all threads since the start", (gauge) => {
-      const { user, system } = process.cpuUsage();
-      gauge.set((user + system) / MICROS_PER_SECOND);
-    });
+    this.metrics.sampledGauge("resident_memory_bytes", "Resident memory", () => process.memoryUsage.rss());
   }
 
-  /** N-47: between 0 and 1. */
-  stateFetched(share: number): void {
-    this.stateShare.set(share);
+  stateFetchProgress(ratio: number): void {
+    this.stateFetched.set(ratio);
   }
 
-  fact(fact: Fact): void {
-    this.facts.add({ kind: fact.kind });
-    if (fact.kind === "prepared") this.stages.prepared(fact.height);
+  replicaEvent(event: ReplicaEvent): void {
+    this.events.inc({ kind: event.kind });
+    if (event.kind === "prepared") this.stages.prepared(event.height);
   }
 
-  refused(code: string): void {
-    this.refusals.add({ code });
+  messageRejected(code: string): void {
+    this.rejections.inc({ code });
   }
 
-  /** N-23; `placeOf` says where a key stands in the set. */
-  clocks({ uncertainty, lanes }: ClockReport, placeOf: (key: Uint8Array) => number | undefined): void {
-    this.offsets.clear();
-    for (const { key, offset } of lanes) {
-      this.offsets.set(offset / NANOS_PER_SECOND, { validator: `${placeOf(key)}` });
-    }
-    this.uncertainty.clear();
-    if (uncertainty !== undefined) this.uncertainty.set(uncertainty / NANOS_PER_SECOND);
+  updateClocks({ uncertainty, lanes }: ClockSample, indexOf: (key: Uint8Array) => number | undefined): void {
+    this.offsets.reset();
+    for (const { key, offset } of lanes)
+      this.offsets.set({ validator: `${indexOf(key)}` }, offset / NANOS_PER_SECOND);
+    setOrRemove(this.uncertainty, uncertainty && uncertainty / NANOS_PER_SECOND);
   }
 
-  /** As it is when somebody asks. `first`: where the blocks begin that are here. */
-  standing(
-    { peers, halted, finalHeight, toldHeight }: Standing,
-    first: Height,
-    endsAt: Height | undefined,
-  ): void {
-    this.peers.set(peers);
-    this.halted.set(halted === undefined ? 0 : 1);
-    this.heights.set(first, { stage: "first" });
-    this.heights.set(finalHeight, { stage: "final" });
-    if (toldHeight !== undefined) this.heights.set(toldHeight, { stage: "told" });
-    this.endsAt.clear();
-    if (endsAt !== undefined) this.endsAt.set(endsAt);
+  updateStatus(status: StatusSample, earliestHeight: Height, upgradeHeight: Height | undefined): void {
+    this.peers.set(status.peers);
+    this.halted.set(status.halted === undefined ? 0 : 1);
+    this.heights.set({ stage: "earliest" }, earliestHeight);
+    this.heights.set({ stage: "final" }, status.finalHeight);
+    if (status.networkHeight !== undefined) this.heights.set({ stage: "network" }, status.networkHeight);
+    setOrRemove(this.upgradeHeight, upgradeHeight);
   }
 
-  /** N-56 */
-  fault(fault: string): void {
-    this.faults.add({ fault });
+  peerFault(fault: string): void {
+    this.faults.inc({ fault });
   }
 
-  /** A ban has begun, by what came last, or ended; so many hold now. */
-  banned(holding: number, why?: string): void {
-    if (why !== undefined) this.bans.add({ why });
-    this.holding.set(holding);
+  /** `reason` is set when a ban starts and omitted when one ends. */
+  bansChanged(activeBans: number, reason?: string): void {
+    if (reason !== undefined) this.bans.inc({ reason });
+    this.bannedPeers.set(activeBans);
   }
 
   delivered(block: DeliveredBlock): void {
-    this.ordered.add({}, block.transactions.length);
-    this.heights.set(block.height, { stage: "delivered" });
+    this.transactions.inc(block.transactions.length);
+    this.heights.set({ stage: "delivered" }, block.height);
     this.stages.delivered(block);
   }
 
   executed(height: Height, writeMs: number): void {
-    this.heights.set(height, { stage: "executed" });
+    this.heights.set({ stage: "executed" }, height);
     this.stages.executed(height, writeMs);
   }
 
   final(height: Height): void {
-    this.heights.set(height, { stage: "final" });
+    this.heights.set({ stage: "final" }, height);
     this.stages.announced(height);
   }
 
-  toText(): string {
+  toText(): Promise<string> {
+    const { user, system } = process.cpuUsage();
+    // A counter cannot be set directly.
+    this.cpu.reset();
+    this.cpu.inc((user + system) / MICROS_PER_SECOND);
     return this.metrics.toText();
   }
+}
+
+/** An unknown value is omitted instead of being reported as 0. */
+function setOrRemove(gauge: Gauge<never>, value: number | undefined): void {
+  if (value === undefined) gauge.remove();
+  else gauge.set(value);
 }

@@ -1,33 +1,32 @@
 import type { LaneBatch } from "@touchmark/consensus";
 import { bytesToKey, type Height, type Txid } from "@touchmark/core";
-import type { Histogram } from "./metrics.ts";
+import type { Histogram } from "prom-client";
 
 /**
- * N-77: where a transaction's time goes. Each stage begins where the one before it ends, so together they are what
- * its way through this node takes.
+ * N-77: The stages of a transaction on this node. Each starts where the previous one ends, so they add up to
+ * the total latency.
  */
 export type Stage =
-  /** From its last byte until it is its turn: then it is stamped. */
+  /** From the last byte received until the receive timestamp is assigned. */
   | "arrive"
-  /** Until its signature is judged, */
+  /** Until the signature is verified. */
   | "verify"
-  /** until the own lane names it, durably, and the others are told, */
+  /** Until the sighting is durable in this node's lane and broadcast. */
   | "sight"
-  /** until q validators have prepared a cut that has it, */
+  /** Until a quorum has prepared a cut that contains it. */
   | "cut"
-  /** until they are committed to it, and its block is delivered, */
+  /** Until the cut is committed and the block is delivered. */
   | "agree"
-  /** until the block is executed, */
+  /** Until the block is executed. */
   | "execute"
-  /** until that is durable, */
+  /** Until the results are durable. */
   | "durable"
-  /** and until q have signed the same state, and whoever waits for it is told. */
+  /** Until a quorum has signed the state and waiting clients are notified. */
   | "announce";
 
-/** What is on its way beyond this isn't measured. */
+/** Transactions in flight beyond this number are not measured. */
 const TRACKED_MAX = 65_536;
 
-/** What is looked at of a block. */
 export interface DeliveredBlock {
   readonly height: Height;
   readonly transactions: readonly { readonly txid: Txid }[];
@@ -40,33 +39,33 @@ interface HeightTimes {
 }
 
 export class StageTimes {
-  private readonly seconds: Histogram;
-  /** When each transaction passed its last stage. */
-  private readonly since = new Map<string, number>();
+  private readonly seconds: Histogram<"stage">;
+  /** When each transaction finished its previous stage. */
+  private readonly stageStarts = new Map<string, number>();
   private readonly preparedAt = new Map<number, number>();
-  /** Those that are delivered and not yet told as final; ascending. */
+  /** Heights that are delivered but not yet final, in ascending order. */
   private readonly heights = new Map<number, HeightTimes>();
 
-  constructor(seconds: Histogram) {
+  constructor(seconds: Histogram<"stage">) {
     this.seconds = seconds;
   }
 
   begin(txid: Txid): void {
-    if (this.since.size < TRACKED_MAX) this.since.set(bytesToKey(txid), performance.now());
+    if (this.stageStarts.size < TRACKED_MAX) this.stageStarts.set(bytesToKey(txid), performance.now());
   }
 
-  /** It goes no further here. */
+  /** Stops tracking a transaction. */
   forget(txid: Txid): void {
-    this.since.delete(bytesToKey(txid));
+    this.stageStarts.delete(bytesToKey(txid));
   }
 
   passed(txid: Txid, stage: "arrive" | "verify" | "sight"): void {
     const key = bytesToKey(txid);
-    const since = this.since.get(key);
-    if (since === undefined) return;
+    const startedAt = this.stageStarts.get(key);
+    if (startedAt === undefined) return;
     const now = performance.now();
-    this.since.set(key, now);
-    this.observe(stage, now - since);
+    this.stageStarts.set(key, now);
+    this.observe(stage, now - startedAt);
   }
 
   sighted({ sightings }: Pick<LaneBatch, "sightings">): void {
@@ -81,9 +80,9 @@ export class StageTimes {
     const deliveredAt = performance.now();
     const preparedAt = this.preparedAt.get(height) ?? deliveredAt;
     for (const { txid } of transactions) {
-      const since = this.since.get(bytesToKey(txid));
-      // Of what only the others' lanes had in time there is no way to tell.
-      if (since !== undefined) this.observe("cut", Math.max(0, preparedAt - since));
+      const startedAt = this.stageStarts.get(bytesToKey(txid));
+      // Transactions that arrived only through other lanes have no start time.
+      if (startedAt !== undefined) this.observe("cut", Math.max(0, preparedAt - startedAt));
       this.forget(txid);
     }
     this.observe("agree", deliveredAt - preparedAt, transactions.length);
@@ -91,7 +90,7 @@ export class StageTimes {
     this.heights.set(height, { transactions: transactions.length, deliveredAt, executedAt: undefined });
   }
 
-  /** `writeMs` of the time was the disk's. */
+  /** `writeMs` is the part of the time spent writing to disk. */
   executed(height: Height, writeMs: number): void {
     const times = this.heights.get(height);
     if (times === undefined || times.executedAt !== undefined) return;
@@ -104,10 +103,12 @@ export class StageTimes {
     const times = this.heights.get(height);
     if (times?.executedAt !== undefined)
       this.observe("announce", performance.now() - times.executedAt, times.transactions);
-    for (const told of this.heights.keys()) if (told <= height) this.heights.delete(told);
+    for (const tracked of this.heights.keys()) if (tracked <= height) this.heights.delete(tracked);
   }
 
   private observe(stage: Stage, ms: number, transactions = 1): void {
-    if (transactions > 0) this.seconds.observe(ms / 1_000, { stage }, transactions);
+    // prom-client has no weighted observation, so a block is recorded once per transaction.
+    const labels = { stage };
+    for (let i = 0; i < transactions; i++) this.seconds.observe(labels, ms / 1_000);
   }
 }

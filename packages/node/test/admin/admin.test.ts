@@ -1,13 +1,14 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { AdminAction } from "../../src/admin/actions.ts";
-import { Admin } from "../../src/admin/admin.ts";
-import { AdminDoor } from "../../src/admin/admin-door.ts";
-import { Admission } from "../../src/p2p/admission.ts";
+import { Admin, type AdminCommand } from "../../src/admin/admin-commands.ts";
+import { callRunningNode, listenOnAdminSocket } from "../../src/admin/admin-server.ts";
+import { homePaths } from "../../src/config/home.ts";
+import { PeerManager } from "../../src/p2p/peer-manager.ts";
 import type { PeerAddress } from "../../src/p2p/transport.ts";
+import { NodeError } from "../../src/runtime/errors.ts";
 import { Log } from "../../src/telemetry/log.ts";
 import { NodeMetrics } from "../../src/telemetry/node-metrics.ts";
 import { keyOf, until } from "../p2p/nodes.ts";
@@ -18,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-class Rig {
+class Fixture {
   readonly lines: string[] = [];
   readonly admitted: (readonly PeerAddress[])[] = [];
   stops = 0;
@@ -28,7 +29,7 @@ class Rig {
     write: (it) => this.lines.push(it),
     now: Date.now,
   });
-  readonly admission = new Admission({
+  readonly peers = new PeerManager({
     transport: { admit: (peers) => this.admitted.push(peers), peers: [] },
     allowed: [],
     bans: [],
@@ -39,68 +40,92 @@ class Rig {
   });
   readonly admin = new Admin({
     log: this.log,
-    admission: this.admission,
+    peers: this.peers,
     profilePath: join(directory, "loop.cpuprofile"),
     stop: () => {
       this.stops += 1;
     },
   });
 
-  does(action: AdminAction): boolean {
-    return this.admin.perform(action).isDone;
+  succeeds(command: AdminCommand): boolean {
+    return this.admin.execute(command).ok;
   }
 }
 
-test("N-101 the log says more or less as the operator wants, without a restart", () => {
-  const rig = new Rig();
-  rig.log.say("debug", "one");
-  expect(rig.does({ kind: "logLevel", level: "debug" })).toBe(true);
-  rig.log.say("debug", "two");
-  expect(rig.does({ kind: "logLevel", level: "silent" })).toBe(true);
-  rig.log.error("three");
-  expect(rig.lines.map((it) => (JSON.parse(it) as { message: string }).message)).toEqual(["two"]);
+test("N-101 the log level changes without a restart", () => {
+  const fixture = new Fixture();
+  fixture.log.debug("one");
+  expect(fixture.succeeds({ kind: "logLevel", level: "debug" })).toBe(true);
+  fixture.log.debug("two");
+  expect(fixture.succeeds({ kind: "logLevel", level: "silent" })).toBe(true);
+  fixture.log.error("three");
+  expect(fixture.lines.map((it) => (JSON.parse(it) as { message: string }).message)).toEqual(["two"]);
 });
 
-test("N-101 an operator bans, ends bans and dials; what can't be done is said", () => {
-  const rig = new Rig();
+test("N-101 ban, unban and dial succeed or report why they failed", () => {
+  const fixture = new Fixture();
   const [peer, other] = [keyOf(2), keyOf(3)];
-  rig.admission.admit([{ key: peer, addresses: ["/ip4/10.0.0.2/tcp/7701"] }]);
-  const who = bytesToHex(peer);
-  expect(rig.does({ kind: "ban", who, seconds: 60 })).toBe(true);
-  expect(rig.admitted.at(-1)).toEqual([]);
-  expect(rig.does({ kind: "dial", key: peer, address: undefined })).toBe(false);
-  expect(rig.does({ kind: "unban", who })).toBe(true);
-  expect(rig.does({ kind: "unban", who })).toBe(false);
-  expect(rig.does({ kind: "ban", who: "everybody", seconds: 60 })).toBe(false);
+  fixture.peers.admit([{ key: peer, addresses: ["/ip4/10.0.0.2/tcp/7701"] }]);
+  const target = bytesToHex(peer);
+  expect(fixture.succeeds({ kind: "ban", target, seconds: 60 })).toBe(true);
+  expect(fixture.admitted.at(-1)).toEqual([]);
+  expect(fixture.succeeds({ kind: "dial", key: peer, address: undefined })).toBe(false);
+  expect(fixture.succeeds({ kind: "unban", target })).toBe(true);
+  expect(fixture.succeeds({ kind: "unban", target })).toBe(false);
+  expect(fixture.succeeds({ kind: "ban", target: "everybody", seconds: 60 })).toBe(false);
   const address = "/ip4/10.0.0.9/tcp/7701";
-  expect(rig.does({ kind: "dial", key: peer, address })).toBe(true);
-  expect(rig.admitted.slice(-2)).toEqual([
+  expect(fixture.succeeds({ kind: "dial", key: peer, address })).toBe(true);
+  expect(fixture.admitted.slice(-2)).toEqual([
     [],
     [{ key: peer, addresses: [address, "/ip4/10.0.0.2/tcp/7701"] }],
   ]);
-  expect(rig.does({ kind: "dial", key: peer, address: "10.0.0.9:7701" })).toBe(false);
-  expect(rig.does({ kind: "dial", key: other, address })).toBe(false);
-  rig.admission.close();
+  expect(fixture.succeeds({ kind: "dial", key: peer, address: "10.0.0.9:7701" })).toBe(false);
+  expect(fixture.succeeds({ kind: "dial", key: other, address })).toBe(false);
+  fixture.peers.close();
 });
 
-test("N-101 a profile is one file, and one is taken at a time; a stop comes behind its answer", async () => {
-  const rig = new Rig();
-  expect(rig.does({ kind: "profile", seconds: 1 })).toBe(true);
-  expect(rig.does({ kind: "profile", seconds: 1 })).toBe(false);
-  expect(rig.does({ kind: "stop" })).toBe(true);
-  expect(rig.stops).toBe(0);
-  await until(() => rig.stops === 1 && existsSync(join(directory, "loop.cpuprofile")));
+test("N-101 only one profile runs at a time, and stop takes effect after the response", async () => {
+  const fixture = new Fixture();
+  expect(fixture.succeeds({ kind: "profile", seconds: 1 })).toBe(true);
+  expect(fixture.succeeds({ kind: "profile", seconds: 1 })).toBe(false);
+  expect(fixture.succeeds({ kind: "stop" })).toBe(true);
+  expect(fixture.stops).toBe(0);
+  await until(() => fixture.stops === 1 && existsSync(join(directory, "loop.cpuprofile")));
   expect(JSON.parse(readFileSync(join(directory, "loop.cpuprofile"), "utf8"))).toHaveProperty("nodes");
 });
 
-test("N-101 the token is drawn anew each time, for the node's own user alone, and goes with the node", () => {
-  const path = join(directory, "admin.json");
-  const first = new AdminDoor(path, 7_704);
-  const second = new AdminDoor(path, 7_704);
-  expect(first.token).toMatch(/^[0-9a-f]{64}$/);
-  expect(second.token).not.toBe(first.token);
-  expect(JSON.parse(readFileSync(path, "utf8"))).toEqual({ port: 7_704, token: second.token });
-  expect(statSync(path).mode & 0o777).toBe(0o600);
-  second.close();
-  expect(existsSync(path)).toBe(false);
+test("N-101 the admin socket is private to its user, returns results and errors, and is removed on close", async () => {
+  const { adminSocket, data } = homePaths(directory);
+  const dump = () => callRunningNode(directory, { kind: "dump" });
+  mkdirSync(data);
+  expect(await dump()).toBeUndefined();
+  const listener = await listenOnAdminSocket(adminSocket, (request) =>
+    request.kind === "backup"
+      ? Promise.reject(new NodeError("DESTINATION_EXISTS", { at: request.to }))
+      : Promise.resolve({ height: 7 }),
+  );
+  expect(statSync(adminSocket).mode & 0o777).toBe(0o600);
+  expect(await dump()).toEqual({ height: 7 });
+  await expect(callRunningNode(directory, { kind: "backup", to: "/srv/backup" })).rejects.toMatchObject({
+    code: "DESTINATION_EXISTS",
+    at: "/srv/backup",
+  });
+  await listener.close();
+  expect(existsSync(adminSocket)).toBe(false);
+  expect(await dump()).toBeUndefined();
+});
+
+test("N-101 the admin socket rejects unknown, out-of-range and oversized requests", async () => {
+  const { adminSocket, data } = homePaths(directory);
+  mkdirSync(data);
+  const listener = await listenOnAdminSocket(adminSocket, () => Promise.resolve("executed"));
+  for (const request of [
+    { kind: "reboot" },
+    { kind: "profile", seconds: 100_000 },
+    { kind: "ban", target: "x".repeat(10_000), seconds: 1 },
+  ])
+    await expect(callRunningNode(directory, request)).rejects.toMatchObject({
+      code: "ADMIN_REQUEST_INVALID",
+    });
+  await listener.close();
 });

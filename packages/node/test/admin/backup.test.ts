@@ -3,31 +3,38 @@ import { join } from "node:path";
 import { writeKeyFile } from "@touchmark/client/native";
 import type { Checkpoint } from "@touchmark/consensus";
 import { decode, Height, isRejection, must, Prng, secretKeyFromSeed } from "@touchmark/core";
-import { ONLY_KEY } from "@touchmark/state";
+import { SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { makeBackup } from "../../src/admin/backup.ts";
-import { recordsOf } from "../../src/admin/public-log.ts";
-import { exportSnapshot } from "../../src/admin/snapshot-export.ts";
-import { verifyChain } from "../../src/admin/verify-chain.ts";
+import { createBackup } from "../../src/admin/backup.ts";
+import { readWalRecords } from "../../src/admin/databases.ts";
+import { exportSnapshot } from "../../src/admin/snapshot.ts";
+import { verifyChain } from "../../src/admin/verify.ts";
 import { homePaths } from "../../src/config/home.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { readChainGenesis } from "../../src/execution/chain-genesis.ts";
-import { tables, writeIn } from "../../src/execution/tables.ts";
-import { stateAnswer } from "../../src/sync/state-wire.ts";
+import { recordWrite, tables } from "../../src/execution/tables.ts";
+import { snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
 import { run } from "../config/run.ts";
-import { pay } from "../execution/seats.ts";
+import { genesisOf, history } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
-import { genesisOf, history } from "../execution/world.ts";
-import { alter, emptyHome, homeOfSeat, homeWith, paidSeats, signedHome } from "./signed-home.ts";
+import { pay } from "../execution/validators.ts";
+import {
+  alter,
+  emptyHome,
+  homeOfValidator,
+  homeWith,
+  signedHome,
+  validatorsWithPayments,
+} from "./signed-home.ts";
 
-/** Much is opened and read here, whatever else the machine has to do. */
+/** These tests open many databases, which is slow on a loaded host. */
 const TIMEOUT_MS = 300_000;
 const SNAPSHOT_EVERY = 4;
 const PLAIN = "--insecure-plain-keys";
 
-function silent(): void {}
+function ignoreProgress(): void {}
 
-test("N-112 a backup that is made while blocks are executed is a chain at some height, and goes on from there", {
+test("N-112 a backup taken during execution is consistent, and execution can continue from it", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const genesis = genesisOf();
@@ -36,65 +43,65 @@ test("N-112 a backup that is made while blocks are executed is a chain at some h
   const driver = await Driver.start({ path: homePaths(home).chain, genesis });
   await driver.run(blocks.slice(0, 100));
   const to = join(temporaryDirectory(), "backup");
-  const [{ height }, reports] = await Promise.all([makeBackup(home, to), driver.run(blocks.slice(100))]);
+  const [{ height }, reports] = await Promise.all([createBackup(home, to), driver.run(blocks.slice(100))]);
   expect(height).toBeGreaterThanOrEqual(100);
   const { stateRoot } = must(reports.at(-1), "a report");
   const copy = await BlockExecutor.open({ path: homePaths(to).chain, genesis, sync: false });
   expect(copy.store.height).toBe(height);
-  for (const { block, contents } of blocks.slice(height)) copy.execute(block, contents);
+  for (const { block, bodies } of blocks.slice(height)) copy.execute(block, bodies);
   expect(copy.store.state.head).toEqual({ height: 400, root: stateRoot });
   await copy.store.close();
 });
 
-test("N-112 a copy that the disk has no room for isn't begun, since the node itself needs it", async () => {
+test("N-112 a backup does not start without enough free disk space", async () => {
   const home = await homeWith(genesisOf(), temporaryDirectory());
   const driver = await Driver.start({ path: homePaths(home).chain, genesis: genesisOf() });
   await driver.run([...history(genesisOf(), 2, 1)]);
   const to = join(temporaryDirectory(), "backup");
-  await expect(makeBackup(home, to, () => 200e6)).rejects.toThrow(/room enough/);
+  await expect(createBackup(home, to, () => 200e6)).rejects.toThrow(/Not enough disk space/);
   expect([existsSync(to), existsSync(`${to}.new`)]).toEqual([false, false]);
 });
 
-test("N-112 whoever restores a backup has another key, and a log in which nothing is signed", {
+test("N-112 a restored home has a new key and a WAL without signed messages", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { home, genesis, records } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
   expect(records.some((it) => it.kind === "sent")).toBe(true);
   const [backup, restored] = [join(temporaryDirectory(), "backup"), join(temporaryDirectory(), "restored")];
-  const made = await run("backup", "--home", home, "--to", backup);
-  expect(made, made.err).toMatchObject({ code: 0 });
-  const { height } = JSON.parse(made.out) as { height: number };
+  const created = await run("backup", "--home", home, "--to", backup);
+  expect(created, created.err).toMatchObject({ code: 0 });
+  const { height } = JSON.parse(created.out) as { height: number };
   expect(readdirSync(join(backup, "config")).sort()).toEqual(["config.toml", "genesis.json"]);
   const first = await run("restore", "--home", restored, "--backup", backup, PLAIN);
   expect(first, first.err).toMatchObject({ code: 0 });
   const { key } = JSON.parse(first.out) as { key: string };
   const second = await run("restore", "--home", `${restored}-2`, "--backup", backup, PLAIN);
   expect(JSON.parse(second.out)).not.toMatchObject({ key });
-  const kept = await recordsOf(homePaths(restored).wal, readChainGenesis(genesis).chain);
-  expect(kept).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
-  const { checkpoint } = kept[0] as { readonly checkpoint: Checkpoint };
-  expect([checkpoint.kept, checkpoint.finality.height <= height]).toEqual([[], true]);
+  const walRecords = await readWalRecords(homePaths(restored).wal, readChainGenesis(genesis).chain);
+  expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
+  const { checkpoint } = walRecords[0] as { readonly checkpoint: Checkpoint };
+  expect([checkpoint.retained, checkpoint.finality.height <= height]).toEqual([[], true]);
   expect(
-    await verifyChain({ home: restored, snapshot: undefined, withSenders: false }, silent),
+    await verifyChain({ home: restored, snapshot: undefined, checkSignatures: false }, ignoreProgress),
   ).toMatchObject({
     to: height,
     difference: undefined,
   });
-  // Nothing that is there is overwritten; and a home is no backup: two nodes would sign by its key.
-  const refusals = [
+  // Nothing is overwritten, and a real home cannot be restored as a backup.
+  const failures = [
     await run("backup", "--home", home, "--to", backup),
     await run("restore", "--home", restored, "--backup", backup, PLAIN),
     await run("restore", "--home", `${restored}-3`, "--backup", restored, PLAIN),
   ];
-  expect(refusals.map(({ code, err }) => `${code} ${err.split(":")[0]}`)).toEqual([
-    "3 BACKUP_EXISTS",
+  expect(failures.map(({ code, err }) => `${code} ${err.split(":")[0]}`)).toEqual([
+    "3 DESTINATION_EXISTS",
     "3 HOME_EXISTS",
     "3 BACKUP_INVALID",
   ]);
   expect(existsSync(`${restored}-3`)).toBe(false);
 });
 
-test("N-66 who recovers a home goes on from its newest checkpoint, or anew where no log says how and the first blocks are gone", {
+test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain that has none", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { home, genesis } = await signedHome({ snapshotEvery: SNAPSHOT_EVERY });
@@ -102,60 +109,62 @@ test("N-66 who recovers a home goes on from its newest checkpoint, or anew where
   await writeKeyFile(paths.validatorKey, secretKeyFromSeed("ed25519", new Uint8Array(32).fill(9)), undefined);
   const recover = async () => expect(await run("recover", "--home", home, PLAIN)).toMatchObject({ code: 0 });
   await recover();
-  const kept = await recordsOf(paths.wal, readChainGenesis(genesis).chain);
-  expect(kept).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
-  expect(kept[0]).toMatchObject({ checkpoint: { kept: [] } });
+  const walRecords = await readWalRecords(paths.wal, readChainGenesis(genesis).chain);
+  expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
+  expect(walRecords[0]).toMatchObject({ checkpoint: { walRecords: [] } });
   rmSync(paths.wal, { recursive: true });
   await recover();
   expect([existsSync(paths.wal), existsSync(paths.chain)]).toEqual([false, true]);
-  await alter(home, (store) => store.write([writeIn(tables.first, ONLY_KEY, Height.of(3))]));
+  await alter(home, (store) => store.write([recordWrite(tables.first, SINGLETON_KEY, Height.of(3))]));
   await recover();
   expect(existsSync(paths.chain)).toBe(false);
 });
 
-test("N-113 a snapshot's file gives another home the certified state, and a base to verify from; no byte of it can be another", {
+test("N-113 an exported snapshot initialises another home and serves as a verify base; any corruption is rejected", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const { seat, seats, maker, genesis } = await paidSeats({ snapshotEvery: SNAPSHOT_EVERY });
+  const { validator, nodes, builder, genesis } = await validatorsWithPayments({
+    snapshotEvery: SNAPSHOT_EVERY,
+  });
   const start = readChainGenesis(genesis);
-  const { thread } = seat;
-  const serve = async (ask: Parameters<typeof seat.serve>[0]) => {
-    const answer = decode(stateAnswer, await seat.serve(ask));
-    return must(isRejection(answer) ? undefined : answer, "an answer");
+  const { thread } = validator;
+  const serve = async (request: Parameters<typeof validator.serve>[0]) => {
+    const response = decode(snapshotResponse, await validator.serve(request));
+    return must(isRejection(response) ? undefined : response, "a response");
   };
-  const home = await homeOfSeat(seat, genesis);
+  const home = await homeOfValidator(validator, genesis);
   const file = join(temporaryDirectory(), "state.snapshot");
   const { height } = await exportSnapshot(home, file, serve);
   expect(height % SNAPSHOT_EVERY).toBe(0);
-  await pay(seats, maker, 4);
+  await pay(nodes, builder, 4);
   const stateRoot = thread?.reader.outcome(height)?.stateRoot;
   const other = emptyHome(genesis);
   const imported = await run("snapshot", "import", "--home", other, "--snapshot", file);
   expect(imported, imported.err).toMatchObject({ code: 0 });
   const driver = await Driver.start({ path: homePaths(other).chain, genesis });
   expect([driver.thread.height, driver.thread.reader.first]).toEqual([height, height + 1]);
-  expect(driver.thread.reader.look(({ head }) => head.root)).toEqual(stateRoot);
-  const [record] = await recordsOf(homePaths(other).wal, start.chain);
-  expect(record).toMatchObject({ kind: "checkpoint", checkpoint: { finality: { height }, kept: [] } });
+  expect(driver.thread.reader.withSnapshot(({ head }) => head.root)).toEqual(stateRoot);
+  const [record] = await readWalRecords(homePaths(other).wal, start.chain);
+  expect(record).toMatchObject({ kind: "checkpoint", checkpoint: { finality: { height }, walRecords: [] } });
   expect((await run("snapshot", "import", "--home", other, "--snapshot", file)).err).toMatch(
-    /^BACKUP_EXISTS/,
+    /^DESTINATION_EXISTS/,
   );
-  for (const it of seats) await it.stop();
-  expect(await verifyChain({ home, snapshot: file, withSenders: true }, silent)).toMatchObject({
+  for (const it of nodes) await it.stop();
+  expect(await verifyChain({ home, snapshot: file, checkSignatures: true }, ignoreProgress)).toMatchObject({
     from: height,
     difference: undefined,
   });
-  const whole = readFileSync(file);
+  const original = readFileSync(file);
   const prng = new Prng(3);
   for (let i = 0; i < 24; i++) {
-    const spoiled = new Uint8Array(whole);
-    const at = prng.below(whole.length);
-    spoiled[at] = (spoiled[at] ?? 0) ^ (1 << prng.below(8));
+    const corrupted = new Uint8Array(original);
+    const at = prng.below(original.length);
+    corrupted[at] = (corrupted[at] ?? 0) ^ (1 << prng.below(8));
     const path = join(temporaryDirectory(), "spoiled");
-    writeFileSync(path, i % 4 === 0 ? spoiled.subarray(0, at) : spoiled);
+    writeFileSync(path, i % 4 === 0 ? corrupted.subarray(0, at) : corrupted);
     const third = emptyHome(genesis);
     const { code, err } = await run("snapshot", "import", "--home", third, "--snapshot", path);
-    expect([at, code, err.split(":")[0]]).toEqual([at, 3, "SNAPSHOT_REFUSED"]);
+    expect([at, code, err.split(":")[0]]).toEqual([at, 3, "SNAPSHOT_INVALID"]);
     expect(existsSync(homePaths(third).chain)).toBe(false);
   }
 });

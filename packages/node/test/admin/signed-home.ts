@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { DurableRecord, Params } from "@touchmark/consensus";
+import type { Params, WalRecord } from "@touchmark/consensus";
 import { decode, isRejection, must, toJson } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { homePaths } from "../../src/config/home.ts";
@@ -9,11 +9,11 @@ import type { NodeError } from "../../src/runtime/errors.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { Wal } from "../../src/storage/wal/wal.ts";
 import { processClock } from "../consensus/fakes.ts";
-import { giveAll, hasAll, pay, type Seat, startAll, until } from "../execution/seats.ts";
+import type { ChainBuilder } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
-import type { Maker } from "../execution/world.ts";
+import { hasAll, pay, startAll, submitToAll, type TestValidator, until } from "../execution/validators.ts";
 
-/** A home with this genesis, and with nothing else. */
+/** A home directory with only a genesis and an empty configuration. */
 export function emptyHome(genesis: Uint8Array, home: string = join(temporaryDirectory(), "home")): string {
   const paths = homePaths(home);
   const value = decode(genesisSchema, genesis);
@@ -27,78 +27,83 @@ export function emptyHome(genesis: Uint8Array, home: string = join(temporaryDire
   return home;
 }
 
-/** A home with a copy of this chain database, and with these records in its log. */
+/** A home directory with a copy of a chain database and the given WAL records. */
 export async function homeWith(
   genesis: Uint8Array,
   chain: string,
-  records: readonly DurableRecord[] = [],
+  records: readonly WalRecord[] = [],
 ): Promise<string> {
   const home = emptyHome(genesis);
   cpSync(chain, homePaths(home).chain, { recursive: true });
-  await fillLog(home, genesis, records);
+  await writeWal(home, genesis, records);
   return home;
 }
 
-/** The home around a seat that runs; its log, which is in memory, as it is now. */
-export async function homeOfSeat({ directory, records }: Seat, genesis: Uint8Array): Promise<string> {
+/** Builds a home directory around a running validator, with a copy of its in-memory WAL. */
+export async function homeOfValidator(
+  { directory, records }: TestValidator,
+  genesis: Uint8Array,
+): Promise<string> {
   const home = emptyHome(genesis, dirname(dirname(directory)));
-  await fillLog(home, genesis, records);
+  await writeWal(home, genesis, records);
   return home;
 }
 
-async function fillLog(home: string, genesis: Uint8Array, records: readonly DurableRecord[]): Promise<void> {
-  const log = await Wal.open({
+async function writeWal(home: string, genesis: Uint8Array, records: readonly WalRecord[]): Promise<void> {
+  const wal = await Wal.open({
     path: homePaths(home).wal,
     chain: readChainGenesis(genesis).chain,
     onFailure: (error: NodeError) => {
       throw error;
     },
   });
-  for (const record of records) log.append(record);
-  await new Promise<void>((done) => log.whenDurable(done));
-  await log.close();
+  for (const record of records) wal.append(record);
+  await new Promise<void>((done) => wal.whenDurable(done));
+  await wal.close();
 }
 
-/** Four validators that have agreed on some payments. */
-export async function paidSeats(params: Partial<Params> = {}) {
+/** Starts four validators and commits some payments. */
+export async function validatorsWithPayments(params: Partial<Params> = {}) {
   const started = await startAll(params);
-  const { seats, maker } = started;
-  for (const transaction of maker.funding(processClock.now())) {
-    const txids = giveAll(seats, [transaction]);
-    await until(() => seats.every((it) => hasAll(it, txids)));
+  const { nodes: validators, builder } = started;
+  for (const transaction of builder.funding(processClock.now())) {
+    const txids = submitToAll(validators, [transaction]);
+    await until(() => validators.every((it) => hasAll(it, txids)));
   }
-  await pay(seats, maker, 12);
-  await pay(seats, maker, 12);
-  const seat = must(seats[0], "a seat");
-  // How many heights so many payments take is the machine's affair; a checkpoint comes with enough of them.
-  const hasCheckpoint = () => seat.records.some((it) => it.kind === "checkpoint");
-  while (params.snapshotEvery !== undefined && !hasCheckpoint()) await pay(seats, maker, 1);
-  return { ...started, seat };
+  await pay(validators, builder, 12);
+  await pay(validators, builder, 12);
+  const validator = must(validators[0], "a validator");
+  // The number of heights depends on timing, so keep paying until there is a checkpoint.
+  const hasCheckpoint = () => validator.records.some((it) => it.kind === "checkpoint");
+  while (params.snapshotEvery !== undefined && !hasCheckpoint()) await pay(validators, builder, 1);
+  return { ...started, validator };
 }
 
-/** The home of one of them, stopped once its newest height is certified; the last that they agree on is what is given. */
+/**
+ * The home of a stopped validator whose latest height is certified. `lastOf` supplies the last transactions.
+ */
 export async function signedHome(
   params: Partial<Params> = {},
-  lastOf: (maker: Maker) => readonly Uint8Array[] = () => [],
-  heightsLeast = 0,
+  lastOf: (builder: ChainBuilder) => readonly Uint8Array[] = () => [],
+  minHeight = 0,
 ) {
-  const { seat, seats, genesis, maker } = await paidSeats(params);
-  while (seat.height < heightsLeast) await pay(seats, maker, 1);
-  const txids = giveAll(seats, lastOf(maker));
-  await until(() => seats.every((it) => hasAll(it, txids)));
-  await certified(seat);
-  const records = await seat.crash();
-  for (const it of seats) await it.stop();
-  return { home: await homeWith(genesis, seat.directory, records), genesis, records };
+  const { validator, nodes: validators, genesis, builder } = await validatorsWithPayments(params);
+  while (validator.height < minHeight) await pay(validators, builder, 1);
+  const txids = submitToAll(validators, lastOf(builder));
+  await until(() => validators.every((it) => hasAll(it, txids)));
+  await waitUntilCertified(validator);
+  const records = await validator.crash();
+  for (const it of validators) await it.stop();
+  return { home: await homeWith(genesis, validator.directory, records), genesis, records };
 }
 
-async function certified(seat: Seat): Promise<void> {
-  const { height } = seat;
-  await until(() => seat.finalities.has(height) || seat.height > height);
-  await new Promise<void>((done) => must(seat.thread, "a thread").whenDurable(done));
+async function waitUntilCertified(validator: TestValidator): Promise<void> {
+  const { height } = validator;
+  await until(() => validator.finalities.has(height) || validator.height > height);
+  await new Promise<void>((done) => must(validator.thread, "a thread").whenDurable(done));
 }
 
-/** Changes the chain database of a home. */
+/** Modifies the chain database of a home directory. */
 export async function alter(home: string, change: (store: LevelStore) => void): Promise<void> {
   const store = await LevelStore.open({ path: homePaths(home).chain, sync: false });
   change(store);

@@ -1,44 +1,44 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { Height, must, toDigest } from "@touchmark/core";
-import { headOf, ONLY_KEY } from "@touchmark/state";
+import { headOf, SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { type VerifySummary, verifyChain } from "../../src/admin/verify-chain.ts";
-import { keyIn, recordIn, tables, writeIn } from "../../src/execution/tables.ts";
+import { type VerifySummary, verifyChain } from "../../src/admin/verify.ts";
+import { readRecord, recordWrite, tableKey, tables } from "../../src/execution/tables.ts";
 import type { LevelStore } from "../../src/storage/level-store.ts";
 import { run } from "../config/run.ts";
 import { processClock } from "../consensus/fakes.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { alter, signedHome } from "./signed-home.ts";
 
-/** Much is opened and read here, whatever else the machine has to do. */
+/** These tests open many databases, which is slow on a loaded host. */
 const TIMEOUT_MS = 300_000;
 const OTHER = toDigest(new Uint8Array(32).fill(7));
 
-function first(store: LevelStore, has: (height: Height) => boolean): Height {
+function firstHeightWhere(store: LevelStore, predicate: (height: Height) => boolean): Height {
   const { height } = must(headOf(store), "a head");
-  const found = Array.from({ length: height }, (_, i) => Height.of(i + 1)).find(has);
-  return must(found, "such a height");
+  const found = Array.from({ length: height }, (_, i) => Height.of(i + 1)).find(predicate);
+  return must(found, "a matching height");
 }
 
 function transactionsAt(store: LevelStore, height: Height): number {
-  return recordIn(store, tables.blocks, height)?.transactions.length ?? 0;
+  return readRecord(store, tables.blocks, height)?.transactions.length ?? 0;
 }
 
-/** Swaps two bytes of a record, so that it is as long as it was. */
-function spoil(store: LevelStore, key: Uint8Array): void {
+/** Flips one bit of a stored record. */
+function corrupt(store: LevelStore, key: Uint8Array): void {
   const value = new Uint8Array(must(store.get(key), "a record"));
   value.set([(value.at(-1) ?? 0) ^ 1], value.length - 1);
   store.write([{ key, value }]);
 }
 
-const SPOILED: readonly [string, RegExp, (store: LevelStore) => Height][] = [
+const CORRUPTIONS: readonly [string, RegExp, (store: LevelStore) => Height][] = [
   [
-    "a transaction's content",
-    /the content of transaction 0/,
+    "a transaction body",
+    /the body of transaction 0/,
     (store) => {
-      const height = first(store, (it) => transactionsAt(store, it) === 1);
-      spoil(store, keyIn(tables.contents, { height, chunk: 0 }));
+      const height = firstHeightWhere(store, (it) => transactionsAt(store, it) === 1);
+      corrupt(store, tableKey(tables.bodies, { height, chunk: 0 }));
       return height;
     },
   ],
@@ -46,72 +46,72 @@ const SPOILED: readonly [string, RegExp, (store: LevelStore) => Height][] = [
     "a receipt",
     /receipt 0 differs/,
     (store) => {
-      const height = first(store, (it) => transactionsAt(store, it) === 1);
-      spoil(store, keyIn(tables.receipts, { height, chunk: 0 }));
+      const height = firstHeightWhere(store, (it) => transactionsAt(store, it) === 1);
+      corrupt(store, tableKey(tables.receipts, { height, chunk: 0 }));
       return height;
     },
   ],
   [
-    "a state's root",
+    "a state root",
     /the state root is stored as 0707/,
     (store) => {
-      const height = first(store, (it) => it > 1);
-      const outcome = must(recordIn(store, tables.outcomes, height), "an outcome");
-      store.write([writeIn(tables.outcomes, height, { ...outcome, stateRoot: OTHER })]);
+      const height = firstHeightWhere(store, (it) => it > 1);
+      const outcome = must(readRecord(store, tables.outcomes, height), "an outcome");
+      store.write([recordWrite(tables.outcomes, height, { ...outcome, stateRoot: OTHER })]);
       return height;
     },
   ],
   [
-    "a certificate's signature",
-    /isn't signed by its set/,
+    "a certificate signature",
+    /is not signed by the validator set/,
     (store) => {
-      const height = first(store, (it) => recordIn(store, tables.finalities, it) !== undefined);
-      const finality = must(recordIn(store, tables.finalities, height), "a certificate");
+      const height = firstHeightWhere(store, (it) => readRecord(store, tables.finalities, it) !== undefined);
+      const finality = must(readRecord(store, tables.finalities, height), "a certificate");
       const signers = finality.signers.map((it) => ({ ...it, signature: new Uint8Array(64) }));
-      store.write([writeIn(tables.finalities, height, { ...finality, signers })]);
+      store.write([recordWrite(tables.finalities, height, { ...finality, signers })]);
       return height;
     },
   ],
   [
-    "a transaction's time",
-    /the block's hash is stored as/,
+    "a transaction timestamp",
+    /the block hash is stored as/,
     (store) => {
-      const height = first(store, (it) => transactionsAt(store, it) > 0);
-      const block = must(recordIn(store, tables.blocks, height), "a block");
+      const height = firstHeightWhere(store, (it) => transactionsAt(store, it) > 0);
+      const block = must(readRecord(store, tables.blocks, height), "a block");
       const transactions = block.transactions.map((it) => ({ ...it, time: block.horizon }));
-      store.write([writeIn(tables.blocks, height, { ...block, transactions })]);
+      store.write([recordWrite(tables.blocks, height, { ...block, transactions })]);
       return height;
     },
   ],
 ];
 
-/** The last byte of a transaction is its signature's. */
+/** Flips a bit in the signature, which is at the end of the transaction. */
 function forged(transaction: Uint8Array): Uint8Array {
   return transaction.with(-1, (transaction.at(-1) ?? 0) ^ 1);
 }
 
-test("N-110 blocks that nobody has signed aren't taken for the chain, however well they are executed", {
+test("N-110 verify rejects correctly executed blocks that have no certificate", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { home } = await signedHome({}, () => [], 20);
   const last = Height.of(3);
   await alter(home, (store) => {
     for (let at = last + 1; at <= must(headOf(store), "a head").height; at++)
-      store.write([{ key: keyIn(tables.finalities, Height.of(at)), value: undefined }]);
+      store.write([{ key: tableKey(tables.finalities, Height.of(at)), value: undefined }]);
   });
   const { code, out } = await run("verify", "--home", home, "--json");
   expect(code).toBe(1);
   const { certifiedTo, difference } = JSON.parse(out) as VerifySummary;
   expect(certifiedTo).toBeLessThanOrEqual(last);
-  expect(difference).toEqual({ height: certifiedTo + 1, what: expect.stringMatching(/no certificate/) });
+  expect(difference).toEqual({ height: certifiedTo + 1, pattern: expect.stringMatching(/no certificate/) });
 });
 
-test("N-110 what the whole set has let pass unsigned is found by whoever judges the senders too", {
+test("N-110 --signatures finds a forged transaction that all validators certified", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const { home } = await signedHome({}, (maker) => {
+  const { home } = await signedHome({}, (builder) => {
     const now = processClock.now();
-    return [maker.transfer("Ada", "Ben", 1, now), forged(maker.transfer("Ben", "Ada", 1_000, now))];
+    return [builder.transfer("Ada", "Ben", 1, now), forged(builder.transfer("Ben", "Ada", 1_000, now))];
   });
   const byCertificates = await run("verify", "--home", home, "--json");
   const { to, transactions } = JSON.parse(byCertificates.out) as VerifySummary;
@@ -120,47 +120,47 @@ test("N-110 what the whole set has let pass unsigned is found by whoever judges 
   expect(code).toBe(1);
   const { difference, signatures } = JSON.parse(out) as VerifySummary;
   expect(signatures).toBe(transactions);
-  expect(difference?.what).toMatch(/^transaction [01] isn't what its sender signed: BAD_SIGNATURE$/);
+  expect(difference?.detail).toMatch(/^transaction [01] has an invalid sender signature: BAD_SIGNATURE$/);
   expect(difference?.height).toBeGreaterThan(to - 3);
 });
 
-test("N-110 what validators signed is executed again and is the same, and whatever was altered is found at its height", {
+test("N-110 verify accepts an honest chain and reports each kind of corruption at its height", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { home, records } = await signedHome({ snapshotEvery: 4 });
-  const told = await verifyChain({ home, snapshot: undefined, withSenders: false }, () => undefined);
-  expect(told).toMatchObject({ from: 0, difference: undefined });
-  expect(told.certificates).toBeGreaterThan(0);
-  expect(told.transactions).toBeGreaterThanOrEqual(26);
+  const summary = await verifyChain({ home, snapshot: undefined, checkSignatures: false }, () => undefined);
+  expect(summary).toMatchObject({ from: 0, difference: undefined });
+  expect(summary.certificates).toBeGreaterThan(0);
+  expect(summary.transactions).toBeGreaterThanOrEqual(26);
   const all = await run("verify", "--home", home, "--signatures");
   expect(all).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/as they were signed.* signatures of senders/),
+    out: expect.stringMatching(/match their certificates.* sender signatures/),
   });
-  for (const [name, what, spoilIt] of SPOILED) {
+  for (const [name, pattern, applyCorruption] of CORRUPTIONS) {
     const copy = join(temporaryDirectory(), "home");
     cpSync(home, copy, { recursive: true });
     let height = Height.of(0);
     await alter(copy, (store) => {
-      height = spoilIt(store);
+      height = applyCorruption(store);
     });
     const { code, out } = await run("verify", "--home", copy, "--json");
     expect([name, code], out).toEqual([name, 1]);
-    const { difference } = JSON.parse(out) as typeof told;
-    expect(difference, name).toEqual({ height, what: expect.stringMatching(what) });
+    const { difference } = JSON.parse(out) as typeof summary;
+    expect(difference, name).toEqual({ height, pattern: expect.stringMatching(pattern) });
   }
-  // N-111: back to the log's oldest checkpoint, and no further; and never forward.
+  // N-111: Rollback reaches the oldest WAL checkpoint, but no lower and never above the current height.
   const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
-  const least = Math.min(...heights);
-  expect(least).toBeGreaterThan(1);
-  for (const to of [least - 1, 1_000_000]) {
+  const oldest = Math.min(...heights);
+  expect(oldest).toBeGreaterThan(1);
+  for (const to of [oldest - 1, 1_000_000]) {
     const { code, err } = await run("rollback", "--home", home, "--to", `${to}`);
     expect([code, err.split(":")[0]]).toEqual([3, "ROLLBACK_TOO_FAR"]);
   }
-  expect(await run("rollback", "--home", home, "--to", `${least}`)).toMatchObject({ code: 0 });
-  expect(JSON.parse((await run("verify", "--home", home, "--json")).out)).toMatchObject({ to: least });
-  await alter(home, (store) => store.write([writeIn(tables.first, ONLY_KEY, Height.of(3))]));
+  expect(await run("rollback", "--home", home, "--to", `${oldest}`)).toMatchObject({ code: 0 });
+  expect(JSON.parse((await run("verify", "--home", home, "--json")).out)).toMatchObject({ to: oldest });
+  await alter(home, (store) => store.write([recordWrite(tables.first, SINGLETON_KEY, Height.of(3))]));
   const { code, err } = await run("verify", "--home", home);
-  expect([code, err.split(":")[0]]).toEqual([3, "STATE_NONE_TO_START"]);
+  expect([code, err.split(":")[0]]).toEqual([3, "REPLAY_BASE_MISSING"]);
   expect(await run("verify", "--home", temporaryDirectory())).toMatchObject({ code: 3 });
 });

@@ -4,9 +4,9 @@ import { Height, must, packList } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { type ApiHost, ApiThread } from "../../src/api/api-thread.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
+import { finalityOf } from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
-import { finalityOf } from "../execution/world.ts";
-import { FeedClient } from "./feed-reader.ts";
+import { FeedClient } from "./feed-client.ts";
 import { call, GENESIS, hexTxid, payment, post, problem, TestLoop } from "./node.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
@@ -15,36 +15,34 @@ interface Started {
   readonly loop: TestLoop;
   readonly thread: ApiThread;
   readonly url: string;
-  readonly mistakes: string[];
+  readonly errors: string[];
 }
 
 function hostOf(loop: TestLoop): ApiHost {
   return {
-    submit: async (bytes) => must((await loop.submit([bytes]))[0], "an answer"),
-    held: (txid) => loop.held(txid),
+    submit: async (bytes) => must((await loop.submit([bytes]))[0], "a result"),
+    pendingTransaction: (txid) => loop.pendingTransaction(txid),
     status: () => loop.status(),
     peers: () => loop.peers(),
     clocks: () => loop.clocks(),
     metrics: () => loop.metrics(),
     prove: (key) => loop.prove(key),
-    perform: (action) => Promise.resolve({ isDone: action.kind !== "unban", said: action.kind }),
   };
 }
 
-async function start(changes: Partial<ApiHost> = {}): Promise<Started> {
+async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
   const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
-  const mistakes: string[] = [];
+  const errors: string[] = [];
   const thread = await ApiThread.start({
     path,
     finalHeight: Height.of(0),
     api: LOCAL,
     metrics: LOCAL,
-    admin: { port: 0, token: "open" },
     limits: { ...API_LIMITS, linkMs: 2_000 },
-    host: { ...hostOf(loop), ...changes },
-    onMistake: (message) => mistakes.push(message),
-    onFailure: (error) => mistakes.push(`${error}`),
+    host: { ...hostOf(loop), ...overrides },
+    onInternalError: (message) => errors.push(message),
+    onFailure: (error) => errors.push(`${error}`),
   });
   onTestFinished(() => thread.close());
   loop.final = (height, block) => {
@@ -52,20 +50,20 @@ async function start(changes: Partial<ApiHost> = {}): Promise<Started> {
     thread.final(height, finalityOf(block, stateRoot));
     return Promise.resolve();
   };
-  await loop.seal(loop.maker.funding(loop.maker.nextTime));
-  return { loop, thread, url: `http://127.0.0.1:${thread.apiPort}`, mistakes };
+  await loop.commit(loop.builder.funding(loop.builder.nextTime));
+  return { loop, thread, url: `http://127.0.0.1:${thread.apiPort}`, errors };
 }
 
-test("N-70 in a thread of its own the API submits, waits, reads, proves and feeds", async () => {
-  const { loop, thread, url, mistakes } = await start();
+test("N-70 the API thread serves submissions, waits, reads, proofs and events", async () => {
+  const { loop, thread, url, errors } = await start();
   const all = Array.from({ length: 20 }, () => payment(loop));
   const batch = post(url, "/v1/transactions/batch?wait=final", packList(all.slice(10)));
   const singles = all.slice(0, 10).map((it) => post(url, "/v1/transactions?wait=final", it));
   await expect.poll(() => loop.waiting.size).toBe(20);
-  const height = await loop.seal();
-  for (const [i, got] of (await Promise.all(singles)).entries()) {
+  const height = await loop.commit();
+  for (const [i, response] of (await Promise.all(singles)).entries()) {
     const txid = hexTxid(must(all[i], "a transaction"));
-    expect(got).toMatchObject({ status: 200, body: { txid, status: "ok", height } });
+    expect(response).toMatchObject({ status: 200, body: { txid, status: "ok", height } });
   }
   expect((await batch).body["transactions"]).toEqual(
     all.slice(10).map((it) => ({ txid: hexTxid(it), status: "ok", height })),
@@ -76,54 +74,41 @@ test("N-70 in a thread of its own the API submits, waits, reads, proves and feed
     status: "received",
   });
   const client = new FeedClient(url, "2.0");
-  await client.read(() => client.heard.length === 20);
+  await client.read(() => client.received.length === 20);
   expect((await call(url, "/v1/proofs/0033ff")).body).toMatchObject({ height, finality: { height } });
   expect((await call(url, "/v1/peers")).body).toMatchObject({ items: [{ direction: "outbound" }] });
   const metrics = await fetch(`http://127.0.0.1:${thread.metricsPort}/metrics`);
-  expect(await metrics.text()).toContain("touchmark_api_readers");
-  thread.halted("another root");
-  await expect.poll(async () => (await call(url, "/v1/status")).body["halted"]).toBe("another root");
-  expect(mistakes).toEqual([]);
+  expect(await metrics.text()).toContain("touchmark_api_event_subscribers");
+  thread.halted("state root mismatch");
+  await expect.poll(async () => (await call(url, "/v1/status")).body["halted"]).toBe("state root mismatch");
+  expect(errors).toEqual([]);
 });
 
-test("N-101 the admin port does what is asked with the token, and tells nobody else anything", async () => {
-  const { thread } = await start();
-  const url = `http://127.0.0.1:${thread.adminPort}`;
-  const ask = (body: unknown, authorization = "Bearer open", path = "/") =>
-    call(url, path, {
-      method: "POST",
-      body: JSON.stringify(body),
-      headers: { authorization, "content-type": "application/json" },
-    });
-  expect(await ask({ kind: "logLevel", level: "debug" })).toMatchObject({
-    status: 200,
-    body: { isDone: true, said: "logLevel" },
+test("N-70 a slow submission does not delay the response to another client", async () => {
+  const slow = Promise.withResolvers<{ readonly status: "busy" }>();
+  let submissions = 0;
+  const { loop, url } = await start({
+    submit: () =>
+      ++submissions === 1 ? slow.promise : Promise.resolve({ status: "refused", code: "NO_TRANSACTION" }),
   });
-  expect(await ask({ kind: "unban", who: "192.0.2.7" })).toMatchObject({
-    status: 409,
-    body: { isDone: false },
-  });
-  for (const token of ["", "Bearer", "Bearer ope", "Bearer openn", "open"]) {
-    expect(await problem(ask({ kind: "stop" }, token))).toBe("401 TOKEN_WRONG");
-  }
-  expect(await problem(call(url, "/anything"))).toBe("401 TOKEN_WRONG");
-  expect(await problem(ask({ kind: "reboot" }))).toBe("400 BODY_MALFORMED");
-  expect(await problem(ask({ kind: "profile", seconds: 100_000 }))).toBe("400 BODY_MALFORMED");
-  expect(await problem(ask({ kind: "ban", who: "x".repeat(5_000), seconds: 1 }))).toBe("413 BODY_TOO_LONG");
-  expect(await problem(ask({ kind: "stop" }, "Bearer open", "/other"))).toBe("404 ROUTE_UNKNOWN");
+  const first = post(url, "/v1/transactions", payment(loop));
+  await expect.poll(() => submissions).toBe(1);
+  expect(await problem(post(url, "/v1/transactions", payment(loop)))).toBe("422 NO_TRANSACTION");
+  slow.resolve({ status: "busy" });
+  expect(await problem(first)).toBe("503 NODE_BUSY");
 });
 
-test("N-70 what the loop can't answer is a mistake for the log, and a problem for whoever asked", async () => {
-  const { url, mistakes } = await start({ peers: () => Promise.reject(new Error("no peers")) });
+test("N-70 an error on the consensus thread is logged and returned as INTERNAL", async () => {
+  const { url, errors } = await start({ peers: () => Promise.reject(new Error("no peers")) });
   expect(await problem(call(url, "/v1/peers"))).toBe("500 INTERNAL");
-  expect(mistakes.join()).toContain("no peers");
+  expect(errors.join()).toContain("no peers");
 });
 
-test("N-70 a port that is taken, and a chain that isn't there, are named", async () => {
-  const taken = createServer().listen(0, "127.0.0.1");
-  await new Promise((resolve) => taken.once("listening", resolve));
-  onTestFinished(() => void taken.close());
-  const address = taken.address();
+test("N-70 start fails with a specific code when the port is in use or the database is missing", async () => {
+  const occupant = createServer().listen(0, "127.0.0.1");
+  await new Promise((resolve) => occupant.once("listening", resolve));
+  onTestFinished(() => void occupant.close());
+  const address = occupant.address();
   const port = typeof address === "object" && address !== null ? address.port : 0;
   const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
@@ -131,7 +116,7 @@ test("N-70 a port that is taken, and a chain that isn't there, are named", async
     finalHeight: Height.of(0),
     metrics: LOCAL,
     host: hostOf(loop),
-    onMistake: () => undefined,
+    onInternalError: () => undefined,
     onFailure: () => undefined,
   };
   await expect(ApiThread.start({ ...options, path, api: { host: "127.0.0.1", port } })).rejects.toMatchObject(
@@ -140,20 +125,20 @@ test("N-70 a port that is taken, and a chain that isn't there, are named", async
       at: `127.0.0.1:${port}`,
     },
   );
-  const nowhere = join(temporaryDirectory(), "chain");
-  await expect(ApiThread.start({ ...options, path: nowhere, api: LOCAL })).rejects.toMatchObject({
+  const missingPath = join(temporaryDirectory(), "chain");
+  await expect(ApiThread.start({ ...options, path: missingPath, api: LOCAL })).rejects.toMatchObject({
     code: expect.stringMatching(/^STORE_/),
   });
 });
 
-test("N-70 it closes with readers and waiters still there", async () => {
+test("N-70 close succeeds while subscribers and waiting requests are connected", async () => {
   const { loop, thread, url } = await start();
   const client = new FeedClient(url, "0.0");
   const reading = client.read(() => false);
-  await expect.poll(() => client.heard.length).toBeGreaterThan(0);
-  const waiting = post(url, "/v1/transactions?wait=final", payment(loop)).catch(() => "cut off");
+  await expect.poll(() => client.received.length).toBeGreaterThan(0);
+  const waiting = post(url, "/v1/transactions?wait=final", payment(loop)).catch(() => "disconnected");
   await expect.poll(() => loop.waiting.size).toBe(1);
   await thread.close();
   await reading;
-  expect(await waiting).toBe("cut off");
+  expect(await waiting).toBe("disconnected");
 });

@@ -1,6 +1,6 @@
 import { test } from "vitest";
-import { readAllWithDisconnects } from "./feed-case.ts";
+import { readAllWithDisconnects } from "./feed-scenario.ts";
 
-test("N-73 over 100,000 events and random disconnects no reader misses one, or sees one twice", async () => {
+test("N-73 subscribers that reconnect at random receive each of 100,000 events exactly once", async () => {
   await readAllWithDisconnects(100_000, 4, 11);
 });

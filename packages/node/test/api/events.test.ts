@@ -4,18 +4,18 @@ import { expect, onTestFinished, test } from "vitest";
 import { EventFeed } from "../../src/api/event-feed.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
 import type { ChainReads } from "../../src/api/ports.ts";
-import { readAllWithDisconnects } from "./feed-case.ts";
-import { FeedClient } from "./feed-reader.ts";
-import { call, EUR, hexTxid, pass, payment, problem, startNode } from "./node.ts";
+import { FeedClient } from "./feed-client.ts";
+import { readAllWithDisconnects } from "./feed-scenario.ts";
+import { advanceTime, call, EUR, hexTxid, payment, problem, startNode } from "./node.ts";
 
-/** Without the class, so that some of it can be exchanged. */
+/** A plain object, so that a test can override single methods. */
 function readsOf(chain: ChainReads): ChainReads {
   return {
     height: chain.height,
     first: chain.first,
     view: chain.view,
     earliestState: chain.earliestState,
-    earlierLeaf: (key, height) => chain.earlierLeaf(key, height),
+    entryAt: (key, height) => chain.entryAt(key, height),
     block: (height) => chain.block(height),
     outcome: (height) => chain.outcome(height),
     receipts: (height) => chain.receipts(height),
@@ -27,28 +27,28 @@ function readsOf(chain: ChainReads): ChainReads {
     finality: (height) => chain.finality(height),
     setChanges: (from, limit) => chain.setChanges(from, limit),
     linked: (link, range) => chain.linked(link, range),
-    leaves: (range) => chain.leaves(range),
+    entries: (range) => chain.entries(range),
   };
 }
 
-test("N-73 over 5,000 events and random disconnects no reader misses one, or sees one twice", {
+test("N-73 subscribers that reconnect at random receive each of 5,000 events exactly once", {
   timeout: 60_000,
 }, async () => {
   await readAllWithDisconnects(5_000, 3, 7);
 });
 
-test("N-73 an event says its cursor, its cause and its time; of a timer too", async () => {
+test("N-73 an event carries its cursor, its time and the transaction or timer that caused it", async () => {
   const { loop, url } = await startNode();
-  const { maker } = loop;
-  const until = addNanos(maker.nextTime, SECOND);
-  const parties = { releaser: maker.idOf("Ada"), payee: maker.idOf("Ben") };
+  const { builder } = loop;
+  const until = addNanos(builder.nextTime, SECOND);
+  const parties = { releaser: builder.idOf("Ada"), payee: builder.idOf("Ben") };
   const hold = { kind: "pay.hold", currency: EUR, amount: Amount.of(7), ...parties, until } as const;
-  const bytes = maker.transaction("Ada", [hold], maker.nextTime);
-  await loop.seal([bytes]);
-  await pass(loop, 5);
+  const bytes = builder.transaction("Ada", [hold], builder.nextTime);
+  await loop.commit([bytes]);
+  await advanceTime(loop, 5);
   const client = new FeedClient(url, "2.0");
-  await client.read(() => client.heard.length === 2);
-  expect(client.heard).toMatchObject([
+  await client.read(() => client.received.length === 2);
+  expect(client.received).toMatchObject([
     {
       id: "2.1",
       data: { cursor: "2.1", height: 2, txid: hexTxid(bytes), event: { kind: "pay.held", amount: 7 } },
@@ -60,63 +60,63 @@ test("N-73 an event says its cursor, its cause and its time; of a timer too", as
   ]);
 });
 
-test("N-73 without a cursor the feed begins now, and heartbeats carry a quiet reader past empty heights", async () => {
+test("N-73 without a cursor the feed starts at the current height, and heartbeats advance the cursor", async () => {
   const { loop, url } = await startNode({ limits: { heartbeatMs: 20 } });
-  await loop.seal([payment(loop)]);
+  await loop.commit([payment(loop)]);
   const client = new FeedClient(url, "");
-  const reading = client.read(() => client.heard.length === 1, { byHeader: true });
+  const reading = client.read(() => client.received.length === 1, { byHeader: true });
   await expect.poll(() => client.lastId).toBe("2.1");
-  await pass(loop, 1);
+  await advanceTime(loop, 1);
   await expect.poll(() => client.lastId).toBe("3.0");
   const bytes = payment(loop);
-  await loop.seal([bytes]);
+  await loop.commit([bytes]);
   await reading;
-  expect(client.heard.map(({ data }) => data["txid"])).toEqual([hexTxid(bytes)]);
+  expect(client.received.map(({ data }) => data["txid"])).toEqual([hexTxid(bytes)]);
 });
 
-test("N-73 what is executed and not final yet isn't in the feed", async () => {
+test("N-73 events of an executed block are withheld until it is final", async () => {
   const { loop, url } = await startNode({ limits: { heartbeatMs: 20 } });
-  const block = loop.maker.block([payment(loop)]);
+  const block = loop.builder.block([payment(loop)]);
   await loop.execute(block);
   const client = new FeedClient(url, "1.0");
-  let beats = 0;
-  await client.read(() => ++beats > 6);
-  expect(new Set(client.heard.map(({ data }) => data["height"]))).toEqual(new Set([1]));
+  let heartbeats = 0;
+  await client.read(() => ++heartbeats > 6);
+  expect(new Set(client.received.map(({ data }) => data["height"]))).toEqual(new Set([1]));
   await loop.final(block.block.height, block);
-  await client.read(() => client.heard.at(-1)?.id === "2.1");
+  await client.read(() => client.received.at(-1)?.id === "2.1");
 });
 
-test("N-73 a reader that takes nothing is cut off, and the others lose nothing by it", async () => {
+test("N-73 a stalled subscriber is disconnected without affecting the others", async () => {
   const { loop, chain, server, url } = await startNode({
-    blocks: function* (maker) {
-      for (let i = 0; i < 10; i++) yield [maker.transfer("Ada", "Ben", 1, maker.nextTime)];
+    blocks: function* (builder) {
+      for (let i = 0; i < 10; i++) yield [builder.transfer("Ada", "Ben", 1, builder.nextTime)];
     },
   });
-  const limits = { ...API_LIMITS, slowReaderMs: 100 };
-  const feed = new EventFeed({ chain, progress: server.progress, limits, onFailure: () => undefined });
+  const limits = { ...API_LIMITS, slowSubscriberMs: 100 };
+  const feed = new EventFeed({ chain, progress: server.finality, limits, onFailure: () => undefined });
   onTestFinished(() => feed.close());
-  let pieces = 0;
-  // Takes one piece, and never another. tidy-allow(horizon): an option's name
-  const stuck = new Writable({ highWaterMark: 1, write: () => (pieces += 1) });
+  let chunks = 0;
+  // Accepts one write and never completes it.
+  const stuck = new Writable({ highWaterMark: 1, write: () => (chunks += 1) });
   const closed = new Promise<void>((resolve) => stuck.once("close", () => resolve()));
   feed.open(stuck, { height: Height.of(0), index: 0 }, "somebody");
   expect(feed.size).toBe(1);
-  const quick = new FeedClient(url, "2.0");
-  await quick.read(() => quick.heard.length === 10);
-  await loop.seal([payment(loop)]);
+  const fastClient = new FeedClient(url, "2.0");
+  await fastClient.read(() => fastClient.received.length === 10);
+  await loop.commit([payment(loop)]);
   await closed;
-  expect([feed.size, pieces, stuck.writableLength]).toEqual([0, 1, expect.any(Number)]);
-  await quick.read(() => quick.heard.length === 11);
+  expect([feed.size, chunks, stuck.writableLength]).toEqual([0, 1, expect.any(Number)]);
+  await fastClient.read(() => fastClient.received.length === 11);
 });
 
-test("N-73 a feed ends before heights that aren't here, and at what can't be read; it never passes over them", async () => {
+test("N-73 the feed ends at a missing or unreadable height instead of skipping it", async () => {
   const { chain, server } = await startNode({
-    blocks: function* (maker) {
-      for (let i = 0; i < 5; i++) yield [maker.transfer("Ada", "Ben", 1, maker.nextTime)];
+    blocks: function* (builder) {
+      for (let i = 0; i < 5; i++) yield [builder.transfer("Ada", "Ben", 1, builder.nextTime)];
     },
   });
   const failures: unknown[] = [];
-  const holed: ChainReads = {
+  const withGaps: ChainReads = {
     ...readsOf(chain),
     outcome: (height) => (height === 4 ? undefined : chain.outcome(height)),
     events: (height, from) => {
@@ -125,28 +125,28 @@ test("N-73 a feed ends before heights that aren't here, and at what can't be rea
     },
   };
   const onFailure = (error: unknown) => failures.push(`${error}`);
-  const feed = new EventFeed({ chain: holed, progress: server.progress, limits: API_LIMITS, onFailure });
+  const feed = new EventFeed({ chain: withGaps, progress: server.finality, limits: API_LIMITS, onFailure });
   onTestFinished(() => feed.close());
   const read = async (height: number): Promise<string> => {
     const sink = new PassThrough();
-    const pieces: string[] = [];
-    sink.on("data", (piece) => pieces.push(`${piece}`));
+    const chunks: string[] = [];
+    sink.on("data", (chunk) => chunks.push(`${chunk}`));
     feed.open(sink, { height: Height.of(height), index: 0 }, "somebody");
     await new Promise<void>((resolve) => sink.once("close", () => resolve()));
-    return [...pieces.join("").matchAll(/"cursor":"([\d.]+)"/g)].map(([, cursor]) => cursor).join(" ");
+    return [...chunks.join("").matchAll(/"cursor":"([\d.]+)"/g)].map(([, cursor]) => cursor).join(" ");
   };
   expect(await read(2)).toBe("2.1 3.1");
   expect(await read(5)).toBe("5.1");
   expect(failures).toEqual(["Error: damaged"]);
   for (const height of [3, 4]) {
     const cursor = { height: Height.of(height), index: 0 };
-    expect(() => feed.check(cursor, "somebody")).toThrow(expect.objectContaining({ code: "CURSOR_GONE" }));
+    expect(() => feed.check(cursor, "somebody")).toThrow(expect.objectContaining({ code: "CURSOR_PRUNED" }));
   }
   expect(feed.size).toBe(0);
 });
 
-test("N-73 cursors of what isn't there are refused, and so are more readers than may be", async () => {
-  const { url } = await startNode({ limits: { readers: 2, readersPerClient: 1, heartbeatMs: 20 } });
+test("N-73 invalid cursors and subscribers over the limit are rejected", async () => {
+  const { url } = await startNode({ limits: { subscribers: 2, subscribersPerClient: 1, heartbeatMs: 20 } });
   expect(await problem(call(url, "/v1/events?from=2.0"))).toBe("400 CURSOR_AHEAD");
   expect(await problem(call(url, "/v1/events?from=1.99"))).toBe("400 CURSOR_AHEAD");
   expect(await problem(call(url, "/v1/events?from=0.1"))).toBe("400 CURSOR_AHEAD");
@@ -157,9 +157,9 @@ test("N-73 cursors of what isn't there are refused, and so are more readers than
   const client = new FeedClient(url, "0.0");
   const reading = client.read(() => false);
   await expect.poll(() => client.lastId).not.toBe("0.0");
-  const refused = await call(url, "/v1/events");
-  expect(refused).toMatchObject({ status: 429, body: { code: "TOO_MANY_REQUESTS" } });
-  expect(refused.headers.get("retry-after")).toBe("1");
-  client.leave();
+  const rejected = await call(url, "/v1/events");
+  expect(rejected).toMatchObject({ status: 429, body: { code: "TOO_MANY_REQUESTS" } });
+  expect(rejected.headers.get("retry-after")).toBe("1");
+  client.disconnect();
   await reading;
 });

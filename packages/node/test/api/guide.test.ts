@@ -21,7 +21,7 @@ function examples(): readonly Example[] {
   return blocks.map(([, command = "", language = "", output = ""]) => ({ command, language, output }));
 }
 
-/** What the guide leaves out with `…` may be anything. */
+/** `…` in the guide matches any string. */
 function pattern(value: unknown): unknown {
   if (value === "…") return expect.any(String);
   if (Array.isArray(value)) return value.map(pattern);
@@ -31,7 +31,7 @@ function pattern(value: unknown): unknown {
   );
 }
 
-test("N-70 every example of the guide does what the guide says", async () => {
+test("N-70 every example in the API guide produces the documented output", async () => {
   const { loop, url } = await startNode();
   const directory = temporaryDirectory();
   const bytes = payment(loop, 5);
@@ -40,7 +40,7 @@ test("N-70 every example of the guide does what the guide says", async () => {
     ...process.env,
     API: url,
     TXID: hexTxid(bytes),
-    ACCT: idToText("acct", loop.maker.idOf("Ada")),
+    ACCT: idToText("acct", loop.builder.idOf("Ada")),
   };
   const all = examples();
   expect(all).toHaveLength(GUIDE.split("```sh").length - 1);
@@ -48,7 +48,7 @@ test("N-70 every example of the guide does what the guide says", async () => {
     const running = run("sh", ["-c", command], { cwd: directory, env });
     if (command.includes("wait=final")) {
       await expect.poll(() => loop.waiting.size).toBe(1);
-      await loop.seal();
+      await loop.commit();
     }
     const { stdout } = await running;
     if (language === "json") expect(JSON.parse(stdout)).toEqual(pattern(JSON.parse(output)));

@@ -2,29 +2,33 @@ import { bytesToKey, Height, idToText } from "@touchmark/core";
 import { KEYSPACE_NUMBERS } from "@touchmark/state";
 import { expect, test } from "vitest";
 import type { ChainReads } from "../../src/api/ports.ts";
-import { history } from "../execution/world.ts";
+import { history } from "../execution/test-chain.ts";
 import { call, EUR, GENESIS, payment, problem, startNode } from "./node.ts";
 
-const LEAVES_MAX = 10_000;
+const ENTRIES_MAX = 10_000;
 
-/** Every leaf that there is, by its key. */
-async function leavesOf(chain: ChainReads): Promise<ReadonlyMap<string, Uint8Array>> {
+/** Every state entry by key. */
+async function entriesOf(chain: ChainReads): Promise<ReadonlyMap<string, Uint8Array>> {
   const found = await Promise.all(
-    Object.values(KEYSPACE_NUMBERS).map((number) =>
-      chain.leaves({ prefix: Uint8Array.of(number >> 8, number & 255), after: undefined, limit: LEAVES_MAX }),
+    KEYSPACE_NUMBERS.map((number) =>
+      chain.entries({
+        prefix: Uint8Array.of(number >> 8, number & 255),
+        after: undefined,
+        limit: ENTRIES_MAX,
+      }),
     ),
   );
   return new Map(found.flat().map(({ key, value }) => [bytesToKey(key), value]));
 }
 
-test("N-115 behind every height each leaf was what it was then, also one that came later or has gone", async () => {
+test("N-115 every state entry can be read at every past height, including created and deleted ones", async () => {
   const { loop, chain } = await startNode({ keepsHistory: true });
-  const states = [await leavesOf(chain)];
+  const states = [await entriesOf(chain)];
   const first = chain.height;
   const [, ...blocks] = history(GENESIS, 24);
   for (const block of blocks) {
     await loop.execute(block);
-    states.push(await leavesOf(chain));
+    states.push(await entriesOf(chain));
   }
   const keys = new Set(states.flatMap((it) => [...it.keys()]));
   expect(chain.earliestState).toBe(0);
@@ -32,35 +36,35 @@ test("N-115 behind every height each leaf was what it was then, also one that ca
   for (const [i, state] of states.entries()) {
     for (const key of keys) {
       const bytes = Uint8Array.from(key, (it) => it.charCodeAt(0));
-      expect(await chain.earlierLeaf(bytes, Height.of(first + i))).toEqual(state.get(key));
+      expect(await chain.entryAt(bytes, Height.of(first + i))).toEqual(state.get(key));
     }
   }
 });
 
-test("N-115 records are read as they were, up to the newest height", async () => {
+test("N-115 ?height= returns past records and rejects a future height", async () => {
   const { loop, url, chain } = await startNode({ keepsHistory: true });
-  const path = `/v1/balances/${idToText("acct", loop.maker.idOf("Ada"))}`;
+  const path = `/v1/balances/${idToText("acct", loop.builder.idOf("Ada"))}`;
   const before = await call(url, path);
   const { height } = chain;
-  await loop.seal([payment(loop, 100)]);
-  await loop.seal([payment(loop, 7)]);
+  await loop.commit([payment(loop, 100)]);
+  await loop.commit([payment(loop, 7)]);
   const freeAt = async (query: string) => (await call(url, `${path}${query}`)).body["items"];
-  const of = (free: number) => [{ currency: EUR, balance: { free, held: 0 } }];
-  expect(await freeAt("")).toEqual(of(999_893));
-  expect(await freeAt(`?height=${height + 2}`)).toEqual(of(999_893));
-  expect(await freeAt(`?height=${height + 1}`)).toEqual(of(999_900));
+  const balancesOf = (free: number) => [{ currency: EUR, balance: { free, held: 0 } }];
+  expect(await freeAt("")).toEqual(balancesOf(999_893));
+  expect(await freeAt(`?height=${height + 2}`)).toEqual(balancesOf(999_893));
+  expect(await freeAt(`?height=${height + 1}`)).toEqual(balancesOf(999_900));
   expect((await call(url, `${path}?height=${height}`)).body).toEqual(before.body);
-  // Before the first block there was no money.
+  // There are no balances at genesis.
   expect(await freeAt("?height=0")).toEqual([]);
   const currency = await call(url, "/v1/currencies/EUR?height=0");
   expect(currency.body).toMatchObject({ record: { supply: 0 } });
-  expect(await problem(call(url, `${path}?height=${height + 3}`))).toBe("404 HEIGHT_UNKNOWN");
-  expect((await call(url, "/v1/status")).body).toMatchObject({ history: 0 });
+  expect(await problem(call(url, `${path}?height=${height + 3}`))).toBe("404 HEIGHT_NOT_FOUND");
+  expect((await call(url, "/v1/status")).body).toMatchObject({ earliestStateHeight: 0 });
 });
 
-test("N-115 a node without a history says so, and answers about now", async () => {
+test("N-115 a node without history rejects ?height= and serves the latest state", async () => {
   const { url } = await startNode();
-  expect(await problem(call(url, "/v1/currencies/EUR?height=1"))).toBe("410 STATE_GONE");
+  expect(await problem(call(url, "/v1/currencies/EUR?height=1"))).toBe("410 STATE_PRUNED");
   expect((await call(url, "/v1/currencies/EUR")).status).toBe(200);
-  expect((await call(url, "/v1/status")).body).not.toHaveProperty("history");
+  expect((await call(url, "/v1/status")).body).not.toHaveProperty("earliestStateHeight");
 });

@@ -3,45 +3,45 @@ import { packList } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { call, payment, post, problem, startNode } from "./node.ts";
 
-/** What a server says to these bytes, to the end of the connection. */
-function say(port: number, text: string): Promise<string> {
+/** Sends raw text and returns everything received until the connection closes. */
+function sendRaw(port: number, text: string): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1", () => socket.write(text));
-    let heard = "";
+    let received = "";
     socket.setEncoding("utf8");
-    socket.on("data", (piece: string) => {
-      heard += piece;
+    socket.on("data", (chunk: string) => {
+      received += chunk;
     });
-    socket.once("close", () => resolve(heard));
+    socket.once("close", () => resolve(received));
     socket.once("error", () => socket.destroy());
   });
 }
 
-test("N-71 paths and methods that aren't there are named", async () => {
+test("N-71 unknown paths, methods and parameters are rejected with specific codes", async () => {
   const { url } = await startNode();
   for (const path of ["/", "/v1", "/v1/", "/v2/status", "/v1/status/", "/v1/Status", "/v1/blocks/1/2"])
-    expect(await problem(call(url, path))).toBe("404 ROUTE_UNKNOWN");
-  const refused = await call(url, "/v1/transactions");
-  expect(refused).toMatchObject({ status: 405, body: { code: "METHOD_NOT_ALLOWED" } });
-  expect(refused.headers.get("allow")).toBe("POST");
+    expect(await problem(call(url, path))).toBe("404 ROUTE_NOT_FOUND");
+  const rejected = await call(url, "/v1/transactions");
+  expect(rejected).toMatchObject({ status: 405, body: { code: "METHOD_NOT_ALLOWED" } });
+  expect(rejected.headers.get("allow")).toBe("POST");
   expect(await call(url, "/v1/blocks?limt=3")).toMatchObject({
     status: 400,
-    body: { code: "PARAMETER_UNKNOWN", detail: "limt; there is limit" },
+    body: { code: "PARAMETER_UNKNOWN", detail: "limt (did you mean limit?)" },
   });
   expect(await problem(call(url, "/v1/blocks/%zz"))).toBe("400 REQUEST_MALFORMED");
 });
 
-test("N-72 a problem document has all that RFC 9457 asks for, and its type leads to what to do", async () => {
+test("N-72 a problem document has the RFC 9457 fields, and its type links to the advice", async () => {
   const { url } = await startNode();
   const { body, type } = await call(url, "/v1/blocks/77");
   expect(type).toBe("application/problem+json");
   expect(body).toEqual({
-    type: "/v1/problems/HEIGHT_UNKNOWN",
-    title: "there is no block of this height here",
+    type: "/v1/problems/HEIGHT_NOT_FOUND",
+    title: "Height not found",
     status: 404,
     detail: "77",
-    code: "HEIGHT_UNKNOWN",
-    advice: "/v1/status says how far the chain is",
+    code: "HEIGHT_NOT_FOUND",
+    advice: "See /v1/status for the latest height.",
   });
   const { title, advice, code } = body;
   expect((await call(url, String(body["type"]))).body).toEqual({ title, advice, code });
@@ -49,11 +49,14 @@ test("N-72 a problem document has all that RFC 9457 asks for, and its type leads
   expect(String(long.body["detail"]).length).toBeLessThan(300);
 });
 
-test("N-73 a body that is too long is refused, announced or not", async () => {
+test("N-73 an oversized body is rejected with or without Content-Length", async () => {
   const { loop, url } = await startNode();
   const long = new Uint8Array(64 * 1024 + 2);
-  expect(await problem(post(url, "/v1/transactions", long))).toBe("413 BODY_TOO_LONG");
-  loop.answer = ({ length }) => ({ status: "refused", code: `TRANSACTION_TOO_LONG`.slice(0, length) });
+  expect(await problem(post(url, "/v1/transactions", long))).toBe("413 BODY_TOO_LARGE");
+  loop.submitOverride = ({ length }) => ({
+    status: "refused",
+    code: `TRANSACTION_TOO_LONG`.slice(0, length),
+  });
   expect(await problem(post(url, "/v1/transactions", long.subarray(1)))).toBe("422 TRANSACTION_TOO_LONG");
   const stream = new ReadableStream<Uint8Array>({
     start(controller) {
@@ -63,40 +66,40 @@ test("N-73 a body that is too long is refused, announced or not", async () => {
   });
   const headers = { "content-type": "application/octet-stream" };
   const init = { method: "POST", body: stream, headers, duplex: "half" } as RequestInit;
-  expect(await problem(call(url, "/v1/transactions", init))).toBe("413 BODY_TOO_LONG");
+  expect(await problem(call(url, "/v1/transactions", init))).toBe("413 BODY_TOO_LARGE");
   expect(await problem(post(url, "/v1/transactions/batch", new Uint8Array(2 * 1024 * 1024 + 1)))).toBe(
-    "413 BODY_TOO_LONG",
+    "413 BODY_TOO_LARGE",
   );
 });
 
-test("N-73 heads that are too long, malformed or slow get a problem document too", async () => {
+test("N-73 oversized, malformed and slow headers get a problem document", async () => {
   const { server, url } = await startNode({ limits: { receiveMs: 300 } });
   const { port } = server;
-  const long = await say(port, `GET /v1/status HTTP/1.1\r\nhost: a\r\nx: ${"y".repeat(20_000)}\r\n\r\n`);
-  expect(long).toMatch(/^HTTP\/1\.1 431 HEADERS_TOO_LONG\r\ncontent-type: application\/problem\+json/);
-  expect(long).toContain('"code":"HEADERS_TOO_LONG"');
-  expect(await say(port, "GET\r\n\r\n")).toContain('"code":"REQUEST_MALFORMED"');
-  expect(await say(port, "GET /v1/status HTTP/1.1\r\nhost:")).toContain('"code":"REQUEST_SLOW"');
+  const long = await sendRaw(port, `GET /v1/status HTTP/1.1\r\nhost: a\r\nx: ${"y".repeat(20_000)}\r\n\r\n`);
+  expect(long).toMatch(/^HTTP\/1\.1 431 HEADERS_TOO_LARGE\r\ncontent-type: application\/problem\+json/);
+  expect(long).toContain('"code":"HEADERS_TOO_LARGE"');
+  expect(await sendRaw(port, "GET\r\n\r\n")).toContain('"code":"REQUEST_MALFORMED"');
+  expect(await sendRaw(port, "GET /v1/status HTTP/1.1\r\nhost:")).toContain('"code":"REQUEST_TIMEOUT"');
   expect(await call(url, "/v1/blocks")).toMatchObject({ status: 200 });
 });
 
-test("N-73 a GET with a body is refused", async () => {
+test("N-73 a GET with a body is rejected", async () => {
   const { server } = await startNode();
   const text = "GET /v1/status HTTP/1.1\r\nhost: a\r\nconnection: close\r\ncontent-length: 2\r\n\r\n{}";
-  expect(await say(server.port, text)).toContain('"code":"BODY_UNEXPECTED"');
+  expect(await sendRaw(server.port, text)).toContain('"code":"BODY_UNEXPECTED"');
 });
 
-test("N-73 a busy node says when to come back", async () => {
+test("N-73 a busy node responds with Retry-After", async () => {
   const { loop, url } = await startNode({ limits: { waiting: 2 } });
   const three = packList([payment(loop), payment(loop), payment(loop)]);
   const busy = await post(url, "/v1/transactions/batch", three);
   expect(busy).toMatchObject({ status: 503, body: { code: "NODE_BUSY" } });
   expect(busy.headers.get("retry-after")).toBe("1");
-  loop.answer = () => ({ status: "busy" });
+  loop.submitOverride = () => ({ status: "busy" });
   expect(await problem(post(url, "/v1/transactions", payment(loop)))).toBe("503 NODE_BUSY");
 });
 
-test("N-73 bodies that are worked on have a common bound, which is free again afterwards", async () => {
+test("N-73 request bodies share one memory budget, which is released after each response", async () => {
   const { loop, url } = await startNode({ limits: { bodyBytes: 1_000 } });
   const all = packList(Array.from({ length: 10 }, () => payment(loop)));
   expect(await problem(post(url, "/v1/transactions/batch", all))).toBe("503 NODE_BUSY");
@@ -105,32 +108,32 @@ test("N-73 bodies that are worked on have a common bound, which is free again af
   expect((await post(url, "/v1/transactions", payment(loop))).status).toBe(202);
 });
 
-test("N-73 one client has so many requests under way, and may go on when they are answered", async () => {
+test("N-73 concurrent requests per client are limited until earlier ones complete", async () => {
   const { loop, url } = await startNode({ limits: { requestsPerClient: 3 } });
   const waiting = [payment(loop), payment(loop), payment(loop)].map((it) =>
     post(url, "/v1/transactions?wait=final", it),
   );
   await expect.poll(() => loop.waiting.size).toBe(3);
-  const refused = await call(url, "/v1/blocks");
-  expect(refused).toMatchObject({ status: 429, body: { code: "TOO_MANY_REQUESTS" } });
-  expect(refused.headers.get("retry-after")).toBe("1");
-  await loop.seal();
+  const rejected = await call(url, "/v1/blocks");
+  expect(rejected).toMatchObject({ status: 429, body: { code: "TOO_MANY_REQUESTS" } });
+  expect(rejected.headers.get("retry-after")).toBe("1");
+  await loop.commit();
   for (const it of await Promise.all(waiting))
     expect(it).toMatchObject({ status: 200, body: { status: "ok" } });
   expect(await call(url, "/v1/blocks")).toMatchObject({ status: 200 });
 });
 
-test("N-73 what a waiting client was told about is settled also when it has left", async () => {
+test("N-73 a waiter is cleaned up after its client disconnects", async () => {
   const { loop, server, url } = await startNode({ limits: { waitMs: 200 } });
-  const leaving = new AbortController();
-  const gone = call(url, "/v1/transactions?wait=final", {
+  const controller = new AbortController();
+  const aborted = call(url, "/v1/transactions?wait=final", {
     method: "POST",
     body: new Uint8Array(payment(loop)),
     headers: { "content-type": "application/octet-stream" },
-    signal: leaving.signal,
+    signal: controller.signal,
   }).catch(() => "gone");
-  await expect.poll(() => server.progress.waiting).toBe(1);
-  leaving.abort();
-  expect(await gone).toBe("gone");
-  await expect.poll(() => server.progress.waiting).toBe(0);
+  await expect.poll(() => server.finality.waiting).toBe(1);
+  controller.abort();
+  expect(await aborted).toBe("gone");
+  await expect.poll(() => server.finality.waiting).toBe(0);
 });

@@ -15,15 +15,22 @@ import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
-import { OperatorServer } from "../../src/api/operator-server.ts";
-import type { ChainReads, LeafProof, NodeLink, NodeStatus } from "../../src/api/ports.ts";
+import { MetricsServer } from "../../src/api/metrics-server.ts";
+import type { ChainReads, EntryProof, NodeLink, NodeStatus } from "../../src/api/ports.ts";
 import { ApiServer } from "../../src/api/server.ts";
-import type { ClockReport } from "../../src/clock/clock-watch.ts";
+import type { ClockReport } from "../../src/clock/clock-monitor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
-import type { SubmitAnswer } from "../../src/mempool/ports.ts";
-import type { PeerReport } from "../../src/p2p/admission.ts";
+import type { SubmitResult } from "../../src/mempool/ports.ts";
+import type { PeerReport } from "../../src/p2p/peer-manager.ts";
+import {
+  ChainBuilder,
+  type FullBlock,
+  finalityOf,
+  genesisOf,
+  keyOf,
+  validatorName,
+} from "../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../execution/threads.ts";
-import { type FullBlock, finalityOf, genesisOf, keyOf, Maker, validatorName } from "../execution/world.ts";
 
 const LOCAL = { host: "127.0.0.1", port: 0 } as const;
 const envelope = envelopeSchema(registry);
@@ -31,15 +38,15 @@ const envelope = envelopeSchema(registry);
 export const GENESIS = genesisOf();
 export const EUR = "EUR";
 
-/** What a loop does, without consensus: what is submitted waits until the test puts it into a block. */
+/** Stands in for the consensus thread. Submitted transactions wait until the test puts them in a block. */
 export class TestLoop implements NodeLink {
-  readonly maker = new Maker(GENESIS);
+  readonly builder = new ChainBuilder(GENESIS);
   readonly driver: Driver;
   readonly waiting = new Map<string, Uint8Array>();
-  /** What the next submissions are answered with instead. */
-  answer: ((bytes: Uint8Array) => SubmitAnswer | undefined) | undefined;
-  status_: Partial<NodeStatus> = {};
-  silent = false;
+  /** Overrides the result of submissions. */
+  submitOverride: ((bytes: Uint8Array) => SubmitResult | undefined) | undefined;
+  statusOverrides: Partial<NodeStatus> = {};
+  isStalled = false;
   submissions = 0;
   final: (height: Height, block: FullBlock) => Promise<void> = () => Promise.resolve();
 
@@ -47,27 +54,27 @@ export class TestLoop implements NodeLink {
     this.driver = driver;
   }
 
-  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitAnswer[]> {
+  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
     this.submissions += transactions.length;
-    return this.speak(transactions.map((bytes) => this.answerTo(bytes)));
+    return this.respond(transactions.map((bytes) => this.admit(bytes)));
   }
 
-  private answerTo(bytes: Uint8Array): SubmitAnswer {
-    const own = this.answer?.(bytes);
-    if (own !== undefined) return own;
+  private admit(bytes: Uint8Array): SubmitResult {
+    const override = this.submitOverride?.(bytes);
+    if (override !== undefined) return override;
     const transaction = decodeTransaction(envelope, nativeHasher, bytes);
     if ("code" in transaction) return { status: "refused", code: transaction.code };
     this.waiting.set(bytesToKey(transaction.txid), bytes);
     return { status: "received", txid: transaction.txid };
   }
 
-  held(txid: Txid): Promise<Uint8Array | undefined> {
-    return this.speak(this.waiting.get(bytesToKey(txid)));
+  pendingTransaction(txid: Txid): Promise<Uint8Array | undefined> {
+    return this.respond(this.waiting.get(bytesToKey(txid)));
   }
 
   status(): Promise<NodeStatus> {
-    const { chain, genesis } = this.maker.start;
-    return this.speak({
+    const { chain, genesis } = this.builder.start;
+    return this.respond({
       key: keyOf(validatorName(0)),
       chainId: chain.chainId,
       genesis: genesis.digest,
@@ -77,16 +84,16 @@ export class TestLoop implements NodeLink {
       finalHeight: Height.of(0),
       peers: 3,
       validators: 4,
-      toldHeight: Height.of(0),
+      networkHeight: Height.of(0),
       halted: undefined,
-      ...this.status_,
+      ...this.statusOverrides,
     });
   }
 
   peers(): Promise<PeerReport> {
-    const [key] = this.maker.start.genesis.validators;
+    const [key] = this.builder.start.genesis.validators;
     const counts = { bytesIn: 1, bytesOut: 2, framesIn: 3, framesOut: 4, queuedBytes: 0, framesDropped: 0 };
-    return this.speak({
+    return this.respond({
       peers: [
         {
           key: must(key, "a validator"),
@@ -97,33 +104,33 @@ export class TestLoop implements NodeLink {
           ...counts,
         },
       ],
-      bans: [{ who: "192.0.2.7", why: "FLOOD", until: 1_790_000_000_000 }],
+      bans: [{ target: "192.0.2.7", reason: "FLOOD", until: 1_790_000_000_000 }],
     });
   }
 
   clocks(): Promise<ClockReport> {
-    const key = must(this.maker.start.genesis.validators[1], "a validator");
-    return this.speak({
+    const key = must(this.builder.start.genesis.validators[1], "a validator");
+    return this.respond({
       uncertainty: 1_200_000,
       lanes: [{ key, offset: -35_000, measuredAt: Nanos.of(1_790_000_000_000_000_000n) }],
     });
   }
 
   metrics(): Promise<string> {
-    return this.speak("# HELP touchmark_heights heights\n");
+    return this.respond("# HELP touchmark_heights heights\n");
   }
 
-  prove(key: Uint8Array): Promise<LeafProof> {
+  prove(key: Uint8Array): Promise<EntryProof> {
     return this.driver.thread.prove(key);
   }
 
-  /** All that waits, in one block that is final. */
-  async seal(contents: readonly Uint8Array[] = [...this.waiting.values()]): Promise<Height> {
+  /** Executes and finalizes a block, by default of all waiting transactions. */
+  async commit(bodies: readonly Uint8Array[] = [...this.waiting.values()]): Promise<Height> {
     this.waiting.clear();
-    return await this.sealAs(this.maker.block(contents));
+    return await this.commitBlock(this.builder.block(bodies));
   }
 
-  async sealAs(block: FullBlock): Promise<Height> {
+  async commitBlock(block: FullBlock): Promise<Height> {
     await this.execute(block);
     await this.final(block.block.height, block);
     return block.block.height;
@@ -133,8 +140,8 @@ export class TestLoop implements NodeLink {
     await this.driver.runOne(block);
   }
 
-  private speak<T>(answer: T): Promise<T> {
-    return this.silent ? new Promise(() => undefined) : Promise.resolve(answer);
+  private respond<T>(value: T): Promise<T> {
+    return this.isStalled ? new Promise(() => undefined) : Promise.resolve(value);
   }
 }
 
@@ -143,7 +150,7 @@ export interface TestNode {
   readonly server: ApiServer;
   readonly chain: ChainReads;
   readonly url: string;
-  readonly operatorUrl: string;
+  readonly metricsUrl: string;
   readonly failures: unknown[];
 }
 
@@ -153,46 +160,50 @@ export interface TestNodeOptions {
   readonly origins?: readonly string[];
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
-  /** N-115 */
   readonly keepsHistory?: boolean;
-  /** Blocks that are there before the server starts. */
-  readonly blocks?: (maker: Maker) => Iterable<readonly Uint8Array[]>;
+  /** Blocks to add before the server starts. */
+  readonly blocks?: (builder: ChainBuilder) => Iterable<readonly Uint8Array[]>;
 }
 
-/** The API over a chain on disk, with a money supply in its first block. */
+/** Starts the API on an on-disk chain whose first block funds the test accounts. */
 export async function startNode({
-  limits: changes = {},
+  limits: limitOverrides = {},
   link,
   blocks,
   keepsHistory = false,
-  ...rations
+  ...settings
 }: TestNodeOptions = {}): Promise<TestNode> {
-  const limits = { ...API_LIMITS, ...changes };
+  const limits = { ...API_LIMITS, ...limitOverrides };
   const path = join(temporaryDirectory(), "chain");
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS, keepsHistory }));
-  const { maker } = loop;
-  await loop.seal(maker.funding(maker.nextTime));
-  for (const contents of blocks?.(maker) ?? []) await loop.seal(contents);
+  const { builder } = loop;
+  await loop.commit(builder.funding(builder.nextTime));
+  for (const bodies of blocks?.(builder) ?? []) await loop.commit(bodies);
   const chain = await ChainReader.open(path);
   onTestFinished(() => chain.close());
   const failures: unknown[] = [];
-  const seen = link?.(loop, limits) ?? loop;
+  const nodeLink = link?.(loop, limits) ?? loop;
   const server = await ApiServer.start({
     listen: LOCAL,
     chain,
-    link: seen,
+    link: nodeLink,
     finalHeight: chain.height,
     hasher: nativeHasher,
     limits,
-    ...rations,
+    ...settings,
     onFailure: (error) => failures.push(error),
   });
   onTestFinished(() => server.close());
-  const operator = await OperatorServer.start({ listen: LOCAL, link: seen, metrics: server.metrics, limits });
-  onTestFinished(() => operator.close());
+  const metricsServer = await MetricsServer.start({
+    listen: LOCAL,
+    link: nodeLink,
+    metrics: server.metrics,
+    limits,
+  });
+  onTestFinished(() => metricsServer.close());
   loop.final = (height, block) => {
     const { stateRoot } = must(chain.outcome(height), "an outcome");
-    server.progress.final(height, finalityOf(block, stateRoot));
+    server.finality.final(height, finalityOf(block, stateRoot));
     return Promise.resolve();
   };
   return {
@@ -200,14 +211,14 @@ export async function startNode({
     server,
     chain,
     url: `http://127.0.0.1:${server.port}`,
-    operatorUrl: `http://127.0.0.1:${operator.port}`,
+    metricsUrl: `http://127.0.0.1:${metricsServer.port}`,
     failures,
   };
 }
 
-/** A payment that goes, unless more is asked for than there is. */
-export function payment({ maker }: TestLoop, amount = 1): Uint8Array {
-  return maker.transfer("Ada", "Ben", amount, maker.nextTime);
+/** A payment from Ada to Ben. */
+export function payment({ builder }: TestLoop, amount = 1): Uint8Array {
+  return builder.transfer("Ada", "Ben", amount, builder.nextTime);
 }
 
 export function txidOf(bytes: Uint8Array): Txid {
@@ -218,22 +229,21 @@ export function hexTxid(bytes: Uint8Array): string {
   return bytesToHex(txidOf(bytes));
 }
 
-/** Consensus time goes on by so many seconds with a block of nothing. */
-export function pass(loop: TestLoop, seconds: number): Promise<Height> {
-  const { maker } = loop;
-  const until = addNanos(maker.nextTime, Nanos.of(BigInt(seconds) * SECOND));
-  return loop.sealAs(maker.block([], { horizon: until, timersUntil: until }));
+/** Advances consensus time with an empty block. */
+export function advanceTime(loop: TestLoop, seconds: number): Promise<Height> {
+  const { builder } = loop;
+  const until = addNanos(builder.nextTime, Nanos.of(BigInt(seconds) * SECOND));
+  return loop.commitBlock(builder.block([], { horizon: until, timersUntil: until }));
 }
 
-export interface Got {
+export interface TestResponse {
   readonly status: number;
   readonly type: string;
   readonly headers: Headers;
-  // The tests look into it with matchers.
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-export async function call(url: string, path: string, init: RequestInit = {}): Promise<Got> {
+export async function call(url: string, path: string, init: RequestInit = {}): Promise<TestResponse> {
   const response = await fetch(`${url}${path}`, init);
   const text = await response.text();
   const body = JSON.parse(text) as Readonly<Record<string, unknown>>;
@@ -250,11 +260,11 @@ export function post(
   path: string,
   bytes: Uint8Array,
   type = "application/octet-stream",
-): Promise<Got> {
+): Promise<TestResponse> {
   return call(url, path, { method: "POST", body: new Uint8Array(bytes), headers: { "content-type": type } });
 }
 
-export function postJson(url: string, path: string, json: unknown): Promise<Got> {
+export function postJson(url: string, path: string, json: unknown): Promise<TestResponse> {
   const init = {
     method: "POST",
     body: JSON.stringify(json),
@@ -263,9 +273,9 @@ export function postJson(url: string, path: string, json: unknown): Promise<Got>
   return call(url, path, init);
 }
 
-/** The code of a problem document, with its status; the document is looked at as a whole elsewhere. */
-export async function problem(got: Promise<Got>): Promise<string> {
-  const { status, type, body } = await got;
+/** The status and code of a problem document, such as "404 ROUTE_NOT_FOUND". */
+export async function problem(response: Promise<TestResponse>): Promise<string> {
+  const { status, type, body } = await response;
   if (type !== "application/problem+json") return `${status} ${type}`;
   return `${body["status"] === status ? status : "status differs"} ${body["code"]}`;
 }

@@ -12,18 +12,18 @@ import {
 import { balances, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { openApi } from "../../src/api/openapi.ts";
-import { ROUTES } from "../../src/api/routes/all.ts";
-import { keyOf } from "../execution/world.ts";
-import { type Doc, faultsOf } from "./json-schema.ts";
+import { ROUTES } from "../../src/api/routes/table.ts";
+import { keyOf } from "../execution/test-chain.ts";
+import { type Doc, schemaErrors } from "./json-schema.ts";
 import { call, EUR, hexTxid, payment, startNode, type TestNode, txidOf } from "./node.ts";
 
-const DESCRIPTION = JSON.parse(JSON.stringify(openApi(ROUTES))) as Doc;
-const NONE = "00".repeat(32);
+const DOCUMENT = JSON.parse(JSON.stringify(openApi(ROUTES))) as Doc;
+const UNKNOWN_TXID = "00".repeat(32);
 
-/** What the description says of an answer. */
+/** The response schema that the OpenAPI document declares. */
 function declared(method: string, path: string, status: number, type: string): unknown {
   const found = ["paths", path, method.toLowerCase(), "responses", `${status}`, "content", type, "schema"];
-  return found.reduce<unknown>((doc, name) => (doc as Doc | undefined)?.[name], DESCRIPTION);
+  return found.reduce<unknown>((doc, name) => (doc as Doc | undefined)?.[name], DOCUMENT);
 }
 
 interface Sample {
@@ -53,7 +53,7 @@ const ENTITIES = {
   certificates: "cert",
 } as const satisfies Readonly<Record<string, IdKind>>;
 
-/** N-48: lists of things, of which there are none here. */
+/** N-48: Requests for the entity routes. This chain has no entities. */
 function entitySamples(of: string): readonly Sample[] {
   return Object.entries(ENTITIES).flatMap(([entities, kind]): readonly Sample[] => {
     const [list, one] = [`/v1/${entities}`, `/v1/${entities}/{id}`];
@@ -66,27 +66,27 @@ function entitySamples(of: string): readonly Sample[] {
   });
 }
 
-/** Each route with what it takes, and with what it refuses. */
+/** Valid and invalid requests for every route. */
 async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
-  const { maker } = loop;
+  const { builder } = loop;
   const [done, failed, waiting] = [payment(loop), payment(loop, 900_000_000), payment(loop)];
   const veto = { kind: "currency.pause", currency: EUR } as const;
-  const closesAt = addNanos(maker.nextTime, HOUR);
-  const proposal = maker.transaction(
+  const closesAt = addNanos(builder.nextTime, HOUR);
+  const proposal = builder.transaction(
     "Ada",
     [{ kind: "proposal.open", action: veto, closesAt }],
-    maker.nextTime,
+    builder.nextTime,
   );
-  const height = await loop.seal([done, failed, proposal]);
+  const height = await loop.commit([done, failed, proposal]);
   loop.waiting.set(bytesToKey(txidOf(waiting)), waiting);
   const open = (await call(url, "/v1/proposals")).body as {
     readonly items: readonly { readonly id: string }[];
   };
-  const opened = must(open.items[0], "a proposal").id;
-  const ada = idToText("acct", maker.idOf("Ada"));
-  const nobody = idToText("acct", toId("acct", new Uint8Array(20)));
-  const nothing = idToText("prop", toId("prop", new Uint8Array(20)));
-  const balance = bytesToHex(storeKey(balances, { account: maker.idOf("Ada"), currency: EUR }));
+  const proposalId = must(open.items[0], "a proposal").id;
+  const ada = idToText("acct", builder.idOf("Ada"));
+  const unknownAccount = idToText("acct", toId("acct", new Uint8Array(20)));
+  const unknownProposal = idToText("prop", toId("prop", new Uint8Array(20)));
+  const balance = bytesToHex(storeKey(balances, { account: builder.idOf("Ada"), currency: EUR }));
   const get = (route: string, path: string, status = 200): Sample => ({
     route: `GET ${route}`,
     path,
@@ -111,7 +111,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get(tx, `/v1/transactions/${hexTxid(failed)}`),
     get(tx, `/v1/transactions/${hexTxid(proposal)}`),
     get(tx, `/v1/transactions/${hexTxid(waiting)}`),
-    get(tx, `/v1/transactions/${NONE}`, 404),
+    get(tx, `/v1/transactions/${UNKNOWN_TXID}`, 404),
     get(tx, "/v1/transactions/1", 400),
     get("/v1/blocks", "/v1/blocks?limit=1"),
     get("/v1/blocks", "/v1/blocks?limit=0", 400),
@@ -122,14 +122,14 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/participants", "/v1/participants?page=2", 400),
     get("/v1/participants/{id}", `/v1/participants/${ada}`),
     get("/v1/participants/{id}", `/v1/participants/${bytesToHex(keyOf("Ada"))}`),
-    get("/v1/participants/{id}", `/v1/participants/${nobody}`, 404),
+    get("/v1/participants/{id}", `/v1/participants/${unknownAccount}`, 404),
     get("/v1/participants/{id}", "/v1/participants/Ada", 400),
     get("/v1/participants/{id}/reputation", `/v1/participants/${ada}/reputation`),
-    get("/v1/participants/{id}/reputation", `/v1/participants/${nobody}/reputation`, 404),
-    get("/v1/participants/{id}/reputation", `/v1/participants/${nothing}/reputation`, 400),
+    get("/v1/participants/{id}/reputation", `/v1/participants/${unknownAccount}/reputation`, 404),
+    get("/v1/participants/{id}/reputation", `/v1/participants/${unknownProposal}/reputation`, 400),
     get("/v1/balances/{id}", `/v1/balances/${ada}`),
-    get("/v1/balances/{id}", `/v1/balances/${nobody}`),
-    get("/v1/balances/{id}", `/v1/balances/${nothing}`, 400),
+    get("/v1/balances/{id}", `/v1/balances/${unknownAccount}`),
+    get("/v1/balances/{id}", `/v1/balances/${unknownProposal}`, 400),
     get("/v1/currencies", "/v1/currencies"),
     get("/v1/currencies", "/v1/currencies?after=x", 400),
     get("/v1/currencies/{code}", `/v1/currencies/${EUR}`),
@@ -137,8 +137,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/currencies/{code}", "/v1/currencies/eur", 400),
     get("/v1/proposals", "/v1/proposals"),
     get("/v1/proposals", "/v1/proposals?limit=one", 400),
-    get("/v1/proposals/{id}", `/v1/proposals/${opened}`),
-    get("/v1/proposals/{id}", `/v1/proposals/${nothing}`, 404),
+    get("/v1/proposals/{id}", `/v1/proposals/${proposalId}`),
+    get("/v1/proposals/{id}", `/v1/proposals/${unknownProposal}`, 404),
     get("/v1/proposals/{id}", `/v1/proposals/${ada}`, 400),
     ...entitySamples(ada),
     get(
@@ -171,7 +171,7 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
   ];
 }
 
-test("N-74 every route's real answers, good and bad, are what the description says of them", async () => {
+test("N-74 the success and error responses of every route match the OpenAPI document", async () => {
   const node = await startNode();
   const samples = await samplesOf(node);
   const served = ROUTES.map(({ method, path }) => `${method} ${path}`);
@@ -189,21 +189,23 @@ test("N-74 every route's real answers, good and bad, are what the description sa
     expect(type).toBe(status < 400 ? "application/json" : "application/problem+json");
     const schema = declared(method, template, status, type);
     const json = JSON.parse(text) as Doc;
-    if (template === "/v1/openapi.json" && status === 200) expect(json).toEqual(DESCRIPTION);
-    else expect(`${path}: ${faultsOf(DESCRIPTION, schema, json)}`).toBe(`${path}: `);
+    if (template === "/v1/openapi.json" && status === 200) expect(json).toEqual(DOCUMENT);
+    else expect(`${path}: ${schemaErrors(DOCUMENT, schema, json)}`).toBe(`${path}: `);
   }
   expect(node.failures).toEqual([]);
 });
 
-test("N-74 the description would say if an answer weren't so", () => {
+test("N-74 the schema validator detects responses that do not match", () => {
   const schema = declared("GET", "/v1/currencies/{code}", 200, "application/json");
-  expect(faultsOf(DESCRIPTION, schema, { id: EUR })).toContain(".record is missing");
-  expect(faultsOf(DESCRIPTION, schema, { id: 7, record: {}, more: 1 })).toContain(".more is unknown");
-  expect(faultsOf(DESCRIPTION, { type: "string", format: "date" }, "")).toEqual([": the schema says format"]);
+  expect(schemaErrors(DOCUMENT, schema, { id: EUR })).toContain(".record is missing");
+  expect(schemaErrors(DOCUMENT, schema, { id: 7, record: {}, more: 1 })).toContain(".more is unknown");
+  expect(schemaErrors(DOCUMENT, { type: "string", format: "date" }, "")).toEqual([
+    ": unsupported keyword format",
+  ]);
 });
 
-test("N-74 every problem that a route declares has a title, and says what to do", () => {
+test("N-74 every problem that a route declares appears in the OpenAPI document", () => {
   for (const { problems } of ROUTES) for (const code of problems) expect(code).toMatch(/^[A-Z_]+$/);
-  const text = JSON.stringify(DESCRIPTION);
+  const text = JSON.stringify(DOCUMENT);
   for (const { problems } of ROUTES) for (const code of problems) expect(text).toContain(`${code}: `);
 });

@@ -1,30 +1,30 @@
+import { proofResponse } from "@touchmark/client";
 import { bytesToHex, fromJson, hexToBytes, idToText, isRejection, must, Nanos } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, participants, storeKey, toStateRoot, verifyProof } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { proofAnswer } from "../../src/api/schemas.ts";
-import { archivedOf, batchOf, keyOf, START, validatorName } from "../execution/world.ts";
-import { call, EUR, type Got, hexTxid, payment, problem, startNode, txidOf } from "./node.ts";
+import { archivedOf, batchOf, keyOf, START, validatorName } from "../execution/test-chain.ts";
+import { call, EUR, hexTxid, payment, problem, startNode, type TestResponse, txidOf } from "./node.ts";
 
 interface Page {
   readonly items: readonly { readonly id: string }[];
   readonly next?: string;
 }
 
-function pageOf({ body }: Got): Page {
+function pageOf({ body }: TestResponse): Page {
   const { items, next } = body;
   const page = { items: items as Page["items"] };
   return typeof next === "string" ? { ...page, next } : page;
 }
 
-test("N-70 a transaction's answer has its place, its time, each validator's stamp, its events and what was signed", async () => {
+test("N-70 a transaction response has its position, timestamps, events and signed fields", async () => {
   const { loop, url } = await startNode();
   const bytes = payment(loop, 25);
-  const block = loop.maker.block([payment(loop), bytes]);
-  await loop.sealAs(block);
-  const timestampOf = (seat: number) => Nanos.of(START + BigInt(seat));
-  const batches = [2, 0, 1].map((seat) =>
-    batchOf(seat, 1, [{ txid: txidOf(bytes), timestamp: timestampOf(seat) }]),
+  const block = loop.builder.block([payment(loop), bytes]);
+  await loop.commitBlock(block);
+  const timestampOf = (index: number) => Nanos.of(START + BigInt(index));
+  const batches = [2, 0, 1].map((index) =>
+    batchOf(index, 1, [{ txid: txidOf(bytes), timestamp: timestampOf(index) }]),
   );
   loop.driver.thread.archive(archivedOf(block, batches));
   await loop.driver.durable();
@@ -35,31 +35,31 @@ test("N-70 a transaction's answer has its place, its time, each validator's stam
     height,
     index: 1,
     time: `${must(transactions[1], "a transaction").time}`,
-    timestamps: [0, 1, 2].map((seat) => {
-      return { lane: bytesToHex(keyOf(validatorName(seat))), timestamp: `${timestampOf(seat)}` };
+    timestamps: [0, 1, 2].map((index) => {
+      return { lane: bytesToHex(keyOf(validatorName(index))), timestamp: `${timestampOf(index)}` };
     }),
     events: [
       {
         kind: "pay.transferred",
-        from: idToText("acct", loop.maker.idOf("Ada")),
-        to: idToText("acct", loop.maker.idOf("Ben")),
+        from: idToText("acct", loop.builder.idOf("Ada")),
+        to: idToText("acct", loop.builder.idOf("Ben")),
         currency: EUR,
         amount: 25,
       },
     ],
     transaction: expect.objectContaining({
-      chainId: loop.maker.start.chain.chainId,
+      chainId: loop.builder.start.chain.chainId,
       sender: bytesToHex(keyOf("Ada")),
       ops: [
-        { kind: "pay.transfer", to: idToText("acct", loop.maker.idOf("Ben")), currency: EUR, amount: 25 },
+        { kind: "pay.transfer", to: idToText("acct", loop.builder.idOf("Ben")), currency: EUR, amount: 25 },
       ],
     }),
   });
 });
 
-test("N-70 blocks come newest first, page by page, and each with its transactions page by page", async () => {
+test("N-70 blocks are paginated newest first, and their transactions are paginated too", async () => {
   const { loop, url } = await startNode();
-  for (let i = 0; i < 5; i++) await loop.seal([payment(loop), payment(loop)]);
+  for (let i = 0; i < 5; i++) await loop.commit([payment(loop), payment(loop)]);
   const heights: number[] = [];
   let next: unknown = "7";
   while (typeof next === "string") {
@@ -78,10 +78,10 @@ test("N-70 blocks come newest first, page by page, and each with its transaction
   expect(second.body).toMatchObject({ finality: { height: 3 } });
 });
 
-test("N-70 lists go on where their page ended, and hold everything once", async () => {
+test("N-70 following `next` returns every item exactly once", async () => {
   const { url } = await startNode();
-  const whole = pageOf(await call(url, "/v1/participants")).items.map(({ id }) => id);
-  expect(whole).toHaveLength(7);
+  const all = pageOf(await call(url, "/v1/participants")).items.map(({ id }) => id);
+  expect(all).toHaveLength(7);
   const found: string[] = [];
   let after = "";
   for (let pages = 0; pages < 10; pages++) {
@@ -90,24 +90,24 @@ test("N-70 lists go on where their page ended, and hold everything once", async 
     if (next === undefined) break;
     after = `&after=${next}`;
   }
-  expect(found).toEqual(whole);
+  expect(found).toEqual(all);
 });
 
-test("N-70 balances are those of one participant, and say what was paid", async () => {
+test("N-70 balances belong to one participant and reflect payments", async () => {
   const { loop, url } = await startNode();
-  await loop.seal([payment(loop, 100)]);
+  await loop.commit([payment(loop, 100)]);
   const balanceOf = async (name: string) =>
-    (await call(url, `/v1/balances/${idToText("acct", loop.maker.idOf(name))}`)).body["items"];
+    (await call(url, `/v1/balances/${idToText("acct", loop.builder.idOf(name))}`)).body["items"];
   expect(await balanceOf("Ada")).toEqual([{ currency: EUR, balance: { free: 999_900, held: 0 } }]);
   expect(await balanceOf("Ben")).toEqual([{ currency: EUR, balance: { free: 1_000_100, held: 0 } }]);
   expect(await balanceOf("Reg")).toEqual([]);
 });
 
-test("N-70 status, validators and peers say how the node is", async () => {
+test("N-70 status, validators and peers report the node's state", async () => {
   const { loop, server, url } = await startNode();
-  const height = await loop.seal([payment(loop)]);
+  const height = await loop.commit([payment(loop)]);
   expect((await call(url, "/v1/status")).body).toMatchObject({
-    chainId: loop.maker.start.chain.chainId,
+    chainId: loop.builder.start.chain.chainId,
     finalHeight: height,
     executedHeight: height,
     peers: 3,
@@ -117,8 +117,8 @@ test("N-70 status, validators and peers say how the node is", async () => {
   expect(items).toHaveLength(4);
   expect(items[0]).toMatchObject({ isInSet: true, record: { status: "ACTIVE" } });
   expect((await call(url, "/v1/peers")).body).toMatchObject({ items: [{ since: "1790000000000000000" }] });
-  server.progress.halted = "its state contradicts the others'";
-  expect((await call(url, "/v1/status")).body).toMatchObject({ halted: "its state contradicts the others'" });
+  server.finality.halted = "state root mismatch";
+  expect((await call(url, "/v1/status")).body).toMatchObject({ halted: "state root mismatch" });
   expect(
     await problem(
       call(url, "/v1/transactions", {
@@ -130,35 +130,35 @@ test("N-70 status, validators and peers say how the node is", async () => {
   ).toBe("503 NODE_HALTED");
 });
 
-test("N-70 a proof holds under the root that its certificate names, for what is there and for what isn't", async () => {
+test("N-70 proofs of present and absent keys verify against the certified root", async () => {
   const { loop, url } = await startNode();
-  await loop.seal([payment(loop)]);
-  const { maker } = loop;
-  const there = storeKey(balances, { account: maker.idOf("Ada"), currency: EUR });
-  const absent = storeKey(balances, { account: maker.idOf("Reg"), currency: EUR });
-  const value = must(hexToBytes(bytesToHex(storeKey(participants, maker.idOf("Reg")))), "a key");
-  for (const [key, isThere] of [
-    [there, true],
+  await loop.commit([payment(loop)]);
+  const { builder } = loop;
+  const present = storeKey(balances, { account: builder.idOf("Ada"), currency: EUR });
+  const absent = storeKey(balances, { account: builder.idOf("Reg"), currency: EUR });
+  const value = must(hexToBytes(bytesToHex(storeKey(participants, builder.idOf("Reg")))), "a key");
+  for (const [key, isPresent] of [
+    [present, true],
     [absent, false],
     [value, true],
   ] as const) {
     const { body } = await call(url, `/v1/proofs/${bytesToHex(key)}`);
-    const answer = fromJson(proofAnswer, body);
-    if (isRejection(answer)) throw new Error(`${answer}`);
-    expect(answer.value !== undefined).toBe(isThere);
-    expect(answer.finality.stateRoot).toEqual(answer.stateRoot);
-    expect(answer.finality.height).toBe(answer.height);
-    const claim = { key, value: answer.value };
-    const proven = verifyProof(nativeHasher, toStateRoot(answer.finality.stateRoot), claim, answer.proof);
+    const response = fromJson(proofResponse, body);
+    if (isRejection(response)) throw new Error(`${response}`);
+    expect(response.value !== undefined).toBe(isPresent);
+    expect(response.finality.stateRoot).toEqual(response.stateRoot);
+    expect(response.finality.height).toBe(response.height);
+    const claim = { key, value: response.value };
+    const proven = verifyProof(nativeHasher, toStateRoot(response.finality.stateRoot), claim, response.proof);
     expect(proven).toEqual(claim);
   }
 });
 
-test("N-70 a proof waits until its height is certified, and says so where that takes too long", async () => {
+test("N-70 a proof waits for its height to be certified, and times out with PROOF_PENDING", async () => {
   const { loop, url } = await startNode({ limits: { linkMs: 300 } });
-  const block = loop.maker.block([payment(loop)]);
+  const block = loop.builder.block([payment(loop)]);
   await loop.execute(block);
-  const key = bytesToHex(storeKey(balances, { account: loop.maker.idOf("Ada"), currency: EUR }));
+  const key = bytesToHex(storeKey(balances, { account: loop.builder.idOf("Ada"), currency: EUR }));
   expect(await problem(call(url, `/v1/proofs/${key}`))).toBe("503 PROOF_PENDING");
   const waiting = call(url, `/v1/proofs/${key}`);
   await loop.final(block.block.height, block);

@@ -1,11 +1,11 @@
 import { bytesToHex, must, packList } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { call, hexTxid, pass, payment, post, postJson, problem, startNode } from "./node.ts";
+import { advanceTime, call, hexTxid, payment, post, postJson, problem, startNode } from "./node.ts";
 
 const SUBMIT = "/v1/transactions";
 const BATCH = "/v1/transactions/batch";
 
-test("N-71 a submitted transaction is received, then final, and the same bytes say so again", async () => {
+test("N-71 a transaction is received and then final, and resubmitting it returns the same outcome", async () => {
   const { loop, url } = await startNode();
   const bytes = payment(loop, 25);
   const txid = hexTxid(bytes);
@@ -16,7 +16,7 @@ test("N-71 a submitted transaction is received, then final, and the same bytes s
   });
   const waiting = post(url, `${SUBMIT}?wait=final`, bytes);
   await expect.poll(() => loop.submissions).toBe(3);
-  const height = await loop.seal();
+  const height = await loop.commit();
   const final = { status: 200, body: { txid, status: "ok", height } };
   expect(await waiting).toMatchObject(final);
   expect(await post(url, SUBMIT, bytes)).toMatchObject(final);
@@ -24,12 +24,12 @@ test("N-71 a submitted transaction is received, then final, and the same bytes s
   expect(loop.submissions).toBe(3);
 });
 
-test("N-71 what fails says its code, and says it again", async () => {
+test("N-71 a refused transaction returns the same failure code on every request", async () => {
   const { loop, url } = await startNode();
   const bytes = payment(loop, 900_000_000);
   const waiting = post(url, `${SUBMIT}?wait=final`, bytes);
   await expect.poll(() => loop.waiting.size).toBe(1);
-  await loop.seal();
+  await loop.commit();
   const failed = {
     status: 200,
     body: {
@@ -44,41 +44,41 @@ test("N-71 what fails says its code, and says it again", async () => {
   });
 });
 
-test("N-71 what no block has when its time is over is expired, for whoever waits and whoever asks later", async () => {
+test("N-71 a transaction that misses its validity period is expired for waiting and later requests", async () => {
   const { loop, url } = await startNode();
   const bytes = payment(loop);
   const waiting = post(url, `${SUBMIT}?wait=final`, bytes);
   await expect.poll(() => loop.waiting.size).toBe(1);
-  await pass(loop, 30);
+  await advanceTime(loop, 30);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject({ body: { status: "received" } });
-  await pass(loop, 60);
+  await advanceTime(loop, 60);
   const expired = { status: 200, body: { status: "expired", failure: { code: "EXPIRED" } } };
   expect(await waiting).toMatchObject(expired);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject(expired);
   loop.waiting.clear();
-  loop.answer = () => ({ status: "refused", code: "OUTSIDE_WINDOW" });
+  loop.submitOverride = () => ({ status: "refused", code: "OUTSIDE_WINDOW" });
   expect(await post(url, SUBMIT, bytes)).toMatchObject(expired);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject(expired);
 });
 
-test("N-71 one that was ordered too late is expired too", async () => {
+test("N-71 a transaction that is ordered too late is expired", async () => {
   const { loop, url } = await startNode();
   const bytes = payment(loop);
-  await pass(loop, 120);
-  await loop.seal([bytes]);
+  await advanceTime(loop, 120);
+  await loop.commit([bytes]);
   const expired = { status: 200, body: { status: "expired", failure: { code: "EXPIRED" } } };
   expect(await post(url, SUBMIT, bytes)).toMatchObject(expired);
   expect(await call(url, `${SUBMIT}/${hexTxid(bytes)}`)).toMatchObject(expired);
 });
 
-test("N-71 whoever waits longer than is waited hears received, and what is executed isn't final yet", async () => {
+test("N-71 a wait that times out returns received, even if the block is executed but not final", async () => {
   const { loop, url } = await startNode({ limits: { waitMs: 50 } });
   const bytes = payment(loop);
   expect(await post(url, `${SUBMIT}?wait=final`, bytes)).toMatchObject({
     status: 202,
     body: { status: "received" },
   });
-  const block = loop.maker.block([bytes]);
+  const block = loop.builder.block([bytes]);
   await loop.execute(block);
   expect(await post(url, `${SUBMIT}?wait=final`, bytes)).toMatchObject({
     status: 202,
@@ -91,27 +91,27 @@ test("N-71 whoever waits longer than is waited hears received, and what is execu
   expect(await post(url, SUBMIT, bytes)).toMatchObject({ status: 200, body: { status: "ok" } });
 });
 
-test("N-71 one who waits in a large block hears of its own transaction, and so do many", async () => {
+test("N-71 waiters get their own outcome whether few or all transactions of a block are awaited", async () => {
   const { loop, server, url } = await startNode();
   const all = Array.from({ length: 40 }, () => payment(loop));
   const first = must(all[0], "a transaction");
-  const dear = payment(loop, 900_000_000);
+  const unaffordable = payment(loop, 900_000_000);
   const one = post(url, `${SUBMIT}?wait=final`, first);
   const twice = post(url, `${SUBMIT}?wait=final`, first);
-  await expect.poll(() => server.progress.waiting).toBe(2);
-  const height = await loop.seal(all);
+  await expect.poll(() => server.finality.waiting).toBe(2);
+  const height = await loop.commit(all);
   const final = { status: 200, body: { txid: hexTxid(first), status: "ok", height } };
   expect(await one).toMatchObject(final);
   expect(await twice).toMatchObject(final);
-  expect(server.progress.waiting).toBe(0);
-  const waiting = [dear, payment(loop)].map((it) => post(url, `${SUBMIT}?wait=final`, it));
-  await expect.poll(() => server.progress.waiting).toBe(2);
-  await loop.seal();
+  expect(server.finality.waiting).toBe(0);
+  const waiting = [unaffordable, payment(loop)].map((it) => post(url, `${SUBMIT}?wait=final`, it));
+  await expect.poll(() => server.finality.waiting).toBe(2);
+  await loop.commit();
   const statuses = (await Promise.all(waiting)).map(({ body }) => body["status"]);
   expect(statuses).toEqual(["failed", "ok"]);
 });
 
-test("N-72 refused bytes are answered with their code, and say what to do", async () => {
+test("N-72 rejected bytes return 422 with a code and advice", async () => {
   const { loop, url } = await startNode();
   expect(await post(url, SUBMIT, payment(loop).subarray(0, 100))).toMatchObject({
     status: 422,
@@ -120,26 +120,26 @@ test("N-72 refused bytes are answered with their code, and say what to do", asyn
       type: "/v1/problems/CODEC_TRUNCATED",
       status: 422,
       code: "CODEC_TRUNCATED",
-      title: "the bytes end too early",
-      advice: "send the signed bytes whole",
+      title: "The transaction is truncated",
+      advice: "Send all of the signed bytes.",
     },
   });
-  loop.answer = () => ({ status: "refused", code: "OUTSIDE_WINDOW" });
+  loop.submitOverride = () => ({ status: "refused", code: "OUTSIDE_WINDOW" });
   expect(await problem(post(url, SUBMIT, payment(loop)))).toBe("422 OUTSIDE_WINDOW");
 });
 
-test("N-71 a batch has an answer for each of its transactions, in their order", async () => {
+test("N-71 a batch returns one result per transaction, in order", async () => {
   const { loop, url } = await startNode();
-  const [done, fresh, dear] = [payment(loop, 1), payment(loop, 2), payment(loop, 900_000_000)];
-  const height = await loop.seal([done]);
-  loop.answer = (bytes) => (bytes.length === 3 ? { status: "busy" } : undefined);
-  const batch = [fresh, done, new Uint8Array(2), new Uint8Array(3), dear];
+  const [done, fresh, unaffordable] = [payment(loop, 1), payment(loop, 2), payment(loop, 900_000_000)];
+  const height = await loop.commit([done]);
+  loop.submitOverride = (bytes) => (bytes.length === 3 ? { status: "busy" } : undefined);
+  const batch = [fresh, done, new Uint8Array(2), new Uint8Array(3), unaffordable];
   const expected = [
     { status: "received", txid: hexTxid(fresh) },
     { status: "ok", txid: hexTxid(done), height },
     { status: "refused", failure: { code: "CODEC_TYPE" } },
     { status: "busy" },
-    { status: "received", txid: hexTxid(dear) },
+    { status: "received", txid: hexTxid(unaffordable) },
   ];
   expect(await post(url, BATCH, packList(batch))).toMatchObject({
     status: 200,
@@ -149,7 +149,7 @@ test("N-71 a batch has an answer for each of its transactions, in their order", 
   expect(await postJson(url, BATCH, json)).toMatchObject({ body: { transactions: expected } });
   const waiting = post(url, `${BATCH}?wait=final`, packList(batch));
   await expect.poll(() => loop.submissions).toBe(12);
-  await loop.seal([fresh, dear]);
+  await loop.commit([fresh, unaffordable]);
   expect(await waiting).toMatchObject({
     body: {
       transactions: [
@@ -163,11 +163,11 @@ test("N-71 a batch has an answer for each of its transactions, in their order", 
   });
 });
 
-test("N-73 a thousand transactions go in one batch, and none and one more don't", async () => {
+test("N-73 a batch accepts 1 to 1000 transactions", async () => {
   const { loop, url } = await startNode();
   const all = Array.from({ length: 1_001 }, () => payment(loop));
-  const got = await post(url, BATCH, packList(all.slice(1)));
-  expect(got.body["transactions"]).toHaveLength(1_000);
+  const response = await post(url, BATCH, packList(all.slice(1)));
+  expect(response.body["transactions"]).toHaveLength(1_000);
   expect(await problem(post(url, BATCH, packList(all)))).toBe("400 BATCH_SIZE");
   expect(await problem(post(url, BATCH, new Uint8Array()))).toBe("400 BATCH_SIZE");
   expect(await problem(post(url, BATCH, new Uint8Array(2_000_000)))).toBe("400 BATCH_SIZE");
@@ -175,12 +175,14 @@ test("N-73 a thousand transactions go in one batch, and none and one more don't"
   expect(await problem(postJson(url, BATCH, { transactions: [] }))).toBe("400 BODY_MALFORMED");
 });
 
-test("N-71 bodies in other forms, and other types, are refused", async () => {
+test("N-71 malformed bodies and unsupported content types are rejected", async () => {
   const { loop, url } = await startNode();
   const bytes = payment(loop);
-  expect(await problem(post(url, SUBMIT, bytes, "text/plain"))).toBe("415 BODY_TYPE");
-  expect(await problem(post(url, SUBMIT, bytes, "application/json; charset=latin1"))).toBe("415 BODY_TYPE");
-  expect(await problem(call(url, SUBMIT, { method: "POST" }))).toBe("415 BODY_TYPE");
+  expect(await problem(post(url, SUBMIT, bytes, "text/plain"))).toBe("415 UNSUPPORTED_MEDIA_TYPE");
+  expect(await problem(post(url, SUBMIT, bytes, "application/json; charset=latin1"))).toBe(
+    "415 UNSUPPORTED_MEDIA_TYPE",
+  );
+  expect(await problem(call(url, SUBMIT, { method: "POST" }))).toBe("415 UNSUPPORTED_MEDIA_TYPE");
   expect(await problem(post(url, SUBMIT, bytes, "application/json"))).toBe("400 BODY_MALFORMED");
   for (const json of [
     {},
@@ -199,12 +201,12 @@ test("N-71 bodies in other forms, and other types, are refused", async () => {
     body: new Uint8Array(bytes),
     headers: { "content-type": "application/octet-stream", "content-encoding": "gzip" },
   };
-  expect(await problem(call(url, SUBMIT, encoded))).toBe("415 BODY_TYPE");
+  expect(await problem(call(url, SUBMIT, encoded))).toBe("415 UNSUPPORTED_MEDIA_TYPE");
 });
 
-test("N-71 a transaction that nobody knows is not found", async () => {
+test("N-71 an unknown txid returns 404 and a malformed one 400", async () => {
   const { url } = await startNode();
-  expect(await problem(call(url, `${SUBMIT}/${"00".repeat(32)}`))).toBe("404 TRANSACTION_UNKNOWN");
+  expect(await problem(call(url, `${SUBMIT}/${"00".repeat(32)}`))).toBe("404 TRANSACTION_NOT_FOUND");
   for (const txid of ["00", "zz".repeat(32), "00".repeat(33), "AB".repeat(32)]) {
     expect(await problem(call(url, `${SUBMIT}/${txid}`))).toBe("400 PARAMETER_INVALID");
   }

@@ -20,7 +20,7 @@ function read(text: string, { flags = {}, env = {} }: Partial<ConfigSources> = {
   return readConfig({ path: path(), flags, env });
 }
 
-function refusal(text: string, sources: Partial<ConfigSources> = {}): string {
+function errorOf(text: string, sources: Partial<ConfigSources> = {}): string {
   try {
     read(text, sources);
   } catch (error) {
@@ -29,18 +29,16 @@ function refusal(text: string, sources: Partial<ConfigSources> = {}): string {
   return "";
 }
 
-describe("the configuration", () => {
-  test("N-10 an empty file gives every setting its standard, and ports follow from their base", () => {
+describe("configuration", () => {
+  test("N-10 an empty file gives the defaults, and ports are derived from port-base", () => {
     const config = read("");
     expect(Object.keys(config).sort()).toEqual([...SETTING_NAMES, "peers"].sort());
-    expect([config["p2p.port"], config["api.port"], config["metrics.port"], config["admin.port"]]).toEqual([
-      7_701, 7_702, 7_703, 7_704,
-    ]);
+    expect([config["p2p.port"], config["api.port"], config["metrics.port"]]).toEqual([7_701, 7_702, 7_703]);
     expect([config["storage.sync"], config["log.level"], config.peers]).toEqual([true, "info", []]);
     expect(read("port-base = 7710")["api.port"]).toBe(7_712);
   });
 
-  test("N-10 a flag goes before a variable, a variable before the file", () => {
+  test("N-10 a flag overrides a variable, and a variable overrides the file", () => {
     const text = '[api]\nport = 1000\nhost = "0.0.0.0"\n[log]\nlevel = "warn"';
     const env = { TOUCHMARK_API_PORT: "2000", TOUCHMARK_LOG_LEVEL: "error" };
     expect(read(text)["api.port"]).toBe(1_000);
@@ -53,47 +51,50 @@ describe("the configuration", () => {
     ]);
   });
 
-  test("N-10 flags and variables are named after their settings, each differently", () => {
-    expect([flagOf("storage.cache-mib"), variableOf("storage.cache-mib")]).toEqual([
-      "--storage-cache-mib",
-      "TOUCHMARK_STORAGE_CACHE_MIB",
+  test("N-10 each setting has a unique flag and variable derived from its name", () => {
+    expect([flagOf("storage.retention-days"), variableOf("storage.retention-days")]).toEqual([
+      "--storage-retention-days",
+      "TOUCHMARK_STORAGE_RETENTION_DAYS",
     ]);
     expect(new Set(SETTING_NAMES.map(flagOf)).size).toBe(SETTING_NAMES.length);
     expect(new Set(SETTING_NAMES.map(variableOf)).size).toBe(SETTING_NAMES.length);
   });
 
-  test("N-10 what nobody knows is an error that names what was probably meant", () => {
-    expect(refusal("[api]\nprot = 1")).toContain("no setting is called api.prot: is api.port meant?");
-    expect(refusal("", { env: { TOUCHMARK_API_PROT: "1" } })).toContain("is TOUCHMARK_API_PORT meant?");
-    expect(refusal(`[[peer]]\nkey = "${KEY}"\nadresses = []`)).toContain("is addresses meant?");
+  test("N-10 an unknown name is an error that suggests the closest match", () => {
+    expect(errorOf("[api]\nprot = 1")).toContain("unknown setting api.prot (did you mean api.port?)");
+    expect(errorOf("", { env: { TOUCHMARK_API_PROT: "1" } })).toContain("did you mean TOUCHMARK_API_PORT?");
+    expect(errorOf(`[[peer]]\nkey = "${KEY}"\nadresses = []`)).toContain("did you mean addresses?");
   });
 
   test.each([
-    ["[api]\nport = 0", "/config.toml: api.port: it is a whole number from 1 to 65535"],
-    ["[api]\nport = 1.5", "a whole number"],
-    ['[api]\nport = "eighty"', "a whole number"],
+    ["[api]\nport = 0", "/config.toml: api.port: expected an integer from 1 to 65535, got 0"],
+    ["[api]\nport = 1.5", "expected an integer"],
+    ['[api]\nport = "eighty"', "expected an integer"],
     ['[log]\nlevel = "loud"', "one of trace, debug, info"],
     ["[storage]\nsync = 1", "true or false"],
-    ['[p2p]\nhost = "a b"', "a host name or address"],
-    ["[api]\nport = 7701", "p2p.port and api.port are the same port, 7701"],
-    ["[storage]\nhistory = true\nkeep-days = 9", "storage.history keeps everything"],
-    ["port-base = 80", "from 1024 to 65531"],
-    ["peer = 3", "[[peer]] stands up to 256 times"],
-    [`[[peer]]\nkey = "abc"\naddresses = ["/ip4/127.0.0.1/tcp/1"]`, "64 hexadecimal digits"],
-    [`[[peer]]\nkey = "${KEY}"\naddresses = ["127.0.0.1:1"]`, "texts such as /ip4/192.0.2.7/tcp/7701"],
-    [`[[peer]]\nkey = "${KEY}"\naddresses = []`, "1 to 8 texts"],
-    ["a = = 1", "this is no TOML"],
-  ])("N-10 %j is refused: %s", (text, message) => {
-    expect(refusal(text)).toContain(message);
+    ['[p2p]\nhost = "a b"', "a host name or IP address"],
+    ["[api]\nport = 7701", "p2p.port and api.port both use port 7701"],
+    ["[storage]\nhistory = true\nretention-days = 9", "storage.history requires"],
+    ["port-base = 80", "from 1024 to 65532"],
+    ["peer = 3", "at most 256 [[peer]] tables"],
+    [`[[peer]]\nkey = "abc"\naddresses = ["/ip4/127.0.0.1/tcp/1"]`, "64 hex digits"],
+    [
+      `[[peer]]\nkey = "${KEY}"\naddresses = ["127.0.0.1:1"]`,
+      "multiaddresses such as /ip4/192.0.2.7/tcp/7701",
+    ],
+    [`[[peer]]\nkey = "${KEY}"\naddresses = []`, "1 to 8 multiaddresses"],
+    ["a = = 1", "invalid TOML"],
+  ])("N-10 %j is rejected: %s", (text, message) => {
+    expect(errorOf(text)).toContain(message);
   });
 
-  test("N-10 peers are read with their addresses, each key once", () => {
+  test("N-10 peers are read with their addresses, and duplicate keys are rejected", () => {
     const peer = `[[peer]]\nkey = "${KEY}"\naddresses = ["/ip4/127.0.0.1/tcp/7701", "/dns/maker.example/tcp/7701"]\n`;
     expect(read(peer).peers.map((it) => it.addresses.length)).toEqual([2]);
-    expect(refusal(peer + peer)).toContain("a peer's key stands twice");
+    expect(errorOf(peer + peer)).toContain("two peers have the same key");
   });
 
-  test("N-10 without a file it says how to get one", () => {
-    expect(() => readConfig({ path: path(), flags: {}, env: {} })).toThrow("make a home with init");
+  test("N-10 a missing file suggests running init", () => {
+    expect(() => readConfig({ path: path(), flags: {}, env: {} })).toThrow("Run `touchmark-node init`");
   });
 });

@@ -13,15 +13,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildGenesis } from "@touchmark/client";
 import { writeKeyFile } from "@touchmark/client/native";
-import { type DurableRecord, isValidatorKey } from "@touchmark/consensus";
+import { isValidatorKey, type WalRecord } from "@touchmark/consensus";
 import { bytesToHex, Epoch, Height, must, Nanos, Seq, secretKeyFromSeed, ZERO_DIGEST } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { claimPorts } from "../../../../test/support/ports.ts";
-import { homeOf, homePaths, makeHome, openHome } from "../../src/config/home.ts";
-import { SigningGuard } from "../../src/config/signing-guard.ts";
-import { MemoryLog } from "../consensus/fakes.ts";
+import { createHome, homePaths, openHome, resolveHome } from "../../src/config/home.ts";
+import { SigningGuard } from "../../src/signer/signing-guard.ts";
+import { MemoryWal } from "../consensus/fakes.ts";
 import { run, runUntil } from "./run.ts";
 
 const keyOf = (seed: number) => secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed));
@@ -52,13 +52,13 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const init = (...args: readonly string[]) =>
   run("init", "--home", at("home"), "--genesis", at("genesis.json"), ...args);
 
-describe("a home", () => {
-  test("N-11 is made with its genesis, keys for their owner alone, peers and what the flags say", async () => {
-    const made = await init("--insecure-plain-keys", "--port-base", "7710", "--peer", PEER);
-    expect(made).toMatchObject({ code: 0, err: "" });
-    const told = JSON.parse(made.out) as { home: string; chainId: string; key: string };
-    expect(told.home).toBe(at("home"));
-    expect(told.chainId).toMatch(/^one-node-[0-9a-f]{16}$/);
+describe("home directory", () => {
+  test("N-11 init writes the genesis, private key files, peers and settings", async () => {
+    const result = await init("--insecure-plain-keys", "--port-base", "7710", "--peer", PEER);
+    expect(result).toMatchObject({ code: 0, err: "" });
+    const created = JSON.parse(result.out) as { home: string; chainId: string; key: string };
+    expect(created.home).toBe(at("home"));
+    expect(created.chainId).toMatch(/^one-node-[0-9a-f]{16}$/);
     const paths = homePaths(at("home"));
     for (const key of [paths.nodeKey, paths.validatorKey]) expect(statSync(key).mode & 0o777).toBe(0o600);
     const passphrase = () => Promise.reject(new Error("asked"));
@@ -66,23 +66,23 @@ describe("a home", () => {
     expect([opened.config["api.port"], opened.config.peers.length, opened.genesis.chainId]).toEqual([
       7_712,
       1,
-      told.chainId,
+      created.chainId,
     ]);
-    expect(bytesToHex(nativeSigner(must(opened.validatorKey, "a key")).publicKey)).toBe(told.key);
-    expect(readFileSync(paths.config, "utf8")).toContain("# [api]".slice(2));
+    expect(bytesToHex(nativeSigner(must(opened.validatorKey, "a key")).publicKey)).toBe(created.key);
+    expect(readFileSync(paths.config, "utf8")).toContain("[api]");
   });
 
-  test("N-11 takes a key that is there, sealed or not, as it is", async () => {
+  test("N-11 init copies an existing encrypted key unchanged", async () => {
     await writeKeyFile(at("key.json"), keyOf(2), "secret");
-    const made = await init("--validator-key", at("key.json"));
-    expect(JSON.parse(made.out)).toMatchObject({ key: bytesToHex(signerOf(2).publicKey) });
-    const asked = { flags: {}, env: {}, passphrase: () => Promise.resolve("wrong") };
-    await expect(openHome(at("home"), asked)).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
-    const opened = await openHome(at("home"), { ...asked, passphrase: () => Promise.resolve("secret") });
+    const result = await init("--validator-key", at("key.json"));
+    expect(JSON.parse(result.out)).toMatchObject({ key: bytesToHex(signerOf(2).publicKey) });
+    const options = { flags: {}, env: {}, passphrase: () => Promise.resolve("wrong") };
+    await expect(openHome(at("home"), options)).rejects.toMatchObject({ code: "KEY_PASSPHRASE" });
+    const opened = await openHome(at("home"), { ...options, passphrase: () => Promise.resolve("secret") });
     expect(opened.validatorKey?.bytes).toEqual(keyOf(2).bytes);
   });
 
-  test("N-11 one that is there is left alone, and one that can't be made whole isn't begun", async () => {
+  test("N-11 init leaves an existing directory untouched and leaves nothing behind on failure", async () => {
     mkdirSync(at("home"));
     writeFileSync(join(at("home"), "letters"), "dear");
     expect(await init("--insecure-plain-keys")).toMatchObject({ code: 3 });
@@ -91,9 +91,9 @@ describe("a home", () => {
     const genesis = JSON.parse(readFileSync(at("genesis.json"), "utf8")) as { body: { name: string } };
     genesis.body.name = "another";
     writeFileSync(at("genesis.json"), JSON.stringify(genesis));
-    const refused = await init("--insecure-plain-keys");
-    expect(refused.code).toBe(3);
-    expect(refused.err).toContain("GENESIS_PROOF");
+    const failed = await init("--insecure-plain-keys");
+    expect(failed.code).toBe(3);
+    expect(failed.err).toContain("GENESIS_PROOF");
     expect(await init("--insecure-plain-keys", "--validator-key", at("none.json"))).toMatchObject({
       code: 3,
     });
@@ -101,7 +101,7 @@ describe("a home", () => {
     expect(readdirSync(directory)).toEqual(["genesis.json"]);
   });
 
-  test("N-11 a folder that holds nothing but people's own keys becomes a home", async () => {
+  test("N-11 init accepts a directory that only contains user keys", async () => {
     mkdirSync(join(at("home"), "keys"), { recursive: true });
     writeFileSync(join(at("home"), "keys", "mine.json"), "mine");
     expect(await init("--insecure-plain-keys")).toMatchObject({ code: 0 });
@@ -110,58 +110,58 @@ describe("a home", () => {
     expect(await init("--insecure-plain-keys")).toMatchObject({ code: 3 });
   });
 
-  test("N-11 a flag goes before the variable, and that before the user's own folder", () => {
-    expect(homeOf("/a", { TOUCHMARK_HOME: "/b" })).toBe("/a");
-    expect(homeOf(undefined, { TOUCHMARK_HOME: "/b" })).toBe("/b");
-    expect(homeOf(undefined, {})).toMatch(/\.touchmark$/);
+  test("N-11 --home overrides TOUCHMARK_HOME, which overrides ~/.touchmark", () => {
+    expect(resolveHome("/a", { TOUCHMARK_HOME: "/b" })).toBe("/a");
+    expect(resolveHome(undefined, { TOUCHMARK_HOME: "/b" })).toBe("/b");
+    expect(resolveHome(undefined, {})).toMatch(/\.touchmark$/);
   });
 
-  test("N-11 a draft is never taken for a home", async () => {
-    const plan = {
+  test("N-11 an invalid configuration leaves no temporary directory behind", async () => {
+    const options = {
       genesisFile: at("genesis.json"),
       validatorKeyFile: undefined,
       passphrase: undefined,
       peers: [],
     };
     const settings = { "api.port": "7701" };
-    await expect(makeHome({ ...plan, home: at("home"), settings })).rejects.toMatchObject({
+    await expect(createHome({ ...options, home: at("home"), settings })).rejects.toMatchObject({
       code: "CONFIG_INVALID",
     });
     expect(readdirSync(directory)).toEqual(["genesis.json"]);
   });
 });
 
-describe("the program", () => {
+describe("touchmark-node", () => {
   test.each([
-    [["fly"], "fly is none of init, start, recover, signer, audit order"],
-    [[], "say init, start, recover, signer, audit order"],
-    [["init", "now"], "what is now for?"],
-    [["init", "--gensis", "a"], "Is --genesis meant?"],
-    [["init", "--home"], "--home needs a value"],
-    [["start", "--help=yes"], "--help takes no value"],
-    [["init"], "init needs --genesis FILE"],
-    [["init", "--genesis", "a"], "say which"],
-  ])("N-13 %j ends with 2 and says what to do", async (args, message) => {
+    [["fly"], "unknown command 'fly'"],
+    [[], "Usage: touchmark-node"],
+    [["start", "now"], "too many arguments"],
+    [["init", "--genesis", "a", "--gensis", "a"], "Did you mean --genesis?"],
+    [["init", "--home"], "option '--home <dir>' argument missing"],
+    [["start", "--help=yes"], "unknown option '--help=yes'"],
+    [["init"], "required option '--genesis <file>' not specified"],
+    [["init", "--genesis", "a"], "either a passphrase or --insecure-plain-keys"],
+  ])("N-13 %j exits with 2 and explains the usage error", async (args, message) => {
     const { code, err } = await run(...args);
     expect(code).toBe(2);
     expect(err).toContain(message);
   });
 
-  test("N-13 a home that isn't there, a setting that is wrong, a passphrase that is missing: each with its code", async () => {
+  test("N-13 a missing home, an invalid setting and a missing or wrong passphrase each have their exit code", async () => {
     expect(await run("start", "--home", at("none"))).toMatchObject({ code: 3 });
     await writeKeyFile(at("key.json"), keyOf(2), "secret");
     await init("--validator-key", at("key.json"));
-    const wrong = await run("start", "--home", at("home"), "--api-port", "eighty");
-    expect(wrong.err).toContain("--api-port: it is a whole number");
-    expect(wrong.code).toBe(3);
+    const invalid = await run("start", "--home", at("home"), "--api-port", "eighty");
+    expect(invalid.err).toContain("--api-port: expected an integer");
+    expect(invalid.code).toBe(3);
     expect(await run("start", "--home", at("home"))).toMatchObject({ code: 2 });
     writeFileSync(at("passphrase"), "guess\n");
     const guessed = await run("start", "--home", at("home"), "--passphrase-file", at("passphrase"));
     expect([guessed.code, guessed.err]).toEqual([3, expect.stringContaining("KEY_PASSPHRASE")]);
-    expect((await run("--help")).out).toContain("--storage-archive");
+    expect((await run("start", "--help")).out).toContain("--storage-archive");
   });
 
-  test("N-13 who is told to stop while it starts stops", async () => {
+  test("N-13 a signal during startup stops the node", async () => {
     await init("--insecure-plain-keys", "--port-base", `${await claimPorts()}`);
     const ended = await runUntil((stop) => stop(), "start", "--home", at("home"));
     expect(ended).toMatchObject({ code: 0, err: "", out: expect.stringContaining("stopped") });
@@ -184,26 +184,26 @@ describe("N-66 recover", () => {
     );
   });
 
-  test("N-66 a home whose log is lost gets a key that has signed nothing, and keeps the old one aside", async () => {
+  test("N-66 recover installs a new key and keeps the old key file", async () => {
     const paths = homePaths(at("home"));
     mkdirSync(paths.wal);
     writeFileSync(paths.signed, "{}");
     const { code, out } = await recover("--insecure-plain-keys");
     expect(code).toBe(0);
-    const { key, before, home } = JSON.parse(out);
-    expect([home, before]).toEqual([at("home"), bytesToHex(signerOf(2).publicKey)]);
+    const { key, before: previousKey, home } = JSON.parse(out);
+    expect([home, previousKey]).toEqual([at("home"), bytesToHex(signerOf(2).publicKey)]);
     expect([existsSync(paths.wal), existsSync(paths.signed)]).toEqual([false, false]);
     expect(JSON.parse(readFileSync(paths.validatorKey, "utf8")).publicKey).toBe(key);
-    const kept = readFileSync(
-      join(at("home"), "config", `validator_key.${before.slice(0, 16)}.json`),
+    const oldKeyFile = readFileSync(
+      join(at("home"), "config", `validator_key.${previousKey.slice(0, 16)}.json`),
       "utf8",
     );
-    expect(kept).toBe(readFileSync(at("key.json"), "utf8"));
-    // Again, as after a crash: yet another key.
-    expect(JSON.parse((await recover("--insecure-plain-keys")).out)).toMatchObject({ before: key });
+    expect(oldKeyFile).toBe(readFileSync(at("key.json"), "utf8"));
+    // Running it again, as after a crash, creates another key.
+    expect(JSON.parse((await recover("--insecure-plain-keys")).out)).toMatchObject({ previousKey: key });
   });
 
-  test("N-66 it asks how the new key is kept, and leaves alone what runs or isn't there", async () => {
+  test("N-66 recover needs a passphrase choice, and fails for a running node or a missing home", async () => {
     const paths = homePaths(at("home"));
     expect((await recover()).code).toBe(2);
     const running = new ClassicLevel(paths.chain);
@@ -218,16 +218,16 @@ describe("N-66 recover", () => {
   });
 });
 
-describe("the guard over what was signed", () => {
+describe("signing guard", () => {
   const cut = { height: Height.of(1), parent: ZERO_DIGEST, horizon: Nanos.of(1n), tips: [] };
   const record = { kind: "cut", epoch: Epoch.of(0), cut } as const;
   const [lane, other] = [2, 3].map((seed) => must([signerOf(seed).publicKey].find(isValidatorKey), "a key"));
   const signed = () => at("signed.json");
-  const guardOf = (log: MemoryLog, records: readonly DurableRecord[] = [], hasSeat = true) =>
-    new SigningGuard(log, { path: signed(), records, hasSeat });
+  const guardOf = (log: MemoryWal, records: readonly WalRecord[] = [], isValidator = true) =>
+    new SigningGuard(log, { path: signed(), records, isValidator });
 
-  test("N-12, S-3 it says that this validator signs before anything leaves, and once the log has it", async () => {
-    const log = new MemoryLog();
+  test("N-12, S-3 the marker is written after the first record is durable and before anything is sent", async () => {
+    const log = new MemoryWal();
     const guard = guardOf(log);
     const seen: boolean[] = [];
     guard.append(record);
@@ -238,45 +238,45 @@ describe("the guard over what was signed", () => {
     expect(statSync(signed()).mode & 0o777).toBe(0o600);
   });
 
-  test("N-12, S-3 a validator that has signed doesn't start with an empty log, whoever took the other one away", async () => {
-    guardOf(new MemoryLog()).append(record);
+  test("N-12, S-3 a validator that has signed cannot start with an empty WAL", async () => {
+    guardOf(new MemoryWal()).append(record);
     await new Promise((resolve) => setTimeout(resolve, 20));
-    expect(() => guardOf(new MemoryLog())).toThrow("must not sign again");
-    expect(() => guardOf(new MemoryLog(), [record])).not.toThrow();
+    expect(() => guardOf(new MemoryWal())).toThrow("must not sign again");
+    expect(() => guardOf(new MemoryWal(), [record])).not.toThrow();
   });
 
-  test("N-12 who has no seat signs nothing, and may lose its log", async () => {
-    guardOf(new MemoryLog(), [], false).append(record);
+  test("N-12 a follower writes no marker and can start with an empty WAL", async () => {
+    guardOf(new MemoryWal(), [], false).append(record);
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(existsSync(signed())).toBe(false);
-    expect(() => guardOf(new MemoryLog(), [], false)).not.toThrow();
+    expect(() => guardOf(new MemoryWal(), [], false)).not.toThrow();
   });
 
-  test("N-64 the guard knows how far each lane has come, by what the log has and by what is added", () => {
+  test("N-64 the guard tracks the latest batch of each lane from recovered and appended records", () => {
     const [own, foreign] = [must(lane, "a lane"), must(other, "a lane")];
     const fields = { epoch: Epoch.of(0), lane: own, prev: ZERO_DIGEST, head: Nanos.of(1n), sightings: [] };
-    const batchOf = (seq: number): DurableRecord => ({
+    const batchOf = (seq: number): WalRecord => ({
       kind: "batch",
       batch: { ...fields, seq: Seq.of(seq), signature: new Uint8Array(64) },
     });
-    const guard = guardOf(new MemoryLog(), [batchOf(7), batchOf(6)], false);
-    expect(guard.numberOf(own)).toBe(7);
+    const guard = guardOf(new MemoryWal(), [batchOf(7), batchOf(6)], false);
+    expect(guard.latestSeqOf(own)).toBe(7);
     guard.append(batchOf(8));
-    expect(guard.numberOf(own)).toBe(8);
-    expect(guard.numberOf(foreign)).toBe(0);
+    expect(guard.latestSeqOf(own)).toBe(8);
+    expect(guard.latestSeqOf(foreign)).toBe(0);
   });
 
-  test("N-12 a start that was cut off before its first record is durable is a first start again", () => {
-    const log = new MemoryLog();
+  test("N-12 a crash before the first record is durable still allows a first start", () => {
+    const log = new MemoryWal();
     guardOf(log).append(record);
     log.crash();
-    expect(() => guardOf(new MemoryLog())).not.toThrow();
+    expect(() => guardOf(new MemoryWal())).not.toThrow();
     cpSync(at("genesis.json"), signed());
-    expect(() => guardOf(new MemoryLog())).toThrow("must not sign again");
+    expect(() => guardOf(new MemoryWal())).toThrow("must not sign again");
   });
 });
 
-test("N-102 a home whose key is with a signer has none, and says whom it is for", async () => {
+test("N-102 init fails if the signer is unreachable or a key file is also given", async () => {
   const socket = at("nobody.sock");
   expect(await init("--signer-socket", socket)).toMatchObject({ code: 5 });
   expect(existsSync(at("home"))).toBe(false);

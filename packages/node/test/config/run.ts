@@ -1,20 +1,20 @@
 import { runNode } from "../../src/app/program.ts";
 
-/** The program as an operator runs it: what it says, and its exit code. */
+/** Runs `touchmark-node` in this process and returns its output and exit code. */
 export const run = (...args: readonly string[]) => runUntil(() => undefined, ...args);
 
-/** Whoever interrupts it gets hold of that as soon as it listens. */
+/** Like `run`, but passes the node's signal handler to `onSignal`. */
 export async function runUntil(onSignal: (stop: () => void) => void, ...args: readonly string[]) {
-  const said = { out: "", err: "" };
+  const output = { out: "", err: "" };
   const code = await runNode(args, {
     env: {},
     out: (text) => {
-      said.out += text;
+      output.out += text;
     },
     err: (text) => {
-      said.err += text;
+      output.err += text;
     },
     onSignal,
   });
-  return { code, ...said };
+  return { code, ...output };
 }

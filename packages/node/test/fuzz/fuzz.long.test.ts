@@ -7,7 +7,7 @@ import { TARGETS } from "./targets.ts";
 const MAIN = join(import.meta.dirname, "main.ts");
 const SEED = Number(process.env["TOUCHMARK_SEED"] || Date.now());
 
-// Each in a process of its own, so that all cores have a part of these hours.
+// One process per target, to use all cores.
 test.concurrent.each(TARGETS.map(({ name }) => name))(
   `N-104 %s is fuzzed for ten minutes (TOUCHMARK_SEED=${SEED})`,
   async (name) => {

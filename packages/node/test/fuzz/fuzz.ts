@@ -1,48 +1,56 @@
 import { bytesToHex, Prng } from "@touchmark/core";
-import { hurt } from "./draw.ts";
-import type { Target } from "./target.ts";
+import { mutate } from "./inputs.ts";
+
+/** A decoder of untrusted bytes. */
+export interface Target {
+  readonly name: string;
+  /** Generates a valid or almost valid input. */
+  sample(prng: Prng): Uint8Array;
+  /** Returns whether the input is accepted. Throwing counts as a failure. */
+  accepts(bytes: Uint8Array, prng: Prng): boolean;
+}
 
 interface Finding {
   readonly target: string;
-  /** Alone it draws the same bytes again. */
+  /** Reproduces the input. */
   readonly seed: number;
   readonly bytes: string;
-  readonly what: string;
+  readonly error: string;
 }
 
 export interface FuzzCounts {
   readonly cases: number;
-  readonly taken: number;
+  readonly accepted: number;
   readonly finding: Finding | undefined;
 }
 
-/** Case after case, each from a seed of its own, until one is wrong or it is enough. */
-export function fuzz(target: Target, from: number, isEnough: (cases: number) => boolean): FuzzCounts {
-  let taken = 0;
+/** Runs cases with consecutive seeds until one fails or `isDone` returns true. */
+export function fuzz(target: Target, from: number, isDone: (cases: number) => boolean): FuzzCounts {
+  let accepted = 0;
   let cases = 0;
-  for (; !isEnough(cases); cases++) {
+  for (; !isDone(cases); cases++) {
     const seed = from + cases;
     const prng = new Prng(seed);
-    const bytes = hurt(prng, target.sample(prng), target.sample(prng));
+    const bytes = mutate(prng, target.sample(prng), target.sample(prng));
     try {
-      // Whoever reads it may keep it, but not change it.
-      if (target.take(bytes.slice(), prng)) taken += 1;
+      // Pass a copy, so that a finding reports the original bytes.
+      if (target.accepts(bytes.slice(), prng)) accepted += 1;
     } catch (error) {
-      const what = error instanceof Error ? `${error.stack}` : String(error);
+      const stack = error instanceof Error ? `${error.stack}` : String(error);
       return {
         cases: cases + 1,
-        taken,
-        finding: { target: target.name, seed, bytes: bytesToHex(bytes), what },
+        accepted,
+        finding: { target: target.name, seed, bytes: bytesToHex(bytes), error: stack },
       };
     }
   }
-  return { cases, taken, finding: undefined };
+  return { cases, accepted, finding: undefined };
 }
 
-const LOOK_EVERY = 64;
+const CLOCK_CHECK_INTERVAL = 64;
 
-/** So many milliseconds by the clock, which is looked at now and then. */
-export function enoughAfter(ms: number): (cases: number) => boolean {
+/** Stops after `ms` milliseconds. */
+export function stopAfter(ms: number): (cases: number) => boolean {
   const end = performance.now() + ms;
-  return (cases) => cases % LOOK_EVERY === 0 && performance.now() >= end;
+  return (cases) => cases % CLOCK_CHECK_INTERVAL === 0 && performance.now() >= end;
 }

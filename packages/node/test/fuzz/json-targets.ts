@@ -1,5 +1,6 @@
-/** What others have written as JSON: clients, nodes, and whoever hands a file on. */
+/** Fuzz targets for JSON from clients, nodes and files. */
 import * as client from "@touchmark/client";
+import { batchRequest, submitRequest } from "@touchmark/client";
 import { isValidatorKey, setChange } from "@touchmark/consensus";
 import {
   assert,
@@ -18,18 +19,17 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
-import { adminAction } from "../../src/admin/actions.ts";
-import { dumpedChain } from "../../src/admin/dump.ts";
-import { batchBody, submitBody } from "../../src/api/schemas.ts";
-import { drawEncoded } from "./draw.ts";
-import type { Target } from "./target.ts";
+import { adminRequest } from "../../src/admin/admin-commands.ts";
+import { dumpedChain } from "../../src/admin/debug.ts";
+import type { Target } from "./fuzz.ts";
+import { randomEncoding } from "./inputs.ts";
 
-function drawJson<T>(prng: Prng, schema: Schema<T>): Json {
-  const value = decode(schema, drawEncoded(prng, schema));
+function randomJson<T>(prng: Prng, schema: Schema<T>): Json {
+  const value = decode(schema, randomEncoding(prng, schema));
   return isRejection(value) ? {} : toJson(schema, value);
 }
 
-function parsed(bytes: Uint8Array): unknown {
+function tryParseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(Buffer.from(bytes).toString("utf8"));
   } catch {
@@ -37,84 +37,83 @@ function parsed(bytes: Uint8Array): unknown {
   }
 }
 
-function takesJson<T>(schema: Schema<T>, bytes: Uint8Array): boolean {
-  const value = fromJson(schema, parsed(bytes));
+function acceptsJson<T>(schema: Schema<T>, bytes: Uint8Array): boolean {
+  const value = fromJson(schema, tryParseJson(bytes));
   if (isRejection(value)) return false;
-  assert(!isRejection(fromJson(schema, toJson(schema, value))), "W-12: what is taken can be said again");
+  assert(!isRejection(fromJson(schema, toJson(schema, value))), "W-12: an accepted value must round-trip");
   return true;
 }
 
 function json<T>(name: string, schema: Schema<T>): Target {
   return {
     name: `${name}-json`,
-    sample: (prng) => utf8ToBytes(JSON.stringify(drawJson(prng, schema))),
-    take: (bytes) => takesJson(schema, bytes),
+    sample: (prng) => utf8ToBytes(JSON.stringify(randomJson(prng, schema))),
+    accepts: (bytes) => acceptsJson(schema, bytes),
   };
 }
 
-const ANSWERS: readonly Schema<unknown>[] = [
-  client.submitAnswer,
-  client.batchAnswer,
-  client.transactionAnswer,
-  client.statusAnswer,
-  client.setChangesAnswer,
-  client.blockAnswer,
-  client.blocksAnswer,
-  client.participantsAnswer,
-  client.balancesAnswer,
-  client.validatorsAnswer,
-  client.peersAnswer,
-  client.clocksAnswer,
-  client.proofAnswer,
-  client.threadAnswer,
+const RESPONSES: readonly Schema<unknown>[] = [
+  client.submitResponse,
+  client.batchResponse,
+  client.transactionResponse,
+  client.statusResponse,
+  client.setChangesResponse,
+  client.blockResponse,
+  client.blocksResponse,
+  client.participantsResponse,
+  client.balancesResponse,
+  client.validatorsResponse,
+  client.peersResponse,
+  client.clocksResponse,
+  client.proofResponse,
+  client.threadResponse,
 ];
-const answerAt = (byte: number) => must(ANSWERS[byte % ANSWERS.length], "an answer");
+const responseAt = (byte: number) => must(RESPONSES[byte % RESPONSES.length], "a response schema");
 
-/** N-80: what a node answers a client; the first byte says to which question. */
-const answers: Target = {
-  name: "answer-json",
+/** N-80: API responses as the client parses them. The first byte selects the schema. */
+const responses: Target = {
+  name: "response-json",
   sample(prng) {
-    const which = prng.below(ANSWERS.length);
-    const text = JSON.stringify(drawJson(prng, answerAt(which)));
+    const which = prng.below(RESPONSES.length);
+    const text = JSON.stringify(randomJson(prng, responseAt(which)));
     return concatBytes(Uint8Array.of(which), utf8ToBytes(text));
   },
-  take: (bytes) => bytes.length > 0 && takesJson(answerAt(byteAt(bytes, 0)), bytes.subarray(1)),
+  accepts: (bytes) => bytes.length > 0 && acceptsJson(responseAt(byteAt(bytes, 0)), bytes.subarray(1)),
 };
 
-/** N-84 */
 const events: Target = {
   name: "event-stream",
   sample(prng) {
-    const event = JSON.stringify(drawJson(prng, client.eventAnswer));
+    const event = JSON.stringify(randomJson(prng, client.feedEvent));
     return utf8ToBytes(`: here\n\nid: ${prng.below(9)}.${prng.below(9)}\ndata: ${event}\n\n`);
   },
-  take(bytes, prng) {
+  accepts(bytes, prng) {
     const parser = new client.SseParser();
-    let isTaken = false;
+    let isAccepted = false;
     try {
       for (let at = 0; at < bytes.length; ) {
         const end = at + prng.between(1, 90);
         for (const { id, data } of parser.push(bytes.slice(at, end))) {
-          client.placeOf(id ?? "");
-          isTaken ||= data !== undefined && takesJson(client.eventAnswer, utf8ToBytes(data));
+          client.parseCursor(id ?? "");
+          isAccepted ||= data !== undefined && acceptsJson(client.feedEvent, utf8ToBytes(data));
         }
         at = end;
       }
     } catch (error) {
-      if (!(error instanceof client.SseFault)) throw error;
+      if (!(error instanceof client.SseError)) throw error;
       return false;
     }
-    return isTaken;
+    return isAccepted;
   },
 };
 
-/** Whether it got further than to be read; nobody has signed any of it. */
-function isRead(run: () => void): boolean {
+/** Whether the input was parsed. Verification always fails, because the input is not signed. */
+function isParsed(run: () => void): boolean {
   try {
     run();
     return true;
   } catch (error) {
-    if (error instanceof client.ClientError) return !error.message.includes("it is none");
+    if (error instanceof client.ClientError) return !error.message.includes("invalid format");
     throw error;
   }
 }
@@ -123,30 +122,29 @@ const chainId = "fuzz-0011223344556677";
 const keys: readonly Uint8Array[] = [new Uint8Array(32).fill(1)];
 const trusted = { chainId, epoch: Epoch.of(0), validators: keys.filter(isValidatorKey) };
 
-/** N-122 */
 const proofs: Target = {
   name: "proof-file",
   sample(prng) {
-    const changes = Array.from({ length: prng.below(3) }, () => drawJson(prng, setChange));
-    return utf8ToBytes(JSON.stringify({ chainId, changes, leaf: drawJson(prng, client.proofAnswer) }));
+    const changes = Array.from({ length: prng.below(3) }, () => randomJson(prng, setChange));
+    return utf8ToBytes(JSON.stringify({ chainId, changes, leaf: randomJson(prng, client.proofResponse) }));
   },
-  take: (bytes) => isRead(() => client.verifyProofFile(trusted, parsed(bytes))),
+  accepts: (bytes) => isParsed(() => client.verifyProofFile(trusted, tryParseJson(bytes))),
 };
 
-const draft = client.GenesisDraft.begin({
+const draft = client.GenesisDraft.create({
   name: "fuzz",
   time: Nanos.of(1n),
   parameters: [],
   currencies: [{ code: "EUR", decimals: 2 }],
 }).json;
 
-/** N-82: handed on from one organisation to the next. */
+/** N-82: A genesis draft received from another organisation. */
 const drafts: Target = {
   name: "genesis-draft",
   sample: () => utf8ToBytes(JSON.stringify(draft)),
-  take(bytes) {
+  accepts(bytes) {
     try {
-      return client.GenesisDraft.read(parsed(bytes)).json !== undefined;
+      return client.GenesisDraft.parse(tryParseJson(bytes)).json !== undefined;
     } catch (error) {
       if (error instanceof client.ClientError) return false;
       throw error;
@@ -155,12 +153,12 @@ const drafts: Target = {
 };
 
 export const JSON_TARGETS: readonly Target[] = [
-  json("submit", submitBody),
-  json("batch", batchBody),
-  json("admin", adminAction),
+  json("submit", submitRequest),
+  json("batch", batchRequest),
+  json("admin", adminRequest),
   json("genesis", genesisSchema),
   json("dump", dumpedChain),
-  answers,
+  responses,
   events,
   proofs,
   drafts,

@@ -1,44 +1,43 @@
 import { parseArgs } from "node:util";
-import { nearest } from "@touchmark/core";
-import { enoughAfter, fuzz } from "./fuzz.ts";
-import type { Target } from "./target.ts";
+import { closestMatch } from "@touchmark/core";
+import { fuzz, stopAfter, type Target } from "./fuzz.ts";
 import { TARGETS } from "./targets.ts";
 
 const HELP = `Usage: pnpm fuzz [flags]
 
-Gives every decoder of bytes from outside what it would take, hurt in a few places. It must take or refuse it, and
-never throw; and what it takes must have one form only.
+Feeds mutated inputs to every decoder of untrusted bytes. A decoder must accept or reject
+each input without throwing, and every accepted input must be canonical.
 
-  --minutes N     for all of them together (1)
-  --seed N        of the first case; each case has its own, and the next one the next (drawn)
-  --target NAME   this decoder alone
-  --help          this help
+  --minutes N     total run time (default: 1)
+  --seed N        seed of the first case (default: random)
+  --target NAME   fuzz only this decoder
+  --help          show this help
 
 Decoders: ${TARGETS.map(({ name }) => name).join(", ")}.
-Exits with 1 if one of them was wrong, and prints the seed that does it again; with 2 for arguments that it doesn't know.
+Exits with 1 and prints the seed if a decoder fails, and with 2 for invalid arguments.
 `;
 
 const MINUTES_MAX = 100_000;
 const SEED_END = 2 ** 48;
 const MINUTE_MS = 60_000;
 
-class UsageProblem extends Error {}
+class UsageError extends Error {}
 
-function numberOf(name: string, text: string, most: number): number {
+function numberOf(name: string, text: string, max: number): number {
   const value = /^\d{1,15}(?:\.\d{1,3})?$/.test(text) ? Number(text) : Number.NaN;
-  if (value <= most) return value;
-  throw new UsageProblem(`--${name} is a number up to ${most}`);
+  if (value <= max) return value;
+  throw new UsageError(`--${name} must be a number up to ${max}.`);
 }
 
 function targetsOf(name: string | undefined): readonly Target[] {
   if (name === undefined) return TARGETS;
   const found = TARGETS.find((it) => it.name === name);
   if (found !== undefined) return [found];
-  throw new UsageProblem(
-    `no decoder is called ${name}; there is ${nearest(
+  throw new UsageError(
+    `Unknown decoder ${name}. Did you mean ${closestMatch(
       name,
       TARGETS.map((it) => it.name),
-    )}`,
+    )}?`,
   );
 }
 
@@ -62,27 +61,31 @@ function main(args: readonly string[]): number {
     numberOf("seed", values.seed ?? `${Math.floor(Math.random() * SEED_END)}`, SEED_END),
   );
   console.log(`seed ${seed}`);
-  let wrong = 0;
+  let failures = 0;
   for (const target of targets) {
-    const { cases, taken, finding } = fuzz(target, seed, enoughAfter((minutes * MINUTE_MS) / targets.length));
+    const { cases, accepted, finding } = fuzz(
+      target,
+      seed,
+      stopAfter((minutes * MINUTE_MS) / targets.length),
+    );
     console.log(
-      `${target.name.padEnd(20)} ${cases} cases, ${taken} taken${finding === undefined ? "" : ", WRONG"}`,
+      `${target.name.padEnd(20)} ${cases} cases, ${accepted} accepted${finding === undefined ? "" : ", FAILED"}`,
     );
     if (finding === undefined) continue;
-    wrong += 1;
+    failures += 1;
     console.error(
-      `again: pnpm fuzz --target ${finding.target} --seed ${finding.seed}\n${finding.bytes}\n${finding.what}`,
+      `To reproduce: pnpm fuzz --target ${finding.target} --seed ${finding.seed}\n${finding.bytes}\n${finding.error}`,
     );
   }
-  console.log(`fuzz: ${targets.length - wrong} decoders ok, ${wrong} wrong`);
-  return wrong === 0 ? 0 : 1;
+  console.log(`fuzz: ${targets.length - failures} decoders ok, ${failures} failed`);
+  return failures === 0 ? 0 : 1;
 }
 
 try {
   process.exitCode = main(process.argv.slice(2));
 } catch (error) {
-  const isUsage = error instanceof UsageProblem || (error instanceof TypeError && "code" in error);
+  const isUsage = error instanceof UsageError || (error instanceof TypeError && "code" in error);
   if (!isUsage) throw error;
-  console.error(`${error.message}\npnpm fuzz --help lists what there is.`);
+  console.error(`${error.message}\nRun pnpm fuzz --help for usage.`);
   process.exitCode = 2;
 }

@@ -29,31 +29,29 @@ import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/nati
 import {
   decodeTransaction,
   envelopeSchema,
-  headOfTransactions,
   registry,
   senderOf,
   snapshotChunk,
+  transactionPrefix,
 } from "@touchmark/state";
-import { ClientAddresses } from "../../src/api/client-address.ts";
 import { Problem } from "../../src/api/problems.ts";
-import { valuesOf } from "../../src/api/route.ts";
-import { Router } from "../../src/api/router.ts";
-import { ROUTES } from "../../src/api/routes/all.ts";
-import { readTracking } from "../../src/clock/chrony.ts";
-import { isSendersFault } from "../../src/consensus/blame.ts";
-import { isHeavy } from "../../src/consensus/heavy.ts";
+import { ClientAddressResolver } from "../../src/api/rate-limit.ts";
+import { parseParameters, Router } from "../../src/api/router.ts";
+import { ROUTES } from "../../src/api/routes/table.ts";
+import { parseTracking } from "../../src/clock/clock-monitor.ts";
+import { isCostlyToVerify, isSendersFault } from "../../src/consensus/message-checks.ts";
 import { addressRecords } from "../../src/membership/address-book.ts";
 import { laneNumber } from "../../src/membership/signing-check.ts";
-import { bundle, contentAsk } from "../../src/mempool/formats.ts";
-import { submitAnswers } from "../../src/mempool/forwarder.ts";
+import { submitResponse } from "../../src/mempool/forwarder.ts";
+import { bodiesRequest, bundle } from "../../src/mempool/ports.ts";
 import { FrameReader, joinFrames } from "../../src/p2p/frames.ts";
-import { HelloBook } from "../../src/p2p/hello.ts";
-import { readSignedText } from "../../src/signer/signed-text.ts";
-import { stateAnswer, stateAsk } from "../../src/sync/state-wire.ts";
-import { textsOf } from "../signer/texts.ts";
-import { drawEncoded } from "./draw.ts";
+import { HandshakeSigner } from "../../src/p2p/handshake-messages.ts";
+import { parseSigningPayload } from "../../src/signer/signing-payload.ts";
+import { snapshotRequest, snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
+import { signingPayloads } from "../signer/payloads.ts";
+import type { Target } from "./fuzz.ts";
+import { randomEncoding } from "./inputs.ts";
 import { JSON_TARGETS } from "./json-targets.ts";
-import type { Target } from "./target.ts";
 
 const CHAIN_ID = "fuzz-0011223344556677";
 const signerOf = (seed: number) => nativeSigner(secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
@@ -63,19 +61,19 @@ const KEYS = [1, 2, 3, 4]
   .sort(compareBytes);
 const latin1 = (bytes: Uint8Array) => Buffer.from(bytes).toString("latin1");
 
-/** W-1: whatever is taken has one form only. */
-function takes<T>(schema: Schema<T>, bytes: Uint8Array): T | undefined {
+/** W-1: Decodes the bytes and asserts that they are canonical. */
+function decodeCanonical<T>(schema: Schema<T>, bytes: Uint8Array): T | undefined {
   const value = decode(schema, bytes);
   if (isRejection(value)) return undefined;
-  assert(equalBytes(encode(schema, value), bytes), "W-1: what is taken is written the same way");
+  assert(equalBytes(encode(schema, value), bytes), "W-1: accepted bytes must re-encode identically");
   return value;
 }
 
 function codec<T>(name: string, schema: Schema<T>): Target {
   return {
     name,
-    sample: (prng) => drawEncoded(prng, schema),
-    take: (bytes) => takes(schema, bytes) !== undefined,
+    sample: (prng) => randomEncoding(prng, schema),
+    accepts: (bytes) => decodeCanonical(schema, bytes) !== undefined,
   };
 }
 
@@ -86,23 +84,23 @@ const verifier = new MessageVerifier(
   nativeVerifier,
 );
 
-/** M-2: what a peer says, as far as it gets without a good signature. */
+/** M-2: Peer messages, up to signature verification. */
 const messages: Target = {
   name: "message",
-  sample: (prng) => drawEncoded(prng, messageSchema),
-  take(bytes) {
-    const said: Message | undefined = takes(messageSchema, bytes);
-    if (said === undefined) return false;
-    isHeavy(said);
-    const verified = verifier.verify(said);
-    if (isRejection(verified)) isSendersFault(said, verified.code, Epoch.of(0));
+  sample: (prng) => randomEncoding(prng, messageSchema),
+  accepts(bytes) {
+    const message: Message | undefined = decodeCanonical(messageSchema, bytes);
+    if (message === undefined) return false;
+    isCostlyToVerify(message);
+    const verified = verifier.verify(message);
+    if (isRejection(verified)) isSendersFault(message, verified.code, Epoch.of(0));
     return true;
   },
 };
 
 const nodeId = "12D3KooWfuzz";
-const bookOf = (seed: number) =>
-  new HelloBook({
+const handshakeOf = (seed: number) =>
+  new HandshakeSigner({
     chainId: CHAIN_ID,
     hasher: nativeHasher,
     verifier: nativeVerifier,
@@ -110,17 +108,17 @@ const bookOf = (seed: number) =>
     nodeId,
     session: 7n,
   });
-const [speaker, listener] = [bookOf(1), bookOf(2)];
+const [initiator, responder] = [handshakeOf(1), handshakeOf(2)];
 
-const greetings: Target = {
-  name: "greeting",
+const handshakes: Target = {
+  name: "handshake",
   sample: (prng) =>
-    prng.chance(0.5) ? speaker.toBytes(nodeId) : speaker.answerTo(prng.bytes(9), prng.bytes(9)),
-  take(bytes) {
+    prng.chance(0.5) ? initiator.createHello(nodeId) : initiator.createProof(prng.bytes(9), prng.bytes(9)),
+  accepts(bytes) {
     const key = must(KEYS[0], "a key");
-    const wrong = listener.judgeAnswer(bytes, { key, heard: bytes, said: bytes });
-    assert(wrong !== undefined, "N-51: nobody has signed this answer");
-    return !isRejection(listener.judge(bytes, nodeId, () => true));
+    const rejection = responder.verifyProof(bytes, { key, remoteHello: bytes, localHello: bytes });
+    assert(rejection !== undefined, "N-51: an unsigned handshake response must be rejected");
+    return !isRejection(responder.verifyHello(bytes, nodeId, () => true));
   },
 };
 
@@ -129,9 +127,9 @@ const frames: Target = {
   name: "frames",
   sample: (prng) =>
     joinFrames(Array.from({ length: prng.between(1, 5) }, () => prng.bytes(prng.between(1, FRAME_MAX)))),
-  take(bytes, prng) {
+  accepts(bytes, prng) {
     const reader = new FrameReader();
-    let taken = 0;
+    let acceptedBytes = 0;
     for (let at = 0; at < bytes.length; ) {
       const end = at + prng.between(1, 90);
       reader.push(bytes.slice(at, end));
@@ -140,51 +138,51 @@ const frames: Target = {
         const frame = reader.take(FRAME_MAX);
         if (frame === undefined) break;
         if (isRejection(frame)) return false;
-        assert(frame.length >= 1 && frame.length <= FRAME_MAX, "N-50: a frame has as many bytes as it may");
-        taken += frame.length;
+        assert(frame.length >= 1 && frame.length <= FRAME_MAX, "N-50: frame length must be within bounds");
+        acceptedBytes += frame.length;
       }
-      assert(reader.held <= FRAME_MAX + 4, "N-53: no more is kept than a frame");
+      assert(reader.bufferedBytes <= FRAME_MAX + 4, "N-53: the reader must buffer at most one frame");
     }
-    return taken > 0;
+    return acceptedBytes > 0;
   },
 };
 
 const envelope = envelopeSchema(registry);
-const head = headOfTransactions(CHAIN_ID);
+const head = transactionPrefix(CHAIN_ID);
 const transactions: Target = {
   name: "transaction",
   sample(prng) {
-    const drawn = decode(envelope, drawEncoded(prng, envelope));
-    return isRejection(drawn) ? prng.bytes(9) : encode(envelope, { ...drawn, chainId: CHAIN_ID });
+    const generated = decode(envelope, randomEncoding(prng, envelope));
+    return isRejection(generated) ? prng.bytes(9) : encode(envelope, { ...generated, chainId: CHAIN_ID });
   },
-  take(bytes) {
+  accepts(bytes) {
     senderOf(head, bytes);
     return !isRejection(decodeTransaction(envelope, nativeHasher, bytes));
   },
 };
 
-const texts = textsOf(CHAIN_ID);
+const payloads = signingPayloads(CHAIN_ID);
 const signed: Target = {
-  name: "signed-text",
+  name: "signing-payload",
   sample: (prng) =>
     prng.pick([
-      () => texts.vote("prepare", prng.below(9), 1 + prng.below(9), 1),
-      () => texts.batch(1 + prng.below(9), 1n),
-      () => texts.final(1 + prng.below(9), 1),
-      () => texts.viewChange(prng.below(9)),
-      () => texts.newView(prng.below(9), 1),
-      () => texts.complaint(1),
+      () => payloads.vote("prepare", prng.below(9), 1 + prng.below(9), 1),
+      () => payloads.batch(1 + prng.below(9), 1n),
+      () => payloads.final(1 + prng.below(9), 1),
+      () => payloads.viewChange(prng.below(9)),
+      () => payloads.newView(prng.below(9), 1),
+      () => payloads.complaint(1),
     ])(),
-  take: (bytes) => readSignedText(bytes) !== undefined,
+  accepts: (bytes) => parseSigningPayload(bytes) !== undefined,
 };
 
 const packed: Target = {
   name: "packed-list",
   sample: (prng) => packList(Array.from({ length: prng.below(6) }, () => prng.bytes(prng.below(50)))),
-  take(bytes) {
+  accepts(bytes) {
     const items = unpackList(bytes);
     if (items === undefined) return false;
-    assert(equalBytes(packList(items), bytes), "a list has one form");
+    assert(equalBytes(packList(items), bytes), "an accepted list must re-encode identically");
     return true;
   },
 };
@@ -200,11 +198,11 @@ const targets: Target = {
       path + prng.pick(["", `?limit=${prng.below(99)}`, `?limit=9&after=${prng.below(9)}.0`]),
     );
   },
-  take(bytes) {
+  accepts(bytes) {
     try {
       const { route, path, query } = router.find("GET", latin1(bytes));
-      valuesOf(route.parameters, path);
-      valuesOf(route.query, query);
+      parseParameters(route.parameters, path);
+      parseParameters(route.query, query);
       return true;
     } catch (error) {
       if (error instanceof Problem) return false;
@@ -213,47 +211,47 @@ const targets: Target = {
   },
 };
 
-const addresses = new ClientAddresses(["10.0.0.1", "10.0.0.2"]);
+const addresses = new ClientAddressResolver(["10.0.0.1", "10.0.0.2"]);
 const forwarded: Target = {
   name: "forwarded-for",
   sample: (prng) =>
     utf8ToBytes(prng.pick(["192.0.2.7, 10.0.0.2", "2001:db8::1", "::ffff:1.2.3.4", "fe80::1%eth0,10.0.0.1"])),
-  take: (bytes) => addresses.of("10.0.0.1", latin1(bytes)).source !== "10.0.0.1",
+  accepts: (bytes) => addresses.resolve("10.0.0.1", latin1(bytes)).source !== "10.0.0.1",
 };
 
 const der: Target = {
   name: "der-signature",
   sample: (prng) => p256SignatureToDer(prng.bytes(64)),
-  take: (bytes) => p256SignatureFromDer(bytes) !== undefined,
+  accepts: (bytes) => p256SignatureFromDer(bytes) !== undefined,
 };
 
 const ids: Target = {
   name: "bech32m",
   sample: (prng) => utf8ToBytes(toBech32m("acct", prng.bytes(20))),
-  take: (bytes) => !isRejection(fromBech32m(latin1(bytes))),
+  accepts: (bytes) => !isRejection(fromBech32m(latin1(bytes))),
 };
 
 const chrony: Target = {
   name: "chrony",
   sample: () => utf8ToBytes("A29FC87B,1.2.3.4,4,1.5,-0.1,0.1,0.1,-1.3,0.1,0.5,0.1,0.1,64.5,Normal\n"),
-  take: (bytes) => readTracking(latin1(bytes)) !== undefined,
+  accepts: (bytes) => parseTracking(latin1(bytes)) !== undefined,
 };
 
-/** N-104: every decoder of bytes that somebody else has made. */
+/** N-104: Every decoder of untrusted bytes. */
 export const TARGETS: readonly Target[] = [
   messages,
-  greetings,
+  handshakes,
   frames,
   transactions,
   codec("bundle", bundle),
-  codec("content-ask", contentAsk),
-  codec("state-ask", stateAsk),
-  codec("state-answer", stateAnswer),
+  codec("bodies-request", bodiesRequest),
+  codec("snapshot-request", snapshotRequest),
+  codec("snapshot-response", snapshotResponse),
   codec("snapshot-chunk", snapshotChunk),
-  codec("snapshot-piece", chunk),
+  codec("consensus-chunk", chunk),
   codec("addresses", addressRecords),
-  codec("lane-answer", laneNumber),
-  codec("submit-answer", submitAnswers),
+  codec("lane-response", laneNumber),
+  codec("submit-response", submitResponse),
   signed,
   packed,
   targets,

@@ -6,37 +6,37 @@ import { writeKeyFile } from "@touchmark/client/native";
 import { secretKeyFromSeed } from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { RemoteSigner, signerAnswers } from "../../src/signer/remote-signer.ts";
-import { MemoryLog } from "../consensus/fakes.ts";
+import { isSignerAvailable, RemoteSigner } from "../../src/signer/remote-signer.ts";
+import { MemoryWal } from "../consensus/fakes.ts";
 import { until } from "../p2p/nodes.ts";
 import { recordOf } from "../storage/wal/records.ts";
-import { textsOf } from "./texts.ts";
+import { signingPayloads } from "./payloads.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/main.ts");
 const KEY = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(7));
-const texts = textsOf();
+const payloads = signingPayloads();
 let home = "";
 let child: ChildProcess | undefined;
-let said = "";
+let output = "";
 
 async function startSigner(...flags: readonly string[]): Promise<void> {
-  said = "";
+  output = "";
   const started = spawn(process.execPath, [MAIN, "signer", "--home", home, ...flags], { stdio: "pipe" });
   for (const stream of [started.stdout, started.stderr]) {
-    stream.setEncoding("utf8").on("data", (text: string) => {
-      said += text;
+    stream.setEncoding("utf8").on("data", (payload: string) => {
+      output += payload;
     });
   }
   child = started;
-  await until(() => said.includes('"signing"') || started.exitCode !== null);
+  await until(() => output.includes('"signing"') || started.exitCode !== null);
 }
 
-async function endSigner(signal: NodeJS.Signals): Promise<number | null> {
-  const ended = child;
-  if (ended === undefined || ended.exitCode !== null || ended.signalCode !== null)
-    return ended?.exitCode ?? null;
-  const code = new Promise<number | null>((resolve) => ended.once("exit", resolve));
-  ended.kill(signal);
+async function stopSigner(signal: NodeJS.Signals): Promise<number | null> {
+  const running = child;
+  if (running === undefined || running.exitCode !== null || running.signalCode !== null)
+    return running?.exitCode ?? null;
+  const code = new Promise<number | null>((resolve) => running.once("exit", resolve));
+  running.kill(signal);
   return await code;
 }
 
@@ -45,99 +45,99 @@ beforeEach(async () => {
   await writeKeyFile(join(home, "validator_key.json"), KEY, undefined);
 });
 afterEach(async () => {
-  await endSigner("SIGKILL");
+  await stopSigner("SIGKILL");
   rmSync(home, { recursive: true, force: true });
 });
 
 const socket = () => join(home, "signer.sock");
-const signs = (signer: RemoteSigner, text: Uint8Array) => signer.sign(signer.hasher.sha256(text));
+const sign = (signer: RemoteSigner, payload: Uint8Array) => signer.sign(signer.hasher.sha256(payload));
 
-test("N-102 a key in another process signs as it would here, and never twice for one place", async () => {
+test("N-102 a remote signer produces valid signatures and rejects a conflicting vote", async () => {
   await startSigner("--new");
   expect(statSync(socket()).mode & 0o777).toBe(0o600);
   const signer = await RemoteSigner.open(socket());
   expect(signer.publicKey).toEqual(nativeSigner(KEY).publicKey);
-  const text = texts.vote("prepare", 0, 1, 1);
-  const signature = signs(signer, text);
-  const message = signer.hasher.sha256(text);
+  const payload = payloads.vote("prepare", 0, 1, 1);
+  const signature = sign(signer, payload);
+  const message = signer.hasher.sha256(payload);
   expect(
     nativeVerifier.verify({ algorithm: "ed25519", publicKey: signer.publicKey, message, signature }),
   ).toBe(true);
-  expect(() => signs(signer, texts.vote("prepare", 0, 1, 2))).toThrow(/SIGNED_OTHERWISE prepare 1 1 0/);
-  // A second node with this validator's home gets nothing.
+  expect(() => sign(signer, payloads.vote("prepare", 0, 1, 2))).toThrow(/DOUBLE_SIGN prepare 1 1 0/);
+  // A second node is not served.
   expect(await RemoteSigner.connect(socket())).toBe(undefined);
   await signer.close();
-  expect(await endSigner("SIGTERM")).toBe(0);
+  expect(await stopSigner("SIGTERM")).toBe(0);
 });
 
-test("N-102 a node of another user asks by a socket of the group's", async () => {
+test("N-102 --socket makes the socket accessible to the signer's group", async () => {
   const path = join(home, "elsewhere.sock");
   await startSigner("--new", "--socket", path);
   expect(statSync(path).mode & 0o777).toBe(0o660);
-  expect(await signerAnswers(path)).toBe(true);
+  expect(await isSignerAvailable(path)).toBe(true);
 });
 
-test("N-102 nothing leaves before the signer has bound it, in the order in which it was asked for", async () => {
+test("N-102 messages are released in order, only after the signer has persisted them", async () => {
   await startSigner("--new");
   const first = await RemoteSigner.open(socket());
-  const log = first.guard(new MemoryLog());
-  const left: number[] = [];
+  const log = first.guard(new MemoryWal());
+  const released: number[] = [];
   for (let seq = 1; seq <= 20; seq++) {
-    signs(first, texts.batch(seq, 1n));
+    sign(first, payloads.batch(seq, 1n));
     log.append(recordOf(seq));
-    log.whenDurable(() => left.push(seq));
+    log.whenDurable(() => released.push(seq));
     if (seq % 5 === 0) await new Promise((resolve) => setImmediate(resolve));
   }
-  await until(() => left.length === 20);
-  expect(left).toEqual(Array.from({ length: 20 }, (_, i) => i + 1));
-  // Given, and never bound, for the log didn't have it: the node is killed, and so is the signer.
-  signs(first, texts.batch(21, 1n));
+  await until(() => released.length === 20);
+  expect(released).toEqual(Array.from({ length: 20 }, (_, i) => i + 1));
+  // This signature is never persisted because it is not in the WAL. Then both processes die.
+  sign(first, payloads.batch(21, 1n));
   await new Promise<void>((resolve) => log.whenDurable(resolve));
   await first.close();
-  await endSigner("SIGKILL");
+  await stopSigner("SIGKILL");
   await startSigner();
   const second = await RemoteSigner.open(socket());
-  expect(() => signs(second, texts.batch(20, 2n))).toThrow(/SIGNED_OTHERWISE/);
-  expect(signs(second, texts.batch(21, 2n))).toHaveLength(64);
+  expect(() => sign(second, payloads.batch(20, 2n))).toThrow(/DOUBLE_SIGN/);
+  expect(sign(second, payloads.batch(21, 2n))).toHaveLength(64);
   await second.close();
 });
 
-test("N-102 a signer that is gone or stands still is told as that, within moments", async () => {
+test("N-102 signing fails quickly when the signer is hung or dead", async () => {
   await startSigner("--new");
   const signer = await RemoteSigner.open(socket());
   child?.kill("SIGSTOP");
-  expect(() => signs(signer, texts.batch(1, 1n))).toThrow(/the signer doesn't answer/);
-  expect(() => signs(signer, texts.batch(1, 1n))).toThrow(/the signer doesn't answer/);
+  expect(() => sign(signer, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
+  expect(() => sign(signer, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
   await signer.close();
   child?.kill("SIGCONT");
   const next = await RemoteSigner.open(socket());
-  await endSigner("SIGKILL");
-  expect(() => signs(next, texts.batch(1, 1n))).toThrow(/the signer doesn't answer/);
+  await stopSigner("SIGKILL");
+  expect(() => sign(next, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
   await next.close();
   expect(await RemoteSigner.connect(socket())).toBe(undefined);
 });
 
-test("N-102 a signer that stood still is found again by the node that gave it up", async () => {
+test("N-102 a node can reconnect to a signer that was hung", async () => {
   await startSigner("--new");
   const signer = await RemoteSigner.open(socket());
   child?.kill("SIGSTOP");
-  expect(() => signs(signer, texts.batch(1, 1n))).toThrow(/the signer doesn't answer/);
+  expect(() => sign(signer, payloads.batch(1, 1n))).toThrow(/The signer is not responding/);
   child?.kill("SIGCONT");
-  // The node itself isn't closed: it waits for this.
+  // The first connection is not closed here, as in a node that is waiting for its signer.
   let isBack = false;
-  for (let tries = 0; tries < 50 && !isBack; tries++) isBack = await signerAnswers(socket());
+  for (let tries = 0; tries < 50 && !isBack; tries++) isBack = await isSignerAvailable(socket());
   expect(isBack).toBe(true);
   await signer.close();
 });
 
-test("N-102 a signer without its book, and a second one, don't start", async () => {
+test("N-102 a signer does not start without its signing state or next to another signer", async () => {
   await startSigner();
   expect(child?.exitCode).toBe(3);
-  expect(said).toContain("SIGNER_BOOK_LOST");
+  expect(output).toContain("SIGNING_STATE_MISSING");
   await startSigner("--new");
   const serving = child;
   await startSigner();
   expect(child?.exitCode).toBe(3);
-  expect(said).toContain("SIGNER_RUNNING");
+  expect(output).toContain("SIGNER_RUNNING");
   child = serving;
 });

@@ -13,36 +13,37 @@ function blockOf(height: number, transactions: number) {
   return { height: Height.of(height), transactions: all };
 }
 
-function countsOf(metrics: NodeMetrics): readonly number[] {
+async function countsOf(metrics: NodeMetrics): Promise<readonly number[]> {
+  const text = await metrics.toText();
   return STAGES.map((stage) => {
-    const found = metrics.toText().match(new RegExp(`stage_seconds_count{stage="${stage}"} (\\d+)`));
+    const found = text.match(new RegExp(`stage_seconds_count{stage="${stage}"} (\\d+)`));
     return Number(found?.[1] ?? 0);
   });
 }
 
-test("N-77 heights by stage, transactions, refusals by code", () => {
+test("N-77 heights, transactions, rejections and events are exported", async () => {
   const metrics = new NodeMetrics();
   for (const height of [1, 2, 3]) metrics.delivered(blockOf(height, height));
   for (const height of [1, 2]) metrics.executed(Height.of(height), 0);
   metrics.final(Height.of(2));
-  metrics.refused("BAD_SIGNATURE");
-  metrics.fact({ kind: "ignored", message: "ping", why: "" });
-  const text = metrics.toText();
+  metrics.messageRejected("BAD_SIGNATURE");
+  metrics.replicaEvent({ kind: "ignored", message: "ping", reason: "" });
+  const text = await metrics.toText();
   for (const line of [
     'touchmark_height{stage="delivered"} 3',
     'touchmark_height{stage="executed"} 2',
     'touchmark_height{stage="final"} 2',
     "touchmark_transactions_total 6",
-    'touchmark_refused_total{code="BAD_SIGNATURE"} 1',
-    'touchmark_facts_total{kind="ignored"} 1',
+    'touchmark_peer_messages_rejected_total{code="BAD_SIGNATURE"} 1',
+    'touchmark_replica_events_total{kind="ignored"} 1',
   ]) {
     expect(text).toContain(`${line}\n`);
   }
-  expect(text).toMatch(/touchmark_memory_bytes \d+/);
-  expect(text).toMatch(/touchmark_cpu_seconds \d/);
+  expect(text).toMatch(/touchmark_resident_memory_bytes \d+/);
+  expect(text).toMatch(/touchmark_cpu_seconds_total \d/);
 });
 
-test("N-77 each transaction is measured once in each stage of its way", () => {
+test("N-77 each transaction is measured once per stage", async () => {
   const metrics = new NodeMetrics();
   const { stages } = metrics;
   const [first, second] = [txidOf(1, 0), txidOf(1, 1)];
@@ -52,23 +53,23 @@ test("N-77 each transaction is measured once in each stage of its way", () => {
     stages.passed(txid, "verify");
   }
   stages.sighted({ sightings: [{ txid: first, timestamp: Nanos.of(1n) }] });
-  expect(countsOf(metrics)).toEqual([2, 2, 1, 0, 0, 0, 0, 0]);
-  metrics.fact({ kind: "prepared", view: View.of(0), height: Height.of(1) });
-  // The third came by a lane, and never through here.
+  expect(await countsOf(metrics)).toEqual([2, 2, 1, 0, 0, 0, 0, 0]);
+  metrics.replicaEvent({ kind: "prepared", view: View.of(0), height: Height.of(1) });
+  // The third transaction arrived through another validator's lane.
   metrics.delivered(blockOf(1, 3));
-  expect(countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 0, 0, 0]);
+  expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 0, 0, 0]);
   for (let again = 0; again < 2; again++) {
     metrics.executed(Height.of(1), 2);
     metrics.final(Height.of(1));
-    expect(countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 3, 3, 3]);
+    expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 3, 3, 3]);
   }
-  expect(metrics.toText()).toContain('touchmark_stage_seconds_sum{stage="durable"} 0.006\n');
+  expect(await metrics.toText()).toContain('touchmark_stage_seconds_sum{stage="durable"} 0.006\n');
 });
 
-test("N-77 what goes no further is measured no further", () => {
+test("N-77 a dropped transaction is no longer measured", async () => {
   const metrics = new NodeMetrics();
   metrics.stages.begin(txidOf(1, 0));
   metrics.stages.forget(txidOf(1, 0));
   metrics.stages.passed(txidOf(1, 0), "verify");
-  expect(countsOf(metrics)).toEqual([0, 0, 0, 0, 0, 0, 0, 0]);
+  expect(await countsOf(metrics)).toEqual([0, 0, 0, 0, 0, 0, 0, 0]);
 });

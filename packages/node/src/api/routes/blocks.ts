@@ -1,15 +1,15 @@
+import { type BlockSummary, blockResponse, blocksResponse, PAGE_MAX } from "@touchmark/client";
 import { Height } from "@touchmark/core";
-import { PAGE_MAX, PAGE_STANDARD } from "../limits.ts";
+import { PAGE_DEFAULT } from "../limits.ts";
 import { heightParameter, integerParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
-import { answer, json, type Route, route } from "../route.ts";
-import { type BlockSummary, blockAnswer, blockList } from "../schemas.ts";
+import { json, type Route, reply, route } from "../router.ts";
 import type { Service } from "../service.ts";
 
-export const limit = integerParameter("how many at most", {
-  least: 1,
-  most: PAGE_MAX,
-  standard: PAGE_STANDARD,
+export const limit = integerParameter("Maximum number of items to return, from 1 to 1000.", {
+  min: 1,
+  max: PAGE_MAX,
+  defaultValue: PAGE_DEFAULT,
 });
 
 function summaryOf(service: Service, height: Height): BlockSummary | undefined {
@@ -26,7 +26,7 @@ function summaryOf(service: Service, height: Height): BlockSummary | undefined {
     receiptsRoot: outcome.receiptsRoot,
     transactionCount: block.transactions.length,
     eventCount: outcome.events,
-    isFinal: height <= service.progress.finalHeight,
+    isFinal: height <= service.finality.finalHeight,
   };
 }
 
@@ -34,17 +34,17 @@ export const BLOCK_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/blocks",
-    about: "The newest blocks first; `next` is the `before` of the next page.",
+    description: "Lists blocks, newest first. Pass `next` as `before` to fetch the next page.",
     parameters: {},
     query: {
-      before: integerParameter("only heights below this one", {
-        least: 1,
-        most: Number.MAX_SAFE_INTEGER,
-        standard: undefined,
+      before: integerParameter("Only return blocks below this height.", {
+        min: 1,
+        max: Number.MAX_SAFE_INTEGER,
+        defaultValue: undefined,
       }),
       limit,
     },
-    answers: { 200: json("blocks, descending", blockList) },
+    responses: { 200: json("A page of blocks.", blocksResponse) },
     problems: [],
     handle(service, { query }) {
       const newest = Math.min(service.chain.height, (query.before ?? Number.MAX_SAFE_INTEGER) - 1);
@@ -56,33 +56,33 @@ export const BLOCK_ROUTES: readonly Route[] = [
       }
       const last = items.at(-1);
       const hasMore = last !== undefined && last.height > 1 && items.length === query.limit;
-      return answer(blockList, { items, next: hasMore ? `${last.height}` : undefined });
+      return reply(blocksResponse, { items, next: hasMore ? `${last.height}` : undefined });
     },
   }),
   route({
     method: "GET",
     path: "/v1/blocks/{height}",
-    about: "A block, its certificate, and a page of its transactions in their order.",
+    description: "Returns a block, its finality certificate and a page of its transactions.",
     parameters: { height: heightParameter },
     query: {
-      from: integerParameter("the first transaction of the page", {
-        least: 0,
-        most: Number.MAX_SAFE_INTEGER,
-        standard: 0,
+      from: integerParameter("Index of the first transaction to return.", {
+        min: 0,
+        max: Number.MAX_SAFE_INTEGER,
+        defaultValue: 0,
       }),
       limit,
     },
-    answers: { 200: json("the block", blockAnswer) },
-    problems: ["HEIGHT_UNKNOWN", "BLOCK_GONE"],
+    responses: { 200: json("The block.", blockResponse) },
+    problems: ["HEIGHT_NOT_FOUND", "BLOCK_PRUNED"],
     async handle(service, { path: { height }, query }) {
       const summary = summaryOf(service, height);
       if (summary === undefined)
-        throw new Problem(height < service.chain.first ? "BLOCK_GONE" : "HEIGHT_UNKNOWN", `${height}`);
+        throw new Problem(height < service.chain.first ? "BLOCK_PRUNED" : "HEIGHT_NOT_FOUND", `${height}`);
       const end = query.from + query.limit;
       const transactions = service.chain.block(height)?.transactions.slice(query.from, end) ?? [];
-      const finality = summary.isFinal ? await service.progress.certificate(height) : undefined;
+      const finality = summary.isFinal ? await service.finality.certificate(height) : undefined;
       const next = end < summary.transactionCount ? end : undefined;
-      return answer(blockAnswer, { ...summary, transactions, next, finality });
+      return reply(blockResponse, { ...summary, transactions, next, finality });
     },
   }),
 ];

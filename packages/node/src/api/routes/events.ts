@@ -1,27 +1,57 @@
-import { CURSOR_PATTERN, cursorFromText } from "../cursor.ts";
-import { textParameter } from "../parameters.ts";
+import { feedEvent, threadResponse } from "@touchmark/client";
+import { units } from "@touchmark/state";
+import { CURSOR_PATTERN, cursorFromText, toFeedEvent } from "../event-feed.ts";
+import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
-import { type Route, route } from "../route.ts";
-import { feedEvent } from "../schemas.ts";
+import { json, type Route, reply, route } from "../router.ts";
+import { limit } from "./blocks.ts";
 
 export const EVENT_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/events",
-    about:
-      "Every event of every final height, in order, each once, as server-sent events. An event's id is its cursor. Who comes back with the last one, in `from` or as Last-Event-ID, misses nothing and sees nothing twice; `0.0` is the chain's beginning, without a cursor the feed begins now.",
+    description:
+      "Streams the events of all final heights in order, as server-sent events. The id of each event is a cursor. Reconnect with the last cursor in `from` or Last-Event-ID to resume without gaps or duplicates. `0.0` starts at genesis. Without a cursor, the stream starts at the current height.",
     parameters: {},
-    query: { from: textParameter("a cursor: height.index", CURSOR_PATTERN) },
-    answers: {
-      200: { about: "the feed; `data` of each event is this", type: "text/event-stream", schema: feedEvent },
+    query: { from: textParameter("A cursor in the form height.index.", CURSOR_PATTERN) },
+    responses: {
+      200: {
+        description: "An event stream. This schema describes the `data` of each event.",
+        type: "text/event-stream",
+        schema: feedEvent,
+      },
     },
-    problems: ["CURSOR_AHEAD", "CURSOR_GONE", "READERS_FULL"],
+    problems: ["CURSOR_AHEAD", "CURSOR_PRUNED", "TOO_MANY_SUBSCRIBERS"],
     handle({ feed }, { query, client: { address, lastEventId } }) {
       const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
       const cursor = text === undefined ? feed.newest : cursorFromText(text);
-      if (cursor === undefined) throw new Problem("PARAMETER_INVALID", "a cursor is height.index");
+      if (cursor === undefined)
+        throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
       feed.check(cursor, address);
       return { kind: "stream", start: (response) => feed.open(response, cursor, address) };
+    },
+  }),
+];
+
+export const UNIT_ROUTES: readonly Route[] = [
+  route({
+    method: "GET",
+    path: "/v1/units/{id}/thread",
+    description:
+      "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1).",
+    parameters: { id: idParameter("unit") },
+    query: { after: textParameter("The `next` value of the previous page.", CURSOR_PATTERN), limit },
+    responses: { 200: json("A page of events.", threadResponse) },
+    problems: ["RECORD_NOT_FOUND"],
+    async handle({ chain }, { path: { id: unit }, query }) {
+      if (chain.view.get(units, unit) === undefined) throw new Problem("RECORD_NOT_FOUND");
+      const cursor = query.after === undefined ? undefined : cursorFromText(query.after);
+      // A cursor counts the events already returned, so the last one has index `index - 1`.
+      const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
+      const found = await chain.thread(unit, after, query.limit + 1);
+      const items = found.slice(0, query.limit).map(toFeedEvent);
+      const next = found.length > query.limit ? items.at(-1)?.cursor : undefined;
+      return reply(threadResponse, { unit, items, next });
     },
   }),
 ];

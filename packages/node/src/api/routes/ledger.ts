@@ -1,3 +1,13 @@
+import {
+  balancesResponse,
+  currenciesResponse,
+  currencyResponse,
+  participantResponse,
+  participantsResponse,
+  proposalResponse,
+  proposalsResponse,
+  reputationResponse,
+} from "@touchmark/client";
 import { concatBytes, encode, hexToBytes, type Id, idFromText, idSchema, isRejection } from "@touchmark/core";
 import {
   balances,
@@ -9,174 +19,168 @@ import {
   reputations,
   type Side,
 } from "@touchmark/state";
-import { leafPage, type PageAsk } from "../leaf-pages.ts";
-import { idParameter, neededText, textParameter } from "../parameters.ts";
+import { idParameter, requiredText, textParameter } from "../parameters.ts";
 import type { ChainReads } from "../ports.ts";
 import { Problem } from "../problems.ts";
-import { AS_OF_PROBLEMS, type AsOf, asOf, recordAt } from "../records.ts";
-import { answer, json, type Route, route } from "../route.ts";
-import {
-  balanceList,
-  currencyAnswer,
-  currencyList,
-  participantAnswer,
-  participantList,
-  proposalAnswer,
-  proposalList,
-  reputationAnswer,
-} from "../schemas.ts";
+import { json, type Route, reply, route } from "../router.ts";
 import type { Service } from "../service.ts";
+import { AS_OF_PROBLEMS, type AsOf, asOf, entryPage, type PageQuery, recordAt } from "../state-queries.ts";
 import { limit } from "./blocks.ts";
 
 const CURRENCY = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const ID_OR_KEY = /^(?:acct1[02-9ac-hj-np-z]{6,80}|[0-9a-f]{64})$/;
-const after = textParameter("the `next` of the page before", /^(?:[0-9a-f]{2}){1,256}$/);
+const after = textParameter("The `next` value of the previous page.", /^(?:[0-9a-f]{2}){1,256}$/);
 const page = { after, limit } as const;
-/** W-3: how the key of a balance begins: a list of two, the account first. */
-const BALANCE_KEY = Uint8Array.of(0x92);
+/** W-3: A balance key is encoded as a two-element array that starts with the account. */
+const BALANCE_KEY_PREFIX = Uint8Array.of(0x92);
 
-/** By the id, or by any key that is, or was then, the participant's own. */
-async function participantOf({ chain }: Service, idOrKey: string, when: AsOf): Promise<Id<"acct">> {
+/** Resolves a participant id, or a public key that belonged to the participant at that height. */
+async function participantOf({ chain }: Service, idOrKey: string, query: AsOf): Promise<Id<"acct">> {
   const key = hexToBytes(idOrKey);
-  const named = key === undefined ? undefined : await recordAt(chain, keys, key, when);
-  if (named?.kind === "participant") return named.id;
+  const owner = key === undefined ? undefined : await recordAt(chain, keys, key, query);
+  if (owner?.kind === "participant") return owner.id;
   const id = idFromText("acct", idOrKey);
-  if (isRejection(id)) throw new Problem("RECORD_UNKNOWN", idOrKey);
+  if (isRejection(id)) throw new Problem("RECORD_NOT_FOUND", idOrKey);
   return id;
 }
 
-type BalanceAsk = AsOf & PageAsk;
+type BalanceQuery = AsOf & PageQuery;
 
-async function balancesNow(chain: ChainReads, account: Id<"acct">, ask: BalanceAsk) {
-  const begins = concatBytes(BALANCE_KEY, encode(idSchema("acct"), account));
-  const { items, next } = await leafPage(chain, balances, { ...ask, begins });
+async function latestBalances(chain: ChainReads, account: Id<"acct">, query: BalanceQuery) {
+  const begins = concatBytes(BALANCE_KEY_PREFIX, encode(idSchema("acct"), account));
+  const { items, next } = await entryPage(chain, balances, { ...query, keyPrefix: begins });
   return { items: items.map(({ id: { currency }, record }) => ({ currency, balance: record })), next };
 }
 
-/** N-115: nothing lists the balances that were there; no currency ever goes, so each is asked for. */
-async function balancesThen(chain: ChainReads, account: Id<"acct">, ask: BalanceAsk) {
-  const known = await leafPage(chain, currencies, ask);
+/** N-115: Past balances have no index. Currencies are never deleted, so look up the balance in each one. */
+async function historicalBalances(chain: ChainReads, account: Id<"acct">, query: BalanceQuery) {
+  const currencyPage = await entryPage(chain, currencies, query);
   const found = await Promise.all(
-    known.items.map(async ({ id: currency }) => {
-      const balance = await recordAt(chain, balances, { account, currency }, ask);
+    currencyPage.items.map(async ({ id: currency }) => {
+      const balance = await recordAt(chain, balances, { account, currency }, query);
       return balance === undefined ? [] : [{ currency, balance }];
     }),
   );
-  return { items: found.flat(), next: known.next };
+  return { items: found.flat(), next: currencyPage.next };
 }
 
 export const LEDGER_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/participants",
-    about: "All participants, by their ids.",
+    description: "Lists participants, ordered by id.",
     parameters: {},
     query: page,
-    answers: { 200: json("a page", participantList) },
+    responses: { 200: json("A page of results.", participantsResponse) },
     problems: [],
     async handle({ chain }, { query }) {
-      return answer(participantList, await leafPage(chain, participants, query));
+      return reply(participantsResponse, await entryPage(chain, participants, query));
     },
   }),
   route({
     method: "GET",
     path: "/v1/participants/{id}",
-    about: "A participant, by its id or by its key in hexadecimal.",
-    parameters: { id: neededText("an id that begins with acct1, or a key in hexadecimal", ID_OR_KEY) },
+    description: "Returns a participant by id or public key.",
+    parameters: { id: requiredText("An id that starts with acct1, or a public key in hex.", ID_OR_KEY) },
     query: asOf,
-    answers: { 200: json("the participant", participantAnswer) },
-    problems: ["RECORD_UNKNOWN", ...AS_OF_PROBLEMS],
+    responses: { 200: json("The participant.", participantResponse) },
+    problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
     async handle(service, { path, query }) {
       const id = await participantOf(service, path.id, query);
       const record = await recordAt(service.chain, participants, id, query);
-      if (record === undefined) throw new Problem("RECORD_UNKNOWN", path.id);
-      return answer(participantAnswer, { id, record });
+      if (record === undefined) throw new Problem("RECORD_NOT_FOUND", path.id);
+      return reply(participantResponse, { id, record });
     },
   }),
   route({
     method: "GET",
     path: "/v1/participants/{id}/reputation",
-    about:
-      "What a participant is known for, as a maker and as a buyer. Each number counts legal persons, none twice.",
+    description:
+      "Returns the reputation of a participant as a maker and as a buyer. Each figure counts distinct legal entities.",
     parameters: { id: idParameter("acct") },
     query: asOf,
-    answers: { 200: json("its reputation", reputationAnswer) },
-    problems: ["RECORD_UNKNOWN", ...AS_OF_PROBLEMS],
+    responses: { 200: json("The reputation.", reputationResponse) },
+    problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
     async handle({ chain }, { path: { id }, query }) {
-      if ((await recordAt(chain, participants, id, query)) === undefined) throw new Problem("RECORD_UNKNOWN");
-      const of = async (side: Side) =>
+      if ((await recordAt(chain, participants, id, query)) === undefined)
+        throw new Problem("RECORD_NOT_FOUND");
+      const reputationAs = async (side: Side) =>
         (await recordAt(chain, reputations, { who: id, side }, query)) ?? NO_REPUTATION;
-      return answer(reputationAnswer, { id, maker: await of("maker"), buyer: await of("buyer") });
+      return reply(reputationResponse, {
+        id,
+        maker: await reputationAs("maker"),
+        buyer: await reputationAs("buyer"),
+      });
     },
   }),
   route({
     method: "GET",
     path: "/v1/balances/{id}",
-    about:
-      "What a participant has, by currency. One that has nothing, and one that isn't there, have no items. With a height a page may have few items, or none, and go on all the same.",
+    description:
+      "Lists the balances of a participant by currency. The list is empty for an unknown participant. With `height`, a page can be short or empty and still have a `next` cursor.",
     parameters: { id: idParameter("acct") },
     query: { ...page, ...asOf },
-    answers: { 200: json("a page", balanceList) },
+    responses: { 200: json("A page of results.", balancesResponse) },
     problems: AS_OF_PROBLEMS,
     async handle({ chain }, { path: { id }, query }) {
-      const { items, next } = await (query.height === undefined ? balancesNow : balancesThen)(
+      const { items, next } = await (query.height === undefined ? latestBalances : historicalBalances)(
         chain,
         id,
         query,
       );
-      return answer(balanceList, { account: id, items, next });
+      return reply(balancesResponse, { account: id, items, next });
     },
   }),
   route({
     method: "GET",
     path: "/v1/currencies",
-    about: "All currencies.",
+    description: "Lists currencies.",
     parameters: {},
     query: page,
-    answers: { 200: json("a page", currencyList) },
+    responses: { 200: json("A page of results.", currenciesResponse) },
     problems: [],
     async handle({ chain }, { query }) {
-      return answer(currencyList, await leafPage(chain, currencies, query));
+      return reply(currenciesResponse, await entryPage(chain, currencies, query));
     },
   }),
   route({
     method: "GET",
     path: "/v1/currencies/{code}",
-    about: "A currency.",
-    parameters: { code: neededText("a currency's code, such as EUR", CURRENCY) },
+    description: "Returns a currency.",
+    parameters: { code: requiredText("A currency code, such as EUR.", CURRENCY) },
     query: asOf,
-    answers: { 200: json("the currency", currencyAnswer) },
-    problems: ["RECORD_UNKNOWN", ...AS_OF_PROBLEMS],
+    responses: { 200: json("The currency.", currencyResponse) },
+    problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
     async handle({ chain }, { path: { code }, query }) {
       const record = await recordAt(chain, currencies, code, query);
-      if (record === undefined) throw new Problem("RECORD_UNKNOWN", code);
-      return answer(currencyAnswer, { id: code, record });
+      if (record === undefined) throw new Problem("RECORD_NOT_FOUND", code);
+      return reply(currencyResponse, { id: code, record });
     },
   }),
   route({
     method: "GET",
     path: "/v1/proposals",
-    about: "All proposals, open and over, by their ids.",
+    description: "Lists open and closed proposals, ordered by id.",
     parameters: {},
     query: page,
-    answers: { 200: json("a page", proposalList) },
+    responses: { 200: json("A page of results.", proposalsResponse) },
     problems: [],
     async handle({ chain }, { query }) {
-      return answer(proposalList, await leafPage(chain, proposals, query));
+      return reply(proposalsResponse, await entryPage(chain, proposals, query));
     },
   }),
   route({
     method: "GET",
     path: "/v1/proposals/{id}",
-    about: "A proposal with its votes.",
+    description: "Returns a proposal with its votes.",
     parameters: { id: idParameter("prop") },
     query: asOf,
-    answers: { 200: json("the proposal", proposalAnswer) },
-    problems: ["RECORD_UNKNOWN", ...AS_OF_PROBLEMS],
+    responses: { 200: json("The proposal.", proposalResponse) },
+    problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
     async handle({ chain }, { path: { id }, query }) {
       const record = await recordAt(chain, proposals, id, query);
-      if (record === undefined) throw new Problem("RECORD_UNKNOWN");
-      return answer(proposalAnswer, { id, record });
+      if (record === undefined) throw new Problem("RECORD_NOT_FOUND");
+      return reply(proposalResponse, { id, record });
     },
   }),
 ];

@@ -1,21 +1,21 @@
-import { Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
-import { ONLY_KEY, validatorSet, validators } from "@touchmark/state";
+import {
+  clocksResponse,
+  PROOF_KEY_MAX,
+  peersResponse,
+  proofResponse,
+  SET_CHANGES_PAGE,
+  setChangesResponse,
+  statusResponse,
+  validatorsResponse,
+} from "@touchmark/client";
+import { bytesToHex, Epoch, MILLISECOND, must, Nanos, toDigest } from "@touchmark/core";
+import { SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
 import { hexParameter, integerParameter } from "../parameters.ts";
 import { Problem, RETRY_AFTER } from "../problems.ts";
-import { answer, json, type Route, route } from "../route.ts";
-import {
-  clockList,
-  peerList,
-  proofAnswer,
-  SET_CHANGES_PAGE,
-  setChangeList,
-  statusAnswer,
-  validatorList,
-} from "../schemas.ts";
+import { json, type Route, reply, route } from "../router.ts";
 import type { Service } from "../service.ts";
 
-const NUMBER_AND_KEY_LEAST = 3;
-const PROOF_KEY_MAX = 1_024;
+const PROOF_KEY_MIN = 3;
 
 const PROOF_ATTEMPTS = 3;
 
@@ -23,37 +23,29 @@ function nanosOf(ms: number): Nanos {
   return Nanos.of(BigInt(Math.trunc(ms)) * MILLISECOND);
 }
 
-/** None where the height that was executed last got no certificate of its own. */
-async function certified({ link, progress, limits }: Service, key: Uint8Array) {
-  const proven = await link.prove(key);
-  const { height } = proven;
-  if (!(await progress.reach(height, limits.linkMs))) return undefined;
+/** Returns undefined if the latest executed height does not get its own certificate in time. */
+async function certifiedProof({ link, finality: progress, limits }: Service, key: Uint8Array) {
+  const proof = await link.prove(key);
+  const { height } = proof;
+  if (!(await progress.waitForHeight(height, limits.linkMs))) return undefined;
   const finality = await progress.certificate(height);
-  // A later height's certificate vouches for this one's order, but it names its own state.
-  return finality?.height === height ? { ...proven, finality } : undefined;
+  // The certificate of a later height signs a different state root, so it cannot anchor this proof.
+  return finality?.height === height ? { ...proof, finality } : undefined;
 }
 
 export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/status",
-    about: "Which chain this is, how far it is, and how this node is.",
+    description: "Returns the chain id, the current heights and the state of this node.",
     parameters: {},
     query: {},
-    answers: { 200: json("the node's status", statusAnswer) },
-    problems: ["NODE_SILENT"],
-    async handle({ link, progress, chain }) {
-      const {
-        chainId,
-        genesis,
-        version,
-        key,
-        isValidator,
-        epoch,
-        peers,
-        validators: n,
-      } = await link.status();
-      return answer(statusAnswer, {
+    responses: { 200: json("The node status.", statusResponse) },
+    problems: ["NODE_UNRESPONSIVE"],
+    async handle({ link, finality: progress, chain }) {
+      const status = await link.status();
+      const { chainId, genesis, version, key, isValidator, epoch, peers } = status;
+      return reply(statusResponse, {
         chainId,
         genesis: toDigest(genesis),
         version,
@@ -62,10 +54,10 @@ export const NODE_ROUTES: readonly Route[] = [
         epoch,
         finalHeight: progress.finalHeight,
         horizon: progress.horizon,
-        since: progress.since,
-        history: chain.earliestState,
+        prunedUntil: progress.prunedUntil,
+        earliestStateHeight: chain.earliestState,
         executedHeight: chain.height,
-        validators: n,
+        validators: status.validators,
         peers,
         halted: progress.halted,
       });
@@ -74,82 +66,84 @@ export const NODE_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/validators",
-    about: "The set of the epoch, and those on their way in or out.",
+    description: "Lists the validators of the current epoch, and those that are joining or leaving.",
     parameters: {},
     query: {},
-    answers: { 200: json("the validators", validatorList) },
+    responses: { 200: json("The validators.", validatorsResponse) },
     problems: [],
     handle({ chain: { view } }) {
-      const { epoch, current, members } = must(view.get(validatorSet, ONLY_KEY), "a set of validators");
-      const isInSet = new Set(current.map((key) => Buffer.from(key).toString("hex")));
+      const { epoch, current, members } = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
+      const isInSet = new Set(current.map((key) => bytesToHex(key)));
       const items = members.flatMap((key) => {
         const record = view.get(validators, key);
-        return record === undefined
-          ? []
-          : [{ key, isInSet: isInSet.has(Buffer.from(key).toString("hex")), record }];
+        return record === undefined ? [] : [{ key, isInSet: isInSet.has(bytesToHex(key)), record }];
       });
-      return answer(validatorList, { epoch, items });
+      return reply(validatorsResponse, { epoch, items });
     },
   }),
   route({
     method: "GET",
     path: "/v1/validators/changes",
-    about:
-      "The certificates at which the set changed, and the sets that they name, from an epoch on: whoever trusts that epoch's set can follow them to the newest one. Ask on from the epoch behind the last; an empty list is the end.",
+    description:
+      "Lists validator set changes from an epoch on, each with its certificate. A client that trusts the set of that epoch can follow them to the current set. To continue, request the epoch after the last item. An empty list means that there are no more changes.",
     parameters: {},
-    query: { from: integerParameter("the first epoch", { least: 0, most: Epoch.most, standard: 0 }) },
-    answers: { 200: json("changes, ascending", setChangeList) },
-    problems: ["SETS_GONE"],
+    query: {
+      from: integerParameter("The first epoch to return.", { min: 0, max: Epoch.max, defaultValue: 0 }),
+    },
+    responses: { 200: json("The changes in ascending order.", setChangesResponse) },
+    problems: ["SET_CHANGES_PRUNED"],
     async handle({ chain }, { query: { from } }) {
       const items = await chain.setChanges(Epoch.of(from), SET_CHANGES_PAGE);
-      if (items === undefined) throw new Problem("SETS_GONE", `${from}`);
-      return answer(setChangeList, { items });
+      if (items === undefined) throw new Problem("SET_CHANGES_PRUNED", `${from}`);
+      return reply(setChangesResponse, { items });
     },
   }),
   route({
     method: "GET",
     path: "/v1/peers",
-    about:
-      "The connections to other nodes, each with what is held against it (0 to 100), and who is banned until when.",
+    description: "Lists connected peers with their penalty score (0 to 100), and active bans.",
     parameters: {},
     query: {},
-    answers: { 200: json("the peers", peerList) },
-    problems: ["NODE_SILENT"],
+    responses: { 200: json("The peers and bans.", peersResponse) },
+    problems: ["NODE_UNRESPONSIVE"],
     async handle({ link }) {
       const { peers, bans } = await link.peers();
       const items = peers.map((peer) => ({ ...peer, since: nanosOf(peer.since) }));
-      return answer(peerList, { items, bans: bans.map((ban) => ({ ...ban, until: nanosOf(ban.until) })) });
+      return reply(peersResponse, {
+        items,
+        bans: bans.map((ban) => ({ target: ban.target, reason: ban.reason, until: nanosOf(ban.until) })),
+      });
     },
   }),
   route({
     method: "GET",
     path: "/v1/clocks",
-    about:
-      "By how many nanoseconds each validator's clock is ahead of this node's, as its signed answers say, and by how many this machine's may be off, where chrony says so.",
+    description:
+      "Returns how many nanoseconds each validator's clock is ahead of this node's, measured from signed ping responses. Includes the uncertainty of the local clock if chrony reports it.",
     parameters: {},
     query: {},
-    answers: { 200: json("the clocks", clockList) },
-    problems: ["NODE_SILENT"],
+    responses: { 200: json("The clock offsets.", clocksResponse) },
+    problems: ["NODE_UNRESPONSIVE"],
     async handle({ link }) {
       const { uncertainty, lanes } = await link.clocks();
-      return answer(clockList, { uncertainty, items: lanes });
+      return reply(clocksResponse, { uncertainty, items: lanes });
     },
   }),
   route({
     method: "GET",
     path: "/v1/proofs/{key}",
-    about:
-      "That a key of the store has a value, or none: a proof under the root of a height, and the certificate of that height. The key is the keyspace's number in two bytes and the encoded key, in hexadecimal.",
+    description:
+      "Returns a Merkle proof that a key has a value or is absent, with the certificate that signs the state root. The key is the two-byte keyspace number followed by the encoded key.",
     parameters: {
-      key: hexParameter("a key of the store, in hexadecimal", NUMBER_AND_KEY_LEAST, PROOF_KEY_MAX),
+      key: hexParameter("A store key in hex.", PROOF_KEY_MIN, PROOF_KEY_MAX),
     },
     query: {},
-    answers: { 200: json("the proof", proofAnswer) },
-    problems: ["PROOF_PENDING", "NODE_SILENT"],
+    responses: { 200: json("The proof.", proofResponse) },
+    problems: ["PROOF_PENDING", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { key } }) {
       for (let attempt = 0; attempt < PROOF_ATTEMPTS; attempt++) {
-        const proven = await certified(service, key);
-        if (proven !== undefined) return answer(proofAnswer, { key, ...proven });
+        const proof = await certifiedProof(service, key);
+        if (proof !== undefined) return reply(proofResponse, { key, ...proof });
       }
       throw new Problem("PROOF_PENDING", "", RETRY_AFTER);
     },

@@ -1,27 +1,131 @@
-import { bytesToHex, type Txid } from "@touchmark/core";
-import type { RefusalRecord, Transaction } from "@touchmark/state";
+import {
+  batchRequest,
+  batchResponse,
+  submitRequest,
+  submitResponse,
+  TRANSACTION_EVENTS_MAX,
+  type TransactionResponse,
+  transactionResponse,
+} from "@touchmark/client";
+import { bytesToHex, fromJson, isRejection, type Schema, type Txid, unpackList } from "@touchmark/core";
+import { type RefusalRecord, TRANSACTION_BYTES_MAX, type Transaction } from "@touchmark/state";
 import type { FoundTransaction } from "../../execution/chain-reader.ts";
-import { txidParameter } from "../parameters.ts";
-import { Problem } from "../problems.ts";
-import { answer, json, type Route, route } from "../route.ts";
-import { EVENTS_SHOWN_MAX, type TransactionAnswer, transactionAnswer } from "../schemas.ts";
+import { API_LIMITS, jsonBytesMax } from "../limits.ts";
+import { choiceParameter, txidParameter } from "../parameters.ts";
+import { busy, detailOf, Problem, SubmitRejection } from "../problems.ts";
+import { json, type Route, reply, route } from "../router.ts";
 import { type Service, statusOf, titleOf } from "../service.ts";
 
-function failureOf({ code, opIndex, data }: RefusalRecord): TransactionAnswer["failure"] {
-  const facts = data.map(({ name, value: { value } }) => {
+const wait = choiceParameter(
+  "`received` responds once the transaction is durable on this node. `final` responds once it is final or expired, or after 30 seconds.",
+  ["received", "final"],
+  "received",
+);
+
+function parseBody<T>(schema: Schema<T>, body: unknown): T {
+  const value = fromJson(schema, body);
+  if (isRejection(value)) throw new Problem("BODY_MALFORMED", detailOf(value));
+  return value;
+}
+
+const LENGTH_BYTES = 4;
+
+/** Counts items without allocating, because a small body can hold a huge number of empty items. */
+function countItems(packed: Uint8Array): number {
+  const lengths = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
+  let count = 0;
+  for (let at = 0; at + LENGTH_BYTES <= packed.length; count++) at += LENGTH_BYTES + lengths.getUint32(at);
+  return count;
+}
+
+function parseBatch(packed: Uint8Array): readonly Uint8Array[] {
+  const count = countItems(packed);
+  if (count > API_LIMITS.batchTransactions) throw new Problem("BATCH_SIZE", `${count}`);
+  const transactions = unpackList(packed);
+  if (transactions === undefined)
+    throw new Problem(
+      "BODY_MALFORMED",
+      "Each transaction must be prefixed with its length as a 4-byte big-endian integer.",
+    );
+  if (transactions.length === 0) throw new Problem("BATCH_SIZE", "0");
+  return transactions;
+}
+
+/** One byte over the limit reaches the mempool, which rejects it with TRANSACTION_TOO_LONG. */
+const SINGLE_BYTES_MAX = TRANSACTION_BYTES_MAX + 1;
+
+export const SUBMIT_ROUTES: readonly Route[] = [
+  route({
+    method: "POST",
+    path: "/v1/transactions",
+    description:
+      "Submits a signed transaction. The request is idempotent: resubmitting the same bytes returns the same outcome.",
+    parameters: {},
+    query: { wait },
+    body: {
+      description: "The signed transaction, as raw bytes or as hex in JSON.",
+      raw: { description: "The signed transaction.", bytesMax: SINGLE_BYTES_MAX, read: (bytes) => bytes },
+      json: {
+        schema: submitRequest,
+        bytesMax: jsonBytesMax(SINGLE_BYTES_MAX, 1),
+        read: (body) => parseBody(submitRequest, body).transaction,
+      },
+    },
+    responses: {
+      200: json("The transaction is final or has expired.", submitResponse),
+      202: json("The transaction is durable on this node but not final yet.", submitResponse),
+    },
+    problems: ["NODE_BUSY", "NODE_HALTED", "NODE_UNRESPONSIVE"],
+    async handle(service, { query, body, client }) {
+      const [result] = await service.submit([body], query.wait, client.address);
+      if (result === undefined || result.status === "busy" || result.txid === undefined) throw busy();
+      if (result.status === "refused") throw new SubmitRejection(result.failure?.code ?? "");
+      const { txid, status, height, failure } = result;
+      return reply(submitResponse, { txid, status, height, failure }, status === "received" ? 202 : 200);
+    },
+  }),
+  route({
+    method: "POST",
+    path: "/v1/transactions/batch",
+    description: "Submits up to 1000 signed transactions. The results are in the same order.",
+    parameters: {},
+    query: { wait },
+    body: {
+      description: "Length-prefixed transactions as raw bytes, or a list of hex strings in JSON.",
+      raw: {
+        description: "Each transaction prefixed with its length as a 4-byte big-endian integer.",
+        bytesMax: API_LIMITS.batchBytes,
+        read: parseBatch,
+      },
+      json: {
+        schema: batchRequest,
+        bytesMax: jsonBytesMax(API_LIMITS.batchBytes, API_LIMITS.batchTransactions),
+        read: (body) => parseBody(batchRequest, body).transactions,
+      },
+    },
+    responses: { 200: json("One result per transaction.", batchResponse) },
+    problems: ["BATCH_SIZE", "NODE_BUSY", "NODE_HALTED", "NODE_UNRESPONSIVE"],
+    async handle(service, { query, body, client }) {
+      return reply(batchResponse, { transactions: await service.submit(body, query.wait, client.address) });
+    },
+  }),
+];
+
+function failureOf({ code, opIndex, data }: RefusalRecord): TransactionResponse["failure"] {
+  const details = data.map(({ name, value: { value } }) => {
     return { name, value: value instanceof Uint8Array ? bytesToHex(value) : String(value) };
   });
-  return { code, title: titleOf(code), opIndex, facts };
+  return { code, title: titleOf(code), opIndex, details };
 }
 
 function envelopeOf({ chainId, sender, for: actsFor, at, validUntil, ops, signature }: Transaction) {
   return { chainId, sender, for: actsFor, at, validUntil, ops, signature };
 }
 
-function foundAnswer(service: Service, txid: Txid, found: FoundTransaction): TransactionAnswer {
-  const { height, index, time, content, receipt, timestamps } = found;
+function includedResponse(service: Service, txid: Txid, found: FoundTransaction): TransactionResponse {
+  const { height, index, time, body: content, receipt, timestamps } = found;
   const transaction = service.decode(content);
-  const shown = {
+  const common = {
     txid,
     height,
     index,
@@ -29,29 +133,29 @@ function foundAnswer(service: Service, txid: Txid, found: FoundTransaction): Tra
     timestamps,
     transaction: transaction && envelopeOf(transaction),
   };
-  // What isn't certified yet isn't said: it could only be another's word against this node's.
-  if (!service.isFinal(found)) return { ...shown, status: "received", failure: undefined, events: [] };
-  const events = receipt.events.slice(0, EVENTS_SHOWN_MAX);
+  // Withhold the result until the block is certified, because until then it is only this node's opinion.
+  if (!service.isFinal(found)) return { ...common, status: "received", failure: undefined, events: [] };
+  const events = receipt.events.slice(0, TRANSACTION_EVENTS_MAX);
   const failure = receipt.refusal && failureOf(receipt.refusal);
-  return { ...shown, status: statusOf(receipt), failure, events };
+  return { ...common, status: statusOf(receipt), failure, events };
 }
 
-/** Of one that is in no block. */
-async function waitingAnswer(service: Service, txid: Txid): Promise<TransactionAnswer> {
-  const bytes = await service.link.held(txid);
+/** The response for a transaction that is in no block. */
+async function pendingResponse(service: Service, txid: Txid): Promise<TransactionResponse> {
+  const bytes = await service.link.pendingTransaction(txid);
   const transaction = bytes && service.decode(bytes);
-  const isOver =
-    transaction === undefined ? service.isExpired(txid) : service.progress.isPast(transaction.validUntil);
-  if (transaction === undefined && !isOver) throw new Problem("TRANSACTION_UNKNOWN");
+  const isExpired =
+    transaction === undefined ? service.isExpired(txid) : service.finality.isPast(transaction.validUntil);
+  if (transaction === undefined && !isExpired) throw new Problem("TRANSACTION_NOT_FOUND");
   const timestamps = await service.chain.timestamps(txid);
   return {
     txid,
-    status: isOver ? "expired" : "received",
+    status: isExpired ? "expired" : "received",
     height: undefined,
     index: undefined,
     time: undefined,
     timestamps,
-    failure: isOver ? failureOf({ code: "EXPIRED", opIndex: undefined, data: [] }) : undefined,
+    failure: isExpired ? failureOf({ code: "EXPIRED", opIndex: undefined, data: [] }) : undefined,
     events: [],
     transaction: transaction && envelopeOf(transaction),
   };
@@ -61,16 +165,17 @@ export const TRANSACTION_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/transactions/{txid}",
-    about: "A transaction: what became of it, its consensus time, and when each validator saw it.",
+    description:
+      "Returns a transaction with its status, consensus timestamp and each validator's receive timestamp.",
     parameters: { txid: txidParameter },
     query: {},
-    answers: { 200: json("the transaction", transactionAnswer) },
-    problems: ["TRANSACTION_UNKNOWN", "NODE_SILENT"],
+    responses: { 200: json("The transaction.", transactionResponse) },
+    problems: ["TRANSACTION_NOT_FOUND", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { txid } }) {
       const found = await service.chain.transaction(txid);
-      const shown =
-        found === undefined ? await waitingAnswer(service, txid) : foundAnswer(service, txid, found);
-      return answer(transactionAnswer, shown);
+      const response =
+        found === undefined ? await pendingResponse(service, txid) : includedResponse(service, txid, found);
+      return reply(transactionResponse, response);
     },
   }),
 ];

@@ -3,49 +3,49 @@ import { join } from "node:path";
 import { addNanos, decode, Height, isRejection, must, Nanos, toDigest, toJson } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { auditOrder } from "../../../src/admin/audit/audit-home.ts";
+import { auditOrder } from "../../../src/admin/audit/order-audit.ts";
 import { ChainReader } from "../../../src/execution/chain-reader.ts";
-import { type RecordSource, recordIn, tables, writeIn } from "../../../src/execution/tables.ts";
+import { type RecordSource, readRecord, recordWrite, tables } from "../../../src/execution/tables.ts";
 import { LevelStore } from "../../../src/storage/level-store.ts";
 import { run } from "../../config/run.ts";
 import { processClock } from "../../consensus/fakes.ts";
-import { giveAll, hasAll, pay, startAll, until } from "../../execution/seats.ts";
+import { genesisOf, history } from "../../execution/test-chain.ts";
 import { Driver, temporaryDirectory } from "../../execution/threads.ts";
-import { genesisOf, history } from "../../execution/world.ts";
+import { hasAll, pay, startAll, submitToAll, until } from "../../execution/validators.ts";
 
 const TIMEOUT_MS = 60_000;
 const NANO = Nanos.of(1n);
 
-/** What four loops have agreed on, as one of them has archived it. */
-async function chain() {
-  const { seats, maker, genesis } = await startAll();
-  for (const transaction of maker.funding(processClock.now())) {
-    const txids = giveAll(seats, [transaction]);
-    await until(() => seats.every((it) => hasAll(it, txids)));
+/** Runs four validators and returns the archived chain of one of them. */
+async function archivedChain() {
+  const { nodes: validators, builder, genesis } = await startAll();
+  for (const transaction of builder.funding(processClock.now())) {
+    const txids = submitToAll(validators, [transaction]);
+    await until(() => validators.every((it) => hasAll(it, txids)));
   }
-  await pay(seats, maker, 12);
-  await pay(seats, maker, 12);
-  const [seat] = seats;
-  const { height } = must(seat, "a seat");
-  await until(() => (seat?.finalities.has(height) ?? false) || (seat?.height ?? 0) > height);
-  await new Promise<void>((resolve) => must(seat?.thread, "a thread").whenDurable(resolve));
-  for (const it of seats) await it.stop();
-  return { path: must(seat, "a seat").directory, genesis };
+  await pay(validators, builder, 12);
+  await pay(validators, builder, 12);
+  const [validator] = validators;
+  const { height } = must(validator, "a validator");
+  await until(() => (validator?.finalities.has(height) ?? false) || (validator?.height ?? 0) > height);
+  await new Promise<void>((resolve) => must(validator?.thread, "a thread").whenDurable(resolve));
+  for (const it of validators) await it.stop();
+  return { path: must(validator, "a validator").directory, genesis };
 }
 
-async function audited(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
+async function runAudit(path: string, genesis: Uint8Array, range: { from?: Height; to?: Height } = {}) {
   const found: [number, string][] = [];
   const { from = Height.of(1), to } = range;
   const summary = await auditOrder(
     { path, genesis, from, to },
-    { mismatch: (height, what) => found.push([height, what]), progress: () => undefined },
+    { mismatch: (height, detail) => found.push([height, detail]), progress: () => undefined },
   );
   expect(summary.mismatches).toBe(found.length);
   return { ...summary, found };
 }
 
-/** A copy of the chain database in which something is another. */
-async function altered(
+/** Returns the path of a modified copy of the chain database. */
+async function alteredCopy(
   path: string,
   alter: (store: LevelStore, source: RecordSource) => void,
 ): Promise<string> {
@@ -57,7 +57,7 @@ async function altered(
   return copy;
 }
 
-/** The home of a node with this chain database, as far as an audit looks at it. */
+/** A minimal home directory around a chain database. */
 function homeWith(path: string, genesis: Uint8Array): string {
   const home = temporaryDirectory();
   const value = must(decodedGenesis(genesis), "a genesis");
@@ -73,13 +73,13 @@ function decodedGenesis(bytes: Uint8Array) {
   return isRejection(genesis) ? undefined : genesis;
 }
 
-/** A height with transactions, and one with sightings in its batches. */
+/** Finds a height with transactions and a height with sightings. */
 async function heightsOf(path: string) {
   const reader = await ChainReader.open(path);
   let [withTransaction, withSighting] = [Height.of(0), Height.of(0)];
-  const newest = must(await reader.newestArchived(), "a height");
+  const latest = must(await reader.latestArchived(), "a height");
   let transactions = 0;
-  for (let at = 1; at <= newest; at++) {
+  for (let at = 1; at <= latest; at++) {
     const height = Height.of(at);
     const inBlock = must(reader.block(height), "a block").transactions.length;
     transactions += inBlock;
@@ -88,105 +88,107 @@ async function heightsOf(path: string) {
     if (batches.some(({ batch }) => (batch?.sightings.length ?? 0) > 0)) withSighting = height;
   }
   await reader.close();
-  return { withTransaction, withSighting, newest, transactions };
+  return { withTransaction, withSighting, newest: latest, transactions };
 }
 
-test("N-45 the order of a chain is computed again from the lanes, and what was altered is found", {
+test("N-45 the audit accepts an honest chain and detects each kind of tampering", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const { path, genesis } = await chain();
-  const { withTransaction, withSighting, newest, transactions } = await heightsOf(path);
+  const { path, genesis } = await archivedChain();
+  const { withTransaction, withSighting, newest: latest, transactions } = await heightsOf(path);
   expect(transactions).toBeGreaterThanOrEqual(20);
-  expect(await audited(path, genesis)).toEqual({
+  expect(await runAudit(path, genesis)).toEqual({
     from: 1,
-    to: newest,
-    computed: newest,
+    to: latest,
+    computed: latest,
     transactions,
     mismatches: 0,
-    unheld: 0,
+    missingBodies: 0,
     found: [],
   });
-  const part = await audited(path, genesis, { from: withTransaction, to: withTransaction });
+  const part = await runAudit(path, genesis, { from: withTransaction, to: withTransaction });
   expect(part.found).toEqual([]);
   expect(part.transactions).toBeGreaterThan(0);
 
   expect(await run("audit", "order", "--home", homeWith(path, genesis))).toEqual({
     code: 0,
-    out: `audit: heights 1 to ${newest}, ${transactions} transactions, 0 mismatches\n`,
+    out: `audit: heights 1 to ${latest}, ${transactions} transactions, 0 mismatches\n`,
     err: "",
   });
 
-  const otherTime = await altered(path, (store, source) => {
-    const block = must(recordIn(source, tables.blocks, withTransaction), "a block");
+  const otherTime = await alteredCopy(path, (store, source) => {
+    const block = must(readRecord(source, tables.blocks, withTransaction), "a block");
     const [first, ...others] = block.transactions;
     const { time, ...rest } = must(first, "a transaction");
     const moved = { ...block, transactions: [{ ...rest, time: addNanos(time, NANO) }, ...others] };
-    store.write([writeIn(tables.blocks, withTransaction, moved)]);
+    store.write([recordWrite(tables.blocks, withTransaction, moved)]);
   });
-  const ofTime = await audited(otherTime, genesis);
-  expect(ofTime.computed).toBe(newest);
-  expect(ofTime.found).toEqual([[withTransaction, expect.stringContaining("time of transaction")]]);
+  const timeAudit = await runAudit(otherTime, genesis);
+  expect(timeAudit.computed).toBe(latest);
+  expect(timeAudit.found).toEqual([[withTransaction, expect.stringContaining("time of transaction")]]);
 
-  const told = await run("audit", "order", "--home", homeWith(otherTime, genesis), "--json");
-  expect(told).toMatchObject({ code: 1, err: "" });
-  const lines = told.out.trim().split("\n");
+  const result = await run("audit", "order", "--home", homeWith(otherTime, genesis), "--json");
+  expect(result).toMatchObject({ code: 1, err: "" });
+  const lines = result.out.trim().split("\n");
   expect(lines.map((it): unknown => JSON.parse(it))).toMatchObject([
     { height: withTransaction },
-    { to: newest, mismatches: 1 },
+    { to: latest, mismatches: 1 },
   ]);
 
-  const leftOut = await altered(path, (store, source) => {
-    const block = must(recordIn(source, tables.blocks, withTransaction), "a block");
+  const missingTransaction = await alteredCopy(path, (store, source) => {
+    const block = must(readRecord(source, tables.blocks, withTransaction), "a block");
     const fewer = { ...block, transactions: block.transactions.slice(0, -1) };
-    store.write([writeIn(tables.blocks, withTransaction, fewer)]);
+    store.write([recordWrite(tables.blocks, withTransaction, fewer)]);
   });
-  expect((await audited(leftOut, genesis)).found).toEqual([
-    [withTransaction, expect.stringContaining("transactions are stored, by the lanes")],
+  expect((await runAudit(missingTransaction, genesis)).found).toEqual([
+    [withTransaction, expect.stringContaining("transactions are stored, but the lanes give")],
   ]);
 
-  const otherTimestamp = await altered(path, (store, source) => {
-    const { batches } = must(recordIn(source, tables.archived, withSighting), "an archived height");
+  const otherTimestamp = await alteredCopy(path, (store, source) => {
+    const { batches } = must(readRecord(source, tables.archived, withSighting), "an archived height");
     const digest = must(
-      batches.find((it) => (recordIn(source, tables.batches, it)?.sightings.length ?? 0) > 0),
+      batches.find((it) => (readRecord(source, tables.batches, it)?.sightings.length ?? 0) > 0),
       "a batch with sightings",
     );
-    const batch = must(recordIn(source, tables.batches, digest), "a batch");
+    const batch = must(readRecord(source, tables.batches, digest), "a batch");
     const sightings = batch.sightings.map((it) => ({ ...it, timestamp: addNanos(it.timestamp, NANO) }));
-    store.write([writeIn(tables.batches, digest, { ...batch, sightings })]);
+    store.write([recordWrite(tables.batches, digest, { ...batch, sightings })]);
   });
-  const ofTimestamp = await audited(otherTimestamp, genesis);
-  expect(ofTimestamp.computed).toBe(withSighting - 1);
-  expect(ofTimestamp.found.map(([height]) => height)).toEqual([withSighting, withSighting]);
-  expect(ofTimestamp.found.map(([, what]) => what)).toEqual([
-    expect.stringContaining("isn't signed by it"),
-    expect.stringContaining("isn't the one that its lane's owner made"),
+  const timestampAudit = await runAudit(otherTimestamp, genesis);
+  expect(timestampAudit.computed).toBe(withSighting - 1);
+  expect(timestampAudit.found.map(([height]) => height)).toEqual([withSighting, withSighting]);
+  expect(timestampAudit.found.map(([, detail]) => detail)).toEqual([
+    expect.stringContaining("has an invalid signature"),
+    expect.stringContaining("does not match its digest"),
   ]);
 
-  const otherSigner = await altered(path, (store, source) => {
-    const { finality } = must(recordIn(source, tables.archived, newest), "an archived height");
-    const certificate = must(recordIn(source, tables.finalities, finality), "a certificate");
+  const otherSigner = await alteredCopy(path, (store, source) => {
+    const { finality } = must(readRecord(source, tables.archived, latest), "an archived height");
+    const certificate = must(readRecord(source, tables.finalities, finality), "a certificate");
     const stateRoot = new Uint8Array(certificate.stateRoot);
     stateRoot[0] = (stateRoot[0] ?? 0) ^ 1;
     const body = { ...certificate, stateRoot: toDigest(stateRoot) };
-    store.write([writeIn(tables.finalities, finality, body)]);
+    store.write([recordWrite(tables.finalities, finality, body)]);
   });
-  const ofCertificate = await audited(otherSigner, genesis);
-  expect(ofCertificate.found.map(([, what]) => what)).toContainEqual(
-    expect.stringContaining("the certificate isn't signed by its set"),
+  const certificateAudit = await runAudit(otherSigner, genesis);
+  expect(certificateAudit.found.map(([, detail]) => detail)).toContainEqual(
+    expect.stringContaining("the certificate is not signed by the validator set"),
   );
-  expect(ofCertificate.found.map(([, what]) => what)).toContainEqual(expect.stringContaining("stateRoot is"));
+  expect(certificateAudit.found.map(([, detail]) => detail)).toContainEqual(
+    expect.stringContaining("stateRoot is"),
+  );
 });
 
-test("N-45 where nothing is archived, or not so much, the audit says so", async () => {
+test("N-45 the audit fails with CHAIN_NOT_ARCHIVED when heights are not archived", async () => {
   const path = join(temporaryDirectory(), "chain");
   const genesis = genesisOf();
   const driver = await Driver.start({ path, genesis });
   await driver.run(history(genesis, 3));
   await driver.thread.close();
-  await expect(audited(path, genesis)).rejects.toMatchObject({ code: "CHAIN_NOT_ARCHIVED" });
+  await expect(runAudit(path, genesis)).rejects.toMatchObject({ code: "CHAIN_NOT_ARCHIVED" });
 });
 
-test("N-45 N-13 what can't be audited ends with the code of its cause", async () => {
+test("N-45 N-13 a missing home exits with 3 and invalid arguments with 2", async () => {
   expect(await run("audit", "order", "--home", join(temporaryDirectory(), "none"))).toMatchObject({
     code: 3,
     out: "",

@@ -1,19 +1,19 @@
 import { Epoch, Height, must, Seq } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { LaneRoster } from "../../../src/admin/audit/lane-roster.ts";
+import { LaneRoster } from "../../../src/admin/audit/lanes.ts";
 import type { OutcomeRecord } from "../../../src/execution/tables.ts";
-import { batchOf, digestOf } from "../../execution/world.ts";
+import { batchOf, digestOf } from "../../execution/test-chain.ts";
 
 const WINDOW = 4;
 const EPOCH = 20;
 const [a, b, c, d] = [0, 1, 2, 3]
-  .map((seat) => batchOf(seat, Seq.least, []).lane)
+  .map((index) => batchOf(index, Seq.min, []).lane)
   .sort((one, other) => Buffer.compare(one, other));
 const [first, second, third, joiner] = [a, b, c, d].map((key) => must(key, "a key"));
 const set = [first, second, third].map((key) => must(key, "a key"));
 const newcomer = must(joiner, "a key");
 
-function outcomeAt(height: number, changes: Partial<OutcomeRecord> = {}): OutcomeRecord {
+function outcomeAt(height: number, overrides: Partial<OutcomeRecord> = {}): OutcomeRecord {
   const digest = digestOf("any");
   return {
     height: Height.of(height),
@@ -29,28 +29,33 @@ function outcomeAt(height: number, changes: Partial<OutcomeRecord> = {}): Outcom
     joiners: [],
     suspends: false,
     suspended: [],
-    ...changes,
+    ...overrides,
   };
 }
 
-/** Through these heights, all with the same changes. */
-function go(roster: LaneRoster, from: number, to: number, changes: Partial<OutcomeRecord> = {}): void {
-  for (let height = from; height <= to; height++) roster.executed(outcomeAt(height, changes));
+/** Executes a range of heights with the same outcome fields. */
+function executeHeights(
+  roster: LaneRoster,
+  from: number,
+  to: number,
+  overrides: Partial<OutcomeRecord> = {},
+): void {
+  for (let height = from; height <= to; height++) roster.executed(outcomeAt(height, overrides));
 }
 
 function start(): LaneRoster {
   return new LaneRoster({ window: WINDOW, epochHeights: EPOCH }, set);
 }
 
-test("N-45, E-1 a joiner's lane runs W heights behind its admission, and counts from its epoch on", () => {
+test("N-45, E-1 a joining validator gets a lane W heights after admission, which counts from the next epoch", () => {
   const roster = start();
-  go(roster, 1, 2);
+  executeHeights(roster, 1, 2);
   const joining = { joiners: [newcomer] };
-  go(roster, 3, 9, joining);
+  executeHeights(roster, 3, 9, joining);
   expect(roster.lanesAt(3 + WINDOW - 1).length).toBe(3);
   expect(roster.lanesAt(3 + WINDOW).map((it) => it.counts)).toEqual([true, true, true, false]);
   const changing = { ...joining, nextValidators: [...set, newcomer] };
-  go(roster, 10, 10 + WINDOW - 1, changing);
+  executeHeights(roster, 10, 10 + WINDOW - 1, changing);
   const last = outcomeAt(10 + WINDOW, changing);
   expect(roster.nextSet(outcomeAt(10 + WINDOW - 1, changing))).toEqual(set);
   expect(roster.nextSet(last)).toEqual([...set, newcomer]);
@@ -60,17 +65,17 @@ test("N-45, E-1 a joiner's lane runs W heights behind its admission, and counts 
   expect(roster.lanesAt(15).map((it) => it.counts)).toEqual([true, true, true, true]);
 });
 
-test("N-45, E-1 an epoch ends at its fixed end with the same set, and who joins keeps its lane", () => {
+test("N-45, E-1 an epoch ends at its regular end with the same set, and a joining validator keeps its lane", () => {
   const roster = start();
-  go(roster, 1, EPOCH, { joiners: [newcomer] });
+  executeHeights(roster, 1, EPOCH, { joiners: [newcomer] });
   expect(roster.committee).toMatchObject({ epoch: 1, n: 3 });
   expect(roster.lanesAt(EPOCH + 1).map((it) => it.counts)).toEqual([true, true, true, false]);
 });
 
-test("N-45, S-5 who is suspended ends the epoch, and a lane that was proven to fork counts no more", () => {
+test("N-45, S-5 a suspension ends the epoch, and the suspended lane no longer counts", () => {
   const roster = start();
   const suspending = { suspends: true, suspended: [must(first, "a key")] };
-  go(roster, 1, 1 + WINDOW, suspending);
+  executeHeights(roster, 1, 1 + WINDOW, suspending);
   expect(roster.committee.epoch).toBe(1);
   expect(roster.lanesAt(2 + WINDOW).map((it) => it.counts)).toEqual([false, true, true]);
 });

@@ -1,0 +1,132 @@
+/** Helpers for maintenance commands that read or copy a node's databases. */
+
+import { existsSync } from "node:fs";
+import { type Chain, type Checkpoint, startingPoint, type WalRecord } from "@touchmark/consensus";
+import { equalBytes, type Height } from "@touchmark/core";
+import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
+import { ClassicLevel } from "classic-level";
+import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
+import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
+import { installImport } from "../execution/state-import.ts";
+import { NodeError } from "../runtime/errors.ts";
+import { toStoreError } from "../storage/level-client.ts";
+import { LevelStore } from "../storage/level-store.ts";
+import type { Database } from "../storage/open-level.ts";
+import { Wal } from "../storage/wal/wal.ts";
+
+const PAGE_ENTRIES = 1_000;
+const OPTIONS = { keyEncoding: "view", valueEncoding: "view", multithreading: true } as const;
+
+/** A point-in-time view of a LevelDB database. */
+export class DatabaseSnapshot {
+  private readonly path: string;
+  private readonly db: Database;
+  private readonly snapshot: ReturnType<Database["snapshot"]>;
+
+  private constructor(path: string, db: Database) {
+    this.path = path;
+    this.db = db;
+    this.snapshot = db.snapshot();
+  }
+
+  /** The database may be open in another thread of this process, but not in another process. */
+  static async open(path: string): Promise<DatabaseSnapshot> {
+    const db: Database = new ClassicLevel(path, { ...OPTIONS, createIfMissing: false });
+    try {
+      await db.open();
+      return new DatabaseSnapshot(path, db);
+    } catch (error) {
+      await db.close();
+      throw toStoreError(path, error);
+    }
+  }
+
+  /** Copies the snapshot into a new directory and then closes it. */
+  async copyTo(path: string): Promise<void> {
+    const copy: Database = new ClassicLevel(path, { ...OPTIONS, errorIfExists: true });
+    const entries = this.db.iterator({ snapshot: this.snapshot });
+    try {
+      for (;;) {
+        const page = await entries.nextv(PAGE_ENTRIES);
+        if (page.length === 0) break;
+        await copy.batch(page.map(([key, value]) => ({ type: "put" as const, key, value })));
+      }
+    } catch (error) {
+      throw toStoreError(this.path, error);
+    } finally {
+      await entries.close();
+      await copy.close();
+      await this.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.snapshot.close();
+    await this.db.close();
+  }
+}
+
+export interface StoppedChain {
+  readonly paths: HomePaths;
+  readonly start: ChainGenesis;
+  /** The chain database. */
+  readonly source: LevelStore;
+  close(): Promise<void>;
+}
+
+/** Opens the chain database of a home directory. LevelDB's lock makes this fail while the node is running. */
+export async function openStoppedChain(home: string): Promise<StoppedChain> {
+  const paths = homePaths(home);
+  if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
+  const start = readChainGenesis(readGenesis(paths.genesis).bytes);
+  installImport(paths.chain);
+  if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
+  const source = await LevelStore.open({ path: paths.chain });
+  const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
+  if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest))
+    return { paths, start, source, close: () => source.close() };
+  await source.close();
+  throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
+}
+
+function openWal(path: string, chain: Chain): Promise<Wal> {
+  const onFailure = (error: NodeError): never => {
+    throw error;
+  };
+  return Wal.open({ path, chain, onFailure });
+}
+
+/** Reads a WAL that is not being written. */
+export async function readWalRecords(path: string, chain: Chain): Promise<readonly WalRecord[]> {
+  const wal = await openWal(path, chain);
+  const { records } = wal.takeRecovered();
+  await wal.close();
+  return records;
+}
+
+export async function latestCheckpoint(
+  path: string,
+  chain: Chain,
+  stateHeight: Height,
+): Promise<Checkpoint | undefined> {
+  return startingPoint({ records: await readWalRecords(path, chain), stateHeight }).checkpoint;
+}
+
+/** N-112: Creates a WAL that holds only a checkpoint (Y-1) and nothing signed by this validator. */
+export async function createCheckpointWal(
+  path: string,
+  chain: Chain,
+  checkpoint: Checkpoint | undefined,
+): Promise<void> {
+  const failed = Promise.withResolvers<never>();
+  failed.promise.catch(() => undefined);
+  const wal = await Wal.open({ path, chain, onFailure: failed.reject });
+  try {
+    if (checkpoint !== undefined) {
+      wal.append({ kind: "checkpoint", checkpoint: { ...checkpoint, retained: [] } });
+      await Promise.race([new Promise<void>((done) => wal.whenDurable(done)), failed.promise]);
+    }
+  } finally {
+    await wal.close();
+  }
+}

@@ -1,0 +1,28 @@
+/** The worker thread in which a running node writes a backup or exports a snapshot. */
+import { workerData } from "node:worker_threads";
+import { assert, decode, isRejection } from "@touchmark/core";
+import { WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
+import { type SnapshotRequest, type SnapshotResponse, snapshotResponse } from "../sync/snapshot-protocol.ts";
+import { type BackupResult, createBackup } from "./backup.ts";
+import { type ExportedSnapshot, exportSnapshot } from "./snapshot.ts";
+
+export interface MaintenanceMethods {
+  backup(home: string, to: string): Promise<BackupResult>;
+  snapshot(home: string, to: string): Promise<ExportedSnapshot>;
+}
+
+export interface MaintenanceHost {
+  /** N-46: The executor's encoded response, as a peer would receive it. */
+  serveState(request: SnapshotRequest): Promise<Uint8Array>;
+}
+
+const rpc = new WorkerRpc<MaintenanceHost, MaintenanceMethods>(workerPort(), {
+  origin: workerData,
+  handlers: { backup: createBackup, snapshot: (home, to) => exportSnapshot(home, to, serveState) },
+});
+
+async function serveState(request: SnapshotRequest): Promise<SnapshotResponse> {
+  const response = decode(snapshotResponse, await rpc.call("serveState", [request]));
+  assert(!isRejection(response), "the executor's response must decode");
+  return response;
+}

@@ -1,0 +1,117 @@
+import { randomBytes } from "node:crypto";
+import { copyFileSync, existsSync, renameSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
+import type { Chain, Checkpoint } from "@touchmark/consensus";
+import { bytesToHex, secretKeyFromSeed } from "@touchmark/core";
+import { ClassicLevel } from "classic-level";
+import { readConfig } from "../config/config.ts";
+import { homePaths, readGenesis, toHomeError } from "../config/home.ts";
+import { readChainGenesis } from "../execution/chain-genesis.ts";
+import { ChainReader } from "../execution/chain-reader.ts";
+import { installImport } from "../execution/state-import.ts";
+import { NodeError } from "../runtime/errors.ts";
+import { levelCodes } from "../storage/level-client.ts";
+import { syncDirectory } from "../storage/open-level.ts";
+import { createCheckpointWal, latestCheckpoint } from "./databases.ts";
+
+export interface RecoveredHome {
+  readonly home: string;
+  readonly chainId: string;
+  /** The new validator key. */
+  readonly key: string;
+  /** The retired key. Its file is kept next to the new one. */
+  readonly previousKey: string;
+}
+
+/** A running node holds the lock on its chain database. */
+async function requireStopped(chain: string): Promise<void> {
+  if (!existsSync(chain)) return;
+  const db = new ClassicLevel(chain, { createIfMissing: false });
+  try {
+    await db.open();
+  } catch (cause) {
+    if (levelCodes(cause).includes("LEVEL_LOCKED")) throw new NodeError("STORE_LOCKED", { at: chain, cause });
+    // The next start reports any other problem.
+  } finally {
+    await db.close();
+  }
+}
+
+/** The latest checkpoint from which the stored chain can continue, taken from the first WAL that has one. */
+async function findCheckpoint(reader: ChainReader, chain: Chain, walPaths: readonly string[]) {
+  const { height, first } = reader;
+  for (const walPath of walPaths) {
+    // An unreadable WAL is expected here.
+    const found = existsSync(walPath)
+      ? await latestCheckpoint(walPath, chain, height).catch(() => undefined)
+      : undefined;
+    if (found !== undefined && found.finality.height >= first - 1) return found;
+  }
+  return undefined;
+}
+
+interface Salvage {
+  readonly checkpoint: Checkpoint | undefined;
+  /** True if the chain cannot continue: there is no checkpoint, and the early blocks have been pruned. */
+  readonly isStranded: boolean;
+}
+
+async function salvage(path: string, chain: Chain, walPaths: readonly string[]): Promise<Salvage> {
+  const empty = { checkpoint: undefined, isStranded: false };
+  if (!existsSync(path)) return empty;
+  const reader = await ChainReader.open(path).catch(() => undefined);
+  try {
+    if (reader === undefined) return empty;
+    const checkpoint = await findCheckpoint(reader, chain, walPaths);
+    return { checkpoint, isStranded: checkpoint === undefined && reader.first > 1 };
+  } catch {
+    // The next start reports a damaged chain database.
+    return empty;
+  } finally {
+    await reader?.close();
+  }
+}
+
+/**
+ * N-66, S-3: Recovers a home whose WAL is lost, outdated or corrupt. It is impossible to know what the old
+ * key has signed, so it is retired: the node gets a new key and a WAL without signed messages, and runs as a
+ * follower until its operator registers the new key. The procedure is crash-safe and can be repeated.
+ */
+export async function recoverHome(home: string, passphrase: string | undefined): Promise<RecoveredHome> {
+  if (!existsSync(home)) throw new NodeError("HOME_MISSING", { at: home });
+  const paths = homePaths(home);
+  const genesis = readGenesis(paths.genesis);
+  const { chain } = readChainGenesis(genesis.bytes);
+  if (readConfig({ path: paths.config, flags: {}, env: {} })["signer.socket"] !== "") {
+    const what = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
+    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail: what });
+  }
+  await requireStopped(paths.chain);
+  const newKeyPath = join(home, "config", "validator_key.new.json");
+  const newWal = `${paths.wal}.new`;
+  try {
+    const previousKey = bytesToHex(await readPublicKey(paths.validatorKey));
+    rmSync(newKeyPath, { force: true });
+    await writeKeyFile(newKeyPath, secretKeyFromSeed("ed25519", randomBytes(32)), passphrase);
+    const key = bytesToHex(await readPublicKey(newKeyPath));
+    // N-47: Finish installing a fetched state, if there is one.
+    installImport(paths.chain);
+    // An interrupted earlier run may have left only the new WAL.
+    const { checkpoint, isStranded } = await salvage(paths.chain, chain, [paths.wal, newWal]);
+    rmSync(newWal, { recursive: true, force: true });
+    if (checkpoint !== undefined) await createCheckpointWal(newWal, chain, checkpoint);
+    // From here on the old key cannot start, because the has-signed marker is removed last.
+    rmSync(paths.wal, { recursive: true, force: true });
+    if (isStranded) renameSync(paths.chain, `${paths.chain}.${previousKey.slice(0, 16)}`);
+    copyFileSync(paths.validatorKey, join(home, "config", `validator_key.${previousKey.slice(0, 16)}.json`));
+    renameSync(newKeyPath, paths.validatorKey);
+    await syncDirectory(dirname(paths.validatorKey));
+    // Install the WAL only now. The old key must never start with a WAL that lacks its votes.
+    if (checkpoint !== undefined) renameSync(newWal, paths.wal);
+    rmSync(paths.signed, { force: true });
+    return { home, chainId: genesis.chainId, key, previousKey };
+  } catch (error) {
+    throw toHomeError(error, home);
+  }
+}

@@ -1,0 +1,314 @@
+/** `touchmark-node verify`: checks a stopped node's data by replaying its blocks. */
+
+import { availableParallelism } from "node:os";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { blockHash, Committee, type FinalityCertificate, MessageVerifier } from "@touchmark/consensus";
+import { bytesToHex, type Digest, equalBytes, Height, isRejection, must } from "@touchmark/core";
+import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import type { AppliedBlock } from "@touchmark/state";
+import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
+import { type BlockRecord, readItems, readRecord, tables } from "../execution/tables.ts";
+import type { NodeError } from "../runtime/errors.ts";
+import { openState } from "../storage/level-store.ts";
+import { VerifierPool } from "../verify/verifier-pool.ts";
+import { openStoppedChain, type StoppedChain } from "./databases.ts";
+import { type Replay, startReplay, storedBlock } from "./replay.ts";
+
+export interface VerifyOptions {
+  readonly home: string;
+  /** A snapshot file to replay from if early blocks have been pruned. */
+  readonly snapshot: string | undefined;
+  /** Also verify sender signatures, instead of relying on the validators' certificates for them. */
+  readonly checkSignatures: boolean;
+}
+
+export interface VerifySummary {
+  /** The height of the state that the replay started from. */
+  readonly from: Height;
+  readonly to: Height;
+  readonly transactions: number;
+  /** The number of certificates verified. */
+  readonly certificates: number;
+  /** The height of the latest verified certificate, which covers all earlier heights. */
+  readonly certifiedTo: Height;
+  /** The number of sender signatures verified. */
+  readonly signatures: number;
+  readonly seconds: number;
+  /** Verification stops at the first difference. */
+  readonly difference: Difference | undefined;
+}
+
+export interface VerifyProgress {
+  readonly height: Height;
+  readonly to: Height;
+  readonly blocksPerSecond: number;
+}
+
+const PROGRESS_INTERVAL_MS = 1_000;
+
+/** P-2: Certification lags behind ordering, so the last few heights may have no certificate yet. */
+const UNCERTIFIED_MAX = 16;
+
+/**
+ * N-110: Replays every stored block and compares the bodies, block hash, receipts, roots and certificate with
+ * the stored ones. Validator sets are derived from the replay itself. Starting from genesis, a quorum of each
+ * set is trusted only for the order and, unless `checkSignatures` is set, for sender signatures.
+ */
+export async function verifyChain(
+  options: VerifyOptions,
+  onProgress: (progress: VerifyProgress) => void,
+): Promise<VerifySummary> {
+  const chain = await openStoppedChain(options.home);
+  try {
+    const { start, source } = chain;
+    // L-23: Opening the state checks that the stored entries match the root of the last block.
+    const { head } = openState(start.chain, source);
+    const replay = await startReplay({
+      start,
+      source,
+      snapshot: options.snapshot,
+      to: head.height,
+      from: "oldest",
+    });
+    const senders = options.checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
+    try {
+      return await new ChainVerifier(chain, replay, senders).run(head.height, onProgress);
+    } finally {
+      await senders?.close();
+      await replay.close();
+    }
+  } finally {
+    await chain.close();
+  }
+}
+
+class ChainVerifier {
+  private readonly start: ChainGenesis;
+  private readonly source: StoppedChain["source"];
+  private readonly replay: Replay;
+  private readonly senders: SignatureChecker | undefined;
+  private transactions = 0;
+  private certificates = 0;
+  private certifiedTo: Height;
+
+  constructor({ start, source }: StoppedChain, replay: Replay, senders: SignatureChecker | undefined) {
+    this.start = start;
+    this.source = source;
+    this.replay = replay;
+    this.senders = senders;
+    this.certifiedTo = replay.height;
+  }
+
+  async run(to: Height, onProgress: (progress: VerifyProgress) => void): Promise<VerifySummary> {
+    const from = this.replay.height;
+    const startedAt = performance.now();
+    let reportedAt = startedAt;
+    let detail = this.checkState(from);
+    let height = from;
+    while (detail === undefined && this.senders?.first === undefined && height < to) {
+      height = Height.of(height + 1);
+      const { block, bodies } = storedBlock(this.source, height);
+      detail = this.check(block, bodies);
+      if (detail === undefined) await this.senders?.add(height, bodies);
+      const now = performance.now();
+      if (now < reportedAt + PROGRESS_INTERVAL_MS) continue;
+      reportedAt = now;
+      onProgress({ height, to, blocksPerSecond: Math.round((1_000 * (height - from)) / (now - startedAt)) });
+    }
+    await this.senders?.drain();
+    const seconds = Math.round(performance.now() - startedAt) / 1_000;
+    // Signatures are checked only for blocks that otherwise match, so a bad signature is always the earlier
+    // difference.
+    const difference =
+      this.senders?.first ?? (detail === undefined ? this.uncertified(to) : { height, detail });
+    return {
+      from,
+      to,
+      transactions: this.transactions,
+      certificates: this.certificates,
+      certifiedTo: this.certifiedTo,
+      signatures: this.senders?.count ?? 0,
+      seconds,
+      difference,
+    };
+  }
+
+  /** Blocks without a certificate could have been forged by anyone. */
+  private uncertified(to: Height): Difference | undefined {
+    if (to - this.certifiedTo <= UNCERTIFIED_MAX) return undefined;
+    const detail = "no certificate covers this or any later height";
+    return { height: Height.of(this.certifiedTo + 1), detail };
+  }
+
+  /** The base state of the replay must match the stored root at that height. */
+  private checkState(height: Height): string | undefined {
+    const outcome =
+      readRecord(this.source, tables.outcomes, height) ?? readRecord(this.source, tables.adopted, height);
+    if (outcome === undefined) return undefined;
+    return compareDigests("the state root", outcome.stateRoot, this.replay.state.head.root);
+  }
+
+  private check(block: BlockRecord, bodies: readonly Uint8Array[]): string | undefined {
+    const { height } = block;
+    const outcome = readRecord(this.source, tables.outcomes, height);
+    if (outcome === undefined) return "the execution outcome is missing";
+    const mismatch = this.checkOrder(block, bodies);
+    if (mismatch !== undefined) return mismatch;
+    const applied = this.replay.apply(block, bodies);
+    this.transactions += bodies.length;
+    const stored = [...readItems(this.source, tables.receipts, height, outcome.receipts)];
+    const receipt = applied.encodedReceipts.findIndex(
+      (it, i) => !equalBytes(it, stored[i] ?? new Uint8Array()),
+    );
+    return (
+      compareDigests("the state root", outcome.stateRoot, applied.stateRoot) ??
+      compareDigests("the receipts root", outcome.receiptsRoot, applied.receiptsRoot) ??
+      (receipt >= 0 || stored.length !== applied.encodedReceipts.length
+        ? `receipt ${receipt} differs`
+        : undefined) ??
+      this.checkFinality(block, applied)
+    );
+  }
+
+  /** The txid commits to each transaction's bytes, and the block hash commits to their order. */
+  private checkOrder(block: BlockRecord, bodies: readonly Uint8Array[]): string | undefined {
+    const { height, epoch, digest, parentBlockHash, transactions } = block;
+    const badIndex = transactions.findIndex(({ txid }, i) => {
+      return !equalBytes(nativeHasher.sha256(must(bodies[i], "a transaction body")), txid);
+    });
+    if (badIndex >= 0) return `the body of transaction ${badIndex} does not match its txid`;
+    const previousHash =
+      height === 1
+        ? this.start.genesis.digest
+        : readRecord(this.source, tables.blocks, Height.of(height - 1))?.blockHash;
+    return (
+      (previousHash && compareDigests("the parent hash", parentBlockHash, previousHash)) ??
+      compareDigests(
+        "the block hash",
+        block.blockHash,
+        blockHash(this.start.chain, epoch, digest, parentBlockHash, transactions),
+      )
+    );
+  }
+
+  private checkFinality(
+    { height, digest, blockHash: hash }: BlockRecord,
+    applied: AppliedBlock,
+  ): string | undefined {
+    const finality = readRecord(this.source, tables.finalities, height);
+    if (finality === undefined) return undefined;
+    this.certificates++;
+    const mismatch =
+      compareDigests("the certified cut", digest, finality.digest) ??
+      compareDigests("the certified block", hash, finality.blockHash) ??
+      compareDigests("the certified state", applied.stateRoot, finality.stateRoot) ??
+      this.checkSigners(finality, applied);
+    if (mismatch === undefined) this.certifiedTo = height;
+    return mismatch;
+  }
+
+  private checkSigners(finality: FinalityCertificate, { validators }: AppliedBlock): string | undefined {
+    const committeeOf = () => new Committee(finality.epoch, toValidatorKeys(validators));
+    const verifier = new MessageVerifier(this.start.chain, committeeOf, nativeVerifier);
+    const result = verifier.verify({ kind: "finality", finality });
+    return isRejection(result) ? `the certificate is not signed by the validator set: ${result}` : undefined;
+  }
+}
+
+function compareDigests(
+  label: string,
+  stored: Digest | Uint8Array,
+  expected: Uint8Array,
+): string | undefined {
+  return equalBytes(stored, expected)
+    ? undefined
+    : `${label} is stored as ${bytesToHex(stored)}, expected ${bytesToHex(expected)}`;
+}
+
+/** Transactions per group. Execution runs at most two groups ahead of verification. */
+const GROUP_SIZE = 1_024;
+
+/** The first height at which the stored chain differs from what was signed. */
+export interface Difference {
+  readonly height: Height;
+  readonly detail: string;
+}
+
+interface SignatureFailure {
+  readonly height: Height;
+  readonly index: number;
+  readonly code: string;
+}
+
+/** N-110: Verifies sender signatures on worker threads while blocks are being replayed. */
+export class SignatureChecker {
+  private readonly pool: VerifierPool;
+  private readonly failed: Promise<never>;
+  private currentGroup: Promise<void>[] = [];
+  private previousGroup: Promise<unknown> = Promise.resolve();
+  /** Stays short, because the replay stops at the first known failure. */
+  private readonly failures: SignatureFailure[] = [];
+  private verifiedCount = 0;
+
+  constructor(chainId: string) {
+    const { promise, reject } = Promise.withResolvers<never>();
+    const onFailure = (error: NodeError): void => reject(error);
+    // Leave one core for the replay.
+    this.pool = new VerifierPool({ chainId, threads: Math.max(1, availableParallelism() - 1), onFailure });
+    this.failed = promise;
+    // The rejection is handled where results are awaited.
+    promise.catch(() => undefined);
+  }
+
+  get count(): number {
+    return this.verifiedCount;
+  }
+
+  /** The earliest known failure in chain order. Workers finish out of order. */
+  get first(): Difference | undefined {
+    const [first] = this.failures.toSorted((a, b) => a.height - b.height || a.index - b.index);
+    if (first === undefined) return undefined;
+    const { height, index, code } = first;
+    return { height, detail: `transaction ${index} has an invalid sender signature: ${code}` };
+  }
+
+  async add(height: Height, bodies: readonly Uint8Array[]): Promise<void> {
+    for (const [index, bytes] of bodies.entries()) this.currentGroup.push(this.verify(height, index, bytes));
+    if (this.currentGroup.length < GROUP_SIZE) return;
+    const { previousGroup, currentGroup } = this;
+    // Drop the results, or the race against `failed` would keep them in memory.
+    this.previousGroup = Promise.all(currentGroup).then(() => undefined);
+    this.currentGroup = [];
+    // The pool dispatches its queue at the end of an event loop turn.
+    await nextTurn();
+    await Promise.race([previousGroup, this.failed]);
+  }
+
+  /** Waits until every queued transaction is verified. */
+  async drain(): Promise<void> {
+    await Promise.race([Promise.all([this.previousGroup, ...this.currentGroup]), this.failed]);
+  }
+
+  close(): Promise<void> {
+    return this.pool.close();
+  }
+
+  private verify(height: Height, index: number, bytes: Uint8Array): Promise<void> {
+    return new Promise((done) => {
+      this.pool.verifyTransaction(bytes, ({ code }) => {
+        this.verifiedCount++;
+        if (code !== undefined) this.failures.push({ height, index, code });
+        done();
+      });
+    });
+  }
+}
+
+export function formatVerifySummary(summary: VerifySummary): string {
+  const { from, to, transactions, certificates, certifiedTo, signatures, seconds, difference } = summary;
+  if (difference !== undefined) return `verify: height ${difference.height} differs: ${difference.detail}`;
+  const senders = signatures === 0 ? [] : [`${signatures} sender signatures`];
+  const counts = [`${transactions} transactions`, `${certificates} certificates`, ...senders, `${seconds} s`];
+  const rest = to > certifiedTo ? `; heights from ${certifiedTo + 1} have no certificate yet` : "";
+  return `verify: heights ${from + 1} to ${certifiedTo} match their certificates: ${counts.join(", ")}${rest}`;
+}

@@ -1,0 +1,49 @@
+import type { IncomingMessage } from "node:http";
+import { isIP } from "node:net";
+
+type Headers = Readonly<Record<string, string>>;
+
+const ANY = "*";
+const PREFLIGHT_MAX_AGE_SECONDS = 86_400;
+
+/**
+ * N-129: The CORS policy. No origin is allowed by default: ledger data is public and transactions are signed,
+ * but a web page could otherwise probe a private node through its visitor's browser.
+ */
+export class CorsPolicy {
+  private readonly allowed: ReadonlySet<string>;
+
+  constructor(allowed: readonly string[]) {
+    this.allowed = new Set(allowed);
+  }
+
+  headersFor({ headers: { origin } }: IncomingMessage): Headers {
+    if (origin === undefined || this.allowed.size === 0) return {};
+    const exposed = { "access-control-expose-headers": "retry-after" };
+    if (this.allowed.has(ANY)) return { "access-control-allow-origin": ANY, ...exposed };
+    // `Vary` stops caches from serving one origin the response meant for another.
+    const isAllowed = this.allowed.has(origin);
+    return { vary: "origin", ...(isAllowed ? { "access-control-allow-origin": origin, ...exposed } : {}) };
+  }
+
+  /**
+   * Detects DNS rebinding, in which an attacker points its own domain at this host to pass the same-origin
+   * check. IP addresses, `*.localhost` and names without a dot cannot be rebound.
+   */
+  isUntrustedHost({ headers: { host = "" } }: IncomingMessage): boolean {
+    const name = host.replace(/:\d+$/, "").toLowerCase();
+    const isLocalName =
+      isIP(name) !== 0 || name.startsWith("[") || !name.includes(".") || name.endsWith(".localhost");
+    return this.allowed.size === 0 && !isLocalName;
+  }
+
+  isPreflight({ method, headers }: IncomingMessage): boolean {
+    return this.allowed.size > 0 && method === "OPTIONS" && "access-control-request-method" in headers;
+  }
+}
+
+export const PREFLIGHT_HEADERS: Headers = {
+  "access-control-allow-methods": "GET, POST",
+  "access-control-allow-headers": "content-type, last-event-id",
+  "access-control-max-age": `${PREFLIGHT_MAX_AGE_SECONDS}`,
+};

@@ -1,0 +1,241 @@
+import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
+import { byteAt, bytesToKey, Height, Nanos, type Txid } from "@touchmark/core";
+import type { Receipt, Transaction } from "@touchmark/state";
+import type { BlockRecord } from "../execution/tables.ts";
+import type { ChainReads } from "./ports.ts";
+
+/** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
+
+/** Txids are already hashes, so the three bytes at each of these offsets serve as a bit index. */
+const PROBES = [0, 3, 6] as const;
+/** About 1% false positives at 1.5 million entries. */
+const FILTER_BITS = 1 << 24;
+
+function bitOf(txid: Txid, at: number): number {
+  return (byteAt(txid, at) << 16) | (byteAt(txid, at + 1) << 8) | byteAt(txid, at + 2);
+}
+
+/** False positives are possible, false negatives are not. */
+class BloomFilter {
+  /** The filter covers all blocks with a later horizon, up to the start of the next filter. */
+  readonly since: Nanos;
+  private readonly bits = new Uint8Array(FILTER_BITS / 8);
+
+  constructor(since: Nanos) {
+    this.since = since;
+  }
+
+  add(txid: Txid): void {
+    for (const at of PROBES) {
+      const bit = bitOf(txid, at);
+      this.bits[bit >> 3] = byteAt(this.bits, bit >> 3) | (1 << (bit & 7));
+    }
+  }
+
+  mightContain(txid: Txid): boolean {
+    return PROBES.every((at) => {
+      const bit = bitOf(txid, at);
+      return (byteAt(this.bits, bit >> 3) & (1 << (bit & 7))) !== 0;
+    });
+  }
+}
+
+export class FinalTxidFilter {
+  private readonly ttl: Nanos;
+  /** At most two, oldest first. */
+  private filters: readonly BloomFilter[] = [new BloomFilter(Nanos.of(0n))];
+  private height = 0;
+
+  constructor(ttl: Nanos) {
+    this.ttl = ttl;
+  }
+
+  /** Blocks must be added in ascending order. A gap in heights resets the filters. */
+  add({ height, horizon, transactions }: Pick<BlockRecord, "height" | "horizon" | "transactions">): void {
+    const current = height === this.height + 1 ? this.filters.at(-1) : undefined;
+    this.height = height;
+    if (current === undefined) {
+      this.filters = [new BloomFilter(horizon)];
+      return;
+    }
+    for (const { txid } of transactions) current.add(txid);
+    if (horizon - current.since >= this.ttl) this.filters = [current, new BloomFilter(horizon)];
+  }
+
+  /** True only if no block up to height `upTo` contains the transaction. */
+  excludes({ txid, validUntil }: { readonly txid: Txid; readonly validUntil: Nanos }, upTo: number): boolean {
+    // O-2: A block that contains the transaction has a horizon of at least validUntil − TTL.
+    const isCovered = upTo <= this.height && this.filters.some((it) => it.since < validUntil - this.ttl);
+    return isCovered && !this.filters.some((it) => it.mightContain(txid));
+  }
+}
+
+type WaitResult =
+  /** `receipt` is set if all receipts of the block were read in one pass. */
+  | { readonly kind: "final"; readonly height: Height; readonly receipt: Receipt | undefined }
+  | { readonly kind: "expired" }
+  | { readonly kind: "late" };
+
+interface Waiter {
+  readonly validUntil: Nanos;
+  readonly end: (result: WaitResult) => void;
+}
+
+/** Read all receipts of a block in one pass if at least 1 in this many of its transactions is awaited. */
+const BULK_READ_RATIO = 8;
+/** Recent certificates are cached because they may not be on disk yet. */
+const CACHED_CERTIFICATES = 64;
+/** If more heights than this become final at once, their blocks are read only while a request is waiting. */
+const UNAWAITED_BLOCKS_MAX = 64;
+
+/** O-2: The longest validity period of a transaction. */
+const VALIDITY_MAX = defaultParams(1).ttl;
+
+/** N-71: The final height as seen by the API, and the requests that wait for it to advance. */
+export class FinalityTracker {
+  private readonly chain: ChainReads;
+  private readonly waiters = new Map<string, Set<Waiter>>();
+  private readonly certificates = new Map<number, FinalityCertificate>();
+  private readonly listeners = new Set<() => void>();
+  private readonly txids = new FinalTxidFilter(VALIDITY_MAX);
+  private height: Height;
+  private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
+  /** The earliest `validUntil` of any waiter. */
+  private firstExpiry: Nanos | undefined;
+  halted: string | undefined;
+  waiting = 0;
+
+  constructor(chain: ChainReads, finalHeight: Height) {
+    this.chain = chain;
+    this.height = finalHeight;
+  }
+
+  get finalHeight(): Height {
+    return this.height;
+  }
+
+  /** The horizon of the final height. Undefined at genesis. */
+  get horizon(): Nanos | undefined {
+    const { height } = this;
+    if (this.cachedHorizon?.height !== height)
+      this.cachedHorizon = { height, horizon: this.chain.block(height)?.horizon };
+    return this.cachedHorizon.horizon;
+  }
+
+  /** O-2: True if a transaction with this `validUntil` can no longer be included in a block. */
+  isPast(validUntil: Nanos): boolean {
+    return this.horizon !== undefined && this.horizon >= validUntil;
+  }
+
+  /** N-49: All blocks after this consensus time are stored. Undefined if the node has every block. */
+  get prunedUntil(): Nanos | undefined {
+    const { first } = this.chain;
+    return first === 1 ? undefined : (this.chain.block(first)?.horizon ?? this.horizon);
+  }
+
+  /** True if the node has every block that could contain a transaction with this `validUntil`. */
+  coversValidity(validUntil: Nanos): boolean {
+    const { prunedUntil } = this;
+    return prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
+  }
+
+  /**
+   * N-131: False means that no final block has the transaction. True means that the database must be checked.
+   */
+  mayBeFinal(transaction: Pick<Transaction, "txid" | "validUntil">): boolean {
+    return !this.txids.excludes(transaction, this.height);
+  }
+
+  certificate(height: Height): Promise<FinalityCertificate | undefined> {
+    const cached = this.certificates.get(height);
+    return cached === undefined ? this.chain.finality(height) : Promise.resolve(cached);
+  }
+
+  onFinal(listener: () => void): void {
+    this.listeners.add(listener);
+  }
+
+  /** Resolves to true when the height is final, or to false after `ms` milliseconds. */
+  waitForHeight(height: Height, ms: number): Promise<boolean> {
+    if (height <= this.height) return Promise.resolve(true);
+    return new Promise((resolve) => {
+      const end = (isReached: boolean): void => {
+        clearTimeout(timer);
+        this.listeners.delete(listen);
+        resolve(isReached);
+      };
+      const listen = (): void => {
+        if (height <= this.height) end(true);
+      };
+      const timer = setTimeout(() => end(false), ms);
+      this.listeners.add(listen);
+    });
+  }
+
+  final(height: Height, certificate: FinalityCertificate): void {
+    if (height <= this.height) return;
+    this.certificates.set(height, certificate);
+    this.certificates.delete(height - CACHED_CERTIFICATES);
+    const before = this.height;
+    this.height = height;
+    const isSmallStep = height - before <= UNAWAITED_BLOCKS_MAX;
+    for (let at = before + 1; at <= height && (isSmallStep || this.waiting > 0); at++) {
+      const block = this.chain.block(Height.of(at));
+      if (block === undefined) continue;
+      this.txids.add(block);
+      if (this.waiting > 0) this.resolveFinal(block);
+    }
+    this.resolveExpired();
+    for (const listener of this.listeners) listener();
+  }
+
+  /** Resolves when the transaction is final or expired, or after `ms` milliseconds. */
+  wait(txid: Txid, validUntil: Nanos, ms: number): Promise<WaitResult> {
+    const key = bytesToKey(txid);
+    const waiters = this.waiters.get(key) ?? new Set();
+    this.waiters.set(key, waiters);
+    const promise = new Promise<WaitResult>((resolve) => {
+      const timer = setTimeout(() => waiter.end({ kind: "late" }), ms);
+      const waiter: Waiter = {
+        validUntil,
+        end: (result) => {
+          clearTimeout(timer);
+          if (!waiters.delete(waiter)) return;
+          this.waiting--;
+          if (waiters.size === 0) this.waiters.delete(key);
+          resolve(result);
+        },
+      };
+      waiters.add(waiter);
+      this.waiting++;
+    });
+    if (this.firstExpiry === undefined || validUntil < this.firstExpiry) this.firstExpiry = validUntil;
+    return promise;
+  }
+
+  private resolveFinal({ height, transactions }: BlockRecord): void {
+    const { chain, waiters } = this;
+    const awaited = transactions.map(({ txid }) => bytesToKey(txid)).filter((key) => waiters.has(key));
+    if (awaited.length * BULK_READ_RATIO < transactions.length) {
+      for (const key of awaited) this.resolveWaiters(key, { kind: "final", height, receipt: undefined });
+    } else if (awaited.length > 0) {
+      for (const receipt of chain.receipts(height))
+        if (receipt.kind === "transaction")
+          this.resolveWaiters(bytesToKey(receipt.txid), { kind: "final", height, receipt });
+    }
+  }
+
+  private resolveWaiters(key: string, result: WaitResult): void {
+    for (const waiter of [...(this.waiters.get(key) ?? [])]) waiter.end(result);
+  }
+
+  private resolveExpired(): void {
+    if (this.firstExpiry === undefined || this.waiting === 0 || !this.isPast(this.firstExpiry)) return;
+    let first: Nanos | undefined;
+    for (const waiter of [...this.waiters.values()].flatMap((it) => [...it])) {
+      if (this.isPast(waiter.validUntil)) waiter.end({ kind: "expired" });
+      else if (first === undefined || waiter.validUntil < first) first = waiter.validUntil;
+    }
+    this.firstExpiry = first;
+  }
+}

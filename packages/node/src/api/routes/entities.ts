@@ -1,0 +1,54 @@
+import { pageOf, recordOf } from "@touchmark/client";
+import { ENTITIES, isLinked, type LinkedEntity } from "@touchmark/state";
+import { idParameter, textParameter } from "../parameters.ts";
+import { Problem } from "../problems.ts";
+import { json, type Route, reply, route } from "../router.ts";
+import { AS_OF_PROBLEMS, asOf, entityPage, recordAt } from "../state-queries.ts";
+import { limit } from "./blocks.ts";
+
+const query = {
+  of: textParameter(
+    "Only return entities that appear in an event together with this id, which can be of any kind.",
+    /^[a-z]{3,5}1[02-9ac-hj-np-z]{6,80}$/,
+  ),
+  status: textParameter("Only return entities with this status, in upper case.", /^[A-Z]{1,16}$/),
+  after: textParameter("The `next` value of the previous page.", /^(?:[0-9a-f]{2}){1,256}$/),
+  limit,
+} as const;
+
+/** N-48: The list route and the single-record route of one entity kind. */
+function routesOf(entity: LinkedEntity): readonly Route[] {
+  const { path, noun, idKind } = entity;
+  const item = recordOf(entity);
+  const page = pageOf(item);
+  return [
+    route({
+      method: "GET",
+      path: `/v1/${path}`,
+      description: `List ${path}, ordered by id, optionally filtered by a linked id or a status.`,
+      parameters: {},
+      query,
+      responses: { 200: json("A page of results.", page) },
+      problems: [],
+      async handle({ chain }, { query: filter }) {
+        return reply(page, await entityPage(chain, entity, filter));
+      },
+    }),
+    route({
+      method: "GET",
+      path: `/v1/${path}/{id}`,
+      description: `Get one ${noun}, in the latest state or at a given height.`,
+      parameters: { id: idParameter(idKind) },
+      query: asOf,
+      responses: { 200: json("The record.", item) },
+      problems: ["RECORD_NOT_FOUND", ...AS_OF_PROBLEMS],
+      async handle({ chain }, { path: { id }, query: at }) {
+        const record = await recordAt(chain, entity, id, at);
+        if (record === undefined) throw new Problem("RECORD_NOT_FOUND");
+        return reply(item, { id, record });
+      },
+    }),
+  ];
+}
+
+export const ENTITY_ROUTES: readonly Route[] = ENTITIES.filter(isLinked).flatMap(routesOf);

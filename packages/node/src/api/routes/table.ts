@@ -1,0 +1,75 @@
+import { openApi } from "../openapi.ts";
+import { requiredText } from "../parameters.ts";
+import { PROBLEMS, Problem, type ProblemEntry, problemEntry, problemList } from "../problems.ts";
+import { json, type Route, reply, route } from "../router.ts";
+import { BLOCK_ROUTES } from "./blocks.ts";
+import { ENTITY_ROUTES } from "./entities.ts";
+import { EVENT_ROUTES, UNIT_ROUTES } from "./events.ts";
+import { LEDGER_ROUTES } from "./ledger.ts";
+import { NODE_ROUTES } from "./node.ts";
+import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
+
+/** N-70: The route table. */
+export const ROUTES: readonly Route[] = [
+  ...SUBMIT_ROUTES,
+  ...TRANSACTION_ROUTES,
+  ...BLOCK_ROUTES,
+  ...LEDGER_ROUTES,
+  ...ENTITY_ROUTES,
+  ...NODE_ROUTES,
+  ...EVENT_ROUTES,
+  ...UNIT_ROUTES,
+  ...metaRoutes(() => ROUTES),
+];
+
+/** Routes that describe the API. The route table is passed lazily because it includes these routes. */
+export function metaRoutes(all: () => readonly Route[]): readonly Route[] {
+  let document: unknown;
+  return [
+    route({
+      method: "GET",
+      path: "/v1/openapi.json",
+      description: "Returns this OpenAPI document.",
+      parameters: {},
+      query: {},
+      responses: {
+        200: { description: "An OpenAPI 3.1 document.", type: "application/json", schema: undefined },
+      },
+      problems: [],
+      handle() {
+        document ??= openApi(all());
+        return { kind: "json", status: 200, json: document };
+      },
+    }),
+    route({
+      method: "GET",
+      path: "/v1/problems",
+      description: "Lists every error code with its title and advice.",
+      parameters: {},
+      query: {},
+      responses: { 200: json("All error codes.", problemList) },
+      problems: [],
+      handle() {
+        return reply(problemList, [...PROBLEMS.values()].map(entryOf));
+      },
+    }),
+    route({
+      method: "GET",
+      path: "/v1/problems/{code}",
+      description: "Describes one error code. The `type` of a problem document links here.",
+      parameters: { code: requiredText("An error code in upper case.", /^[A-Z][A-Z0-9_]{0,63}$/) },
+      query: {},
+      responses: { 200: json("The error code.", problemEntry) },
+      problems: ["PROBLEM_NOT_FOUND"],
+      handle(_, { path: { code } }) {
+        const found = PROBLEMS.get(code);
+        if (found === undefined) throw new Problem("PROBLEM_NOT_FOUND", code);
+        return reply(problemEntry, entryOf(found));
+      },
+    }),
+  ];
+}
+
+function entryOf({ code, title, advice }: ProblemEntry) {
+  return { code, title, advice };
+}

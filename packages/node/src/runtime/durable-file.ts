@@ -1,0 +1,30 @@
+import { closeSync, fsyncSync, openSync, readdirSync, renameSync, writeSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+/** Atomically and durably writes a file with mode 0600, replacing any existing file. */
+export function writePrivateFile(path: string, text: string): void {
+  const tempPath = `${path}.new`;
+  const file = openSync(tempPath, "w", 0o600);
+  writeSync(file, text);
+  fsyncSync(file);
+  closeSync(file);
+  renameSync(tempPath, path);
+  syncDirectoryOf(path);
+}
+
+/** A new or renamed file is durable only after its directory has been synced. */
+export function syncDirectoryOf(path: string): void {
+  syncPath(dirname(path));
+}
+
+export function syncTree(directory: string): void {
+  for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" }))
+    syncPath(join(directory, name));
+  syncPath(directory);
+}
+
+function syncPath(path: string): void {
+  const descriptor = openSync(path, "r");
+  fsyncSync(descriptor);
+  closeSync(descriptor);
+}

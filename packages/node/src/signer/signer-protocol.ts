@@ -1,0 +1,107 @@
+import type { Socket } from "node:net";
+import { laneBatchBody } from "@touchmark/consensus";
+import { concatBytes, isRejection, u32ToBytes } from "@touchmark/core";
+import { FrameReader, joinFrames } from "../p2p/frames.ts";
+import { waitForChange } from "../runtime/wait-for-change.ts";
+
+/**
+ * N-102: The protocol between a node and its signer. Messages are frames (N-50) whose first byte is the kind.
+ * The signer first sends its public key, and then responds to signing requests in order.
+ */
+export const REQUEST = { sign: 1, persist: 2 } as const;
+export const RESPONSE = { key: 0, signed: 1, refused: 2, persisted: 3 } as const;
+
+/** The largest payload is a lane batch plus its domain header. */
+const FRAME_BYTES_MAX = laneBatchBody.maxBytes + 1_024;
+
+export function frameOf(kind: number, body: Uint8Array): Uint8Array {
+  return joinFrames([concatBytes(Uint8Array.of(kind), body)]);
+}
+
+export function numberFrame(kind: number, number: number): Uint8Array {
+  return frameOf(kind, u32ToBytes(number));
+}
+
+/** One kind byte and a 32-bit request number. */
+export const PERSIST_FRAME_BYTES = 5;
+
+export function numberOf(body: Uint8Array): number {
+  return new DataView(body.buffer, body.byteOffset).getUint32(0);
+}
+
+const RESPONSE_BYTES_MAX = 256;
+const WORDS = 2;
+
+/** The result of a signing request. */
+export const OUTCOME = { none: 0, signed: 1, refused: 2, disconnected: 3 } as const;
+
+/**
+ * N-102: Shared memory through which the worker thread hands one response to the blocked consensus thread.
+ */
+export class ResponseBuffer {
+  readonly buffer: SharedArrayBuffer;
+  private readonly words: Int32Array;
+  private readonly bytes: Uint8Array;
+
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(4 * WORDS + RESPONSE_BYTES_MAX)) {
+    this.buffer = buffer;
+    this.words = new Int32Array(buffer, 0, WORDS);
+    this.bytes = new Uint8Array(buffer, 4 * WORDS);
+  }
+
+  clear(): void {
+    Atomics.store(this.words, 0, OUTCOME.none);
+  }
+
+  respond(outcome: number, response: Uint8Array): void {
+    // Keep the first response. A disconnect can follow it while the other thread is still reading.
+    if (Atomics.load(this.words, 0) !== OUTCOME.none) return;
+    const truncated = response.subarray(0, RESPONSE_BYTES_MAX);
+    this.bytes.set(truncated);
+    Atomics.store(this.words, 1, truncated.length);
+    Atomics.store(this.words, 0, outcome);
+    Atomics.notify(this.words, 0);
+  }
+
+  /** Blocks this thread until there is a response or the timeout expires. */
+  wait(ms: number): { readonly outcome: number; readonly response: Uint8Array } {
+    waitForChange(this.words, OUTCOME.none, ms);
+    const response = new Uint8Array(Atomics.load(this.words, 1));
+    response.set(this.bytes.subarray(0, response.length));
+    return { outcome: Atomics.load(this.words, 0), response };
+  }
+}
+
+export interface SignerWorkerData {
+  readonly path: string;
+  readonly responses: SharedArrayBuffer;
+}
+
+/** Notifications to the worker thread. The result of `sign` arrives in the `ResponseBuffer`. */
+export interface SignerWorkerMethods {
+  sign(payload: Uint8Array): void;
+  persist(number: number): void;
+}
+
+export interface SignerHostMethods {
+  connected(publicKey: Uint8Array): void;
+  persisted(number: number): void;
+  disconnected(): void;
+}
+
+/** Calls `onFrame` for each frame, and destroys the socket if the framing is invalid. */
+export function readFrames(socket: Socket, onFrame: (frame: Uint8Array) => void): void {
+  const reader = new FrameReader();
+  socket.on("data", (bytes) => {
+    reader.push(bytes);
+    for (;;) {
+      const frame = reader.take(FRAME_BYTES_MAX);
+      if (frame === undefined) return;
+      if (isRejection(frame)) {
+        socket.destroy();
+        return;
+      }
+      onFrame(frame);
+    }
+  });
+}

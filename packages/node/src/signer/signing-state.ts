@@ -1,0 +1,221 @@
+import { closeSync, existsSync, ftruncateSync, openSync, readFileSync } from "node:fs";
+import { type FileHandle, open, rename } from "node:fs/promises";
+import { crc32 } from "node:zlib";
+import { bytesToHex } from "@touchmark/core";
+import { syncDirectoryOf, writePrivateFile } from "../runtime/durable-file.ts";
+import { NodeError } from "../runtime/errors.ts";
+import type { SigningPayload, SigningSlot } from "./signing-payload.ts";
+
+/** Enough for a few thousand heights. Requests for older slots are rejected. */
+const SLOTS_MAX = 16_384;
+/** The number of epochs for which the latest view change is remembered. */
+const EPOCHS_MAX = 64;
+/** The file is compacted when it has this many lines per retained slot. */
+const LINES_PER_SLOT_MAX = 8;
+
+export type SigningRejection = "WRONG_CHAIN" | "DOUBLE_SIGN" | "STALE_VIEW" | "TOO_OLD";
+
+interface Entry {
+  readonly slot: SigningSlot;
+  readonly digest: string;
+}
+
+interface Pending extends Entry {
+  readonly number: number;
+}
+
+function nameOf({ type, at }: SigningSlot): string {
+  return `${type} ${at.join(" ")}`;
+}
+
+/** Compares positions lexicographically. */
+function isAtOrBefore(a: readonly number[], b: readonly number[]): boolean {
+  const at = a.findIndex((it, i) => it !== b[i]);
+  return at < 0 || (a[at] ?? 0) < (b[at] ?? 0);
+}
+
+/**
+ * N-102: The signer's double-signing protection: a record of what the key has signed, stored as checksummed
+ * lines.
+ *
+ * A node can crash between receiving a signature and writing it to its WAL, so recording takes two steps. A
+ * signature is returned immediately and its slot is pending. Before the node sends the message, it asks the
+ * signer to persist the slot. A slot that is still pending when the node disconnects was never sent and can
+ * be signed again.
+ */
+export class SigningState {
+  private readonly path: string;
+  private readonly slotsMax: number;
+  private readonly persisted = new Map<string, Entry>();
+  private readonly pending = new Map<string, Pending>();
+  /** For each message type, the latest position that has been evicted. */
+  private readonly evictedUpTo = new Map<string, readonly number[]>();
+  private readonly views = new Map<number, number>();
+  private chainId: string | undefined;
+  private lines = 0;
+  private file: FileHandle;
+  private writing: Promise<void> = Promise.resolve();
+
+  private constructor(path: string, file: FileHandle, slotsMax: number) {
+    this.slotsMax = slotsMax;
+    this.path = path;
+    this.file = file;
+  }
+
+  /** A missing file is an error unless `isNew` is set, because the key's signatures would be unknown. */
+  static async open(path: string, isNew: boolean, slotsMax: number = SLOTS_MAX): Promise<SigningState> {
+    if (isNew === existsSync(path))
+      throw new NodeError(isNew ? "SIGNING_STATE_EXISTS" : "SIGNING_STATE_MISSING", { at: path });
+    if (isNew) writePrivateFile(path, "");
+    const text = readCompleteLines(path);
+    const state = new SigningState(path, await open(path, "a"), slotsMax);
+    for (const line of text.split("\n").slice(0, -1)) state.loadLine(line);
+    return state;
+  }
+
+  async close(): Promise<void> {
+    await this.writing;
+    await this.file.close();
+  }
+
+  /**
+   * Reserves the payload's slot under the request number, or returns the reason why it must not be signed.
+   */
+  reserve(
+    { chainId, slot }: SigningPayload,
+    digest: Uint8Array,
+    number: number,
+  ): SigningRejection | undefined {
+    if (chainId !== (this.chainId ?? chainId)) return "WRONG_CHAIN";
+    if (slot === undefined) return undefined;
+    const name = nameOf(slot);
+    const text = bytesToHex(digest);
+    const existing = this.persisted.get(name) ?? this.pending.get(name);
+    if (existing !== undefined) return existing.digest === text ? undefined : "DOUBLE_SIGN";
+    const evicted = this.evictedUpTo.get(slot.type);
+    if (evicted !== undefined && isAtOrBefore(slot.at, evicted)) return "TOO_OLD";
+    const { view } = slot;
+    if (view !== undefined && view.view < this.minViewOf(view.epoch)) return "STALE_VIEW";
+    this.chainId ??= chainId;
+    this.pending.set(name, { slot, digest: text, number });
+    return undefined;
+  }
+
+  /** Persists all pending slots up to this request number. */
+  persist(number: number): Promise<void> {
+    const entries = [...this.pending.values()].filter((it) => it.number <= number);
+    for (const entry of entries) {
+      this.pending.delete(nameOf(entry.slot));
+      this.retain(entry);
+    }
+    this.writing = this.writing.then(() => this.write(entries));
+    return this.writing;
+  }
+
+  /** Call this when the node disconnects. */
+  discardPending(): void {
+    this.pending.clear();
+  }
+
+  private async write(entries: readonly Entry[]): Promise<void> {
+    if (entries.length === 0) return;
+    if (this.lines + entries.length > LINES_PER_SLOT_MAX * this.slotsMax) {
+      await this.compact();
+      return;
+    }
+    const head = this.lines === 0 ? this.header : "";
+    this.lines += entries.length;
+    await this.file.appendFile(head + entries.map(lineOf).join(""));
+    await this.file.datasync();
+  }
+
+  private get header(): string {
+    return withChecksum(`chain ${this.chainId ?? ""}`);
+  }
+
+  /** Atomically replaces the file with the retained entries. */
+  private async compact(): Promise<void> {
+    const evictedUpTo = [...this.evictedUpTo].map(([type, at]) =>
+      withChecksum(`floor ${type} ${at.join(" ")}`),
+    );
+    const entries = [...this.persisted.values()];
+    const tempFile = await open(`${this.path}.new`, "w", 0o600);
+    await tempFile.appendFile(this.header + evictedUpTo.join("") + entries.map(lineOf).join(""));
+    await tempFile.datasync();
+    await rename(`${this.path}.new`, this.path);
+    syncDirectoryOf(this.path);
+    await this.file.close();
+    this.file = tempFile;
+    this.lines = entries.length;
+  }
+
+  private retain(entry: Entry): void {
+    this.persisted.set(nameOf(entry.slot), entry);
+    this.trackViewChange(entry.slot);
+    if (this.persisted.size <= this.slotsMax) return;
+    const [oldest] = this.persisted;
+    if (oldest === undefined) return;
+    const [name, { slot }] = oldest;
+    this.persisted.delete(name);
+    const evicted = this.evictedUpTo.get(slot.type);
+    if (evicted === undefined || !isAtOrBefore(slot.at, evicted)) this.evictedUpTo.set(slot.type, slot.at);
+  }
+
+  /** P-4: A VIEW-CHANGE promises that the validator signs nothing new in earlier views. */
+  private trackViewChange({ type, at: [epoch = 0, view = 0] }: Pick<SigningSlot, "type" | "at">): void {
+    if (type !== "viewchange") return;
+    this.views.set(epoch, Math.max(view, this.views.get(epoch) ?? 0));
+    const [oldest = 0] = this.views.keys();
+    if (this.views.size > EPOCHS_MAX) this.views.delete(oldest);
+  }
+
+  private minViewOf(epoch: number): number {
+    let view = this.views.get(epoch) ?? 0;
+    for (const { slot } of this.pending.values()) {
+      const [slotEpoch, targetView = 0] = slot.at;
+      if (slot.type === "viewchange" && slotEpoch === epoch) view = Math.max(view, targetView);
+    }
+    return view;
+  }
+
+  private loadLine(line: string): void {
+    const [checksum, kind = "", ...rest] = line.split(" ");
+    if (checksum !== checksumOf(line.slice(line.indexOf(" ") + 1))) {
+      throw new NodeError("SIGNING_STATE_CORRUPT", { at: this.path });
+    }
+    if (kind === "chain") this.chainId = rest.join(" ");
+    else if (kind === "floor") {
+      const [type = "", ...at] = rest;
+      this.evictedUpTo.set(type, at.map(Number));
+      this.trackViewChange({ type, at: at.map(Number) });
+    } else {
+      this.lines += 1;
+      const at = rest.slice(0, -1).map(Number);
+      this.retain({ slot: { type: kind, at, view: undefined }, digest: rest.at(-1) ?? "" });
+    }
+  }
+}
+
+function checksumOf(text: string): string {
+  return crc32(text).toString(16).padStart(8, "0");
+}
+
+function withChecksum(text: string): string {
+  return `${checksumOf(text)} ${text}\n`;
+}
+
+function lineOf({ slot, digest }: Entry): string {
+  return withChecksum(`${nameOf(slot)} ${digest}`);
+}
+
+/** Truncates a partial last line, which was never acknowledged as durable. */
+function readCompleteLines(path: string): string {
+  const bytes = readFileSync(path);
+  const end = bytes.lastIndexOf(10) + 1;
+  if (end < bytes.length) {
+    const file = openSync(path, "r+");
+    ftruncateSync(file, end);
+    closeSync(file);
+  }
+  return bytes.subarray(0, end).toString("latin1");
+}

@@ -1,0 +1,54 @@
+import { request } from "node:http";
+import { expect, test } from "vitest";
+import { startNode } from "./node.ts";
+
+const [SHOP, OTHER] = ["https://shop.example.com", "https://elsewhere.example"];
+const ALLOWED = "access-control-allow-origin";
+
+async function fetchFrom(url: string, origin: string, init: RequestInit = {}) {
+  return await fetch(`${url}/v1/status`, { ...init, headers: { ...init.headers, origin } });
+}
+
+const preflight = (url: string, origin: string) =>
+  fetchFrom(url, origin, { method: "OPTIONS", headers: { "access-control-request-method": "POST" } });
+
+test("N-129 CORS headers are sent only to configured origins", async () => {
+  const { url } = await startNode({ origins: [SHOP] });
+  const response = await fetchFrom(url, SHOP);
+  expect([response.status, response.headers.get(ALLOWED), response.headers.get("vary")]).toEqual([
+    200,
+    SHOP,
+    "origin",
+  ]);
+  const outgoing = await preflight(url, SHOP);
+  expect([outgoing.status, outgoing.headers.get(ALLOWED)]).toEqual([204, SHOP]);
+  expect(outgoing.headers.get("access-control-allow-headers")).toContain("content-type");
+  for (const rejected of [await fetchFrom(url, OTHER), await preflight(url, OTHER)])
+    expect([rejected.headers.get(ALLOWED), rejected.headers.get("vary")]).toEqual([null, "origin"]);
+});
+
+/** Uses `node:http` because `fetch` does not allow setting the Host header. */
+function statusFor(url: string, host: string): Promise<number | undefined> {
+  return new Promise((resolve, reject) => {
+    const outgoing = request(`${url}/v1/status`, { headers: { host } }, (response) => {
+      response.resume();
+      resolve(response.statusCode);
+    });
+    outgoing.on("error", reject).end();
+  });
+}
+
+test("N-129 a local request with an external host name is rejected as DNS rebinding", async () => {
+  const { url } = await startNode();
+  expect(await statusFor(url, "elsewhere.example:7702")).toBe(421);
+  for (const host of ["127.0.0.1:7702", "[::1]:7702", "localhost:7702", "node-0:7702", "a.localhost"])
+    expect([host, await statusFor(url, host)]).toEqual([host, 200]);
+});
+
+test("N-129 * allows every origin, and the default sends no CORS headers", async () => {
+  const all = await startNode({ origins: ["*"] });
+  expect((await fetchFrom(all.url, OTHER)).headers.get(ALLOWED)).toBe("*");
+  const none = await startNode();
+  expect((await fetchFrom(none.url, SHOP)).headers.has(ALLOWED)).toBe(false);
+  expect((await preflight(none.url, SHOP)).status).toBe(405);
+});
