@@ -5,13 +5,14 @@
  */
 
 import { equalBytes, type Id } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { ORDER_JOBS_MAX, orders } from "../../records/orders.ts";
+import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { jobs } from "../fabrication/records.ts";
-import { clearReceiptProofs } from "../seals/unit-seals.ts";
-import { units } from "../units/records.ts";
+import { clearReceiptProofs } from "../unit-lifecycle/unit-seals.ts";
 import { openDispute } from "./disputes.ts";
 import {
   changeOrder,
@@ -22,7 +23,6 @@ import {
   unplannedUnits,
   withoutId,
 } from "./lifecycle.ts";
-import { ORDER_JOBS_MAX, orders } from "./records.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
 type OptionalOrderId = Id<"ordr"> | undefined;
@@ -42,7 +42,7 @@ function openOrderId(ctx: Context, id: OptionalOrderId): Id<"ordr"> | undefined 
   return isOrderOpen(ctx, id) ? id : undefined;
 }
 
-/** Adds a job to the order. Returns the quota moved to the job, which must reserve the rest itself. */
+/** adds a job to the order. Returns the quota moved to the job, which must reserve the rest. */
 export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
   const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
   check(equalBytes(order.terms.maker, ctx.acting), "NOT_YOURS");
