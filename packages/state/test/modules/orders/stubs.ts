@@ -1,5 +1,5 @@
 /**
- * Stub operations that stand in for the fabrication, units and seals modules. They write records directly and
+ * Stub operations that replace the fabrication, units and seals modules. They write records directly and
  * call the order hooks, so order tests do not depend on those modules' rules.
  */
 
