@@ -1,20 +1,20 @@
 import { readFileSync } from "node:fs";
 
-/** A figure as `--json` prints it. */
+/** One line of `--json` output. */
 interface Line {
   readonly bench: string;
   readonly unit: string;
   readonly value: number;
   readonly ratio: number;
-  /** Of an older run they aren't known. */
+  /** Absent in output from older versions. */
   readonly settings?: string;
   readonly cpu?: string;
-  /** By what it is compared, if not by its ratio. */
+  /** Set if runs are compared by value instead of by ratio. */
   readonly compare?: "value";
 }
 
-/** A change of less than this is the machine's: two runs of the same code differ by so much. */
-const NOTICED = 0.1;
+/** Smaller changes are noise: two runs of the same code differ by this much. */
+const RATIO_THRESHOLD = 0.1;
 
 function isLine(value: unknown): value is Line {
   if (typeof value !== "object" || value === null) return false;
@@ -23,7 +23,7 @@ function isLine(value: unknown): value is Line {
   return isNamed && typeof fields["value"] === "number" && typeof fields["ratio"] === "number";
 }
 
-function parsed(text: string): unknown {
+function tryParse(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -32,46 +32,49 @@ function parsed(text: string): unknown {
 }
 
 function linesOf(file: string): readonly Line[] {
-  const lines = readFileSync(file, "utf8").split("\n").map(parsed).filter(isLine);
-  if (lines.length === 0) throw new Error(`${file} has no figures: pnpm bench --json > ${file} makes them`);
+  const lines = readFileSync(file, "utf8").split("\n").map(tryParse).filter(isLine);
+  if (lines.length === 0)
+    throw new Error(`${file} has no results. Create them with: pnpm bench --json > ${file}`);
   return lines;
 }
 
-/** Times, bytes and shares are better small, rates large. */
+/** Higher is better for rates. Lower is better for everything else. */
 function isRate(unit: string): boolean {
   return unit.endsWith("/s");
 }
 
-/** Without a floor of its own a time hangs on the machine, which may change its speed by half. */
-const NOTICED_VALUE = 0.5;
-/** Of a hundred, where few are counted: a share that changes by less is chance, however often it has doubled. */
-const NOTICED_POINTS = 0.2;
+/** Without a baseline, a time depends on the host, whose speed can vary by 50%. */
+const VALUE_THRESHOLD = 0.5;
+/** Percentages come from few samples, so a change of fewer percentage points is noise. */
+const PERCENTAGE_POINT_THRESHOLD = 0.2;
 
-/** What is compared of the two. */
-function numbersOf(before: Line, after: Line): readonly [was: number, is: number] {
+function numbersOf(before: Line, after: Line): readonly [previous: number, current: number] {
   return after.compare === "value" ? [before.value, after.value] : [before.ratio, after.ratio];
 }
 
-/** Of what was nothing, and still is, nothing has changed. */
+/** The relative change. Equal values give 0, even if both are 0. */
 function changeOf(before: Line, after: Line): number {
-  const [was, is] = numbersOf(before, after);
-  const isSlight = after.compare === "value" && after.unit === "%" && Math.abs(is - was) < NOTICED_POINTS;
-  return isSlight || is === was ? 0 : is / was - 1;
+  const [previous, current] = numbersOf(before, after);
+  const isSlight =
+    after.compare === "value" &&
+    after.unit === "%" &&
+    Math.abs(current - previous) < PERCENTAGE_POINT_THRESHOLD;
+  return isSlight || current === previous ? 0 : current / previous - 1;
 }
 
-function verdictOf(before: Line, after: Line): string {
-  const [was = "full", is = "full"] = [before.settings, after.settings];
-  if (was !== is) return `not comparable: ${was}, ${is}`;
+function assessmentOf(before: Line, after: Line): string {
+  const [previous = "full", current = "full"] = [before.settings, after.settings];
+  if (previous !== current) return `not comparable: ${previous}, ${current}`;
   const change = changeOf(before, after);
-  const [how, noticed] =
-    after.compare === "value" ? [`by its value in ${after.unit}`, NOTICED_VALUE] : ["", NOTICED];
-  if (Math.abs(change) < noticed) return how;
-  return `${change > 0 === isRate(after.unit) ? "better" : "WORSE"} ${how}`.trimEnd();
+  const [method, threshold] =
+    after.compare === "value" ? [`by value in ${after.unit}`, VALUE_THRESHOLD] : ["", RATIO_THRESHOLD];
+  if (Math.abs(change) < threshold) return method;
+  return `${change > 0 === isRate(after.unit) ? "better" : "WORSE"} ${method}`.trimEnd();
 }
 
 /**
- * Two runs, figure by figure. What is compared is how far each is from its floor: both floors were measured with it, so it
- * doesn't matter if the machine was busy, and little if it was another one. What has no floor of its own goes by its value.
+ * Compares two runs result by result. It compares the ratios to the baseline, which cancels out most
+ * differences in host speed. Results without an independent baseline are compared by value.
  */
 export function comparison(beforeFile: string, afterFile: string): readonly string[] {
   const [before, after] = [linesOf(beforeFile), linesOf(afterFile)];
@@ -80,21 +83,23 @@ export function comparison(beforeFile: string, afterFile: string): readonly stri
     return old === undefined ? [] : [[old, line] as const];
   });
   const width = Math.max(0, ...pairs.map(([{ bench }]) => bench.length));
-  const shown = pairs.map(([old, line]) => {
+  const rows = pairs.map(([old, line]) => {
     const percent = 100 * changeOf(old, line);
     const change = `${percent > 0 ? "+" : ""}${percent.toFixed(0)} %`.padStart(8);
     const numbers = numbersOf(old, line)
       .map((it) => it.toFixed(2).padStart(10))
       .join("");
-    return `${line.bench.padEnd(width)}${numbers}${change}  ${verdictOf(old, line)}`.trimEnd();
+    return `${line.bench.padEnd(width)}${numbers}${change}  ${assessmentOf(old, line)}`.trimEnd();
   });
   const missing = before.length + after.length - 2 * pairs.length;
-  const head = `${"ratio to the floor".padEnd(width)}${"before".padStart(10)}${"after".padStart(10)}${"change".padStart(8)}`;
-  const isElsewhere = pairs.some(([old, line]) => old.cpu !== line.cpu);
+  const head = `${"ratio to baseline".padEnd(width)}${"before".padStart(10)}${"after".padStart(10)}${"change".padStart(8)}`;
+  const isOtherHost = pairs.some(([old, line]) => old.cpu !== line.cpu);
   return [
     head,
-    ...shown,
-    ...(missing === 0 ? [] : [`${missing} figures are in one of the two only`]),
-    ...(isElsewhere ? ["two machines: four validators' rates hang on how many cores they share"] : []),
+    ...rows,
+    ...(missing === 0 ? [] : [`${missing} results appear in only one of the runs`]),
+    ...(isOtherHost
+      ? ["different hosts: network throughput depends on how many cores the validators share"]
+      : []),
   ];
 }

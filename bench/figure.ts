@@ -1,60 +1,68 @@
 import { must, type Prng } from "@touchmark/core";
 import { measureTogether, median, type Plan, Subject, type Work } from "./harness.ts";
 
-/** Times and bytes are better small, rates are better large. */
 type Unit = "ns" | "B" | "verify/s" | "sign/s" | "ms" | "tx/s" | "ops/s" | "MB" | "%" | "handles";
 
-/** What design asks of a figure: of its value, or of its ratio to the floor. */
+/** A bound on a figure's value, or on its ratio to the baseline. */
 export type Target =
-  | { readonly of: "value" | "ratio"; readonly most: number }
-  | { readonly of: "value" | "ratio"; readonly least: number };
+  | { readonly of: "value" | "ratio"; readonly max: number }
+  | { readonly of: "value" | "ratio"; readonly min: number };
 
-/** What is known of a figure before it is measured. */
+/** The definition of a figure. */
 export interface FigureKind {
-  /** `suite.group.what`: the name by which figures of different days are compared. */
+  /** `suite.group.name`. Runs are compared by this name. */
   readonly bench: string;
   readonly unit: Unit;
-  /** What the floor does: the least that the work could cost, measured in the same run. */
-  readonly floorIs: string;
-  /** The floor is another figure of ours, or a count: what changes is told by the value, unless a ratio is asked for. */
-  readonly isOurs?: boolean;
-  /** A share of what was counted: of several runs it is their mean, since a median would hide what one of them found. */
+  /** Describes the baseline: the minimum cost of the same work, measured in the same run. */
+  readonly baselineLabel: string;
+  /**
+   * True if baseline description another Touchmark figure or a count. Runs are then compared by value, unless the
+   * target is a ratio.
+   */
+  readonly isRelative?: boolean;
+  /**
+   * True for a share of counted events. Runs are combined by their mean, because a median would hide rare
+   * events.
+   */
   readonly isCounted?: boolean;
   readonly target?: Target;
 }
 
 export interface Measured {
   readonly value: number;
-  readonly floor: number;
+  readonly baseline: number;
 }
 
 export interface Figure extends FigureKind, Measured {
-  /** value / floor, whatever the unit: a time wants it small, a rate wants it large. */
+  /** value / baseline. Lower is better for times, and higher is better for rates. */
   readonly ratio: number;
 }
 
 export interface Context {
-  /** Each bench has its own, from the seed and its name: leaving one out does not change the others. */
+  /**
+   * Derived from the seed and the benchmark's name, so that skipping one benchmark does not change the
+   * others.
+   */
   readonly prng: Prng;
   readonly plan: Plan;
-  /** How many different inputs a bench makes, so that no cache sees the same one again soon. */
+  /** The number of distinct inputs, chosen so that caches do not see repeats. */
   readonly inputs: number;
-  /** Whether it only shows that everything runs. */
+  /** True for a smoke run, whose timings are meaningless. */
   readonly isTiny: boolean;
-  /** How often a bench is run that measures once: what is counted may be shared out among them. */
-  readonly runsOfOnce: number;
-  /** For what lasts as long as is wanted: so long, */
+  /** How often a benchmark with `isOnce` runs. Samples may be divided among those runs. */
+  readonly repeats: number;
+  /** The duration of a soak test. */
   readonly minutes: number;
-  /** and with so many transfers a second. */
+  /** The transfers per second of a soak test. */
   readonly rate: number;
 }
 
-/** Makes its inputs, then measures all of its kinds together. */
+/** Creates its inputs, then measures all of its figures together. */
 export interface Bench {
-  /** Whether it measures once, and is run anew for each run that a median is taken of; others repeat by themselves. */
+  /** True if `run` measures once and must be repeated for a median. Other benchmarks repeat internally. */
   readonly isOnce?: boolean;
   readonly kinds: readonly FigureKind[];
-  /** One for each kind, in their order. */
+  /** Returns one measurement per entry of `kinds`, in the same order. */
   run(context: Context): readonly Measured[] | Promise<readonly Measured[]>;
 }
 
@@ -62,34 +70,39 @@ export function isMet(figure: Figure): boolean | undefined {
   const { target } = figure;
   if (target === undefined) return undefined;
   const reached = target.of === "value" ? figure.value : figure.ratio;
-  return "most" in target ? reached <= target.most : reached >= target.least;
+  return "max" in target ? reached <= target.max : reached >= target.min;
 }
 
-export interface Duel {
+export interface Comparison {
   readonly work: Work;
-  readonly floor: Work;
-  /** How many things one call of either does; 1 where nothing is said. */
-  readonly thingsPerCall?: number;
+  readonly baseline: Work;
+  /** The number of items that one call processes. Defaults to 1. */
+  readonly itemsPerCall?: number;
 }
 
 const NS_PER_SECOND = 1_000_000_000;
 
-/** A bench of one figure: one piece of work against its floor. */
-export function duel(kind: FigureKind, prepare: (context: Context) => Duel): Bench {
+/** A benchmark with one figure: a function compared with its baseline. */
+export function againstBaseline(kind: FigureKind, prepare: (context: Context) => Comparison): Bench {
   return {
     kinds: [kind],
     run(context) {
-      const { work, floor, thingsPerCall = 1 } = prepare(context);
-      const subjects = { work: new Subject(work, context.plan), floor: new Subject(floor, context.plan) };
-      measureTogether([subjects.work, subjects.floor], context.plan);
+      const { work, baseline, itemsPerCall = 1 } = prepare(context);
+      const subjects = {
+        work: new Subject(work, context.plan),
+        baseline: new Subject(baseline, context.plan),
+      };
+      measureTogether([subjects.work, subjects.baseline], context.plan);
       const inUnit = (nsPerCall: number): number =>
-        kind.unit === "ns" ? nsPerCall / thingsPerCall : (NS_PER_SECOND * thingsPerCall) / nsPerCall;
-      return [{ value: inUnit(median(subjects.work.runs)), floor: inUnit(median(subjects.floor.runs)) }];
+        kind.unit === "ns" ? nsPerCall / itemsPerCall : (NS_PER_SECOND * itemsPerCall) / nsPerCall;
+      return [
+        { value: inUnit(median(subjects.work.runs)), baseline: inUnit(median(subjects.baseline.runs)) },
+      ];
     },
   };
 }
 
-/** The input whose turn it is. */
+/** Cycles through the inputs. */
 export function atTurn<T>(inputs: readonly T[], turn: number): T {
   return must(inputs[turn % inputs.length], "an input");
 }

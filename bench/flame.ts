@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { assert } from "@touchmark/core";
-import { escaped } from "./html-report.ts";
+import { escapeHtml } from "./html-report.ts";
 
-/** As V8 writes them: `touchmark admin profile`, `node --cpu-prof`. */
+/** The V8 CPU profile format, as written by `touchmark admin profile` and `node --cpu-prof`. */
 interface Profile {
   readonly nodes: readonly {
     readonly id: number;
@@ -13,7 +13,7 @@ interface Profile {
   readonly timeDeltas: readonly number[];
 }
 
-/** One function as called by those above it, however often. */
+/** One function at one position in the call tree. */
 interface Frame {
   readonly name: string;
   readonly kind: "ours" | "library" | "runtime";
@@ -22,10 +22,10 @@ interface Frame {
 }
 
 const [WIDTH, ROW, LETTER] = [1_200, 16, 6.2] as const;
-/** What is narrower than this is left out. */
-const NARROWEST = 2;
+/** Narrower frames are not drawn. */
+const WIDTH_MIN = 2;
 const COLOURS = { ours: "#ffb74d", library: "#aed581", runtime: "#b0bec5" } as const;
-/** Time in which nothing ran. */
+/** Pseudo-frames for time in which no JavaScript ran. */
 const IDLE = new Set(["(idle)", "(program)"]);
 
 function kindOf(url: string): Frame["kind"] {
@@ -33,11 +33,12 @@ function kindOf(url: string): Frame["kind"] {
   return url.includes("/node_modules/") ? "library" : "ours";
 }
 
-/** Of all that ran, or of what ran within one function. */
+/** Builds the call tree, optionally limited to calls inside one function. */
 function treeOf({ nodes, samples, timeDeltas }: Profile, within: string | undefined): Frame {
   const byId = new Map(nodes.map((it) => [it.id, it]));
-  const own = new Map<number, number>();
-  for (const [i, id] of samples.entries()) own.set(id, (own.get(id) ?? 0) + (timeDeltas[i] ?? 0));
+  const selfMicros = new Map<number, number>();
+  for (const [i, id] of samples.entries())
+    selfMicros.set(id, (selfMicros.get(id) ?? 0) + (timeDeltas[i] ?? 0));
   const enter = (into: Frame, id: number): number => {
     const node = byId.get(id);
     if (node === undefined || IDLE.has(node.callFrame.functionName)) return 0;
@@ -45,7 +46,7 @@ function treeOf({ nodes, samples, timeDeltas }: Profile, within: string | undefi
     const name = `${functionName || "(anonymous)"} ${url.slice(url.lastIndexOf("/") + 1)}`.trim();
     const frame = into.callees.get(name) ?? { name, kind: kindOf(url), micros: 0, callees: new Map() };
     into.callees.set(name, frame);
-    let micros = own.get(id) ?? 0;
+    let micros = selfMicros.get(id) ?? 0;
     for (const child of node.children ?? []) micros += enter(frame, child);
     frame.micros += micros;
     return micros;
@@ -65,19 +66,19 @@ function treeOf({ nodes, samples, timeDeltas }: Profile, within: string | undefi
   return root;
 }
 
-/** Callees stand below their callers, the longest first. */
-function pictureOf(root: Frame): string {
+/** Draws callees below their callers, longest first. */
+function toSvg(root: Frame): string {
   const boxes: string[] = [];
   let deepest = 0;
   const draw = (frame: Frame, left: number, row: number): void => {
     const width = (WIDTH * frame.micros) / root.micros;
-    if (width < NARROWEST) return;
+    if (width < WIDTH_MIN) return;
     deepest = Math.max(deepest, row);
     const share = ((100 * frame.micros) / root.micros).toFixed(1);
-    const label = escaped(frame.name.slice(0, Math.floor(width / LETTER)));
+    const label = escapeHtml(frame.name.slice(0, Math.floor(width / LETTER)));
     const [x, y] = [left.toFixed(1), row * ROW];
     boxes.push(
-      `<g><title>${escaped(frame.name)}: ${share} %</title><rect x="${x}" y="${y}" width="${(width - 0.5).toFixed(1)}" height="${ROW - 1}" fill="${COLOURS[frame.kind]}"/>${label.length > 2 ? `<text x="${(left + 2).toFixed(1)}" y="${y + 11}">${label}</text>` : ""}</g>`,
+      `<g><title>${escapeHtml(frame.name)}: ${share} %</title><rect x="${x}" y="${y}" width="${(width - 0.5).toFixed(1)}" height="${ROW - 1}" fill="${COLOURS[frame.kind]}"/>${label.length > 2 ? `<text x="${(left + 2).toFixed(1)}" y="${y + 11}">${label}</text>` : ""}</g>`,
     );
     let from = left;
     for (const callee of [...frame.callees.values()].sort((a, b) => b.micros - a.micros)) {
@@ -87,7 +88,7 @@ function pictureOf(root: Frame): string {
   };
   draw(root, 0, 0);
   const height = (deepest + 1) * ROW;
-  return `<svg xmlns="http://www.w3.org/2000/svg" role="img" aria-label="where a processor's time went" viewBox="0 0 ${WIDTH} ${height}" font-family="monospace" font-size="10">\n${boxes.join("\n")}\n</svg>\n`;
+  return `<svg xmlns="http://www.w3.org/2000/svg" role="img" aria-label="CPU flame graph" viewBox="0 0 ${WIDTH} ${height}" font-family="monospace" font-size="10">\n${boxes.join("\n")}\n</svg>\n`;
 }
 
 function isProfile(value: unknown): value is Profile {
@@ -98,12 +99,12 @@ function isProfile(value: unknown): value is Profile {
   );
 }
 
-/** Draws a processor profile: who called whom, and the share of the time that each took with all that it called. */
-export function drawFlame(profile: string, picture: string, within: string | undefined): void {
+/** Renders a CPU profile as an SVG flame graph. */
+export function drawFlame(profile: string, output: string, within: string | undefined): void {
   const read: unknown = JSON.parse(readFileSync(profile, "utf8"));
-  if (!isProfile(read)) throw new Error(`${profile} is no processor profile.`);
+  if (!isProfile(read)) throw new Error(`${profile} is not a CPU profile.`);
   const tree = treeOf(read, within);
   if (tree.micros === 0)
-    throw new Error(`Nothing of ${profile} ran${within === undefined ? "" : ` within ${within}`}.`);
-  writeFileSync(picture, pictureOf(tree));
+    throw new Error(`${profile} has no samples${within === undefined ? "" : ` within ${within}`}.`);
+  writeFileSync(output, toSvg(tree));
 }

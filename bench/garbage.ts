@@ -1,18 +1,19 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** V8 hands its collector to contexts that are made after the flag. */
+/** V8 exposes `gc` only in contexts created after the flag is set. */
 function loadCollector(): () => void {
   setFlagsFromString("--expose-gc");
   const collect: unknown = runInNewContext("gc");
-  if (typeof collect !== "function") throw new Error("this Node does not hand out its garbage collector");
+  if (typeof collect !== "function")
+    throw new Error("this Node version does not expose the garbage collector");
   return () => {
     collect();
   };
 }
 
 /**
- * Clears away what came before, and moves what lives to where it stays: else a run would pay for the
- * garbage of the bench before it, and for moving its own inputs.
+ * Runs a full collection, so that a run does not pay for the previous benchmark's garbage or for promoting
+ * its own inputs.
  */
 export const collectGarbage: () => void = loadCollector();

@@ -1,19 +1,19 @@
 import { assert, must } from "@touchmark/core";
-import type { Contender } from "./harness.ts";
+import type { Measurable } from "./harness.ts";
 
 const NS_PER_MS = 1_000_000;
 
-/** What one lap measured: how long each kind of work took in it, and how many things it did. */
+/** The time and the number of items per kind of work. */
 export interface Tally {
   readonly ms: Float64Array;
-  readonly things: Float64Array;
+  readonly items: Float64Array;
 }
 
 const MICROSECONDS_PER_MS = 1_000;
 
 /**
- * What this process has computed up to now, its garbage collector's threads with it. Where others use the machine too,
- * the time on the clock says more about them than about a block.
+ * The CPU time of this process, including garbage collector threads. Unlike wall-clock time, it is not
+ * affected by other load on the host.
  */
 export function cpuMs(): number {
   const { user, system } = process.cpuUsage();
@@ -21,12 +21,12 @@ export function cpuMs(): number {
 }
 
 /**
- * Work that must be set up anew each time, and of which only some parts count: a slice is one whole lap,
- * which keeps its own time. `lap` adds to the tally, one place for each kind of work that it tells apart.
- * Where the others' laps are far longer, a slice is as many laps as fill a time, or a run would never end.
+ * Measures work that needs fresh set-up each time. The `lap` callback times only the relevant parts and adds
+ * them to the tally, one index per kind of work. If other subjects have much longer laps, set `sliceMs` to
+ * run several laps per slice.
  */
-export class Laps implements Contender {
-  /** By kind: nanoseconds for each thing, one figure for each run. */
+export class Laps implements Measurable {
+  /** Nanoseconds per item, by kind of work and then by run. */
   readonly runs: readonly number[][];
   readonly #lap: (tally: Tally) => void;
   readonly #tally: Tally;
@@ -36,29 +36,29 @@ export class Laps implements Contender {
     this.runs = Array.from({ length: kinds }, () => []);
     this.#lap = lap;
     this.#sliceMs = sliceMs;
-    this.#tally = { ms: new Float64Array(kinds), things: new Float64Array(kinds) };
+    this.#tally = { ms: new Float64Array(kinds), items: new Float64Array(kinds) };
   }
 
-  get tookMs(): number {
+  get elapsedMs(): number {
     return this.#tally.ms.reduce((sum, ms) => sum + ms, 0);
   }
 
   slice(): void {
-    const until = this.tookMs + this.#sliceMs;
+    const until = this.elapsedMs + this.#sliceMs;
     do this.#lap(this.#tally);
-    while (this.tookMs < until);
+    while (this.elapsedMs < until);
   }
 
   beginRun(): void {
     this.#tally.ms.fill(0);
-    this.#tally.things.fill(0);
+    this.#tally.items.fill(0);
   }
 
   endRun(): void {
     this.runs.forEach((figures, kind) => {
-      const things = must(this.#tally.things[kind], "a count");
-      assert(things > 0, "a lap does something of every kind");
-      figures.push((must(this.#tally.ms[kind], "a time") * NS_PER_MS) / things);
+      const items = must(this.#tally.items[kind], "a count");
+      assert(items > 0, "a lap processes at least one item of every kind");
+      figures.push((must(this.#tally.ms[kind], "a time") * NS_PER_MS) / items);
     });
     this.beginRun();
   }

@@ -1,15 +1,15 @@
 import { spawnSync } from "node:child_process";
 import { assert } from "@touchmark/core";
 
-/** Linux's own tool: the machines of the others have none. */
+/** Returns undefined if taskset fails or is not installed, as on systems other than Linux. */
 function taskset(...args: readonly string[]): string | undefined {
   const { status, stdout } = spawnSync("taskset", [...args, `${process.pid}`], { encoding: "utf8" });
   return status === 0 ? stdout : undefined;
 }
 
 /**
- * Runs the work with all threads of this process held to one core. Where the machine can't do that, it says so: whoever
- * uses it does one thing after the other, so that little more than the collection of garbage has a core of its own then.
+ * Runs `work` with all threads of this process pinned to one core. If pinning is not possible, it prints a
+ * warning and runs the work unpinned.
  */
 export async function onOneCore<T>(work: () => Promise<T>): Promise<T> {
   // "pid 7's current affinity list: 0,2-3"
@@ -17,13 +17,13 @@ export async function onOneCore<T>(work: () => Promise<T>): Promise<T> {
   const [first] = /^\d+/.exec(allowed) ?? [];
   if (first === undefined || taskset("-acp", first) === undefined) {
     process.stderr.write(
-      "This process can't be held to one core here (taskset): some of its threads have others.\n",
+      "Cannot pin this process to one core (taskset failed). Some threads may use other cores.\n",
     );
     return await work();
   }
   try {
     return await work();
   } finally {
-    assert(taskset("-acp", allowed) !== undefined, "the process has all of its cores again");
+    assert(taskset("-acp", allowed) !== undefined, "the CPU affinity is restored");
   }
 }

@@ -3,7 +3,7 @@ import type { Write } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
 import { makeDirectory, removeDirectory } from "./temporary.ts";
 
-/** What a database costs at least: one synced batch of LevelDB, and nothing of ours around it. */
+/** The baseline for storage: one synced LevelDB batch, without any Touchmark code. */
 export class RawLevel {
   private readonly directory: string;
   private readonly db: ClassicLevel<Uint8Array, Uint8Array>;
@@ -23,7 +23,7 @@ export class RawLevel {
     return new RawLevel(directory, db);
   }
 
-  /** Milliseconds until all of it is on the disk. */
+  /** Returns the milliseconds until the batch is durable. */
   async write(writes: readonly Write[]): Promise<number> {
     const startedAt = performance.now();
     const batch = this.db.batch();

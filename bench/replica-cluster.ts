@@ -14,8 +14,8 @@ import { nativeHasher } from "@touchmark/core/native";
 import { executedOf } from "@touchmark/simulator";
 
 /**
- * Replicas without signatures, network or disk. Time goes in steps of a millisecond, which is also what a message takes.
- * Signatures are 64 bytes that nobody looks at; digests are real.
+ * Replicas without signatures, network or disk. Time advances in steps of one millisecond, which is also the
+ * message delay. Signatures are unchecked constants. Digests are real.
  */
 const GENESIS = 1_790_000_000_000_000_000n;
 const STEP = 1_000_000n;
@@ -24,29 +24,29 @@ const TRANSACTION_BYTES = 300;
 const SIGNATURE = new Uint8Array(64).fill(7);
 const NS_PER_MS = 1e6;
 
-/** An input, as soon as its time is known. */
+/** An input that still needs its time. */
 type Pending = (now: Nanos) => Input;
 
-export interface Seat {
+export interface Validator {
   readonly key: ValidatorKey;
   readonly config: ReplicaConfig;
   readonly replica: Replica;
   wakeAt: bigint | undefined;
-  /** Until then its core has something else to do, and what comes waits. */
+  /** Inputs queue until this time, because the validator's core is busy. */
   busyUntil: bigint;
   inbox: Pending[];
 }
 
-export interface Handled {
-  readonly seat: Seat;
+export interface Step {
+  readonly validator: Validator;
   readonly input: Input;
   readonly effects: readonly Effect[];
-  /** What the replica itself took. */
+  /** The time spent in the replica. */
   readonly nanos: number;
 }
 
-/** Sees all that is done. It says how many nanoseconds of the validator's core that takes. */
-export type Watch = (handled: Handled) => number;
+/** Observes each step and returns the CPU time, in nanoseconds, to charge to the validator. */
+export type StepObserver = (handled: Step) => number;
 
 function createConfigs(
   prng: Prng,
@@ -65,19 +65,19 @@ function createConfigs(
 }
 
 export class ReplicaCluster {
-  readonly seats: readonly Seat[];
+  readonly validators: readonly Validator[];
   private readonly prng: Prng;
-  private readonly watch: Watch;
+  private readonly observer: StepObserver;
   private now: bigint = GENESIS;
   private refs = 0;
 
-  constructor(prng: Prng, validators: number, watch: Watch) {
+  constructor(prng: Prng, validators: number, observer: StepObserver) {
     this.prng = prng;
-    this.watch = watch;
+    this.observer = observer;
     const admission = { accepts: () => true };
     const recovered = { records: [], stateHeight: Height.of(0), admission, observeOnly: false };
     const start: Pending = (now) => ({ now, kind: "start", recovered });
-    this.seats = createConfigs(prng, validators).map((it) => {
+    this.validators = createConfigs(prng, validators).map((it) => {
       return {
         ...it,
         replica: new Replica(it.config),
@@ -88,25 +88,26 @@ export class ReplicaCluster {
     });
   }
 
-  /** The next millisecond, in which so many transactions arrive at every validator. */
+  /** Advances one millisecond, in which `arriving` transactions reach every validator. */
   step(arriving: number): void {
     this.now += STEP;
-    const due = this.seats.map((seat) => seat.inbox.splice(0));
+    const due = this.validators.map((validator) => validator.inbox.splice(0));
     for (let i = 0; i < arriving; i++) this.arrive(due);
-    this.seats.forEach((seat, at) => {
+    this.validators.forEach((validator, at) => {
       const inputs = must(due[at], "a validator's inputs");
-      const isFree = (): boolean => seat.busyUntil < this.now + STEP;
+      const isFree = (): boolean => validator.busyUntil < this.now + STEP;
       let done = 0;
-      for (; done < inputs.length && isFree(); done++) this.give(seat, must(inputs[done], "an input"));
-      seat.inbox.unshift(...inputs.slice(done));
-      if (seat.wakeAt !== undefined && seat.wakeAt <= this.now && isFree()) {
-        seat.wakeAt = undefined;
-        this.give(seat, (now) => ({ now, kind: "tick" }));
+      for (; done < inputs.length && isFree(); done++)
+        this.deliver(validator, must(inputs[done], "an input"));
+      validator.inbox.unshift(...inputs.slice(done));
+      if (validator.wakeAt !== undefined && validator.wakeAt <= this.now && isFree()) {
+        validator.wakeAt = undefined;
+        this.deliver(validator, (now) => ({ now, kind: "tick" }));
       }
     });
   }
 
-  /** A transaction is whole, and checked, everywhere within one step. */
+  /** A transaction arrives and is verified at every validator within one step. */
   private arrive(due: readonly Pending[][]): void {
     const txid = toTxid(this.prng.bytes(32));
     const validUntil = Nanos.of(this.now + VALID_FOR);
@@ -116,34 +117,38 @@ export class ReplicaCluster {
       const ref = this.refs;
       inputs.push(
         (now) => ({ now, kind: "arrived", refs: [ref] }),
-        (now) => ({ now, kind: "checked", contents: [{ ref, transaction }] }),
+        (now) => ({ now, kind: "checked", bodies: [{ ref, transaction }] }),
       );
     }
   }
 
-  private give(seat: Seat, pending: Pending): void {
+  private deliver(validator: Validator, pending: Pending): void {
     const input = pending(Nanos.of(this.now));
     const startedAt = performance.now();
-    const effects = seat.replica.step(input);
+    const effects = validator.replica.step(input);
     const nanos = (performance.now() - startedAt) * NS_PER_MS;
-    const takes = BigInt(Math.round(this.watch({ seat, input, effects, nanos })));
-    seat.busyUntil = (seat.busyUntil > this.now ? seat.busyUntil : this.now) + takes;
-    for (const effect of effects) this.perform(seat, effect);
+    const cost = BigInt(Math.round(this.observer({ validator, input, effects, nanos })));
+    validator.busyUntil = (validator.busyUntil > this.now ? validator.busyUntil : this.now) + cost;
+    for (const effect of effects) this.perform(validator, effect);
   }
 
-  private perform(seat: Seat, effect: Effect): void {
-    if (effect.kind === "broadcast") for (const to of this.seats) this.post(seat, to, effect.message);
+  private perform(validator: Validator, effect: Effect): void {
+    if (effect.kind === "broadcast")
+      for (const to of this.validators) this.post(validator, to, effect.message);
     else if (effect.kind === "send") {
-      for (const to of this.seats) if (to.key === effect.to) this.post(seat, to, effect.message);
-    } else if (effect.kind === "wake") seat.wakeAt = effect.at;
+      for (const to of this.validators) if (to.key === effect.to) this.post(validator, to, effect.message);
+    } else if (effect.kind === "wake") validator.wakeAt = effect.at;
     else if (effect.kind === "deliver") {
       const executed = executedOf(effect.block);
-      seat.inbox.push((now) => ({ now, kind: "executed", executed }));
+      validator.inbox.push((now) => ({ now, kind: "executed", executed }));
     } else
-      assert(effect.kind !== "halt" && effect.kind !== "fetch", "nothing is missing and nobody is wrong");
+      assert(
+        effect.kind !== "halt" && effect.kind !== "fetch",
+        "no replica halts or lacks a transaction body",
+      );
   }
 
-  private post(from: Seat, to: Seat, message: Message): void {
+  private post(from: Validator, to: Validator, message: Message): void {
     to.inbox.push((now) => ({ now, kind: "message", from: from.key, message: ownMessage(message) }));
   }
 }

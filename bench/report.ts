@@ -1,32 +1,32 @@
 import { type Figure, type FigureKind, isMet, type Target } from "./figure.ts";
-import type { Machine } from "./machine.ts";
+import type { HostInfo } from "./host.ts";
 
-/** Where the figures go: each is written when it is there, since a full run takes a minute. */
+/** Receives each figure as soon as it is measured. */
 export interface Report {
   start(): void;
   add(figure: Figure): void;
   end(): void;
 }
 
-export interface RunFacts extends Machine {
+export interface RunInfo extends HostInfo {
   readonly seed: number;
   readonly runs: number;
-  readonly runsOfOnce: number;
+  readonly repeats: number;
   readonly minutes: number;
   readonly rate: number;
-  /** Whether it ran long enough to say anything about targets. */
-  readonly isJudged: boolean;
+  /** False for a smoke run, which is too short to compare with targets. */
+  readonly hasTargets: boolean;
 }
 
-export function runsToText({ runs, runsOfOnce }: RunFacts): string {
-  return runs === runsOfOnce
+export function runsToText({ runs, repeats }: RunInfo): string {
+  return runs === repeats
     ? `medians of ${runs} runs`
-    : `medians of ${runs} runs (${runsOfOnce} of net, fairness and soak)`;
+    : `medians of ${runs} runs (${repeats} for net, fairness and soak)`;
 }
 
-/** How much was measured: figures of other settings aren't compared. */
-function settingsOf({ isJudged, minutes, rate }: RunFacts, { bench }: Figure): string {
-  if (!isJudged) return "tiny";
+/** Figures are comparable only if they were measured with the same settings. */
+function settingsOf({ hasTargets, minutes, rate }: RunInfo, { bench }: Figure): string {
+  if (!hasTargets) return "tiny";
   return bench.startsWith("soak.") ? `${minutes} min at ${rate}/s` : "full";
 }
 
@@ -38,7 +38,7 @@ function rounded(value: number): number {
   return Number(value.toPrecision(DIGITS));
 }
 
-export function jsonReport(facts: RunFacts, writeLine: WriteLine): Report {
+export function jsonReport(info: RunInfo, writeLine: WriteLine): Report {
   return {
     start: () => undefined,
     add(figure) {
@@ -47,16 +47,16 @@ export function jsonReport(facts: RunFacts, writeLine: WriteLine): Report {
         bench,
         unit,
         value: rounded(figure.value),
-        floor: rounded(figure.floor),
+        baseline: rounded(figure.baseline),
         ratio: rounded(figure.ratio),
         target,
-        met: facts.isJudged ? (isMet(figure) ?? null) : null,
-        commit: facts.commit ?? null,
-        node: facts.node,
-        cpu: facts.cpu,
-        seed: facts.seed,
-        settings: settingsOf(facts, figure),
-        ...(figure.isOurs === true && figure.target?.of !== "ratio" && { compare: "value" }),
+        met: info.hasTargets ? (isMet(figure) ?? null) : null,
+        commit: info.commit ?? null,
+        node: info.node,
+        cpu: info.cpu,
+        seed: info.seed,
+        settings: settingsOf(info, figure),
+        ...(figure.isRelative === true && figure.target?.of !== "ratio" && { compare: "value" }),
       };
       writeLine(JSON.stringify(line));
     },
@@ -64,15 +64,17 @@ export function jsonReport(facts: RunFacts, writeLine: WriteLine): Report {
   };
 }
 
-/** As many digits as mean something. */
+/** Formats a value with about three significant digits. */
 function inUnit(value: number, unit: string): string {
   const digits = value < 10 ? 2 : value < 100 ? 1 : 0;
   return `${value.toLocaleString("en", { minimumFractionDigits: digits, maximumFractionDigits: digits })} ${unit}`;
 }
 
 function targetToText(target: Target, unit: string): string {
-  const [sign, limit] = "most" in target ? ["≤", target.most] : ["≥", target.least];
-  return target.of === "ratio" ? `${sign} ${limit} × floor` : `${sign} ${limit.toLocaleString("en")} ${unit}`;
+  const [sign, limit] = "max" in target ? ["≤", target.max] : ["≥", target.min];
+  return target.of === "ratio"
+    ? `${sign} ${limit} × baseline`
+    : `${sign} ${limit.toLocaleString("en")} ${unit}`;
 }
 
 function metToText(met: boolean | undefined): string {
@@ -80,57 +82,59 @@ function metToText(met: boolean | undefined): string {
   return met ? "met" : "MISSED";
 }
 
-const COLUMN_WIDTHS = { value: 17, floor: 17, ratio: 7, target: 15, met: 7 } as const;
+const COLUMN_WIDTHS = { value: 17, baseline: 17, ratio: 7, target: 15, met: 7 } as const;
 
-type Row = Readonly<Record<"bench" | "floorIs" | keyof typeof COLUMN_WIDTHS, string>>;
+type Row = Readonly<Record<"bench" | "baselineLabel" | keyof typeof COLUMN_WIDTHS, string>>;
 
 function rowToLine(row: Row, nameWidth: number): string {
-  const { value, floor, ratio, target, met } = COLUMN_WIDTHS;
-  const numbers = row.value.padStart(value) + row.floor.padStart(floor) + row.ratio.padStart(ratio);
-  const judged = row.target.padEnd(target) + row.met.padEnd(met);
-  return `${row.bench.padEnd(nameWidth)}${numbers}   ${judged} ${row.floorIs}`.trimEnd();
+  const { value, baseline, ratio, target, met } = COLUMN_WIDTHS;
+  const numbers = row.value.padStart(value) + row.baseline.padStart(baseline) + row.ratio.padStart(ratio);
+  const targetColumns = row.target.padEnd(target) + row.met.padEnd(met);
+  return `${row.bench.padEnd(nameWidth)}${numbers}   ${targetColumns} ${row.baselineLabel}`.trimEnd();
 }
 
 const HEADER: Row = {
   bench: "bench",
   value: "value",
-  floor: "floor",
+  baseline: "baseline",
   ratio: "ratio",
   target: "target",
   met: "",
-  floorIs: "the floor is",
+  baselineLabel: "baseline description",
 };
 
 function figureToRow(figure: Figure, met: boolean | undefined): Row {
-  const { bench, unit, floorIs, target } = figure;
+  const { bench, unit, baselineLabel, target } = figure;
   return {
     bench,
     value: inUnit(figure.value, unit),
-    floor: inUnit(figure.floor, unit),
+    baseline: inUnit(figure.baseline, unit),
     ratio: figure.ratio.toFixed(2),
     target: target === undefined ? "" : targetToText(target, unit),
     met: metToText(met),
-    floorIs,
+    baselineLabel,
   };
 }
 
-export function tableReport(facts: RunFacts, kinds: readonly FigureKind[], writeLine: WriteLine): Report {
+export function tableReport(info: RunInfo, kinds: readonly FigureKind[], writeLine: WriteLine): Report {
   const nameWidth = Math.max(...kinds.map((kind) => kind.bench.length));
-  const verdicts: boolean[] = [];
+  const targetsMet: boolean[] = [];
   return {
     start() {
-      const { cpu, node, commit = "none", seed } = facts;
-      writeLine(`${cpu}, Node ${node}, commit ${commit}, seed ${seed}, ${runsToText(facts)}\n`);
+      const { cpu, node, commit = "none", seed } = info;
+      writeLine(`${cpu}, Node ${node}, commit ${commit}, seed ${seed}, ${runsToText(info)}\n`);
       writeLine(rowToLine(HEADER, nameWidth));
     },
     add(figure) {
-      const met = facts.isJudged ? isMet(figure) : undefined;
-      if (met !== undefined) verdicts.push(met);
+      const met = info.hasTargets ? isMet(figure) : undefined;
+      if (met !== undefined) targetsMet.push(met);
       writeLine(rowToLine(figureToRow(figure, met), nameWidth));
     },
     end() {
-      const met = verdicts.filter((verdict) => verdict).length;
-      const summary = facts.isJudged ? `${met} of ${verdicts.length} targets met` : "too short to judge";
+      const met = targetsMet.filter((isTargetMet) => isTargetMet).length;
+      const summary = info.hasTargets
+        ? `${met} of ${targetsMet.length} targets met`
+        : "too short to compare with targets";
       writeLine(`\n${kinds.length} figures; ${summary}.`);
     },
   };

@@ -6,9 +6,9 @@ import { codecBenches } from "./micro/codec.ts";
 import { commitBenches } from "./micro/commit.ts";
 import { executeBenches } from "./micro/execute.ts";
 import { hashBenches } from "./micro/hash.ts";
-import { kindBenches } from "./micro/kinds.ts";
 import { lightBenches } from "./micro/light.ts";
 import { networkBenches } from "./micro/network.ts";
+import { operationBenches } from "./micro/operations.ts";
 import { orderBenches } from "./micro/order.ts";
 import { replicaBenches } from "./micro/replica.ts";
 import { sealBenches } from "./micro/seal.ts";
@@ -21,7 +21,7 @@ import { fairnessBenches } from "./net/fairness.ts";
 import { netBenches } from "./net/network.ts";
 import { soakBenches } from "./net/soak.ts";
 
-/** Every suite by its name on the command line. */
+/** The suites, by their command line names. */
 export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   [
     "micro",
@@ -36,7 +36,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
       ...replicaBenches,
       ...treeBenches,
       ...executeBenches,
-      ...kindBenches,
+      ...operationBenches,
       ...commitBenches,
       ...walBenches,
       ...clockBenches,

@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Folders of a bench: they go with the process, however it ends but by SIGKILL. */
+/** Temporary directories. They are removed when the process exits, unless it is killed with SIGKILL. */
 const directories = new Set<string>();
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 const EXIT_INTERRUPTED = 130;
-/** A database may still be writing there. */
+/** Retries, because a database may still be writing. */
 const TRIES = 10;
 
-/** Who has processes of its own ends them first, and then this one. */
+/** If another handler exists, it stops its child processes first and then exits. */
 function interrupted(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) === 1) process.exit(EXIT_INTERRUPTED);
 }
@@ -20,7 +20,7 @@ function removeAll(): void {
 
 export function makeDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-bench-"));
-  // Only while there is something to remove: what computes without a pause could else not be interrupted.
+  // Install handlers only while needed. A signal handler would make long synchronous work uninterruptible.
   if (directories.size === 0) {
     process.on("exit", removeAll);
     for (const signal of SIGNALS) process.on(signal, interrupted);

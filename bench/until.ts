@@ -1,4 +1,4 @@
-/** Waits until the process's clock (`performance.now()`) has got there. */
+/** Waits until `performance.now()` reaches the given time. */
 export function until(at: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, Math.max(0, at - performance.now())));
 }

@@ -2,7 +2,7 @@ import { must, Prng } from "@touchmark/core";
 import { rawSodium } from "./micro/raw-sodium.ts";
 import { drawSignedItems } from "./micro/signed.ts";
 
-/** The floor of all that has to check signatures: one after the other, each of another key, and nothing else. */
+/** The baseline for signature verification: sequential, with a different key each time. */
 const ITEMS = 256;
 const SIGNATURE_MS = 200;
 const [NANOS_PER_SECOND, MICROS_PER_SECOND] = [1e9, 1e6];
@@ -14,18 +14,21 @@ export function cpuSeconds(): number {
   return (user + system) / MICROS_PER_SECOND;
 }
 
-/** How many. */
+/** Returns the number of signatures verified. */
 export function verifyFor(ms: number): number {
   const startedAt = performance.now();
   let count = 0;
   for (; performance.now() - startedAt < ms; count++) {
     const { publicKey, message, signature } = must(items[count % ITEMS], "an item");
-    must(rawSodium.crypto_sign_verify_detached(signature, message, publicKey) || undefined, "a good one");
+    must(
+      rawSodium.crypto_sign_verify_detached(signature, message, publicKey) || undefined,
+      "a valid signature",
+    );
   }
   return count;
 }
 
-/** What one takes, by processor time, so that it doesn't count what others do meanwhile. */
+/** The CPU time of one verification, which other load on the host does not affect. */
 export function signatureNanos(): number {
   const before = cpuSeconds();
   const count = verifyFor(SIGNATURE_MS);

@@ -2,31 +2,31 @@ import { must, type Prng } from "@touchmark/core";
 import { OPS_MAX } from "@touchmark/state";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
-import { Floors } from "../net/floors.ts";
+import { Baselines } from "../net/baselines.ts";
 import { onOneCore } from "../one-core.ts";
 import { RawLevel } from "../raw-level.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
 import { BenchChain, type BlockShape, type ChainSizes, STAGES } from "./bench-chain.ts";
-import { factsOf } from "./next-block.ts";
+import { metadataOf } from "./next-block.ts";
 
 /**
- * The way of a block through a node, without the network: transactions that nobody has seen before are decoded, verified,
- * ordered by the stamps of four lanes, executed, put into the tree, and stored.
+ * Measures a block's path through a node, without the network: new transactions are decoded, verified,
+ * ordered from the timestamps of four lanes, executed, added to the Merkle tree and stored.
  *
- * On one core, which all threads share, a stage begins when the one before is done; on two the next block is verified
- * meanwhile, as on a node.
+ * On one core, the stages run one after another. On two cores, the next block is verified while the current
+ * one executes, as on a node.
  */
 interface Sizes extends ChainSizes {
   readonly plain: BlockShape;
-  /** As many operations, in envelopes. */
+  /** The same number of operations, packed into full transactions. */
   readonly full: BlockShape;
 }
 
 const FULL: Sizes = {
   accounts: 100_000,
   senders: 10_000,
-  // All of them.
-  cachedLeaves: 1_000_000,
+  // Large enough for all entries.
+  cacheSize: 1_000_000,
   plain: { transactions: 10_000, ops: 1 },
   full: { transactions: 157, ops: OPS_MAX },
 };
@@ -38,8 +38,8 @@ const TINY: Sizes = {
 };
 const [NS_PER_MS, NS_PER_SECOND] = [1e6, 1e9];
 /**
- * Whoever verifies begins with decoding, so what that takes is measured by itself, and taken off `verify`. The executor
- * decodes for itself, as on a node, and that is in `execute`.
+ * Verification includes decoding, so decoding is measured separately and subtracted from `verify`. The
+ * executor decodes again, as on a node, and that time counts as `execute`.
  */
 const PARTS = ["decode", ...STAGES] as const;
 type Part = (typeof PARTS)[number];
@@ -49,61 +49,67 @@ function partsOf({ ms }: BenchChain, decode: number): Readonly<Record<Part, numb
   return { decode, verify: verify - decode, order, execute, tree, durable };
 }
 
-/** Milliseconds for each block, one after the other, and of each part in it. */
-async function oneByOne(chain: BenchChain, prng: Prng, shape: BlockShape, blocks: number, raw: RawLevel) {
+/** Runs blocks sequentially. Returns the total and per-stage milliseconds of each. */
+async function runSequentially(
+  chain: BenchChain,
+  prng: Prng,
+  shape: BlockShape,
+  blocks: number,
+  raw: RawLevel,
+) {
   const runs: {
     readonly ms: number;
     readonly parts: Readonly<Record<Part, number>>;
     readonly rawMs: number;
   }[] = [];
   for (let i = 0; i <= blocks; i++) {
-    const contents = chain.draw(prng, shape);
+    const bodies = chain.draw(prng, shape);
     chain.ms.clear();
     const decodedAt = performance.now();
-    factsOf(contents);
+    metadataOf(bodies);
     const startedAt = performance.now();
-    const written = chain.run(contents, await chain.verify(contents));
+    const written = chain.run(bodies, await chain.verify(bodies));
     const ms = performance.now() - startedAt;
     const rawMs = await raw.write(written);
-    // The first one warms everything up.
+    // The first block is warm-up.
     if (i > 0) runs.push({ ms, parts: partsOf(chain, startedAt - decodedAt), rawMs });
   }
   return runs;
 }
 
-/** Milliseconds for each block, where the next one is verified while one is executed. */
-async function overlapping(chain: BenchChain, prng: Prng, shape: BlockShape, blocks: number) {
+/** Verifies the next block while the current one executes. Returns the milliseconds of each block. */
+async function runPipelined(chain: BenchChain, prng: Prng, shape: BlockShape, blocks: number) {
   const all = Array.from({ length: blocks + 2 }, () => chain.draw(prng, shape));
   let next = chain.verify(must(all[0], "a block"));
   const ends: number[] = [];
-  for (const [i, contents] of all.entries()) {
-    const facts = await next;
+  for (const [i, bodies] of all.entries()) {
+    const metadata = await next;
     const following = all[i + 1];
     if (following !== undefined) next = chain.verify(following);
-    // The threads have their work before this one is busy.
+    // Let the verifier threads receive their work before this thread blocks.
     await new Promise((resolve) => setImmediate(resolve));
-    chain.run(contents, facts);
+    chain.run(bodies, metadata);
     ends.push(performance.now());
   }
-  // While the last one runs, nothing is verified beside it.
-  return ends.slice(1, -1).map((end, i) => end - must(ends[i], "the end of the block before"));
+  // Drop the last block, because no verification runs alongside it.
+  return ends.slice(1, -1).map((end, i) => end - must(ends[i], "the end of the previous block"));
 }
 
 async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
   const { plain, full, ...sizes } = isTiny ? TINY : FULL;
   const directory = makeDirectory();
   const raw = await RawLevel.open();
-  const floors = new Floors(directory, { isTiny });
-  const [one, two] = [await BenchChain.begin(prng, sizes, 1), await BenchChain.begin(prng, sizes, 2)];
+  const baselines = new Baselines(directory, { isTiny });
+  const [one, two] = [await BenchChain.open(prng, sizes, 1), await BenchChain.open(prng, sizes, 2)];
   try {
     await one.warmUp();
     await two.warmUp();
-    const before = [await floors.verifiedByOne(), await floors.verified()] as const;
-    const single = await onOneCore(() => oneByOne(one, prng, plain, plan.runs, raw));
-    const double = await overlapping(two, prng, plain, plan.runs);
-    const envelopes = await overlapping(two, prng, full, plan.runs);
-    const byOne = median([before[0], await floors.verifiedByOne()]);
-    const verified = median([before[1], await floors.verified()]);
+    const before = [await baselines.verifiedByOne(), await baselines.verified()] as const;
+    const single = await onOneCore(() => runSequentially(one, prng, plain, plan.runs, raw));
+    const double = await runPipelined(two, prng, plain, plan.runs);
+    const envelopes = await runPipelined(two, prng, full, plan.runs);
+    const verifiedByOne = median([before[0], await baselines.verifiedByOne()]);
+    const verified = median([before[1], await baselines.verified()]);
     const stored = (median(single.map((it) => it.rawMs)) * NS_PER_MS) / plain.transactions;
     const rate = (count: number, ms: readonly number[]) => (count * 1_000) / median(ms);
     const { transactions } = plain;
@@ -114,19 +120,19 @@ async function measure({ prng, plan, isTiny }: Context): Promise<readonly Measur
           transactions,
           single.map((it) => it.ms),
         ),
-        floor: byOne,
+        baseline: verifiedByOne,
       },
-      { value: rate(transactions, double), floor: verified },
-      { value: rate(transactions, unverified), floor: byOne },
-      { value: rate(full.transactions * full.ops, envelopes), floor: verified * full.ops },
+      { value: rate(transactions, double), baseline: verified },
+      { value: rate(transactions, unverified), baseline: verifiedByOne },
+      { value: rate(full.transactions * full.ops, envelopes), baseline: verified * full.ops },
       ...PARTS.map((name) => ({
         value: (median(single.map((it) => it.parts[name])) * NS_PER_MS) / transactions,
-        // Both on the clock: whatever else the machine does takes from both.
-        floor: name === "durable" ? stored : NS_PER_SECOND / byOne,
+        // Both are wall-clock times, so other load on the host affects both.
+        baseline: name === "durable" ? stored : NS_PER_SECOND / verifiedByOne,
       })),
     ];
   } finally {
-    floors.close();
+    baselines.close();
     await one.close();
     await two.close();
     await raw.close();
@@ -140,33 +146,31 @@ export const blockBenches: readonly Bench[] = [
       {
         bench: "block.one-core",
         unit: "tx/s",
-        floorIs: "signatures that one process verifies, and nothing else",
+        baselineLabel: "signature verification alone, one process",
       },
       {
         bench: "block.two-core",
         unit: "tx/s",
-        floorIs: "signatures that two processes verify",
-        target: { of: "ratio", least: 0.75 },
+        baselineLabel: "signature verification alone, two processes",
+        target: { of: "ratio", min: 0.75 },
       },
       {
         bench: "block.no-verify",
         unit: "tx/s",
-        floorIs: "signatures that one process verifies",
-        target: { of: "value", least: 60_000 },
+        baselineLabel: "signature verification alone, one process",
+        target: { of: "value", min: 60_000 },
       },
       {
         bench: "envelope.64",
         unit: "ops/s",
-        floorIs: "operations in envelopes whose signatures two processes verify",
-        target: { of: "value", least: 150_000 },
+        baselineLabel: "signature verification alone, two processes, counted in operations",
+        target: { of: "value", min: 150_000 },
       },
       ...PARTS.map((part) => ({
         bench: `block.stage.${part}`,
         unit: "ns" as const,
-        floorIs:
-          part === "durable"
-            ? "the same batch of LevelDB alone, synced"
-            : "one signature's verification, by one process",
+        baselineLabel:
+          part === "durable" ? "the same synced batch on plain LevelDB" : "one signature verification",
       })),
     ],
     run: measure,

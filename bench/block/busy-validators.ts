@@ -1,60 +1,60 @@
 import { assert, type Prng } from "@touchmark/core";
 import { median } from "../harness.ts";
-import { type Handled, ReplicaCluster } from "../replica-cluster.ts";
+import { ReplicaCluster, type Step } from "../replica-cluster.ts";
 
 /**
- * What a transaction costs a validator that has one core for everything, at the rate that it bears: replicas run on the
- * simulator's clock, and each is busy for as long as its work takes on this machine. New transactions come as soon as
- * others are ordered. What counts is work, and not waiting.
+ * Measures the CPU cost of a transaction for a validator with one core, at saturation. Replicas run on a
+ * simulated clock, and each is busy for as long as its work takes on this host. New transactions arrive as
+ * soon as others are ordered. Waiting time is not counted.
  */
 export interface Costs {
-  /** Of one signature, in nanoseconds: paid for each message that a replica is given, and for each transaction. */
+  /** Nanoseconds per signature, charged for each message and each transaction. */
   readonly signature: number;
-  /** Of executing and storing one transaction. */
+  /** Nanoseconds to execute and store one transaction. */
   readonly execution: number;
 }
 
-export interface Crowd {
-  /** Transactions that are on their way at any time. */
-  readonly underWay: number;
-  /** That are ordered in each run, at least. */
+export interface Workload {
+  /** The number of transactions in flight. */
+  readonly inFlight: number;
+  /** The minimum number of transactions ordered per run. */
   readonly transactions: number;
   readonly runs: number;
 }
 
-/** In a millisecond: more than anybody bears, and few enough that they come one after the other. */
+/** Arrivals per millisecond: more than a validator can sustain, but few enough to avoid one large burst. */
 const ARRIVING_MAX = 20;
-/** Of the simulator's milliseconds: a run that takes more has come to a standstill. */
+/** A run that needs more simulated milliseconds than this has stalled. */
 const STEPS_MAX = 100_000;
 
-export function busyNanos(prng: Prng, validators: number, costs: Costs, crowd: Crowd): number {
+export function busyNanos(prng: Prng, validators: number, costs: Costs, workload: Workload): number {
   let [busy, ordered, arrived] = [0, 0, 0];
-  const watch = ({ seat, input, effects, nanos }: Handled): number => {
-    let takes = nanos;
-    if (input.kind === "message") takes += costs.signature;
-    if (input.kind === "checked") takes += costs.signature * input.contents.length;
+  const onStep = ({ validator: validator, input, effects, nanos }: Step): number => {
+    let cost = nanos;
+    if (input.kind === "message") cost += costs.signature;
+    if (input.kind === "checked") cost += costs.signature * input.bodies.length;
     for (const effect of effects) {
       if (effect.kind !== "deliver") continue;
       const { length } = effect.block.transactions;
-      takes += costs.execution * length;
-      if (seat === cluster.seats[0]) ordered += length;
+      cost += costs.execution * length;
+      if (validator === cluster.validators[0]) ordered += length;
     }
-    busy += takes;
-    return takes;
+    busy += cost;
+    return cost;
   };
-  const cluster = new ReplicaCluster(prng, validators, watch);
+  const cluster = new ReplicaCluster(prng, validators, onStep);
   const run = (): number => {
     const before = ordered;
     busy = 0;
-    for (let step = 0; ordered - before < crowd.transactions; step++) {
-      assert(step < STEPS_MAX, "blocks are ordered all the time");
-      const arriving = Math.min(crowd.underWay + ordered - arrived, ARRIVING_MAX);
+    for (let step = 0; ordered - before < workload.transactions; step++) {
+      assert(step < STEPS_MAX, "the cluster keeps ordering blocks");
+      const arriving = Math.min(workload.inFlight + ordered - arrived, ARRIVING_MAX);
       arrived += arriving;
       cluster.step(arriving);
     }
     return busy / validators / (ordered - before);
   };
-  // At first everything starts, and is compiled.
+  // Warm-up run.
   run();
-  return median(Array.from({ length: crowd.runs }, run));
+  return median(Array.from({ length: workload.runs }, run));
 }

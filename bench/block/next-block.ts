@@ -1,14 +1,14 @@
 import { isRejection, must, type Prng } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry } from "@touchmark/state";
-import type { BenchChain, Contents } from "./bench-chain.ts";
+import type { BenchChain, Bodies } from "./bench-chain.ts";
 
 const NS_PER_MS = 1e6;
 const envelope = envelopeSchema(registry);
 
-/** Decoded and named: signed by the bench itself, so nobody checks their signatures. */
-export function factsOf(contents: Contents) {
-  return contents.map((bytes) => {
+/** Decodes the transactions without verifying their signatures. */
+export function metadataOf(bodies: Bodies) {
+  return bodies.map((bytes) => {
     const transaction = decodeTransaction(envelope, nativeHasher, bytes);
     const { txid, sender, validUntil } = must(
       isRejection(transaction) ? undefined : transaction,
@@ -18,11 +18,11 @@ export function factsOf(contents: Contents) {
   });
 }
 
-/** Nanoseconds for each transfer of the next block. */
+/** Runs the next block. Returns nanoseconds per transfer. */
 export function nextBlock(chain: BenchChain, prng: Prng, transactions: number): number {
-  const contents = chain.draw(prng, { transactions, ops: 1 });
-  const facts = factsOf(contents);
+  const bodies = chain.draw(prng, { transactions, ops: 1 });
+  const metadata = metadataOf(bodies);
   const startedAt = performance.now();
-  chain.run(contents, facts);
+  chain.run(bodies, metadata);
   return ((performance.now() - startedAt) * NS_PER_MS) / transactions;
 }

@@ -7,59 +7,62 @@ import { mean } from "../harness.ts";
 import { signatureNanos } from "../verifying.ts";
 import { BenchChain } from "./bench-chain.ts";
 import { busyNanos } from "./busy-validators.ts";
-import type { KeysAnswer, KeysPlan } from "./keys-process.ts";
+import type { KeysPlan, KeysResult } from "./keys-process.ts";
 import { nextBlock } from "./next-block.ts";
 
-/** What a transaction costs as things grow: the state, the set of validators, and the chain. Means, since pauses grow too. */
+/**
+ * Measures the cost of a transaction as the state, the validator set and the chain grow. Uses means, so that
+ * pauses count.
+ */
 const KEYS = [10_000, 100_000, 1_000_000, 10_000_000] as const;
-/** Design 5 asks for no more: what lies beyond is shown, and not judged. */
-const JUDGED_KEYS_MAX = 1_000_000;
+/** Larger sizes are reported without a target. */
+const KEYS_WITH_TARGET_MAX = 1_000_000;
 const KEYS_TINY = [300, 600, 900, 1_200] as const;
 const VALIDATORS = [4, 7, 13, 31] as const;
 const [BLOCK, BLOCK_TINY] = [1_000, 20] as const;
-/** What validators have to do, by the simulator's clock. */
-const [CROWD, CROWD_TINY] = [
-  { underWay: 1_000, transactions: 3_000 },
-  { underWay: 20, transactions: 20 },
+/** The workload of the simulated validators. */
+const [WORKLOAD, WORKLOAD_TINY] = [
+  { inFlight: 1_000, transactions: 3_000 },
+  { inFlight: 20, transactions: 20 },
 ] as const;
 const EXECUTED_BLOCKS = 20;
-/** Heights between a young chain and an old one, and what each has. */
+/** The number of heights between the first and the second measurement. */
 const [HEIGHTS, HEIGHTS_TINY] = [2_000, 20] as const;
 const [PER_HEIGHT, PER_HEIGHT_TINY] = [100, 1] as const;
 const NS_PER_MS = 1e6;
-const FLAT = { of: "ratio", most: 1.3 } as const;
+const FLAT = { of: "ratio", max: 1.3 } as const;
 const SEEDS = 1_000_000;
 
-/** The smallest stands beside what no size changes, and the others beside it. */
-function besideSmallest(values: readonly number[]): readonly Measured[] {
-  const smallest = must(values[0], "the smallest");
-  return values.map((value, at) => ({ value, floor: at === 0 ? signatureNanos() : smallest }));
+/** The smallest size uses one signature verification as its baseline. The others use the smallest size. */
+function relativeToSmallest(values: readonly number[]): readonly Measured[] {
+  const smallest = must(values[0], "the smallest size");
+  return values.map((value, at) => ({ value, baseline: at === 0 ? signatureNanos() : smallest }));
 }
 
-/** A ledger of so many keys in a process of its own: no other's memory or caches are in its way. */
+/** A ledger in a separate process, so that the sizes do not share a heap. */
 class Ledger {
   readonly nanos: number[] = [];
   readonly wholeNanos: number[] = [];
   megabytes = 0;
   private readonly child;
-  /** What it answers then: nothing. */
-  private readonly ended: Promise<KeysAnswer[]>;
+  /** Resolves to no result when the process exits. */
+  private readonly ended: Promise<KeysResult[]>;
 
   constructor(plan: KeysPlan) {
     this.child = fork(join(import.meta.dirname, "keys-process.ts"), [JSON.stringify(plan)]);
     this.ended = once(this.child, "exit").then(() => []);
   }
 
-  /** Once it is there, and after each of its turns. */
-  async answered(): Promise<KeysAnswer> {
-    const [answer]: KeysAnswer[] = await Promise.race([once(this.child, "message"), this.ended]);
-    return must(answer, "an answer: the process has ended");
+  /** Waits for the next result. The process sends one after set-up and one per turn. */
+  async nextResult(): Promise<KeysResult> {
+    const [result]: KeysResult[] = await Promise.race([once(this.child, "message"), this.ended]);
+    return must(result, "a result, but the process exited");
   }
 
   async turn(): Promise<void> {
-    const answer = this.answered();
+    const result = this.nextResult();
     this.child.send("next");
-    const { nanos, wholeNanos, megabytes } = await answer;
+    const { nanos, wholeNanos, megabytes } = await result;
     this.nanos.push(nanos);
     this.wholeNanos.push(wholeNanos);
     this.megabytes = megabytes;
@@ -78,28 +81,28 @@ async function measureKeys({ prng, plan, isTiny }: Context): Promise<readonly Me
     for (const keys of isTiny ? KEYS_TINY : KEYS) {
       const ledger = new Ledger({ keys, transactions, seed: prng.below(SEEDS) });
       ledgers.push(ledger);
-      await ledger.answered();
+      await ledger.nextResult();
     }
-    // In turns, so that whatever else the machine does falls on all of them.
+    // Alternate between sizes, so that other load on the host affects all of them.
     for (let i = 0; i < 4 * plan.runs; i++) for (const it of ledgers) await it.turn();
   } finally {
     for (const it of ledgers) await it.end();
   }
-  const least = must(ledgers[0], "the smallest").megabytes;
+  const smallest = must(ledgers[0], "the smallest size").megabytes;
   return [
-    ...besideSmallest(ledgers.map((it) => mean(it.nanos))),
-    ...besideSmallest(ledgers.map((it) => mean(it.wholeNanos))),
-    ...ledgers.slice(1).map((it) => ({ value: it.megabytes, floor: least })),
+    ...relativeToSmallest(ledgers.map((it) => mean(it.nanos))),
+    ...relativeToSmallest(ledgers.map((it) => mean(it.wholeNanos))),
+    ...ledgers.slice(1).map((it) => ({ value: it.megabytes, baseline: smallest })),
   ];
 }
 
 async function measureValidators({ prng, plan, isTiny }: Context): Promise<readonly Measured[]> {
   const costs = { signature: signatureNanos(), execution: await executionNanos(prng, isTiny) };
-  const crowd = { ...(isTiny ? CROWD_TINY : CROWD), runs: plan.runs };
-  return besideSmallest(VALIDATORS.map((validators) => busyNanos(prng, validators, costs, crowd)));
+  const workload = { ...(isTiny ? WORKLOAD_TINY : WORKLOAD), runs: plan.runs };
+  return relativeToSmallest(VALIDATORS.map((validators) => busyNanos(prng, validators, costs, workload)));
 }
 
-/** Of one payment of a block, without its order, which is the replica's work. */
+/** Nanoseconds to execute and store one payment. Excludes ordering, which the replica does. */
 async function executionNanos(prng: Prng, isTiny: boolean): Promise<number> {
   const transactions = isTiny ? BLOCK_TINY : BLOCK;
   const chain = await smallChain(prng, transactions);
@@ -112,60 +115,61 @@ async function executionNanos(prng: Prng, isTiny: boolean): Promise<number> {
 }
 
 async function smallChain(prng: Prng, transactions: number): Promise<BenchChain> {
-  const chain = await BenchChain.begin(prng, { accounts: 2 * transactions, senders: transactions }, 1);
+  const chain = await BenchChain.open(prng, { accounts: 2 * transactions, senders: transactions }, 1);
   await chain.warmUp();
   return chain;
 }
 
 async function measureHeights({ prng, plan, isTiny }: Context): Promise<Measured> {
-  const many = isTiny ? BLOCK_TINY : BLOCK;
-  const chain = await smallChain(prng, many);
-  const measure = () => mean(Array.from({ length: 4 * plan.runs }, () => nextBlock(chain, prng, many)));
-  // The first blocks warm it up.
+  const blockSize = isTiny ? BLOCK_TINY : BLOCK;
+  const chain = await smallChain(prng, blockSize);
+  const measure = () => mean(Array.from({ length: 4 * plan.runs }, () => nextBlock(chain, prng, blockSize)));
+  // Warm-up.
   measure();
-  const floor = measure();
-  const each = isTiny ? PER_HEIGHT_TINY : PER_HEIGHT;
-  for (let height = 0; height < (isTiny ? HEIGHTS_TINY : HEIGHTS); height++) nextBlock(chain, prng, each);
+  const baseline = measure();
+  const perHeight = isTiny ? PER_HEIGHT_TINY : PER_HEIGHT;
+  for (let height = 0; height < (isTiny ? HEIGHTS_TINY : HEIGHTS); height++)
+    nextBlock(chain, prng, perHeight);
   const value = measure();
   await chain.close();
-  return { value, floor };
+  return { value, baseline };
 }
 
-const BY_ITSELF = "one signature's verification";
+const ONE_SIGNATURE = "one signature verification";
 
-function kindOf(bench: string, floorIs: string): FigureKind {
-  return { bench: `scale.${bench}`, unit: "ns", floorIs, isOurs: floorIs !== BY_ITSELF };
+function kindOf(bench: string, baselineLabel: string): FigureKind {
+  return { bench: `scale.${bench}`, unit: "ns", baselineLabel, isRelative: baselineLabel !== ONE_SIGNATURE };
 }
 
 export const scaleBenches: readonly Bench[] = [
   {
     kinds: [
-      // What the state can have a part in; and all that a transaction costs, with its signature.
+      // Each size is reported without signature verification, and with it (`.whole`).
       ...["", ".whole"].flatMap((part) =>
         KEYS.map((keys, at) => ({
-          ...kindOf(`keys-${keys}${part}`, at === 0 ? BY_ITSELF : `with ${KEYS[0]} keys`),
-          ...(at > 0 && keys <= JUDGED_KEYS_MAX && { target: FLAT }),
+          ...kindOf(`keys-${keys}${part}`, at === 0 ? ONE_SIGNATURE : `with ${KEYS[0]} keys`),
+          ...(at > 0 && keys <= KEYS_WITH_TARGET_MAX && { target: FLAT }),
         })),
       ),
       ...KEYS.slice(1).map((keys) => ({
         bench: `scale.keys-${keys}.memory`,
         unit: "MB" as const,
-        floorIs: `the same process with ${KEYS[0]} keys`,
-        isOurs: true,
+        baselineLabel: `the same process with ${KEYS[0]} keys`,
+        isRelative: true,
       })),
     ],
     run: measureKeys,
   },
   {
     kinds: VALIDATORS.map((count, at) =>
-      kindOf(`validators-${count}`, at === 0 ? BY_ITSELF : `with ${VALIDATORS[0]} validators`),
+      kindOf(`validators-${count}`, at === 0 ? ONE_SIGNATURE : `with ${VALIDATORS[0]} validators`),
     ),
     run: measureValidators,
   },
   {
     kinds: [
       {
-        ...kindOf("heights", `${HEIGHTS} heights and ${HEIGHTS * PER_HEIGHT} payments before`),
+        ...kindOf("heights", `the same ${HEIGHTS} heights and ${HEIGHTS * PER_HEIGHT} payments earlier`),
         target: FLAT,
       },
     ],

@@ -2,8 +2,8 @@ import { type Prng, SECRET_KEY_BYTES, type Signer, secretKeyFromSeed } from "@to
 import { nativeSigner } from "@touchmark/core/native";
 
 /**
- * Whoever sends, as seeds in one piece of memory. A node has none of its clients' signers: a hundred thousand of them
- * would be a third of the heap whose cleaning is measured.
+ * Sender keys, stored as seeds in one buffer. A node does not hold its clients' signers, and 100,000 signer
+ * objects would make up a third of the heap and distort garbage collection.
  */
 export class Senders {
   readonly length: number;

@@ -1,20 +1,20 @@
 import { NodeClock } from "@touchmark/node";
-import { type Bench, duel } from "../figure.ts";
+import { againstBaseline, type Bench } from "../figure.ts";
 
-const silent = { jumped: () => undefined, stoodStill: () => undefined };
+const silent = { jumped: () => undefined, suspended: () => undefined };
 
-/** What it costs to ask a node for the time: every transaction is stamped with it. */
+/** The cost of reading the node's clock, which timestamps every transaction. */
 export const clockBenches: readonly Bench[] = [
-  duel(
+  againstBaseline(
     {
       bench: "micro.clock.now",
       unit: "ns",
-      floorIs: "process.hrtime.bigint",
-      target: { of: "value", most: 100 },
+      baselineLabel: "process.hrtime.bigint",
+      target: { of: "value", max: 100 },
     },
     () => {
       const clock = NodeClock.start(silent);
-      return { work: () => clock.now(), floor: () => process.hrtime.bigint() };
+      return { work: () => clock.now(), baseline: () => process.hrtime.bigint() };
     },
   ),
 ];

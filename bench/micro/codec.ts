@@ -5,37 +5,47 @@ import { measureTogether, median, Subject, type Work } from "../harness.ts";
 import { drawTransaction, OPS_MAX, type Transaction, transactionSchema } from "./transaction.ts";
 
 /**
- * What a transaction costs to read and to write, beside msgpackr with the same bytes and values: plain
- * lists, without names, checks of bounds, or one form for each value.
+ * The cost of decoding and encoding a transaction. The baseline is msgpackr on the same bytes, which uses
+ * plain arrays and does not check bounds or canonical form.
  */
 const msgpackr = new Packr({ useRecords: false });
 
-const UNPACK = "msgpackr unpack, nothing checked";
-const PACK = "msgpackr pack of lists";
+const UNPACK = "msgpackr unpack, without validation";
+const PACK = "msgpackr pack of arrays";
 
 const DECODE_KINDS: readonly FigureKind[] = [
-  { bench: "micro.codec.decode-one-op", unit: "ns", floorIs: UNPACK, target: { of: "value", most: 1_500 } },
-  { bench: "micro.codec.decode-further-op", unit: "ns", floorIs: UNPACK, target: { of: "value", most: 500 } },
+  {
+    bench: "micro.codec.decode-one-op",
+    unit: "ns",
+    baselineLabel: UNPACK,
+    target: { of: "value", max: 1_500 },
+  },
+  {
+    bench: "micro.codec.decode-further-op",
+    unit: "ns",
+    baselineLabel: UNPACK,
+    target: { of: "value", max: 500 },
+  },
 ];
 const ENCODE_KINDS: readonly FigureKind[] = [
-  { bench: "micro.codec.encode-one-op", unit: "ns", floorIs: PACK },
-  { bench: "micro.codec.encode-further-op", unit: "ns", floorIs: PACK },
+  { bench: "micro.codec.encode-one-op", unit: "ns", baselineLabel: PACK },
+  { bench: "micro.codec.encode-further-op", unit: "ns", baselineLabel: PACK },
 ];
 
-/** One transaction in each form that a subject takes. */
+/** One transaction in each representation. */
 interface Input {
   readonly value: Transaction;
   readonly bytes: Uint8Array;
-  /** The same as msgpackr reads it. */
+  /** The value as msgpackr decodes it. */
   readonly lists: unknown;
 }
 
 function drawInput(prng: Prng, ops: number): Input {
   const drawn = drawTransaction(prng, ops);
   const bytes = encode(transactionSchema, drawn);
-  // The encoder gets what nodes have: a value that was decoded.
+  // Encode a decoded value, as a node does.
   const value = decode(transactionSchema, bytes);
-  assert(!isRejection(value), `a transaction that was encoded decodes: ${value}`);
+  assert(!isRejection(value), `an encoded transaction decodes: ${value}`);
   const again = encode(transactionSchema, value);
   assert(bytesToHex(again) === bytesToHex(bytes), "a decoded transaction encodes to the same bytes");
   return { value, bytes, lists: msgpackr.unpack(Buffer.from(bytes)) };
@@ -46,7 +56,7 @@ interface Inputs {
   readonly full: readonly Input[];
 }
 
-/** About as many bytes of the full transactions as of those with one operation: both are as cold. */
+/** Both sets have about the same total size, so that CPU caches affect them equally. */
 function drawInputs({ prng, inputs }: Context): Inputs {
   return {
     one: Array.from({ length: inputs }, () => drawInput(prng, 1)),
@@ -55,8 +65,8 @@ function drawInputs({ prng, inputs }: Context): Inputs {
 }
 
 /**
- * What each run took for one operation more. A run in which an interruption outweighed 63 operations says
- * nothing; only a tiny run is short enough for that.
+ * The marginal cost of one more operation, per run. Drops runs in which noise outweighed the difference,
+ * which happens only in smoke runs.
  */
 function furtherOps(one: Subject, full: Subject): readonly number[] {
   const differences = full.runs.map((ns, run) => ns - must(one.runs[run], "as many runs of each"));
@@ -66,7 +76,7 @@ function furtherOps(one: Subject, full: Subject): readonly number[] {
 function codecBench(
   kinds: readonly FigureKind[],
   work: (inputs: readonly Input[]) => Work,
-  floor: (inputs: readonly Input[]) => Work,
+  baseline: (inputs: readonly Input[]) => Work,
 ): Bench {
   return {
     kinds,
@@ -74,13 +84,13 @@ function codecBench(
       const { plan } = context;
       const { one, full } = drawInputs(context);
       const ours = { one: new Subject(work(one), plan), full: new Subject(work(full), plan) };
-      const theirs = { one: new Subject(floor(one), plan), full: new Subject(floor(full), plan) };
+      const theirs = { one: new Subject(baseline(one), plan), full: new Subject(baseline(full), plan) };
       measureTogether([ours.one, theirs.one, ours.full, theirs.full], plan);
       return [
-        { value: median(ours.one.runs), floor: median(theirs.one.runs) },
+        { value: median(ours.one.runs), baseline: median(theirs.one.runs) },
         {
           value: median(furtherOps(ours.one, ours.full)),
-          floor: median(furtherOps(theirs.one, theirs.full)),
+          baseline: median(furtherOps(theirs.one, theirs.full)),
         },
       ];
     },

@@ -8,8 +8,8 @@ import { RawLevel } from "../raw-level.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
 
 /**
- * What it costs for each one-op transfer to store a block of them: two balances, a part of the block's list and a
- * receipt, in one batch that is on the disk when it returns.
+ * The cost per transfer of storing a block: two balances, a share of the block record and a receipt, in one
+ * synced batch.
  */
 const KEY_BYTES = 29;
 const VALUE_BYTES = 9;
@@ -31,33 +31,35 @@ function drawWrites(prng: Prng, count: number): readonly Write[] {
 
 export const commitBenches: readonly Bench[] = [
   {
-    kinds: [{ bench: "micro.state.commit", unit: "ns", floorIs: "the same batch of LevelDB alone, synced" }],
+    kinds: [
+      { bench: "micro.state.commit", unit: "ns", baselineLabel: "the same synced batch on plain LevelDB" },
+    ],
     async run({ prng, plan, isTiny }) {
       const count = isTiny ? TINY_BLOCK : FULL_BLOCK;
       const blocks = Array.from({ length: BLOCKS_PER_RUN }, () => drawWrites(prng, count));
       const directory = makeDirectory();
       const store = await LevelStore.open({ path: join(directory, "store") });
       const raw = await RawLevel.open();
-      const [ours, floor]: [number[], number[]] = [[], []];
+      const [ours, baseline]: [number[], number[]] = [[], []];
       try {
-        // In turns; the first ones warm everything up.
+        // Alternate the two. The first round is warm-up.
         for (let i = -BLOCKS_PER_RUN; i < BLOCKS_PER_RUN * plan.runs; i++) {
           const block = must(blocks[(i + BLOCKS_PER_RUN) % BLOCKS_PER_RUN], "a block");
           const startedAt = performance.now();
           store.write(block);
-          const took = performance.now() - startedAt;
-          const least = await raw.write(block);
+          const elapsedMs = performance.now() - startedAt;
+          const baselineMs = await raw.write(block);
           if (i < 0) continue;
-          ours.push(took);
-          floor.push(least);
+          ours.push(elapsedMs);
+          baseline.push(baselineMs);
         }
       } finally {
         await raw.close();
         await store.close();
         removeDirectory(directory);
       }
-      const each = (ms: readonly number[]) => (median(ms) * NS_PER_MS) / count;
-      return [{ value: each(ours), floor: each(floor) }];
+      const perTransfer = (ms: readonly number[]) => (median(ms) * NS_PER_MS) / count;
+      return [{ value: perTransfer(ours), baseline: perTransfer(baseline) }];
     },
   },
 ];

@@ -21,17 +21,17 @@ import {
   registry,
 } from "@touchmark/state";
 import { Packr } from "msgpackr";
-import { atTurn, type Bench, type Context, duel, type Measured } from "../figure.ts";
+import { againstBaseline, atTurn, type Bench, type Context, type Measured } from "../figure.ts";
 import { measureTogether, median } from "../harness.ts";
 import { cpuMs, Laps, type Tally } from "../laps.ts";
-import { type Account, CHAIN_ID, drawAccounts, drawBlock, FUNDS, ledgerLeaves } from "./ledger.ts";
+import { type Account, CHAIN_ID, drawAccounts, drawBlock, FUNDS, ledgerEntries } from "./ledger.ts";
 
 /**
- * What execution costs for each one-op transfer, all of it but decoding, signatures and the tree: checks of replay and
- * window, who acts, quota, the operation, its event, receipt and receipts' root, the block's list, and the encoded
- * writes. Accounts are in memory, as on a node that has run for a while; each sender sends once a block.
+ * The cost of executing a transfer, without decoding, signatures and the Merkle tree. It covers the replay,
+ * validity, authorisation and quota checks, the operation, its event and receipt, and encoding the writes.
+ * All accounts are cached, and each sender sends once per block.
  *
- * The floor is five reads and two writes of Maps with text keys, which any ledger in this language pays.
+ * The baseline is five reads and two writes of Maps with string keys.
  */
 interface Sizes {
   readonly accounts: number;
@@ -43,19 +43,19 @@ const FULL: Sizes = {
   block: 10_000,
 };
 const TINY: Sizes = { accounts: 300, block: 50 };
-/** Below this many inputs a run only shows that everything runs. */
+/** Fewer inputs mean a smoke run. */
 const FULL_INPUTS = 1_000;
 
 function sizesFor({ inputs }: Context): Sizes {
   return inputs < FULL_INPUTS ? TINY : FULL;
 }
 
-/** The tree has a bench of its own. */
+/** The tree has its own benchmark. */
 const noTree: Commitment = { root: ZERO_DIGEST, update: () => ZERO_DIGEST };
 
 function executeLap(prng: Prng, accounts: readonly Account[], count: number): (tally: Tally) => void {
   const store = new MemoryStore();
-  store.write(ledgerLeaves(accounts));
+  store.write(ledgerEntries(accounts));
   const engine = new Engine({
     registry,
     chain: {
@@ -67,15 +67,15 @@ function executeLap(prng: Prng, accounts: readonly Account[], count: number): (t
     reader: store,
     commitment: noTree,
     recentList: () => undefined,
-    cachedLeaves: 10 * accounts.length,
+    cacheSize: 10 * accounts.length,
   });
-  const lap = ({ ms, things }: Tally): void => {
+  const lap = ({ ms, items: items }: Tally): void => {
     const height = Height.of(engine.height + 1);
     const { transactions, time } = drawBlock(prng, accounts, count, height);
-    const input = transactions.map((content, i) => ({
-      txid: content.txid,
+    const input = transactions.map((body, i) => ({
+      txid: body.txid,
       time: addNanos(time, Nanos.of(BigInt(i))),
-      content,
+      body,
     }));
     const startedAt = cpuMs();
     const applied = engine.applyBlock({
@@ -89,22 +89,22 @@ function executeLap(prng: Prng, accounts: readonly Account[], count: number): (t
     store.write(applied.writes);
     assert(
       applied.receipts.every((it) => it.refusal === undefined),
-      "every transfer of the bench succeeds",
+      "every transfer succeeds",
     );
-    things[0] = (things[0] ?? 0) + count;
+    items[0] = (items[0] ?? 0) + count;
   };
-  // Every account has been read once, as on a node that has run for a while.
-  const unmeasured = { ms: new Float64Array(1), things: new Float64Array(1) };
+  // Load every account into the cache.
+  const unmeasured = { ms: new Float64Array(1), items: new Float64Array(1) };
   for (let sent = 0; sent < accounts.length; sent += count) lap(unmeasured);
   return lap;
 }
 
-function floorLap(accounts: readonly Account[], count: number): (tally: Tally) => void {
+function baselineLap(accounts: readonly Account[], count: number): (tally: Tally) => void {
   const owners = new Map(accounts.map((it) => [bytesToKey(it.key), bytesToKey(it.id)]));
   const money = new Map(accounts.map((it) => [bytesToKey(it.id), FUNDS]));
   const names = accounts.map((it) => bytesToKey(it.key));
   let start = 0;
-  return ({ ms, things }) => {
+  return ({ ms, items: items }) => {
     const startedAt = cpuMs();
     for (let i = 0; i < count; i++) {
       const from = owners.get(must(names[(start + i) % names.length], "a name")) ?? "";
@@ -115,12 +115,12 @@ function floorLap(accounts: readonly Account[], count: number): (tally: Tally) =
     }
     ms[0] = (ms[0] ?? 0) + cpuMs() - startedAt;
     start += count;
-    things[0] = (things[0] ?? 0) + count;
+    items[0] = (items[0] ?? 0) + count;
   };
 }
 
-function measured(ours: Laps, floor: Laps): readonly Measured[] {
-  return [{ value: median(must(ours.runs[0], "runs")), floor: median(must(floor.runs[0], "runs")) }];
+function measured(ours: Laps, baseline: Laps): readonly Measured[] {
+  return [{ value: median(must(ours.runs[0], "runs")), baseline: median(must(baseline.runs[0], "runs")) }];
 }
 
 const transferBench: Bench = {
@@ -128,7 +128,7 @@ const transferBench: Bench = {
     {
       bench: "micro.execute.transfer",
       unit: "ns",
-      floorIs: "five reads and two writes of Maps",
+      baselineLabel: "five reads and two writes of Maps",
     },
   ],
   run(context) {
@@ -136,21 +136,21 @@ const transferBench: Bench = {
     const { accounts: count, block } = sizesFor(context);
     const accounts = drawAccounts(prng, count);
     const ours = new Laps(1, executeLap(prng, accounts, block));
-    const floor = new Laps(1, floorLap(accounts, block), plan.runMs / 2);
-    measureTogether([ours, floor], plan);
-    return measured(ours, floor);
+    const baseline = new Laps(1, baselineLap(accounts, block), plan.runMs / 2);
+    measureTogether([ours, baseline], plan);
+    return measured(ours, baseline);
   },
 };
 
 const ACCOUNTS_DECODED = 64;
 const msgpackr = new Packr({ useRecords: false });
 
-/** A transfer's bytes as its content: decoded, every field judged, and its txid. */
-const decodeBench: Bench = duel(
+/** Decodes and validates a transfer, and computes its txid. */
+const decodeBench: Bench = againstBaseline(
   {
     bench: "micro.execute.decode",
     unit: "ns",
-    floorIs: "msgpackr unpack and the txid's SHA-256",
+    baselineLabel: "msgpackr unpack and the txid's SHA-256",
   },
   ({ prng, inputs }) => {
     const schema = envelopeSchema(registry);
@@ -158,7 +158,7 @@ const decodeBench: Bench = duel(
     const encoded = transactions.map((it) => encode(schema, it));
     return {
       work: (turn) => !isRejection(decodeTransaction(schema, nativeHasher, atTurn(encoded, turn))),
-      floor(turn) {
+      baseline(turn) {
         const bytes = atTurn(encoded, turn);
         nativeHasher.sha256(bytes);
         return msgpackr.unpack(bytes);

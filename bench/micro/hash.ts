@@ -3,23 +3,23 @@ import { hashInto } from "@chainsafe/hashtree";
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { DIGEST_BYTES, type Hasher, portableHasher } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { atTurn, type Bench, type Context, type Duel, duel } from "../figure.ts";
+import { againstBaseline, atTurn, type Bench, type Comparison, type Context } from "../figure.ts";
 import type { Work } from "../harness.ts";
 import { rawSodium } from "./raw-sodium.ts";
 
-/** SHA-256 of single texts and of whole Merkle levels, through the port and without it. */
+/** SHA-256 of single messages and of whole Merkle levels, through the Hasher interface and directly. */
 const MESSAGE_BYTES = [32, 64, 200] as const;
 
 const PAIR_BYTES = 2 * DIGEST_BYTES;
-/** A level of 128 KiB: larger than the fastest cache, as the levels of a block's update are. */
+/** A level is 128 KiB. Like the levels of a real block update, it does not fit in the L1 cache. */
 const PAIRS_PER_LEVEL = 2_048;
 const LEVELS = 8;
 
-/** Each floor writes where it wrote before: making room for a digest is part of what the port costs. */
+/** The baselines reuse one output buffer, because allocating the digest is part of the interface's cost. */
 const digest = Buffer.alloc(DIGEST_BYTES);
 
-function nativeFloor(messages: readonly Uint8Array[]): Work {
-  // Outside of V8's own heap, where native code reads without asking.
+function nativeBaseline(messages: readonly Uint8Array[]): Work {
+  // Buffers live outside the V8 heap, so native code can read them without a copy.
   const buffers = messages.map((message) => Buffer.from(message));
   return (turn) => {
     const buffer = atTurn(buffers, turn);
@@ -29,12 +29,12 @@ function nativeFloor(messages: readonly Uint8Array[]): Work {
   };
 }
 
-const portableFloor =
+const portableBaseline =
   (messages: readonly Uint8Array[]): Work =>
   (turn) =>
     nobleSha256(atTurn(messages, turn));
 
-const nativeLevelFloor = (levels: readonly Uint8Array[]): Work => {
+const nativeLevelBaseline = (levels: readonly Uint8Array[]): Work => {
   const output = new Uint8Array(PAIRS_PER_LEVEL * DIGEST_BYTES);
   return (turn) => {
     hashInto(atTurn(levels, turn), output);
@@ -42,8 +42,7 @@ const nativeLevelFloor = (levels: readonly Uint8Array[]): Work => {
   };
 };
 
-/** One after another, straight into their place. */
-const portableLevelFloor = (levels: readonly Uint8Array[]): Work => {
+const portableLevelBaseline = (levels: readonly Uint8Array[]): Work => {
   const output = new Uint8Array(PAIRS_PER_LEVEL * DIGEST_BYTES);
   return (turn) => {
     const level = atTurn(levels, turn);
@@ -55,55 +54,58 @@ const portableLevelFloor = (levels: readonly Uint8Array[]): Work => {
   };
 };
 
-interface Contestant {
+interface Variant {
   readonly name: string;
   readonly hasher: Hasher;
-  readonly floorIs: string;
-  readonly floor: (messages: readonly Uint8Array[]) => Work;
-  readonly levelFloorIs: string;
-  readonly levelFloor: (levels: readonly Uint8Array[]) => Work;
+  readonly baselineLabel: string;
+  readonly baseline: (messages: readonly Uint8Array[]) => Work;
+  readonly levelBaselineLabel: string;
+  readonly levelBaseline: (levels: readonly Uint8Array[]) => Work;
 }
 
-const CONTESTANTS: readonly Contestant[] = [
+const VARIANTS: readonly Variant[] = [
   {
     name: "native",
     hasher: nativeHasher,
-    floorIs: "sodium-native into one buffer; beyond 32 bytes node:crypto",
-    floor: nativeFloor,
-    levelFloorIs: "hashtree into one buffer",
-    levelFloor: nativeLevelFloor,
+    baselineLabel: "sodium-native into one buffer; beyond 32 bytes node:crypto",
+    baseline: nativeBaseline,
+    levelBaselineLabel: "hashtree into one buffer",
+    levelBaseline: nativeLevelBaseline,
   },
   {
     name: "portable",
     hasher: portableHasher,
-    floorIs: "noble sha256",
-    floor: portableFloor,
-    levelFloorIs: "noble sha256 of each pair",
-    levelFloor: portableLevelFloor,
+    baselineLabel: "noble sha256",
+    baseline: portableBaseline,
+    levelBaselineLabel: "noble sha256 of each pair",
+    levelBaseline: portableLevelBaseline,
   },
 ];
 
-function messageBench(contestant: Contestant, bytes: number): Bench {
-  const { name, hasher, floorIs, floor } = contestant;
-  return duel({ bench: `micro.hash.${name}-${bytes}`, unit: "ns", floorIs }, (context: Context): Duel => {
-    const messages = Array.from({ length: context.inputs }, () => context.prng.bytes(bytes));
-    return { work: (turn) => hasher.sha256(atTurn(messages, turn)), floor: floor(messages) };
-  });
+function messageBench(variant: Variant, bytes: number): Bench {
+  const { name, hasher, baselineLabel, baseline } = variant;
+  return againstBaseline(
+    { bench: `micro.hash.${name}-${bytes}`, unit: "ns", baselineLabel },
+    (context: Context): Comparison => {
+      const messages = Array.from({ length: context.inputs }, () => context.prng.bytes(bytes));
+      return { work: (turn) => hasher.sha256(atTurn(messages, turn)), baseline: baseline(messages) };
+    },
+  );
 }
 
-function pairBench({ name, hasher, levelFloorIs, levelFloor }: Contestant): Bench {
-  const kind = { bench: `micro.hash.${name}-pair`, unit: "ns", floorIs: levelFloorIs } as const;
-  return duel(kind, ({ prng }: Context): Duel => {
+function pairBench({ name, hasher, levelBaselineLabel, levelBaseline }: Variant): Bench {
+  const kind = { bench: `micro.hash.${name}-pair`, unit: "ns", baselineLabel: levelBaselineLabel } as const;
+  return againstBaseline(kind, ({ prng }: Context): Comparison => {
     const levels = Array.from({ length: LEVELS }, () => prng.bytes(PAIRS_PER_LEVEL * PAIR_BYTES));
     return {
       work: (turn) => hasher.sha256Pairs(atTurn(levels, turn)),
-      floor: levelFloor(levels),
-      thingsPerCall: PAIRS_PER_LEVEL,
+      baseline: levelBaseline(levels),
+      itemsPerCall: PAIRS_PER_LEVEL,
     };
   });
 }
 
-export const hashBenches: readonly Bench[] = CONTESTANTS.flatMap((contestant) => [
-  ...MESSAGE_BYTES.map((bytes) => messageBench(contestant, bytes)),
-  pairBench(contestant),
+export const hashBenches: readonly Bench[] = VARIANTS.flatMap((variant) => [
+  ...MESSAGE_BYTES.map((bytes) => messageBench(variant, bytes)),
+  pairBench(variant),
 ]);

@@ -29,12 +29,14 @@ import {
   type Write,
 } from "@touchmark/state";
 
-/** A ledger of accounts with money, and blocks of one-op transfers between them; each sends once a block. */
+/**
+ * Fixtures: funded accounts, and blocks of transfers between them in which each account sends at most once.
+ */
 export const CHAIN_ID = "bench-0011223344556677";
 const GENESIS = 1_790_000_000_000_000_000n;
-/** A participant, its key, its balance. */
+/** The participant, its key and its balance. */
 export const KEYS_PER_ACCOUNT = 3;
-/** So far apart that marks of old blocks go, as they do on a chain. */
+/** Long enough that old replay records expire, as on a real chain. */
 const BLOCK_GAP = 30n * SECOND;
 export const FUNDS = 1_000_000_000;
 
@@ -43,7 +45,7 @@ export interface Account {
   readonly key: Uint8Array;
 }
 
-function leaf<K, V>(space: Keyspace<K, V>, key: K, value: V): Write {
+function entry<K, V>(space: Keyspace<K, V>, key: K, value: V): Write {
   return { key: storeKey(space, key), value: encode(space.value, value) };
 }
 
@@ -61,7 +63,7 @@ export function drawAccounts(prng: Prng, count: number): readonly Account[] {
   return Array.from({ length: count }, () => ({ id: toId("acct", prng.bytes(20)), key: prng.bytes(32) }));
 }
 
-/** A unit that its maker has in hand. */
+/** A unit that its maker owns and holds. */
 export function unitOf({ id }: Account): Unit {
   return {
     job: toId("job", id),
@@ -91,12 +93,12 @@ export function unitOf({ id }: Account): Unit {
   };
 }
 
-/** With money each, whoever else there is. */
-export function accountLeaves(accounts: readonly Account[]): readonly Write[] {
+/** The state entries of funded accounts. */
+export function accountEntries(accounts: readonly Account[]): readonly Write[] {
   return accounts.flatMap(({ id, key }) => [
-    leaf(participants, id, participantOf(key)),
-    leaf(keys, key, { kind: "participant", id }),
-    leaf(
+    entry(participants, id, participantOf(key)),
+    entry(keys, key, { kind: "participant", id }),
+    entry(
       balances,
       { account: id, currency: "EUR" },
       { free: Amount.of(FUNDS), held: Amount.of(0), frozen: undefined },
@@ -104,8 +106,8 @@ export function accountLeaves(accounts: readonly Account[]): readonly Write[] {
   ]);
 }
 
-/** The currency that so many accounts have, and a set of one validator. */
-export function chainLeaves(first: Account, accounts: number): readonly Write[] {
+/** The state entries of the currency and of a set with one validator. */
+export function chainEntries(first: Account, accounts: number): readonly Write[] {
   const euro = {
     issuer: first.id,
     decimals: 2,
@@ -116,9 +118,9 @@ export function chainLeaves(first: Account, accounts: number): readonly Write[] 
     paused: false,
   };
   return [
-    leaf(currencies, "EUR", euro),
-    leaf(validatorSet, 0, { epoch: Epoch.of(0), current: [first.key], members: [first.key] }),
-    leaf(validators, first.key, {
+    entry(currencies, "EUR", euro),
+    entry(validatorSet, 0, { epoch: Epoch.of(0), current: [first.key], members: [first.key] }),
+    entry(validators, first.key, {
       participant: first.id,
       status: "ACTIVE",
       since: Nanos.of(GENESIS),
@@ -129,9 +131,9 @@ export function chainLeaves(first: Account, accounts: number): readonly Write[] 
   ];
 }
 
-export function ledgerLeaves(accounts: readonly Account[]): readonly Write[] {
+export function ledgerEntries(accounts: readonly Account[]): readonly Write[] {
   const first = must(accounts[0], "an account");
-  return [...accountLeaves(accounts), ...chainLeaves(first, accounts.length)];
+  return [...accountEntries(accounts), ...chainEntries(first, accounts.length)];
 }
 
 export interface Block {

@@ -11,22 +11,22 @@ import type { Bench } from "../figure.ts";
 import { median, type Plan } from "../harness.ts";
 
 /**
- * What frames cost between two transports on the loopback, both ends in one thread.
+ * The cost of frames between two transports on loopback, with both ends in one thread.
  *
- * The floor is a bare stream of libp2p (TCP, noise, yamux), as its makers set it up, with a message for each frame.
+ * The baseline is a plain libp2p stream (TCP, Noise, yamux) with default settings and one message per frame.
  */
 const FRAME_BYTES = 300;
 const FRAMES_PER_TURN = 100;
 const LISTEN = "/ip4/127.0.0.1/tcp/0";
 const NS_PER_MS = 1_000_000;
 
-/** Sends so many frames at once; they have come when it ends. With `isEchoed`, they have come back. */
-interface Road {
+/** `send` resolves when all frames have arrived or, with `isEchoed`, have been echoed back. */
+interface Link {
   send(frames: number, isEchoed: boolean): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Ends when what is awaited has come. */
+/** Resolves a promise when the expected amount has arrived. */
 class Arrivals {
   private missing = 0;
   private done: () => void = () => {};
@@ -38,13 +38,13 @@ class Arrivals {
     });
   }
 
-  came(amount: number): void {
+  add(amount: number): void {
     this.missing -= amount;
     if (this.missing <= 0) this.done();
   }
 }
 
-async function bareRoad(frame: Uint8Array): Promise<Road> {
+async function plainLink(frame: Uint8Array): Promise<Link> {
   const make = (listen: readonly string[]) =>
     createLibp2p({
       addresses: { listen: [...listen] },
@@ -52,19 +52,19 @@ async function bareRoad(frame: Uint8Array): Promise<Road> {
       connectionEncrypters: [noise()],
       streamMuxers: [yamux()],
     });
-  const [near, far] = [await make([]), await make([LISTEN])];
+  const [client, server] = [await make([]), await make([LISTEN])];
   const arrivals = new Arrivals();
-  await far.handle("/sink", (stream) => {
-    stream.addEventListener("message", ({ data }) => arrivals.came(data.byteLength));
+  await server.handle("/sink", (stream) => {
+    stream.addEventListener("message", ({ data }) => arrivals.add(data.byteLength));
   });
-  await far.handle("/echo", (stream) => {
+  await server.handle("/echo", (stream) => {
     stream.addEventListener("message", ({ data }) => {
       stream.send(data);
     });
   });
-  const connection = await near.dial(multiaddr(String(must(far.getMultiaddrs()[0], "an address"))));
+  const connection = await client.dial(multiaddr(String(must(server.getMultiaddrs()[0], "an address"))));
   const [sink, echo] = [await connection.newStream("/sink"), await connection.newStream("/echo")];
-  echo.addEventListener("message", ({ data }) => arrivals.came(data.byteLength));
+  echo.addEventListener("message", ({ data }) => arrivals.add(data.byteLength));
   return {
     send(frames, isEchoed) {
       const arrived = arrivals.expect(frames * FRAME_BYTES);
@@ -72,8 +72,8 @@ async function bareRoad(frame: Uint8Array): Promise<Road> {
       return arrived;
     },
     async close() {
-      await near.stop();
-      await far.stop();
+      await client.stop();
+      await server.stop();
     },
   };
 }
@@ -90,45 +90,45 @@ function makeTransport(prng: Prng): { readonly transport: Libp2pTransport; reado
     verifier: nativeVerifier,
     signer,
     requests: [],
-    onRefusal: ({ code }) => {
+    onRejection: ({ code }) => {
       throw new Error(code);
     },
   });
   return { transport, key };
 }
 
-async function ourRoad(prng: Prng, frame: Uint8Array): Promise<Road> {
-  const [near, far] = [makeTransport(prng), makeTransport(prng)];
+async function transportLink(prng: Prng, frame: Uint8Array): Promise<Link> {
+  const [client, server] = [makeTransport(prng), makeTransport(prng)];
   const arrivals = new Arrivals();
   const handlers: TransportHandlers = {
-    frame: (_from, _channel, bytes) => arrivals.came(bytes.length),
-    request: () => Promise.reject(new Error("nothing is asked")),
-    peerUp: () => arrivals.came(1),
+    frame: (_from, _channel, bytes) => arrivals.add(bytes.length),
+    request: () => Promise.reject(new Error("no request is expected")),
+    peerUp: () => arrivals.add(1),
     peerDown: () => {},
   };
   const echoes: TransportHandlers = {
     ...handlers,
     frame: (_from, channel, bytes) => {
-      if (channel === "content") arrivals.came(bytes.length);
-      else far.transport.send(near.key, channel, bytes);
+      if (channel === "content") arrivals.add(bytes.length);
+      else server.transport.send(client.key, channel, bytes);
     },
   };
-  await near.transport.start(handlers);
-  await far.transport.start(echoes);
+  await client.transport.start(handlers);
+  await server.transport.start(echoes);
   const joined = arrivals.expect(2);
-  far.transport.admit([{ key: near.key, addresses: [] }]);
-  near.transport.admit([{ key: far.key, addresses: far.transport.addresses }]);
+  server.transport.admit([{ key: client.key, addresses: [] }]);
+  client.transport.admit([{ key: server.key, addresses: server.transport.addresses }]);
   await joined;
   return {
     send(frames, isEchoed) {
       const arrived = arrivals.expect(frames * FRAME_BYTES);
       const channel = isEchoed ? "consensus" : "content";
-      for (let i = 0; i < frames; i++) near.transport.send(far.key, channel, frame);
+      for (let i = 0; i < frames; i++) client.transport.send(server.key, channel, frame);
       return arrived;
     },
     async close() {
-      await near.transport.close();
-      await far.transport.close();
+      await client.transport.close();
+      await server.transport.close();
     },
   };
 }
@@ -139,44 +139,48 @@ async function timed(work: () => Promise<void>): Promise<number> {
   return performance.now() - startedAt;
 }
 
-/** Both in turns: nanoseconds for each frame. */
-async function measure(plan: Plan, ours: Road, floor: Road, frames: number, isEchoed: boolean) {
-  const runs: { readonly ours: number; readonly floor: number }[] = [];
+/** Alternates the two links. Returns nanoseconds per frame. */
+async function measure(plan: Plan, ours: Link, baseline: Link, frames: number, isEchoed: boolean) {
+  const runs: { readonly ours: number; readonly baseline: number }[] = [];
   for (let run = 0; run <= plan.runs; run++) {
-    const took = { ours: 0, floor: 0 };
+    const elapsed = { ours: 0, baseline: 0 };
     let turns = 0;
-    while (took.ours < plan.runMs) {
-      took.ours += await timed(() => ours.send(frames, isEchoed));
-      took.floor += await timed(() => floor.send(frames, isEchoed));
+    while (elapsed.ours < plan.runMs) {
+      elapsed.ours += await timed(() => ours.send(frames, isEchoed));
+      elapsed.baseline += await timed(() => baseline.send(frames, isEchoed));
       turns += 1;
     }
     const toNs = NS_PER_MS / (turns * frames);
-    runs.push({ ours: took.ours * toNs, floor: took.floor * toNs });
+    runs.push({ ours: elapsed.ours * toNs, baseline: elapsed.baseline * toNs });
   }
-  // The first one warmed it up.
+  // The first run is warm-up.
   const counted = runs.slice(1);
-  return { value: median(counted.map((it) => it.ours)), floor: median(counted.map((it) => it.floor)) };
+  return { value: median(counted.map((it) => it.ours)), baseline: median(counted.map((it) => it.baseline)) };
 }
 
-const FLOOR_IS = "a bare stream of libp2p";
+const BASELINE_LABEL = "a plain libp2p stream";
 
 export const networkBenches: readonly Bench[] = [
   {
     kinds: [
-      { bench: "micro.network.round-trip", unit: "ns", floorIs: FLOOR_IS },
-      { bench: `micro.network.frame-of-${FRAMES_PER_TURN}-in-a-turn`, unit: "ns", floorIs: FLOOR_IS },
+      { bench: "micro.network.round-trip", unit: "ns", baselineLabel: BASELINE_LABEL },
+      {
+        bench: `micro.network.frame-of-${FRAMES_PER_TURN}-in-a-turn`,
+        unit: "ns",
+        baselineLabel: BASELINE_LABEL,
+      },
     ],
     async run({ prng, plan }) {
       const frame = prng.bytes(FRAME_BYTES);
-      const [ours, floor] = [await ourRoad(prng, frame), await bareRoad(frame)];
+      const [ours, baseline] = [await transportLink(prng, frame), await plainLink(frame)];
       try {
         return [
-          await measure(plan, ours, floor, 1, true),
-          await measure(plan, ours, floor, FRAMES_PER_TURN, false),
+          await measure(plan, ours, baseline, 1, true),
+          await measure(plan, ours, baseline, FRAMES_PER_TURN, false),
         ];
       } finally {
         await ours.close();
-        await floor.close();
+        await baseline.close();
       }
     },
   },

@@ -1,12 +1,12 @@
 import { createPrivateKey, type KeyObject } from "node:crypto";
 import { p256 } from "@noble/curves/nist.js";
 
-/** The floors' own calls of node:crypto: as few steps as its interface allows, and so with signatures in DER. */
+/** Direct calls of node:crypto for the baselines. They use DER signatures, which need the fewest steps. */
 const PUBLIC_KEY_PREFIX = Buffer.from("3039301306072a8648ce3d020106082a8648ce3d030107032200", "hex");
 
-/** Text is read quickest, and quicker by `verify` itself than into a key object. */
-export function publicKeyText(compressed: Uint8Array): string {
-  // SubjectPublicKeyInfo of RFC 5480: all that stands before the point is the same for every key.
+/** Returns the key as PEM. Passing PEM to `verify` is faster than creating a key object first. */
+export function publicKeyPem(compressed: Uint8Array): string {
+  // RFC 5480 SubjectPublicKeyInfo: the bytes before the point are the same for every key.
   const info = Buffer.concat([PUBLIC_KEY_PREFIX, compressed]).toString("base64");
   return `-----BEGIN PUBLIC KEY-----\n${info}\n-----END PUBLIC KEY-----`;
 }

@@ -1,7 +1,7 @@
 import {
   isValidatorKey,
   type LaneAdvance,
-  OrderBook,
+  OrderEngine,
   type OrderPoint,
   type SightedBatch,
   TransactionTable,
@@ -25,43 +25,43 @@ import { measureTogether, median } from "../harness.ts";
 import { Laps, type Tally } from "../laps.ts";
 
 /**
- * What the order costs for each transaction: the merge of the lanes' stamps cut after cut (O-1 to O-4), and
- * the settling of each cut. A transaction reaches each lane with a delay of its own, so some lanes name it in
- * one cut and the rest in the next, as on a real network. All input is made outside of what is measured.
+ * The cost of ordering per transaction: merging the lanes' timestamps cut by cut (O-1 to O-4) and settling
+ * each cut. Each lane receives a transaction with its own delay, so its sightings can span two cuts, as on a
+ * real network.
  *
- * The floor reads every stamp once and sorts one for each transaction: no order of this kind does less.
+ * The baseline reads every timestamp once and sorts one timestamp per transaction.
  */
 const GENESIS = 1_790_000_000_000_000_000n;
 const PERIOD_NS = 30_000_000;
 const JITTER_NS = 6_000_000;
 const TTL = 300_000_000_000n;
 const BATCH = 1_024;
-/** Cuts on one another before the first is settled: as many as the window. */
+/** The number of open cuts before the first is settled, equal to the consensus window. */
 const DEPTH = 4;
 const CUTS = DEPTH + 3;
 const TRANSACTION_BYTES = 300;
 
 interface OrderPlan {
   readonly lanes: number;
-  /** Transactions of one cut. */
+  /** Transactions per cut. */
   readonly transactions: number;
 }
 
-/** What a lane sees, in its order: columns, for objects would leave the collector work that isn't the order's. */
-interface Seen {
+/** One lane's sightings in order. Typed arrays avoid garbage that would distort the measurement. */
+interface LaneSightings {
   readonly indexes: Int32Array;
   readonly timestamps: BigUint64Array;
 }
 
-/** Everything about the cuts that does not depend on one table of transactions. */
-interface Material {
+/** The inputs that can be reused across transaction tables. */
+interface Fixture {
   readonly plan: OrderPlan;
   readonly keys: readonly ValidatorKey[];
   readonly txids: readonly ReturnType<typeof toTxid>[];
-  readonly seen: readonly Seen[];
+  readonly sightings: readonly LaneSightings[];
 }
 
-function drawMaterial(prng: Prng, plan: OrderPlan): Material {
+function drawFixture(prng: Prng, plan: OrderPlan): Fixture {
   const keys = Array.from({ length: plan.lanes }, () => {
     const key = prng.bytes(32);
     assert(isValidatorKey(key), "a key has 32 bytes");
@@ -69,10 +69,10 @@ function drawMaterial(prng: Prng, plan: OrderPlan): Material {
   });
   const count = plan.transactions * CUTS;
   const txids = Array.from({ length: count }, () => toTxid(prng.bytes(32)));
-  return { plan, keys, txids, seen: keys.map(() => drawSeen(prng, plan.transactions, count)) };
+  return { plan, keys, txids, sightings: keys.map(() => drawSightings(prng, plan.transactions, count)) };
 }
 
-function drawSeen(prng: Prng, perCut: number, count: number): Seen {
+function drawSightings(prng: Prng, perCut: number, count: number): LaneSightings {
   const gap = PERIOD_NS / perCut;
   const arrivals = Float64Array.from(
     { length: count },
@@ -92,24 +92,24 @@ function drawSeen(prng: Prng, perCut: number, count: number): Seen {
 
 type Cuts = readonly (readonly LaneAdvance[])[];
 
-/** The lanes' advances of each cut, over records of this table. */
-function makeCuts({ keys, txids, seen }: Material, table: TransactionTable): Cuts {
+/** Builds each cut's lane advances from the records of this table. */
+function makeCuts({ keys, txids, sightings }: Fixture, table: TransactionTable): Cuts {
   const validUntil = Nanos.of(GENESIS + TTL / 2n);
   const records = txids.map((txid) => {
     const record = table.use(txid);
-    record.facts = { txid, sender: txid, validUntil, bytes: TRANSACTION_BYTES };
+    record.metadata = { txid, sender: txid, validUntil, bytes: TRANSACTION_BYTES };
     return record;
   });
   const digests = Array.from({ length: CUTS + 1 }, (_, cut) => toDigest(new Uint8Array(32).fill(cut)));
-  const places = keys.map(() => 0);
+  const offsets = keys.map(() => 0);
   return digests.map((digest, cut) => {
     const head = Nanos.of(GENESIS + BigInt((cut + 1) * PERIOD_NS));
     return keys.map((key, lane) => {
-      const { indexes, timestamps } = must(seen[lane], "what the lane sees");
-      const from = must(places[lane], "a place");
+      const { indexes, timestamps } = must(sightings[lane], "the lane's sightings");
+      const from = must(offsets[lane], "an offset");
       let until = from;
       while (until < timestamps.length && must(timestamps[until], "timestamp") <= head) until++;
-      places[lane] = until;
+      offsets[lane] = until;
       const batches: SightedBatch[] = [];
       for (let at = from; at < until; at += BATCH) {
         const end = Math.min(at + BATCH, until);
@@ -123,73 +123,75 @@ function makeCuts({ keys, txids, seen }: Material, table: TransactionTable): Cut
   });
 }
 
-/** Orders and settles all cuts; gives how many transactions that were. */
-function orderAll(book: OrderBook, cuts: Cuts, f: number): number {
+/** Orders and settles all cuts. Returns the number of transactions. */
+function orderAll(engine: OrderEngine, cuts: Cuts, f: number): number {
   const open: OrderPoint[] = [];
   let ordered = 0;
-  let parent = book.settled;
+  let parent = engine.settled;
   for (const lanes of cuts) {
     const height = Height.of(parent.height + 1);
-    const point = book.extend(parent, { height, parentDigest: ZERO_DIGEST, f, lanes });
-    assert(!isRejection(point) && "horizon" in point, "a cut of the bench is ordered");
+    const point = engine.extend(parent, { height, parentDigest: ZERO_DIGEST, f, lanes });
+    assert(!isRejection(point) && "horizon" in point, "the benchmark's cut is valid");
     open.push(point);
-    if (open.length > DEPTH) book.settle(must(open.shift(), "point"));
+    if (open.length > DEPTH) engine.settle(must(open.shift(), "point"));
     parent = point;
     ordered += point.transactions.length;
   }
   return ordered;
 }
 
-function mergeLap(material: Material): (tally: Tally) => void {
-  const { plan, keys, txids } = material;
+function mergeLap(fixture: Fixture): (tally: Tally) => void {
+  const { plan, keys, txids } = fixture;
   const limits = {
     ttl: Nanos.of(TTL),
     blockTransactionsMax: 2 * plan.transactions,
     blockBytesMax: 2 * plan.transactions * TRANSACTION_BYTES,
   };
-  return ({ ms, things }) => {
+  return ({ ms, items: items }) => {
     const table = new TransactionTable();
-    const cuts = makeCuts(material, table);
-    const book = OrderBook.atGenesis({ limits, table, hasher: nativeHasher }, Nanos.of(GENESIS), keys);
+    const cuts = makeCuts(fixture, table);
+    const engine = OrderEngine.atGenesis({ limits, table, hasher: nativeHasher }, Nanos.of(GENESIS), keys);
     const startedAt = performance.now();
-    const ordered = orderAll(book, cuts, Math.floor((plan.lanes - 1) / 3));
+    const ordered = orderAll(engine, cuts, Math.floor((plan.lanes - 1) / 3));
     ms[0] = (ms[0] ?? 0) + performance.now() - startedAt;
     assert(ordered === txids.length, "every transaction is ordered");
-    things[0] = (things[0] ?? 0) + ordered;
+    items[0] = (items[0] ?? 0) + ordered;
   };
 }
 
-function floorLap({ seen, txids }: Material): (tally: Tally) => void {
-  return ({ ms, things }) => {
+function baselineLap({ sightings, txids }: Fixture): (tally: Tally) => void {
+  return ({ ms, items: items }) => {
     const startedAt = performance.now();
     let highest = 0n;
-    for (const { timestamps } of seen)
+    for (const { timestamps } of sightings)
       for (const timestamp of timestamps) if (timestamp > highest) highest = timestamp;
-    const sorted = must(seen[0], "a lane").timestamps.slice().sort();
+    const sorted = must(sightings[0], "a lane").timestamps.slice().sort();
     ms[0] = (ms[0] ?? 0) + performance.now() - startedAt;
-    assert(sorted.length === txids.length && highest > GENESIS, "the floor has read them all");
-    things[0] = (things[0] ?? 0) + txids.length;
+    assert(sorted.length === txids.length && highest > GENESIS, "the baseline read every timestamp");
+    items[0] = (items[0] ?? 0) + txids.length;
   };
 }
 
 const FULL_CUT = 10_000;
 const TINY_CUT = 100;
-/** Below this many inputs a run only shows that everything runs. */
+/** Fewer inputs mean a smoke run. */
 const FULL_INPUTS = 1_000;
 
-function mergeBench(lanes: number, most: number): Bench {
-  const floorIs = "each stamp read, one a transaction sorted";
+function mergeBench(lanes: number, max: number): Bench {
+  const baselineLabel = "reading each timestamp, and sorting one per transaction";
   return {
     kinds: [
-      { bench: `micro.order.merge-${lanes}-lanes`, unit: "ns", floorIs, target: { of: "value", most } },
+      { bench: `micro.order.merge-${lanes}-lanes`, unit: "ns", baselineLabel, target: { of: "value", max } },
     ],
     run({ prng, plan, inputs }: Context): readonly Measured[] {
       const transactions = inputs < FULL_INPUTS ? TINY_CUT : FULL_CUT;
-      const material = drawMaterial(prng, { lanes, transactions });
-      const ours = new Laps(1, mergeLap(material));
-      const floor = new Laps(1, floorLap(material), plan.runMs / 2);
-      measureTogether([ours, floor], plan);
-      return [{ value: median(must(ours.runs[0], "runs")), floor: median(must(floor.runs[0], "runs")) }];
+      const fixture = drawFixture(prng, { lanes, transactions });
+      const ours = new Laps(1, mergeLap(fixture));
+      const baseline = new Laps(1, baselineLap(fixture), plan.runMs / 2);
+      measureTogether([ours, baseline], plan);
+      return [
+        { value: median(must(ours.runs[0], "runs")), baseline: median(must(baseline.runs[0], "runs")) },
+      ];
     },
   };
 }

@@ -1,8 +1,8 @@
 import native from "sodium-native";
 
 /**
- * The floors' own view of libsodium, by the types that it really takes: any bytes, where the published
- * types ask for Node's Buffer. `core/native` is what is measured, so floors can't come from there.
+ * Direct access to libsodium for the baselines, which cannot use `core/native` because it is under test. The
+ * published types require a Buffer, but the functions accept any Uint8Array.
  */
 export interface RawSodium {
   crypto_hash_sha256(output: Uint8Array, input: Uint8Array): void;

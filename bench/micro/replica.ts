@@ -7,61 +7,60 @@ import { Laps, type Tally } from "../laps.ts";
 import { type InputKind, type Load, type Recorded, type Recording, recordRun } from "./replica-run.ts";
 
 /**
- * What a replica itself costs, without signatures: recorded inputs are played to a fresh one, and the time of
- * each kind counts for itself, with everything that its inputs set in motion. A height's is that of the input with
- * which its block is delivered.
+ * The cost of the replica itself, without signatures. Recorded inputs are replayed to a fresh replica and
+ * timed by kind, including all work that they trigger.
  *
- * The floors: a sighting must be hashed and its txid looked up, a vote must be put beside the others of its
- * digest, an arrival must be put into a table.
+ * Baselines: a sighting is hashed and its txid is looked up, a vote is grouped by digest, and an arrival is
+ * added to a table.
  */
-const SIGHTING_FLOOR = "its bytes hashed, its txid looked up";
-const VOTE_FLOOR = "put into a Map by digest";
-const ARRIVAL_FLOOR = "put into a Map by txid";
+const SIGHTING_BASELINE = "hashing its bytes and looking up its txid";
+const VOTE_BASELINE = "adding it to a Map by digest";
+const ARRIVAL_BASELINE = "adding it to a Map by txid";
 const SIGHTING_BYTES = 45;
 
-/** Inputs of one kind in a row: the clock is read once for all of them. */
+/** Consecutive inputs of one kind, which are timed together. */
 interface Stretch {
   readonly kind: InputKind;
   readonly inputs: readonly Recorded[];
-  readonly things: number;
+  readonly items: number;
 }
 
 function toStretches(inputs: readonly Recorded[]): readonly Stretch[] {
-  const stretches: { kind: InputKind; inputs: Recorded[]; things: number }[] = [];
+  const stretches: { kind: InputKind; inputs: Recorded[]; items: number }[] = [];
   for (const recorded of inputs) {
     const last = stretches.at(-1);
-    const stretch = last?.kind === recorded.kind ? last : { kind: recorded.kind, inputs: [], things: 0 };
+    const stretch = last?.kind === recorded.kind ? last : { kind: recorded.kind, inputs: [], items: 0 };
     if (stretch !== last) stretches.push(stretch);
     stretch.inputs.push(recorded);
-    stretch.things += recorded.things;
+    stretch.items += recorded.items;
   }
   return stretches;
 }
 
-function add(tally: Tally, at: number, ms: number, things: number): void {
+function add(tally: Tally, at: number, ms: number, items: number): void {
   tally.ms[at] = (tally.ms[at] ?? 0) + ms;
-  tally.things[at] = (tally.things[at] ?? 0) + things;
+  tally.items[at] = (tally.items[at] ?? 0) + items;
 }
 
 function play({ config, height }: Recording, stretches: readonly Stretch[], kinds: readonly InputKind[]) {
   return (tally: Tally): void => {
     const replica = new Replica(config);
     let delivered = 0;
-    for (const { kind, inputs, things } of stretches) {
+    for (const { kind, inputs, items } of stretches) {
       const startedAt = performance.now();
       for (const { input } of inputs) {
         for (const effect of replica.step(input)) if (effect.kind === "deliver") delivered += 1;
       }
       const ms = performance.now() - startedAt;
       const at = kinds.indexOf(kind);
-      if (at >= 0) add(tally, at, ms, things);
+      if (at >= 0) add(tally, at, ms, items);
     }
-    assert(delivered === height, "a replica that is played the same delivers the same");
+    assert(delivered === height, "a replay delivers the same blocks as the recording");
   };
 }
 
-/** What the floors do with one stretch. */
-function floorOf(stretch: Stretch): () => void {
+/** The baseline work for one stretch. */
+function baselineOf(stretch: Stretch): () => void {
   const messages = stretch.inputs.flatMap(({ input }): Message[] =>
     input.kind === "message" ? [input.message] : [],
   );
@@ -80,7 +79,7 @@ function floorOf(stretch: Stretch): () => void {
     };
   }
   const txids = stretch.inputs.flatMap(({ input }): Txid[] => {
-    if (input.kind === "checked") return input.contents.flatMap(({ transaction }) => transaction?.txid ?? []);
+    if (input.kind === "checked") return input.bodies.flatMap(({ transaction }) => transaction?.txid ?? []);
     const isBatch = input.kind === "message" && input.message.kind === "batch";
     return isBatch ? input.message.batch.sightings.map((it) => it.txid) : [];
   });
@@ -95,14 +94,14 @@ function floorOf(stretch: Stretch): () => void {
   };
 }
 
-function playFloor(stretches: readonly Stretch[], kinds: readonly InputKind[]) {
+function playBaseline(stretches: readonly Stretch[], kinds: readonly InputKind[]) {
   const measured = stretches.filter(({ kind }) => kinds.includes(kind));
   return (tally: Tally): void => {
     for (const stretch of measured) {
-      const floor = floorOf(stretch);
+      const baseline = baselineOf(stretch);
       const startedAt = performance.now();
-      floor();
-      add(tally, kinds.indexOf(stretch.kind), performance.now() - startedAt, stretch.things);
+      baseline();
+      add(tally, kinds.indexOf(stretch.kind), performance.now() - startedAt, stretch.items);
     }
   };
 }
@@ -112,7 +111,7 @@ interface Figure {
   readonly figure: FigureKind;
 }
 
-/** Below this many inputs a run only shows that everything runs. */
+/** Fewer inputs mean a smoke run. */
 const FULL_INPUTS = 1_000;
 
 function replicaBench(figures: readonly Figure[], full: Load, tiny: Load): Bench {
@@ -123,11 +122,11 @@ function replicaBench(figures: readonly Figure[], full: Load, tiny: Load): Bench
       const recording = recordRun(prng, inputs < FULL_INPUTS ? tiny : full);
       const stretches = toStretches(recording.inputs);
       const ours = new Laps(kinds.length, play(recording, stretches, kinds));
-      const floor = new Laps(kinds.length, playFloor(stretches, kinds), plan.runMs / 2);
-      measureTogether([ours, floor], plan);
+      const baseline = new Laps(kinds.length, playBaseline(stretches, kinds), plan.runMs / 2);
+      measureTogether([ours, baseline], plan);
       return kinds.map((_, at) => ({
         value: median(must(ours.runs[at], "runs")),
-        floor: median(must(floor.runs[at], "runs")),
+        baseline: median(must(baseline.runs[at], "runs")),
       }));
     },
   };
@@ -136,7 +135,7 @@ function replicaBench(figures: readonly Figure[], full: Load, tiny: Load): Bench
 const TINY = { transactions: 4, every: 2, steps: 40 } as const;
 
 export const replicaBenches: readonly Bench[] = [
-  // About a thousand sightings in a batch.
+  // About 1,000 sightings per batch.
   replicaBench(
     [
       {
@@ -144,24 +143,24 @@ export const replicaBenches: readonly Bench[] = [
         figure: {
           bench: "micro.replica.sighting",
           unit: "ns",
-          floorIs: SIGHTING_FLOOR,
-          target: { of: "value", most: 1_000 },
+          baselineLabel: SIGHTING_BASELINE,
+          target: { of: "value", max: 1_000 },
         },
       },
       {
         kind: "arrival",
-        figure: { bench: "micro.replica.arrival", unit: "ns", floorIs: ARRIVAL_FLOOR },
+        figure: { bench: "micro.replica.arrival", unit: "ns", baselineLabel: ARRIVAL_BASELINE },
       },
     ],
     { validators: 4, transactions: 200, every: 1, steps: 60 },
     { validators: 4, ...TINY },
   ),
-  // About 25: a loaded node's.
+  // About 25 sightings per batch, as on a loaded node.
   replicaBench(
     [
       {
         kind: "sighting",
-        figure: { bench: "micro.replica.sighting-small-batch", unit: "ns", floorIs: SIGHTING_FLOOR },
+        figure: { bench: "micro.replica.sighting-small-batch", unit: "ns", baselineLabel: SIGHTING_BASELINE },
       },
     ],
     { validators: 4, transactions: 5, every: 1, steps: 400 },
@@ -175,17 +174,21 @@ export const replicaBenches: readonly Bench[] = [
           figure: {
             bench: `micro.replica.vote-of-${validators}`,
             unit: "ns",
-            floorIs: VOTE_FLOOR,
-            target: { of: "value", most: 5_000 },
+            baselineLabel: VOTE_BASELINE,
+            target: { of: "value", max: 5_000 },
           },
         },
         {
           kind: "height",
-          figure: { bench: `micro.replica.height-of-${validators}`, unit: "ns", floorIs: VOTE_FLOOR },
+          figure: {
+            bench: `micro.replica.height-of-${validators}`,
+            unit: "ns",
+            baselineLabel: VOTE_BASELINE,
+          },
         },
       ],
       { validators, transactions: 1, every: 7, steps: validators > 4 ? 250 : 2_000 },
-      // A tiny run says nothing about speed, and thirty-one replicas take long to record.
+      // Recording 31 replicas takes too long for a smoke run.
       { validators: Math.min(validators, 7), ...TINY },
     ),
   ),

@@ -24,8 +24,8 @@ import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark
 import { SharedVerifier, VerifierPool } from "@touchmark/node";
 import {
   type BlockInput,
-  challengeOf,
-  countedDigest,
+  challengeDigest,
+  counterDigest,
   Engine,
   envelopeSchema,
   MemoryStore,
@@ -38,17 +38,17 @@ import {
 } from "@touchmark/state";
 import type { Bench, Context } from "../figure.ts";
 import { median } from "../harness.ts";
-import { BOARD, type FloorWork, GOOD, READY, verifyShare } from "./floor-verifier.ts";
-import { type Account, CHAIN_ID, drawAccounts, ledgerLeaves, unitOf } from "./ledger.ts";
+import { type BaselineWork, COUNTERS, READY, VALID, verifyShare } from "./baseline-verifier.ts";
+import { type Account, CHAIN_ID, drawAccounts, ledgerEntries, unitOf } from "./ledger.ts";
 import { drawSigner } from "./signed.ts";
 
 /**
- * A block of proofs as the executor runs it: decoded, each chip's answer judged, its seal and its unit's thread written,
- * receipts and the tree's root. All but the disk, and the senders' signatures, which are checked on their way in. It has
- * the thread that executes and one verifier thread; the floor has two threads as well.
+ * A block of chip proofs as the executor runs it: decoding, verifying each chip response, updating the seal
+ * and the digital thread, receipts and the state root. It excludes the disk and the senders' signatures,
+ * which the mempool verifies. Both the benchmark and its baseline use two threads.
  */
 const [PROOFS, PROOFS_TINY] = [10_000, 600];
-/** Below this many inputs a run only shows that everything runs. */
+/** Fewer inputs mean a smoke run. */
 const FULL_INPUTS = 1_000;
 const START = 1_790_000_000_000_000_000n;
 const BLOCK_GAP = 30n * SECOND;
@@ -61,14 +61,14 @@ const chain = {
 };
 const envelope = envelopeSchema(registry);
 
-/** A participant, and the seal that it asks: on a unit of its own. */
-interface Asking extends Account {
+/** A participant with a sealed unit. */
+interface SealOwner extends Account {
   readonly seal: Id<"seal">;
   readonly chip: Signer;
 }
 
-function leavesOf(asking: Asking): readonly Write[] {
-  const { id, seal, chip } = asking;
+function entriesOf(owners: SealOwner): readonly Write[] {
+  const { id, seal, chip } = owners;
   const unit = toId("unit", id);
   const value = {
     chip: { kind: "counter", algorithm: "p256", key: chip.publicKey },
@@ -78,39 +78,39 @@ function leavesOf(asking: Asking): readonly Write[] {
     slot: "lid",
     boundBy: id,
     counter: 0,
-    shownAt: Height.of(0),
+    counterHeight: Height.of(0),
     signature: undefined,
-    answeredTo: Height.of(0),
+    challengeHeight: Height.of(0),
     lastProof: undefined,
-    accused: undefined,
+    cloneCounter: undefined,
     receivedFor: undefined,
     suspendedBy: undefined,
     status: "ACTIVE",
   } as const;
   return [
     { key: storeKey(seals, seal), value: encode(seals.value, value) },
-    { key: storeKey(units, unit), value: encode(units.value, unitOf(asking)) },
+    { key: storeKey(units, unit), value: encode(units.value, unitOf(owners)) },
   ];
 }
 
-function drawAsking(prng: Prng, count: number): readonly Asking[] {
+function drawOwners(prng: Prng, count: number): readonly SealOwner[] {
   return drawAccounts(prng, count).map((account) => {
     return { ...account, seal: toId("seal", prng.bytes(20)), chip: drawSigner(prng, "p256") };
   });
 }
 
-/** A ledger with these seals, on an engine that is helped by one verifier thread. */
+/** A ledger with these seals, whose engine uses one verifier thread. */
 class SealedLedger {
   private readonly store = new MemoryStore();
   private readonly engine: Engine;
-  private readonly asking: readonly Asking[];
+  private readonly owners: readonly SealOwner[];
   private readonly prng: Prng;
   private lastHash: Digest = ZERO_DIGEST;
 
-  constructor(prng: Prng, asking: readonly Asking[], verifier: SharedVerifier) {
+  constructor(prng: Prng, owners: readonly SealOwner[], verifier: SharedVerifier) {
     this.prng = prng;
-    this.asking = asking;
-    const writes = [...asking.flatMap(leavesOf), ...ledgerLeaves(asking)];
+    this.owners = owners;
+    const writes = [...owners.flatMap(entriesOf), ...ledgerEntries(owners)];
     writes.sort((a, b) => compareBytes(a.key, b.key));
     this.store.write(writes);
     const commitment = new TreeCommitment(nativeHasher);
@@ -118,22 +118,22 @@ class SealedLedger {
     this.engine = new Engine({
       registry,
       chain: { ...chain, verifier },
-      foresee: (items) => verifier.foresee(items),
+      preverify: (items) => verifier.preverify(items),
       reader: this.store,
       commitment,
       recentList: () => undefined,
-      cachedLeaves: 20 * asking.length,
+      cacheSize: 20 * owners.length,
     });
     this.run([]);
   }
 
-  /** How long the next block takes, in which everybody asks its seal. */
-  runProofs(): { readonly ms: number; readonly floor: FloorWork["items"] } {
+  /** Runs and times a block in which every participant proves its seal. */
+  runProofs(): { readonly ms: number; readonly baseline: BaselineWork["items"] } {
     const { height } = this.engine;
     const time = timeOf(height + 1);
-    const proofs = this.asking.map((it, i) => this.proofOf(it, addNanos(time, Nanos.of(BigInt(i)))));
+    const proofs = this.owners.map((it, i) => this.proofOf(it, addNanos(time, Nanos.of(BigInt(i)))));
     const ms = this.run(proofs.map(({ input }) => input));
-    return { ms, floor: proofs.map(({ floor }) => floor) };
+    return { ms, baseline: proofs.map(({ baseline }) => baseline) };
   }
 
   private run(transactions: BlockInput["transactions"]): number {
@@ -150,34 +150,37 @@ class SealedLedger {
     const { receipts, writes } = this.engine.applyBlock(block);
     const ms = performance.now() - startedAt;
     this.store.write(writes);
-    const taken = receipts.filter((it) => it.events.some(({ kind }) => kind === "seal.proven"));
-    assert(taken.length === transactions.length, "every proof of the bench counts");
+    const accepted = receipts.filter((it) => it.events.some(({ kind }) => kind === "seal.proven"));
+    assert(accepted.length === transactions.length, "every proof is accepted");
     return ms;
   }
 
-  private proofOf({ id, key, seal, chip }: Asking, at: Nanos) {
-    const question = {
+  private proofOf({ id, key, seal, chip }: SealOwner, at: Nanos) {
+    const request = {
       seal,
       height: this.engine.height,
       salt: this.prng.bytes(16),
       purpose: { kind: "check" },
     } as const;
-    const challenge = challengeOf(chain, { ...question, block: this.lastHash, by: id });
+    const challenge = challengeDigest(chain, { ...request, block: this.lastHash, by: id });
     const reading = { counter: this.engine.height, tampered: false };
-    const message = countedDigest(chain, challenge, reading);
+    const message = counterDigest(chain, challenge, reading);
     const signature = chip.sign(message);
-    const answer = { kind: "counter", signature, ...reading };
-    const content = encode(envelope, {
+    const response = { kind: "counter", signature, ...reading };
+    const body = encode(envelope, {
       chainId: CHAIN_ID,
       sender: key,
       for: undefined,
       at,
       validUntil: addNanos(at, Nanos.of(60n * SECOND)),
-      ops: [{ kind: "seal.prove", ...question, answer }],
+      ops: [{ kind: "seal.prove", ...request, response }],
       signature: new Uint8Array(SIGNATURE_BYTES),
     });
-    const input = { txid: toTxid(nativeHasher.sha256(content)), time: at, content };
-    return { input, floor: { publicKey: chip.publicKey, message, signature: p256SignatureToDer(signature) } };
+    const input = { txid: toTxid(nativeHasher.sha256(body)), time: at, body };
+    return {
+      input,
+      baseline: { publicKey: chip.publicKey, message, signature: p256SignatureToDer(signature) },
+    };
   }
 }
 
@@ -185,17 +188,17 @@ function timeOf(height: number): Nanos {
   return Nanos.of(START + BigInt(height) * BLOCK_GAP);
 }
 
-/** The same signatures by node:crypto alone, by this thread and another one. */
-function runFloor(other: Worker, items: FloorWork["items"]): number {
-  const board = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT * BOARD));
-  other.postMessage({ items, board } satisfies FloorWork);
-  Atomics.wait(board, READY, 0);
-  Atomics.store(board, READY, 2);
+/** Verifies the same signatures with node:crypto on this thread and one other. */
+function runBaseline(other: Worker, items: BaselineWork["items"]): number {
+  const counters = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT * COUNTERS));
+  other.postMessage({ items, counters } satisfies BaselineWork);
+  Atomics.wait(counters, READY, 0);
+  Atomics.store(counters, READY, 2);
   const startedAt = performance.now();
-  Atomics.notify(board, READY);
-  verifyShare({ items, board });
-  for (let good = Atomics.load(board, GOOD); good < items.length; good = Atomics.load(board, GOOD))
-    Atomics.wait(board, GOOD, good);
+  Atomics.notify(counters, READY);
+  verifyShare({ items, counters });
+  for (let valid = Atomics.load(counters, VALID); valid < items.length; valid = Atomics.load(counters, VALID))
+    Atomics.wait(counters, VALID, valid);
   return performance.now() - startedAt;
 }
 
@@ -207,22 +210,25 @@ async function run({ prng, plan, inputs }: Context) {
     onFailure: (error) => assert(false, `${error}`),
   });
   const verifier = new SharedVerifier();
-  verifier.helpedBy(pool.helpers);
-  const other = new Worker(new URL("./floor-verifier.ts", import.meta.url), { execArgv: [] });
-  // A thread that isn't up yet doesn't start while this one computes.
-  await Promise.all([once(other, "message"), new Promise((done) => pool.transaction(ZERO_DIGEST, done))]);
-  const ledger = new SealedLedger(prng, drawAsking(prng, count), verifier);
-  const [ours, floors]: [number[], number[]] = [[], []];
-  // The first is not counted: by then all threads have started, and everything has been compiled.
+  verifier.useVerifiers(pool.executorPorts);
+  const other = new Worker(new URL("./baseline-verifier.ts", import.meta.url), { execArgv: [] });
+  // Wait for both threads, because a thread cannot start while this one is computing.
+  await Promise.all([
+    once(other, "message"),
+    new Promise((done) => pool.verifyTransaction(ZERO_DIGEST, done)),
+  ]);
+  const ledger = new SealedLedger(prng, drawOwners(prng, count), verifier);
+  const [ours, baselines]: [number[], number[]] = [[], []];
+  // The first run is warm-up.
   for (let i = 0; i <= plan.runs; i++) {
-    const { ms, floor } = ledger.runProofs();
-    const floorMs = runFloor(other, floor);
+    const { ms, baseline } = ledger.runProofs();
+    const baselineMs = runBaseline(other, baseline);
     if (i === 0) continue;
     ours.push((count / ms) * 1_000);
-    floors.push((count / floorMs) * 1_000);
+    baselines.push((count / baselineMs) * 1_000);
   }
   await Promise.all([pool.close(), other.terminate()]);
-  return [{ value: median(ours), floor: median(floors) }];
+  return [{ value: median(ours), baseline: median(baselines) }];
 }
 
 export const sealBlockBench: Bench = {
@@ -230,8 +236,8 @@ export const sealBlockBench: Bench = {
     {
       bench: "micro.seal.block",
       unit: "verify/s",
-      floorIs: "node:crypto alone, on two threads too",
-      target: { of: "ratio", least: 0.7 },
+      baselineLabel: "node:crypto alone, on two threads",
+      target: { of: "ratio", min: 0.7 },
     },
   ],
   run,

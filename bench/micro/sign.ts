@@ -10,11 +10,11 @@ import {
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import {
+  againstBaseline,
   atTurn,
   type Bench,
+  type Comparison,
   type Context,
-  type Duel,
-  duel,
   type FigureKind,
   type Target,
 } from "../figure.ts";
@@ -23,13 +23,13 @@ import { parseSecretKey } from "./node-p256.ts";
 import { rawSodium } from "./raw-sodium.ts";
 import { drawMessages, drawSecretKey } from "./signed.ts";
 
-/** Signing as a node does it: one key, many messages. */
-type Floor = (secret: SecretKey, messages: readonly Uint8Array[]) => Work;
+/** Signing as a node does: one key, many messages. */
+type Baseline = (secret: SecretKey, messages: readonly Uint8Array[]) => Work;
 
-/** libsodium keeps the seed and the public key together. */
+/** A libsodium secret key is the seed followed by the public key. */
 const SODIUM_SECRET_BYTES = 64;
 
-const sodiumFloor: Floor = (secret, messages) => {
+const sodiumBaseline: Baseline = (secret, messages) => {
   const secretKey = Buffer.alloc(SODIUM_SECRET_BYTES);
   const signature = Buffer.alloc(SIGNATURE_BYTES);
   rawSodium.crypto_sign_seed_keypair(Buffer.alloc(32), secretKey, Buffer.from(secret.bytes));
@@ -39,63 +39,63 @@ const sodiumFloor: Floor = (secret, messages) => {
   };
 };
 
-const nodeFloor: Floor = (secret, messages) => {
+const nodeBaseline: Baseline = (secret, messages) => {
   const key = parseSecretKey(secret.bytes);
   return (turn) => sign("sha256", atTurn(messages, turn), key);
 };
 
-interface Contestant {
+interface Variant {
   readonly name: string;
   readonly algorithm: SignatureAlgorithm;
   readonly toSigner: (secret: SecretKey) => Signer;
-  readonly floorIs: string;
-  readonly floor: Floor;
+  readonly baselineLabel: string;
+  readonly baseline: Baseline;
   readonly target?: Target;
 }
 
-const NEAR_FLOOR: Target = { of: "ratio", least: 0.95 };
+const NEAR_BASELINE: Target = { of: "ratio", min: 0.95 };
 
-const CONTESTANTS: readonly Contestant[] = [
+const VARIANTS: readonly Variant[] = [
   {
     name: "ed25519-native",
     algorithm: "ed25519",
     toSigner: nativeSigner,
-    floorIs: "sodium-native",
-    floor: sodiumFloor,
-    target: NEAR_FLOOR,
+    baselineLabel: "sodium-native",
+    baseline: sodiumBaseline,
+    target: NEAR_BASELINE,
   },
   {
     name: "ed25519-portable",
     algorithm: "ed25519",
     toSigner: portableSigner,
-    floorIs: "noble's own sign",
-    floor: (secret, messages) => (turn) => ed25519.sign(atTurn(messages, turn), secret.bytes),
+    baselineLabel: "noble sign",
+    baseline: (secret, messages) => (turn) => ed25519.sign(atTurn(messages, turn), secret.bytes),
   },
   {
     name: "p256-native",
     algorithm: "p256",
     toSigner: nativeSigner,
-    floorIs: "node:crypto",
-    floor: nodeFloor,
-    target: NEAR_FLOOR,
+    baselineLabel: "node:crypto",
+    baseline: nodeBaseline,
+    target: NEAR_BASELINE,
   },
   {
     name: "p256-portable",
     algorithm: "p256",
     toSigner: portableSigner,
-    floorIs: "noble's own sign",
-    floor: (secret, messages) => (turn) => p256.sign(atTurn(messages, turn), secret.bytes),
+    baselineLabel: "noble sign",
+    baseline: (secret, messages) => (turn) => p256.sign(atTurn(messages, turn), secret.bytes),
   },
 ];
 
-function signBench({ name, algorithm, toSigner, floor, ...kind }: Contestant): Bench {
+function signBench({ name, algorithm, toSigner, baseline, ...kind }: Variant): Bench {
   const figure: FigureKind = { bench: `micro.sign.${name}`, unit: "sign/s", ...kind };
-  return duel(figure, ({ prng, inputs }: Context): Duel => {
+  return againstBaseline(figure, ({ prng, inputs }: Context): Comparison => {
     const secret = drawSecretKey(prng, algorithm);
     const messages = drawMessages(prng, inputs);
     const signer = toSigner(secret);
-    return { work: (turn) => signer.sign(atTurn(messages, turn)), floor: floor(secret, messages) };
+    return { work: (turn) => signer.sign(atTurn(messages, turn)), baseline: baseline(secret, messages) };
   });
 }
 
-export const signBenches: readonly Bench[] = CONTESTANTS.map(signBench);
+export const signBenches: readonly Bench[] = VARIANTS.map(signBench);

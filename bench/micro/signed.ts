@@ -10,7 +10,7 @@ import {
 import { nativeSigner } from "@touchmark/core/native";
 import { atTurn } from "../figure.ts";
 
-/** About what the signed part of a one-op transaction takes. */
+/** About the size of the signed part of a transaction with one operation. */
 const MESSAGE_BYTES = 200;
 
 export function drawMessages(prng: Prng, count: number): readonly Uint8Array[] {
@@ -25,7 +25,7 @@ export function drawSigner(prng: Prng, algorithm: SignatureAlgorithm): Signer {
   return nativeSigner(drawSecretKey(prng, algorithm));
 }
 
-/** Different messages, of so many keys in turn. */
+/** Signs distinct messages, rotating through the keys. */
 export function drawSignedItems(
   prng: Prng,
   algorithm: SignatureAlgorithm,

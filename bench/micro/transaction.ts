@@ -1,8 +1,8 @@
 import * as core from "@touchmark/core";
 
 /**
- * A transaction with the fields, bounds and lengths of a real one. The bench has a schema of its own, so
- * that its figures stay comparable while the product's schema changes.
+ * A transaction with realistic fields and sizes. The benchmark has its own schema, so that its results stay
+ * comparable when the product's schema changes.
  */
 export const OPS_MAX = 64;
 
@@ -16,7 +16,7 @@ const op = core.variant({
       memo: core.optional(core.text(0, 64)),
     },
   ],
-  // Never drawn: a decoder that knew one kind only would have an easier life than the real one.
+  // Never generated. It exists so that the decoder must dispatch on the kind, like the real one.
   mint: [71, { currency: core.binary(core.ID_BYTES), amount: core.Amount.schema }],
 });
 
@@ -39,7 +39,7 @@ const YEAR_NS = 31_536_000_000_000_000n;
 const MEMO_SHARE = 0.25;
 const MEMOS = ["order 4711", "Rechnung 2026-11-20", "Prägung, 3. Los", "鋼材", "thank you", "x".repeat(40)];
 
-/** Mostly everyday amounts, and some that take the longest form. */
+/** Amounts of all magnitudes, so that every integer encoding occurs. */
 function drawAmount(prng: core.Prng): core.Amount {
   return core.Amount.of(Math.floor(10 ** (prng.fraction() * 15)));
 }

@@ -22,19 +22,19 @@ import {
   verifyProof,
 } from "@touchmark/state";
 import { atTurn, type Bench, type Context, type Measured } from "../figure.ts";
-import { type Contender, measureTogether, median, Subject, type Work } from "../harness.ts";
+import { type Measurable, measureTogether, median, Subject, type Work } from "../harness.ts";
 import { cpuMs, Laps, type Tally } from "../laps.ts";
 
 /**
- * The tree of state (T-1 to T-9): what a block's changes cost for each leaf, how that grows with the state,
- * how long the start takes, how large a proof is and how fast a client judges it.
+ * The state tree (T-1 to T-9): update cost per leaf, its growth with the state, rebuild time, proof size and
+ * proof verification.
  *
- * The floor of an update is its hashes alone: as many pairs as it hashed, in one buffer, in calls of the same size.
+ * The baseline of an update is hashing the same number of pairs, in one buffer and in calls of the same size.
  */
 const PAIR_BYTES = 2 * DIGEST_BYTES;
 const PAIRS_PER_CALL = 1_024;
 const VALUE_BYTES = 200;
-/** Below this many inputs a run only shows that everything runs. */
+/** Fewer inputs mean a smoke run. */
 const FULL_INPUTS = 1_000;
 
 interface Sizes {
@@ -51,14 +51,16 @@ function sizesFor({ inputs }: Context): Sizes {
   return inputs < FULL_INPUTS ? TINY : FULL;
 }
 
-/** Key `i` is its number in eight bytes behind the keyspace's two. */
+/** Two bytes of keyspace, followed by `i` in eight bytes. */
 function keyOf(i: number): Uint8Array {
   const key = new Uint8Array(10);
   new DataView(key.buffer).setUint32(6, i);
   return key;
 }
 
-/** Key hashes as bytes one after another: drawn, since a hash of each would be most of the set-up. */
+/**
+ * Key hashes in one buffer. They are generated in bulk, because hashing each key would dominate the set-up.
+ */
 class Keys {
   readonly #bytes: Uint8Array;
 
@@ -80,7 +82,7 @@ class Keys {
   }
 }
 
-/** Another value for so many keys all over the state. */
+/** Changes the values of `size` keys spread across the state. */
 function fillBlock(prng: Prng, keys: Keys, count: number, size: number, into: ChangeList): void {
   into.clear();
   const value = toValueHash(prng.bytes(DIGEST_BYTES));
@@ -101,12 +103,12 @@ class CountingHasher implements Hasher {
   }
 }
 
-function add({ ms, things }: Tally, startedAt: number, count: number): void {
+function add({ ms, items: items }: Tally, startedAt: number, count: number): void {
   ms[0] = (ms[0] ?? 0) + cpuMs() - startedAt;
-  things[0] = (things[0] ?? 0) + count;
+  items[0] = (items[0] ?? 0) + count;
 }
 
-/** Hashes so many pairs for each leaf of a block, and nothing else. */
+/** Only hashes the given number of pairs per leaf. */
 function hashingLap(pairsPerLeaf: number, leaves: number): (tally: Tally) => void {
   const level = new Uint8Array(PAIRS_PER_CALL * PAIR_BYTES);
   const digests = new Uint8Array(PAIRS_PER_CALL * DIGEST_BYTES);
@@ -118,11 +120,11 @@ function hashingLap(pairsPerLeaf: number, leaves: number): (tally: Tally) => voi
   };
 }
 
-function measured(ours: Laps, floor: Laps): Measured {
-  return { value: median(must(ours.runs[0], "runs")), floor: median(must(floor.runs[0], "runs")) };
+function measured(ours: Laps, baseline: Laps): Measured {
+  return { value: median(must(ours.runs[0], "runs")), baseline: median(must(baseline.runs[0], "runs")) };
 }
 
-/** A tree of so many keys, and laps that bring blocks of this size into it. */
+/** Builds a tree of `count` keys. Each lap applies a block of `size` changes. */
 function updateLaps(
   prng: Prng,
   count: number,
@@ -150,35 +152,39 @@ const updateBench: Bench = {
     {
       bench: "micro.tree.update",
       unit: "ns",
-      floorIs: "hashtree over as many pairs",
-      target: { of: "value", most: 1_000 },
+      baselineLabel: "hashtree on the same number of pairs",
+      target: { of: "value", max: 1_000 },
     },
-    { bench: "micro.tree.memory", unit: "B", floorIs: "key hash and value hash" },
+    { bench: "micro.tree.memory", unit: "B", baselineLabel: "key hash and value hash" },
   ],
   run(context) {
     const { many, block } = sizesFor(context);
     const { laps, pairsPerLeaf, tree } = updateLaps(context.prng, many, block);
-    const floor = new Laps(1, hashingLap(pairsPerLeaf, block), context.plan.runMs / 10);
-    measureTogether([laps, floor], context.plan);
-    return [measured(laps, floor), { value: tree.bytesHeld / tree.size, floor: PAIR_BYTES }];
+    const baseline = new Laps(1, hashingLap(pairsPerLeaf, block), context.plan.runMs / 10);
+    measureTogether([laps, baseline], context.plan);
+    return [measured(laps, baseline), { value: tree.memoryBytes / tree.size, baseline: PAIR_BYTES }];
   },
 };
 
 const growthBench: Bench = {
   kinds: [
-    { bench: "micro.tree.update-many-keys", unit: "ns", floorIs: "the same with a hundredth of the keys" },
+    {
+      bench: "micro.tree.update-many-keys",
+      unit: "ns",
+      baselineLabel: "the same with a hundredth of the keys",
+    },
   ],
   run(context) {
     const { few, many, smallBlock } = sizesFor(context);
     const ours = updateLaps(context.prng, many, smallBlock);
-    const floor = updateLaps(context.prng, few, smallBlock);
-    measureTogether([ours.laps, floor.laps], context.plan);
-    return [measured(ours.laps, floor.laps)];
+    const baseline = updateLaps(context.prng, few, smallBlock);
+    measureTogether([ours.laps, baseline.laps], context.plan);
+    return [measured(ours.laps, baseline.laps)];
   },
 };
 
 const rebuildBench: Bench = {
-  kinds: [{ bench: "micro.tree.rebuild", unit: "ns", floorIs: "hashtree over as many pairs" }],
+  kinds: [{ bench: "micro.tree.rebuild", unit: "ns", baselineLabel: "hashtree on the same number of pairs" }],
   run(context) {
     const { many } = sizesFor(context);
     const list = new Keys(many).list(many);
@@ -189,17 +195,17 @@ const rebuildBench: Bench = {
       const startedAt = cpuMs();
       const tree = StateTree.fromLeaves(nativeHasher, list);
       add(tally, startedAt, many);
-      assert(tree.size === many, "every leaf stands");
+      assert(tree.size === many, "the tree contains every leaf");
     });
-    const floor = new Laps(1, hashingLap(pairsPerLeaf, many), context.plan.runMs / 10);
-    measureTogether([ours, floor], context.plan);
-    return [measured(ours, floor)];
+    const baseline = new Laps(1, hashingLap(pairsPerLeaf, many), context.plan.runMs / 10);
+    measureTogether([ours, baseline], context.plan);
+    return [measured(ours, baseline)];
   },
 };
 
 interface Proven {
   readonly bytes: number;
-  /** Digests that a verifier computes: of the key, the value and the leaf, and one for each level. */
+  /** The digests that a verifier computes: key, value, leaf, and one per level. */
   readonly digests: number;
   readonly verify: (hasher: Hasher) => Work;
 }
@@ -211,17 +217,17 @@ function proveSome(prng: Prng, count: number): Proven {
   for (let i = 0; i < count; i++) list.put(keyHashOf(nativeHasher, keyOf(i)), valueHash);
   const tree = StateTree.fromLeaves(nativeHasher, list);
   const { root } = tree;
-  const asked = Array.from({ length: 64 }, () => {
+  const samples = Array.from({ length: 64 }, () => {
     const key = keyOf(prng.below(count));
     return { claim: { key, value }, proof: tree.prove(keyHashOf(nativeHasher, key)) };
   });
-  const sum = (of: (it: (typeof asked)[number]) => number): number =>
-    asked.reduce((total, it) => total + of(it), 0);
+  const sum = (measure: (it: (typeof samples)[number]) => number): number =>
+    samples.reduce((total, it) => total + measure(it), 0);
   return {
-    bytes: Math.max(...asked.map(({ proof }) => encode(stateProof, proof).length)),
-    digests: 3 + sum(({ proof }) => proof.siblings.length / DIGEST_BYTES) / asked.length,
+    bytes: Math.max(...samples.map(({ proof }) => encode(stateProof, proof).length)),
+    digests: 3 + sum(({ proof }) => proof.siblings.length / DIGEST_BYTES) / samples.length,
     verify: (hasher) => (turn) => {
-      const { claim, proof } = atTurn(asked, turn);
+      const { claim, proof } = atTurn(samples, turn);
       return !isRejection(verifyProof(hasher, root, claim, proof));
     },
   };
@@ -238,13 +244,13 @@ function proofBench(name: string, sizeOf: (sizes: Sizes) => number): Bench {
       {
         bench: `micro.tree.proof-bytes-${name}`,
         unit: "B",
-        floorIs: "a sibling for each doubling",
-        target: { of: "value", most: 2_048 },
+        baselineLabel: "one sibling per level of a balanced tree",
+        target: { of: "value", max: 2_048 },
       },
       ...HASHERS.map(([hasher]) => ({
         bench: `micro.tree.proof-verify-${name}-${hasher}`,
         unit: "ns" as const,
-        floorIs: "as many single digests",
+        baselineLabel: "the same number of single digests",
       })),
     ],
     run(context) {
@@ -253,16 +259,16 @@ function proofBench(name: string, sizeOf: (sizes: Sizes) => number): Bench {
       const pair = context.prng.bytes(PAIR_BYTES);
       const subjects = HASHERS.map(([, hasher]) => ({
         work: new Subject(verify(hasher), context.plan),
-        floor: new Subject(() => hasher.sha256(pair), context.plan),
+        baseline: new Subject(() => hasher.sha256(pair), context.plan),
       }));
-      const contenders: Contender[] = subjects.flatMap(({ work, floor }) => [work, floor]);
+      const contenders: Measurable[] = subjects.flatMap(({ work, baseline }) => [work, baseline]);
       measureTogether(contenders, context.plan);
-      const floorBytes = Math.floor(Math.log2(count)) * DIGEST_BYTES;
+      const baselineBytes = Math.floor(Math.log2(count)) * DIGEST_BYTES;
       return [
-        { value: bytes, floor: floorBytes },
-        ...subjects.map(({ work, floor }) => ({
+        { value: bytes, baseline: baselineBytes },
+        ...subjects.map(({ work, baseline }) => ({
           value: median(work.runs),
-          floor: digests * median(floor.runs),
+          baseline: digests * median(baseline.runs),
         })),
       ];
     },

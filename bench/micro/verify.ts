@@ -12,31 +12,34 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {
+  againstBaseline,
   atTurn,
   type Bench,
+  type Comparison,
   type Context,
-  type Duel,
-  duel,
   type FigureKind,
   type Target,
 } from "../figure.ts";
 import type { Work } from "../harness.ts";
-import { publicKeyText } from "./node-p256.ts";
+import { publicKeyPem } from "./node-p256.ts";
 import { rawSodium } from "./raw-sodium.ts";
 import { drawSignedItems } from "./signed.ts";
 
-/** Verification on one thread, through the port and without it: what the rule's own checks cost. */
+/**
+ * Verification on one thread, through the verifier interface and directly. The difference is the cost of
+ * Touchmark's extra checks.
+ */
 const BATCH_ITEMS = 64;
-/** Few enough that their parsed form is kept. */
+/** Few enough to stay in the cache of parsed keys. */
 const KNOWN_KEYS = 64;
 
-const NEAR_FLOOR: Target = { of: "ratio", least: 0.95 };
-/** To look for a key in vain, keep it, and let the oldest go takes about a tenth on top of the floor. */
-const NEAR_FLOOR_KEEPING_KEYS: Target = { of: "ratio", least: 0.8 };
+const NEAR_BASELINE: Target = { of: "ratio", min: 0.95 };
+/** A cache miss, insertion and eviction add about 10% to the baseline. */
+const NEAR_BASELINE_KEEPING_KEYS: Target = { of: "ratio", min: 0.8 };
 
-type Floor = (items: readonly SignedItem[]) => Work;
+type Baseline = (items: readonly SignedItem[]) => Work;
 
-/** Outside of V8's own heap, where native code reads without asking. */
+/** Buffers live outside the V8 heap, so native code can read them without a copy. */
 function toBuffers(item: SignedItem): SignedItem {
   return {
     ...item,
@@ -46,7 +49,7 @@ function toBuffers(item: SignedItem): SignedItem {
   };
 }
 
-/** What node:crypto is quickest with. */
+/** node:crypto is fastest with DER signatures. */
 function inDer(item: SignedItem): SignedItem {
   return { ...item, signature: p256SignatureToDer(item.signature) };
 }
@@ -55,16 +58,16 @@ function verifySodium({ publicKey, message, signature }: SignedItem): boolean {
   return rawSodium.crypto_sign_verify_detached(signature, message, publicKey);
 }
 
-const sodiumFloor: Floor = (items) => {
+const sodiumBaseline: Baseline = (items) => {
   const buffers = items.map(toBuffers);
   return (turn) => verifySodium(atTurn(buffers, turn));
 };
 
-/** With the parsed key at hand: what no wrapper that is given bytes can reach. */
-const nodeFloor: Floor = (items) => {
+/** Uses keys that are already parsed, which a verifier that receives bytes cannot match. */
+const nodeBaseline: Baseline = (items) => {
   const keys = new Map(items.map(({ publicKey }) => [bytesToHex(publicKey), publicKey]));
   const parsedKeys = new Map(
-    [...keys].map(([name, publicKey]) => [name, createPublicKey(publicKeyText(publicKey))]),
+    [...keys].map(([name, publicKey]) => [name, createPublicKey(publicKeyPem(publicKey))]),
   );
   const parsed = items.map((item) => ({
     ...toBuffers(inDer(item)),
@@ -76,82 +79,82 @@ const nodeFloor: Floor = (items) => {
   };
 };
 
-const nodeParsingFloor: Floor = (items) => {
+const nodeParsingBaseline: Baseline = (items) => {
   const buffers = items.map((item) => toBuffers(inDer(item)));
   return (turn) => {
     const { publicKey, message, signature } = atTurn(buffers, turn);
-    return verify("sha256", message, publicKeyText(publicKey), signature);
+    return verify("sha256", message, publicKeyPem(publicKey), signature);
   };
 };
 
-const nobleEd25519Floor: Floor = (items) => (turn) => {
+const nobleEd25519Baseline: Baseline = (items) => (turn) => {
   const { publicKey, message, signature } = atTurn(items, turn);
   return ed25519.verify(signature, message, publicKey, { zip215: false });
 };
 
-const nobleP256Floor: Floor = (items) => (turn) => {
+const nobleP256Baseline: Baseline = (items) => (turn) => {
   const { publicKey, message, signature } = atTurn(items, turn);
   return p256.verify(signature, message, publicKey, { lowS: false });
 };
 
-interface Contestant {
+interface Variant {
   readonly name: string;
   readonly algorithm: SignatureAlgorithm;
   readonly verifier: SignatureVerifier;
-  readonly floorIs: string;
-  readonly floor: Floor;
+  readonly baselineLabel: string;
+  readonly baseline: Baseline;
   readonly target?: Target;
-  /** Where nothing is said, every item has another key. */
+  /** By default, every item has a different key. */
   readonly keys?: number;
 }
 
-const CONTESTANTS: readonly Contestant[] = [
+const VARIANTS: readonly Variant[] = [
   {
     name: "ed25519-native",
     algorithm: "ed25519",
     verifier: nativeVerifier,
-    floorIs: "sodium-native",
-    floor: sodiumFloor,
-    target: NEAR_FLOOR,
+    baselineLabel: "sodium-native",
+    baseline: sodiumBaseline,
+    target: NEAR_BASELINE,
   },
   {
     name: "ed25519-portable",
     algorithm: "ed25519",
     verifier: portableVerifier,
-    floorIs: "noble's own verify",
-    floor: nobleEd25519Floor,
+    baselineLabel: "noble verify",
+    baseline: nobleEd25519Baseline,
   },
   {
     name: "p256-native",
     algorithm: "p256",
     verifier: nativeVerifier,
-    floorIs: "node:crypto, key parsed before",
-    floor: nodeFloor,
-    target: NEAR_FLOOR,
+    baselineLabel: "node:crypto, key parsed in advance",
+    baseline: nodeBaseline,
+    target: NEAR_BASELINE,
     keys: KNOWN_KEYS,
   },
   {
     name: "p256-native-new-key",
     algorithm: "p256",
     verifier: nativeVerifier,
-    floorIs: "node:crypto, key parsed each time",
-    floor: nodeParsingFloor,
-    target: NEAR_FLOOR_KEEPING_KEYS,
+    baselineLabel: "node:crypto, key parsed each time",
+    baseline: nodeParsingBaseline,
+    target: NEAR_BASELINE_KEEPING_KEYS,
   },
   {
     name: "p256-portable",
     algorithm: "p256",
     verifier: portableVerifier,
-    floorIs: "noble's own verify",
-    floor: nobleP256Floor,
+    baselineLabel: "noble verify",
+    baseline: nobleP256Baseline,
   },
 ];
 
-function singleBench({ name, algorithm, verifier, floor, keys, ...kind }: Contestant): Bench {
+function singleBench({ name, algorithm, verifier, baseline, keys, ...kind }: Variant): Bench {
   const figure: FigureKind = { bench: `micro.verify.${name}`, unit: "verify/s", ...kind };
-  return duel(figure, ({ prng, inputs }: Context): Duel => {
+  return againstBaseline(figure, ({ prng, inputs }: Context): Comparison => {
     const items = drawSignedItems(prng, algorithm, { items: inputs, keys: keys ?? inputs });
-    return { work: (turn) => verifier.verify(atTurn(items, turn)), floor: floor(items) };
+    return { work: (turn) => verifier.verify(atTurn(items, turn)), baseline: baseline(items) };
   });
 }
 
@@ -160,26 +163,26 @@ function toBatches(items: readonly SignedItem[]): readonly (readonly SignedItem[
   return Array.from({ length: count }, (_, at) => items.slice(at * BATCH_ITEMS, (at + 1) * BATCH_ITEMS));
 }
 
-const batchBench = duel(
+const batchBench = againstBaseline(
   {
     bench: "micro.verify.ed25519-native-batch-64",
     unit: "verify/s",
-    floorIs: "sodium-native, one by one",
-    target: NEAR_FLOOR,
+    baselineLabel: "sodium-native, one by one",
+    target: NEAR_BASELINE,
   },
-  ({ prng, inputs }): Duel => {
+  ({ prng, inputs }): Comparison => {
     const items = drawSignedItems(prng, "ed25519", { items: inputs, keys: inputs });
     const batches = toBatches(items);
     const bufferBatches = toBatches(items.map(toBuffers));
     return {
       work: (turn) => {
-        const verdicts = nativeVerifier.verifyBatch(atTurn(batches, turn));
-        return !verdicts.includes(0) && verdicts;
+        const results = nativeVerifier.verifyBatch(atTurn(batches, turn));
+        return !results.includes(0) && results;
       },
-      floor: (turn) => atTurn(bufferBatches, turn).every(verifySodium),
-      thingsPerCall: BATCH_ITEMS,
+      baseline: (turn) => atTurn(bufferBatches, turn).every(verifySodium),
+      itemsPerCall: BATCH_ITEMS,
     };
   },
 );
 
-export const verifyBenches: readonly Bench[] = [...CONTESTANTS.map(singleBench), batchBench];
+export const verifyBenches: readonly Bench[] = [...VARIANTS.map(singleBench), batchBench];

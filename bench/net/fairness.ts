@@ -4,86 +4,92 @@ import { measureFairness } from "@touchmark/simulator";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { until } from "../until.ts";
 import { Load, NODES } from "./load.ts";
-import { Steady } from "./steady.ts";
+import { SteadyLoad } from "./steady.ts";
 
 /**
- * Who sent first comes first: in real time, on four validators as processes, for pairs of payments that are sent through
- * two of them so far apart; and against a leader that wants it otherwise, in the simulator.
+ * Measures how often a later payment is ordered before an earlier one. Pairs of payments are sent to two of
+ * four real validators with a fixed gap. A Byzantine leader is measured in the simulator.
  */
 const GAPS_MS = [1, 5, 25] as const;
 const HALF_LOAD_GAP_MS = 25;
 const PERCENT = 100;
-/** So often that it is a load, and not a row of floods. */
+/** Short enough that the load is steady instead of bursty. */
 const STEADY_EVERY_MS = 20;
 const PAIRS_TINY = 4;
-/** Of the inputs: three thousand pairs, in all runs together. */
+/** Pairs per input, which gives about 3,000 pairs across all runs. */
 const PAIRS_SHARE = 0.75;
-/** Transfers by which the most that the network does is looked for, for each input. */
-const FLOOD = 1;
+/** Transfers per input when searching for peak throughput. */
+const PEAK_TRANSFERS_PER_INPUT = 1;
 const SEEDS = 1_000_000;
 
-interface Place {
+interface Position {
   readonly height: number;
   readonly index: number;
 }
 
-async function placeOf(api: Api, { txid }: SignedTransaction): Promise<Place> {
+async function positionOf(api: Api, { txid }: SignedTransaction): Promise<Position> {
   const { height, index } = await api.transaction(txid);
   return { height: must(height, "a height"), index: must(index, "an index") };
 }
 
-/** A timer may be late by that. */
+/** The usual lateness of a timer. */
 const TIMER_MS = 2;
 
-/** To the tenth of a millisecond, which no timer is; and yet the nodes have the machine to themselves until shortly before. */
+/**
+ * Waits with sub-millisecond precision. It sleeps first and spins only at the end, to leave the CPU to the
+ * nodes.
+ */
 async function untilExactly(time: number): Promise<void> {
   if (time - performance.now() > 2 * TIMER_MS) await until(time - TIMER_MS);
   while (performance.now() < time) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Whether the one that was sent later is ordered before. */
-async function isTurned(load: Load, turn: number, gapMs: number): Promise<boolean> {
+/** Whether the payment that was sent second is ordered first. */
+async function isReordered(load: Load, turn: number, gapMs: number): Promise<boolean> {
   const [first, second] = [load.transfer(2 * turn), load.transfer(2 * turn + 1)];
-  const [here, there] = [turn % NODES, (turn + 1 + (turn % (NODES - 1))) % NODES];
+  const [firstNode, secondNode] = [turn % NODES, (turn + 1 + (turn % (NODES - 1))) % NODES];
   const sentAt = performance.now();
-  const ended = load.end(first, here);
+  const firstDone = load.submit(first, firstNode);
   await untilExactly(sentAt + gapMs);
-  await Promise.all([ended, load.end(second, there)]);
-  // A node that answered has executed the payment's block; the other one may be a moment behind.
-  const placeAt = (node: number, payment: SignedTransaction) =>
-    placeOf(must(load.apis[node], "an API"), payment);
-  const [a, b] = [await placeAt(here, first), await placeAt(there, second)];
+  await Promise.all([firstDone, load.submit(second, secondNode)]);
+  // Query each payment on the node that acknowledged it, because other nodes may lag.
+  const positionAt = (node: number, payment: SignedTransaction) =>
+    positionOf(must(load.apis[node], "an API"), payment);
+  const [a, b] = [await positionAt(firstNode, first), await positionAt(secondNode, second)];
   return b.height < a.height || (b.height === a.height && b.index < a.index);
 }
 
-/** The share of pairs that were turned round, beside one pair of them. */
+/** The percentage of reordered pairs. The baseline is the percentage that one pair represents. */
 async function measureGap(load: Load, gapMs: number, pairs: number): Promise<Measured> {
-  let turned = 0;
-  // One after the other, so that no pair is in another's way.
-  for (let at = 0; at < pairs; at++) if (await isTurned(load, at, gapMs)) turned++;
-  return { value: (PERCENT * turned) / pairs, floor: PERCENT / pairs };
+  let reordered = 0;
+  // Send one pair at a time, so that pairs do not affect each other.
+  for (let at = 0; at < pairs; at++) if (await isReordered(load, at, gapMs)) reordered++;
+  return { value: (PERCENT * reordered) / pairs, baseline: PERCENT / pairs };
 }
 
-async function measureReal({ inputs, isTiny, runsOfOnce }: Context): Promise<readonly Measured[]> {
+async function measureReal({ inputs, isTiny, repeats: runsOfOnce }: Context): Promise<readonly Measured[]> {
   const pairs = isTiny ? PAIRS_TINY : Math.ceil((PAIRS_SHARE * inputs) / runsOfOnce);
-  const load = await Load.begin();
+  const load = await Load.start();
   try {
     const unloaded: Measured[] = [];
     for (const gap of GAPS_MS) unloaded.push(await measureGap(load, gap, pairs));
-    const { rate: most } = await load.most(FLOOD * inputs);
-    // A machine that has become slower meanwhile isn't flooded: the pairs would wait for that alone.
-    const steady = new Steady(load, most / 2, STEADY_EVERY_MS, most / 2);
+    const { rate: peak } = await load.findPeak(PEAK_TRANSFERS_PER_INPUT * inputs);
+    // Cap the backlog. If the host slows down, the pairs would otherwise measure only the queue.
+    const steady = new SteadyLoad(load, peak / 2, STEADY_EVERY_MS, peak / 2);
     const loaded = await measureGap(load, HALF_LOAD_GAP_MS, pairs);
     const sent = steady.sentRate;
     await steady.stop();
-    return [...unloaded, loaded, { value: sent, floor: most }];
+    return [...unloaded, loaded, { value: sent, baseline: peak }];
   } finally {
     await load.stop();
   }
 }
 
-/** Pairs of which all correct validators saw one first, and whom a hostile leader turned round all the same. */
-function measureHostile({ isTiny, prng }: Context): Measured {
+/**
+ * The percentage of pairs that a Byzantine leader reorders although all correct validators saw one
+ * transaction first.
+ */
+function measureByzantineLeader({ isTiny, prng }: Context): Measured {
   const plan = {
     seed: prng.below(SEEDS),
     runs: isTiny ? 1 : 20,
@@ -91,46 +97,46 @@ function measureHostile({ isTiny, prng }: Context): Measured {
     pairsPerRun: 40,
     transactions: 100,
   };
-  const [value = 0, floor = 0] = ["touchmark", "leader-ordered"].map((protocol) => {
-    const { pairs, flipped, overlapping, overlappingFlipped } = measureFairness(protocol, plan).hostile;
+  const [value = 0, baseline = 0] = ["touchmark", "leader-ordered"].map((protocol) => {
+    const { pairs, flipped, overlapping, overlappingFlipped } = measureFairness(protocol, plan).byzantine;
     return (PERCENT * (flipped - overlappingFlipped)) / Math.max(1, pairs - overlapping);
   });
-  return { value, floor };
+  return { value, baseline };
 }
 
-const NEARLY_NONE = { of: "value", most: 0.1 } as const;
+const NEARLY_NONE = { of: "value", max: 0.1 } as const;
 
-function turnedKind(name: string, isJudged: boolean): FigureKind {
+function reorderedKind(name: string, hasTarget: boolean): FigureKind {
   const kind = {
     bench: `fairness.${name}`,
     unit: "%" as const,
-    floorIs: "one pair of a run",
-    isOurs: true,
+    baselineLabel: "one pair of a run",
+    isRelative: true,
     isCounted: true,
   };
-  return isJudged ? { ...kind, target: NEARLY_NONE } : kind;
+  return hasTarget ? { ...kind, target: NEARLY_NONE } : kind;
 }
 
 export const fairnessBenches: readonly Bench[] = [
   {
     isOnce: true,
     kinds: [
-      ...GAPS_MS.map((gap) => turnedKind(`apart-${gap}ms`, gap >= 5)),
-      turnedKind(`apart-${HALF_LOAD_GAP_MS}ms-half-load`, true),
+      ...GAPS_MS.map((gap) => reorderedKind(`apart-${gap}ms`, gap >= 5)),
+      reorderedKind(`apart-${HALF_LOAD_GAP_MS}ms-half-load`, true),
       {
         bench: "fairness.half-load.sent",
         unit: "tx/s",
-        floorIs: "the most that it did before",
-        isOurs: true,
+        baselineLabel: "peak throughput",
+        isRelative: true,
       },
       {
-        bench: "fairness.hostile-leader",
+        bench: "fairness.byzantine-leader",
         unit: "%",
-        floorIs: "what it gets where leaders order",
+        baselineLabel: "the same attack on leader-ordered PBFT",
         isCounted: true,
-        target: { of: "value", most: 0 },
+        target: { of: "value", max: 0 },
       },
     ],
-    run: async (context) => [...(await measureReal(context)), measureHostile(context)],
+    run: async (context) => [...(await measureReal(context)), measureByzantineLeader(context)],
   },
 ];

@@ -1,75 +1,84 @@
 import { must } from "@touchmark/core";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
-import { aloneBench } from "./alone.ts";
-import { distanceBench } from "./distance.ts";
-import { Floors, VERIFIED_BY_TWO } from "./floors.ts";
+import { Baselines, VERIFIED_BY_TWO } from "./baselines.ts";
+import { delayBench } from "./delay.ts";
 import { Load, NODES } from "./load.ts";
-import { quantile, readNodes, WORKERS, workOf } from "./node-figures.ts";
+import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
 import { measureSaturation, saturationKinds } from "./saturation.ts";
+import { singleNodeBench } from "./single-node.ts";
 
 /**
- * Four validators as real processes on this machine: what a client waits for finality while nothing else happens, how
- * many transfers a second they bring to finality together, what that costs, and what they cost while nobody asks
- * anything of them.
+ * Measures four validator processes on this host: latency at rest, throughput, CPU and memory under load, and
+ * idle cost.
  */
 
-/** How much of everything; the inputs say whether it is a measurement or only shows that all runs. */
+/** Sample sizes, scaled by the number of inputs. */
 function sizesOf({ inputs }: Context) {
-  return { lone: Math.ceil(inputs / 4), transfers: 5 * inputs, idleMs: 2 * inputs };
+  return { unloadedSamples: Math.ceil(inputs / 4), transfers: 5 * inputs, idleMs: 2 * inputs };
 }
 
-async function measureLone(load: Load, floors: Floors, count: number): Promise<readonly Measured[]> {
-  const [ours, floor]: [number[], number[]] = [[], []];
-  // In turns, since the machine has other things to do; the first ones warm everything up.
+async function measureUnloaded(
+  load: Load,
+  baselines: Baselines,
+  count: number,
+): Promise<readonly Measured[]> {
+  const [ours, baseline]: [number[], number[]] = [[], []];
+  // Alternate with the baseline. The first quarter is warm-up.
   for (let i = -Math.ceil(count / 4); i < count; i++) {
-    const [took, least] = [await load.end(load.transfer(count + i), Math.abs(i)), await floors.finality()];
+    const [elapsedMs, baselineMs] = [
+      await load.submit(load.transfer(count + i), Math.abs(i)),
+      await baselines.finality(),
+    ];
     if (i < 0) continue;
-    ours.push(took);
-    floor.push(least);
+    ours.push(elapsedMs);
+    baseline.push(baselineMs);
   }
-  return [0.5, 0.99].map((share) => ({ value: quantile(ours, share), floor: quantile(floor, share) }));
+  return [0.5, 0.99].map((share) => ({ value: quantile(ours, share), baseline: quantile(baseline, share) }));
 }
 
-async function measureLoad(load: Load, floors: Floors, count: number): Promise<readonly Measured[]> {
+async function measureLoad(load: Load, baselines: Baselines, count: number): Promise<readonly Measured[]> {
   await load.sustain(Math.ceil(count / 4));
-  const rates = [await floors.verified()];
-  await floors.delay();
+  const rates = [await baselines.verified()];
+  await baselines.delay();
   const before = await readNodes(load.network, NODES);
   const pids = before.map((_, i) => load.network.pidOf(i));
-  const worked = pids.map(workOf);
+  const threadsBefore = pids.map(threadSecondsOf);
   const rate = await load.sustain(count);
-  const works = pids.map(workOf);
+  const threadsAfter = pids.map(threadSecondsOf);
   const after = await readNodes(load.network, NODES);
-  const idleDelay = await floors.delay();
-  rates.push(await floors.verified());
+  const idleDelay = await baselines.delay();
+  rates.push(await baselines.verified());
   const verified = median(rates);
   const cpu = median(after.map((it, i) => it.cpuSeconds - must(before[i], "a node").cpuSeconds));
-  const signature = await floors.signatureNanos();
+  const signature = await baselines.signatureNanos();
   const parts = WORKERS.map((name) => {
-    const each = works.map((it, i) => (it.get(name) ?? 0) - (worked[i]?.get(name) ?? 0));
-    return { value: (median(each) * 1e9) / count, floor: signature };
+    const perNode = threadsAfter.map((it, i) => (it.get(name) ?? 0) - (threadsBefore[i]?.get(name) ?? 0));
+    return { value: (median(perNode) * 1e9) / count, baseline: signature };
   });
   return [
-    { value: rate, floor: verified },
-    { value: (cpu * 1e9) / count, floor: signature },
+    { value: rate, baseline: verified },
+    { value: (cpu * 1e9) / count, baseline: signature },
     ...parts,
-    { value: (load.sendingSeconds * 1e9) / count, floor: signature },
-    { value: Math.max(...after.map((it) => it.delayMs)), floor: idleDelay },
-    { value: Math.max(...after.map((it) => it.megabytes)), floor: await floors.memory() },
+    { value: (load.sendingSeconds * 1e9) / count, baseline: signature },
+    { value: Math.max(...after.map((it) => it.delayMs)), baseline: idleDelay },
+    { value: Math.max(...after.map((it) => it.megabytes)), baseline: await baselines.memory() },
   ];
 }
 
-async function measureIdle(load: Load, floors: Floors, ms: number): Promise<Measured> {
+async function measureIdle(load: Load, baselines: Baselines, ms: number): Promise<Measured> {
   const [before, startedAt] = [await readNodes(load.network, NODES), performance.now()];
-  const floorBefore = await floors.cpuSeconds();
+  const baselineBefore = await baselines.cpuSeconds();
   await new Promise((resolve) => setTimeout(resolve, ms));
   const seconds = (performance.now() - startedAt) / 1_000;
   const after = await readNodes(load.network, NODES);
   const shares = after.map(
     (it, i) => (100 * (it.cpuSeconds - must(before[i], "a node").cpuSeconds)) / seconds,
   );
-  return { value: median(shares), floor: (100 * ((await floors.cpuSeconds()) - floorBefore)) / seconds };
+  return {
+    value: median(shares),
+    baseline: (100 * ((await baselines.cpuSeconds()) - baselineBefore)) / seconds,
+  };
 }
 
 export const netBenches: readonly Bench[] = [
@@ -79,67 +88,67 @@ export const netBenches: readonly Bench[] = [
       {
         bench: "net.latency-unloaded",
         unit: "ms",
-        floorIs: "six durable messages in a row between two processes",
-        target: { of: "value", most: 25 },
+        baselineLabel: "six consecutive durable messages between two processes",
+        target: { of: "value", max: 25 },
       },
       {
         bench: "net.latency-unloaded-p99",
         unit: "ms",
-        floorIs: "the same",
-        target: { of: "value", most: 60 },
+        baselineLabel: "the same",
+        target: { of: "value", max: 60 },
       },
       {
         bench: "net.four-validators",
         unit: "tx/s",
-        floorIs: VERIFIED_BY_TWO,
-        target: { of: "ratio", least: 0.1 },
+        baselineLabel: VERIFIED_BY_TWO,
+        target: { of: "ratio", min: 0.1 },
       },
       {
         bench: "net.transfers.cpu",
         unit: "ns",
-        floorIs: "processor time of one signature's verification",
+        baselineLabel: "the CPU time of one signature verification",
       },
       ...WORKERS.map((name) => ({
         bench: `net.transfers.cpu.${name}`,
         unit: "ns" as const,
-        floorIs: "the same",
+        baselineLabel: "the same",
       })),
-      // The load itself, which has the same cores.
-      { bench: "net.transfers.cpu.client", unit: "ns", floorIs: "the same" },
+      // The load generator, which shares the cores.
+      { bench: "net.transfers.cpu.client", unit: "ns", baselineLabel: "the same" },
       {
         bench: "net.transfers.loop-delay-p99",
         unit: "ms",
-        floorIs: "that of an idle process meanwhile",
+        baselineLabel: "an idle process",
       },
       {
         bench: "net.memory",
         unit: "MB",
-        floorIs: "a process that does nothing",
-        target: { of: "value", most: 450 },
+        baselineLabel: "an idle process",
+        target: { of: "value", max: 450 },
       },
       {
         bench: "net.idle.cpu",
         unit: "%",
-        floorIs: "a process that does nothing",
-        target: { of: "value", most: 2 },
+        baselineLabel: "an idle process",
+        target: { of: "value", max: 2 },
       },
       ...saturationKinds,
     ],
     async run(context) {
-      const { lone, transfers, idleMs } = sizesOf(context);
-      const load = await Load.begin();
-      const floors = new Floors(load.network.directory, context);
+      const { unloadedSamples, transfers, idleMs } = sizesOf(context);
+      const load = await Load.start();
+      const baselines = new Baselines(load.network.directory, context);
       try {
-        const idle = await measureIdle(load, floors, idleMs);
-        const finality = await measureLone(load, floors, lone);
-        const full = await measureLoad(load, floors, transfers);
-        return [...finality, ...full, idle, ...(await measureSaturation({ load, floors }, context))];
+        const idle = await measureIdle(load, baselines, idleMs);
+        const finality = await measureUnloaded(load, baselines, unloadedSamples);
+        const full = await measureLoad(load, baselines, transfers);
+        return [...finality, ...full, idle, ...(await measureSaturation({ load, baselines }, context))];
       } finally {
-        floors.close();
+        baselines.close();
         await load.stop();
       }
     },
   },
-  distanceBench,
-  aloneBench,
+  delayBench,
+  singleNodeBench,
 ];

@@ -1,86 +1,91 @@
-import { ApiProblem, type BatchAnswer, type SignedTransaction } from "@touchmark/client";
+import { ApiError, type BatchResponse, type SignedTransaction } from "@touchmark/client";
 import { until } from "../until.ts";
-import type { Load, Make } from "./load.ts";
+import type { Load, MakeTransaction } from "./load.ts";
 
-/** A batch goes out so often, through one node after the other. */
+/** The interval between batches. Batches rotate through the nodes. */
 const EVERY_MS = 50;
 const MS_PER_SECOND = 1_000;
 const WAIT = { wait: "final" } as const;
 
-export interface Offered {
-  /** Transactions a second that became final after the first quarter was sent: at first nothing waits anywhere. */
+export interface OfferResult {
+  /**
+   * Finalized transactions per second, excluding the first quarter of the run, when the queues are still
+   * filling.
+   */
   readonly rate: number;
-  /** Milliseconds from the time at which a batch was due until its last transaction was final. */
+  /** Milliseconds from each batch's scheduled time until its last transaction was final. */
   readonly latencies: readonly number[];
-  /** And until nodes that took nothing of a batch had said so. */
-  readonly refusals: readonly number[];
-  /** Transactions a second that were really sent: whoever sends has the same cores. */
+  /** Milliseconds until the response, for batches that were rejected entirely. */
+  readonly rejectionLatencies: readonly number[];
+  /** Transactions per second actually sent. The sender shares the cores and can fall behind. */
   readonly sent: number;
-  /** The share of them that never became final. */
-  readonly refused: number;
-  /** And the share whose whole request was answered with 503 and Retry-After. */
-  readonly shut: number;
+  /** The share of transactions that were never finalized. */
+  readonly rejected: number;
+  /** The share of transactions whose whole request was rejected with 503 and Retry-After. */
+  readonly shed: number;
 }
 
 export interface Offer {
   readonly rate: number;
   readonly ms: number;
-  readonly make: Make;
-  /** Whether what is refused is sent again until it is final: then a client's wait has that in it. */
-  readonly isPatient: boolean;
+  readonly make: MakeTransaction;
+  /** Whether rejected transactions are resent until they are final. Latency then includes the retries. */
+  readonly retries: boolean;
 }
 
-/** None where all of the batch was refused at once. */
-function countOfFinal({ transactions }: BatchAnswer = { transactions: [] }): number {
+/** Returns 0 if the whole batch was rejected. */
+function countOfFinal({ transactions }: BatchResponse = { transactions: [] }): number {
   const code = transactions.find((it) => it.failure !== undefined)?.failure?.code;
   if (code !== undefined) throw new Error(`a transaction failed: ${code}`);
-  // What was taken and isn't final after half a minute must not pass for a refusal.
+  // An accepted transaction that is still pending after the wait must not count as a rejection.
   const other = transactions.find((it) => it.status !== "ok" && it.status !== "busy");
-  if (other !== undefined) throw new Error(`a transaction is neither final nor refused: ${other.status}`);
+  if (other !== undefined) throw new Error(`a transaction is neither final nor rejected: ${other.status}`);
   return transactions.filter((it) => it.status === "ok").length;
 }
 
-/** N-68: a node that is too busy says so with 503, and when to come back. Nothing else is a refusal. */
-function refusal(error: unknown): undefined {
-  if (error instanceof ApiProblem && error.status === 503 && error.retryAfterMs !== undefined)
-    return undefined;
+/** N-68: an overloaded node responds with 503 and Retry-After. Any other error is rethrown. */
+function ignoreBusy(error: unknown): undefined {
+  if (error instanceof ApiError && error.status === 503 && error.retryAfterMs !== undefined) return undefined;
   throw error;
 }
 
 /**
- * Sends so many transactions a second, each at its time, whatever became of those before: so a network that is
- * too slow shows it, and isn't spared by whoever measures it.
+ * Sends an open-loop load: each batch goes out on schedule, whether or not earlier ones have finished. A slow
+ * network therefore cannot slow down the generator.
  */
-export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): Promise<Offered> {
+export async function offer(load: Load, { rate, ms, make, retries }: Offer): Promise<OfferResult> {
   const perBatch = (rate * EVERY_MS) / MS_PER_SECOND;
-  // What a batch leaves of a transaction is the next one's.
+  // Fractions of a transaction carry over to the next batch.
   const batches = Array.from({ length: Math.ceil(ms / EVERY_MS) }, (_, batch) => {
     const [from, to] = [Math.ceil(batch * perBatch), Math.ceil((batch + 1) * perBatch)];
     return Array.from({ length: to - from }, (_unused, i) => make(from + i));
   });
-  const [latencies, refusals]: [number[], number[]] = [[], []];
+  const [latencies, rejectionLatencies]: [number[], number[]] = [[], []];
   const finals: { readonly at: number; readonly count: number }[] = [];
-  let shut = 0;
-  const refusalOf = (count: number) => (error: unknown) => {
-    shut += count;
-    return refusal(error);
+  let shed = 0;
+  const onBusy = (count: number) => (error: unknown) => {
+    shed += count;
+    return ignoreBusy(error);
   };
   const send = async (batch: readonly SignedTransaction[], turn: number, dueAt: number): Promise<void> => {
-    if (isPatient) await load.endAll(batch, turn);
-    const count = isPatient
+    if (retries) await load.submitAll(batch, turn);
+    const count = retries
       ? batch.length
-      : countOfFinal(await load.apiOf(turn).batch(batch, WAIT).catch(refusalOf(batch.length)));
-    note(count, dueAt);
+      : countOfFinal(await load.apiOf(turn).batch(batch, WAIT).catch(onBusy(batch.length)));
+    record(count, dueAt);
   };
-  /** By itself, as most clients send: a batch may have its refusals within one good answer. */
+  /**
+   * Submits one transaction on its own, as most clients do. In a batch, rejections can be part of a
+   * successful response.
+   */
   const sendAlone = async (transfer: SignedTransaction, turn: number, dueAt: number): Promise<void> => {
-    const answer = await load.apiOf(turn).submit(transfer, WAIT).catch(refusalOf(1));
-    note(countOfFinal(answer && { transactions: [answer] }), dueAt);
+    const response = await load.apiOf(turn).submit(transfer, WAIT).catch(onBusy(1));
+    record(countOfFinal(response && { transactions: [response] }), dueAt);
   };
-  const note = (count: number, dueAt: number): void => {
+  const record = (count: number, dueAt: number): void => {
     const at = performance.now();
     finals.push({ at, count });
-    (count > 0 ? latencies : refusals).push(at - dueAt);
+    (count > 0 ? latencies : rejectionLatencies).push(at - dueAt);
   };
   const startedAt = performance.now();
   const sent: Promise<void>[] = [];
@@ -90,24 +95,26 @@ export async function offer(load: Load, { rate, ms, make, isPatient }: Offer): P
     const dueAt = startedAt + at * EVERY_MS;
     await until(dueAt);
     const [first, ...others] = batch;
-    const isApart = !isPatient && first !== undefined && others.length > 0;
-    const ends = isApart ? [sendAlone(first, at, dueAt), send(others, at, dueAt)] : [send(batch, at, dueAt)];
-    // What fails is thrown where all of them are waited for, and not while the next ones are being sent.
-    for (const ended of ends) ended.catch(() => undefined);
-    sent.push(...ends);
+    const sendsSingle = !retries && first !== undefined && others.length > 0;
+    const requests = sendsSingle
+      ? [sendAlone(first, at, dueAt), send(others, at, dueAt)]
+      : [send(batch, at, dueAt)];
+    // Errors are thrown by Promise.all below, not while later batches are being sent.
+    for (const request of requests) request.catch(() => undefined);
+    sent.push(...requests);
   }
   const sentRate = (total * MS_PER_SECOND) / Math.max(ms, performance.now() - startedAt);
   await Promise.all(sent);
   const [from, to] = [startedAt + ms / 4, startedAt + ms];
   const within = finals.filter(({ at }) => from < at && at <= to);
   const final = within.reduce((sum, { count }) => sum + count, 0);
-  const refused = 1 - finals.reduce((sum, { count }) => sum + count, 0) / total;
+  const rejected = 1 - finals.reduce((sum, { count }) => sum + count, 0) / total;
   return {
     rate: (final * MS_PER_SECOND) / (to - from),
     latencies,
-    refusals,
+    rejectionLatencies,
     sent: sentRate,
-    refused,
-    shut: shut / total,
+    rejected,
+    shed: shed / total,
   };
 }

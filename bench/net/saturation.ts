@@ -1,135 +1,138 @@
 import type { Context, FigureKind, Measured } from "../figure.ts";
 import { mean } from "../harness.ts";
 import { until } from "../until.ts";
-import { type Measuring, VERIFIED_BY_TWO } from "./floors.ts";
-import { type Load, type Make, NODES } from "./load.ts";
+import { type Setup, VERIFIED_BY_TWO } from "./baselines.ts";
+import { type Load, type MakeTransaction, NODES } from "./load.ts";
 import { quantile, readNodes } from "./node-figures.ts";
-import { type Offer, type Offered, offer } from "./offer.ts";
+import { type Offer, type OfferResult, offer } from "./offer.ts";
 
-/**
- * What a client waits at which load, until the network is full and beyond: four validators as processes, and clients that
- * send at their own pace.
- */
+/** Measures latency at increasing load, up to peak throughput and beyond, with an open-loop generator. */
 interface Shape {
   readonly name: string;
-  /** In each transaction. */
+  /** Operations per transaction. */
   readonly ops: number;
-  readonly make: (load: Load) => Make;
+  readonly make: (load: Load) => MakeTransaction;
 }
 
-/** Payments, of which one takes 0.2 kB and 64 take 6 kB; and one operation that has 0.9 kB. */
+/** Transactions with 1, 8 and 64 transfers (0.2 to 6 kB), and with one operation of 0.9 kB. */
 const SHAPES: readonly Shape[] = [
   ...[1, 8, 64].map((ops) => ({
     name: ops === 1 ? "one-op" : `${ops}-ops`,
     ops,
     make: (load: Load) => (number: number) => load.transfer(number, ops),
   })),
-  { name: "large-op", ops: 1, make: (load) => (number) => load.place(number) },
+  { name: "large-op", ops: 1, make: (load) => (number) => load.largeUpdate(number) },
 ];
-/** Of the most that the network does. */
+/** Load levels, as shares of peak throughput. */
 export const SHARES = [0.25, 0.5, 0.75, 0.9, 1] as const;
-const BEYOND = 3;
-/** For so many times as long: a few seconds leave the database's compaction for later, and say more than lasts. */
-const LONGER = 5;
-/** So often too much is offered, in turns with the most: a shared machine changes its speed by a third within a minute. */
+const OVERLOAD_FACTOR = 3;
+/**
+ * Overload runs last this many times longer. Short runs defer database compaction and overstate throughput.
+ */
+const OVERLOAD_DURATION_FACTOR = 5;
+/** The number of overload runs. They alternate with peak measurements, because the host's speed drifts. */
 const TURNS = 3;
-/** What is judged is looked at for so many times as long: one in a hundred is to be more than the latest of all. */
-const JUDGED_LONGER = 10;
+/** Runs with a target last this many times longer, so that p99 is more than the single slowest sample. */
+const TARGET_DURATION_FACTOR = 10;
 const OFFER_MS_TINY = 200;
 const MS_PER_SECOND = 1_000;
-/** However much is asked of it, a node has answered by then: it refuses what waited for a second and a half (N-68). */
-const ANSWERED_WITHIN_MS = 5_000;
+/** The response time target under overload. A node rejects transactions that have queued for 1.5 s (N-68). */
+const RESPONSE_TARGET_MS = 5_000;
 
-const THE_MOST = "the most that it kept up for as long, in turns with this";
+const PEAK = "peak throughput, measured in alternating runs of the same length";
 
-/** Design 5: what a client may wait, and how late a loop may be, at half of the most. */
-function isJudged(share: number, { name }: Shape): boolean {
+/** Only single transfers at half of peak throughput have latency targets. */
+function hasTarget(share: number, { name }: Shape): boolean {
   return share === 0.5 && name === "one-op";
 }
 
-/** How late a node's loop is, the worst one in a hundred times. */
-export function delayKind(bench: string, most: number): FigureKind {
-  return { bench, unit: "ms", floorIs: "that of an idle process meanwhile", target: { of: "value", most } };
+/** The figure for a node's p99 event loop delay. */
+export function delayKind(bench: string, max: number): FigureKind {
+  return { bench, unit: "ms", baselineLabel: "an idle process", target: { of: "value", max } };
 }
 
 async function measureShape(
-  { load, floors }: Measuring,
+  { load, baselines }: Setup,
   shape: Shape,
   { inputs, isTiny }: Context,
 ): Promise<readonly Measured[]> {
   const make = shape.make(load);
-  // Enough to fill the network: with too few under way its most seems less than it is.
+  // Enough transactions to saturate the network.
   const count = Math.ceil((2 * inputs) / Math.cbrt(shape.ops));
   await load.sustain(Math.ceil(count / 2), make);
-  const { rate: most } = await load.most(count, make);
+  const { rate: peak } = await load.findPeak(count, make);
   const ms = isTiny ? OFFER_MS_TINY : inputs;
-  const least = await floors.usualFinality();
-  const waits: Measured[] = [];
+  const baselineMs = await baselines.medianFinality();
+  const results: Measured[] = [];
   for (const share of SHARES) {
-    const times = isJudged(share, shape) && !isTiny ? JUDGED_LONGER : 1;
-    await Promise.all([readNodes(load.network, NODES), floors.delay()]);
-    const { latencies } = await offer(load, { rate: share * most, ms: times * ms, make, isPatient: true });
-    for (const part of [0.5, 0.99]) waits.push({ value: quantile(latencies, part), floor: least });
-    if (!isJudged(share, shape)) continue;
+    const times = hasTarget(share, shape) && !isTiny ? TARGET_DURATION_FACTOR : 1;
+    await Promise.all([readNodes(load.network, NODES), baselines.delay()]);
+    const { latencies } = await offer(load, { rate: share * peak, ms: times * ms, make, retries: true });
+    for (const part of [0.5, 0.99]) results.push({ value: quantile(latencies, part), baseline: baselineMs });
+    if (!hasTarget(share, shape)) continue;
     const nodes = await readNodes(load.network, NODES);
-    waits.push({ value: Math.max(...nodes.map((it) => it.delayMs)), floor: await floors.delay() });
+    results.push({ value: Math.max(...nodes.map((it) => it.delayMs)), baseline: await baselines.delay() });
   }
-  const beyond = await overload(load, {
+  const overloaded = await overload(load, {
     make,
-    count: isTiny ? count : Math.ceil((most * LONGER * ms) / MS_PER_SECOND),
-    ms: (isTiny ? 1 : LONGER) * ms,
+    count: isTiny ? count : Math.ceil((peak * OVERLOAD_DURATION_FACTOR * ms) / MS_PER_SECOND),
+    ms: (isTiny ? 1 : OVERLOAD_DURATION_FACTOR) * ms,
     turns: isTiny ? 1 : TURNS,
   });
-  const meanOf = (part: "refused" | "shut" | "sent" | "rate") => mean(beyond.offers.map((it) => it[part]));
-  const [kept, given] = [beyond.rates, beyond.offers.map((it) => it.rate)].map((it) =>
+  const meanOf = (part: "rejected" | "shed" | "sent" | "rate") =>
+    mean(overloaded.offers.map((it) => it[part]));
+  const [peakRates, overloadRates] = [overloaded.rates, overloaded.offers.map((it) => it.rate)].map((it) =>
     it.map(Math.round).join(", "),
   );
-  const [refused, shut] = [meanOf("refused"), meanOf("shut")].map((it) => Math.round(100 * it));
+  const [rejected, shed] = [meanOf("rejected"), meanOf("shed")].map((it) => Math.round(100 * it));
   process.stderr.write(
-    `${shape.name}: at most ${kept} tx/s; given too much ${given}, ${refused} % refused, ${shut} % by 503\n`,
+    `${shape.name}: peak ${peakRates} tx/s; overloaded ${overloadRates} tx/s, ${rejected} % rejected, ${shed} % with 503\n`,
   );
-  // Each by themselves: quick refusals must not hide what those wait who were let in.
-  const answers = [beyond.offers.flatMap((it) => it.latencies), beyond.offers.flatMap((it) => it.refusals)];
-  const late = Math.max(...answers.filter((it) => it.length > 0).map((it) => quantile(it, 0.99)));
+  // Compute the percentiles separately, so that fast rejections do not hide slow successes.
+  const responseTimes = [
+    overloaded.offers.flatMap((it) => it.latencies),
+    overloaded.offers.flatMap((it) => it.rejectionLatencies),
+  ];
+  const p99 = Math.max(...responseTimes.filter((it) => it.length > 0).map((it) => quantile(it, 0.99)));
   return [
-    { value: most, floor: await floors.verified() },
-    ...waits,
-    { value: meanOf("sent"), floor: beyond.most },
-    { value: meanOf("rate"), floor: beyond.most },
-    { value: late, floor: least },
+    { value: peak, baseline: await baselines.verified() },
+    ...results,
+    { value: meanOf("sent"), baseline: overloaded.peak },
+    { value: meanOf("rate"), baseline: overloaded.peak },
+    { value: p99, baseline: baselineMs },
   ];
 }
 
 interface Overload extends Pick<Offer, "make" | "ms"> {
-  /** Of transactions in a try for the most, which is to take as long as an offer. */
+  /** Transactions per peak measurement, chosen so that it lasts as long as an overload run. */
   readonly count: number;
   readonly turns: number;
 }
 
-/** Each offer stands between two tries for the most, at the depth that did more in the first. */
+/** Runs each overload between two peak measurements, at the best in-flight count of the first. */
 async function overload(load: Load, { make, count, ms, turns }: Overload) {
-  const { rate, depth } = await load.most(count, make);
+  const { rate, depth } = await load.findPeak(count, make);
   const rates = [rate];
-  // All transactions by all the time, as the offers are counted: the tries have as many each, and slow ones take longer.
-  const most = (): number => 1 / mean(rates.map((it) => 1 / it));
-  const offers: Offered[] = [];
+  // The harmonic mean, because each measurement sends the same number of transactions.
+  const peak = (): number => 1 / mean(rates.map((it) => 1 / it));
+  const offers: OfferResult[] = [];
   for (let turn = 0; turn < turns; turn++) {
-    offers.push(await offer(load, { rate: BEYOND * most(), ms, make, isPatient: false }));
-    // What an offer has left for the databases to do must not make the most seem less.
-    await until(performance.now() + ms / LONGER);
+    offers.push(await offer(load, { rate: OVERLOAD_FACTOR * peak(), ms, make, retries: false }));
+    // Let the databases finish compacting, so that the next peak measurement is not understated.
+    await until(performance.now() + ms / OVERLOAD_DURATION_FACTOR);
     rates.push(await load.sustain(count, make, depth));
   }
-  return { offers, rates, most: most() };
+  return { offers, rates, peak: peak() };
 }
 
 function kindsOf(shape: Shape): readonly FigureKind[] {
   const name = `net.${shape.name}`;
-  const finality = "six durable messages in a row between two processes";
+  const finality = "six consecutive durable messages between two processes";
   return [
     {
-      bench: `${name}.most`,
+      bench: `${name}.peak`,
       unit: "tx/s",
-      floorIs: VERIFIED_BY_TWO,
+      baselineLabel: VERIFIED_BY_TWO,
     },
     ...SHARES.flatMap((share): readonly FigureKind[] => {
       const at = `${name}.at-${100 * share}-percent`;
@@ -137,47 +140,47 @@ function kindsOf(shape: Shape): readonly FigureKind[] {
         {
           bench: `${at}.p50`,
           unit: "ms",
-          floorIs: finality,
-          ...(isJudged(share, shape) && { target: { of: "value", most: 60 } }),
+          baselineLabel: finality,
+          ...(hasTarget(share, shape) && { target: { of: "value", max: 60 } }),
         },
         {
           bench: `${at}.p99`,
           unit: "ms",
-          floorIs: finality,
-          ...(isJudged(share, shape) && { target: { of: "value", most: 250 } }),
+          baselineLabel: finality,
+          ...(hasTarget(share, shape) && { target: { of: "value", max: 250 } }),
         },
-        ...(isJudged(share, shape) ? [delayKind(`${at}.loop-delay-p99`, 10)] : []),
+        ...(hasTarget(share, shape) ? [delayKind(`${at}.loop-delay-p99`, 10)] : []),
       ];
     }),
-    // Whoever sends has the same cores, and may fall behind.
+    // The sender shares the cores and can fall behind.
     {
-      bench: `${name}.offered-${BEYOND}-times.sent`,
+      bench: `${name}.offered-${OVERLOAD_FACTOR}-times.sent`,
       unit: "tx/s",
-      floorIs: THE_MOST,
-      isOurs: true,
-      target: { of: "ratio", least: 2.7 },
+      baselineLabel: PEAK,
+      isRelative: true,
+      target: { of: "ratio", min: 2.7 },
     },
     {
-      bench: `${name}.offered-${BEYOND}-times`,
+      bench: `${name}.offered-${OVERLOAD_FACTOR}-times`,
       unit: "tx/s",
-      floorIs: THE_MOST,
-      isOurs: true,
-      target: { of: "ratio", least: 0.9 },
+      baselineLabel: PEAK,
+      isRelative: true,
+      target: { of: "ratio", min: 0.9 },
     },
     {
-      bench: `${name}.offered-${BEYOND}-times.p99`,
+      bench: `${name}.offered-${OVERLOAD_FACTOR}-times.p99`,
       unit: "ms",
-      floorIs: finality,
-      target: { of: "value", most: ANSWERED_WITHIN_MS },
+      baselineLabel: finality,
+      target: { of: "value", max: RESPONSE_TARGET_MS },
     },
   ];
 }
 
 export const saturationKinds: readonly FigureKind[] = SHAPES.flatMap(kindsOf);
 
-export async function measureSaturation(on: Measuring, context: Context): Promise<readonly Measured[]> {
+export async function measureSaturation(setup: Setup, context: Context): Promise<readonly Measured[]> {
   const measured: Measured[] = [];
-  await on.load.addMachines();
-  for (const shape of SHAPES) measured.push(...(await measureShape(on, shape, context)));
+  await setup.load.addMachines();
+  for (const shape of SHAPES) measured.push(...(await measureShape(setup, shape, context)));
   return measured;
 }

@@ -1,43 +1,43 @@
 import { join } from "node:path";
 import { must } from "@touchmark/core";
-import { bytesIn } from "@touchmark/node";
+import { directorySize } from "@touchmark/node";
 import type { Bench, Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { until } from "../until.ts";
-import { Floors } from "./floors.ts";
+import { Baselines } from "./baselines.ts";
 import { Load, NODES } from "./load.ts";
 import { handlesOf, quantile, readNodes } from "./node-figures.ts";
-import { Steady } from "./steady.ts";
+import { SteadyLoad } from "./steady.ts";
 
 /**
- * Four validators under a steady load for as long as is wanted. What leaks shows itself here: so memory, handles and disk
- * at the end stand beside what they were early in the same run, once everything was warm.
+ * Runs four validators under steady load to find leaks. Memory and handles at the end are compared with their
+ * values after warm-up.
  */
 const MS_PER_MINUTE = 60_000;
 const SEND_EVERY_TINY_MS = 50;
-/** So often in a run, whatever its length. */
+/** Samples per run, regardless of its length. */
 const SAMPLES = 60;
 const BYTES_PER_MB = 1e6;
-/** A run is judged by its second quarter and its last: the first one warms it up. */
+/** The second quarter of the run is compared with the last. The first is warm-up. */
 const QUARTERS = 4;
 
 interface Sample {
   readonly sent: number;
-  /** Of the node that has most of it. */
+  /** The maximum over all nodes. */
   readonly megabytes: number;
   readonly handles: number;
   readonly diskBytes: number;
 }
 
-/** Looks at the nodes while a steady load goes on. */
+/** Samples the nodes while a steady load runs. */
 class Soak {
   readonly samples: Sample[] = [];
-  readonly steady: Steady;
+  readonly steady: SteadyLoad;
   private readonly load: Load;
 
   constructor(load: Load, { rate, isTiny }: Pick<Context, "rate" | "isTiny">) {
     this.load = load;
-    this.steady = isTiny ? new Steady(load, rate, SEND_EVERY_TINY_MS) : new Steady(load, rate);
+    this.steady = isTiny ? new SteadyLoad(load, rate, SEND_EVERY_TINY_MS) : new SteadyLoad(load, rate);
   }
 
   async run(ms: number): Promise<void> {
@@ -46,81 +46,84 @@ class Soak {
       for (let i = 1; i <= SAMPLES; i++) {
         const at = startedAt + (i * ms) / SAMPLES;
         await until(at);
-        await this.look((performance.now() - startedAt) / MS_PER_MINUTE);
+        await this.takeSample((performance.now() - startedAt) / MS_PER_MINUTE);
       }
     } finally {
       await this.steady.stop();
     }
   }
 
-  private async look(minutes: number): Promise<void> {
+  private async takeSample(minutes: number): Promise<void> {
     const { network } = this.load;
     const { latencies } = this.steady;
     const nodes = await readNodes(network, NODES);
-    const most = (of: (node: number) => number) => Math.max(...nodes.map((_, node) => of(node)));
+    const maxOf = (valueOf: (node: number) => number) => Math.max(...nodes.map((_, node) => valueOf(node)));
     const sample = {
       sent: this.steady.sent,
       megabytes: Math.max(...nodes.map((it) => it.megabytes)),
-      handles: most((node) => handlesOf(network.pidOf(node))),
-      diskBytes: most((node) => bytesIn(join(network.homeOf(node), "data"))),
+      handles: maxOf((node) => handlesOf(network.pidOf(node))),
+      diskBytes: maxOf((node) => directorySize(join(network.homeOf(node), "data"))),
     };
     this.samples.push(sample);
     const { sent, megabytes, handles, diskBytes } = sample;
     const disk = (diskBytes / BYTES_PER_MB).toFixed(1);
     const recent = latencies.slice(-SAMPLES);
-    const late = recent.length === 0 ? "-" : quantile(recent, 0.5).toFixed(0);
+    const latency = recent.length === 0 ? "-" : quantile(recent, 0.5).toFixed(0);
     process.stderr.write(
-      `${minutes.toFixed(1)} min: ${sent} transfers, final after ${late} ms, ${megabytes.toFixed(0)} MB, ${handles} handles, ${disk} MB on disk\n`,
+      `${minutes.toFixed(1)} min: ${sent} transfers, latency ${latency} ms, ${megabytes.toFixed(0)} MB, ${handles} handles, ${disk} MB on disk\n`,
     );
   }
 
-  /** The middle one of a quarter of the run, from 0 on. */
-  in(quarter: number, of: (sample: Sample) => number): number {
+  /** The median over one quarter of the run, counted from 0. */
+  medianIn(quarter: number, valueOf: (sample: Sample) => number): number {
     const size = this.samples.length / QUARTERS;
-    return median(this.samples.slice(quarter * size, (quarter + 1) * size).map(of));
+    return median(this.samples.slice(quarter * size, (quarter + 1) * size).map(valueOf));
   }
 
-  /** On the disk, for each transfer from one quarter to another. */
+  /** Disk growth per transfer between two quarters. */
   growth(from: number, to: number): number {
-    const bytes = this.in(to, (it) => it.diskBytes) - this.in(from, (it) => it.diskBytes);
-    return bytes / (this.in(to, (it) => it.sent) - this.in(from, (it) => it.sent));
+    const bytes = this.medianIn(to, (it) => it.diskBytes) - this.medianIn(from, (it) => it.diskBytes);
+    return bytes / (this.medianIn(to, (it) => it.sent) - this.medianIn(from, (it) => it.sent));
   }
 }
 
 async function measure(context: Context): Promise<readonly Measured[]> {
-  const load = await Load.begin();
-  const floors = new Floors(load.network.directory, context);
+  const load = await Load.start();
+  const baselines = new Baselines(load.network.directory, context);
   try {
     const soak = new Soak(load, context);
     await soak.run(context.minutes * MS_PER_MINUTE);
-    const finality = await floors.usualFinality();
+    const finality = await baselines.medianFinality();
     const levels = (["megabytes", "handles"] as const).map((name) => {
-      return { value: soak.in(QUARTERS - 1, (it) => it[name]), floor: soak.in(1, (it) => it[name]) };
+      return {
+        value: soak.medianIn(QUARTERS - 1, (it) => it[name]),
+        baseline: soak.medianIn(1, (it) => it[name]),
+      };
     });
     return [
-      ...[0.5, 0.99].map((share) => ({ value: quantile(soak.steady.latencies, share), floor: finality })),
+      ...[0.5, 0.99].map((share) => ({ value: quantile(soak.steady.latencies, share), baseline: finality })),
       ...levels,
-      { value: soak.growth(2, QUARTERS - 1), floor: must(load.transfer(0).bytes, "a transfer").length },
+      { value: soak.growth(2, QUARTERS - 1), baseline: must(load.transfer(0).bytes, "a transfer").length },
     ];
   } finally {
-    floors.close();
+    baselines.close();
     await load.stop();
   }
 }
 
 const EARLIER = "the same in the second quarter of the run";
-/** What may be left to chance and to caches that fill. */
-const FLAT = { of: "ratio", most: 1.1 } as const;
+/** Allows for noise and for caches that are still filling. */
+const FLAT = { of: "ratio", max: 1.1 } as const;
 
 export const soakBenches: readonly Bench[] = [
   {
     isOnce: true,
     kinds: [
-      { bench: "soak.finality.p50", unit: "ms", floorIs: "six durable messages in a row" },
-      { bench: "soak.finality.p99", unit: "ms", floorIs: "the same" },
-      { bench: "soak.memory", unit: "MB", floorIs: EARLIER, target: FLAT },
-      { bench: "soak.handles", unit: "handles", floorIs: EARLIER, target: FLAT },
-      { bench: "soak.disk-per-transfer", unit: "B", floorIs: "a transfer's own bytes" },
+      { bench: "soak.finality.p50", unit: "ms", baselineLabel: "six consecutive durable messages" },
+      { bench: "soak.finality.p99", unit: "ms", baselineLabel: "the same" },
+      { bench: "soak.memory", unit: "MB", baselineLabel: EARLIER, target: FLAT },
+      { bench: "soak.handles", unit: "handles", baselineLabel: EARLIER, target: FLAT },
+      { bench: "soak.disk-per-transfer", unit: "B", baselineLabel: "the size of a transfer" },
     ],
     run: measure,
   },

@@ -1,8 +1,8 @@
 import type { Load } from "./load.ts";
 
-/** Sends so many transfers a second, whatever became of those before, unless more wait than may. */
-export class Steady {
-  /** Until all transfers of a batch were final, in milliseconds. */
+/** Sends transfers at a fixed rate. It pauses only while more than `waitingMax` are in flight. */
+export class SteadyLoad {
+  /** Milliseconds until each batch was final. */
   readonly latencies: number[] = [];
   sent = 0;
   private readonly load: Load;
@@ -10,12 +10,12 @@ export class Steady {
   private readonly waitingMax: number;
   private readonly timer: NodeJS.Timeout;
   private readonly waiting = new Set<Promise<void>>();
-  private underWay = 0;
+  private inFlight = 0;
   private turn = 0;
-  /** What a turn leaves of a transfer is the next one's. */
+  /** Fractions of a transfer carry over to the next tick. */
   private due = 0;
-  private readonly begunAt = performance.now();
-  private lastAt = this.begunAt;
+  private readonly createdAt = performance.now();
+  private lastAt = this.createdAt;
 
   constructor(load: Load, rate: number, everyMs = 250, waitingMax = Number.POSITIVE_INFINITY) {
     this.load = load;
@@ -24,36 +24,36 @@ export class Steady {
     this.timer = setInterval(() => this.send(), everyMs);
   }
 
-  /** Transfers a second that were really sent. */
+  /** Transfers per second actually sent. */
   get sentRate(): number {
-    return (this.sent * 1_000) / (performance.now() - this.begunAt);
+    return (this.sent * 1_000) / (performance.now() - this.createdAt);
   }
 
-  /** What is on its way is waited for. */
+  /** Stops sending and waits for the transfers in flight. */
   async stop(): Promise<void> {
     clearInterval(this.timer);
     await Promise.all(this.waiting);
   }
 
   private send(): void {
-    // By the clock: on full cores timers come late.
+    // Use the elapsed time, because timers fire late on a saturated host.
     const startedAt = performance.now();
     const passedMs = startedAt - this.lastAt;
     this.lastAt = startedAt;
-    if (this.underWay > this.waitingMax) return;
+    if (this.inFlight > this.waitingMax) return;
     this.due += (this.rate * passedMs) / 1_000;
     const count = Math.floor(this.due);
     if (count === 0) return;
     this.due -= count;
-    this.underWay += count;
+    this.inFlight += count;
     const batch = Array.from({ length: count }, () => this.load.transfer(this.sent++));
-    const ended = this.load.endAll(batch, this.turn++).then(() => {
+    const request = this.load.submitAll(batch, this.turn++).then(() => {
       this.latencies.push(performance.now() - startedAt);
-      this.underWay -= count;
-      this.waiting.delete(ended);
+      this.inFlight -= count;
+      this.waiting.delete(request);
     });
-    // What fails stays among those that are waited for, and is thrown there.
-    ended.catch(() => undefined);
-    this.waiting.add(ended);
+    // A failed batch stays in `waiting`, so that `stop` throws its error.
+    request.catch(() => undefined);
+    this.waiting.add(request);
   }
 }

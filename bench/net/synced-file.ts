@@ -1,9 +1,9 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 
-/** As long as a vote in the log. */
+/** About the size of a vote in the WAL. */
 export const RECORD: Uint8Array = new Uint8Array(200);
 
-/** What durability costs at least: one append and its fdatasync. */
+/** The minimum cost of durability: one append and fdatasync. */
 export class SyncedFile {
   private readonly file: number;
 

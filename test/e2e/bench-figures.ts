@@ -4,7 +4,7 @@ import { onTestFinished } from "vitest";
 
 const MAIN = join(import.meta.dirname, "../../bench/main.ts");
 
-/** Figures are compared by name from day to day: a name that changes here changes for everybody. */
+/** Runs are compared by these names, so renaming one makes earlier results incomparable. */
 export const FIGURE_NAMES = [
   "block.one-core",
   "block.two-core",
@@ -47,7 +47,7 @@ export const FIGURE_NAMES = [
   "net.memory",
   "net.idle.cpu",
   ...["one-op", "8-ops", "64-ops", "large-op"].flatMap((shape) => [
-    `net.${shape}.most`,
+    `net.${shape}.peak`,
     ...[25, 50, 75, 90, 100].flatMap((share) => {
       const parts = ["p50", "p99", ...(shape === "one-op" && share === 50 ? ["loop-delay-p99"] : [])];
       return parts.map((part) => `net.${shape}.at-${share}-percent.${part}`);
@@ -56,8 +56,8 @@ export const FIGURE_NAMES = [
     `net.${shape}.offered-3-times`,
     `net.${shape}.offered-3-times.p99`,
   ]),
-  ...[0, 20, 100].flatMap((ms) => [`net.apart-${ms}ms.latency`, `net.apart-${ms}ms.most`]),
-  "net.alone.most",
+  ...[0, 20, 100].flatMap((ms) => [`net.apart-${ms}ms.latency`, `net.apart-${ms}ms.peak`]),
+  "net.alone.peak",
   "net.alone.loop-delay-p99",
   "net.replay.certified",
   "net.replay.signatures",
@@ -67,7 +67,7 @@ export const FIGURE_NAMES = [
   "fairness.apart-25ms",
   "fairness.apart-25ms-half-load",
   "fairness.half-load.sent",
-  "fairness.hostile-leader",
+  "fairness.byzantine-leader",
   "soak.finality.p50",
   "soak.finality.p99",
   "soak.memory",
@@ -75,11 +75,11 @@ export const FIGURE_NAMES = [
   "soak.disk-per-transfer",
 ];
 
-/** All but `micro`, which has a test of its own. */
+/** All suites except `micro`, which has its own test. */
 export const SUITES = ["block", "scale", "net", "fairness", "soak"] as const;
 
 export function figureNamesOf(suite: (typeof SUITES)[number]): readonly string[] {
-  // An envelope is a block's.
+  // `envelope.64` belongs to the block suite.
   const isOf = (name: string) =>
     name.startsWith(`${suite}.`) || (suite === "block" && name === "envelope.64");
   return FIGURE_NAMES.filter(isOf);
@@ -88,21 +88,21 @@ export function figureNamesOf(suite: (typeof SUITES)[number]): readonly string[]
 export interface BenchFigure {
   readonly bench: string;
   readonly value: number;
-  readonly floor: number;
+  readonly baseline: number;
   readonly met: boolean | null;
 }
 
-/** What it tells meanwhile is shown as it comes. */
+/** Runs the benchmarks and returns their figures. Progress output goes to the test's stderr. */
 export async function runBench(...args: readonly string[]): Promise<readonly BenchFigure[]> {
   const child = spawn(process.execPath, [MAIN, ...args, "--json"], { stdio: ["ignore", "pipe", "inherit"] });
-  // It ends its nodes too.
+  // On SIGTERM the benchmark also stops its nodes.
   onTestFinished(() => void child.kill("SIGTERM"));
   let out = "";
   child.stdout.on("data", (chunk: Buffer) => {
     out += chunk.toString("utf8");
   });
   const code = await new Promise((resolve) => child.once("close", resolve));
-  if (code !== 0) throw new Error(`the bench ended with ${code}`);
+  if (code !== 0) throw new Error(`the benchmark exited with code ${code}`);
   const lines = out.trimEnd().split("\n");
   return lines.map((line) => JSON.parse(line) as BenchFigure);
 }

@@ -4,9 +4,9 @@ import {
   type Commitment,
   createRegistry,
   Engine,
-  MACHINES,
-  type Machine,
   MemoryStore,
+  MODULES,
+  type Module,
   type Operation,
   registry,
 } from "@touchmark/state";
@@ -16,14 +16,14 @@ import { median } from "../harness.ts";
 import { signatureNanos } from "../verifying.ts";
 
 /**
- * What each kind of operation takes by itself, without what is common to all transactions: as the stories of the ledger
- * have them, which are executed again and again. Only what succeeds counts, and of that the later half. What stories
- * have seldom runs in code that isn't compiled to the end, as it does on a node.
+ * The cost of each operation, without the per-transaction overhead. The story tests are executed repeatedly.
+ * Only successful operations count, and only the later half of the samples. Rare operations run in less
+ * optimised code, as they do on a node.
  */
 const ROUNDS_PER_RUN = 10;
 const NS_PER_MS = 1e6;
 
-/** Milliseconds for one, each time that it was done. */
+/** The duration of each execution in milliseconds, by operation name. */
 type Times = ReadonlyMap<string, number[]>;
 
 function timed(operation: Operation, times: number[]): Operation {
@@ -32,17 +32,17 @@ function timed(operation: Operation, times: number[]): Operation {
     run(ctx, fields) {
       const startedAt = performance.now();
       operation.run(ctx, fields);
-      // What is refused doesn't come as far as this.
+      // A refused operation throws before this line.
       times.push(performance.now() - startedAt);
     },
   };
 }
 
-function timedMachine(machine: Machine, times: Times): Machine {
-  const operations = Object.entries(machine.operations).map(
+function timedModule(module: Module, times: Times): Module {
+  const operations = Object.entries(module.operations).map(
     ([name, it]) => [name, timed(it, must(times.get(name), name))] as const,
   );
-  return { ...machine, operations: Object.fromEntries(operations) };
+  return { ...module, operations: Object.fromEntries(operations) };
 }
 
 const noTree: Commitment = { root: ZERO_DIGEST, update: () => ZERO_DIGEST };
@@ -53,12 +53,12 @@ const native = {
 };
 
 async function measure({ isTiny, plan }: Context): Promise<readonly Measured[]> {
-  // Loading them makes a chain, which nobody else waits for.
+  // Import lazily, because loading the stories builds a genesis.
   const { historiesOfStories } = await import("../../test/support/history.ts");
   const histories = historiesOfStories();
   const names = registry.operations.map((it) => it.name);
   const times: Times = new Map(names.map((name) => [name, []]));
-  const timedRegistry = createRegistry(MACHINES.map((it) => timedMachine(it, times)));
+  const timedRegistry = createRegistry(MODULES.map((it) => timedModule(it, times)));
   const run = ({ chain, begins, blocks }: LedgerHistory): void => {
     const store = new MemoryStore();
     store.write(begins);
@@ -72,19 +72,19 @@ async function measure({ isTiny, plan }: Context): Promise<readonly Measured[]> 
     for (const block of blocks) store.write(engine.applyBlock(block).writes);
   };
   for (let round = isTiny ? 1 : ROUNDS_PER_RUN * plan.runs; round > 0; round--) histories.forEach(run);
-  const floor = signatureNanos();
+  const baseline = signatureNanos();
   return names.map((name) => {
     const all = must(times.get(name), name);
-    return { value: median(all.slice(all.length >> 1)) * NS_PER_MS, floor };
+    return { value: median(all.slice(all.length >> 1)) * NS_PER_MS, baseline };
   });
 }
 
-export const kindBenches: readonly Bench[] = [
+export const operationBenches: readonly Bench[] = [
   {
     kinds: registry.operations.map(({ name }) => ({
       bench: `micro.operation.${name}`,
       unit: "ns",
-      floorIs: "one signature's verification",
+      baselineLabel: "one signature verification",
     })),
     run: measure,
   },

@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { registry } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
-import { ROOT, writeFixture } from "./fixtures.ts";
+import { ROOT, writeFixture } from "../gates/fixtures.ts";
 
 const MAIN = join(ROOT, "bench/main.ts");
 
-/** Figures are compared by name from day to day: a name that changes here changes for everybody. */
+/** Runs are compared by these names, so renaming one makes earlier results incomparable. */
 const MICRO_NAMES = [
   "micro.codec.decode-one-op",
   "micro.codec.decode-further-op",
@@ -27,7 +27,7 @@ const MICRO_NAMES = [
   "micro.verify.p256-native-new-key",
   "micro.verify.p256-portable",
   "micro.verify.ed25519-native-batch-64",
-  "micro.seal.answer",
+  "micro.seal.response",
   "micro.seal.block",
   "micro.sign.ed25519-native",
   "micro.sign.ed25519-portable",
@@ -68,7 +68,7 @@ interface Line {
   readonly bench: string;
   readonly unit: string;
   readonly value: number;
-  readonly floor: number;
+  readonly baseline: number;
   readonly ratio: number;
 }
 
@@ -85,8 +85,8 @@ function linesOf(out: string): readonly string[] {
   return out.trimEnd().split("\n");
 }
 
-describe("the bench runs, whatever its timings", () => {
-  test("micro prints every figure beside its floor, one line of JSON each", () => {
+describe("pnpm bench", () => {
+  test("micro prints one JSON line per figure, with its baseline", () => {
     const { code, out, err } = bench("micro", "--tiny", "--json", "--seed", "7");
     expect(code, err).toBe(0);
     const lines = linesOf(out).map((line) => JSON.parse(line) as Line);
@@ -100,14 +100,13 @@ describe("the bench runs, whatever its timings", () => {
       });
       expect(Object.keys(line)).toEqual(expect.arrayContaining(["target", "met", "commit"]));
       expect(line.value, line.bench).toBeGreaterThan(0);
-      expect(line.floor, line.bench).toBeGreaterThan(0);
-      // Each is rounded to six digits by itself.
-      expect(line.ratio / (line.value / line.floor), line.bench).toBeCloseTo(1, 4);
+      expect(line.baseline, line.bench).toBeGreaterThan(0);
+      // Each value is rounded to six digits separately.
+      expect(line.ratio / (line.value / line.baseline), line.bench).toBeCloseTo(1, 4);
     }
-    // Nine seconds of computing, on a machine that may be busy.
   }, 300_000);
 
-  test("--only leaves out what it does not name, and the table has the same figures", () => {
+  test("--only filters the figures in the table", () => {
     const { code, out } = bench("--tiny", "--only", "hash.*-64");
     expect(code).toBe(0);
     const names = linesOf(out).filter((line) => line.startsWith("micro."));
@@ -118,20 +117,20 @@ describe("the bench runs, whatever its timings", () => {
   });
 
   test.each([
-    [["--jsno"], "--jsno is not a flag of bench. Did you mean --json?"],
-    [["micor"], "There is no suite called micor. Did you mean micro?"],
-    [["--only", "codek"], "No figure's name contains codek. Did you mean codec?"],
-    [["--runs", "0"], "--runs takes a whole number from 1 to 999."],
-    [["--seed", "one"], "--seed takes a whole number from 0 to 9007199254740991."],
+    [["--jsno"], "Unknown flag --jsno. Did you mean --json?"],
+    [["micor"], "Unknown suite micor. Did you mean micro?"],
+    [["--only", "codek"], "No figure name contains codek. Did you mean codec?"],
+    [["--runs", "0"], "--runs must be an integer from 1 to 999."],
+    [["--seed", "one"], "--seed must be an integer from 0 to 9007199254740991."],
     [["--json=3"], "--json takes no value."],
     [["--tiny", "--only", "clock", "--html", "/nowhere/page.html"], "/nowhere/page.html"],
-  ])("%j is refused with the nearest right name, before anything runs", (args, problem) => {
+  ])("%j is rejected before anything runs", (args, problem) => {
     const { code, out, err } = bench(...args);
     expect({ code, out }).toEqual({ code: 2, out: "" });
     expect(err).toContain(problem);
   });
 
-  test("W-29 nothing is measured where native code answers wrongly", () => {
+  test("W-29 nothing is measured if native code gives wrong results", () => {
     const directory = writeFixture({
       "wrong-hash.mjs": [
         'import { createRequire } from "node:module";',
@@ -149,9 +148,9 @@ describe("the bench runs, whatever its timings", () => {
     expect(stderr).toContain("native self-test: SHA-256 of abc is wrong");
   });
 
-  test("two runs are compared by their ratios, whatever the machine did, and a page shows one of them", () => {
+  test("compare uses ratios, and --html plots a run", () => {
     const line = (ratio: number, settings = "full", cpu = "two cores") =>
-      JSON.stringify({ bench: "a.rate", unit: "tx/s", value: 1, floor: 1, ratio, settings, cpu });
+      JSON.stringify({ bench: "a.rate", unit: "tx/s", value: 1, baseline: 1, ratio, settings, cpu });
     const directory = writeFixture({
       before: `${line(0.5)}\n`,
       after: `${line(0.25)}\n`,
@@ -166,18 +165,18 @@ describe("the bench runs, whatever its timings", () => {
     );
     expect(bench("compare", file("zero"), file("zero")).out).toMatch(/a\.rate +0\.00 +0\.00 +0 %$/m);
     expect(bench("compare", file("before"), file("tiny")).out).toContain("not comparable: full, tiny");
-    expect(bench("compare", file("before"), file("elsewhere")).out).toContain("two machines");
-    expect(bench("compare", file("before"), file("none")).err).toContain("has no figures");
+    expect(bench("compare", file("before"), file("elsewhere")).out).toContain("different hosts");
+    expect(bench("compare", file("before"), file("none")).err).toContain("has no results");
     expect(bench("compare", file("before")).code).toBe(2);
     const page = file("page.html");
     expect(bench("--tiny", "--only", "hash.native-64", "--html", page).code).toBe(0);
     expect(readFileSync(page, "utf8")).toMatch(/<svg.*micro\.hash\.native-64.*<\/svg>/s);
   });
 
-  test("what has no floor of its own is compared by its value, and a share of few by more than its doubling", () => {
-    const line = { unit: "ns", floor: 1, compare: "value" };
+  test("relative figures are compared by value, and small percentage changes are ignored", () => {
+    const line = { unit: "ns", baseline: 1, compare: "value" };
     const lines = (keys: number, share: number) => [
-      // All became cheaper by as much: the ratio to the smallest has risen, and nothing is worse.
+      // The cost fell for every size. The ratio to the smallest size rose, but that is not a regression.
       JSON.stringify({ ...line, bench: "scale.validators", value: keys, ratio: 100 / keys }),
       JSON.stringify({ ...line, bench: "fairness.apart", unit: "%", value: share, ratio: share }),
     ];
@@ -187,11 +186,11 @@ describe("the bench runs, whatever its timings", () => {
     });
     const { code, out } = bench("compare", join(directory, "before.json"), join(directory, "after.json"));
     expect(code).toBe(0);
-    expect(out).toMatch(/scale\.validators +100\.00 +40\.00 +-60 % {2}better by its value in ns/);
-    expect(out).toMatch(/fairness\.apart .* 0 % {2}by its value in %$/m);
+    expect(out).toMatch(/scale\.validators +100\.00 +40\.00 +-60 % {2}better by value in ns/);
+    expect(out).toMatch(/fairness\.apart .* 0 % {2}by value in %$/m);
   });
 
-  test("a processor profile becomes a picture of who called whom, without the time in which nothing ran", () => {
+  test("flame renders a CPU profile without idle time", () => {
     const call = (functionName: string, url: string) => ({ functionName, url });
     const nodes = [
       { id: 1, callFrame: call("(root)", ""), children: [2, 4] },
@@ -209,12 +208,12 @@ describe("the bench runs, whatever its timings", () => {
     expect(bench("flame", file("a.cpuprofile"), file("within.svg"), "in<ner").code).toBe(0);
     expect(readFileSync(file("within.svg"), "utf8")).not.toContain("outer");
     const nowhere = bench("flame", file("a.cpuprofile"), file("c.svg"), "nowhere");
-    expect(nowhere).toMatchObject({ code: 2, err: expect.stringContaining("ran within nowhere") });
-    expect(bench("flame", file("b.cpuprofile"), file("b.svg")).err).toContain("is no processor profile");
+    expect(nowhere).toMatchObject({ code: 2, err: expect.stringContaining("no samples within nowhere") });
+    expect(bench("flame", file("b.cpuprofile"), file("b.svg")).err).toContain("is not a CPU profile");
     expect(bench("flame", file("a.cpuprofile")).code).toBe(2);
   });
 
-  test("what is measured on one core has one meanwhile, and all of them afterwards", () => {
+  test("onOneCore pins the process to one core and restores its affinity afterwards", () => {
     const program = [
       `import { onOneCore } from ${JSON.stringify(join(ROOT, "bench/one-core.ts"))};`,
       'import { availableParallelism } from "node:os";',
@@ -225,7 +224,7 @@ describe("the bench runs, whatever its timings", () => {
     const { stdout } = spawnSync(process.execPath, ["--input-type=module", "--eval", program], {
       encoding: "utf8",
     });
-    // Elsewhere the work is done as well, with what the machine has.
+    // Other systems run the work unpinned.
     const expected = process.platform === "linux" ? [1, 0] : [expect.any(Number), 0];
     expect(JSON.parse(stdout)).toEqual(expected);
   });

@@ -4,24 +4,24 @@ import { must } from "@touchmark/core";
 import { cpuSeconds, signatureNanos, verifyFor } from "../verifying.ts";
 import { SyncedFile } from "./synced-file.ts";
 
-/** What the floors of `net` are measured by: a process beside the validators that does the least there is. */
-export type FloorRequest =
+/** A helper process that measures the baselines of the network benchmarks. */
+export type BaselineRequest =
   | { readonly kind: "port" }
   | { readonly kind: "verify"; readonly ms: number }
   | { readonly kind: "signature" }
   | { readonly kind: "cpu" }
   | { readonly kind: "delay" }
   | { readonly kind: "memory" };
-export type FloorAnswer = number;
+export type BaselineResponse = number;
 
 const DELAY_EVERY_MS = 50;
 const [NANOS_PER_MS, BYTES_PER_MB, MS_PER_SECOND] = [1e6, 1e6, 1e3];
 
-const file = new SyncedFile(must(process.argv[2], "where to write"));
+const file = new SyncedFile(must(process.argv[2], "a file path"));
 const delay = monitorEventLoopDelay({ resolution: DELAY_EVERY_MS });
 delay.enable();
 
-/** Whoever sends a record has one back as soon as it is on the disk. */
+/** Echoes each record after writing it to disk. */
 const server = createServer({ noDelay: true }, (socket) => {
   socket.on("data", (record) => {
     file.append();
@@ -29,7 +29,7 @@ const server = createServer({ noDelay: true }, (socket) => {
   });
 });
 
-function answer(request: Exclude<FloorRequest, { readonly kind: "port" }>): FloorAnswer {
+function handle(request: Exclude<BaselineRequest, { readonly kind: "port" }>): BaselineResponse {
   switch (request.kind) {
     case "verify":
       return (verifyFor(request.ms) * MS_PER_SECOND) / request.ms;
@@ -54,8 +54,8 @@ function listen(): void {
   });
 }
 
-process.on("message", (request: FloorRequest) => {
+process.on("message", (request: BaselineRequest) => {
   if (request.kind === "port") listen();
-  else process.send?.(answer(request));
+  else process.send?.(handle(request));
 });
 process.on("disconnect", () => process.exit());

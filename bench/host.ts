@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { cpus } from "node:os";
 import { join } from "node:path";
 
-/** Where figures came from: without it two of them can't be compared. */
-export interface Machine {
-  /** Undefined outside of a git checkout, and before its first commit. */
+/** The environment of a run. */
+export interface HostInfo {
+  /** Undefined outside a git checkout. */
   readonly commit: string | undefined;
   readonly node: string;
   readonly cpu: string;
@@ -20,7 +20,7 @@ function currentCommit(): string | undefined {
   return described.status === 0 ? described.stdout.trim() : undefined;
 }
 
-export function thisMachine(): Machine {
+export function hostInfo(): HostInfo {
   const cores = cpus();
   const model = cores[0]?.model.trim() ?? "unknown";
   return { commit: currentCommit(), node: process.version, cpu: `${cores.length} x ${model}` };
