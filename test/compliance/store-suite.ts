@@ -32,7 +32,7 @@ export function storeSuite(name: string, { open, reopen }: StoreUnderTest): void
     test("is empty when created", async () => {
       const store = await open();
       expect(store.get(key(FIRST, 1))).toBeUndefined();
-      for (const number of Object.values(KEYSPACE_NUMBERS)) expect([...store.entries(number)]).toEqual([]);
+      for (const number of KEYSPACE_NUMBERS) expect([...store.entries(number)]).toEqual([]);
     });
 
     test("returns written values, including empty ones, and does not match key prefixes", async () => {

@@ -1,7 +1,6 @@
 export const PACKAGE = "@touchmark/state";
 export * from "./engine/admission.ts";
 export { blocks } from "./engine/block-ring.ts";
-export * from "./engine/codes.ts";
 export * from "./engine/digital-thread.ts";
 export {
   type AppliedBlock,
@@ -20,43 +19,55 @@ export {
   receiptSchema,
   receiptsRoot,
 } from "./engine/receipt.ts";
+export { recent } from "./engine/recent-transactions.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
 export { type Share, split } from "./engine/split.ts";
 export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";
 export * from "./engine/transaction.ts";
 export { validatorSet, validators } from "./engine/validators.ts";
 export { firstUnsupportedVersion, SUPPORTED_VERSION, versionAt, versions } from "./engine/versions.ts";
-export * from "./merkle/index.ts";
+export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
+export {
+  CHUNK_LEAVES_MAX,
+  type Chunk,
+  type ChunkCode,
+  type ChunkProof,
+  ChunkSequence,
+  chunkProof,
+  type ProvenChunk,
+  verifyChunk,
+} from "./merkle/chunk.ts";
+export {
+  EMPTY_ROOT,
+  type KeyHash,
+  keyHashOf,
+  type Leaf,
+  type StateRoot,
+  stateRootSchema,
+  toKeyHash,
+  toStateRoot,
+  toValueHash,
+  type ValueHash,
+  valueHashOf,
+} from "./merkle/digest.ts";
+export {
+  type Claim,
+  type ProofCode,
+  type ProvenClaim,
+  type StateProof,
+  stateProof,
+  verifyProof,
+} from "./merkle/proof.ts";
+export { StateTree } from "./merkle/tree.ts";
 export { MODULES, type Op, registry } from "./modules/all.ts";
-export { certificationViolations } from "./modules/certification/invariants.ts";
-export * from "./modules/certification/records.ts";
 export { type CertificateStatus, certificateStatus } from "./modules/certification/standing.ts";
 export { claimDigest } from "./modules/designs/claims.ts";
-export { designViolations } from "./modules/designs/invariants.ts";
-export * from "./modules/designs/records.ts";
-export { fabricationViolations } from "./modules/fabrication/invariants.ts";
-export { type Job, jobs } from "./modules/fabrication/records.ts";
 export * from "./modules/governance/consensus-messages.ts";
-export { governanceViolations } from "./modules/governance/invariants.ts";
 export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
-export * from "./modules/governance/records.ts";
-export { identityViolations } from "./modules/identity/invariants.ts";
 export { firstKeyBinding, possessionDigest, recoveryKeyBinding } from "./modules/identity/key-registry.ts";
 export { consentDigest } from "./modules/identity/participants.ts";
-export * from "./modules/identity/records.ts";
-export { newParticipant } from "./modules/identity/records.ts";
-export * from "./modules/kits/records.ts";
-export * from "./modules/licences/records.ts";
-export { materialViolations } from "./modules/materials/invariants.ts";
-export * from "./modules/materials/records.ts";
-export { offers, orders } from "./modules/orders/records.ts";
-export { moneyViolations } from "./modules/payments/invariants.ts";
-export * from "./modules/payments/records.ts";
 export { NO_REPUTATION } from "./modules/reputation/counters.ts";
-export { reputations, type Side } from "./modules/reputation/records.ts";
 export { bidCommitment } from "./modules/rfqs/bids.ts";
-export { rfqViolations } from "./modules/rfqs/invariants.ts";
-export { bids, rfqs } from "./modules/rfqs/records.ts";
 export {
   type ChipReading,
   type ChipResponse,
@@ -64,14 +75,12 @@ export {
   counterDigest,
   verifyChipResponse,
 } from "./modules/seals/chip.ts";
-export { sealViolations } from "./modules/seals/invariants.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/lifecycle.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
-export { type Chip, seals } from "./modules/seals/records.ts";
-export { unitViolations } from "./modules/units/invariants.ts";
-export { type Holders, holdersOf } from "./modules/units/lifecycle.ts";
-export { type Unit, units } from "./modules/units/records.ts";
-export * from "./records/choice.ts";
+export { type Holders, holdersOf } from "./modules/unit-lifecycle/guards.ts";
+export * from "./records/all.ts";
+export * from "./records/fields.ts";
+export * from "./records/manifest.ts";
 export * from "./records/parameters.ts";
 export {
   ENTRY_KEY_BYTES_MAX,
@@ -84,9 +93,7 @@ export { copySnapshot, Snapshot, type SnapshotCode } from "./snapshot/export.ts"
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export {
-  KEYSPACE_NUMBERS,
   type Keyspace,
-  type KeyspaceName,
   keyspace,
   numberOfKey,
   SINGLETON_KEY,

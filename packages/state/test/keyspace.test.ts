@@ -1,6 +1,9 @@
 import { Height, idSchema, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { KEYSPACE_NUMBERS, keyOf, keyspace, RETIRED_NUMBERS, storeKey } from "../src/store/keyspace.ts";
+import { createRegistry } from "../src/engine/registry.ts";
+import { MODULES } from "../src/modules/all.ts";
+import * as records from "../src/records/all.ts";
+import { keyOf, keyspace, storeKey } from "../src/store/keyspace.ts";
 
 /** Keyspace numbers that have been assigned. Each must stay in use or be listed as retired. */
 const ASSIGNED = [
@@ -18,7 +21,7 @@ const ASSIGNED = [
 ];
 
 test("L-1 every assigned keyspace number is either in use or retired", () => {
-  const used: readonly number[] = Object.values(KEYSPACE_NUMBERS);
+  const { KEYSPACE_NUMBERS: used, RETIRED_NUMBERS } = records;
   expect(new Set(used).size).toBe(used.length);
   expect(RETIRED_NUMBERS.filter((it) => used.includes(it))).toEqual([]);
   const known = [...used, ...RETIRED_NUMBERS].sort((a, b) => a - b);
@@ -26,10 +29,28 @@ test("L-1 every assigned keyspace number is either in use or retired", () => {
 });
 
 test("L-1 a store key is the two-byte keyspace number followed by the encoded key", () => {
-  const holds = keyspace("holds", idSchema("hold"), Height.schema);
+  const holds = keyspace("holds", 52, idSchema("hold"), Height.schema);
   const id = toId("hold", new Uint8Array(20).fill(9));
   const bytes = storeKey(holds, id);
   expect([...bytes]).toEqual([0, 52, 0xc4, 20, ...id]);
   expect(keyOf(holds, bytes)).toEqual(id);
-  expect(() => keyOf(keyspace("lots", idSchema("lot"), Height.schema), bytes)).toThrow("must start with");
+  expect(() => keyOf(keyspace("lots", 40, idSchema("lot"), Height.schema), bytes)).toThrow("must start with");
+});
+
+test("L-1 every keyspace that a records file exports is listed in a manifest", () => {
+  const exported = Object.values<unknown>(records).filter(
+    (it) => typeof it === "object" && it !== null && "number" in it && "key" in it,
+  );
+  expect(exported.length).toBeGreaterThan(40);
+  for (const it of exported) expect(records.KEYSPACES).toContain(it);
+});
+
+test("L-6 every module has a manifest, and a duplicate name or number is reported", () => {
+  expect(records.MANIFESTS.map((it) => it.name)).toEqual(
+    expect.arrayContaining(MODULES.map((it) => it.name)),
+  );
+  expect(() => records.assertUnique("keyspace number", [1, 2, 1])).toThrow(
+    "keyspace number 1 is declared twice",
+  );
+  expect(() => createRegistry([...MODULES, ...MODULES])).toThrow("is declared twice");
 });

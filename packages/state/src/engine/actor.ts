@@ -6,6 +6,7 @@
  * sign with its recovery key.
  */
 import { bytesToKey, equalBytes, type Id, type Nanos, type Result, reject } from "@touchmark/core";
+import type { RefusalCode } from "../records/all.ts";
 import {
   delegations,
   keys,
@@ -15,9 +16,8 @@ import {
   type Scope,
   type Session,
   sessions,
-} from "../modules/identity/records.ts";
+} from "../records/identity.ts";
 import type { StateView } from "../store/keyspace.ts";
-import type { RefusalCode } from "./codes.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
 import type { Payer } from "./recent-transactions.ts";
 import { validators } from "./validators.ts";

@@ -3,7 +3,7 @@
  * reports which of a block's writes invalidate the cache.
  */
 import { bytesToKey } from "@touchmark/core";
-import { keys, machines, participants, sessions } from "../modules/identity/records.ts";
+import { keys, machines, participants, sessions } from "../records/identity.ts";
 import { parameterOf, parameters } from "../records/parameters.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";

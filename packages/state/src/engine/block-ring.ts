@@ -3,6 +3,7 @@
  * is fresh.
  */
 import { addNanos, digestSchema, Height, MINUTE, Nanos, tuple, type ValueOf } from "@touchmark/core";
+import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Reader, readAll } from "../store/store.ts";
@@ -13,7 +14,7 @@ const RING_AGE: Nanos = Nanos.of(5n * MINUTE);
 
 const blockRecord = tuple({ hash: digestSchema, time: Nanos.schema, receiptsRoot: digestSchema });
 export type BlockRecord = ValueOf<typeof blockRecord>;
-export const blocks = keyspace("blocks", Height.schema, blockRecord);
+export const blocks = keyspace("blocks", ENGINE_KEYSPACES.blocks, Height.schema, blockRecord);
 
 /** Blocks removed per block added. More than one, so that the ring shrinks after a burst. */
 const EVICTIONS_MAX = 4;

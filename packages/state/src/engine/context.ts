@@ -15,7 +15,7 @@ import {
   type TupleOf,
   u64ToBytes,
 } from "@touchmark/core";
-import { delegations, type Scope, sessions } from "../modules/identity/records.ts";
+import { delegations, type Scope, sessions } from "../records/identity.ts";
 import {
   PARAMETER_NAMES,
   type ParameterName,
@@ -23,7 +23,7 @@ import {
   parameterOf,
   parameters,
 } from "../records/parameters.ts";
-import { type Keyspace, nameOfNumber } from "../store/keyspace.ts";
+import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import type { Actor } from "./actor.ts";
 import {
@@ -36,7 +36,7 @@ import {
   type Via,
 } from "./module.ts";
 import { EVENTS_MAX } from "./receipt.ts";
-import { catchRefusal, Refusal, refuse } from "./refusal.ts";
+import { catchRefusal, type Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
 
 /** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */
@@ -139,7 +139,7 @@ export class RunContext implements Context {
 
   require<K, V>(keyspace: Keyspace<K, V>, key: K): V {
     const value = this.get(keyspace, key);
-    return value === undefined ? refuse("NOT_FOUND", { what: nameOfNumber(keyspace.number) }) : value;
+    return value === undefined ? refuse("NOT_FOUND", { what: keyspace.name }) : value;
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {

@@ -33,7 +33,9 @@ import {
   type ValueOf,
   where,
 } from "@touchmark/core";
-import { arbiterRoster } from "../modules/governance/records.ts";
+import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
+import { currencyCode } from "../records/fields.ts";
+import { arbiterRoster } from "../records/governance.ts";
 import {
   acct,
   keys,
@@ -42,10 +44,7 @@ import {
   participants,
   publicKey,
   roleSchema,
-} from "../modules/identity/records.ts";
-import { newCurrency } from "../modules/payments/currency.ts";
-import { currencyCode } from "../modules/payments/currency-code.ts";
-import { currencies } from "../modules/payments/records.ts";
+} from "../records/identity.ts";
 import {
   findParameterConflict,
   isParameterValue,
@@ -55,11 +54,12 @@ import {
   parameters,
   parameterValueSchema,
 } from "../records/parameters.ts";
+import { currencies, newCurrency } from "../records/payments.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { Overlay } from "../store/overlay.ts";
 import { MemoryStore, type Write } from "../store/store.ts";
 import { type Chain, chainDigest } from "./module.ts";
-import { VALIDATORS_MAX, validatorSet, validators } from "./validators.ts";
+import { validatorSet, validators } from "./validators.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -122,7 +122,7 @@ export type GenesisCode =
 
 /** The genesis details kept in the state. */
 const chainRecord = tuple({ genesis: digestSchema, name: text(3, 32), time: Nanos.schema, fund: acct });
-export const chainSpace = keyspace("chain", SINGLETON_SCHEMA, chainRecord);
+export const chainSpace = keyspace("chain", ENGINE_KEYSPACES.chain, SINGLETON_SCHEMA, chainRecord);
 
 /**
  * L-20: the digest that the holder of an entry's key signs. It is bound to the chain name, because the chain

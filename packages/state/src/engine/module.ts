@@ -20,9 +20,9 @@ import {
   type SignatureVerifier,
   type TupleOf,
 } from "@touchmark/core";
+import type { RefusalCode } from "../records/all.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
-import type { RefusalCode } from "./codes.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
 
@@ -173,13 +173,17 @@ export interface TimerDefinition<F extends Fields = Fields> extends Handler<F> {
 /** Enough to set a timer without importing its implementation. */
 export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "name" | "fields">;
 
-/** Defines an operation. The function exists only to infer the field types. */
-export function operation<const F extends Fields>(definition: Operation<F>): Operation<F> {
-  return definition;
+type WithOptionalCodes<T extends Handler<Fields>> = Omit<T, "codes"> & Partial<Pick<T, "codes">>;
+
+/** Defines an operation and infers the types of its fields. `codes` defaults to none. */
+export function operation<const F extends Fields>(definition: WithOptionalCodes<Operation<F>>): Operation<F> {
+  return { codes: [], ...definition };
 }
 
-export function timer<const F extends Fields>(definition: TimerDefinition<F>): TimerDefinition<F> {
-  return definition;
+export function timer<const F extends Fields>(
+  definition: WithOptionalCodes<TimerDefinition<F>>,
+): TimerDefinition<F> {
+  return { codes: [], ...definition };
 }
 
 /**

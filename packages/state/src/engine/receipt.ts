@@ -25,21 +25,14 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { REFUSAL_CODES, type RefusalCode } from "./codes.ts";
+import { REFUSALS, type RefusalCode } from "../records/all.ts";
 import { type ChainHasher, chainDigest } from "./module.ts";
 import type { Refusal, RefusalDetails } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
 
-const CODE_NAMES: ReadonlyMap<number, RefusalCode> = new Map(
-  Object.entries(REFUSAL_CODES).flatMap(([name, number]) => {
-    return isRefusalCode(name) ? [[number, name] as const] : [];
-  }),
-);
-
-function isRefusalCode(name: string): name is RefusalCode {
-  return Object.hasOwn(REFUSAL_CODES, name);
-}
+const CODE_NAMES = new Map(REFUSALS.map(({ number, code }) => [number, code]));
+const CODE_NUMBERS = new Map<unknown, number>(REFUSALS.map(({ code, number }) => [code, number]));
 
 const CODE_MAX = 65_535;
 const codeNumber = refine(integer(1, CODE_MAX), (number): number is number => CODE_NAMES.has(number));
@@ -47,10 +40,9 @@ const codeNumber = refine(integer(1, CODE_MAX), (number): number is number => CO
 /** Encodes a refusal code as its number. */
 const codeSchema: Schema<RefusalCode> = {
   maxBytes: codeNumber.maxBytes,
-  shape: { kind: "choice", names: Object.keys(REFUSAL_CODES) },
+  shape: { kind: "choice", names: [...CODE_NAMES.values()] },
   read: (reader) => must(CODE_NAMES.get(codeNumber.read(reader)), "the name of a refusal code"),
-  write: (writer, value) =>
-    codeNumber.write(writer, typeof value === "string" && isRefusalCode(value) ? REFUSAL_CODES[value] : 0),
+  write: (writer, value) => codeNumber.write(writer, CODE_NUMBERS.get(value) ?? 0),
 };
 
 const DATA_TEXT_MAX = 256;

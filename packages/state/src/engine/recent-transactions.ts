@@ -27,8 +27,9 @@ import {
   txidSchema,
   type ValueOf,
 } from "@touchmark/core";
-import { acct } from "../modules/identity/records.ts";
-import { choice } from "../records/choice.ts";
+import { ENGINE_KEYSPACES } from "../records/engine.ts";
+import { choice } from "../records/fields.ts";
+import { acct } from "../records/identity.ts";
 import { QUOTA_PERIOD, TIMESTAMP_TTL } from "../records/parameters.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
@@ -64,7 +65,7 @@ const BLOCK_TRANSACTIONS_MAX = 100_000;
 export const recentList = list(recentEntry, 1, BLOCK_TRANSACTIONS_MAX);
 
 /** The digest of each recent block's transaction list, by height. Empty blocks have no entry. */
-export const recent = keyspace("recent", Height.schema, digestSchema);
+export const recent = keyspace("recent", ENGINE_KEYSPACES.recent, Height.schema, digestSchema);
 
 /** L-13: the digest of an encoded list, as stored in the state. */
 export function recentListDigest(chain: ChainHasher, bytes: Uint8Array): Digest {

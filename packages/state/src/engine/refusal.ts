@@ -1,4 +1,10 @@
-import type { RefusalCode } from "./codes.ts";
+import { REFUSALS, type RefusalCode } from "../records/all.ts";
+
+/** The codes that any operation can refuse with, without listing them in `codes`. */
+export const COMMON_CODES: readonly RefusalCode[] = [
+  "CLOSED",
+  ...REFUSALS.filter(({ number }) => number >= 20 && number < 100).map((it) => it.code),
+];
 
 /**
  * Details recorded in the receipt next to the code. They are hashed, so keep them short. Pass ids and digests

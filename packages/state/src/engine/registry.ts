@@ -13,6 +13,8 @@ import {
   type VariantOf,
   variant,
 } from "@touchmark/core";
+import { assertUnique } from "../records/all.ts";
+import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
 import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 
@@ -64,12 +66,11 @@ export function schemaOf(entries: readonly Entry[]): Schema<Named> {
   return schema;
 }
 
-function assertUnique(entries: readonly Entry[], label: string): void {
-  assert(new Set(entries.map((it) => it.name)).size === entries.length, `${label} names must be unique`);
-  assert(
-    entries.every((it) => it.number > 0),
-    `${label} numbers must be positive`,
-  );
+function assertDistinct(entries: readonly Entry[], label: string): void {
+  const [names, numbers] = [entries.map((it) => it.name), entries.map((it) => it.number)];
+  assertUnique(`${label} name`, names);
+  assertUnique(`${label} number`, numbers);
+  assert(Math.min(...numbers) > 0, `${label} numbers must be positive`);
 }
 
 function finder<T extends Entry>(entries: readonly T[], label: string): (kind: string) => T {
@@ -92,9 +93,9 @@ export function createRegistry(modules: readonly Module[]): Registry {
   const operations = modules.flatMap(operationsOf).sort(byNumber);
   const timers = modules.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
-  assertUnique(operations, "operation");
-  assertUnique(timers, "timer");
-  assertUnique(events, "event");
+  assertDistinct(operations, "operation");
+  assertDistinct(timers, "timer");
+  assertDistinct(events, "event");
   const timerSchema = schemaOf(timers);
   return {
     operations,
@@ -105,6 +106,6 @@ export function createRegistry(modules: readonly Module[]): Registry {
     operationSchema: schemaOf(operations),
     timerSchema,
     eventSchema: schemaOf(events),
-    timerSpace: keyspace("timers", timerKey, timerSchema),
+    timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerSchema),
   };
 }

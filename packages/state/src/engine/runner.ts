@@ -10,14 +10,14 @@ import {
   type SignedItem,
   subtractNanos,
 } from "@touchmark/core";
+import type { RefusalCode } from "../records/all.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
-import { COMMON_CODES, type RefusalCode } from "./codes.ts";
 import { RunContext } from "./context.ts";
 import type { Chain, Operation, TimerDefinition } from "./module.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { type Charged, COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
-import { catchRefusal, Refusal, refuse } from "./refusal.ts";
+import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerKey } from "./registry.ts";
 import type { TimerQueue } from "./timer-queue.ts";
 import type { Transaction } from "./transaction.ts";

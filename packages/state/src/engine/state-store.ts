@@ -21,16 +21,11 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import {
-  ChangeList,
-  keyHashOf,
-  StateTree,
-  stateRootSchema,
-  toStateRoot,
-  valueHashOf,
-} from "../merkle/index.ts";
+import { ChangeList } from "../merkle/changes.ts";
+import { keyHashOf, stateRootSchema, toStateRoot, valueHashOf } from "../merkle/digest.ts";
+import { StateTree } from "../merkle/tree.ts";
+import { KEYSPACE_NUMBERS } from "../records/all.ts";
 import { TreeCommitment } from "../store/commitment.ts";
-import { KEYSPACE_NUMBERS } from "../store/keyspace.ts";
 import { type Reader, readAll, type SnapshotStore, type StoredEntry, type Write } from "../store/store.ts";
 import type { AppliedBlock } from "./engine.ts";
 import type { Chain, ChainHasher } from "./module.ts";
@@ -80,7 +75,7 @@ export function headWrite(head: StateHead): Write {
 
 /** Every state entry, in ascending key order. */
 export function* allEntries(reader: Reader): Iterable<StoredEntry> {
-  for (const number of Object.values(KEYSPACE_NUMBERS)) yield* reader.entries(number);
+  for (const number of KEYSPACE_NUMBERS) yield* reader.entries(number);
 }
 
 export type StateCode =
@@ -158,7 +153,7 @@ export class StateStore {
 
 /** The writes that turn `from` into `to`, including the recent-transaction lists and the head. */
 export function* diffStores(from: Reader, to: Reader): Iterable<Write> {
-  for (const number of Object.values(KEYSPACE_NUMBERS)) {
+  for (const number of KEYSPACE_NUMBERS) {
     const target = to.entries(number)[Symbol.iterator]();
     let next = target.next();
     for (const { key, value } of from.entries(number)) {

@@ -25,8 +25,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { acct, publicKey } from "../modules/identity/records.ts";
-import { choice } from "../records/choice.ts";
+import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
+import { choice } from "../records/fields.ts";
+import { acct, publicKey } from "../records/identity.ts";
 import { TIMESTAMP_TTL } from "../records/parameters.ts";
 import {
   type Keyspace,
@@ -37,8 +38,6 @@ import {
 } from "../store/keyspace.ts";
 import { check, refuse } from "./refusal.ts";
 
-/** The largest validator set that consensus supports. */
-export const VALIDATORS_MAX = 31;
 /** The maximum number of validators and joiners together. */
 const MEMBERS_MAX = 64;
 
@@ -54,7 +53,7 @@ const validatorRecord = tuple({
   suspendedAt: optional(Height.schema),
 });
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
-export const validators = keyspace("validators", publicKey, validatorRecord);
+export const validators = keyspace("validators", ENGINE_KEYSPACES.validators, publicKey, validatorRecord);
 
 /**
  * `current` is the epoch's validator set and `members` is every key with a record, both in ascending order.
@@ -65,7 +64,12 @@ const setRecord = tuple({
   members: list(publicKey, 1, MEMBERS_MAX),
 });
 type SetRecord = ValueOf<typeof setRecord>;
-export const validatorSet = keyspace("validatorSet", SINGLETON_SCHEMA, setRecord);
+export const validatorSet = keyspace(
+  "validatorSet",
+  ENGINE_KEYSPACES.validatorSet,
+  SINGLETON_SCHEMA,
+  setRecord,
+);
 
 /** The write access that both Context and Overlay provide. */
 export interface StateWriter extends StateView {

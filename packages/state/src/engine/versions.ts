@@ -1,6 +1,7 @@
 /** L-18: the ledger version in force at each height, and the operations that governance has withdrawn. */
 
 import { Height, integer, list, tuple, type ValueOf } from "@touchmark/core";
+import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
 
 const VERSION_MAX = 65_535;
@@ -21,10 +22,20 @@ const activation = tuple({ version: integer(1, VERSION_MAX), from: Height.schema
  * The activation in force and the scheduled ones, in ascending order. Version 1 applies from genesis and has
  * no entry.
  */
-export const versions = keyspace("versions", SINGLETON_SCHEMA, list(activation, 1, ACTIVATIONS_MAX));
+export const versions = keyspace(
+  "versions",
+  ENGINE_KEYSPACES.versions,
+  SINGLETON_SCHEMA,
+  list(activation, 1, ACTIVATIONS_MAX),
+);
 
 /** The numbers of the withdrawn operations, in ascending order. */
-export const withdrawn = keyspace("withdrawn", SINGLETON_SCHEMA, list(integer(1, 65_535), 1, WITHDRAWN_MAX));
+export const withdrawn = keyspace(
+  "withdrawn",
+  ENGINE_KEYSPACES.withdrawn,
+  SINGLETON_SCHEMA,
+  list(integer(1, 65_535), 1, WITHDRAWN_MAX),
+);
 
 /** Valid only for the current height or a later one, because superseded activations are deleted. */
 export function versionAt(state: StateView, height: number): number {

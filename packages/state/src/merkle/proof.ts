@@ -1,3 +1,7 @@
+/**
+ * Merkle proofs that a key has a given value, or no value. Verifying one needs only the state root and a
+ * hasher, so light clients can do it.
+ */
 import {
   assertNever,
   type Brand,
@@ -108,10 +112,6 @@ export function computeRoot(
   return digest;
 }
 
-/**
- * A Merkle proof that a key has a given value, or no value. Verifying it needs only the state root and a
- * hasher, so light clients can do it.
- */
 export const stateProof = variant({
   /** The path ends at the key's leaf. */
   present: [0, pathFields],

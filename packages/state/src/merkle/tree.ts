@@ -121,8 +121,8 @@ export class StateTree {
       `the chunk size must be between 1 and ${CHUNK_LEAVES_MAX} leaves`,
     );
     const root = refAt(this.#nodes.refs, ROOT_SLOT);
-    const stack: Subtree[] = [{ ref: root, prefix: new Uint8Array(DIGEST_BYTES), siblings: [] }];
-    for (let subtree = stack.pop(); subtree !== undefined; subtree = stack.pop()) {
+    const pending: Subtree[] = [{ ref: root, prefix: new Uint8Array(DIGEST_BYTES), siblings: [] }];
+    for (let subtree = pending.pop(); subtree !== undefined; subtree = pending.pop()) {
       const { ref, prefix, siblings } = subtree;
       const depth = siblings.length;
       if (ref > 0 && this.#hasMore(ref, leavesMax)) {
@@ -130,8 +130,8 @@ export class StateTree {
         const right = prefix.slice();
         right[depth >> 3] = (right[depth >> 3] ?? 0) | (0x80 >> (depth & 7));
         const withSibling = (slot: number): Uint8Array[] => [...siblings, this.#digestAt(slot)];
-        stack.push({ ref: refAt(refs, 2 * ref + 1), prefix: right, siblings: withSibling(2 * ref) });
-        stack.push({ ref: refAt(refs, 2 * ref), prefix, siblings: withSibling(2 * ref + 1) });
+        pending.push({ ref: refAt(refs, 2 * ref + 1), prefix: right, siblings: withSibling(2 * ref) });
+        pending.push({ ref: refAt(refs, 2 * ref), prefix, siblings: withSibling(2 * ref + 1) });
       } else {
         const proof = { ...toPrefix(prefix, depth), ...toPath(siblings) };
         yield { proof, leaves: [...this.#leavesBelow(ref)] };
@@ -167,23 +167,23 @@ export class StateTree {
 
   *#leavesBelow(top: number): Generator<Leaf> {
     const version = this.#version;
-    const stack = [top];
-    while (stack.length > 0) {
+    const pending = [top];
+    while (pending.length > 0) {
       assert(this.#version === version, "the tree was modified during iteration");
-      const ref = must(stack.pop(), "a tree reference");
+      const ref = must(pending.pop(), "a tree reference");
       if (ref < 0) yield this.#leafAt(ref);
-      if (ref > 0) stack.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
+      if (ref > 0) pending.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
     }
   }
 
   /** Whether the subtree has more than `max` leaves. Stops counting at that limit. */
   #hasMore(top: number, max: number): boolean {
-    const stack = [top];
+    const pending = [top];
     let leaves = 0;
-    while (stack.length > 0 && leaves <= max) {
-      const ref = must(stack.pop(), "a tree reference");
+    while (pending.length > 0 && leaves <= max) {
+      const ref = must(pending.pop(), "a tree reference");
       if (ref < 0) leaves += 1;
-      if (ref > 0) stack.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
+      if (ref > 0) pending.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
     }
     return leaves > max;
   }

@@ -1,58 +1,52 @@
 import type { VariantOf } from "@touchmark/core";
-import type { Operation } from "../engine/module.ts";
+import type { Module, Operation } from "../engine/module.ts";
 import { createRegistry, type Registry } from "../engine/registry.ts";
-import { certification } from "./certification/module.ts";
-import { designing } from "./designs/module.ts";
-import { fabrication } from "./fabrication/module.ts";
-import { governance } from "./governance/module.ts";
-import { identity } from "./identity/module.ts";
-import { kitting } from "./kits/module.ts";
-import { licensing } from "./licences/module.ts";
-import { materials } from "./materials/module.ts";
-import { ordering } from "./orders/module.ts";
-import { payments } from "./payments/module.ts";
-import { quoting } from "./rfqs/module.ts";
-import { sealing } from "./seals/module.ts";
-import { tracing } from "./units/module.ts";
+import { certificationModule } from "./certification/module.ts";
+import { designsModule } from "./designs/module.ts";
+import { fabricationModule } from "./fabrication/module.ts";
+import { governanceModule } from "./governance/module.ts";
+import { identityModule } from "./identity/module.ts";
+import { kitsModule } from "./kits/module.ts";
+import { licencesModule } from "./licences/module.ts";
+import { materialsModule } from "./materials/module.ts";
+import { ordersModule } from "./orders/module.ts";
+import { paymentsModule } from "./payments/module.ts";
+import { rfqsModule } from "./rfqs/module.ts";
+import { sealsModule } from "./seals/module.ts";
+import { unitsModule } from "./units/module.ts";
 
-/** Every machine of the ledger. A new one is added here, and to Operations below. */
+/**
+ * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
+ *
+ * identity, payments, unit-lifecycle, certification, materials, designs, kits, licences, reputation,
+ * job-lifecycle, orders, rfqs, fabrication, units, seals, governance.
+ *
+ * `unit-lifecycle`, `job-lifecycle` and `reputation` have no operations. They hold the transitions that several
+ * modules trigger. Any module may import any file in `records/`.
+ */
 export const MODULES = [
-  identity,
-  certification,
-  materials,
-  designing,
-  kitting,
-  licensing,
-  payments,
-  ordering,
-  quoting,
-  sealing,
-  fabrication,
-  tracing,
-  governance,
+  identityModule,
+  certificationModule,
+  materialsModule,
+  designsModule,
+  kitsModule,
+  licencesModule,
+  paymentsModule,
+  ordersModule,
+  rfqsModule,
+  sealsModule,
+  fabricationModule,
+  unitsModule,
+  governanceModule,
 ] as const;
-
-/** One `&` for each machine: `(typeof payments)["operations"] & (typeof identity)["operations"]`. */
-type Operations = (typeof identity)["operations"] &
-  (typeof certification)["operations"] &
-  (typeof materials)["operations"] &
-  (typeof designing)["operations"] &
-  (typeof kitting)["operations"] &
-  (typeof licensing)["operations"] &
-  (typeof payments)["operations"] &
-  (typeof ordering)["operations"] &
-  (typeof quoting)["operations"] &
-  (typeof sealing)["operations"] &
-  (typeof fabrication)["operations"] &
-  (typeof tracing)["operations"] &
-  (typeof governance)["operations"];
 
 type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {
   readonly [Name in keyof Ops]: readonly [number: number, fields: Ops[Name]["fields"]];
 };
 
-/** An operation with its fields, of any machine, as whoever builds a transaction writes it. */
-export type Op = VariantOf<KindsOf<Operations>>;
+type OpsOf<M> = M extends Module ? VariantOf<KindsOf<M["operations"]>> : never;
 
-/** The registry of the ledger. */
+/** Any operation of the ledger with its fields, as written when building a transaction. */
+export type Op = OpsOf<(typeof MODULES)[number]>;
+
 export const registry: Registry = createRegistry(MODULES);

@@ -1,5 +1,6 @@
 import { assert, DAY, HOUR, integer, MINUTE, Nanos, type Schema, SECOND, variant } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { ENGINE_KEYSPACES } from "./engine.ts";
 
 /**
  * L-17: the governance parameters. Each has a permanent number, a default, hard bounds, and the kind of
@@ -153,7 +154,12 @@ const KEY_MAX = 65_535;
 const keySchema: Schema<number> = integer(1, KEY_MAX);
 
 /** Keyed by parameter number. A parameter without an entry has its default value. */
-export const parameters = keyspace("parameters", keySchema, parameterValueSchema);
+export const parameters = keyspace(
+  "parameters",
+  ENGINE_KEYSPACES.parameters,
+  keySchema,
+  parameterValueSchema,
+);
 
 /** Whether the value has the parameter's unit and is within its bounds. */
 export function isParameterValue(name: ParameterName, stored: StoredParameter): boolean {

@@ -180,16 +180,16 @@ interface Visit {
 
 /** T-9: yields chunks that cover the whole key hash range, in order. */
 function* chunksOf(root: Subtree | undefined): Generator<PlannedChunk> {
-  const stack: Visit[] = [{ part: root, bits: new Uint8Array(EMPTY.length), siblings: [] }];
-  for (let visit = stack.pop(); visit !== undefined; visit = stack.pop()) {
+  const pending: Visit[] = [{ part: root, bits: new Uint8Array(EMPTY.length), siblings: [] }];
+  for (let visit = pending.pop(); visit !== undefined; visit = pending.pop()) {
     const { part, bits, siblings: path } = visit;
     const depth = path.length;
     if (part?.kind === "large") {
       const { left, right } = part;
       const rightBits = bits.slice();
       rightBits[depth >> 3] = (rightBits[depth >> 3] ?? 0) | (0x80 >> (depth & 7));
-      stack.push({ part: right, bits: rightBits, siblings: [...path, left?.digest ?? EMPTY] });
-      stack.push({ part: left, bits, siblings: [...path, right?.digest ?? EMPTY] });
+      pending.push({ part: right, bits: rightBits, siblings: [...path, left?.digest ?? EMPTY] });
+      pending.push({ part: left, bits, siblings: [...path, right?.digest ?? EMPTY] });
     } else {
       const prefix = toPrefix(bits, depth);
       const proof = { ...prefix, ...toPath(path) };

@@ -32,7 +32,7 @@ import {
 } from "../engine/state-store.ts";
 import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
 import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
-import { KEYSPACE_NUMBERS } from "../store/keyspace.ts";
+import { KEYSPACE_NUMBERS } from "../records/all.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./chunker.ts";
 
@@ -51,7 +51,7 @@ export type ImportCode =
   | "LIST_TOO_LONG"
   | "LIST_DIGEST";
 
-const NUMBERS: ReadonlySet<number> = new Set(Object.values(KEYSPACE_NUMBERS));
+const NUMBERS: ReadonlySet<number> = new Set(KEYSPACE_NUMBERS);
 
 export class SnapshotImport {
   private readonly chain: ChainHasher;

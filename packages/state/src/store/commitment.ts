@@ -1,5 +1,7 @@
 import type { Digest, Hasher } from "@touchmark/core";
-import { ChangeList, keyHashOf, StateTree, valueHashOf } from "../merkle/index.ts";
+import { ChangeList } from "../merkle/changes.ts";
+import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
+import { StateTree } from "../merkle/tree.ts";
 import type { Write } from "./store.ts";
 
 /** Computes the state root. The engine passes it each block's writes in key order. */

@@ -10,7 +10,7 @@ import {
   participants,
   type Scope,
   sessions,
-} from "../../src/modules/identity/records.ts";
+} from "../../src/records/identity.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, free, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";

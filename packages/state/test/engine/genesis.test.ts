@@ -10,7 +10,7 @@ import {
 } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { type GenesisBody, genesisSchema, initialStateOf } from "../../src/engine/genesis.ts";
-import { participants } from "../../src/modules/identity/records.ts";
+import { participants } from "../../src/records/identity.ts";
 import { MemoryStore, readAll } from "../../src/store/store.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

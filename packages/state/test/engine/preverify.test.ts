@@ -1,11 +1,11 @@
 import { must, Nanos, portableVerifier, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { TestChip } from "../modules/seals/chips.ts";
-import { Workbench } from "../modules/seals/workbench.ts";
+import { SealFixture } from "../modules/seals/seal-fixture.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 
 test("L-24 the engine reports a chip signature before its transaction runs", () => {
-  const bench = new Workbench();
+  const bench = new SealFixture();
   const { chip, seal } = bench.sealedOrder();
   const { preverified } = bench.ledger;
   const before = preverified.length;
@@ -17,11 +17,11 @@ test("L-24 the engine reports a chip signature before its transaction runs", () 
 });
 
 test("L-24 nothing is preverified for a transaction that fails admission or permission checks", () => {
-  const bench = new Workbench();
+  const bench = new SealFixture();
   const { chip, seal } = bench.sealedOrder();
   const { ledger } = bench;
   const before = ledger.preverified.length;
-  const ops = [bench.proveOf(chip, seal)];
+  const ops = [bench.proveOp(chip, seal)];
   const at = Nanos.of(ledger.now - 500n * SECOND);
   for (const sent of [
     { by: "Cy", ops, at },
@@ -34,7 +34,7 @@ test("L-24 nothing is preverified for a transaction that fails admission or perm
 
 test("L-24 L-12 preverification does not change the state", () => {
   const roots = [true, false].map((preverifies) => {
-    const bench = new Workbench({ preverifies });
+    const bench = new SealFixture({ preverifies });
     const { chip, seal } = bench.sealedOrder(new TestChip("one", { algorithm: "ed25519" }));
     for (const salt of ["a", "b"]) bench.prove(chip, seal, { salt });
     expect(bench.ledger.preverified.length > 0).toBe(preverifies);
@@ -46,9 +46,9 @@ test("L-24 L-12 preverification does not change the state", () => {
 test.each([true, false])(
   "L-24 L-9 a later proof in the same block does not free quota early (preverification: %s)",
   (preverifies) => {
-    const bench = new Workbench();
+    const bench = new SealFixture();
     const { chip, seal } = bench.sealedOrder();
-    const proof = bench.proveOf(chip, seal);
+    const proof = bench.proveOp(chip, seal);
     // The quota is 100 and this ledger lacks the seal. A proof costs 10 even if it fails.
     const ledger = new Ledger({
       preverifies,

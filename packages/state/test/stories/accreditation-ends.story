@@ -4,11 +4,11 @@ after: certified-supplier.story
 moments: end = @100 d
 
 when  | who    | does                                                                              | comes out
-first | Std    | accreditation.grant standard=iso who=Mia office=lab until=end -> accr short       | ok
-=     | Std    | accreditation.grant standard=iso who=Ivo office=auditor until=end -> accr doubted | ok
+first | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end -> accr short       | ok
+=     | Std    | accreditation.grant standard=iso holder=Ivo office=auditor until=end -> accr doubted | ok
 +1 s  | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=powder producedAt=first digest=digest(a) -> lot drum | ok
 +1 s  | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert dry | ok
-+1 s  | Std    | accreditation.grant standard=iso who=Mia office=lab until=end                     | DUPLICATE
++1 s  | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end                     | DUPLICATE
 +1 s  | Std    | accreditation.suspend accreditation=doubted reason=digest(late)                   | ok
 # Two timers of one nanosecond run by their ids.
 end   | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert again

@@ -5,7 +5,7 @@ cast: Reg registrar, Reg2 registrar, Cert certifier, Arb arbiter, Backup arbiter
 when | who    | does                                                                                 | comes out
 +1 s | Reg    | proposal.open action={arbiter.add participant=Cy} closesAt=@1 d                      | ROLE_MISSING
 +1 s | Reg    | proposal.open action={arbiter.add participant=Arb} closesAt=@1 d                     | DUPLICATE
-+1 s | Reg    | proposal.open action={params.set parameter=fundBps value={number value=200}} closesAt=@1 d | NOT_BY_THIS_KIND
++1 s | Reg    | proposal.open action={params.set parameter=fundBps value={number value=200}} closesAt=@1 d | PARAMETER_NOT_SETTABLE
 @1 h | Reg    | proposal.open action={arbiter.add participant=Mia} closesAt=@1 d -> prop join        |
      | and    | proposal.open action={arbiter.remove participant=Backup} closesAt=@1 d -> prop leave |
      | and    | proposal.open action={fundBps bps=200} closesAt=@1 d -> prop share                   | ok

@@ -10,10 +10,10 @@ when  | who    | does                                                        | c
       | expect | unit b2 quality=FAIL                                        |
 +1 s  | Mia    | unit.concede unit=b2 digest=digest(1 um less)               | ok; unit.conceded as=buyer
       | expect | unit b2 quality=CONCESSION                                  |
-+1 s  | Mia    | unit.install unit=b2 into=b1 slot=left                      | ok; unit.installed into=b1; unit.fitted part=b2
++1 s  | Mia    | unit.install unit=b2 into=b1 slot=left                      | ok; unit.installed into=b1; unit.partInstalled part=b2
       | expect | unit b2 status=INSTALLED owner=none parent=b1               |
 +1 s  | Mia    | unit.offer unit=b2 what=both to=Cy until=@10 d              | WRONG_STATUS
-+1 s  | Mia    | unit.remove unit=b2                                         | ok; unit.removed owner=Mia; unit.stripped part=b2
++1 s  | Mia    | unit.remove unit=b2                                         | ok; unit.removed owner=Mia; unit.partRemoved part=b2
 +1 s  | Mia    | unit.install unit=b2 into=b1 slot=left                      | ok
 +1 s  | Mia    | unit.scrap unit=b1 how=destroyed                            | ok; unit.removed unit=b2; unit.scrapped unit=b1
       | expect | unit b2 status=LIVE owner=Mia                               |

@@ -14,6 +14,6 @@ when  | who    | does                                                           
                 ... maxUnitPrice=6000 dueAt=due eligibility={role=maker standards=[] tags=[] regions=[] minCompleted=0
                 ... maxDisputedBps=10000 invited=[]} bidding={sealed revealsBy=prices} closesAt=close -> rfq brackets3 | ok
       | expect | balance Cy EUR free=9200 held=20800                                              |
-+1 s  | Mia    | rfq.commit rfq=brackets3 commitment=quote(Mia, brackets3, 4999, due) kit=quick licence=ten papers=[] -> bid mias | ok
-+1 ms | Max    | rfq.commit rfq=brackets3 commitment=quote(Max, brackets3, 5150, due) kit=quick licence=forMax papers=[] -> bid maxs | ok
-+2 ms | Moe    | rfq.commit rfq=brackets3 commitment=quote(Moe, brackets3, 4999, due) kit=quick licence=forMoe papers=[] -> bid moes | ok
++1 s  | Mia    | rfq.commit rfq=brackets3 commitment=quote(Mia, brackets3, 4999, due) kit=quick licence=ten qualifications=[] -> bid mias | ok
++1 ms | Max    | rfq.commit rfq=brackets3 commitment=quote(Max, brackets3, 5150, due) kit=quick licence=forMax qualifications=[] -> bid maxs | ok
++2 ms | Moe    | rfq.commit rfq=brackets3 commitment=quote(Moe, brackets3, 4999, due) kit=quick licence=forMoe qualifications=[] -> bid moes | ok

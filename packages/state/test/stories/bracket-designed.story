@@ -8,7 +8,7 @@ moments: due = @30 d
 # Instruments that are calibrated, a printer each for Otto and Mia, and powder for both.
 when | who            | does                                                                    | comes out
 +1 s | Std            | standard.publish code="VDI 2617" version=1 digest=digest(the text) auditMaxAge=180 d -> stnd gauging | ok
-=    | Std            | accreditation.grant standard=gauging who=Aud office=auditor until=@900 d | ok
+=    | Std            | accreditation.grant standard=gauging holder=Aud office=auditor until=@900 d | ok
 =    | Otto           | machine.register type=fabricator model="Jet 5" serial=O1 site="" region="" tags=[] key=key(jet)
                         ... proof=possession(machine, jet, Otto) -> mach jet | ok
 =    | Mia            | machine.register type=fabricator model="Jet 5" serial=M1 site="" region="" tags=[] key=key(press)

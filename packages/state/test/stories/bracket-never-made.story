@@ -5,7 +5,7 @@ moments: over = @40 d
 
 when              | who    | does                             | comes out
 over - 1 ns        | clock  | waits                            | nothing
-+1 ns             | clock  | waits                            | runs order.productionEnds order=three; order.moved status=CANCELLED
++1 ns             | clock  | waits                            | runs order.productionEnds order=three; order.statusChanged status=CANCELLED
                   | expect | balance Cy EUR free=31000 held=0 |
                   | expect | balance Mia EUR free=1000 held=0 |
                   | expect | licence ten reserved=0 used=0    |

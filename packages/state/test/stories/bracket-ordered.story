@@ -10,7 +10,7 @@ when | who            | does                                                    
                         ... lotStandards=[] unitStandards=[] activation=inspector bond=1000 arbiter=Arb backupArbiter=Backup
                         ... arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU} -> ordr three
                         ... | ok; order.placed buyer=Cy maker=Mia escrow=16197
-+1 s | Mia            | order.accept order=three licence=ten                                    | ok; order.moved status=ACCEPTED
++1 s | Mia            | order.accept order=three licence=ten                                    | ok; order.statusChanged status=ACCEPTED
      | expect         | balance Cy EUR free=13203 held=16797                                    |
      | expect         | balance Mia EUR free=1000 held=1000                                     |
      | expect         | licence ten reserved=3 used=0                                           |

@@ -18,25 +18,25 @@ when   | who     | does                                                         
 =      | Ivo     | job.inspect unit=b1 instrument=cmm values=[{code=D1 value=10000}] digest=digest(report) | ok
 =      | Ivo     | job.inspect unit=b2 instrument=cmm values=[{code=D1 value=10000}] digest=digest(report) | ok
 =      | Ivo     | job.inspect unit=b3 instrument=cmm values=[{code=D1 value=10000}] digest=digest(report) | ok
-=      | SealIss | seal.provision uid=uid(lid1) chip=chip(lid1) answer=birth(lid1, SealIss) -> seal s1 | ok
-=      | SealIss | seal.provision uid=uid(lid2) chip=chip(lid2) answer=birth(lid2, SealIss) -> seal s2 | ok
-=      | SealIss | seal.provision uid=uid(lid3) chip=chip(lid3) answer=birth(lid3, SealIss) -> seal s3 | ok
+=      | SealIss | seal.provision uid=uid(lid1) chip=chip(lid1) response=birth(lid1, SealIss) -> seal s1 | ok
+=      | SealIss | seal.provision uid=uid(lid2) chip=chip(lid2) response=birth(lid2, SealIss) -> seal s2 | ok
+=      | SealIss | seal.provision uid=uid(lid3) chip=chip(lid3) response=birth(lid3, SealIss) -> seal s3 | ok
 +1 s   | Mia     | order.ship order=three                                                 | RELEASE_UNMET
-=      | Mia     | seal.bind seal=s1 unit=b1 slot=lid answer=bound(lid1, s1, b1, lid) | ok
-=      | Mia     | seal.bind seal=s2 unit=b2 slot=lid answer=bound(lid2, s2, b2, lid) | ok
-=      | Mia     | seal.bind seal=s3 unit=b3 slot=lid answer=bound(lid3, s3, b3, lid) | ok
-+1 s   | Ivo     | seal.prove seal=s1 height=newest() salt=salt() purpose={activate} answer=proof(lid1, s1, Ivo, activate) | ok
-+1 s   | Ivo     | seal.prove seal=s2 height=newest() salt=salt() purpose={activate} answer=proof(lid2, s2, Ivo, activate) | ok
-+1 s   | Ivo     | seal.prove seal=s3 height=newest() salt=salt() purpose={activate} answer=proof(lid3, s3, Ivo, activate) | ok
+=      | Mia     | seal.bind seal=s1 unit=b1 slot=lid response=bound(lid1, s1, b1, lid) | ok
+=      | Mia     | seal.bind seal=s2 unit=b2 slot=lid response=bound(lid2, s2, b2, lid) | ok
+=      | Mia     | seal.bind seal=s3 unit=b3 slot=lid response=bound(lid3, s3, b3, lid) | ok
++1 s   | Ivo     | seal.prove seal=s1 height=newest() salt=salt() purpose={activate} response=proof(lid1, s1, Ivo, activate) | ok
++1 s   | Ivo     | seal.prove seal=s2 height=newest() salt=salt() purpose={activate} response=proof(lid2, s2, Ivo, activate) | ok
++1 s   | Ivo     | seal.prove seal=s3 height=newest() salt=salt() purpose={activate} response=proof(lid3, s3, Ivo, activate) | ok
 +1 d   | Mia     | order.ship order=three                                                 | ok
 =      | Cy      | unit.accept unit=b1 what=custody                                     | ok
 =      | Cy      | unit.accept unit=b2 what=custody                                     | ok
 =      | Cy      | unit.accept unit=b3 what=custody                                     | ok
-+1 s   | Cy      | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=three} answer=proof(lid1, s1, Cy, receive, three)
++1 s   | Cy      | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=three} response=proof(lid1, s1, Cy, receive, three)
                    ... | ok
-+1 s   | Cy      | seal.prove seal=s2 height=newest() salt=salt() purpose={receive order=three} answer=proof(lid2, s2, Cy, receive, three)
++1 s   | Cy      | seal.prove seal=s2 height=newest() salt=salt() purpose={receive order=three} response=proof(lid2, s2, Cy, receive, three)
                    ... | ok
-+1 s   | Cy      | seal.prove seal=s3 height=newest() salt=salt() purpose={receive order=three} answer=proof(lid3, s3, Cy, receive, three)
++1 s   | Cy      | seal.prove seal=s3 height=newest() salt=salt() purpose={receive order=three} response=proof(lid3, s3, Cy, receive, three)
                    ... | ok; order.settled gross=14997 fund=225 royalties=1047 kitFee=240 penalty=0 earned=13485
        | expect  | balance Cy EUR free=13803 held=0                                       |
        | expect  | balance Mia EUR free=15485 held=0                                      |

@@ -3,7 +3,7 @@ rules: A-7, A-9
 after: bracket-made.story
 
 when | who    | does                                                                                | comes out
-+1 d | Moe    | order.deliver order=three                                                           | ok; order.moved status=DELIVERED
++1 d | Moe    | order.deliver order=three                                                           | ok; order.statusChanged status=DELIVERED
 +1 d | Cy     | order.dispute order=three digest=digest(it broke)                                   | ok; order.disputed by=Cy
 +1 d | Backup | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons)
                 ... | NOT_YOURS

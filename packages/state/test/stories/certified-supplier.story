@@ -7,12 +7,12 @@ moments: first = @1 d, last = @301 d
 when | who    | does                                                                                    | comes out
 +1 s | Std    | standard.publish code="ISO 9001" version=2015 digest=digest(the text) auditMaxAge=180 d -> stnd iso
                 ... | ok; standard.published code="ISO 9001"
-=    | Std    | accreditation.grant standard=iso who=Cert office=certifier until=@1000 d -> accr ofCert | ok
-=    | Std    | accreditation.grant standard=iso who=Cert2 office=certifier until=@1000 d -> accr ofCert2 | ok
-=    | Std    | accreditation.grant standard=iso who=Aud office=auditor until=@1000 d -> accr ofAud     | ok
-=    | Std    | accreditation.grant standard=iso who=Otto office=lab until=@1000 d -> accr ofOtto       | ok;
-                ... accreditation.granted who=Otto office=lab
-+1 s | Std    | accreditation.grant standard=iso who=Mia office=auditor until=@1000 d                   | ROLE_MISSING
+=    | Std    | accreditation.grant standard=iso holder=Cert office=certifier until=@1000 d -> accr ofCert | ok
+=    | Std    | accreditation.grant standard=iso holder=Cert2 office=certifier until=@1000 d -> accr ofCert2 | ok
+=    | Std    | accreditation.grant standard=iso holder=Aud office=auditor until=@1000 d -> accr ofAud     | ok
+=    | Std    | accreditation.grant standard=iso holder=Otto office=lab until=@1000 d -> accr ofOtto       | ok;
+                ... accreditation.granted holder=Otto office=lab
++1 s | Std    | accreditation.grant standard=iso holder=Mia office=auditor until=@1000 d                   | ROLE_MISSING
 +1 s | Sue    | programme.apply standard=iso class=PA12 unit=mg capacity=1000 from=first to=last -> prog powder
                 ... | ok; programme.applied producer=Sue capacity=1000
 +1 s | Ivo    | audit.record programme=powder verdict=PASS digest=digest(findings)                      | NOT_ACCREDITED

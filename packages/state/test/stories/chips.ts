@@ -1,10 +1,9 @@
 /** What chips say in a story, by their names: a row can't write a signature down. */
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
-import { blocks } from "../../src/engine/blocks.ts";
+import { blocks } from "../../src/engine/block-ring.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
-import { bindingDigest } from "../../src/modules/seals/binding.ts";
-import { challengeOf, type Purpose } from "../../src/modules/seals/proofs.ts";
-import { servesOfChip } from "../../src/modules/seals/provision.ts";
+import { bindingDigest, deviceAttestationContext } from "../../src/modules/seals/lifecycle.ts";
+import { challengeDigest, type ProofPurpose } from "../../src/modules/seals/proofs.ts";
 import { TestChip } from "../modules/seals/chips.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
@@ -36,7 +35,7 @@ export class Chips {
   }
 
   private answer(name: string, digest: Digest | Uint8Array) {
-    return this.chip(name).answer(this.ledger.chain, digest);
+    return this.chip(name).respond(this.ledger.chain, digest);
   }
 
   /** What such a word says of a chip; nothing where there is no such word. */
@@ -54,7 +53,7 @@ export class Chips {
         return engine.height;
       case "birth": {
         const { publicKey, uid } = this.chip(name);
-        const serves = servesOfChip(this.id("acct", first), uid);
+        const serves = deviceAttestationContext(this.id("acct", first), uid);
         return this.answer(name, possessionDigest(chain, "seal", publicKey, serves));
       }
       case "bound": {
@@ -66,7 +65,7 @@ export class Chips {
       case "said": {
         // By a copy that counts from the beginning: two of these have one number.
         const digest = digestOf(first);
-        return { digest, answer: new TestChip(name).answer(chain, digest) };
+        return { digest, response: new TestChip(name).respond(chain, digest) };
       }
       default:
         return undefined;
@@ -80,7 +79,7 @@ export class Chips {
     const { chain, engine, view } = this.ledger;
     const height = Height.of(engine.height);
     const block = must(view.get(blocks, height), "the newest block").hash;
-    const purpose: Purpose =
+    const purpose: ProofPurpose =
       what === "receive"
         ? { kind: "receive", order: this.id("ordr", order) }
         : { kind: what === "activate" ? "activate" : "check" };
@@ -92,6 +91,6 @@ export class Chips {
       block,
       by: this.id("acct", by),
     };
-    return this.answer(name, challengeOf(chain, question));
+    return this.answer(name, challengeDigest(chain, question));
   }
 }

@@ -9,9 +9,9 @@ when      | who    | does                                                       
                     ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
                     ... jurisdiction=DE market=EU qty=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                     ... maxDisputedBps=10000 invited=[]} bidding={open tick=10} closesAt=end chooseBy=choice -> rfq one | ok
-+1 s      | Max    | rfq.bid rfq=one unitPrice=500 dueAt=due papers=[] -> bid maxs2 | ok; rfq.quoted unitPrice=500
-+1 s      | Moe    | rfq.bid rfq=one unitPrice=490 dueAt=due papers=[] -> bid moes2 | ok; rfq.quoted unitPrice=490
-end       | clock  | waits                                                       | runs rfq.biddingEnds rfq=one; rfq.moved status=CHOOSING until=choice
++1 s      | Max    | rfq.bid rfq=one unitPrice=500 dueAt=due qualifications=[] -> bid maxs2 | ok; rfq.quoted unitPrice=500
++1 s      | Moe    | rfq.bid rfq=one unitPrice=490 dueAt=due qualifications=[] -> bid moes2 | ok; rfq.quoted unitPrice=490
+end       | clock  | waits                                                       | runs rfq.biddingEnds rfq=one; rfq.statusChanged status=CHOOSING until=choice
 choice    | Cy     | rfq.choose bid=maxs2                                        | ok; order.placed maker=Max unitPrice=500 qty=1;
-                    ... rfq.bidEnded bidder=Max status=AWARDED; rfq.bidEnded bidder=Moe status=RETURNED; rfq.moved status=AWARDED
+                    ... rfq.bidEnded bidder=Max status=AWARDED; rfq.bidEnded bidder=Moe status=RETURNED; rfq.statusChanged status=AWARDED
 +1 ns     | Cy     | rfq.choose bid=moes2                                        | WRONG_STATUS

@@ -9,7 +9,7 @@ when | who    | does                                                            
 +1 s | Ada    | design.register contentDigest=digest(bracket) salt=digest(first) mediaType=model/3mf
                ... metaDigest=digest(meta) requiredSteps=[] policy=licensed termsCode=TM-1 termsDigest=digest(terms)
                ... authors=[{payee=Ada bps=10000}] parents=[] remix=approval remixBps=3333 remixFloor=50
-               ... currency=EUR price=199 materials=[] characteristics=[]  | CLAIM_TOO_YOUNG
+               ... currency=EUR price=199 materials=[] characteristics=[]  | CLAIM_TOO_RECENT
 +1 ns | Ada   | design.register contentDigest=digest(bracket) salt=digest(first) mediaType=model/3mf
                ... metaDigest=digest(meta) requiredSteps=[] policy=licensed termsCode=TM-1 termsDigest=digest(terms)
                ... authors=[{payee=Ada bps=10000}] parents=[] remix=approval remixBps=3333 remixFloor=50

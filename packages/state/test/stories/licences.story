@@ -4,7 +4,7 @@ after: designs.story
 moments: due = @60 d
 
 when | who    | does                                                             | comes out
-+1 s | Mia    | licence.take version=d2 quota=10 until=due                       | GRANTED_ONLY
++1 s | Mia    | licence.take version=d2 quota=10 until=due                       | LICENCE_GRANT_REQUIRED
 +1 s | Ben    | licence.grant subject={version id=d2} grantee=Mia quota=10 scrap=1 tests=0 until=due -> licn ten
                ... | ok; licence.granted grantor=Ben grantee=Mia taken=no quota=10
 +1 s | Mia    | licence.take version=d1 quota=5 until=due -> licn five           | ok; licence.granted grantor=Ada taken=yes

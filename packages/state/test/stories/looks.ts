@@ -1,21 +1,21 @@
 /** `expect` rows: what the state says after the row above. */
 import { toId } from "@touchmark/core";
-import { parameters } from "../../src/engine/parameters.ts";
 import { validators } from "../../src/engine/validators.ts";
-import * as certification from "../../src/modules/certification/records.ts";
-import { readCertificate } from "../../src/modules/certification/standing.ts";
-import * as designs from "../../src/modules/designs/records.ts";
-import { jobs } from "../../src/modules/fabrication/records.ts";
-import * as governance from "../../src/modules/governance/records.ts";
-import * as identity from "../../src/modules/identity/records.ts";
-import { licences } from "../../src/modules/licences/records.ts";
-import { lots } from "../../src/modules/materials/records.ts";
-import { orders } from "../../src/modules/orders/records.ts";
+import { certificateStatus } from "../../src/modules/certification/standing.ts";
 import { balanceOf } from "../../src/modules/payments/money.ts";
-import * as payments from "../../src/modules/payments/records.ts";
-import * as rfqs from "../../src/modules/rfqs/records.ts";
-import { seals } from "../../src/modules/seals/records.ts";
-import { units } from "../../src/modules/units/records.ts";
+import * as certification from "../../src/records/certification.ts";
+import * as designs from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import * as governance from "../../src/records/governance.ts";
+import * as identity from "../../src/records/identity.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { orders } from "../../src/records/orders.ts";
+import { parameters } from "../../src/records/parameters.ts";
+import * as payments from "../../src/records/payments.ts";
+import * as rfqs from "../../src/records/rfqs.ts";
+import { seals } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import type { Ledger } from "../support/ledger.ts";
 import type { Names } from "./names.ts";
@@ -44,7 +44,7 @@ function looksOf(ledger: Ledger, names: Names): Readonly<Record<string, Look>> {
     certificate(key, complain) {
       const id = names.ids.get(key) ?? complain(`"${key}" is no certificate here`);
       const record = view.get(certification.certificates, toId("cert", id));
-      return record && { ...record, reads: readCertificate(view, toId("cert", id), names.now) };
+      return record && { ...record, reads: certificateStatus(view, toId("cert", id), names.now) };
     },
     lot: leaf(lots),
     design: leaf(designs.designs),

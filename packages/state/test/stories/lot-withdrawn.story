@@ -11,7 +11,7 @@ first       | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=po
                        ... | ok
 +1 s        | Sue    | lot.split lot=cut quantities=[1] -> lot piece | ok
 first + 1 d | Sue    | lot.withdraw lot=wrong                        | ok; lot.withdrawn programme=powder quantity=100
-=           | Sue    | lot.withdraw lot=cut                          | LOT_TOUCHED
+=           | Sue    | lot.withdraw lot=cut                          | LOT_ALREADY_USED
 +1 ns       | Sue    | lot.withdraw lot=kept                         | DEADLINE_PASSED
             | expect | programme powder used=200                     |
             | expect | lot wrong status=WITHDRAWN                    |

@@ -19,7 +19,7 @@ when  | who                      | does                                         
 +1 s  | Mia                      | machine.register type=instrument model="CMM 7" serial=A2 site="" region="" tags=[] key=key(gauge)
                                   ... proof=possession(machine, gauge, Mia) -> mach gauge | ok
 +1 s  | Std                      | standard.publish code="ISO 9001" version=2015 digest=digest(the text) auditMaxAge=180 d -> stnd iso | ok
-=     | Std                      | accreditation.grant standard=iso who=Aud office=auditor until=@1000 d -> accr ofAud | ok
+=     | Std                      | accreditation.grant standard=iso holder=Aud office=auditor until=@1000 d -> accr ofAud | ok
 +1 s  | Aud                      | machine.calibrate machine=gauge standard=iso until=@365 d digest=digest(report) | ok
 # Two at 100 each are held, and the powder for them is nobody else's.
 +1 s  | Mia                      | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=15}] qty=2
@@ -29,7 +29,7 @@ when  | who                      | does                                         
 +1 s  | Mia with machine printer | job.start job=batch content=digest(bracket)                           | ok; job.started machine=printer
 +1 s  | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[{lot=powder quantity=5}] | STEPS_MISSING
 +1 s  | Mia with machine printer | job.step job=batch step=print paramsDigest=digest(p) telemetryRoot=digest(t) from=due - 29 d to=due - 29 d | DEADLINE_OUT_OF_BOUNDS
-+1 s  | Mia with machine printer | job.step job=batch step=print paramsDigest=digest(p) telemetryRoot=digest(t) from=@5 s to=@6 s | ok; job.stepped step=print
++1 s  | Mia with machine printer | job.step job=batch step=print paramsDigest=digest(p) telemetryRoot=digest(t) from=@5 s to=@6 s | ok; job.stepRecorded step=print
 # One is scrap: it took its powder, too.
 +1 s  | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}, {serial=B-2 fingerprints=[]}] scrap=1
                                   ... consumed=[{lot=powder quantity=11}] | MASS_OUT_OF_BOUNDS

@@ -17,11 +17,11 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { isParameterName, parameterOf } from "../../src/engine/parameters.ts";
 import { claimDigest } from "../../src/modules/designs/claims.ts";
-import { consentDigest } from "../../src/modules/identity/affiliation.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
-import { commitmentOf } from "../../src/modules/rfqs/sealed.ts";
+import { consentDigest } from "../../src/modules/identity/participants.ts";
+import { bidCommitment } from "../../src/modules/rfqs/bids.ts";
+import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
 import { doubleVote, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
@@ -145,7 +145,7 @@ export class Names {
     const rfq = toId("rfq", this.ids.get(of) ?? complain(`"${of}" is no request here`));
     const bidder = this.participant(who, complain);
     const hidden = { unitPrice: Amount.of(Number(price)), dueAt: this.moment(day, complain) };
-    return commitmentOf(this.ledger.chain, { rfq, bidder, ...hidden, salt: digestOf(who) });
+    return bidCommitment(this.ledger.chain, { rfq, bidder, ...hidden, salt: digestOf(who) });
   }
 
   /** I-2: possession(session, the new key's name, whom or what it will serve …). */

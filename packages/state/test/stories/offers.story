@@ -20,7 +20,7 @@ when       | who    | does                                                      
 +1 s       | Mia    | order.useLicence order=one licence=ten                                         | ok
 +1 s       | Cy     | offer.take offer=loose qty=1 -> ordr two                                       | ok
            | expect | order two status=PLACED                                                        |
-+1 s       | Mia    | order.decline order=two                                                        | ok; order.moved status=CANCELLED
++1 s       | Mia    | order.decline order=two                                                        | ok; order.statusChanged status=CANCELLED
 +1 s       | Cy     | offer.take offer=loose qty=1 -> ordr other                                     | ok
 +1 s       | Cy     | order.withdraw order=other                                                     | ok
 +1 s       | Mia    | offer.withdraw offer=loose                                                     | ok; offer.closed left=9

@@ -18,7 +18,7 @@ when      | who                      | does                                     
                                       ... jurisdiction=DE market=EU qty=2} unitPrice=500 acceptBy=@10 d dueAt=due -> ordr two | ok
 +1 s      | Mia                      | order.accept order=two                                                | ok
 +1 s      | Mia                      | job.open purpose={order order=two} machine=printer lots=[] qty=2 settingsDigest=digest(settings) dueBy=@60 d -> job batch
-                                      ... | ok; order.moved status=MAKING
+                                      ... | ok; order.statusChanged status=MAKING
 +1 s      | Mia with machine printer | job.start job=batch content=digest(bracket)                           | ok
 +1 s      | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[] -> unit b1 | ok
           | expect                   | unit b1 status=MADE royalty=DUE market=EU                             |
@@ -26,7 +26,7 @@ when      | who                      | does                                     
 +1 s      | Mia                      | unit.regularise unit=b1                                               | WRONG_STATUS
 # The bond is the buyer's, and the unit the maker's, with what it owes.
 due       | clock                    | waits                                                                 | runs order.productionEnds order=two;
-                                      ... order.moved status=CANCELLED; job.aborted job=batch made=1
+                                      ... order.statusChanged status=CANCELLED; job.aborted job=batch made=1
           | expect                   | balance Cy EUR free=5010                                              |
 +1 s      | Mia                      | unit.offer unit=b1 what=both to=Max until=@60 d                       | WRONG_STATUS
 +1 s      | Mia                      | unit.regularise unit=b1                                               | ok; design.royaltiesPaid version=bracket; unit.paid owner=Mia

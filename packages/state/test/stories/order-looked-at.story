@@ -12,4 +12,4 @@ when        | who    | does                                             | comes 
                        ... lateCapBps=0 window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[]
                        ... unitStandards=[] activation=maker bond=0 arbiter=Arb backupArbiter=Backup arbiterFee=0
                        ... termsDigest=digest(terms) jurisdiction=DE market=EU} -> ordr late | ok
-+1 d        | clock  | waits                                            | runs order.acceptanceEnds order=late; order.moved status=CANCELLED
++1 d        | clock  | waits                                            | runs order.acceptanceEnds order=late; order.statusChanged status=CANCELLED

@@ -14,8 +14,8 @@ when  | who    | does                                        | comes out
 @2 d  | Cert   | proposal.vote proposal=shorter approves=yes | ok; proposal.passed executesAt=@9 d
 +1 s  | Cert   | proposal.vote proposal=shorter approves=yes | DUPLICATE
 @9 d  | Reg    | participant.recover participant=Mia key=key(slow) proof=possession(participant, slow, Mia)
-                 ... | ok; participant.recoveryBegun due=@16 d; runs proposal.executes proposal=shorter; parameter.set; proposal.executed
+                 ... | ok; participant.recoveryStarted due=@16 d; runs proposal.executes proposal=shorter; parameter.set; proposal.executed
 +1 ns | Reg    | participant.recover participant=Cert2 key=key(fast) proof=possession(participant, fast, Cert2)
-                 ... | ok; participant.recoveryBegun due=@11 d 1 ns
+                 ... | ok; participant.recoveryStarted due=@11 d 1 ns
       | expect | proposal shorter status=EXECUTED            |
       | expect | parameter recoveryDelay value=2 d           |

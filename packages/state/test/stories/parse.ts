@@ -1,6 +1,10 @@
 /** The text of a story as its rows. What the words in the cells mean is only known while it runs. */
-import { ID_KINDS, type IdKind } from "@touchmark/core";
+import { type IdKind } from "@touchmark/core";
+import { ENTITIES } from "../../src/records/all.ts";
 import { type Complain, headAndFields, partsOf, StoryError, type WrittenFields } from "./written.ts";
+
+/** Delegations have ids, but are stored by their two parties. */
+const ID_KINDS = [...ENTITIES.flatMap((it) => it.idKind ?? []), "dlgt"];
 
 /** A thing named with what must be true of its fields: an event, a timer, a refusal. */
 export interface Claim {

@@ -8,7 +8,7 @@ first - 1 ns | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=po
 first        | Sue    | lot.register class=PA12 unit=mg quantity=400 programme=powder producedAt=first digest=digest(a)
                         ... -> lot early | ok
 +1 d         | Sue    | lot.register class=PA11 unit=mg quantity=10 programme=powder producedAt=first digest=digest(a)
-                        ... | PROGRAMME_DIFFERS
+                        ... | PROGRAMME_MISMATCH
 +1 s         | Mia    | lot.register class=PA12 unit=mg quantity=10 programme=powder producedAt=first digest=digest(a)
                         ... | ROLE_MISSING
 +1 s         | Sue    | lot.register class=PA12 unit=mg quantity=601 programme=powder producedAt=first digest=digest(a)

@@ -3,17 +3,17 @@ rules: I-6, I-7
 cast: Reg registrar, Reg2 registrar, Mia maker, Otto maker
 
 when     | who               | does                                                                             | comes out
-@1 h     | Mia               | participant.setCold key=key(safe) proof=possession(participant, safe, Mia, cold) | ok;
-                               ... participant.coldKeyPending due=@3 d 1 h
+@1 h     | Mia               | participant.setRecoveryKey key=key(safe) proof=possession(participant, safe, Mia, cold) | ok;
+                               ... participant.recoveryKeyPending due=@3 d 1 h
 @3 d 1 h | clock             | waits
-                               ... | runs participant.coldKeyTakesEffect participant=Mia; participant.coldKeySet key=key(safe)
+                               ... | runs participant.recoveryKeyActivates participant=Mia; participant.recoveryKeySet key=key(safe)
 @4 d     | Reg               | participant.recover participant=Mia key=key(thief) proof=possession(participant, thief, Mia) | ok
 # On the last nanosecond; the first registrar's timer is gone, and the cool-down runs instead.
 @11 d    | Mia               | participant.object to=recovery                                                   | ok;
                                ... participant.objected to=recovery
          | expect            | participant Mia recovery={registrar=Reg objected=yes due=@41 d}                  |
 @12 d    | Reg               | participant.recoverSecond participant=Mia key=key(thief)                         | NOT_INDEPENDENT
-+1 s     | Reg2              | participant.recoverSecond participant=Mia key=key(other)                         | KEY_DIFFERS
++1 s     | Reg2              | participant.recoverSecond participant=Mia key=key(other)                         | KEY_MISMATCH
 @13 d    | Reg2              | participant.recoverSecond participant=Mia key=key(thief)                         | ok;
                                ... participant.recoverySeconded by=Reg2 due=@27 d
 @14 d    | Mia               | participant.object to=recovery                                                   | NOT_PERMITTED

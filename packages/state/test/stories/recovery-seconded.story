@@ -9,6 +9,6 @@ when  | who    | does                                                           
 @3 d  | Reg2   | participant.recoverSecond participant=Mia key=key(newer)                   | ok
 @17 d | clock  | waits                                                                      | runs participant.recoveryDue participant=Mia;
                  ... delegation.revoked delegation=loot; participant.recovered key=key(newer)
-      | expect | participant Mia key=key(newer) lameKey=none recovery=none                  |
+      | expect | participant Mia key=key(newer) previousKey=none recovery=none                  |
       | expect | delegation {from=Mia to=Otto} gone                                         |
 +1 ns | Mia    | participant.object to=recovery                                             | UNKNOWN_SENDER

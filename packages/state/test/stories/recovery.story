@@ -5,7 +5,7 @@ money: Mia 100
 
 when  | who                | does                                         | comes out
 @1 d  | Reg                | participant.recover participant=Mia key=key(newer) proof=possession(participant, newer, Mia)
-                             ... | ok; participant.recoveryBegun participant=Mia by=Reg due=@8 d
+                             ... | ok; participant.recoveryStarted participant=Mia by=Reg due=@8 d
 +1 s  | Reg2               | participant.recover participant=Mia key=key(third) proof=possession(participant, third, Mia)
                              ... | WRONG_STATUS
 @8 d  | Mia with key newer | pay.transfer to=Cy currency=EUR amount=1     | UNKNOWN_SENDER; runs participant.recoveryDue participant=Mia;

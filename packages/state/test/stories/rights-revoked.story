@@ -10,7 +10,7 @@ when  | who                   | does                                            
                                 ... proof=possession(session, desk, Mia) -> sess desk | ok
 +1 s  | Mia with session till | session.revoke session=desk                                             | NOT_YOURS
 =     | Mia with session till | session.revoke session=till                                             | ok;
-                                ... session.revoked session=till of=Mia
+                                ... session.revoked session=till grantor=Mia
 =     | Mia with session till | pay.transfer to=Cy currency=EUR amount=1                                | SESSION_OVER
 =     | Mia                   | session.revoke session=desk                                             | ok
 =     | Mia with session desk | pay.transfer to=Cy currency=EUR amount=1                                | SESSION_OVER

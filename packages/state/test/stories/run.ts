@@ -1,17 +1,17 @@
 /** Lets a story happen on a ledger in memory, and says the first row that comes out otherwise than told. */
 import { deriveId, must, Nanos, subtractNanos, toTxid, tuple } from "@touchmark/core";
-import { REFUSAL_CODES } from "../../src/engine/codes.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { OPS_MAX } from "../../src/engine/transaction.ts";
-import { certificationViolations } from "../../src/modules/certification/invariants.ts";
-import { designViolations } from "../../src/modules/designs/invariants.ts";
-import { fabricationViolations } from "../../src/modules/fabrication/invariants.ts";
-import { governanceViolations } from "../../src/modules/governance/invariants.ts";
-import { identityViolations } from "../../src/modules/identity/invariants.ts";
-import { materialViolations } from "../../src/modules/materials/invariants.ts";
-import { moneyViolations } from "../../src/modules/payments/invariants.ts";
-import { unitViolations } from "../../src/modules/units/invariants.ts";
+import { isRefusalCode } from "../../src/records/all.ts";
+import { certificationViolations } from "../invariants/certification.ts";
+import { designViolations } from "../invariants/designs.ts";
+import { fabricationViolations } from "../invariants/fabrication.ts";
+import { governanceViolations } from "../invariants/governance.ts";
+import { identityViolations } from "../invariants/identity.ts";
+import { materialViolations } from "../invariants/materials.ts";
+import { moneyViolations } from "../invariants/payments.ts";
+import { unitViolations } from "../invariants/units.ts";
 import type { Ledger, LedgerOptions, Sent } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import type { Coverage } from "../support/transition-table.ts";
@@ -75,7 +75,7 @@ class Run {
       }
       for (const { line, outcome } of act.outcomes) {
         const { is } = outcome;
-        if (is === "refused" && !Object.hasOwn(REFUSAL_CODES, outcome.name))
+        if (is === "refused" && !isRefusalCode(outcome.name))
           this.complainAt(line)(`there is no code ${outcome.name}`);
         if (is !== "event" && is !== "runs") continue;
         const what = is === "event" ? "event" : "timer";

@@ -6,7 +6,7 @@ when  | who     | does                                                          
 +1 s  | Max     | seal.report seal=s1 currency=EUR digest=digest(looks odd)          | NOT_YOURS
 +1 s  | Cy      | unit.offer unit=b1 what=custody to=Max until=@30 d                 | ok
 +1 s  | Max     | unit.accept unit=b1 what=custody                                   | ok
-+1 s  | Max     | seal.report seal=s1 currency=EUR digest=digest(looks odd)          | ok; seal.doubted by=Max isCloned=no
++1 s  | Max     | seal.report seal=s1 currency=EUR digest=digest(looks odd)          | ok; seal.suspected by=Max isCloned=no
       | expect  | balance Max EUR free=1000 held=1000                                |
 +14 d | clock   | waits                                                              | runs seal.caseEnds seal=s1; seal.cleared by=none
       | expect  | balance Max EUR free=1000 held=0                                   |
@@ -14,10 +14,10 @@ when  | who     | does                                                          
 +1 s  | Cy      | seal.resume seal=s1                                                | NOT_YOURS
 +1 s  | SealIss | seal.resume seal=s1                                                | ok; seal.resumed by=SealIss
 # Somebody has used the same key twice.
-+1 s  | Ivo     | seal.accuse seal=s1 first=said(lid, one thing) second=said(lid, one thing) | EVIDENCE_INVALID
-+1 s  | Ivo     | seal.accuse seal=s1 first=said(lid, one thing) second=said(lid, another) | ok; seal.doubted isCloned=yes
++1 s  | Ivo     | seal.reportClone seal=s1 first=said(lid, one thing) second=said(lid, one thing) | EVIDENCE_INVALID
++1 s  | Ivo     | seal.reportClone seal=s1 first=said(lid, one thing) second=said(lid, another) | ok; seal.suspected isCloned=yes
 +1 s  | Arb     | seal.clear seal=s1 isGenuine=no digest=digest(two chips)           | ok; seal.retired unit=b1
-+1 s  | SealIss | seal.provision uid=uid(base) chip=chip(base) answer=birth(base, SealIss) -> seal s2 | ok
++1 s  | SealIss | seal.provision uid=uid(base) chip=chip(base) response=birth(base, SealIss) -> seal s2 | ok
 +1 s  | SealIss | seal.retire seal=s2                                                | ok; seal.discarded by=SealIss
 # A chip without a key: two must have seen what it shows, and a certifier asks, since the bracket has left its maker.
 +1 s  | SealIss | seal.provision uid=uid(back) chip={attested verifiers=[Ivo, Max] threshold=2 binder=Cy} -> seal s3 | ok

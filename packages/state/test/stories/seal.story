@@ -22,20 +22,20 @@ when      | who                      | does                                     
 +1 s      | Mia                      | job.open purpose={order order=one} machine=printer lots=[] qty=1 settingsDigest=digest(settings) dueBy=@60 d -> job batch
                                       ... | ok
 +1 s      | Mia with machine printer | job.start job=batch content=digest(bracket)                           | ok
-+1 s      | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[] -> unit b1 | ok; order.moved status=READY
++1 s      | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[] -> unit b1 | ok; order.statusChanged status=READY
 +1 s      | Mia                      | order.ship order=one                                                  | RELEASE_UNMET
-+1 s      | SealIss                  | seal.provision uid=uid(lid) chip=chip(lid) answer=birth(lid, SealIss) -> seal s1 | ok; seal.provisioned issuer=SealIss
-+1 s      | SealIss                  | seal.provision uid=uid(lid) chip=chip(lid) answer=birth(lid, SealIss) | UID_USED
-+1 s      | Mia                      | seal.bind seal=s1 unit=b1 slot=lid answer=bound(lid, s1, b1, lid)     | ok; seal.bound unit=b1 slot=lid by=Mia
-+1 s      | Mia                      | seal.prove seal=s1 height=newest() salt=salt() purpose={activate} answer=proof(lid, s1, Mia, activate) | NOT_YOURS
-+1 s      | Ivo                      | seal.prove seal=s1 height=newest() salt=salt() purpose={activate} answer=proof(lid, s1, Ivo, activate) | ok; seal.activated by=Ivo
-+1 s      | Mia                      | order.ship order=one                                                  | ok; order.moved status=SHIPPED
-+1 s      | Cy                       | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=one} answer=proof(lid, s1, Cy, receive, one)
++1 s      | SealIss                  | seal.provision uid=uid(lid) chip=chip(lid) response=birth(lid, SealIss) -> seal s1 | ok; seal.provisioned issuer=SealIss
++1 s      | SealIss                  | seal.provision uid=uid(lid) chip=chip(lid) response=birth(lid, SealIss) | UID_USED
++1 s      | Mia                      | seal.bind seal=s1 unit=b1 slot=lid response=bound(lid, s1, b1, lid)     | ok; seal.bound unit=b1 slot=lid by=Mia
++1 s      | Mia                      | seal.prove seal=s1 height=newest() salt=salt() purpose={activate} response=proof(lid, s1, Mia, activate) | NOT_YOURS
++1 s      | Ivo                      | seal.prove seal=s1 height=newest() salt=salt() purpose={activate} response=proof(lid, s1, Ivo, activate) | ok; seal.activated by=Ivo
++1 s      | Mia                      | order.ship order=one                                                  | ok; order.statusChanged status=SHIPPED
++1 s      | Cy                       | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=one} response=proof(lid, s1, Cy, receive, one)
                                       ... | NOT_RECEIVED
-+1 s      | Cy                       | unit.accept unit=b1 what=custody                                      | ok; order.moved status=DELIVERED
-+1 s      | Cy                       | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=one} answer=proof(lid, s1, Max, receive, one)
++1 s      | Cy                       | unit.accept unit=b1 what=custody                                      | ok; order.statusChanged status=DELIVERED
++1 s      | Cy                       | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=one} response=proof(lid, s1, Max, receive, one)
                                       ... | PROOF_INVALID
-+1 s      | Cy                       | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=one} answer=proof(lid, s1, Cy, receive, one)
++1 s      | Cy                       | seal.prove seal=s1 height=newest() salt=salt() purpose={receive order=one} response=proof(lid, s1, Cy, receive, one)
                                       ... | ok; seal.proven order=one; order.settled gross=500
           | expect                   | unit b1 owner=Cy royalty=PAID                                         |
           | expect                   | seal s1 status=ACTIVE receivedFor=one                                 |

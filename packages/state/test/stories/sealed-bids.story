@@ -18,17 +18,17 @@ when      | who    | does                                                       
                     ... maxDisputedBps=10000 invited=[]} bidding={sealed revealsBy=prices} closesAt=close -> rfq two
                     ... | ok; rfq.published buyer=Cy maxUnitPrice=600
           | expect | balance Cy EUR free=3690 held=1310                          |
-+1 s      | Mia    | rfq.commit rfq=two commitment=quote(Mia, two, 500, due) papers=[] -> bid mias | ok; rfq.committed bidder=Mia
-+1 ms     | Moe    | rfq.commit rfq=two commitment=quote(Moe, two, 500, due) papers=[] -> bid moes | ok
-close     | Max    | rfq.commit rfq=two commitment=quote(Max, two, 450, due) papers=[] -> bid maxs | ok; runs rfq.biddingEnds rfq=two;
-                    ... rfq.moved status=REVEALING until=prices
-+1 s      | Moe    | rfq.reveal bid=moes unitPrice=499 dueAt=due salt=digest(Moe) | REVEAL_DIFFERS
++1 s      | Mia    | rfq.commit rfq=two commitment=quote(Mia, two, 500, due) qualifications=[] -> bid mias | ok; rfq.committed bidder=Mia
++1 ms     | Moe    | rfq.commit rfq=two commitment=quote(Moe, two, 500, due) qualifications=[] -> bid moes | ok
+close     | Max    | rfq.commit rfq=two commitment=quote(Max, two, 450, due) qualifications=[] -> bid maxs | ok; runs rfq.biddingEnds rfq=two;
+                    ... rfq.statusChanged status=REVEALING until=prices
++1 s      | Moe    | rfq.reveal bid=moes unitPrice=499 dueAt=due salt=digest(Moe) | REVEAL_MISMATCH
 +1 s      | Moe    | rfq.reveal bid=moes unitPrice=500 dueAt=due salt=digest(Moe) | ok; rfq.quoted bidder=Moe unitPrice=500
 +1 s      | Mia    | rfq.reveal bid=mias unitPrice=500 dueAt=due salt=digest(Mia) | ok; rfq.quoted bidder=Mia unitPrice=500
 # Max was the cheapest, and didn't say so.
 prices    | clock  | waits                                                       | runs rfq.revealingEnds rfq=two;
                     ... rfq.bidEnded bidder=Max status=FORFEITED; order.placed maker=Mia unitPrice=500 qty=2;
-                    ... rfq.bidEnded bidder=Mia status=AWARDED; rfq.bidEnded bidder=Moe status=RETURNED; rfq.moved status=AWARDED
+                    ... rfq.bidEnded bidder=Mia status=AWARDED; rfq.bidEnded bidder=Moe status=RETURNED; rfq.statusChanged status=AWARDED
           | expect | balance Cy EUR free=3990 held=1010                          |
           | expect | balance Mia EUR free=100 held=100                           |
           | expect | balance Max EUR free=100 held=0                             |

@@ -11,8 +11,8 @@ when     | who                   | does                                         
 +1 ns    | Mia with session till | pay.transfer to=Cy currency=EUR amount=1                                    | SESSION_OVER
 +1 ns    | Mia                   | pay.transfer to=Cy currency=EUR amount=1                                    | NOT_PERMITTED
 +1 ns    | Mia with key newer    | pay.transfer to=Cy currency=EUR amount=1                                    | ok
-@3 d 1 h | Mia                   | participant.object to=coldKey                                               | WRONG_STATUS;
-                                   ... runs participant.lameKeyEnds participant=Mia
-+1 ns    | Mia                   | participant.object to=coldKey                                               | UNKNOWN_SENDER
-         | expect                | participant Mia key=key(newer) lameKey=none                                 |
+@3 d 1 h | Mia                   | participant.object to=recoveryKey                                               | WRONG_STATUS;
+                                   ... runs participant.previousKeyExpires participant=Mia
++1 ns    | Mia                   | participant.object to=recoveryKey                                               | UNKNOWN_SENDER
+         | expect                | participant Mia key=key(newer) previousKey=none                                 |
 +8 d     | clock                 | waits                                                                       | runs session.expires session=till

@@ -12,6 +12,6 @@ when  | who                   | does                                            
 +1 s  | Mia with session till | lot.rescind lot=Cy                                      | OUT_OF_SCOPE
       | expect                | session till limits=[{currency=EUR left=40}] revoked=no |
 end   | Mia with session till | pay.transfer to=Cy currency=EUR amount=40               | ok; runs session.expires session=till;
-                                ... session.expired of=Mia
+                                ... session.expired grantor=Mia
 +1 ns | Mia with session till | pay.transfer to=Cy currency=EUR amount=1                | SESSION_OVER
       | expect                | balance Cy EUR free=100                                 |

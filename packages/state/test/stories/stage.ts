@@ -1,8 +1,8 @@
 /** What is there before the first row: the cast, its money, the parameters, named moments. */
 import { Amount, addNanos, DAY, must, Nanos } from "@touchmark/core";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
-import { isParameterName, parameterOf, type StoredParameter } from "../../src/engine/parameters.ts";
-import { ROLES } from "../../src/modules/identity/records.ts";
+import { ROLES } from "../../src/records/identity.ts";
+import { isParameterName, parameterOf, type StoredParameter } from "../../src/records/parameters.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";

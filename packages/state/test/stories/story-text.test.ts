@@ -85,7 +85,7 @@ describe("a row of a story", () => {
       run(
         rows(
           `+1 s | Mia | ${session} -> sess s | ok; session.granted session=s`,
-          "| expect | session s ops=[520] of=Mia objects=none |",
+          "| expect | session s ops=[520] grantor=Mia objects=none |",
           // "Cy" is a participant too.
           "+1 s | Mia | lot.register class=Cy unit=mg quantity=1 producedAt=@1 s digest=digest(a) -> lot l | ok; lot.registered class=Cy",
           `+1 s | Mia | lot.register class="a, b" unit=mg quantity=1 producedAt=@1 s digest=digest(a) | lot.registered class="a, b"`,

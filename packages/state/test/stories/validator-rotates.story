@@ -8,7 +8,7 @@ when     | who    | does                                          | comes out
 +1 s     | Reg    | validator.rotate key=key(validator of Reg) newKey=key(node2) proof=possession(validator, node2, Reg)
                     ... | ok; validator.admitted key=key(node2) replaces=key(validator of Reg)
 +1 s     | Reg    | validator.rotate key=key(validator of Reg) newKey=key(node3) proof=possession(validator, node3, Reg)
-                    ... | SEAT_TAKEN
+                    ... | ALREADY_VALIDATOR
 @2 d 1 s | clock  | waits                                         | runs validator.joiningEnds key=key(node2);
                     ... validator.dropped key=key(node2)
          | expect | validator key(node2) gone                     |

@@ -5,7 +5,7 @@ import {
   genesisEntryDigest,
   genesisSchema,
 } from "../../src/engine/genesis.ts";
-import type { Role } from "../../src/modules/identity/records.ts";
+import type { Role } from "../../src/records/identity.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 const GENESIS_TIME = Nanos.of(1_790_000_000_000_000_000n);

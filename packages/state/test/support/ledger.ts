@@ -23,7 +23,7 @@ import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
-import { keys } from "../../src/modules/identity/records.ts";
+import { keys } from "../../src/records/identity.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore, viewOf, type Write } from "../../src/store/store.ts";
 import { genesisBytesOf } from "./genesis.ts";

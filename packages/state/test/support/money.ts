@@ -1,7 +1,7 @@
 import { Amount, addNanos, DAY, Nanos } from "@touchmark/core";
 import { expect } from "vitest";
-import { moneyViolations } from "../../src/modules/payments/invariants.ts";
 import { balanceOf } from "../../src/modules/payments/money.ts";
+import { moneyViolations } from "../invariants/payments.ts";
 import { codeOf, Ledger, type LedgerOptions } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
 

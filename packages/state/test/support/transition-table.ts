@@ -1,8 +1,8 @@
 import { must } from "@touchmark/core";
-import { REFUSAL_CODES } from "../../src/engine/codes.ts";
 import type { Module } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
+import { REFUSALS } from "../../src/records/all.ts";
 
 /** How often an operation or timer succeeded, and how often it was refused with each code. */
 interface Outcomes {
@@ -135,7 +135,7 @@ export function gapsOf(coverage: Coverage, modules: readonly Module[]): readonly
 }
 
 /** In number order. */
-const CODES: readonly string[] = Object.keys(REFUSAL_CODES);
+const CODES: readonly string[] = REFUSALS.map((it) => it.code);
 
 /** Codes that never occurred. */
 export function unseenCodes(coverage: Coverage): readonly string[] {

@@ -1,19 +1,19 @@
 import { bytesToHex, must } from "@touchmark/core";
 import { chainSpace } from "../../src/engine/genesis.ts";
-import { SINGLETON_KEY } from "../../src/engine/versions.ts";
-import { accreditations, programmes, standards } from "../../src/modules/certification/records.ts";
-import { claims, contests, designs, designVersions } from "../../src/modules/designs/records.ts";
-import { jobs } from "../../src/modules/fabrication/records.ts";
-import { arbiterRoster, deposits, proposals } from "../../src/modules/governance/records.ts";
-import { machines, participants, sessions } from "../../src/modules/identity/records.ts";
-import { kits } from "../../src/modules/kits/records.ts";
-import { licences } from "../../src/modules/licences/records.ts";
-import { lots } from "../../src/modules/materials/records.ts";
-import { type Order, offers, orders } from "../../src/modules/orders/records.ts";
-import { currencies, holds } from "../../src/modules/payments/records.ts";
-import { bids, rfqs } from "../../src/modules/rfqs/records.ts";
-import { attestations, sealCases } from "../../src/modules/seals/records.ts";
-import { units } from "../../src/modules/units/records.ts";
+import { accreditations, programmes, standards } from "../../src/records/certification.ts";
+import { claims, contests, designs, designVersions } from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { arbiterRoster, deposits, proposals } from "../../src/records/governance.ts";
+import { machines, participants, sessions } from "../../src/records/identity.ts";
+import { kits } from "../../src/records/kits.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { type Order, offers, orders } from "../../src/records/orders.ts";
+import { currencies, holds } from "../../src/records/payments.ts";
+import { bids, rfqs } from "../../src/records/rfqs.ts";
+import { attestations, sealCases } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import type { WalkStore } from "./store.ts";
 
 class Tally {
@@ -37,7 +37,7 @@ function isOpen({ status }: Order): boolean {
 function openEntities(store: WalkStore): Tally {
   const open = new Tally();
   for (const [, { owner, status }] of store.all(machines)) if (status !== "RETIRED") open.add(owner);
-  for (const [, { of, revoked }] of store.all(sessions)) if (!revoked) open.add(of);
+  for (const [, { grantor: of, revoked }] of store.all(sessions)) if (!revoked) open.add(of);
   for (const [, { standard, status }] of store.all(accreditations)) {
     const { body } = must(store.find(standards, standard), "a standard");
     if (status === "ACTIVE" || status === "SUSPENDED") open.add(body);
@@ -102,7 +102,7 @@ function tiesOf(store: WalkStore): Tally {
 /** I-12: what participants count of themselves is what there is. */
 export function counterViolations(store: WalkStore): readonly string[] {
   const [open, ties] = [openEntities(store), tiesOf(store)];
-  return store.all(participants).flatMap(([id, { openObjects, ties: counted }]) => {
+  return store.all(participants).flatMap(([id, { openObjects, dependents: counted }]) => {
     const name = `participant ${bytesToHex(id)}`;
     return [
       ...(openObjects === open.of(id) ? [] : [`${name} counts ${openObjects} open, and has ${open.of(id)}`]),

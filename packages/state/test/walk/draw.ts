@@ -2,8 +2,8 @@ import { addNanos, type Id, must, Nanos } from "@touchmark/core";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Envelope } from "../../src/engine/transaction.ts";
 import type { Op } from "../../src/modules/all.ts";
-import { type Order, orders } from "../../src/modules/orders/records.ts";
-import { type Seal, seals } from "../../src/modules/seals/records.ts";
+import { type Order, orders } from "../../src/records/orders.ts";
+import { type Seal, seals } from "../../src/records/seals.ts";
 import { certificationDeeds } from "./actions/certification.ts";
 import { designDeeds } from "./actions/designs.ts";
 import { fabricationDeeds } from "./actions/fabrication.ts";
@@ -125,7 +125,7 @@ function nextDeed(world: World): Deed | undefined {
 const NEXT_OF_SEAL = {
   PROVISIONED: ["seal.bind"],
   BOUND: ["seal.prove", "seal.prove", "seal.attest"],
-  ACTIVE: ["seal.prove", "seal.report", "seal.accuse", "seal.suspend"],
+  ACTIVE: ["seal.prove", "seal.report", "seal.reportClone", "seal.suspend"],
   SUSPENDED: ["seal.resume"],
   SUSPECT: ["seal.clear"],
   TAMPERED: ["seal.retire"],

@@ -16,25 +16,19 @@ import {
   certificates,
   programmes,
   standards,
-} from "../../src/modules/certification/records.ts";
-import { designs, designVersions } from "../../src/modules/designs/records.ts";
-import { jobs } from "../../src/modules/fabrication/records.ts";
-import { proposals } from "../../src/modules/governance/records.ts";
-import {
-  credentials,
-  delegations,
-  machines,
-  participants,
-  sessions,
-} from "../../src/modules/identity/records.ts";
-import { kits } from "../../src/modules/kits/records.ts";
-import { licences } from "../../src/modules/licences/records.ts";
-import { lots } from "../../src/modules/materials/records.ts";
-import { offers, orders } from "../../src/modules/orders/records.ts";
-import { holds } from "../../src/modules/payments/records.ts";
-import { bids, rfqs } from "../../src/modules/rfqs/records.ts";
-import { seals } from "../../src/modules/seals/records.ts";
-import { units } from "../../src/modules/units/records.ts";
+} from "../../src/records/certification.ts";
+import { designs, designVersions } from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { proposals } from "../../src/records/governance.ts";
+import { credentials, delegations, machines, participants, sessions } from "../../src/records/identity.ts";
+import { kits } from "../../src/records/kits.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { offers, orders } from "../../src/records/orders.ts";
+import { holds } from "../../src/records/payments.ts";
+import { bids, rfqs } from "../../src/records/rfqs.ts";
+import { seals } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import { signerOf } from "./keys.ts";
 import { isSame, type World } from "./world.ts";
@@ -146,7 +140,7 @@ export function roundabout(world: World, registry: Registry, own: Id<"acct">, op
   const isWithin = scopesWith(world, number);
   const ofSessions = world
     .all(sessions)
-    .filter(([, it]) => !it.revoked && isSame(it.of, own) && isWithin(it))
+    .filter(([, it]) => !it.revoked && isSame(it.grantor, own) && isWithin(it))
     .map(([, { key }]) => ({ sender: key, for: undefined }));
   const ofDelegates = world
     .all(delegations)
@@ -164,8 +158,8 @@ export function wrongRoute(world: World, { sender }: Route): Route {
   const keys = [
     anyone[1].key,
     anyone[1].key,
-    anyone[1].lameKey,
-    anyone[1].coldKey,
+    anyone[1].previousKey,
+    anyone[1].recoveryKey,
     machine?.[1].key,
     session?.[1].key,
   ];

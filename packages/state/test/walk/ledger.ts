@@ -5,7 +5,9 @@ import { type GenesisBody, type InitialState, initialStateOf } from "../../src/e
 import type { Chain } from "../../src/engine/module.ts";
 import type { Registry } from "../../src/engine/registry.ts";
 import { envelopeSchema } from "../../src/engine/transaction.ts";
-import { ChangeList, keyHashOf, type StateRoot, StateTree, valueHashOf } from "../../src/merkle/index.ts";
+import { ChangeList } from "../../src/merkle/changes.ts";
+import { keyHashOf, type StateRoot, valueHashOf } from "../../src/merkle/digest.ts";
+import { StateTree } from "../../src/merkle/tree.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
 import { genesisBytesOf } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";

@@ -1,24 +1,19 @@
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
-import {
-  accreditations,
-  certificates,
-  programmes,
-  standards,
-} from "../../src/modules/certification/records.ts";
-import { designs, designVersions } from "../../src/modules/designs/records.ts";
-import { jobs } from "../../src/modules/fabrication/records.ts";
-import { proposals } from "../../src/modules/governance/records.ts";
-import { credentials, keys, machines, participants, sessions } from "../../src/modules/identity/records.ts";
-import { kits } from "../../src/modules/kits/records.ts";
-import { licences } from "../../src/modules/licences/records.ts";
-import { lots } from "../../src/modules/materials/records.ts";
-import { offers, orders } from "../../src/modules/orders/records.ts";
-import { bids, rfqs } from "../../src/modules/rfqs/records.ts";
-import { seals } from "../../src/modules/seals/records.ts";
-import { units } from "../../src/modules/units/records.ts";
+import { accreditations, certificates, programmes, standards } from "../../src/records/certification.ts";
+import { designs, designVersions } from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { proposals } from "../../src/records/governance.ts";
+import { credentials, keys, machines, participants, sessions } from "../../src/records/identity.ts";
+import { kits } from "../../src/records/kits.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { offers, orders } from "../../src/records/orders.ts";
+import { bids, rfqs } from "../../src/records/rfqs.ts";
+import { seals } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
 import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";
-import type { Write } from "../../src/store/reader.ts";
+import type { Write } from "../../src/store/store.ts";
 
 /** A leaf's value before and after a block, as bytes; none where it wasn't or isn't there. */
 export interface Change {
@@ -122,7 +117,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
       EXPIRED: ["REVOKED"],
       REVOKED: [],
     },
-    changed: (was, is) => (isSame(was.who, is.who) && was.until === is.until ? undefined : "a holder or end"),
+    changed: (was, is) =>
+      isSame(was.holder, is.holder) && was.until === is.until ? undefined : "a holder or end",
   }),
   lifecycle(programmes, {
     statusOf: (it) => it.status,

@@ -19,7 +19,7 @@ const FAILURES_MAX = 20;
 class Progress {
   private readonly startedAt = performance.now();
   private readonly total: number;
-  private shownAt = 0;
+  private counterHeight = 0;
 
   constructor(total: number) {
     this.total = total;
@@ -30,8 +30,8 @@ class Progress {
   }
 
   show({ walks, failed }: Summary): void {
-    if (!process.stderr.isTTY || performance.now() - this.shownAt < PROGRESS_EVERY_MS) return;
-    this.shownAt = performance.now();
+    if (!process.stderr.isTTY || performance.now() - this.counterHeight < PROGRESS_EVERY_MS) return;
+    this.counterHeight = performance.now();
     const rate = ((walks * 60) / this.seconds).toFixed(0);
     process.stderr.write(`\r${walks}/${this.total} walks, ${rate} per minute, ${failed.length} violated `);
   }

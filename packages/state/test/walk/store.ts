@@ -7,7 +7,7 @@ import {
   type StateView,
   storeKey,
 } from "../../src/store/keyspace.ts";
-import type { Store, StoredEntry, Write } from "../../src/store/reader.ts";
+import type { Store, StoredEntry, Write } from "../../src/store/store.ts";
 
 interface Leaf extends StoredEntry {
   /** Key and value, once somebody has asked. */

@@ -1,10 +1,10 @@
 import { bytesToHex } from "@touchmark/core";
+import type { Thread } from "../../src/engine/digital-thread.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Registry } from "../../src/engine/registry.ts";
-import type { Thread } from "../../src/engine/thread.ts";
-import { jobs } from "../../src/modules/fabrication/records.ts";
-import { units } from "../../src/modules/units/records.ts";
-import { type Entry, NOTHING_YET, threadWith } from "../support/threads.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { units } from "../../src/records/units.ts";
+import { type Entry, INITIAL_THREAD, threadWith } from "../support/threads.ts";
 import type { WalkStore } from "./store.ts";
 
 /** U-1, J-2: the threads of all units and jobs once more, from the events that everybody gets. */
@@ -33,14 +33,14 @@ export class Threads {
   private add(id: unknown, entry: Entry): void {
     if (!(id instanceof Uint8Array)) return;
     const name = bytesToHex(id);
-    const before = this.threads.get(name) ?? NOTHING_YET;
+    const before = this.threads.get(name) ?? INITIAL_THREAD;
     this.threads.set(name, threadWith(this.registry, this.chainId, before, entry));
   }
 
   private violations(store: WalkStore): readonly string[] {
     const leaves = [...store.all(units), ...store.all(jobs)];
     return leaves.flatMap(([id, { head, seq }]) => {
-      const told = this.threads.get(bytesToHex(id)) ?? NOTHING_YET;
+      const told = this.threads.get(bytesToHex(id)) ?? INITIAL_THREAD;
       if (told.seq === seq && bytesToHex(told.head) === bytesToHex(head)) return [];
       return [`${bytesToHex(id)} has ${seq} events, and ${told.seq} were told; or they are others`];
     });

@@ -1,18 +1,18 @@
 import { bytesToHex, type Nanos } from "@touchmark/core";
 import type { Registry } from "../../src/engine/registry.ts";
 import { validators } from "../../src/engine/validators.ts";
-import { accreditations, programmes } from "../../src/modules/certification/records.ts";
-import { claims, contests, designs } from "../../src/modules/designs/records.ts";
-import { jobs } from "../../src/modules/fabrication/records.ts";
-import { deposits, proposals } from "../../src/modules/governance/records.ts";
-import { delegations, participants, sessions } from "../../src/modules/identity/records.ts";
-import { licences } from "../../src/modules/licences/records.ts";
-import { lots } from "../../src/modules/materials/records.ts";
-import { type Order, offers, orders } from "../../src/modules/orders/records.ts";
-import { holds } from "../../src/modules/payments/records.ts";
-import { type Rfq, rfqs } from "../../src/modules/rfqs/records.ts";
-import { attestations, sealCases } from "../../src/modules/seals/records.ts";
-import { units } from "../../src/modules/units/records.ts";
+import { accreditations, programmes } from "../../src/records/certification.ts";
+import { claims, contests, designs } from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { deposits, proposals } from "../../src/records/governance.ts";
+import { delegations, participants, sessions } from "../../src/records/identity.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { type Order, offers, orders } from "../../src/records/orders.ts";
+import { holds } from "../../src/records/payments.ts";
+import { type Rfq, rfqs } from "../../src/records/rfqs.ts";
+import { attestations, sealCases } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
 import type { WalkStore } from "./store.ts";
 
 const JOINING_ENDS = "validator.joiningEnds";
@@ -44,8 +44,10 @@ function nameOf(kind: string, due: Nanos, ...ids: readonly Uint8Array[]): string
 function* expected(store: WalkStore): Iterable<string> {
   for (const [id, it] of store.all(participants)) {
     if (it.suspendedUntil !== undefined) yield nameOf("participant.suspensionEnds", it.suspendedUntil, id);
-    if (it.lameUntil !== undefined) yield nameOf("participant.lameKeyEnds", it.lameUntil, id);
-    if (it.coldPending !== undefined) yield nameOf("participant.coldKeyTakesEffect", it.coldPending.due, id);
+    if (it.previousKeyUntil !== undefined)
+      yield nameOf("participant.previousKeyExpires", it.previousKeyUntil, id);
+    if (it.pendingRecoveryKey !== undefined)
+      yield nameOf("participant.recoveryKeyActivates", it.pendingRecoveryKey.due, id);
     if (it.recovery !== undefined) yield nameOf("participant.recoveryDue", it.recovery.due, id);
   }
   for (const [id, it] of store.all(sessions)) if (!it.revoked) yield nameOf("session.expires", it.until, id);

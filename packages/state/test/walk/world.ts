@@ -18,17 +18,17 @@ import {
   toId,
 } from "@touchmark/core";
 import type { Chain } from "../../src/engine/module.ts";
+import type { Op } from "../../src/modules/all.ts";
+import { hasRole } from "../../src/modules/identity/guards.ts";
+import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
+import { type Participant, participants, type Role } from "../../src/records/identity.ts";
 import {
   type ParameterName,
   type ParameterValue,
   parameterOf,
   parameters,
-} from "../../src/engine/parameters.ts";
-import type { Op } from "../../src/modules/all.ts";
-import { hasRole } from "../../src/modules/identity/guards.ts";
-import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
-import { type Participant, participants, type Role } from "../../src/modules/identity/records.ts";
-import { currencies } from "../../src/modules/payments/records.ts";
+} from "../../src/records/parameters.ts";
+import { currencies } from "../../src/records/payments.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
 import { signerOf } from "./keys.ts";
 import type { WalkStore } from "./store.ts";

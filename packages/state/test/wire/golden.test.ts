@@ -10,13 +10,13 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { REFUSAL_CODES } from "../../src/engine/codes.ts";
 import { chainIdOf, genesisDigest } from "../../src/engine/genesis.ts";
 import { type Receipt, receiptSchema, receiptsRoot } from "../../src/engine/receipt.ts";
 import { recentList } from "../../src/engine/recent-transactions.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/engine/transaction.ts";
 import { registry } from "../../src/modules/all.ts";
+import { REFUSALS } from "../../src/records/all.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
 import { SAMPLES } from "./samples/all.ts";
@@ -137,7 +137,7 @@ describe("golden bytes", () => {
   });
 
   test("L-6 refusal code numbers are unique", () => {
-    const numbers = Object.values(REFUSAL_CODES);
+    const numbers = REFUSALS.map((it) => it.number);
     expect(new Set(numbers).size).toBe(numbers.length);
   });
 });

@@ -8,8 +8,6 @@
 import { addNanos, digestSchema, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
 import {
   type Accreditation,
   accreditationHolders,
@@ -18,8 +16,11 @@ import {
   officeSchema,
   standardId,
   standards,
-} from "./records.ts";
-import { accreditationStatus, isEligibleFor, requireStandardsBody } from "./standing.ts";
+} from "../../records/certification.ts";
+import { acct } from "../../records/identity.ts";
+import { accreditationStatus, isEligibleFor } from "../identity/accreditation.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
+import { requireStandardsBody } from "./standing.ts";
 
 const grantFields = {
   standard: standardId,
@@ -49,7 +50,6 @@ export const accreditationExpires = timer({
   number: 200,
   fields: { accreditation: accreditationId },
   guard: "Mark an active or suspended accreditation as expired. A suspension stays on record.",
-  codes: [],
   events: [accreditationExpired],
   run(ctx, { accreditation: id }) {
     expire(ctx, id, ctx.require(accreditations, id));
@@ -124,7 +124,6 @@ export const suspend = operation({
   fields: { accreditation: accreditationId, reason: digestSchema },
   who: "The standard's body",
   guard: "Suspend an active accreditation. Certificates issued under it are flagged.",
-  codes: [],
   events: [accreditationSuspended],
   objects: (fields) => [fields.accreditation],
   since: 1,
@@ -143,7 +142,6 @@ export const reinstate = operation({
   who: "The standard's body",
   guard:
     "Lift the suspension of an accreditation. If it has expired in the meantime, it stays expired but its certificates are no longer flagged.",
-  codes: [],
   events: [accreditationReinstated],
   objects: (fields) => [fields.accreditation],
   since: 1,
@@ -164,7 +162,6 @@ export const revoke = operation({
   who: "The standard's body",
   guard:
     "Revoke an accreditation permanently, even if it has expired. Certificates issued under it are flagged.",
-  codes: [],
   events: [accreditationRevoked],
   objects: (fields) => [fields.accreditation],
   since: 1,

@@ -5,15 +5,6 @@
 import { digestSchema, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { designs, designVersions } from "../designs/records.ts";
-import { requireIndependent } from "../identity/guards.ts";
-import { acct, machines } from "../identity/records.ts";
-import { kits } from "../kits/records.ts";
-import { CERTIFICATES_MAX, lots } from "../materials/records.ts";
-import { emitUnitEvent } from "../units/digital-thread.ts";
-import { certified } from "../units/events.ts";
-import { holdersOf } from "../units/lifecycle.ts";
-import { units } from "../units/records.ts";
 import {
   type Certificate,
   type CertificateSubject,
@@ -25,8 +16,18 @@ import {
   standards,
   unitCertificates,
   verdict,
-} from "./records.ts";
-import { requireAccredited, requireStandardsBody } from "./standing.ts";
+} from "../../records/certification.ts";
+import { designs, designVersions } from "../../records/designs.ts";
+import { acct, machines } from "../../records/identity.ts";
+import { kits } from "../../records/kits.ts";
+import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
+import { units } from "../../records/units.ts";
+import { requireAccredited } from "../identity/accreditation.ts";
+import { requireIndependent } from "../identity/guards.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { holdersOf } from "../unit-lifecycle/guards.ts";
+import { certified } from "../unit-lifecycle/unit-events.ts";
+import { requireStandardsBody } from "./standing.ts";
 
 const certificateIssued = event("certificate.issued", 230, {
   certificate: certificateId,
@@ -84,7 +85,6 @@ export const revoke = operation({
   fields: { certificate: certificateId, reason: digestSchema },
   who: "The certificate's issuer or the standard's body",
   guard: "Revoke a certificate permanently.",
-  codes: [],
   events: [certificateRevoked],
   objects: (fields) => [fields.certificate],
   since: 1,

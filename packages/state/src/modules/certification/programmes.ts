@@ -5,11 +5,9 @@
  * auditor and producer must be pairwise independent. Lowering, suspending and revoking need no audit.
  */
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
+import type { RefusalCode } from "../../records/all.ts";
 import {
   accreditationHolders,
   auditId,
@@ -22,8 +20,11 @@ import {
   standards,
   unitName,
   verdict,
-} from "./records.ts";
-import { isInGoodStanding, programmeStatus, requireAccredited, requireOverseer } from "./standing.ts";
+} from "../../records/certification.ts";
+import { acct } from "../../records/identity.ts";
+import { requireAccredited } from "../identity/accreditation.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
+import { isInGoodStanding, programmeStatus, requireOverseer } from "./standing.ts";
 
 const applicationFields = {
   standard: standardId,
@@ -64,7 +65,6 @@ export const programmeLapses = timer({
   number: 201,
   fields: { programme: programmeId },
   guard: "Mark an application that was not certified in time as lapsed.",
-  codes: [],
   events: [programmeLapsed],
   run(ctx, { programme: id }) {
     endProgramme(ctx, id, "LAPSED");
@@ -77,7 +77,6 @@ export const programmeEnds = timer({
   number: 202,
   fields: { programme: programmeId },
   guard: "End an active or suspended programme at the end of its period.",
-  codes: [],
   events: [programmeEnded],
   run(ctx, { programme: id }) {
     endProgramme(ctx, id, "ENDED");
@@ -232,7 +231,6 @@ export const suspend = operation({
   who: "The programme's certifier or the standard's body",
   guard:
     "Suspend an active programme, so that no lots can be registered against it. The standard's body can also take over a certifier's suspension.",
-  codes: [],
   events: [programmeSuspended],
   objects: (fields) => [fields.programme],
   since: 1,

@@ -5,8 +5,6 @@
 import { digestSchema, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { requireRole } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
 import {
   type Standard,
   standardCode,
@@ -14,7 +12,9 @@ import {
   standardId,
   standards,
   standardVersion,
-} from "./records.ts";
+} from "../../records/certification.ts";
+import { acct } from "../../records/identity.ts";
+import { requireRole } from "../identity/guards.ts";
 import { requireStandardsBody } from "./standing.ts";
 
 const versionFields = { version: standardVersion, digest: digestSchema, auditMaxAge: Nanos.schema } as const;
@@ -43,7 +43,6 @@ export const publish = operation({
   fields: { code: standardCode, ...versionFields },
   who: "A standards body",
   guard: "Publish a standard under an unused code. The code belongs to you permanently.",
-  codes: [],
   events: [standardPublished],
   since: 1,
   run(ctx, { code, version, digest, auditMaxAge }) {
@@ -81,7 +80,6 @@ export const withdraw = operation({
   who: "The standard's body",
   guard:
     "Withdraw a current or superseded version of a standard. No new accreditations, programmes or certificates can use it.",
-  codes: [],
   events: [standardWithdrawn],
   objects: (fields) => [fields.standard],
   since: 1,

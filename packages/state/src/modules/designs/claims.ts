@@ -15,10 +15,10 @@ import {
 } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { CLAIM_AGE_MIN, claims, contentDigests, designVersions } from "../../records/designs.ts";
+import { acct } from "../../records/identity.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
 import { claimed, claimLapsed } from "./events.ts";
-import { CLAIM_AGE_MIN, claims, contentDigests, designVersions } from "./records.ts";
 
 export interface ClaimedContent {
   readonly contentDigest: Digest;
@@ -36,7 +36,6 @@ export const claimLapses = timer({
   number: 400,
   fields: { by: acct, claim: digestSchema },
   guard: "Delete a claim that was not used within claimTerm.",
-  codes: [],
   events: [claimLapsed],
   run(ctx, { by, claim: digest }) {
     const key = { by, claim: digest };
@@ -53,7 +52,6 @@ export const claim = operation({
   who: "A designer",
   guard:
     "Claim content before registering it, so that nobody can register it first. The claim expires after claimTerm and cannot be submitted twice.",
-  codes: [],
   events: [claimed],
   since: 1,
   run(ctx, { claim: digest }) {

@@ -24,8 +24,19 @@ import { blocks } from "../../engine/block-ring.ts";
 import { chainSpace } from "../../engine/genesis.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import {
+  BPS,
+  type Contest,
+  contests,
+  designs,
+  designVersions,
+  type Version,
+  versionId,
+} from "../../records/designs.ts";
+import { arbiterRoster } from "../../records/governance.ts";
+import { participants } from "../../records/identity.ts";
+import { holds } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { arbiterRoster } from "../governance/records.ts";
 import {
   addDependent,
   closeObject,
@@ -37,12 +48,9 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { participants } from "../identity/records.ts";
 import { addAmounts, HOLDING_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
-import { holds } from "../payments/records.ts";
 import { contestDismissed, contested, contestUpheld } from "./events.ts";
 import { adjustAvailableVersions } from "./lifecycle.ts";
-import { BPS, type Contest, contests, designs, designVersions, type Version, versionId } from "./records.ts";
 import { splitAmongAuthors } from "./royalty-split.ts";
 
 /** Roster entries examined per contest. Bounds the execution cost. */
@@ -62,7 +70,6 @@ export const contestLapses = timer({
   fields: { version: versionId },
   guard:
     "Dismiss a contest that was not decided within contestTerm. Withheld royalties go to the authors and the bond goes to the fund.",
-  codes: [],
   events: [contestDismissed],
   run(ctx, { version: id }) {
     dismiss(ctx, id, ctx.require(contests, id), undefined);
@@ -132,7 +139,6 @@ export const resolve = operation({
   who: "The contest's arbiter",
   guard:
     "Decide a contest before its deadline. If it is upheld, the version is retired and the contester receives its authorship, the withheld royalties and the bond.",
-  codes: [],
   events: [contestUpheld, contestDismissed],
   objects: (fields) => [fields.version],
   since: 1,

@@ -1,8 +1,5 @@
 import { Amount, digestSchema, idSchema, integer, list, Nanos, optional, tuple } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
-import { acct } from "../identity/records.ts";
-import { priceSchema } from "../materials/records.ts";
-import { currencyCode } from "../payments/currency-code.ts";
 import {
   AUTHORS_MAX,
   author,
@@ -11,7 +8,10 @@ import {
   policySchema,
   VERSION_PARENTS_MAX,
   versionId,
-} from "./records.ts";
+} from "../../records/designs.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { priceSchema } from "../../records/materials.ts";
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const price = { currency: currencyCode, price: Amount.schema } as const;

@@ -2,17 +2,23 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import {
+  contests,
+  type Design,
+  designId,
+  designs,
+  designVersions,
+  type Version,
+} from "../../records/designs.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { offerLapsed } from "./events.ts";
-import { contests, type Design, designId, designs, designVersions, type Version } from "./records.ts";
 
 export const offerExpires = timer({
   name: "design.offerExpires",
   number: 401,
   fields: { design: designId },
   guard: "Remove a design's transfer offer when it expires. The owner keeps the design.",
-  codes: [],
   events: [offerLapsed],
   run(ctx, { design: id }) {
     expireOffer(ctx, id, ctx.require(designs, id));

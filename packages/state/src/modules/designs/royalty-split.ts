@@ -7,10 +7,6 @@ import { Amount, bytesToKey, compareBytes, type Id, must } from "@touchmark/core
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
-import { holds } from "../payments/records.ts";
-import { royaltiesPaid, royaltiesWithheld } from "./events.ts";
 import {
   ANCESTORS_MAX,
   BPS,
@@ -19,7 +15,11 @@ import {
   designVersions,
   type Payout,
   type Version,
-} from "./records.ts";
+} from "../../records/designs.ts";
+import { holds } from "../../records/payments.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
+import { royaltiesPaid, royaltiesWithheld } from "./events.ts";
 
 /** The fields that place a version in its lineage. */
 export type Derivation = Pick<Version, "parents" | "depth">;

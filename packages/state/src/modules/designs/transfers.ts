@@ -5,15 +5,15 @@
 import { compareBytes, equalBytes, type Id, integer, Nanos } from "@touchmark/core";
 import { operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { designId, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import { acct } from "../../records/identity.ts";
+import { priceSchema } from "../../records/materials.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/offers.ts";
-import { priceSchema } from "../materials/records.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { accepted, offered, offerLapsed, rescinded, shareAssigned } from "./events.ts";
 import { offerExpires, requireDesign, requireOwnDesign } from "./lifecycle.ts";
-import { designId, designs, designVersions, type Version, versionId } from "./records.ts";
 
 export const offer = operation({
   name: "design.offer",
@@ -77,7 +77,6 @@ export const rescind = operation({
   fields: { design: designId },
   who: "The design's owner or the offer's receiver",
   guard: "Cancel a pending offer of a design. The owner keeps the design.",
-  codes: [],
   events: [rescinded, offerLapsed],
   objects: (fields) => [fields.design],
   since: 1,

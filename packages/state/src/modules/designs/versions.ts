@@ -17,17 +17,9 @@ import {
   text,
   tuple,
 } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { addDependent, requireRole } from "../identity/guards.ts";
-import { acct, participants } from "../identity/records.ts";
-import { currencyCode } from "../payments/currency-code.ts";
-import { addAmounts } from "../payments/money.ts";
-import { currencies } from "../payments/records.ts";
-import { consumeClaim } from "./claims.ts";
-import { offerLapsed, registered, remixApproved, representationAdded, repriced, retired } from "./events.ts";
-import { adjustAvailableVersions, requireOwnDesign, requireOwnVersion } from "./lifecycle.ts";
+import type { RefusalCode } from "../../records/all.ts";
 import {
   BPS,
   bps,
@@ -42,7 +34,15 @@ import {
   VERSION_PARENTS_MAX,
   type Version,
   versionId,
-} from "./records.ts";
+} from "../../records/designs.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct, participants } from "../../records/identity.ts";
+import { currencies } from "../../records/payments.ts";
+import { addDependent, requireRole } from "../identity/guards.ts";
+import { addAmounts } from "../payments/money.ts";
+import { consumeClaim } from "./claims.ts";
+import { offerLapsed, registered, remixApproved, representationAdded, repriced, retired } from "./events.ts";
+import { adjustAvailableVersions, requireOwnDesign, requireOwnVersion } from "./lifecycle.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const versionFields = {
@@ -258,7 +258,6 @@ export const approveRemix = operation({
   fields: { version: versionId, designer: acct },
   who: "The design's owner",
   guard: "Allow a designer to derive from a live version whose remix policy is approval.",
-  codes: [],
   events: [remixApproved, offerLapsed],
   objects: (fields) => [fields.version],
   since: 1,
@@ -280,7 +279,6 @@ export const retire = operation({
   who: "The design's owner",
   guard:
     "Retire a live version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
-  codes: [],
   events: [retired, offerLapsed],
   objects: (fields) => [fields.version],
   since: 1,

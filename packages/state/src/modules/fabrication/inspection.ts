@@ -16,19 +16,19 @@ import {
 } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { requireAccredited } from "../certification/standing.ts";
-import { CHARACTERISTICS_MAX, type Characteristic, designVersions } from "../designs/records.ts";
+import { CHARACTERISTICS_MAX, type Characteristic, designVersions } from "../../records/designs.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { machines } from "../../records/identity.ts";
+import { orders } from "../../records/orders.ts";
+import { type Unit, unitId, units } from "../../records/units.ts";
+import { requireAccredited } from "../identity/accreditation.ts";
 import { requireIndependent } from "../identity/guards.ts";
-import { machines } from "../identity/records.ts";
+import { inspected } from "../job-lifecycle/events.ts";
+import { changeJob, extendJobThread } from "../job-lifecycle/transitions.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { isInDelivery, unitsInspected } from "../orders/hooks.ts";
-import { orders } from "../orders/records.ts";
 import { recordVerdict } from "../reputation/counters.ts";
-import { changeUnit, emitUnitEvent } from "../units/digital-thread.ts";
-import { type Unit, unitId, units } from "../units/records.ts";
-import { inspected } from "./events.ts";
-import { changeJob, extendJobThread } from "./lifecycle.ts";
-import { jobs } from "./records.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 
 const measurements = list(
   tuple({ code: text(1, 32), value: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER) }),

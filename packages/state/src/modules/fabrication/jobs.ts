@@ -23,13 +23,26 @@ import {
 import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { designVersions, type Version, versionId } from "../../records/designs.ts";
+import {
+  JOB_UNITS_MAX,
+  type Job,
+  jobId,
+  jobs,
+  type LotQuantities,
+  lotQuantities,
+} from "../../records/fabrication.ts";
+import type { Equipment } from "../../records/identity.ts";
+import { type Kit, kits } from "../../records/kits.ts";
+import { licences } from "../../records/licences.ts";
+import { lots as lotSpace } from "../../records/materials.ts";
+import { type Order, orders } from "../../records/orders.ts";
 import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { designVersions, type Version, versionId } from "../designs/records.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { adjustJobCount, openObject, requireOwnMachine, requireRole } from "../identity/guards.ts";
-import type { Equipment } from "../identity/records.ts";
+import { END_EVENTS, opened } from "../job-lifecycle/events.ts";
+import { emitJobEvent, endJob, isJobOpen, JOB_OVERDUE } from "../job-lifecycle/transitions.ts";
 import { findLiveKit } from "../kits/fees.ts";
-import { type Kit, kits } from "../kits/records.ts";
 import {
   isLicenceFree,
   licenceCovers,
@@ -37,17 +50,11 @@ import {
   RESERVE_QUOTA_CODES,
   reserveQuota,
 } from "../licences/quota.ts";
-import { licences } from "../licences/records.ts";
 import { offerLapsed as lotOfferLapsed } from "../materials/lots.ts";
-import { lots as lotSpace } from "../materials/records.ts";
 import { stockReserved as lotReserved, reserveLot, STOCK_CODES } from "../materials/stock.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { JOB_OPENED_CODES, jobEnded, jobOpened } from "../orders/hooks.ts";
-import { type Order, orders } from "../orders/records.ts";
 import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments/money.ts";
-import { END_EVENTS, opened } from "./events.ts";
-import { emitJobEvent, endJob, isJobOpen, JOB_OVERDUE } from "./lifecycle.ts";
-import { JOB_UNITS_MAX, type Job, jobId, jobs, type LotQuantities, lotQuantities } from "./records.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
@@ -228,7 +235,6 @@ export const overdue = timer({
   number: 700,
   guard:
     "End a job at its deadline. It is completed if all units were made and aborted otherwise. Unused reservations are released and test units are scrapped.",
-  codes: [],
   events: END_EVENTS,
   run(ctx, { job: id }) {
     const job = ctx.require(jobs, id);
@@ -243,7 +249,6 @@ export const close = operation({
   who: "The job's maker",
   guard:
     "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
-  codes: [],
   events: END_EVENTS,
   objects: (fields) => [fields.job],
   since: 1,
@@ -261,7 +266,6 @@ export const abort = operation({
   who: "The job's maker",
   guard:
     "Abort an open or running job. Units already made remain, except test units, which are scrapped. Unused reservations are released.",
-  codes: [],
   events: END_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.job],

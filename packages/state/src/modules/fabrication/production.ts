@@ -21,21 +21,28 @@ import {
 import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { designVersions, type Version } from "../../records/designs.ts";
+import {
+  JOB_UNITS_MAX,
+  type Job,
+  jobId,
+  jobs,
+  type LotQuantities,
+  lotQuantities,
+} from "../../records/fabrication.ts";
+import { lots as lotSpace } from "../../records/materials.ts";
+import { orders } from "../../records/orders.ts";
+import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../records/units.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
-import { designVersions, type Version } from "../designs/records.ts";
+import { produced, started, stepRecorded } from "../job-lifecycle/events.ts";
+import { changeJob, emitJobEvent, payDues } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/fees.ts";
 import { USE_QUOTA_CODES, useQuota } from "../licences/quota.ts";
-import { lots as lotSpace } from "../materials/records.ts";
 import { consumeLot, stockConsumed as lotConsumed, STOCK_CODES } from "../materials/stock.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { unitsMade } from "../orders/hooks.ts";
-import { orders } from "../orders/records.ts";
-import { addUnit, emitUnitEvent } from "../units/digital-thread.ts";
-import { made as unitMade } from "../units/events.ts";
-import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../units/records.ts";
-import { produced, started, stepRecorded } from "./events.ts";
-import { changeJob, emitJobEvent, payDues } from "./lifecycle.ts";
-import { JOB_UNITS_MAX, type Job, jobId, jobs, type LotQuantities, lotQuantities } from "./records.ts";
+import { addUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { made as unitMade } from "../unit-lifecycle/unit-events.ts";
 
 /** Requires a job in the given status that runs on the machine whose key signed the transaction. */
 function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): Job {
@@ -82,7 +89,6 @@ export const step = operation({
   who: "The job's machine",
   guard:
     "Record a process step of a running job with digests of its parameters and telemetry. The end time must not be in the future, allowing for clock skew.",
-  codes: [],
   events: [stepRecorded],
   by: ["machine"],
   objects: (fields) => [fields.job],

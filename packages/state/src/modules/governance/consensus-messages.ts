@@ -22,9 +22,9 @@ import {
   type ValueOf,
   View,
 } from "@touchmark/core";
-import type { Chain } from "../../engine/module.ts";
-import { choice } from "../../records/choice.ts";
-import { publicKey } from "../identity/records.ts";
+import type { ChainHasher } from "../../engine/module.ts";
+import { choice } from "../../records/fields.ts";
+import { publicKey } from "../../records/identity.ts";
 
 /** The consensus limit per batch. Two full batches do not fit in one transaction. */
 const SIGHTINGS_MAX = 1_024;
@@ -59,7 +59,7 @@ export const doubleVote = tuple({
 });
 export type DoubleVote = ValueOf<typeof doubleVote>;
 
-type DigestContext = Pick<Chain, "chainId" | "hasher">;
+type DigestContext = ChainHasher;
 
 /** M-1: the digest that identifies a batch and that its validator signs. */
 export function batchDigest({ chainId, hasher }: DigestContext, batch: SignedBatch): Digest {

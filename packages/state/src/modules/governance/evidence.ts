@@ -12,9 +12,10 @@ import { addNanos, Epoch, equalBytes, Height, HOUR, Nanos, type SignedItem, vari
 import { type Context, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { readValidatorSet, suspendValidator, validators } from "../../engine/validators.ts";
-import { choice } from "../../records/choice.ts";
+import { choice } from "../../records/fields.ts";
+import { deposits } from "../../records/governance.ts";
+import { acct, publicKey } from "../../records/identity.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
-import { acct, publicKey } from "../identity/records.ts";
 import {
   batchDigest,
   type DoubleVote,
@@ -24,7 +25,6 @@ import {
   signedBatch,
   voteDigest,
 } from "./consensus-messages.ts";
-import { deposits } from "./records.ts";
 import { validatorDropped, validatorFields } from "./validators.ts";
 
 const OFFENCES = ["doubleBatch", "invalidBatch", "doubleVote"] as const;
@@ -78,7 +78,6 @@ export const depositEnds = timer({
   number: 1003,
   fields: { lane: publicKey, by: acct },
   guard: "Remove a deposited batch that was not used as evidence within an hour.",
-  codes: [],
   events: [],
   run(ctx, depositKey) {
     ctx.remove(deposits, depositKey);

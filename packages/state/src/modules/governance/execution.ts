@@ -10,11 +10,15 @@ import {
   integer,
   must,
 } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { chainSpace } from "../../engine/genesis.ts";
 import { type Context, type EventDefinition, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { ACTIVATIONS_MAX, isWithdrawn, versionAt, versions, withdrawn } from "../../engine/versions.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { ARBITERS_MAX, arbiterRoster } from "../../records/governance.ts";
+import type { Action } from "../../records/governance-actions.ts";
+import { acct } from "../../records/identity.ts";
 import {
   findParameterConflict,
   isParameterValue,
@@ -39,7 +43,6 @@ import {
   roleGranted,
   roleWithdrawn,
 } from "../identity/participants.ts";
-import { acct } from "../identity/records.ts";
 import {
   currencyLicensed,
   currencyPaused,
@@ -48,10 +51,7 @@ import {
   pauseCurrency,
   resumeCurrency,
 } from "../payments/currency.ts";
-import { currencyCode } from "../payments/currency-code.ts";
 import { DEBIT_CODES, transfer } from "../payments/money.ts";
-import type { Action } from "./actions.ts";
-import { ARBITERS_MAX, arbiterRoster } from "./records.ts";
 import {
   executeValidatorAdd,
   executeValidatorRemove,
@@ -91,13 +91,13 @@ function putParameter(ctx: Context, name: ParameterName, value: StoredParameter)
 }
 
 /** Executes `params.set`. Refuses parameters that are fixed at genesis or have their own kind of proposal. */
-export function setParameter(ctx: Context, number: number, value: StoredParameter): void {
+function setParameter(ctx: Context, number: number, value: StoredParameter): void {
   const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number) ?? refuse("NOT_FOUND");
   check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
   putParameter(ctx, name, value);
 }
 
-export function setFundShare(ctx: Context, bps: number): void {
+function setFundShare(ctx: Context, bps: number): void {
   check(bps <= PARAMETERS.fundBps.max, "PARAMETER_OUT_OF_BOUNDS");
   putParameter(ctx, "fundBps", { kind: "number", value: bps });
 }
@@ -106,7 +106,7 @@ export function setFundShare(ctx: Context, bps: number): void {
  * L-18: each activation needs a higher version and a later height. This deliberately does not check that the
  * running binary supports the version, because old and new binaries must reach the same result.
  */
-export function activateVersion(ctx: Context, version: number, height: Height): void {
+function activateVersion(ctx: Context, version: number, height: Height): void {
   const activations = ctx.get(versions, SINGLETON_KEY) ?? [];
   const last = activations.at(-1) ?? { version: 1, from: 0 };
   check(version > last.version && height > last.from, "VERSION_ORDER");
@@ -119,7 +119,7 @@ export function activateVersion(ctx: Context, version: number, height: Height): 
   ctx.emit(versionActivated, { version, height });
 }
 
-export function withdrawKind(ctx: Context, number: number): void {
+function withdrawKind(ctx: Context, number: number): void {
   const operation = ctx.operationOf(number);
   // Binaries know different operations, but all know those of the active version.
   if (operation === undefined || operation.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
@@ -130,7 +130,7 @@ export function withdrawKind(ctx: Context, number: number): void {
   ctx.emit(kindWithdrawn, { operation: number });
 }
 
-export function restoreKind(ctx: Context, number: number): void {
+function restoreKind(ctx: Context, number: number): void {
   check(isWithdrawn(ctx, number), "WRONG_STATUS");
   const numbers = must(ctx.get(withdrawn, SINGLETON_KEY), "the list of withdrawn operations").filter(
     (it) => it !== number,
@@ -147,14 +147,14 @@ interface FundPayment {
   readonly digest: Digest;
 }
 
-export function spendFund(ctx: Context, { to, currency, amount, digest }: FundPayment): void {
+function spendFund(ctx: Context, { to, currency, amount, digest }: FundPayment): void {
   const { fund } = ctx.require(chainSpace, SINGLETON_KEY);
   check(!equalBytes(fund, to), "SAME_PARTY");
   transfer(ctx, { from: fund, to, currency, amount });
   ctx.emit(fundSpent, { to, currency, amount, digest });
 }
 
-export function addArbiter(ctx: Context, participant: Id<"acct">): void {
+function addArbiter(ctx: Context, participant: Id<"acct">): void {
   requireRole(ctx, participant, "arbiter");
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   check(!roster.some((it) => equalBytes(it, participant)), "DUPLICATE");
@@ -165,7 +165,7 @@ export function addArbiter(ctx: Context, participant: Id<"acct">): void {
   ctx.emit(arbiterAdded, { participant });
 }
 
-export function removeArbiter(ctx: Context, participant: Id<"acct">): void {
+function removeArbiter(ctx: Context, participant: Id<"acct">): void {
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   const remaining = roster.filter((it) => !equalBytes(it, participant));
   check(remaining.length < roster.length, "NOT_FOUND");

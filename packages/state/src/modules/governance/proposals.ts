@@ -20,12 +20,12 @@ import {
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
+import { memberVotes, openProposals, type Proposal, proposals, type Vote } from "../../records/governance.ts";
+import { ACTION_RULES, actionSchema, openProposalKey } from "../../records/governance-actions.ts";
+import { acct, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
-import { acct, participants } from "../identity/records.ts";
-import { ACTION_RULES, actionSchema, openProposalKey } from "./actions.ts";
 import { EXECUTION_CODES, EXECUTION_EVENTS, execute } from "./execution.ts";
-import { memberVotes, openProposals, type Proposal, proposals, type Vote } from "./records.ts";
 
 const proposalId = idSchema("prop");
 
@@ -97,7 +97,6 @@ export const proposalCloses = timer({
   fields: { proposal: proposalId },
   guard:
     "Count the votes at the closing time against the current validator set. The proposal passes or is rejected.",
-  codes: [],
   events: [proposalPassed, proposalRejected],
   run(ctx, { proposal: id }) {
     settle(ctx, id, ctx.require(proposals, id), true);
@@ -110,7 +109,6 @@ export const proposalExecutes = timer({
   fields: { proposal: proposalId },
   guard:
     "Execute a passed proposal. Nothing changes if members vetoed it, it no longer has enough votes, or its action is now refused.",
-  codes: [],
   events: [...EXECUTION_EVENTS, proposalExecuted, proposalFailed, proposalVetoed],
   run(ctx, { proposal: id }) {
     const proposal = ctx.require(proposals, id);

@@ -27,9 +27,9 @@ import {
   removeValidator,
   validators,
 } from "../../engine/validators.ts";
+import { acct, participants, publicKey } from "../../records/identity.ts";
 import { hasRole, requireVerified } from "../identity/guards.ts";
 import { claimKey } from "../identity/key-registry.ts";
-import { acct, participants, publicKey } from "../identity/records.ts";
 
 export const validatorFields = { key: publicKey, participant: acct } as const;
 
@@ -121,7 +121,6 @@ export const joiningEnds = timer({
   fields: { key: publicKey },
   guard:
     "Drop a joining validator that is not ready a day after its lane started. If its lane has not started, check again later.",
-  codes: [],
   events: [validatorDropped],
   run(ctx, { key }) {
     const record = ctx.get(validators, key);

@@ -5,8 +5,8 @@
 import { digestSchema, equalBytes, type Id, idSchema, Nanos, optional, text } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { acct, credentials, participants, type Role } from "../../records/identity.ts";
 import { hasRole, requireVerified } from "./guards.ts";
-import { acct, credentials, participants, type Role } from "./records.ts";
 
 const credentialIssued = event("credential.issued", 160, {
   credential: idSchema("cred"),
@@ -61,7 +61,6 @@ export const revoke = operation({
   fields: { credential: idSchema("cred") },
   who: "The credential's issuer, even after losing its role",
   guard: "Revoke a credential that is valid and has not expired.",
-  codes: [],
   events: [credentialRevoked],
   by: ["key"],
   since: 1,

@@ -6,8 +6,8 @@
 import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { AFFILIATES_MAX, acct, delegations, participants, scopeFields } from "../../records/identity.ts";
 import { includesId, requireValidScope, updateParticipant } from "./guards.ts";
-import { AFFILIATES_MAX, acct, delegations, participants, scopeFields } from "./records.ts";
 
 const delegationFields = { delegation: idSchema("dlgt"), from: acct, to: acct } as const;
 const delegationOffered = event("delegation.offered", 150, {
@@ -28,7 +28,6 @@ export const delegationExpires = timer({
   number: 105,
   fields: { from: acct, to: acct },
   guard: "Remove a delegation, whether offered or accepted.",
-  codes: [],
   events: [delegationExpired],
   run(ctx, pair) {
     endDelegation(ctx, pair, delegationExpired);
@@ -89,7 +88,6 @@ export const accept = operation({
   fields: { from: acct, delegation: idSchema("dlgt") },
   who: "The delegate",
   guard: "Accept a delegation that was offered to you and has not expired.",
-  codes: [],
   events: [delegationAccepted],
   by: ["key"],
   since: 1,
@@ -110,7 +108,6 @@ export const revoke = operation({
   fields: { from: acct, to: acct },
   who: "Either party to the delegation",
   guard: "Remove a delegation, whether offered or accepted.",
-  codes: [],
   events: [delegationRevoked],
   by: ["key"],
   since: 1,

@@ -6,8 +6,16 @@
 import { addNanos, digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
 import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { choice } from "../../records/choice.ts";
-import { requireAccredited } from "../certification/standing.ts";
+import { choice } from "../../records/fields.ts";
+import {
+  acct,
+  MACHINE_KINDS,
+  machineSerials,
+  machines,
+  participants,
+  publicKey,
+} from "../../records/identity.ts";
+import { requireAccredited } from "./accreditation.ts";
 import {
   closeObject,
   includesId,
@@ -18,7 +26,6 @@ import {
   requireVerified,
 } from "./guards.ts";
 import { claimKey, proofSchema } from "./key-registry.ts";
-import { acct, MACHINE_KINDS, machineSerials, machines, participants, publicKey } from "./records.ts";
 
 const mach = idSchema("mach");
 
@@ -60,7 +67,6 @@ export const register = operation({
   who: "A verified participant, who becomes the owner",
   guard:
     "Register a machine with a new key and a proof of possession. You must not have used the model and serial before. A parent must be your own, unretired machine.",
-  codes: [],
   events: [machineRegistered],
   since: 1,
   objects: ({ parent }) => (parent === undefined ? [] : [parent]),
@@ -101,7 +107,6 @@ export const update = operation({
   fields: { machine: mach, ...locationFields },
   who: "The owner",
   guard: "Change the site, region and tags of a machine that is not retired.",
-  codes: [],
   events: [machineUpdated],
   since: 1,
   objects: ({ machine }) => [machine],
@@ -138,7 +143,6 @@ export const suspend = operation({
   fields: { machine: mach },
   who: "The owner",
   guard: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
-  codes: [],
   events: [machineSuspended],
   since: 1,
   objects: ({ machine }) => [machine],
@@ -156,7 +160,6 @@ export const resume = operation({
   fields: { machine: mach },
   who: "The owner",
   guard: "Resume a suspended machine.",
-  codes: [],
   events: [machineResumed],
   since: 1,
   objects: ({ machine }) => [machine],
@@ -276,7 +279,6 @@ export const rescind = operation({
   fields: { machine: mach },
   who: "The owner or the recipient of the offer",
   guard: "Cancel or decline an offer to transfer a machine.",
-  codes: [],
   events: [machineRescinded],
   since: 1,
   objects: ({ machine }) => [machine],

@@ -2,7 +2,6 @@
 import { addNanos, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import type { StateView } from "../../store/keyspace.ts";
 import {
   delegations,
   type Equipment,
@@ -11,7 +10,8 @@ import {
   participants,
   type Role,
   type Scope,
-} from "./records.ts";
+} from "../../records/identity.ts";
+import type { StateView } from "../../store/keyspace.ts";
 
 /** Whether the participant has the role at `now`. The expiry time is inclusive. */
 export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {

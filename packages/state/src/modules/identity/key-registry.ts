@@ -2,8 +2,6 @@
 import {
   binary,
   concatBytes,
-  domainDigest,
-  Epoch,
   encode,
   type Id,
   SIGNATURE_BYTES,
@@ -11,25 +9,23 @@ import {
   utf8ToBytes,
   type ValueOf,
 } from "@touchmark/core";
-import type { Chain, Context } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { keys } from "./records.ts";
-
-const NO_EPOCH = Epoch.of(0);
+import { keys } from "../../records/identity.ts";
 
 /**
  * The digest signed in a proof of possession. It binds the key to its purpose and to `binding` (usually the
  * participant's id), so the proof cannot be replayed to register the key for anything else.
  */
 export function possessionDigest(
-  chain: Pick<Chain, "chainId" | "hasher">,
+  chain: ChainHasher,
   keyKind: ValueOf<(typeof keys)["value"]>["kind"],
   key: Uint8Array,
   binding: Uint8Array,
 ): Uint8Array {
   const fields = concatBytes(encode(keys.key, key), binding);
   const type = `possession-${keyKind}`;
-  return domainDigest(chain.hasher, { type, chainId: chain.chainId, epoch: NO_EPOCH }, fields);
+  return chainDigest(chain, type, fields);
 }
 
 interface KeyRegistration {

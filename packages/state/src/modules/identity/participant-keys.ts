@@ -9,11 +9,11 @@
 import { addNanos, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { choice } from "../../records/choice.ts";
+import { choice } from "../../records/fields.ts";
+import { acct, type Participant, participants, publicKey, type Recovery } from "../../records/identity.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import { hasRole, requireIndependent, requireRole, revokeSessions, updateParticipant } from "./guards.ts";
 import { claimKey, proofSchema, recoveryKeyBinding } from "./key-registry.ts";
-import { acct, type Participant, participants, publicKey, type Recovery } from "./records.ts";
 
 const keyRotated = event("participant.rotated", 108, { participant: acct, key: publicKey });
 const recoveryKeyPending = event("participant.recoveryKeyPending", 109, {
@@ -28,7 +28,6 @@ export const previousKeyExpires = timer({
   number: 101,
   fields: { participant: acct },
   guard: "End the period in which the previous key may object.",
-  codes: [],
   events: [],
   run(ctx, { participant: id }) {
     updateParticipant(ctx, id, { previousKey: undefined, previousKeyUntil: undefined });
@@ -50,7 +49,6 @@ export const rotateKey = operation({
   who: "The participant, with its current key or its recovery key",
   guard:
     "Replace your signing key with a new key, given a proof of possession. All sessions are revoked. The previous key can only object, for rotationObjection.",
-  codes: [],
   events: [keyRotated],
   by: ["key", "recovery"],
   since: 1,
@@ -80,7 +78,6 @@ export const recoveryKeyActivates = timer({
   number: 102,
   fields: { participant: acct },
   guard: "Activate a pending recovery key that drew no objection, replacing the old recovery key.",
-  codes: [],
   events: [recoveryKeySet],
   run(ctx, { participant: id }) {
     const { pendingRecoveryKey } = ctx.require(participants, id);
@@ -97,7 +94,6 @@ export const setRecoveryKey = operation({
   who: "The participant",
   guard:
     "Name a new recovery key, given a proof of possession. It activates after recoveryKeyDelay unless you object. Refused while another is pending or a recovery is in progress.",
-  codes: [],
   events: [recoveryKeyPending],
   by: ["key"],
   since: 1,
@@ -163,7 +159,6 @@ export const recoveryDue = timer({
   fields: { participant: acct },
   guard:
     "Complete a recovery that drew no objection or was confirmed by a second registrar, if its registrars still hold the role. Otherwise cancel it.",
-  codes: [],
   events: [recovered, recoveryStopped, delegationRevoked],
   run(ctx, { participant: id }) {
     const { key, registrar, objected: isObjected, second } = requireRecovery(ctx, id);
@@ -248,7 +243,6 @@ export const raiseObjection = operation({
   who: "The participant, with its current, previous or recovery key",
   guard:
     "Object to a pending recovery key, which discards it, or to a recovery, which then needs a second registrar. Only the recovery key can stop a confirmed recovery.",
-  codes: [],
   events: [objected, recoveryStopped],
   alwaysAllowed: true,
   by: ["key", "previous", "recovery"],

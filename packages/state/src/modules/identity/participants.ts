@@ -6,8 +6,6 @@ import {
   DAY,
   type Digest,
   digestSchema,
-  domainDigest,
-  Epoch,
   equalBytes,
   type Id,
   Nanos,
@@ -17,9 +15,20 @@ import {
   u64ToBytes,
   where,
 } from "@touchmark/core";
-import { type Chain, type Context, event, operation, timer } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
+import {
+  AFFILIATES_MAX,
+  acct,
+  type GrantedRole,
+  newParticipant,
+  type Participant,
+  participants,
+  publicKey,
+  type Role,
+  roleSchema,
+} from "../../records/identity.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   hasRole,
@@ -32,17 +41,6 @@ import {
 } from "./guards.ts";
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { clearPreviousKey, dropPendingRecoveryKey } from "./participant-keys.ts";
-import {
-  AFFILIATES_MAX,
-  acct,
-  type GrantedRole,
-  newParticipant,
-  type Participant,
-  participants,
-  publicKey,
-  type Role,
-  roleSchema,
-} from "./records.ts";
 
 const participantRegistered = event("participant.registered", 100, {
   participant: acct,
@@ -99,7 +97,6 @@ export const verifyParticipant = operation({
   who: "A registrar",
   guard:
     "Verify a self-registered participant and become its registrar. You must be independent of the participant.",
-  codes: [],
   events: [participantVerified],
   by: ["key"],
   since: 1,
@@ -231,7 +228,6 @@ export const withdrawRole = operation({
 const affiliated = event("participant.affiliated", 104, { participant: acct, other: acct, by: acct });
 const separated = event("participant.separated", 105, { participant: acct, other: acct, by: acct });
 
-const NO_EPOCH = Epoch.of(0);
 /** The longest time for which a consent signature may be valid. */
 const CONSENT_VALIDITY_MAX = Nanos.of(7n * DAY);
 
@@ -242,13 +238,13 @@ interface AffiliatePair {
 
 /** The digest that `consenter` signs to agree to an affiliation. The consent expires at `until`. */
 export function consentDigest(
-  chain: Pick<Chain, "chainId" | "hasher">,
+  chain: ChainHasher,
   requester: Id<"acct">,
   consenter: Id<"acct">,
   until: Nanos,
 ): Digest {
   const fields = concatBytes(requester, consenter, u64ToBytes(until));
-  return domainDigest(chain.hasher, { type: "affiliation", chainId: chain.chainId, epoch: NO_EPOCH }, fields);
+  return chainDigest(chain, "affiliation", fields);
 }
 
 const consentSchema = tuple({ until: Nanos.schema, signature: proofSchema });
@@ -314,7 +310,6 @@ export const separate = operation({
   fields: { participant: acct, other: acct },
   who: "A registrar other than the two participants",
   guard: "End the affiliation between two participants.",
-  codes: [],
   events: [separated],
   by: ["key"],
   since: 1,
@@ -365,7 +360,6 @@ export const suspensionEnds = timer({
   number: 100,
   fields: { participant: acct },
   guard: "Reinstate a participant when its suspension expires, unless a proposal made it indefinite.",
-  codes: [],
   events: [participantReinstated],
   run(ctx, { participant: id }) {
     liftSuspension(ctx, id, undefined);
@@ -417,7 +411,6 @@ export const reinstateParticipant = operation({
   who: "The participant's registrar",
   guard:
     "Lift a participant's suspension early. A suspension imposed or confirmed by a proposal can only be lifted by a proposal.",
-  codes: [],
   events: [participantReinstated],
   by: ["key"],
   since: 1,

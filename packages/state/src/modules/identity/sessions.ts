@@ -5,9 +5,17 @@
 import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import {
+  acct,
+  keys,
+  participants,
+  publicKey,
+  type Session,
+  scopeFields,
+  sessions,
+} from "../../records/identity.ts";
 import { closeObject, openObject, requireValidScope } from "./guards.ts";
 import { claimKey, proofSchema } from "./key-registry.ts";
-import { acct, keys, participants, publicKey, type Session, scopeFields, sessions } from "./records.ts";
 
 const sess = idSchema("sess");
 
@@ -25,7 +33,6 @@ export const sessionExpires = timer({
   number: 104,
   fields: { session: sess },
   guard: "End a session at its expiry time.",
-  codes: [],
   events: [sessionExpired],
   run(ctx, { session: id }) {
     const { grantor } = endSession(ctx, id);
@@ -49,7 +56,6 @@ export const grant = operation({
   who: "The participant",
   guard:
     "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession, and expire within sessionMax.",
-  codes: [],
   events: [sessionGranted],
   by: ["key"],
   since: 1,
@@ -73,7 +79,6 @@ export const revoke = operation({
   fields: { session: sess },
   who: "The grantor, or the session itself regardless of its scope",
   guard: "Revoke a session that has not ended yet.",
-  codes: [],
   events: [sessionRevoked],
   by: ["key", "session"],
   since: 1,

@@ -2,12 +2,12 @@
 import { Amount, type Digest, type Id, idSchema, integer, must } from "@touchmark/core";
 import { chainSpace } from "../../engine/genesis.ts";
 import { type Context, event } from "../../engine/module.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct, participants } from "../../records/identity.ts";
+import { kitId, kitSettings, kits } from "../../records/kits.ts";
+import { holds } from "../../records/payments.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
-import { acct, participants } from "../identity/records.ts";
-import { currencyCode } from "../payments/currency-code.ts";
 import { multiplyAmount, postHold } from "../payments/money.ts";
-import { holds } from "../payments/records.ts";
-import { kitId, kitSettings, kits } from "./records.ts";
 
 export const feePaid = event("kit.feePaid", 433, {
   kit: kitId,

@@ -7,16 +7,16 @@
 import { Amount, digestSchema, equalBytes, type Id, idSchema, integer, text } from "@touchmark/core";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { type Job, jobs } from "../../records/fabrication.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct, machines } from "../../records/identity.ts";
+import { type Kit, kitId, kitSettings, kits } from "../../records/kits.ts";
 import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { type Job, jobs } from "../fabrication/records.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
-import { acct, machines } from "../identity/records.ts";
-import { currencyCode } from "../payments/currency-code.ts";
-import { type Kit, kitId, kitSettings, kits } from "./records.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;
 
-export const published = event("kit.published", 430, {
+const published = event("kit.published", 430, {
   kit: kitId,
   author: acct,
   version: idSchema("vers"),
@@ -24,14 +24,14 @@ export const published = event("kit.published", 430, {
   settingsDigest: digestSchema,
   ...price,
 });
-export const kitRepriced = event("kit.repriced", 431, {
+const kitRepriced = event("kit.repriced", 431, {
   kit: kitId,
   ...price,
   feeSeq: integer(1, Number.MAX_SAFE_INTEGER),
 });
-export const kitRetired = event("kit.retired", 432, { kit: kitId });
+const kitRetired = event("kit.retired", 432, { kit: kitId });
 
-export const publish = operation({
+const publish = operation({
   name: "kit.publish",
   number: 430,
   fields: { job: idSchema("job"), reportDigest: digestSchema, fee: Amount.schema },
@@ -77,13 +77,12 @@ function requireOwnKit(ctx: Context, id: Id<"kit">): Kit {
   return kit;
 }
 
-export const reprice = operation({
+const reprice = operation({
   name: "kit.reprice",
   number: 431,
   fields: { kit: kitId, fee: Amount.schema },
   who: "The kit's author",
   guard: "Change the fee of a live kit. Existing orders keep their fee.",
-  codes: [],
   events: [kitRepriced],
   objects: (fields) => [fields.kit],
   since: 1,
@@ -95,14 +94,13 @@ export const reprice = operation({
   },
 });
 
-export const retire = operation({
+const retire = operation({
   name: "kit.retire",
   number: 432,
   fields: { kit: kitId },
   who: "The kit's author",
   guard:
     "Retire a live kit, which makes its settings free to use. Existing orders that name the kit still pay its fee.",
-  codes: [],
   events: [kitRetired],
   objects: (fields) => [fields.kit],
   since: 1,

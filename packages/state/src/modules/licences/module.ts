@@ -18,18 +18,24 @@ import {
 } from "@touchmark/core";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import { acct, machines, participants } from "../../records/identity.ts";
+import { kits } from "../../records/kits.ts";
+import {
+  type Licence,
+  licenceId,
+  licenceSubject,
+  licences,
+  WRAPPED_KEY_BYTES_MAX,
+} from "../../records/licences.ts";
+import { orders } from "../../records/orders.ts";
 import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { designs, designVersions, type Version, versionId } from "../designs/records.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
-import { acct, machines, participants } from "../identity/records.ts";
-import { kits } from "../kits/records.ts";
-import { orders } from "../orders/records.ts";
-import { type Licence, licenceId, licenceSubject, licences, WRAPPED_KEY_BYTES_MAX } from "./records.ts";
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
-export const granted = event("licence.granted", 450, {
+const granted = event("licence.granted", 450, {
   licence: licenceId,
   subject: licenceSubject,
   grantor: acct,
@@ -38,18 +44,17 @@ export const granted = event("licence.granted", 450, {
   quota: count,
   until: Nanos.schema,
 });
-export const keyDelivered = event("licence.keyDelivered", 451, { licence: licenceId, grantee: acct });
+const keyDelivered = event("licence.keyDelivered", 451, { licence: licenceId, grantee: acct });
 /** `by` is absent if the licence expired. */
-export const ended = event("licence.ended", 452, { licence: licenceId, by: optional(acct) });
+const ended = event("licence.ended", 452, { licence: licenceId, by: optional(acct) });
 
 const wrappedKey = binary(1, WRAPPED_KEY_BYTES_MAX);
 
-export const licenceExpires = timer({
+const licenceExpires = timer({
   name: "licence.expires",
   number: 450,
   fields: { licence: licenceId },
   guard: "Expire an active licence. Units that are already reserved can still be made.",
-  codes: [],
   events: [ended],
   run(ctx, { licence: id }) {
     endLicence(ctx, id, ctx.require(licences, id), undefined);
@@ -86,7 +91,7 @@ function addLicence(ctx: Context, licence: NewLicence): void {
   ctx.emit(granted, { licence: id, subject, grantor, grantee, taken, quota, until });
 }
 
-export const grant = operation({
+const grant = operation({
   name: "licence.grant",
   number: 450,
   fields: {
@@ -137,7 +142,7 @@ function requireLiveKitVersion(ctx: Context, id: Id<"kit">): Id<"vers"> {
   return version;
 }
 
-export const take = operation({
+const take = operation({
   name: "licence.take",
   number: 451,
   fields: { version: versionId, order: optional(idSchema("ordr")), quota: count, until: Nanos.schema },
@@ -177,13 +182,12 @@ function requireActiveLicence(ctx: Context, id: Id<"licn">): Licence {
   return licence;
 }
 
-export const deliver = operation({
+const deliver = operation({
   name: "licence.deliver",
   number: 452,
   fields: { licence: licenceId, wrappedKey },
   who: "The design's owner, or the kit's author",
   guard: "Deliver the content key for an active licence, wrapped for the grantee or its machine.",
-  codes: [],
   events: [keyDelivered],
   objects: (fields) => [fields.licence],
   since: 1,
@@ -196,13 +200,12 @@ export const deliver = operation({
   },
 });
 
-export const revoke = operation({
+const revoke = operation({
   name: "licence.revoke",
   number: 453,
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
   guard: "End an active licence. Units that are already reserved can still be made.",
-  codes: [],
   events: [ended],
   objects: (fields) => [fields.licence],
   since: 1,

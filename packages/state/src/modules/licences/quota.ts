@@ -3,11 +3,11 @@
  * never consume the same licensed unit. Reservations outlive the licence.
  */
 import { equalBytes, type Id } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import type { Version } from "../designs/records.ts";
-import { type Licence, licences } from "./records.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import type { Version } from "../../records/designs.ts";
+import { type Licence, licences } from "../../records/licences.ts";
 
 export const RESERVE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_MISMATCH", "LICENCE_EXHAUSTED"];
 /** Scrap can need more quota than was reserved. */

@@ -17,12 +17,20 @@ import {
 } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { className, type Programme, programmeId, programmes, unitName } from "../../records/certification.ts";
+import { acct } from "../../records/identity.ts";
+import {
+  CERTIFICATES_MAX,
+  type Lot,
+  lotId,
+  lots,
+  PARENTS_MAX,
+  PARTS_MAX,
+  PRODUCERS_MAX,
+} from "../../records/materials.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
-import { className, type Programme, programmeId, programmes, unitName } from "../certification/records.ts";
 import { requireOverseer } from "../certification/standing.ts";
 import { closeObject, includesId, openObject, requireRole } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
-import { CERTIFICATES_MAX, type Lot, lotId, lots, PARENTS_MAX, PARTS_MAX, PRODUCERS_MAX } from "./records.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 export const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct });
@@ -33,7 +41,6 @@ export const offerExpires = timer({
   number: 300,
   fields: { lot: lotId },
   guard: "Cancel an offer that was not accepted in time. The lot stays with its owner.",
-  codes: [],
   events: [offerLapsed],
   run(ctx, { lot: id }) {
     lapseOffer(ctx, id, ctx.require(lots, id));
@@ -383,7 +390,6 @@ export const block = operation({
   who: "The certifier of the lot's programme",
   guard:
     "Block an open or offered lot and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged.",
-  codes: [],
   events: [lotBlocked, lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
   since: 1,
@@ -406,7 +412,6 @@ export const unblock = operation({
   // The body can unblock too. Otherwise an absent certifier could lock up other participants' goods forever.
   who: "The certifier of the lot's programme, or the standard's body",
   guard: "Unblock a blocked lot.",
-  codes: [],
   events: [lotUnblocked, offerLapsed],
   objects: (fields) => [fields.lot],
   since: 1,

@@ -5,13 +5,13 @@
 import { addNanos, equalBytes, type Id, Nanos, Quantity } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { acct, participants } from "../../records/identity.ts";
+import { lotId, lots, type Price, priceSchema } from "../../records/materials.ts";
+import { currencies } from "../../records/payments.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
-import { acct, participants } from "../identity/records.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
-import { currencies } from "../payments/records.ts";
 import { transferred } from "../payments/transfers.ts";
 import { lotRescinded, offerExpires, offerLapsed, requireLot, requireOpenLot } from "./lots.ts";
-import { lotId, lots, type Price, priceSchema } from "./records.ts";
 
 const lotOffered = event("lot.offered", 303, {
   lot: lotId,
@@ -107,7 +107,6 @@ export const rescind = operation({
   fields: { lot: lotId },
   who: "The owner or the recipient of the offer",
   guard: "Cancel or decline an offer. The lot stays with its owner.",
-  codes: [],
   events: [lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
   since: 1,

@@ -3,10 +3,11 @@
  * and releases the rest, so two jobs can never use the same material.
  */
 import { equalBytes, type Id, Quantity } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { acct } from "../identity/records.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { acct } from "../../records/identity.ts";
+import { lotId, lots } from "../../records/materials.ts";
 import {
   addQuantities,
   offerLapsed,
@@ -16,7 +17,6 @@ import {
   requireUnreserved,
   subtractQuantities,
 } from "./lots.ts";
-import { lotId, lots } from "./records.ts";
 
 const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
 export const stockReserved = event("lot.reserved", 311, stockFields);

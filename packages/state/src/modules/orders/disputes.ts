@@ -9,8 +9,9 @@
 import { addNanos, type Digest, digestSchema, equalBytes, type Id } from "@touchmark/core";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { type Order, orderId, orders, type Ruling, ruling as rulingSchema } from "../../records/orders.ts";
+import { units } from "../../records/units.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
-import { units } from "../units/records.ts";
 import { CANCELLATION_EVENTS, disputed, ruled, SETTLEMENT_EVENTS, statusChanged } from "./events.ts";
 import {
   changeOrder,
@@ -22,7 +23,6 @@ import {
   requireOrder,
   TIMERS,
 } from "./lifecycle.ts";
-import { type Order, orderId, orders, type Ruling, ruling as rulingSchema } from "./records.ts";
 import { isBlockedByThirdParty, shippingObstacles } from "./release-conditions.ts";
 import { PAY_IN_FULL, settle } from "./settlement.ts";
 
@@ -48,7 +48,6 @@ export const dispute = operation({
   fields: { order: orderId, digest: digestSchema },
   who: "The order's buyer",
   guard: "Dispute a delivered order within its review window. The arbiter then has rulingTerm to rule.",
-  codes: [],
   events: [statusChanged, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -65,7 +64,6 @@ export const rulingTermEnds = timer({
   number: 613,
   guard:
     "Pass an undecided dispute to the backup arbiter. If the backup's term also ends, settle the order, voiding units that are not received, failed inspection or lack a required inspection.",
-  codes: [],
   events: SETTLEMENT_EVENTS,
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
@@ -124,7 +122,6 @@ export const rulingTakesEffect = timer({
   ...TIMERS.rulingTakesEffect,
   number: 614,
   guard: "Settle the order according to the ruling.",
-  codes: [],
   events: SETTLEMENT_EVENTS,
   run(ctx, { order: id }) {
     const { ruling } = ctx.require(orders, id);
@@ -137,7 +134,6 @@ export const productionEnds = timer({
   number: 611,
   guard:
     "Cancel an order that is not shipped by dueAt plus lateMax, refund the buyer and pay it the bond. If the order is in transit or was blocked by a third party, open a dispute instead.",
-  codes: [],
   events: [...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);

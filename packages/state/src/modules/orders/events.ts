@@ -1,14 +1,13 @@
 import { Amount, boolean, digestSchema, integer, Nanos, optional } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
-import { choice } from "../../records/choice.ts";
+import { bps, versionId } from "../../records/designs.ts";
+import { choice, currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { ORDER_STATUSES, offerId, orderId } from "../../records/orders.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
-import { bps, versionId } from "../designs/records.ts";
-import { ABORT_EVENTS } from "../fabrication/events.ts";
-import { acct } from "../identity/records.ts";
+import { ABORT_EVENTS } from "../job-lifecycle/events.ts";
 import { feePaid } from "../kits/fees.ts";
-import { currencyCode } from "../payments/currency-code.ts";
-import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../units/events.ts";
-import { ORDER_STATUSES, offerId, orderId } from "./records.ts";
+import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/unit-events.ts";
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const deal = {

@@ -8,14 +8,14 @@
 import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import type { Context, TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { abortJobs } from "../fabrication/lifecycle.ts";
-import { jobs } from "../fabrication/records.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { type Order, orderId, orders, type Terms } from "../../records/orders.ts";
+import { holds } from "../../records/payments.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import { abortJobs } from "../job-lifecycle/transitions.ts";
 import { releaseQuota } from "../licences/quota.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
-import { holds } from "../payments/records.ts";
 import { paid, statusChanged } from "./events.ts";
-import { type Order, orderId, orders, type Terms } from "./records.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */

@@ -18,12 +18,20 @@ import {
   optional,
   text,
 } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { kitId } from "../../records/kits.ts";
+import { licenceId } from "../../records/licences.ts";
+import {
+  type Offer,
+  ORDER_UNITS_MAX,
+  offerId,
+  offers,
+  offerTermsSchema,
+  type Terms,
+} from "../../records/orders.ts";
 import { closeObject, openObject, requireOwnKey, requireRole } from "../identity/guards.ts";
-import { kitId } from "../kits/records.ts";
-import { licenceId } from "../licences/records.ts";
 import { offerClosed, placed, published } from "./events.ts";
 import {
   checkPlacement,
@@ -34,7 +42,6 @@ import {
   PRICE_CODES,
   priceOf,
 } from "./placement.ts";
-import { type Offer, ORDER_UNITS_MAX, offerId, offers, offerTermsSchema, type Terms } from "./records.ts";
 
 const OFFER_QTY_MAX = 1_000_000;
 
@@ -49,7 +56,6 @@ export const offerEnds = timer({
   number: 600,
   fields: { offer: offerId },
   guard: "Close an offer when it expires.",
-  codes: [],
   events: [offerClosed],
   run(ctx, { offer: id }) {
     closeOffer(ctx, id, ctx.require(offers, id));
@@ -118,7 +124,6 @@ export const withdrawOffer = operation({
   fields: { offer: offerId },
   who: "The offer's maker",
   guard: "Close an open offer. Existing orders are not affected.",
-  codes: [],
   events: [offerClosed],
   objects: (fields) => [fields.offer],
   since: 1,

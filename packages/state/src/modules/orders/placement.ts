@@ -1,16 +1,17 @@
 /** Placing and accepting orders (A-2). Terms are validated up front so that settlement cannot fail. */
 import { Amount, addNanos, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { arbiterRoster } from "../../records/governance.ts";
+import { acct } from "../../records/identity.ts";
+import { kitId, kits } from "../../records/kits.ts";
+import { licenceId } from "../../records/licences.ts";
+import { agreementSchema, type Order, orderId, type Terms } from "../../records/orders.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { arbiterRoster } from "../governance/records.ts";
 import { requireIndependent, requireRole, requireVerified } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
-import { kitId, kits } from "../kits/records.ts";
 import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/quota.ts";
-import { licenceId } from "../licences/records.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { CANCELLATION_EVENTS, placed, statusChanged } from "./events.ts";
 import {
@@ -23,7 +24,6 @@ import {
   TIMERS,
   unplannedUnits,
 } from "./lifecycle.ts";
-import { agreementSchema, type Order, orderId, type Terms } from "./records.ts";
 import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
 
 /** Refusal codes of `priceOf`. */
@@ -191,7 +191,7 @@ export function openOrder(
 }
 
 /** Holds the maker's bond, reserves licence quota, and returns the order fields that change on acceptance. */
-export function commitMaker(
+function commitMaker(
   ctx: Context,
   id: Id<"ordr">,
   { terms }: Pick<Order, "terms">,
@@ -290,7 +290,6 @@ export const decline = operation({
   fields: { order: orderId },
   who: "The order's maker",
   guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
-  codes: [],
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -308,7 +307,6 @@ export const withdraw = operation({
   fields: { order: orderId },
   who: "The order's buyer",
   guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
-  codes: [],
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -324,7 +322,6 @@ export const acceptanceEnds = timer({
   ...TIMERS.acceptanceEnds,
   number: 610,
   guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
-  codes: [],
   events: CANCELLATION_EVENTS,
   run(ctx, { order: id }) {
     cancelUnaccepted(ctx, id);

@@ -21,9 +21,19 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import {
+  LINES_MAX,
+  line,
+  ORDER_UNITS_MAX,
+  type Order,
+  orderId,
+  orders,
+  ruling,
+  type Terms,
+} from "../../records/orders.ts";
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { releaseQuota, reserveQuota } from "../licences/quota.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
@@ -41,20 +51,10 @@ import {
   unplannedUnits,
 } from "./lifecycle.ts";
 import { checkTerms } from "./placement.ts";
-import {
-  LINES_MAX,
-  line,
-  ORDER_UNITS_MAX,
-  type Order,
-  orderId,
-  orders,
-  ruling,
-  type Terms,
-} from "./records.ts";
 import { settle } from "./settlement.ts";
 import { escrowTotal, finalDeadline } from "./terms.ts";
 
-export const AMENDMENT_CODES: readonly RefusalCode[] = [
+const AMENDMENT_CODES: readonly RefusalCode[] = [
   "ALREADY_PAID",
   "QUANTITY_EXCEEDED",
   "PRICE_TOO_LOW",
@@ -65,7 +65,7 @@ export const AMENDMENT_CODES: readonly RefusalCode[] = [
 ];
 
 /** The new value of every amendable term. */
-export const amendment = tuple({
+const amendment = tuple({
   qty: integer(1, ORDER_UNITS_MAX),
   unitPrice: Amount.schema,
   dueAt: Nanos.schema,
@@ -74,10 +74,10 @@ export const amendment = tuple({
   lines: list(line, 0, LINES_MAX),
   configDigest: optional(digestSchema),
 });
-export type Amendment = ValueOf<typeof amendment>;
+type Amendment = ValueOf<typeof amendment>;
 
 /** Applies an approved amendment. The escrow and the licence reservation are adjusted in the same step. */
-export function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
+function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   const order = ctx.require(orders, id);
   const { terms: before } = order;
   // Suspended participants may approve in order to exit an order, but not to amend it.
@@ -158,7 +158,6 @@ export const propose = operation({
   who: "The order's buyer or maker",
   guard:
     "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the status changes. A buyer must use its own key to raise the total.",
-  codes: [],
   events: [proposed],
   objects: (fields) => [fields.order],
   since: 1,
@@ -228,7 +227,6 @@ export const note = operation({
   fields: { order: orderId, digest: digestSchema },
   who: "Any party named in the order",
   guard: "Record the digest of a document about the order.",
-  codes: [],
   events: [noted],
   objects: (fields) => [fields.order],
   since: 1,

@@ -5,16 +5,16 @@
  */
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
-import { certificates, unitCertificates } from "../certification/records.ts";
+import { certificates, unitCertificates } from "../../records/certification.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { lots } from "../../records/materials.ts";
+import type { Order, Terms } from "../../records/orders.ts";
+import type { Seal } from "../../records/seals.ts";
+import { units } from "../../records/units.ts";
 import { certificateStatus } from "../certification/standing.ts";
-import { jobs } from "../fabrication/records.ts";
 import { isIndependent } from "../identity/guards.ts";
-import { lots } from "../materials/records.ts";
-import type { Seal } from "../seals/records.ts";
-import { hasReceiptProof, sealsOf, sealsReady } from "../seals/unit-seals.ts";
-import { isHeldBy } from "../units/lifecycle.ts";
-import { units } from "../units/records.ts";
-import type { Order, Terms } from "./records.ts";
+import { isHeldBy } from "../unit-lifecycle/guards.ts";
+import { hasReceiptProof, sealsOf, sealsReady } from "../unit-lifecycle/unit-seals.ts";
 
 /** A reason why units cannot ship. The first three are outside the maker's control. */
 export type Obstacle = "inspection" | "activation" | "doubt" | "quality" | "seal" | "certificates";

@@ -5,15 +5,15 @@
 import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
 import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
+import type { Order, Ruling } from "../../records/orders.ts";
+import type { Side } from "../../records/reputation.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { postKitFee } from "../kits/fees.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
-import type { Side } from "../reputation/records.ts";
-import { payUnits, voidUnit } from "../units/transitions.ts";
+import { payUnits, voidUnit } from "../unit-lifecycle/transitions.ts";
 import { paid, settled } from "./events.ts";
 import { endOrder, holdBalance, includesId, payFromHold, refundHold } from "./lifecycle.ts";
-import type { Order, Ruling } from "./records.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */

@@ -5,14 +5,14 @@
 import { addNanos, bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { CUSTODY_EVENTS } from "../units/events.ts";
-import { isHeldBy } from "../units/lifecycle.ts";
-import { units } from "../units/records.ts";
-import { offerCustody } from "../units/transitions.ts";
+import { type Order, orderId, orders, type Terms } from "../../records/orders.ts";
+import { units } from "../../records/units.ts";
+import { isHeldBy } from "../unit-lifecycle/guards.ts";
+import { offerCustody } from "../unit-lifecycle/transitions.ts";
+import { CUSTODY_EVENTS } from "../unit-lifecycle/unit-events.ts";
 import { openDispute } from "./disputes.ts";
 import { disputed, paid, SETTLEMENT_EVENTS, statusChanged } from "./events.ts";
 import { changeOrder, includesId, payThirdParty, requireOrder, TIMERS } from "./lifecycle.ts";
-import { type Order, orderId, orders, type Terms } from "./records.ts";
 import { isEvidenceComplete, shippingObstacles } from "./release-conditions.ts";
 import { PAY_IN_FULL, settle } from "./settlement.ts";
 
@@ -92,7 +92,6 @@ export const deliver = operation({
   who: "The order's carrier",
   guard:
     "Report a shipped order as delivered, which starts the buyer's review window. The carrier must have custody of every unit that the buyer has not accepted.",
-  codes: [],
   events: [statusChanged, paid],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -118,7 +117,6 @@ export const confirm = operation({
   fields: { order: orderId },
   who: "The order's buyer",
   guard: "Confirm a delivered order within its review window. The order settles and all units are paid for.",
-  codes: [],
   events: SETTLEMENT_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -135,7 +133,6 @@ export const windowEnds = timer({
   number: 612,
   guard:
     "Settle a delivered order in full when its review window ends. If a unit is back with the maker, open a dispute instead.",
-  codes: [],
   events: [...SETTLEMENT_EVENTS, disputed],
   run(ctx, { order: id }) {
     const { units: made, terms } = ctx.require(orders, id);

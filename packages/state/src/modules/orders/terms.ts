@@ -2,10 +2,10 @@
 import { Amount, addNanos, DAY, type Nanos } from "@touchmark/core";
 import { refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
-import { BPS } from "../designs/records.ts";
+import { BPS } from "../../records/designs.ts";
+import type { Ruling, Terms } from "../../records/orders.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { addAmounts, multiplyAmount } from "../payments/money.ts";
-import type { Ruling, Terms } from "./records.ts";
 
 function linesCost(lines: Terms["lines"]): Amount {
   return lines.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));

@@ -2,9 +2,13 @@
  * Currencies and redemption. An issuer mints money up to the reserves confirmed by an independent attestor.
  * Licensing and pausing a currency take a proposal.
  */
+
 import { Amount, addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { type Currency, currencies, holds, newCurrency } from "../../records/payments.ts";
 import {
   addDependent,
   closeObject,
@@ -12,8 +16,6 @@ import {
   requireIndependent,
   requireRole,
 } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
-import { currencyCode } from "./currency-code.ts";
 import {
   addAmounts,
   burnHold,
@@ -24,7 +26,6 @@ import {
   releaseHold,
   takeHold,
 } from "./money.ts";
-import { type Currency, currencies, holds } from "./records.ts";
 
 const attested = event("currency.attested", 500, {
   ...moneyFields,
@@ -60,7 +61,6 @@ export const attest = operation({
   who: "The currency's attestor",
   guard:
     "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires within attestationMax.",
-  codes: [],
   events: [attested],
   by: ["key"],
   since: 1,
@@ -167,19 +167,6 @@ export function licenseCurrency(ctx: Context, { code, issuer, attestor, decimals
   ctx.emit(currencyLicensed, { currency: code, issuer, attestor });
 }
 
-export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
-  const zero = Amount.of(0);
-  return {
-    issuer,
-    decimals,
-    supply: zero,
-    attested: zero,
-    attestedUntil: Nanos.of(0n),
-    attestor,
-    paused: false,
-  };
-}
-
 /** Executes `currency.pause`: stops minting and debits of free money. */
 export function pauseCurrency(ctx: Context, code: string): void {
   const currency = ctx.require(currencies, code);
@@ -215,7 +202,6 @@ export const redemptionExpires = timer({
   number: 501,
   fields: { hold: idSchema("hold") },
   guard: "Return the money of a redemption that was not honoured in time, and record the issuer's default.",
-  codes: [],
   events: [issuerDefaulted],
   run(ctx, { hold }) {
     const { payer, currency } = ctx.require(holds, hold);

@@ -7,13 +7,20 @@
  * and freezes.
  */
 import { Amount, assert, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { participants } from "../../records/identity.ts";
+import {
+  type Balance,
+  balances,
+  currencies,
+  type Hold,
+  type HoldOwner,
+  holds,
+} from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { participants } from "../identity/records.ts";
-import { currencyCode } from "./currency-code.ts";
-import { type Balance, balances, currencies, type Hold, type HoldOwner, holds } from "./records.ts";
 
 export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
 

@@ -3,13 +3,13 @@
 import { Amount, addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct, participants } from "../../records/identity.ts";
+import { type Balance, type Hold, type HoldOwner, holds } from "../../records/payments.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
-import { acct, participants } from "../identity/records.ts";
 import { requireIssuer } from "./currency.ts";
-import { currencyCode } from "./currency-code.ts";
 import * as money from "./money.ts";
 import { moneyFields } from "./money.ts";
-import { type Balance, type Hold, type HoldOwner, holds } from "./records.ts";
 
 export const transferred = event("pay.transferred", 520, { ...moneyFields, from: acct, to: acct });
 const holdCreated = event("pay.held", 521, {
@@ -55,7 +55,6 @@ export const holdExpires = timer({
   number: 500,
   fields: { hold: idSchema("hold") },
   guard: "Return the money left in a hold to the payer.",
-  codes: [],
   events: [holdReleased],
   run(ctx, { hold: id }) {
     refundHold(ctx, id, ctx.require(holds, id));

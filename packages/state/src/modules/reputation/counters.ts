@@ -6,9 +6,7 @@
  */
 import type { Digest, Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { isIndependent } from "../identity/guards.ts";
-import { participants } from "../identity/records.ts";
+import { participants } from "../../records/identity.ts";
 import {
   type CountedOutcomes,
   type Reputation,
@@ -16,7 +14,9 @@ import {
   reputationPairs,
   reputations,
   type Side,
-} from "./records.ts";
+} from "../../records/reputation.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { isIndependent } from "../identity/guards.ts";
 
 export const NO_REPUTATION: Reputation = {
   completed: 0,

@@ -7,10 +7,11 @@ import { type Amount, compareBytes, equalBytes, type Id, must } from "@touchmark
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
+import type { Terms } from "../../records/orders.ts";
+import { type Bid, bidId, bids, type Quote, type Rfq, rfqs } from "../../records/rfqs.ts";
 import { closeObject, requireRole } from "../identity/guards.ts";
 import { holdBalance, payFromHold, refundHold, untieParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
-import type { Terms } from "../orders/records.ts";
 import {
   changeRfq,
   compareBids,
@@ -21,7 +22,6 @@ import {
   standingBids,
   TIMERS,
 } from "./lifecycle.ts";
-import { type Bid, bidId, bids, type Quote, type Rfq, rfqs } from "./records.ts";
 
 /** The terms of the order that this bid and quote would create. */
 export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, quote: Quote): Terms {
@@ -125,7 +125,6 @@ export const choose = operation({
   who: "The RFQ's buyer",
   guard:
     "Award the RFQ to a standing bid after all prices are in and by chooseBy. If that bid can no longer become an order, it ends and the others remain.",
-  codes: [],
   events: DECISION_EVENTS,
   objects: (fields) => [fields.bid],
   since: 1,
@@ -149,7 +148,6 @@ export const biddingEnds = timer({
   number: 660,
   guard:
     "Close bidding. With no bids the RFQ fails and the buyer is refunded. Sealed bids move to the reveal period. Otherwise the best bid wins or the buyer chooses.",
-  codes: [],
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
     const { bids: bidIds, bidding } = ctx.require(rfqs, id);
@@ -164,7 +162,6 @@ export const revealingEnds = timer({
   number: 661,
   guard:
     "End the reveal period. Unrevealed bids forfeit their deposits to the fund. The best remaining bid wins or the buyer chooses. With none left, the RFQ fails.",
-  codes: [],
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
     decide(ctx, id);
@@ -175,7 +172,6 @@ export const choosingEnds = timer({
   ...TIMERS.choosingEnds,
   number: 662,
   guard: "Cancel an RFQ whose buyer chose no bid in time. The buyer's deposit is divided among the bidders.",
-  codes: [],
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
     cancelWithCompensation(ctx, id);

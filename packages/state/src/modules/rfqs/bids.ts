@@ -19,28 +19,13 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { certificates, programmes } from "../certification/records.ts";
-import { certificateStatus, programmeStatus } from "../certification/standing.ts";
-import { BPS } from "../designs/records.ts";
-import { hasRole, isIndependent, openObject, requireRole } from "../identity/guards.ts";
-import { acct, machines, participants, type Role } from "../identity/records.ts";
-import { RESERVE_QUOTA_CODES } from "../licences/quota.ts";
-import { licences } from "../licences/records.ts";
-import {
-  checkIndependenceOnAccept,
-  checkRoles,
-  checkTerms,
-  feeOf,
-  PRICE_CODES,
-} from "../orders/placement.ts";
-import { priceCoversDues } from "../orders/terms.ts";
-import { HOLDING_CODES, takeHold } from "../payments/money.ts";
-import { reputationOf } from "../reputation/counters.ts";
-import { decide, placeOrderForBid, termsOfBid } from "./award.ts";
-import { changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { certificates, programmes } from "../../records/certification.ts";
+import { BPS } from "../../records/designs.ts";
+import { acct, machines, participants, type Role } from "../../records/identity.ts";
+import { licences } from "../../records/licences.ts";
 import {
   BIDS_MAX,
   type Bid,
@@ -54,9 +39,24 @@ import {
   resourceFields,
   rfqId,
   rfqs,
-} from "./records.ts";
+} from "../../records/rfqs.ts";
+import { certificateStatus, programmeStatus } from "../certification/standing.ts";
+import { hasRole, isIndependent, openObject, requireRole } from "../identity/guards.ts";
+import { RESERVE_QUOTA_CODES } from "../licences/quota.ts";
+import {
+  checkIndependenceOnAccept,
+  checkRoles,
+  checkTerms,
+  feeOf,
+  PRICE_CODES,
+} from "../orders/placement.ts";
+import { priceCoversDues } from "../orders/terms.ts";
+import { HOLDING_CODES, takeHold } from "../payments/money.ts";
+import { reputationOf } from "../reputation/counters.ts";
+import { decide, placeOrderForBid, termsOfBid } from "./award.ts";
+import { changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
 
-export const BID_CODES: readonly RefusalCode[] = [
+const BID_CODES: readonly RefusalCode[] = [
   ...PRICE_CODES,
   ...HOLDING_CODES,
   ...RESERVE_QUOTA_CODES,
@@ -74,7 +74,7 @@ export type OpenRfq<Kind> = Rfq & {
 };
 
 /** Requires an RFQ that currently accepts bids of this kind. */
-export function requireOpenRfq<Kind extends Bidding["kind"]>(
+function requireOpenRfq<Kind extends Bidding["kind"]>(
   ctx: Context,
   id: Id<"rfq">,
   kind: Kind,
@@ -96,7 +96,7 @@ function isOfKind<Kind extends Bidding["kind"]>(
 }
 
 /** The acting participant's existing bid, if any. Refuses if an affiliate has already bid. */
-export function findOwnBid(
+function findOwnBid(
   ctx: Context,
   { bids: ids }: Pick<Rfq, "bids">,
 ): (Bid & { readonly id: Id<"bid"> }) | undefined {
@@ -108,7 +108,7 @@ export function findOwnBid(
 }
 
 /** Validates eligibility and resources, and pins the kit fee. `before` is the bid being improved. */
-export function checkResources(
+function checkResources(
   ctx: Context,
   rfq: Rfq,
   resources: BidResources,
@@ -134,7 +134,7 @@ function requireLicenceUntil(ctx: Context, id: Id<"licn">, until: Nanos): void {
 }
 
 /** Dry-runs the order that the bid would create, because most checks are skipped at the award. */
-export function requirePlaceable(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): void {
+function requirePlaceable(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): void {
   const terms = termsOfBid(rfq, bid, quote);
   checkTerms(ctx, terms);
   checkRoles(ctx, terms);
@@ -145,7 +145,7 @@ export function requirePlaceable(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote)
 type NewBid = Omit<Bid, "rfq" | "bidder" | "priorityAt" | "deposit">;
 
 /** Stores a bidder's first bid and holds its deposit. */
-export function addBid(ctx: Context, id: Id<"rfq">, rfq: Rfq, bid: NewBid, maxQuote: Quote): Id<"bid"> {
+function addBid(ctx: Context, id: Id<"rfq">, rfq: Rfq, bid: NewBid, maxQuote: Quote): Id<"bid"> {
   check(rfq.bids.length < BIDS_MAX, "LIST_FULL");
   const { currency, bond: amount } = rfq.agreement;
   const bidder = ctx.acting;
@@ -161,7 +161,7 @@ export function addBid(ctx: Context, id: Id<"rfq">, rfq: Rfq, bid: NewBid, maxQu
   return newBidId;
 }
 
-export function isQuoteAllowed({ maxUnitPrice, decidedBy, dueAt }: Rfq, quote: Quote): boolean {
+function isQuoteAllowed({ maxUnitPrice, decidedBy, dueAt }: Rfq, quote: Quote): boolean {
   return quote.unitPrice <= maxUnitPrice && decidedBy < quote.dueAt && quote.dueAt <= dueAt;
 }
 
@@ -279,7 +279,7 @@ export function requireRoleUntil(ctx: Context, id: Id<"acct"> | undefined, role:
   if (id !== undefined) check(hasRole(ctx.require(participants, id), role, until), "ROLE_MISSING", { role });
 }
 
-export function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResources): void {
+function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResources): void {
   const { role, invited, standards } = criteria;
   if (role !== undefined) requireRole(ctx, ctx.acting, role);
   const isInvited = invited.length === 0 || invited.some((it) => equalBytes(it, ctx.acting));

@@ -7,16 +7,24 @@
 import { Amount, compareBytes, digestSchema, type Id, integer, must, Nanos, optional } from "@touchmark/core";
 import { chainSpace } from "../../engine/genesis.ts";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
-import { choice } from "../../records/choice.ts";
+import { versionId } from "../../records/designs.ts";
+import { choice, currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { orderId } from "../../records/orders.ts";
+import {
+  type Bid,
+  bidId,
+  bids,
+  quoteFields,
+  RFQ_STATUSES,
+  type Rfq,
+  rfqId,
+  rfqs,
+} from "../../records/rfqs.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { versionId } from "../designs/records.ts";
 import { closeObject } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
 import { placed } from "../orders/events.ts";
 import { holdBalance, payFromHold, refundHold } from "../orders/lifecycle.ts";
-import { orderId } from "../orders/records.ts";
-import { currencyCode } from "../payments/currency-code.ts";
-import { type Bid, bidId, bids, quoteFields, RFQ_STATUSES, type Rfq, rfqId, rfqs } from "./records.ts";
 
 export const published = event("rfq.published", 660, {
   rfq: rfqId,
@@ -42,7 +50,7 @@ export const committed = event("rfq.committed", 663, {
   commitment: digestSchema,
 });
 /** The bid's deposit became the order's bond, was returned, or was forfeited to the fund. */
-export const bidEnded = event("rfq.bidEnded", 664, {
+const bidEnded = event("rfq.bidEnded", 664, {
   rfq: rfqId,
   bid: bidId,
   bidder: acct,

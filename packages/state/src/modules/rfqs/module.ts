@@ -2,16 +2,16 @@
 import { Amount, addNanos, equalBytes, Nanos, optional } from "@touchmark/core";
 import { type Context, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { agreementSchema } from "../../records/orders.ts";
+import { biddingSchema, eligibilitySchema, type Rfq, rfqId, rfqs } from "../../records/rfqs.ts";
 import { openObject } from "../identity/guards.ts";
 import { tieParties } from "../orders/lifecycle.ts";
 import { checkIndependence, checkRoles, checkTerms, PLACEMENT_CODES, priceOf } from "../orders/placement.ts";
-import { agreementSchema } from "../orders/records.ts";
 import { escrowTotal } from "../orders/terms.ts";
 import { addAmounts, DEBIT_CODES, takeHold } from "../payments/money.ts";
 import { biddingEnds, cancelWithCompensation, choose, choosingEnds, endRfq, revealingEnds } from "./award.ts";
 import { commit, placeBid, requireRoleUntil, reveal } from "./bids.ts";
 import { addRfq, DECISION_EVENTS, published } from "./lifecycle.ts";
-import { biddingSchema, eligibilitySchema, type Rfq, rfqId, rfqs } from "./records.ts";
 
 type Deadlines = Pick<Rfq, "bidding" | "chooseBy" | "dueAt"> & { readonly closesAt: Nanos };
 
@@ -27,7 +27,7 @@ function checkDeadlines(ctx: Context, { bidding, chooseBy, dueAt, closesAt }: De
   return decidedBy;
 }
 
-export const publish = operation({
+const publish = operation({
   name: "rfq.publish",
   number: 660,
   fields: {
@@ -91,7 +91,6 @@ export const cancel = operation({
   who: "The RFQ's buyer",
   guard:
     "Cancel an RFQ before bidding closes. Bidders get their deposits back and share the buyer's deposit.",
-  codes: [],
   events: DECISION_EVENTS,
   objects: (fields) => [fields.rfq],
   since: 1,

@@ -15,8 +15,13 @@ import {
 import { chainSpace } from "../../engine/genesis.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { arbiterRoster } from "../../records/governance.ts";
+import { orders } from "../../records/orders.ts";
+import { holds } from "../../records/payments.ts";
+import { type Seal, sealCases, sealId, seals } from "../../records/seals.ts";
+import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { arbiterRoster } from "../governance/records.ts";
 import {
   closeObject,
   isIndependent,
@@ -26,18 +31,13 @@ import {
 } from "../identity/guards.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { payFromHold, refundHold } from "../orders/lifecycle.ts";
-import { orders } from "../orders/records.ts";
-import { currencyCode } from "../payments/currency-code.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
-import { holds } from "../payments/records.ts";
-import { emitUnitEvent } from "../units/digital-thread.ts";
-import { holdersOf } from "../units/lifecycle.ts";
-import { type Unit, units } from "../units/records.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { holdersOf } from "../unit-lifecycle/guards.ts";
+import { caseEnded, cleared, retired, suspected } from "../unit-lifecycle/seal-events.ts";
+import { retireSeal } from "../unit-lifecycle/unit-seals.ts";
 import { chipResponseSchema, counterDigest, verifyChipResponse } from "./chip.ts";
-import { caseEnded, cleared, retired, suspected } from "./events.ts";
 import { markSuspect } from "./proofs.ts";
-import { type Seal, sealCases, sealId, seals } from "./records.ts";
-import { retireSeal } from "./unit-seals.ts";
 
 type CaseOutcome = "genuine" | "counterfeit" | "undecided";
 
@@ -70,7 +70,6 @@ export const caseEnds = timer({
   fields: { seal: sealId },
   guard:
     "Close a case that no arbiter decided within caseTerm. The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
-  codes: [],
   events: [cleared, caseEnded],
   run(ctx, { seal: id }) {
     const seal = ctx.require(seals, id);
@@ -166,7 +165,6 @@ export const clear = operation({
   who: "An arbiter on the roster",
   guard:
     "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of owner and reporter.",
-  codes: [],
   events: [cleared, retired, caseEnded],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],

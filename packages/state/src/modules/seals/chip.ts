@@ -19,7 +19,7 @@ import {
 } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
-import type { Chip } from "./records.ts";
+import type { Chip } from "../../records/seals.ts";
 
 /** Raw, or DER as most P-256 chips return it. */
 const signatureSchema = binary(SIGNATURE_BYTES, 72);

@@ -12,15 +12,7 @@ import {
 } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { requireIndependent, requireRole } from "../identity/guards.ts";
-import { addKey, possessionDigest } from "../identity/key-registry.ts";
-import { acct } from "../identity/records.ts";
-import { isInDelivery, isOrderOpen } from "../orders/hooks.ts";
-import { emitUnitEvent } from "../units/digital-thread.ts";
-import { holdersOf } from "../units/lifecycle.ts";
-import { slotName, type Unit, unitId, units } from "../units/records.ts";
-import { type ChipResponse, chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
-import { attached, discarded, provisioned, resumed, retired, suspended } from "./events.ts";
+import { acct } from "../../records/identity.ts";
 import {
   type Chip,
   chipSchema,
@@ -32,8 +24,23 @@ import {
   sealUids,
   UNIT_SEALS_MAX,
   uidSchema,
-} from "./records.ts";
-import { retireSeal } from "./unit-seals.ts";
+} from "../../records/seals.ts";
+import { slotName, type Unit, unitId, units } from "../../records/units.ts";
+import { requireIndependent, requireRole } from "../identity/guards.ts";
+import { addKey, possessionDigest } from "../identity/key-registry.ts";
+import { isInDelivery, isOrderOpen } from "../orders/hooks.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { holdersOf } from "../unit-lifecycle/guards.ts";
+import {
+  attached,
+  discarded,
+  provisioned,
+  resumed,
+  retired,
+  suspended,
+} from "../unit-lifecycle/seal-events.ts";
+import { retireSeal } from "../unit-lifecycle/unit-seals.ts";
+import { type ChipResponse, chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 
 /** The context that a chip signs in its device attestation: the issuer and the UID. */
 export function deviceAttestationContext(issuer: Id<"acct">, uid: Uint8Array): Uint8Array {
@@ -122,7 +129,7 @@ export function bindingDigest(chain: ChainHasher, binding: ValueOf<typeof bindin
 }
 
 /** A unit's seals are frozen from shipping until its order ends, because the buyer relies on them. */
-export function requireNotInDelivery(ctx: Context, { order }: Unit): void {
+function requireNotInDelivery(ctx: Context, { order }: Unit): void {
   check(!isInDelivery(ctx, order), "UNIT_IN_DELIVERY");
 }
 

@@ -27,9 +27,13 @@ import {
   withEncoded,
 } from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import type { RefusalCode } from "../../engine/codes.ts";
 import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { acct } from "../../records/identity.ts";
+import { orderId, orders } from "../../records/orders.ts";
+import { attestations, type Seal, sealId, seals } from "../../records/seals.ts";
+import { units } from "../../records/units.ts";
 import {
   closeObject,
   openObject,
@@ -37,13 +41,11 @@ import {
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { acct } from "../identity/records.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { isOrderOpen, sealProven, sealSuspected } from "../orders/hooks.ts";
-import { orderId, orders } from "../orders/records.ts";
-import { emitUnitEvent } from "../units/digital-thread.ts";
-import { holdersOf } from "../units/lifecycle.ts";
-import { units } from "../units/records.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { holdersOf } from "../unit-lifecycle/guards.ts";
+import { activated, proven, suspected, tampered } from "../unit-lifecycle/seal-events.ts";
 import {
   type ChipResponse,
   chipResponseSchema,
@@ -51,8 +53,6 @@ import {
   tryVerifyChipResponse,
   type VerifiedResponse,
 } from "./chip.ts";
-import { activated, proven, suspected, tampered } from "./events.ts";
-import { attestations, type Seal, sealId, seals } from "./records.ts";
 
 const purposeSchema = variant({
   /** Check that the chip is present. */
@@ -65,13 +65,13 @@ const purposeSchema = variant({
 export type ProofPurpose = ValueOf<typeof purposeSchema>;
 
 /** The parameters of a challenge, shared by `seal.prove` and `seal.attest`. */
-export const challengeFields = {
+const challengeFields = {
   seal: sealId,
   height: Height.schema,
   salt: binary(16),
   purpose: purposeSchema,
 } as const;
-export type ChallengeRequest = ValueOf<ReturnType<typeof tuple<typeof challengeFields>>>;
+type ChallengeRequest = ValueOf<ReturnType<typeof tuple<typeof challengeFields>>>;
 
 const challengeSchema = tuple({ ...challengeFields, block: digestSchema, by: acct });
 
@@ -81,7 +81,7 @@ export function challengeDigest(chain: ChainHasher, challenge: ValueOf<typeof ch
 }
 
 /** Refuses with CHALLENGE_EXPIRED if the block is unknown or older than `proofAge`. */
-export function freshChallenge(
+function freshChallenge(
   ctx: Context,
   { seal, height, salt, purpose }: ChallengeRequest,
   by: Id<"acct">,
@@ -92,8 +92,8 @@ export function freshChallenge(
   return challengeDigest(ctx.chain, { seal, height, salt, purpose, block: block.hash, by });
 }
 
-export const PROOF_CODES: readonly RefusalCode[] = ["CHALLENGE_EXPIRED", "COUNTER_STALE", "NOT_RECEIVED"];
-export const PROOF_EVENTS = [proven, activated, tampered, suspected, ...ORDER_HOOK_EVENTS] as const;
+const PROOF_CODES: readonly RefusalCode[] = ["CHALLENGE_EXPIRED", "COUNTER_STALE", "NOT_RECEIVED"];
+const PROOF_EVENTS = [proven, activated, tampered, suspected, ...ORDER_HOOK_EVENTS] as const;
 
 /** A BOUND or ACTIVE seal, which is the only kind that accepts proofs. */
 type LiveSeal = Seal & { readonly unit: Id<"unit"> };
@@ -102,7 +102,7 @@ function isLive(seal: Seal): seal is LiveSeal {
   return seal.unit !== undefined && (seal.status === "BOUND" || seal.status === "ACTIVE");
 }
 
-export function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
+function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
   const seal = ctx.require(seals, id);
   return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
 }
@@ -133,7 +133,7 @@ function checkFreshness(
 }
 
 /** Applies an authenticated response to a fresh challenge. */
-export function applyProof(
+function applyProof(
   ctx: Context,
   request: ChallengeRequest,
   by: Id<"acct">,
@@ -257,7 +257,7 @@ export const prove = operation({
  * binder. If the binder is not the maker, it must also be a certifier, because any holder of a unit could
  * attach a new seal.
  */
-export function requireActivator(
+function requireActivator(
   ctx: Context,
   { boundBy, unit: id }: Pick<Seal, "boundBy"> & { readonly unit: Id<"unit"> },
   by: Id<"acct">,
@@ -285,7 +285,6 @@ export const attestationEnds = timer({
   number: 900,
   fields: { seal: sealId, statement: digestSchema },
   guard: "Discard an attestation that did not reach the seal's threshold within proofAge.",
-  codes: [],
   events: [],
   run(ctx, key) {
     removeAttestation(ctx, key);

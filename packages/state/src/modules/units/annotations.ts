@@ -2,10 +2,18 @@
 import { addNanos, digestSchema, equalBytes, type Id, integer, Nanos, optional, text } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { choice } from "../../records/choice.ts";
+import { choice } from "../../records/fields.ts";
+import { acct, machines, participants } from "../../records/identity.ts";
+import { FINGERPRINTS_MAX, type Unit, unitId, units } from "../../records/units.ts";
 import { hasRole, requireRole } from "../identity/guards.ts";
-import { acct, machines, participants } from "../identity/records.ts";
-import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import {
+  holdersOf,
+  isEndOfLife,
+  requireOwnUnit,
+  requireSellable,
+  SELLABLE_CODES,
+} from "../unit-lifecycle/guards.ts";
 import {
   conditionReported,
   fingerprinted,
@@ -14,9 +22,7 @@ import {
   offerLapsed,
   pledged,
   released,
-} from "./events.ts";
-import { holdersOf, isEndOfLife, requireOwnUnit, requireSellable, SELLABLE_CODES } from "./lifecycle.ts";
-import { FINGERPRINTS_MAX, type Unit, unitId, units } from "./records.ts";
+} from "../unit-lifecycle/unit-events.ts";
 
 function requireOwner(ctx: Context, id: Id<"unit">): Unit {
   const unit = ctx.require(units, id);
@@ -30,7 +36,6 @@ export const flag = operation({
   fields: { unit: unitId, flag: choice(["stolen", "lost"]) },
   who: "The unit's owner",
   guard: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
-  codes: [],
   events: [flagged],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -47,7 +52,6 @@ export const unflag = operation({
   fields: { unit: unitId },
   who: "The unit's owner",
   guard: "Clear a unit's stolen or lost flag.",
-  codes: [],
   events: [flagged],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -84,7 +88,6 @@ export const release = operation({
   fields: { unit: unitId },
   who: "The lien holder, or the unit's owner if the holder's account is closed",
   guard: "Release the lien on a pledged unit.",
-  codes: [],
   events: [released],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
@@ -177,7 +180,6 @@ export const note = operation({
   who: "The unit's custodian or maker, or a certifier",
   guard:
     "Add a note to a unit's digital thread. The note can correct an earlier event, identified by its index.",
-  codes: [],
   events: [noted],
   objects: (fields) => [fields.unit],
   since: 1,

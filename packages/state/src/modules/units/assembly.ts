@@ -6,10 +6,6 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { isInDelivery } from "../orders/hooks.ts";
-import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
-import { installed, offerLapsed, partInstalled, partRemoved, removed } from "./events.ts";
-import { isSameId, requireOwnUnit, requireSellable, SELLABLE_CODES } from "./lifecycle.ts";
 import {
   ASSEMBLY_DEPTH_MAX,
   CHILDREN_MAX,
@@ -18,8 +14,18 @@ import {
   type Unit,
   unitId,
   units,
-} from "./records.ts";
-import { heightOf, releasePart } from "./transitions.ts";
+} from "../../records/units.ts";
+import { isInDelivery } from "../orders/hooks.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { isSameId, requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/guards.ts";
+import { heightOf, releasePart } from "../unit-lifecycle/transitions.ts";
+import {
+  installed,
+  offerLapsed,
+  partInstalled,
+  partRemoved,
+  removed,
+} from "../unit-lifecycle/unit-events.ts";
 
 /** An offered or shipped assembly cannot be modified: it must stay as its receiver expects it. */
 function requireModifiableAssembly(ctx: Context, id: Id<"unit">): Unit {

@@ -2,19 +2,28 @@
 import { digestSchema, equalBytes } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { designs, designVersions } from "../../records/designs.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { orders } from "../../records/orders.ts";
+import { type Unit, unitId, units } from "../../records/units.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
-import { designs, designVersions } from "../designs/records.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
-import { payDues } from "../fabrication/lifecycle.ts";
-import { jobs } from "../fabrication/records.ts";
+import { payDues } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/fees.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { isInDelivery, isOrderOpen, unitScrapped } from "../orders/hooks.ts";
-import { orders } from "../orders/records.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
-import { retired as sealRetired } from "../seals/events.ts";
-import { retireSeals } from "../seals/unit-seals.ts";
-import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import {
+  endOffer,
+  holdersOf,
+  isEndOfLife,
+  requireOwnUnit,
+  requireSellable,
+  SELLABLE_CODES,
+} from "../unit-lifecycle/guards.ts";
+import { retired as sealRetired } from "../unit-lifecycle/seal-events.ts";
+import { payUnits, releaseParts, voidUnit } from "../unit-lifecycle/transitions.ts";
 import {
   conceded,
   disposal,
@@ -25,17 +34,8 @@ import {
   retired,
   reworked,
   VOID_UNIT_EVENTS,
-} from "./events.ts";
-import {
-  endOffer,
-  holdersOf,
-  isEndOfLife,
-  requireOwnUnit,
-  requireSellable,
-  SELLABLE_CODES,
-} from "./lifecycle.ts";
-import { type Unit, unitId, units } from "./records.ts";
-import { payUnits, releaseParts, voidUnit } from "./transitions.ts";
+} from "../unit-lifecycle/unit-events.ts";
+import { retireSeals } from "../unit-lifecycle/unit-seals.ts";
 
 function requireFailed(unit: Unit): void {
   check(unit.quality === "FAIL" && !isEndOfLife(unit), "WRONG_STATUS");
@@ -48,7 +48,6 @@ export const rework = operation({
   who: "The unit's owner, or its maker while it has custody",
   guard:
     "Record the rework of a failed unit, which must then be inspected again. Not allowed while the unit is in delivery.",
-  codes: [],
   events: [reworked],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -87,7 +86,6 @@ export const concede = operation({
   who: "The design's owner and the buyer. Without an open order, the unit's owner acts as the buyer",
   guard:
     "Approve a deviation on a failed unit. The concession is granted once the design's owner and the buyer have approved the same digest.",
-  codes: [],
   events: [conceded],
   objects: (fields) => [fields.unit],
   since: 1,

@@ -1,8 +1,8 @@
 import type { Module } from "../../engine/module.ts";
+import { offerExpires } from "../unit-lifecycle/guards.ts";
 import { condition, fingerprint, flag, note, pledge, release, unflag } from "./annotations.ts";
 import { install, remove } from "./assembly.ts";
 import { concede, regularise, retire, rework, scrap } from "./disposition.ts";
-import { offerExpires } from "./lifecycle.ts";
 import { accept, offer, rescind } from "./transfers.ts";
 
 /** Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. */

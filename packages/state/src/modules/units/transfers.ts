@@ -5,18 +5,24 @@
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { acct } from "../identity/records.ts";
+import { acct } from "../../records/identity.ts";
+import { priceSchema } from "../../records/materials.ts";
+import { orders } from "../../records/orders.ts";
+import { offeredRight, type Unit, unitId } from "../../records/units.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/offers.ts";
-import { priceSchema } from "../materials/records.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
 import { custodyOffered, custodyTaken, isInDelivery } from "../orders/hooks.ts";
-import { orders } from "../orders/records.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
-import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
-import { accepted, offered, offerLapsed, rescinded } from "./events.ts";
-import { endOffer, offerExpires, requireSellable, requireUnit, SELLABLE_CODES } from "./lifecycle.ts";
-import { offeredRight, type Unit, unitId } from "./records.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import {
+  endOffer,
+  offerExpires,
+  requireSellable,
+  requireUnit,
+  SELLABLE_CODES,
+} from "../unit-lifecycle/guards.ts";
+import { accepted, offered, offerLapsed, rescinded } from "../unit-lifecycle/unit-events.ts";
 
 type Right = "ownership" | "custody" | "both";
 
@@ -92,7 +98,6 @@ export const rescind = operation({
   who: "The offer's sender or receiver, or the unit's owner",
   guard:
     "Cancel a pending offer of a unit. After an order ships, only the receiver can cancel an offer to the buyer, and the maker cannot cancel any.",
-  codes: [],
   events: [rescinded, offerLapsed],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],

@@ -1,5 +1,6 @@
 import { DAY, type Id, Nanos, Quantity } from "@touchmark/core";
-import type { certification } from "../../../src/modules/certification/module.ts";
+import type { certificationModule } from "../../../src/modules/certification/module.ts";
+import { hasRole } from "../../../src/modules/identity/guards.ts";
 import {
   type Accreditation,
   accreditations,
@@ -11,9 +12,8 @@ import {
   programmes,
   type Standard,
   standards,
-} from "../../../src/modules/certification/records.ts";
-import { hasRole } from "../../../src/modules/identity/guards.ts";
-import { machines } from "../../../src/modules/identity/records.ts";
+} from "../../../src/records/certification.ts";
+import { machines } from "../../../src/records/identity.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
 
@@ -34,7 +34,7 @@ export function holderOf(
     offices.includes(it.office) &&
     it.status === "ACTIVE" &&
     world.now <= it.until;
-  return world.some(accreditations, holds)?.[1].who;
+  return world.some(accreditations, holds)?.[1].holder;
 }
 
 function bodyOf(world: World, standard: Id<"stnd">): Id<"acct"> {
@@ -68,7 +68,7 @@ function accreditation(world: World): Deed | undefined {
   const until = world.chance(0.7)
     ? world.after(BigInt(world.prng.between(100, 1_000)) * DAY)
     : world.deadline(world.parameter("accreditationMax"));
-  return world.by(body, { kind: "accreditation.grant", standard, who, office, until });
+  return world.by(body, { kind: "accreditation.grant", standard, holder: who, office, until });
 }
 
 function ofAccreditation(
@@ -203,7 +203,7 @@ function certificate(world: World): Deed | undefined {
 }
 
 /** Standards, accreditations, programmes, audits, certificates. */
-export const certificationDeeds: Deeds<keyof (typeof certification)["operations"]> = {
+export const certificationDeeds: Deeds<keyof (typeof certificationModule)["operations"]> = {
   "standard.publish": [0.5, publication],
   "standard.supersede": [
     0.5,

@@ -1,18 +1,18 @@
 import { bytesToHex, type Digest, type Id, Quantity } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import { claimDigest } from "../../../src/modules/designs/claims.ts";
-import { leastBond } from "../../../src/modules/designs/contests.ts";
-import type { designing } from "../../../src/modules/designs/module.ts";
+import { minContestBond } from "../../../src/modules/designs/contests.ts";
+import type { designsModule } from "../../../src/modules/designs/module.ts";
 import {
-  CLAIM_AGE,
+  CLAIM_AGE_MIN,
   claims,
   contests,
   type Design,
   designs,
   designVersions,
   type Version,
-} from "../../../src/modules/designs/records.ts";
-import { balances } from "../../../src/modules/payments/records.ts";
+} from "../../../src/records/designs.ts";
+import { balances } from "../../../src/records/payments.ts";
 import { type Deed, type Deeds, isSame, type World } from "../world.ts";
 import { CLASSES, UNIT } from "./materials.ts";
 
@@ -47,7 +47,7 @@ function claimed(
   world: World,
   by?: Id<"acct">,
 ): { readonly by: Id<"acct">; readonly content: Content } | undefined {
-  const isRipe = ({ at }: { readonly at: bigint }) => world.now > at + CLAIM_AGE;
+  const isRipe = ({ at }: { readonly at: bigint }) => world.now > at + CLAIM_AGE_MIN;
   const found = world.mostly(claims, (it, key) => isRipe(it) && (by === undefined || isSame(key.by, by)));
   const content = found && contentsOf(world).get(bytesToHex(found[0].claim));
   return found && content && { by: found[0].by, content };
@@ -143,7 +143,7 @@ function represent(world: World): Deed | undefined {
   const other = owner && claimed(world, owner);
   if (found === undefined || other === undefined) return undefined;
   const { contentDigest: digest, salt } = other.content;
-  return world.by(other.by, { kind: "design.represent", version: found[0], digest, salt });
+  return world.by(other.by, { kind: "design.addRepresentation", version: found[0], digest, salt });
 }
 
 function offeredDesign(world: World): readonly [Id<"dsgn">, Design] | undefined {
@@ -162,14 +162,14 @@ function contest(world: World): Deed | undefined {
   const found = world.mostly(designVersions, (it) => it.status !== "CONTESTED");
   if (found === undefined) return undefined;
   const [version, record] = found;
-  const least = leastBond(world.parameter("contestBond"), record);
+  const least = minContestBond(world.parameter("contestBond"), record);
   const rich = world.mostly(balances, (it, key) => it.free >= least && key.currency === record.currency);
   const contester = rich?.[0].account ?? world.anybody();
   const bond = world.amountNear(least);
   return world.by(contester, { kind: "design.contest", version, bond, reason: world.digest() });
 }
 
-type DesignOperation = keyof (typeof designing)["operations"];
+type DesignOperation = keyof (typeof designsModule)["operations"];
 
 export const designDeeds: Deeds<DesignOperation> = {
   "design.claim": [4, claim],
@@ -187,7 +187,7 @@ export const designDeeds: Deeds<DesignOperation> = {
         },
       ),
   ],
-  "design.represent": [1, represent],
+  "design.addRepresentation": [1, represent],
   "design.approveRemix": [
     1,
     (world) =>

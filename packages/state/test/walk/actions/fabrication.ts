@@ -1,14 +1,14 @@
 import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
-import { standards } from "../../../src/modules/certification/records.ts";
-import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/modules/designs/records.ts";
-import type { fabrication } from "../../../src/modules/fabrication/module.ts";
-import { type Job, jobs } from "../../../src/modules/fabrication/records.ts";
-import { type Equipment, machines } from "../../../src/modules/identity/records.ts";
-import { kits } from "../../../src/modules/kits/records.ts";
-import { type Licence, licences } from "../../../src/modules/licences/records.ts";
-import { type Lot, lots } from "../../../src/modules/materials/records.ts";
-import { type Order, orders } from "../../../src/modules/orders/records.ts";
-import { type Unit, units } from "../../../src/modules/units/records.ts";
+import type { fabricationModule } from "../../../src/modules/fabrication/module.ts";
+import { standards } from "../../../src/records/certification.ts";
+import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";
+import { type Job, jobs } from "../../../src/records/fabrication.ts";
+import { type Equipment, machines } from "../../../src/records/identity.ts";
+import { kits } from "../../../src/records/kits.ts";
+import { type Licence, licences } from "../../../src/records/licences.ts";
+import { type Lot, lots } from "../../../src/records/materials.ts";
+import { type Order, orders } from "../../../src/records/orders.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 import { holderOf } from "./certification.ts";
 
@@ -256,7 +256,7 @@ function inspection(world: World): Deed | undefined {
 }
 
 /** Jobs: from a maker's plan to units, and what is found of them. */
-export const fabricationDeeds: Deeds<keyof (typeof fabrication)["operations"]> = {
+export const fabricationDeeds: Deeds<keyof (typeof fabricationModule)["operations"]> = {
   "job.open": [14, opening],
   "job.start": [
     14,

@@ -14,16 +14,16 @@ import {
   View,
 } from "@touchmark/core";
 import { readValidatorSet } from "../../../src/engine/validators.ts";
-import { ACTION_RULES } from "../../../src/modules/governance/actions.ts";
-import type { governance } from "../../../src/modules/governance/module.ts";
-import { deposits, memberVotes, type Proposal, proposals } from "../../../src/modules/governance/records.ts";
 import {
   batchDigest,
   type DoubleVote,
   type SignedBatch,
   voteDigest,
-} from "../../../src/modules/governance/statements.ts";
-import { participants } from "../../../src/modules/identity/records.ts";
+} from "../../../src/modules/governance/consensus-messages.ts";
+import type { governanceModule } from "../../../src/modules/governance/module.ts";
+import { deposits, memberVotes, type Proposal, proposals } from "../../../src/records/governance.ts";
+import { ACTION_RULES } from "../../../src/records/governance-actions.ts";
+import { participants } from "../../../src/records/identity.ts";
 import { signerOfKey } from "../keys.ts";
 import { type Deed, type Deeds, isSame, type World } from "../world.ts";
 import { drawAction, members } from "./proposal-actions.ts";
@@ -180,7 +180,7 @@ function submitted(world: World): Deed {
 }
 
 /** Proposals, votes, seats, evidence. */
-export const governanceDeeds: Deeds<keyof (typeof governance)["operations"]> = {
+export const governanceDeeds: Deeds<keyof (typeof governanceModule)["operations"]> = {
   "proposal.open": [4, opened],
   "proposal.vote": [24, votedAgain],
   "proposal.memberVote": [3.5, memberVoted],

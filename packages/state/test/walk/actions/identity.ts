@@ -1,9 +1,9 @@
 import { DAY, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
-import { consentDigest } from "../../../src/modules/identity/affiliation.ts";
 import { hasRole } from "../../../src/modules/identity/guards.ts";
-import type { identity } from "../../../src/modules/identity/module.ts";
-import { servesOfColdKey } from "../../../src/modules/identity/own-keys.ts";
+import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
+import type { identityModule } from "../../../src/modules/identity/module.ts";
+import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import {
   credentials,
   delegations,
@@ -12,9 +12,8 @@ import {
   type Role,
   type Scope,
   sessions,
-} from "../../../src/modules/identity/records.ts";
-import { servesOfFirstKey } from "../../../src/modules/identity/registration.ts";
-import { balances, currencies } from "../../../src/modules/payments/records.ts";
+} from "../../../src/records/identity.ts";
+import { balances, currencies } from "../../../src/records/payments.ts";
 import { signerOfKey } from "../keys.ts";
 import { type Deed, type Deeds, isSame, type World } from "../world.ts";
 import { machineDeeds } from "./machines.ts";
@@ -39,7 +38,7 @@ function registration(world: World): Deed {
   const legalDigest = world.chance(0.1) ? twin : world.digest();
   const registrar = world.withRole("registrar");
   const signer = world.newKey();
-  const serves = servesOfFirstKey(legalDigest, isByItself ? undefined : registrar);
+  const serves = firstKeyBinding(legalDigest, isByItself ? undefined : registrar);
   const { key, proof } = world.proven(signer, "participant", serves);
   const op = {
     kind: "participant.register",
@@ -105,22 +104,24 @@ function separation(world: World): Deed | undefined {
 }
 
 function rotation(world: World): Deed {
-  const cold = world.chance(0.2) ? world.some(participants, (it) => it.coldKey !== undefined) : undefined;
+  const cold = world.chance(0.2) ? world.some(participants, (it) => it.recoveryKey !== undefined) : undefined;
   const id = cold === undefined ? world.anybody() : cold[0];
-  const sender = cold?.[1].coldKey ?? world.keyOf(id);
+  const sender = cold?.[1].recoveryKey ?? world.keyOf(id);
   return { sender, op: { kind: "participant.rotate", ...world.newKeyFor("participant", id) } };
 }
 
 /** One of those that may have any: objections are by any key that this participant has. */
 function objection(world: World): Deed | undefined {
-  const id = some(world, (it) => it.recovery !== undefined || it.coldPending !== undefined);
+  const id = some(world, (it) => it.recovery !== undefined || it.pendingRecoveryKey !== undefined);
   if (id === undefined) return undefined;
-  const { key, lameKey, coldKey, recovery } = world.participant(id);
-  const keys = [key, lameKey, coldKey].filter((it) => it !== undefined);
+  const { key, previousKey, recoveryKey, recovery } = world.participant(id);
+  const keys = [key, previousKey, recoveryKey].filter((it) => it !== undefined);
   // The cold key's objection ends a second stage, and nobody else's does.
   const sender =
-    recovery?.second !== undefined && coldKey !== undefined && world.chance(0.7) ? coldKey : world.pick(keys);
-  const to = recovery === undefined || world.chance(0.1) ? "coldKey" : "recovery";
+    recovery?.second !== undefined && recoveryKey !== undefined && world.chance(0.7)
+      ? recoveryKey
+      : world.pick(keys);
+  const to = recovery === undefined || world.chance(0.1) ? "recoveryKey" : "recovery";
   return { sender, op: { kind: "participant.object", to } };
 }
 
@@ -156,7 +157,7 @@ function closing(world: World): Deed {
     it.status === "VERIFIED" &&
     it.openObjects === 0 &&
     it.balances === 0 &&
-    it.ties === 0 &&
+    it.dependents === 0 &&
     it.roles.length === 0;
   const id = some(world, isFree) ?? world.anybody();
   return world.by(id, { kind: "participant.close" });
@@ -202,7 +203,7 @@ function sessionGrant(world: World): Deed {
 function sessionRevoked(world: World): Deed | undefined {
   const found = world.mostly(sessions, (it) => !it.revoked);
   if (found === undefined) return undefined;
-  const [session, { of, key }] = found;
+  const [session, { grantor: of, key }] = found;
   const op = { kind: "session.revoke", session } as const;
   return world.chance(0.4) ? { sender: key, op } : world.by(of, op);
 }
@@ -259,7 +260,7 @@ function isSuspendable(world: World, it: Participant, id: Id<"acct">): boolean {
 }
 
 /** Participants, their keys, sessions, delegations, credentials; machines are in a file of their own. */
-export const identityDeeds: Deeds<keyof (typeof identity)["operations"]> = {
+export const identityDeeds: Deeds<keyof (typeof identityModule)["operations"]> = {
   ...machineDeeds,
   "participant.register": [2, registration],
   "participant.verify": [
@@ -298,16 +299,17 @@ export const identityDeeds: Deeds<keyof (typeof identity)["operations"]> = {
   ],
   "participant.reinstate": [1, reinstatement],
   "participant.rotate": [1.5, rotation],
-  "participant.setCold": [
+  "participant.setRecoveryKey": [
     1,
     (world) => {
       const id = must(
-        some(world, (it) => it.coldPending === undefined && it.recovery === undefined) ?? world.anybody(),
+        some(world, (it) => it.pendingRecoveryKey === undefined && it.recovery === undefined) ??
+          world.anybody(),
         "one",
       );
       return world.by(id, {
-        kind: "participant.setCold",
-        ...world.newKeyFor("participant", servesOfColdKey(id)),
+        kind: "participant.setRecoveryKey",
+        ...world.newKeyFor("participant", recoveryKeyBinding(id)),
       });
     },
   ],

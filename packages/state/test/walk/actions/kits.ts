@@ -1,10 +1,10 @@
-import { jobs } from "../../../src/modules/fabrication/records.ts";
-import type { kitting } from "../../../src/modules/kits/module.ts";
-import { kits } from "../../../src/modules/kits/records.ts";
+import type { kitsModule } from "../../../src/modules/kits/module.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
+import { kits } from "../../../src/records/kits.ts";
 import type { Deeds } from "../world.ts";
 
 /** Kits of jobs that went well, and now and then of others. */
-export const kitDeeds: Deeds<keyof (typeof kitting)["operations"]> = {
+export const kitDeeds: Deeds<keyof (typeof kitsModule)["operations"]> = {
   "kit.publish": [
     4,
     (world) => {

@@ -1,7 +1,7 @@
 import type { Id } from "@touchmark/core";
-import { designs, designVersions } from "../../../src/modules/designs/records.ts";
-import type { licensing } from "../../../src/modules/licences/module.ts";
-import { type Licence, licences } from "../../../src/modules/licences/records.ts";
+import type { licencesModule } from "../../../src/modules/licences/module.ts";
+import { designs, designVersions } from "../../../src/records/designs.ts";
+import { type Licence, licences } from "../../../src/records/licences.ts";
 import type { Deed, Deeds, World } from "../world.ts";
 
 function grant(world: World): Deed | undefined {
@@ -36,7 +36,7 @@ function licensorOf(world: World, { version }: Licence): Id<"acct"> {
   return (record && world.find(designs, record.design)?.owner) ?? world.anybody();
 }
 
-type LicenceOperation = keyof (typeof licensing)["operations"];
+type LicenceOperation = keyof (typeof licencesModule)["operations"];
 
 export const licenceDeeds: Deeds<LicenceOperation> = {
   "licence.grant": [1.5, grant],

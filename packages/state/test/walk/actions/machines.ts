@@ -1,7 +1,7 @@
 import type { Id } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
-import { standards } from "../../../src/modules/certification/records.ts";
-import { type Equipment, MACHINE_KINDS, machines } from "../../../src/modules/identity/records.ts";
+import { standards } from "../../../src/records/certification.ts";
+import { type Equipment, MACHINE_KINDS, machines } from "../../../src/records/identity.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 import { holderOf } from "./certification.ts";
 

@@ -1,8 +1,8 @@
 import { DAY, type Id, type Nanos, Quantity } from "@touchmark/core";
-import { programmes, standards } from "../../../src/modules/certification/records.ts";
-import type { materials } from "../../../src/modules/materials/module.ts";
-import { type Lot, lots, type Price } from "../../../src/modules/materials/records.ts";
-import { balances } from "../../../src/modules/payments/records.ts";
+import type { materialsModule } from "../../../src/modules/materials/module.ts";
+import { programmes, standards } from "../../../src/records/certification.ts";
+import { type Lot, lots, type Price } from "../../../src/records/materials.ts";
+import { balances } from "../../../src/records/payments.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 
 type LotEntry = Entry<Id<"lot">, Lot>;
@@ -95,7 +95,7 @@ function certifierOf(world: World, { programme }: Lot): Id<"acct"> | undefined {
 }
 
 /** Lots: registered, split, merged, given away, sold, lost, blocked. */
-export const materialsDeeds: Deeds<keyof (typeof materials)["operations"]> = {
+export const materialsDeeds: Deeds<keyof (typeof materialsModule)["operations"]> = {
   "lot.register": [5, registration],
   "lot.split": [
     3,

@@ -1,13 +1,12 @@
 import { Amount, DAY, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
-import { SINGLETON_KEY } from "../../../src/engine/versions.ts";
-import { designVersions, type Version } from "../../../src/modules/designs/records.ts";
-import { arbiterRoster } from "../../../src/modules/governance/records.ts";
 import { hasRole, isIndependent } from "../../../src/modules/identity/guards.ts";
-import { keys, participants, type Role } from "../../../src/modules/identity/records.ts";
-import { kits } from "../../../src/modules/kits/records.ts";
-import { licences } from "../../../src/modules/licences/records.ts";
-import { type Proposal, proposalDigest } from "../../../src/modules/orders/agreement.ts";
-import type { ordering } from "../../../src/modules/orders/module.ts";
+import type { ordersModule } from "../../../src/modules/orders/module.ts";
+import { type Proposal, proposalDigest } from "../../../src/modules/orders/proposals.ts";
+import { designVersions, type Version } from "../../../src/records/designs.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { keys, participants, type Role } from "../../../src/records/identity.ts";
+import { kits } from "../../../src/records/kits.ts";
+import { licences } from "../../../src/records/licences.ts";
 import {
   type Offer,
   type Order,
@@ -15,9 +14,9 @@ import {
   orders,
   type Ruling,
   type Terms,
-} from "../../../src/modules/orders/records.ts";
-import { balances } from "../../../src/modules/payments/records.ts";
-import type { Keyspace } from "../../../src/store/keyspace.ts";
+} from "../../../src/records/orders.ts";
+import { balances } from "../../../src/records/payments.ts";
+import { type Keyspace, SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 
 type Agreement = Offer["agreement"];
@@ -290,7 +289,7 @@ function approving(world: World): Deed | undefined {
 }
 
 /** Offers taken, orders placed, shipped, disputed, ruled and settled. */
-export const orderDeeds: Deeds<keyof (typeof ordering)["operations"]> = {
+export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   "offer.publish": [2, offering],
   "offer.withdraw": [
     0.3,

@@ -1,7 +1,6 @@
 import { Amount, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
-import { SINGLETON_KEY } from "../../../src/engine/versions.ts";
-import type { payments } from "../../../src/modules/payments/module.ts";
+import type { paymentsModule } from "../../../src/modules/payments/module.ts";
 import {
   type Balance,
   balances,
@@ -9,7 +8,8 @@ import {
   currencies,
   type Hold,
   holds,
-} from "../../../src/modules/payments/records.ts";
+} from "../../../src/records/payments.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 
 interface Money {
@@ -100,7 +100,7 @@ function receiver(world: World, from: Id<"acct">): Id<"acct"> {
 }
 
 /** Money: attested, minted, burned, moved, held, posted, redeemed, frozen. */
-export const paymentsDeeds: Deeds<keyof (typeof payments)["operations"]> = {
+export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> = {
   "currency.attest": [2, attested],
   "currency.mint": [4, minted],
   "currency.burn": [

@@ -1,14 +1,15 @@
 import { Amount, DAY, equalBytes, Height, type Id, Nanos } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
-import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/engine/parameters.ts";
 import { type Member, readMembers } from "../../../src/engine/validators.ts";
-import { SINGLETON_KEY, versions, withdrawn } from "../../../src/engine/versions.ts";
+import { versions, withdrawn } from "../../../src/engine/versions.ts";
 import { registry } from "../../../src/modules/all.ts";
-import type { Action, ActionKind } from "../../../src/modules/governance/actions.ts";
-import { arbiterRoster } from "../../../src/modules/governance/records.ts";
 import { hasRole } from "../../../src/modules/identity/guards.ts";
-import { type Participant, participants, ROLES, type Role } from "../../../src/modules/identity/records.ts";
-import { balances, currencies } from "../../../src/modules/payments/records.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import type { Action, ActionKind } from "../../../src/records/governance-actions.ts";
+import { type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
+import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/records/parameters.ts";
+import { balances, currencies } from "../../../src/records/payments.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import type { World } from "../world.ts";
 
 /** Validators, and who is to be one. */

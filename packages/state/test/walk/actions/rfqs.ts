@@ -1,9 +1,9 @@
 import { Amount, bytesToHex, DAY, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
-import { machines } from "../../../src/modules/identity/records.ts";
-import type { quoting } from "../../../src/modules/rfqs/module.ts";
-import { type Bid, type BidMeans, bids, type Rfq, rfqs } from "../../../src/modules/rfqs/records.ts";
-import { commitmentOf } from "../../../src/modules/rfqs/sealed.ts";
+import { bidCommitment } from "../../../src/modules/rfqs/bids.ts";
+import type { rfqsModule } from "../../../src/modules/rfqs/module.ts";
+import { machines } from "../../../src/records/identity.ts";
+import { type Bid, type BidResources, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 import { buyer, licenceOf, priced } from "./orders.ts";
 
@@ -80,10 +80,10 @@ function bidder(world: World, { bids: ids, buyer: one }: Rfq): Id<"acct"> {
   return (hasBid && world.chance(0.8)) || isSame(maker, one) ? world.withRole("maker") : maker;
 }
 
-function meansOf(world: World, { agreement }: Rfq, by: Id<"acct">): BidMeans {
+function meansOf(world: World, { agreement }: Rfq, by: Id<"acct">): BidResources {
   const machine = world.chance(0.2) ? world.some(machines, (it) => isSame(it.owner, by))?.[0] : undefined;
   const licence = world.chance(0.3) ? licenceOf(world, by, agreement.version) : undefined;
-  return { kit: undefined, licence, machine, papers: [] };
+  return { kit: undefined, licence, machine, qualifications: [] };
 }
 
 /** Mostly what the request allows and what covers a unit. */
@@ -113,7 +113,7 @@ function commitTo(world: World): Deed | undefined {
   const [rfq, record] = found;
   const by = bidder(world, record);
   const hidden = { ...quoteOf(world, record), salt: world.digest() };
-  const commitment = commitmentOf(world.chain, { rfq, bidder: by, ...hidden });
+  const commitment = bidCommitment(world.chain, { rfq, bidder: by, ...hidden });
   world.sealedQuotes.set(bytesToHex(commitment), hidden);
   return world.by(by, { kind: "rfq.commit", rfq, commitment, ...meansOf(world, record, by) });
 }
@@ -153,7 +153,7 @@ function cancelling(world: World): Deed | undefined {
 }
 
 /** Requests for quotes: published, bid for in both ways, decided, or called off. */
-export const rfqDeeds: Deeds<keyof (typeof quoting)["operations"]> = {
+export const rfqDeeds: Deeds<keyof (typeof rfqsModule)["operations"]> = {
   "rfq.publish": [7, publishing],
   "rfq.bid": [9, bidOn],
   "rfq.commit": [9, commitTo],

@@ -1,30 +1,29 @@
 import { type Digest, Height, type Id } from "@touchmark/core";
-import { blocks } from "../../../src/engine/blocks.ts";
-import { SINGLETON_KEY } from "../../../src/engine/versions.ts";
+import { blocks } from "../../../src/engine/block-ring.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { arbiterRoster } from "../../../src/modules/governance/records.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { orders } from "../../../src/modules/orders/records.ts";
-import { bindingDigest } from "../../../src/modules/seals/binding.ts";
-import { type Answer, countedDigest } from "../../../src/modules/seals/chip.ts";
-import type { sealing } from "../../../src/modules/seals/module.ts";
-import { challengeOf, type Purpose } from "../../../src/modules/seals/proofs.ts";
-import { servesOfChip } from "../../../src/modules/seals/provision.ts";
-import { type Chip, type Seal, seals } from "../../../src/modules/seals/records.ts";
-import { type Unit, units } from "../../../src/modules/units/records.ts";
+import { type ChipResponse, counterDigest } from "../../../src/modules/seals/chip.ts";
+import { bindingDigest, deviceAttestationContext } from "../../../src/modules/seals/lifecycle.ts";
+import type { sealsModule } from "../../../src/modules/seals/module.ts";
+import { challengeDigest, type ProofPurpose } from "../../../src/modules/seals/proofs.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { orders } from "../../../src/records/orders.ts";
+import { type Chip, type Seal, seals } from "../../../src/records/seals.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { chipSignerOf, signerOfKey } from "../keys.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 
 type SealEntry = Entry<Id<"seal">, Seal>;
 
 /** A chip that answers; mostly it counts up, and is whole. */
-function answerOf(world: World, chip: Chip, last: number, digest: Uint8Array): Answer | undefined {
+function answerOf(world: World, chip: Chip, last: number, digest: Uint8Array): ChipResponse | undefined {
   if (chip.kind === "attested") return undefined;
   const signer = signerOfKey(chip.key);
   if (chip.kind === "challenge") return { kind: "challenge", signature: signer.sign(digest) };
   const counter = world.chance(0.9) ? last + 1 : Math.max(last - world.prng.below(2), 0);
   const reading = { counter, tampered: world.chance(0.03) };
-  return { kind: "counter", ...reading, signature: signer.sign(countedDigest(world.chain, digest, reading)) };
+  return { kind: "counter", ...reading, signature: signer.sign(counterDigest(world.chain, digest, reading)) };
 }
 
 function newChip(world: World): Chip {
@@ -44,9 +43,10 @@ function provisioning(world: World): Deed {
   const issuer = world.withRole("sealIssuer");
   const chip = newChip(world);
   const uid = world.prng.bytes(7);
-  const birth = (key: Uint8Array) => possessionDigest(world.chain, "seal", key, servesOfChip(issuer, uid));
-  const answer = chip.kind === "attested" ? undefined : answerOf(world, chip, 0, birth(chip.key));
-  return world.by(issuer, { kind: "seal.provision", uid, chip, answer });
+  const birth = (key: Uint8Array) =>
+    possessionDigest(world.chain, "seal", key, deviceAttestationContext(issuer, uid));
+  const response = chip.kind === "attested" ? undefined : answerOf(world, chip, 0, birth(chip.key));
+  return world.by(issuer, { kind: "seal.provision", uid, chip, response });
 }
 
 function binding(world: World): Deed | undefined {
@@ -60,8 +60,8 @@ function binding(world: World): Deed | undefined {
   if (found === undefined || on === undefined) return undefined;
   const [[seal, { chip, counter }], [unit, { owner }]] = [found, on];
   const slot = world.pick(["lid", "lid", "base"]);
-  const answer = answerOf(world, chip, counter, bindingDigest(world.chain, { seal, unit, slot }));
-  return world.by(owner ?? world.anybody(), { kind: "seal.bind", seal, unit, slot, answer });
+  const response = answerOf(world, chip, counter, bindingDigest(world.chain, { seal, unit, slot }));
+  return world.by(owner ?? world.anybody(), { kind: "seal.bind", seal, unit, slot, response });
 }
 
 function unitOf(world: World, { unit }: Seal): Unit | undefined {
@@ -69,7 +69,7 @@ function unitOf(world: World, { unit }: Seal): Unit | undefined {
 }
 
 /** What a seal may be asked, and who would ask. */
-function purposeOf(world: World, seal: Seal): { readonly purpose: Purpose; readonly by: Id<"acct"> } {
+function purposeOf(world: World, seal: Seal): { readonly purpose: ProofPurpose; readonly by: Id<"acct"> } {
   const unit = unitOf(world, seal);
   const order = unit?.order === undefined ? undefined : world.find(orders, unit.order);
   const isOpen = order !== undefined && order.status !== "SETTLED" && order.status !== "CANCELLED";
@@ -99,7 +99,7 @@ function asking(world: World, seal: Id<"seal">, record: Seal) {
   if (found === undefined) return undefined;
   const { purpose, by } = purposeOf(world, record);
   const question = { seal, height: found.height, salt: world.prng.bytes(16), purpose };
-  return { question, by, challenge: challengeOf(world.chain, { ...question, block: found.block, by }) };
+  return { question, by, challenge: challengeDigest(world.chain, { ...question, block: found.block, by }) };
 }
 
 function isLive({ status }: Seal): boolean {
@@ -111,11 +111,11 @@ function proving(world: World): Deed | undefined {
   const asked = found && asking(world, ...found);
   if (found === undefined || asked === undefined) return undefined;
   const [, { chip, counter }] = found;
-  const answer = answerOf(world, chip, counter, asked.challenge);
-  return answer && world.by(asked.by, { kind: "seal.prove", ...asked.question, answer });
+  const response = answerOf(world, chip, counter, asked.challenge);
+  return response && world.by(asked.by, { kind: "seal.prove", ...asked.question, response });
 }
 
-/** The same salt for all verifiers, so that they speak of one answer. */
+/** The same salt for all verifiers, so that they speak of one response. */
 function attesting(world: World): Deed | undefined {
   const found = world.mostly(seals, (it) => isLive(it) && it.chip.kind === "attested");
   const at = blockOf(world);
@@ -143,12 +143,12 @@ function accusing(world: World): Deed | undefined {
   const signer = signerOfKey(chip.key);
   const said = (digest: Digest) => {
     const reading = { counter: 5, tampered: false };
-    const signature = signer.sign(countedDigest(world.chain, digest, reading));
-    return { digest, answer: { kind: "counter", ...reading, signature } } as const;
+    const signature = signer.sign(counterDigest(world.chain, digest, reading));
+    return { digest, response: { kind: "counter", ...reading, signature } } as const;
   };
   const first = said(world.digest());
   const second = world.chance(0.9) ? said(world.digest()) : first;
-  return world.by(world.anybody(), { kind: "seal.accuse", seal: found[0], first, second });
+  return world.by(world.anybody(), { kind: "seal.reportClone", seal: found[0], first, second });
 }
 
 function reporting(world: World): Deed | undefined {
@@ -191,12 +191,12 @@ function keeping(
 }
 
 /** Seals: provisioned, bound, proven in every way, doubted, cleared, kept. */
-export const sealDeeds: Deeds<keyof (typeof sealing)["operations"]> = {
+export const sealDeeds: Deeds<keyof (typeof sealsModule)["operations"]> = {
   "seal.provision": [4, provisioning],
   "seal.bind": [5, binding],
   "seal.prove": [9, proving],
   "seal.attest": [3, attesting],
-  "seal.accuse": [0.5, accusing],
+  "seal.reportClone": [0.5, accusing],
   "seal.report": [1, reporting],
   "seal.clear": [1, clearing],
   "seal.suspend": [0.6, keeping("seal.suspend", "ACTIVE")],

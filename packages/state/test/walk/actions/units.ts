@@ -1,11 +1,11 @@
 import type { Id } from "@touchmark/core";
-import { designs, designVersions } from "../../../src/modules/designs/records.ts";
-import type { Price } from "../../../src/modules/materials/records.ts";
-import { orders } from "../../../src/modules/orders/records.ts";
-import { balances } from "../../../src/modules/payments/records.ts";
-import type { tracing } from "../../../src/modules/units/module.ts";
-import { type Unit, units } from "../../../src/modules/units/records.ts";
-import { holdersOf } from "../../../src/modules/units/unit.ts";
+import { holdersOf } from "../../../src/modules/unit-lifecycle/guards.ts";
+import type { unitsModule } from "../../../src/modules/units/module.ts";
+import { designs, designVersions } from "../../../src/records/designs.ts";
+import type { Price } from "../../../src/records/materials.ts";
+import { orders } from "../../../src/records/orders.ts";
+import { balances } from "../../../src/records/payments.ts";
+import { type Unit, units } from "../../../src/records/units.ts";
 import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
 import { equip, ownMachine } from "./fabrication.ts";
 
@@ -128,7 +128,7 @@ function reporting(world: World): Deed | undefined {
 const HOWS = ["destroyed", "recycled", "core"] as const;
 
 /** Units: sold, handed on, built in, mended, remarked upon, and ended. */
-export const unitDeeds: Deeds<keyof (typeof tracing)["operations"]> = {
+export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
   "unit.offer": [9, offering],
   "unit.accept": [14, accepting],
   "unit.rescind": [

@@ -1,13 +1,13 @@
 import { assert, Nanos } from "@touchmark/core";
 import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
-import { RecentBlocks } from "../../../src/engine/recent.ts";
+import { RecentTransactions } from "../../../src/engine/recent-transactions.ts";
 import { Overlay } from "../../../src/store/overlay.ts";
 
 // Members that are nobody's business but the engine's: they are looked up by name, and none is there by chance.
 
-function recentOf(engine: Engine): RecentBlocks {
+function recentOf(engine: Engine): RecentTransactions {
   const recent: unknown = Reflect.get(engine, "recent");
-  assert(recent instanceof RecentBlocks, "an engine remembers recent blocks");
+  assert(recent instanceof RecentTransactions, "an engine remembers recent blocks");
   return recent;
 }
 
@@ -27,7 +27,7 @@ export function withoutQuota(options: EngineOptions): Engine {
 /** L-4: a name may be used again. */
 export function withoutReplays(options: EngineOptions): Engine {
   const engine = new Engine(options);
-  recentOf(engine).isUsed = () => false;
+  recentOf(engine).isReplay = () => false;
   return engine;
 }
 

@@ -5,35 +5,34 @@ import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
 import { amend, certify } from "../../../src/modules/certification/programmes.ts";
-import { accreditationHolders, audits, programmes } from "../../../src/modules/certification/records.ts";
-import { contentDigests, designVersions } from "../../../src/modules/designs/records.ts";
-import { register as registerDesign } from "../../../src/modules/designs/register.ts";
+import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
 import { produce } from "../../../src/modules/fabrication/production.ts";
-import { memberVote, open, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
-import { memberVotes, openProposals, proposals } from "../../../src/modules/governance/records.ts";
-import { close } from "../../../src/modules/identity/closing.ts";
-import { identity } from "../../../src/modules/identity/module.ts";
-import { rotate } from "../../../src/modules/identity/own-keys.ts";
-import { keys, participants } from "../../../src/modules/identity/records.ts";
-import { suspend } from "../../../src/modules/identity/suspension.ts";
+import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
+import { identityModule } from "../../../src/modules/identity/module.ts";
+import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
+import { closeParticipant, suspendParticipant } from "../../../src/modules/identity/participants.ts";
+import { register as registerLot, withdraw } from "../../../src/modules/materials/lots.ts";
 import { accept } from "../../../src/modules/materials/offers.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
-import { register as registerLot, withdraw } from "../../../src/modules/materials/register.ts";
-import { accept as acceptOrder } from "../../../src/modules/orders/acceptance.ts";
-import { approve } from "../../../src/modules/orders/agreement.ts";
-import { productionEnds } from "../../../src/modules/orders/failing.ts";
-import { orders } from "../../../src/modules/orders/records.ts";
+import { productionEnds } from "../../../src/modules/orders/disputes.ts";
+import { accept as acceptOrder } from "../../../src/modules/orders/placement.ts";
+import { approve } from "../../../src/modules/orders/proposals.ts";
 import { mint } from "../../../src/modules/payments/currency.ts";
-import { payments } from "../../../src/modules/payments/module.ts";
+import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
-import { post, transfer } from "../../../src/modules/payments/pay.ts";
-import { balances, currencies, holds } from "../../../src/modules/payments/records.ts";
-import { bids, rfqs } from "../../../src/modules/rfqs/records.ts";
-import { commit } from "../../../src/modules/rfqs/sealed.ts";
-import { bind } from "../../../src/modules/seals/binding.ts";
-import { type SealSlots, sealSlots } from "../../../src/modules/seals/records.ts";
-import { accept as acceptUnit } from "../../../src/modules/units/offers.ts";
-import { unitSerials, units } from "../../../src/modules/units/records.ts";
+import { post, transfer } from "../../../src/modules/payments/transfers.ts";
+import { commit } from "../../../src/modules/rfqs/bids.ts";
+import { bind } from "../../../src/modules/seals/lifecycle.ts";
+import { accept as acceptUnit } from "../../../src/modules/units/transfers.ts";
+import { accreditationHolders, audits, programmes } from "../../../src/records/certification.ts";
+import { contentDigests, designVersions } from "../../../src/records/designs.ts";
+import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
+import { keys, participants } from "../../../src/records/identity.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { orders } from "../../../src/records/orders.ts";
+import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { bids, rfqs } from "../../../src/records/rfqs.ts";
+import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
+import { unitSerials, units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { withoutQuota, withoutReplays, withoutRevert, withTimersEarly } from "./engines.ts";
 import { type Flaw, NO_FLAW } from "./flaw.ts";
@@ -111,9 +110,9 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   // I-12: whoever has something open leaves.
   [
     "identity-close",
-    withOperation(close, (ctx, fields) => {
-      const look = { openObjects: 0, balances: 0, ties: 0, recovery: undefined };
-      close.run(
+    withOperation(closeParticipant, (ctx, fields) => {
+      const look = { openObjects: 0, balances: 0, dependents: 0, recovery: undefined };
+      closeParticipant.run(
         seeing(ctx, participants, (it) => ({ ...it, ...look })),
         fields,
       );
@@ -122,23 +121,23 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   // I-8: a stolen session goes on when the key was rotated away.
   [
     "identity-rotate",
-    withOperation(rotate, (ctx, fields) => {
+    withOperation(rotateKey, (ctx, fields) => {
       const { sessionGeneration } = ctx.require(participants, ctx.acting);
-      rotate.run(ctx, fields);
+      rotateKey.run(ctx, fields);
       ctx.put(participants, ctx.acting, { ...ctx.require(participants, ctx.acting), sessionGeneration });
     }),
   ],
   [
     "identity-suspend",
-    withOperation(suspend, (ctx, fields) => {
+    withOperation(suspendParticipant, (ctx, fields) => {
       const { sessionGeneration } = ctx.require(participants, fields.participant);
-      suspend.run(ctx, fields);
+      suspendParticipant.run(ctx, fields);
       const after = ctx.require(participants, fields.participant);
       ctx.put(participants, fields.participant, { ...after, sessionGeneration });
     }),
   ],
   // L-7: a key comes twice.
-  ["identity-keys", withMachine(identity, (ctx) => seeing(ctx, keys, () => undefined))],
+  ["identity-keys", withMachine(identityModule, (ctx) => seeing(ctx, keys, () => undefined))],
   // two accreditations of one holder live.
   [
     "certification-accreditation",
@@ -261,7 +260,7 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
     }),
   ],
   // L-8: a session spends as much as there is.
-  ["payments-limit", withMachine(payments, (ctx) => changed(ctx, { spend: () => undefined }))],
+  ["payments-limit", withMachine(paymentsModule, (ctx) => changed(ctx, { spend: () => undefined }))],
   // J-4: units of nothing, and of as much as anybody likes.
   [
     "fabrication-mass",
@@ -330,8 +329,8 @@ export const FLAWS: ReadonlyMap<string, Flaw> = new Map([
   // G-1: two proposals about the same are open.
   [
     "governance-open",
-    withOperation(open, (ctx, fields) =>
-      open.run(
+    withOperation(openProposal, (ctx, fields) =>
+      openProposal.run(
         seeing(ctx, openProposals, () => undefined),
         fields,
       ),

@@ -1,4 +1,4 @@
-import type { Action } from "../../../src/modules/governance/actions.ts";
+import type { Action } from "../../../src/records/governance-actions.ts";
 import type { Deed } from "./book.ts";
 import { addFree, type Effect, needFree, needRoom } from "./money.ts";
 import { show } from "./names.ts";

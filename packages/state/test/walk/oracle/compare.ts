@@ -1,10 +1,10 @@
 import { registry } from "../../../src/modules/all.ts";
-import { type Programme, programmes } from "../../../src/modules/certification/records.ts";
-import { designVersions, type Version } from "../../../src/modules/designs/records.ts";
-import { delegations, type Scope, sessions } from "../../../src/modules/identity/records.ts";
-import { type Licence, licences } from "../../../src/modules/licences/records.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
-import { balances, currencies, holds } from "../../../src/modules/payments/records.ts";
+import { type Programme, programmes } from "../../../src/records/certification.ts";
+import { designVersions, type Version } from "../../../src/records/designs.ts";
+import { delegations, type Scope, sessions } from "../../../src/records/identity.ts";
+import { type Licence, licences } from "../../../src/records/licences.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import { type Book, isTimerKind, TIMERS, type Work } from "./book.ts";
 import { show } from "./names.ts";

@@ -102,7 +102,7 @@ function touch({ book, now }: Deed, design: string): void {
   if (found !== undefined && now > found.until) endOffer(book, design);
 }
 
-type Upkeep = OpOf<"design.represent" | "design.approveRemix" | "design.retire">;
+type Upkeep = OpOf<"design.addRepresentation" | "design.approveRemix" | "design.retire">;
 
 function upkeep(deed: Deed, op: Upkeep): Effect {
   return () => touch(deed, deed.book.works.get(show(op.version))?.design ?? "");
@@ -234,7 +234,7 @@ export function designEffect(deed: Deed, op: Op): Effect | "other" {
       return addWork(deed, op);
     case "design.reprice":
       return reprice(deed, op);
-    case "design.represent":
+    case "design.addRepresentation":
     case "design.approveRemix":
     case "design.retire":
       return upkeep(deed, op);

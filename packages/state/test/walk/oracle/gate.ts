@@ -20,7 +20,7 @@ export function costOfEvents({ length }: readonly unknown[]): bigint {
 
 /** L-9: what has a chip's signature checked costs ten. */
 export function leastCostOf(kind: string): bigint {
-  return ["seal.prove", "seal.bind", "seal.accuse"].includes(kind) ? 10n : 1n;
+  return ["seal.prove", "seal.bind", "seal.reportClone"].includes(kind) ? 10n : 1n;
 }
 
 /** What is asked of a transaction before any of its operations (L-3): its chain, its name, its times, the quota. */

@@ -155,7 +155,7 @@ function merge(deed: Deed, op: OpOf<"lot.merge">): Effect {
   const inAll = first.certificates.filter((id) => others.every((it) => it.certificates.includes(id)));
   deed.need(
     others.every((it) => kind(it) === kind(first)),
-    "LOTS_DIFFER",
+    "LOTS_MISMATCH",
   );
   deed.need(
     lots.every((it) => it.reserved === 0n),
@@ -271,7 +271,7 @@ function withdraw(deed: Deed, op: OpOf<"lot.withdraw">): Effect {
   const { id, lot } = seen;
   const isFirst = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
   deed.need(lot.reserved === 0n, "LOT_RESERVED");
-  deed.need(isFirst && lot.left === lot.registered, "LOT_TOUCHED");
+  deed.need(isFirst && lot.left === lot.registered, "LOT_ALREADY_USED");
   deed.need(deed.now - lot.registeredAt <= deed.parameter("lotWithdrawal"), "DEADLINE_PASSED");
   return () => {
     takeOff(deed, seen);

@@ -2,9 +2,9 @@ import { Amount, must, Nanos, Quantity } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
-import { holds } from "../../../src/modules/payments/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { holds } from "../../../src/records/payments.ts";
+import { readAll } from "../../../src/store/store.ts";
 import type { Sent } from "../../support/ledger.ts";
 import { begin, PEOPLE, registration, WatchedLedger } from "./watched-ledger.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import type { Named } from "../../../src/engine/registry.ts";
-import { jobs } from "../../../src/modules/fabrication/records.ts";
+import { jobs } from "../../../src/records/fabrication.ts";
 import type { Grant } from "./book.ts";
 import { show } from "./names.ts";
 import { type Followed, found } from "./stakes.ts";

@@ -1,9 +1,9 @@
 import { Amount, addNanos, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
-import { lots } from "../../../src/modules/materials/records.ts";
-import { balances, holds } from "../../../src/modules/payments/records.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { balances, holds } from "../../../src/records/payments.ts";
+import { readAll } from "../../../src/store/store.ts";
 import type { Sent } from "../../support/ledger.ts";
 import type { ObservedBlock } from "./observed-block.ts";
 import { begin, WatchedLedger } from "./watched-ledger.ts";

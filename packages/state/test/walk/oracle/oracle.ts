@@ -1,12 +1,12 @@
 import { chainSpace } from "../../../src/engine/genesis.ts";
-import { parameters } from "../../../src/engine/parameters.ts";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import type { Action } from "../../../src/modules/governance/actions.ts";
-import { keys, participants, type Scope } from "../../../src/modules/identity/records.ts";
-import { currencies } from "../../../src/modules/payments/records.ts";
+import type { Action } from "../../../src/records/governance-actions.ts";
+import { keys, participants, type Scope } from "../../../src/records/identity.ts";
+import { parameters } from "../../../src/records/parameters.ts";
+import { currencies } from "../../../src/records/payments.ts";
 import { actionEffect } from "./actions.ts";
 import { type Alarm, Book, Deed, isBefore, isTimerKind, TIMERS, type Told } from "./book.ts";
 import { differences } from "./compare.ts";
@@ -111,8 +111,8 @@ export class Oracle {
     this.gate = new Gate(chainId, term);
     this.timersMax = blockTimersMax;
     this.leaves = genesis;
-    for (const [id, { key, coldKey }] of genesis.all(participants)) {
-      this.people.add(show(id), show(key), coldKey && show(coldKey));
+    for (const [id, { key, recoveryKey }] of genesis.all(participants)) {
+      this.people.add(show(id), show(key), recoveryKey && show(recoveryKey));
       this.book.participants.add(show(id));
     }
     for (const [key, { kind }] of genesis.all(keys)) if (kind === "validator") this.people.addIdle(show(key));
@@ -326,7 +326,8 @@ export class Oracle {
     const isFirst = next === undefined || !isBefore(next, { due, id: show(id) });
     if (!isTimerKind(timer.kind)) {
       this.need(isFirst, `L-10 ${next?.kind} of ${next?.entity} should come before`, receipt);
-      if (timer.kind === "participant.lameKeyEnds") this.people.lameKeyEnds(show(timer["participant"]));
+      if (timer.kind === "participant.previousKeyExpires")
+        this.people.previousKeyExpires(show(timer["participant"]));
       if (timer.kind === "proposal.executes") this.runAction(deed, show(timer["proposal"]), events);
       this.follow(deed, events, []);
       this.needTold(`${timer.kind} due ${due}`, deed.told, events);

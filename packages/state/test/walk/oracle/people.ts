@@ -5,7 +5,7 @@ interface Person {
   readonly key: string;
   readonly cold: string | undefined;
   readonly lame: string | undefined;
-  readonly lameUntil: bigint;
+  readonly previousKeyUntil: bigint;
   readonly status: "acts" | "SUSPENDED" | "CLOSED" | "fund";
 }
 
@@ -32,7 +32,7 @@ export class People {
 
   add(id: string, key: string, cold: string | undefined): void {
     if (this.people.has(id)) return;
-    this.people.set(id, { key, cold, lame: undefined, lameUntil: 0n, status: "acts" });
+    this.people.set(id, { key, cold, lame: undefined, previousKeyUntil: 0n, status: "acts" });
     for (const it of [key, cold]) if (it !== undefined) this.uses.set(it, { kind: "person", id });
   }
 
@@ -107,7 +107,7 @@ export class People {
     now: bigint,
   ): string | undefined {
     const person = this.people.get(id);
-    const isLame = person?.lame === key && now <= person.lameUntil;
+    const isLame = person?.lame === key && now <= person.previousKeyUntil;
     if (person === undefined || !(person.key === key || person.cold === key || isLame))
       return "UNKNOWN_SENDER";
     if (actsFor === undefined) {
@@ -130,7 +130,7 @@ export class People {
     for (const it of this.sessions.values()) if (it.of === of) it.isOver = true;
   }
 
-  lameKeyEnds(id: string): void {
+  previousKeyExpires(id: string): void {
     this.change(id, { lame: undefined });
   }
 
@@ -144,10 +144,10 @@ export class People {
       case "participant.rotated":
         this.rotate(id, key, now, rotationObjection);
         return this.endSessions(id);
-      case "participant.coldKeyPending":
-      case "participant.recoveryBegun":
+      case "participant.recoveryKeyPending":
+      case "participant.recoveryStarted":
         return void this.uses.set(key, { kind: "person", id });
-      case "participant.coldKeySet":
+      case "participant.recoveryKeySet":
         return this.change(id, { cold: key });
       case "participant.recovered":
         this.change(id, { key, lame: undefined });
@@ -174,8 +174,8 @@ export class People {
   private rotate(id: string, key: string, now: bigint, rotationObjection: bigint): void {
     const person = this.people.get(id);
     if (person === undefined) return;
-    const isLame = person.lame !== undefined && now <= person.lameUntil;
-    const lame = isLame ? {} : { lame: person.key, lameUntil: now + rotationObjection };
+    const isLame = person.lame !== undefined && now <= person.previousKeyUntil;
+    const lame = isLame ? {} : { lame: person.key, previousKeyUntil: now + rotationObjection };
     this.uses.set(key, { kind: "person", id });
     this.change(id, { key, ...lame });
   }
@@ -184,7 +184,11 @@ export class People {
     const id = show(event["session"]);
     if (event.kind === "session.granted") {
       this.uses.set(show(event["key"]), { kind: "session", id });
-      this.sessions.set(id, { of: show(event["of"]), until: BigInt(show(event["until"])), isOver: false });
+      this.sessions.set(id, {
+        of: show(event["grantor"]),
+        until: BigInt(show(event["until"])),
+        isOver: false,
+      });
     }
     const session = this.sessions.get(id);
     if (session !== undefined && /^session.(?:revoked|expired)$/.test(event.kind)) session.isOver = true;

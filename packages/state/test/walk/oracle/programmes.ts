@@ -22,7 +22,7 @@ export function needCapacity(
   if (programme === undefined) return undefined;
   const status = statusAt(programme, deed.now);
   deed.need(programme.producer === deed.acting, "NOT_YOURS");
-  deed.need(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_DIFFERS");
+  deed.need(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
   deed.need(deed.now >= programme.from && status !== "ENDED", "NOT_IN_PERIOD");
   deed.need(status === "ACTIVE" || status === "ENDED", "WRONG_STATUS");
   const used = programme.used + quantity;

@@ -4,7 +4,7 @@
  */
 
 import type { Named } from "../../../src/engine/registry.ts";
-import { type Bid, bids, type Rfq, rfqs } from "../../../src/modules/rfqs/records.ts";
+import { type Bid, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
 import type { Offered } from "./book.ts";
 import { show } from "./names.ts";
 import { type Followed, found, leftIn, passOn, payOut, release, type Stake, stake } from "./stakes.ts";
@@ -130,7 +130,7 @@ export function followRfq(at: Followed, event: Named): void {
     case "rfq.compensated":
       compensate(at, event, id, rfq);
       return;
-    case "rfq.moved":
+    case "rfq.statusChanged":
       if (event["until"] !== undefined) return;
       release(at.deed, budget);
       release(at.deed, deposit);

@@ -1,7 +1,7 @@
 /** SE-6 once more: what it costs to doubt a seal, and that all of it goes to one. */
 
 import type { Named } from "../../../src/engine/registry.ts";
-import { sealCases } from "../../../src/modules/seals/records.ts";
+import { sealCases } from "../../../src/records/seals.ts";
 import { show } from "./names.ts";
 import { type Followed, found, leftIn, payOut, release, type Stake, stake } from "./stakes.ts";
 
@@ -16,7 +16,7 @@ export function followSeal(at: Followed, event: Named): void {
     currency,
     hold,
   });
-  if (event.kind === "seal.doubted" && event["isCloned"] === false) {
+  if (event.kind === "seal.suspected" && event["isCloned"] === false) {
     const report = ops.find((it) => it.kind === "seal.report" && show(it.seal) === id);
     if (report?.kind !== "seal.report") faults.push(`seal ${id} is doubted by nobody`);
     else stake(deed, bondOf(show(event["by"]), report.currency), deed.parameter("reportBond"));

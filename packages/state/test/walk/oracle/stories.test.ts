@@ -2,7 +2,7 @@ import { must, type Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { AppliedBlock } from "../../../src/engine/engine.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { load, STORIES } from "../../stories/files.ts";
 import { runStory } from "../../stories/run.ts";
 import { Ledger, type Sent } from "../../support/ledger.ts";

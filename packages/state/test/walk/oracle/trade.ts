@@ -5,7 +5,7 @@
 
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { type Order, offers, orders, type Ruling } from "../../../src/modules/orders/records.ts";
+import { type Order, offers, orders, type Ruling } from "../../../src/records/orders.ts";
 import type { Deal } from "./book.ts";
 import { endTask, payFee, payRoyalties } from "./jobs.ts";
 import { show } from "./names.ts";
@@ -143,7 +143,7 @@ export function followOrder(at: Followed, event: Named): void {
   if (event.kind === "order.settled") settle(at, event, id, order);
   if (event.kind === "order.paid" && event["what"] !== "arbiter")
     payOut(deed, stakeOf(id, order, "escrow"), show(event["payee"]), BigInt(String(event["amount"])));
-  if (event.kind !== "order.moved") return;
+  if (event.kind !== "order.statusChanged") return;
   if (event["status"] === "ACCEPTED") stake(deed, stakeOf(id, order, "bond"), BigInt(order.terms.bond));
   if (event["status"] === "CANCELLED") cancel(at, id, order);
 }

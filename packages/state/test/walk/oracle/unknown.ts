@@ -14,7 +14,7 @@ const ALWAYS: ReadonlySet<string> = new Set([
 const AUDIT = [
   "NOT_FOUND",
   "NOT_ACCREDITED",
-  "AUDIT_OF_ANOTHER",
+  "AUDIT_PROGRAMME_MISMATCH",
   "AUDIT_FAILED",
   "AUDIT_TOO_OLD",
   "AUDIT_NOT_NEW",
@@ -23,13 +23,13 @@ const AUDIT = [
 /** Claims, contents and lineages, whose rules are looked at by invariants. */
 const DESIGN = [
   ...["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "CLOSED", "OVERFLOW", "SAME_PARTY"],
-  ...["CLAIM_TOO_YOUNG", "SHARES_WRONG", "BOUNDS_CROSSED", "REMIX_REFUSED", "CURRENCY_DIFFERS"],
+  ...["CLAIM_TOO_RECENT", "INVALID_SHARES", "INVALID_BOUNDS", "REMIX_REFUSED", "CURRENCY_MISMATCH"],
   ...["LINEAGE_TOO_LARGE", "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS", "AMOUNT_ZERO"],
 ] as const;
 
 /** Machines and licences, whose rules are looked at by invariants. */
 const JOB = [
-  ...["NOT_FOUND", "WRONG_STATUS", "MACHINE_UNFIT", "LICENCE_DIFFERS", "LICENCE_USED_UP", "OVERFLOW"],
+  ...["NOT_FOUND", "WRONG_STATUS", "MACHINE_UNSUITABLE", "LICENCE_MISMATCH", "LICENCE_EXHAUSTED", "OVERFLOW"],
   ...["DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
 ] as const;
 
@@ -41,7 +41,7 @@ const OF_KIND: Readonly<Record<string, readonly string[]>> = {
   "design.register": DESIGN,
   "design.revise": DESIGN,
   "design.reprice": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
-  "design.represent": [...DESIGN, "LIST_FULL"],
+  "design.addRepresentation": [...DESIGN, "LIST_FULL"],
   "design.approveRemix": DESIGN,
   "design.retire": DESIGN,
   "design.assign": ["NOT_FOUND", "CLOSED"],
@@ -53,8 +53,8 @@ const OF_KIND: Readonly<Record<string, readonly string[]>> = {
   "job.open": [
     ...JOB,
     "NOT_YOURS",
-    "KIT_DIFFERS",
-    "MATERIAL_DIFFERS",
+    "KIT_MISMATCH",
+    "MATERIAL_MISMATCH",
     "DUPLICATE",
     "CLOSED",
     "QUANTITY_EXCEEDED",

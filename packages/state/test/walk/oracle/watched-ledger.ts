@@ -2,7 +2,7 @@ import { Amount, addNanos, DAY, must, Nanos, Quantity } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
-import { readAll } from "../../../src/store/reader.ts";
+import { readAll } from "../../../src/store/store.ts";
 import { codeOf, Ledger, type LedgerOptions, type Sent } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import type { Leaves, ObservedBlock } from "./observed-block.ts";

@@ -1,0 +1,98 @@
+/** Emit every event that has a `unit` field through `emitUnitEvent`, which hashes it (U-1). */
+import { digestSchema, idSchema, integer, Nanos, optional, text } from "@touchmark/core";
+import { event } from "../../engine/module.ts";
+import { versionId } from "../../records/designs.ts";
+import { choice } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { priceSchema } from "../../records/materials.ts";
+import { offeredRight, serialText, slotName, unitId } from "../../records/units.ts";
+import { retired as sealRetired } from "./seal-events.ts";
+
+export const made = event("unit.made", 800, {
+  unit: unitId,
+  job: idSchema("job"),
+  order: optional(idSchema("ordr")),
+  version: versionId,
+  maker: acct,
+  serial: serialText,
+});
+export const offered = event("unit.offered", 801, {
+  unit: unitId,
+  what: offeredRight,
+  by: acct,
+  to: acct,
+  price: priceSchema,
+  until: Nanos.schema,
+});
+export const accepted = event("unit.accepted", 802, {
+  unit: unitId,
+  what: offeredRight,
+  from: acct,
+  to: acct,
+  price: priceSchema,
+});
+export const rescinded = event("unit.rescinded", 803, { unit: unitId, by: acct });
+export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId });
+/** The unit's royalties were paid and it is now LIVE. */
+export const paid = event("unit.paid", 805, { unit: unitId, owner: acct });
+/** Emitted for the part. The assembly gets `unit.partInstalled`. */
+export const installed = event("unit.installed", 806, { unit: unitId, into: unitId, slot: slotName });
+export const partInstalled = event("unit.partInstalled", 807, { unit: unitId, part: unitId, slot: slotName });
+/** Emitted for the part. The assembly gets `unit.partRemoved`. */
+export const removed = event("unit.removed", 808, {
+  unit: unitId,
+  from: unitId,
+  slot: slotName,
+  owner: acct,
+  custodian: acct,
+});
+export const partRemoved = event("unit.partRemoved", 809, { unit: unitId, part: unitId, slot: slotName });
+const DISPOSALS = ["destroyed", "recycled", "core"] as const;
+export type Disposal = (typeof DISPOSALS)[number];
+export const disposal = choice(DISPOSALS);
+/** `how` is absent if the unit was scrapped by a settlement or by the end of a test job. */
+export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
+export const retired = event("unit.retired", 811, { unit: unitId, how: disposal });
+export const reworked = event("unit.reworked", 812, { unit: unitId, by: acct, digest: digestSchema });
+/** One side's approval of a deviation. The concession needs both the designer and the buyer. */
+export const conceded = event("unit.conceded", 813, {
+  unit: unitId,
+  by: acct,
+  as: choice(["designer", "buyer", "both"]),
+  digest: digestSchema,
+});
+export const flagged = event("unit.flagged", 814, { unit: unitId, flag: choice(["none", "stolen", "lost"]) });
+export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct });
+export const released = event("unit.released", 816, { unit: unitId, by: acct });
+export const conditionReported = event("unit.conditionReported", 817, {
+  unit: unitId,
+  machine: idSchema("mach"),
+  measured: text(1, 32),
+  in: text(0, 16),
+  min: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  max: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  from: Nanos.schema,
+  to: Nanos.schema,
+  digest: digestSchema,
+});
+export const fingerprinted = event("unit.fingerprinted", 818, {
+  unit: unitId,
+  by: acct,
+  fingerprint: digestSchema,
+});
+export const noted = event("unit.noted", 819, {
+  unit: unitId,
+  by: acct,
+  digest: digestSchema,
+  corrects: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+});
+export const certified = event("unit.certified", 820, {
+  unit: unitId,
+  certificate: idSchema("cert"),
+  verdict: choice(["PASS", "FAIL"]),
+});
+
+/** Events that callers of `offerCustody`, `payUnits` and `voidUnit` must declare, in that order. */
+export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
+export const PAY_UNITS_EVENTS = [paid] as const;
+export const VOID_UNIT_EVENTS = [scrapped, removed, partRemoved, sealRetired] as const;

@@ -1,0 +1,95 @@
+/** Lists every module's manifest and derives the ledger-wide tables. Conflicts fail at startup. */
+import { assert } from "@touchmark/core";
+import { certificationManifest } from "./certification.ts";
+import { designsManifest } from "./designs.ts";
+import { engineManifest } from "./engine.ts";
+import { fabricationManifest } from "./fabrication.ts";
+import { governanceManifest } from "./governance.ts";
+import { identityManifest } from "./identity.ts";
+import { kitsManifest } from "./kits.ts";
+import { licencesManifest } from "./licences.ts";
+import { type Entity, isLinked, type Manifest } from "./manifest.ts";
+import { materialsManifest } from "./materials.ts";
+import { ordersManifest } from "./orders.ts";
+import { paymentsManifest } from "./payments.ts";
+import { reputationManifest } from "./reputation.ts";
+import { rfqsManifest } from "./rfqs.ts";
+import { sealsManifest } from "./seals.ts";
+import { unitsManifest } from "./units.ts";
+
+export * from "./certification.ts";
+export * from "./designs.ts";
+export * from "./fabrication.ts";
+export * from "./governance.ts";
+export * from "./identity.ts";
+export * from "./kits.ts";
+export * from "./licences.ts";
+export * from "./materials.ts";
+export * from "./orders.ts";
+export * from "./payments.ts";
+export * from "./reputation.ts";
+export * from "./rfqs.ts";
+export * from "./seals.ts";
+export * from "./units.ts";
+
+const ALL = [
+  engineManifest,
+  identityManifest,
+  certificationManifest,
+  materialsManifest,
+  designsManifest,
+  kitsManifest,
+  licencesManifest,
+  paymentsManifest,
+  ordersManifest,
+  rfqsManifest,
+  fabricationManifest,
+  unitsManifest,
+  sealsManifest,
+  governanceManifest,
+  reputationManifest,
+] as const;
+
+export const MANIFESTS: readonly Manifest[] = ALL;
+
+type CodesOf<M> = M extends Manifest ? keyof M["refusals"] : never;
+export type RefusalCode = CodesOf<(typeof ALL)[number]>;
+
+export function isRefusalCode(name: string): name is RefusalCode {
+  return MANIFESTS.some((it) => Object.hasOwn(it.refusals, name));
+}
+
+/** Every refusal code, in ascending number order. */
+export const REFUSALS = MANIFESTS.flatMap((it) => Object.entries(it.refusals))
+  .flatMap(([code, [number, message, advice]]) =>
+    isRefusalCode(code) ? [{ code, number, message, advice }] : [],
+  )
+  .sort((a, b) => a.number - b.number);
+
+export const KEYSPACES = MANIFESTS.flatMap((it) => it.keyspaces);
+
+/** In ascending order, which is the order of the keyspaces in a store. */
+export const KEYSPACE_NUMBERS: readonly number[] = KEYSPACES.map((it) => it.number).sort((a, b) => a - b);
+
+/** L-1: keyspace numbers that must not be assigned again, so that old entries are never misread. */
+export const RETIRED_NUMBERS: readonly number[] = [27, 28, 104, 143];
+
+export const ENTITIES: readonly Entity[] = KEYSPACES.filter((it): it is Entity => "noun" in it);
+
+const UNIQUE_VALUES: Readonly<Record<string, readonly (string | number)[]>> = {
+  "refusal code": REFUSALS.map((it) => it.code),
+  "refusal number": REFUSALS.map((it) => it.number),
+  "keyspace name": KEYSPACES.map((it) => it.name),
+  "keyspace number": [...KEYSPACE_NUMBERS, ...RETIRED_NUMBERS],
+  "entity noun": ENTITIES.map((it) => it.noun),
+  "entity path": ENTITIES.map((it) => it.path),
+  "id kind": ENTITIES.flatMap((it) => it.idKind ?? []),
+  "link index": ENTITIES.filter(isLinked).map((it) => it.linkIndex),
+  command: MANIFESTS.flatMap((it) => Object.keys(it.commands)),
+};
+for (const [label, values] of Object.entries(UNIQUE_VALUES)) assertUnique(label, values);
+
+export function assertUnique(label: string, values: readonly (string | number)[]): void {
+  const duplicate = values.find((value, index) => values.indexOf(value) !== index);
+  assert(duplicate === undefined, `${label} ${duplicate} is declared twice`);
+}

@@ -1,0 +1,212 @@
+/** Certification records: standards, accreditations, programmes, audits and certificates. */
+import {
+  digestSchema,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { choice } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const standardId = idSchema("stnd");
+export const accreditationId = idSchema("accr");
+export const programmeId = idSchema("prog");
+export const auditId = idSchema("audt");
+export const certificateId = idSchema("cert");
+
+/** A standard's name without its version, such as `ISO 9001`. */
+export const standardCode = text(1, 32);
+/** Increases with each version of a code, such as 2015 then 2026. */
+export const standardVersion = integer(1, Number.MAX_SAFE_INTEGER);
+/** A material class such as `PA12`, and its unit of measure such as `mg`. */
+export const className = text(1, 32);
+export const unitName = text(1, 16);
+
+const standard = tuple({
+  body: acct,
+  code: standardCode,
+  version: standardVersion,
+  digest: digestSchema,
+  /** The maximum age of an audit used to certify a programme. */
+  auditMaxAge: Nanos.schema,
+  status: choice(["CURRENT", "SUPERSEDED", "WITHDRAWN"]),
+});
+export type Standard = ValueOf<typeof standard>;
+export const standards = entity(keyspace("standards", 30, standardId, standard), {
+  noun: "standard",
+  columns: ["code", "version", "status"],
+  linkIndex: 14,
+});
+
+/** The latest version of each code. A code belongs permanently to the body that first published it. */
+export const standardCodes = keyspace("standardCodes", 35, standardCode, standardId);
+
+export const OFFICES = ["certifier", "auditor", "lab"] as const;
+export const officeSchema = choice(OFFICES);
+export type Office = (typeof OFFICES)[number];
+
+const accreditation = tuple({
+  standard: standardId,
+  holder: acct,
+  office: officeSchema,
+  until: Nanos.schema,
+  /** Kept after `until`, so that expiry does not clear a suspension. */
+  suspendedAt: optional(Nanos.schema),
+  status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
+});
+export type Accreditation = ValueOf<typeof accreditation>;
+export const accreditations = entity(keyspace("accreditations", 31, accreditationId, accreditation), {
+  noun: "accreditation",
+  columns: ["office", "holder", "status"],
+  linkIndex: 15,
+});
+
+/** The latest accreditation per standard, holder and office. At most one is in force. */
+export const accreditationHolders = keyspace(
+  "accreditationHolders",
+  36,
+  tuple({ standard: standardId, holder: acct, office: officeSchema }),
+  accreditationId,
+);
+
+const programme = tuple({
+  producer: acct,
+  standard: standardId,
+  class: className,
+  unit: unitName,
+  capacity: Quantity.schema,
+  /** The total quantity of lots registered against the programme. Never exceeds `capacity`. */
+  used: Quantity.schema,
+  from: Nanos.schema,
+  to: Nanos.schema,
+  /** The application lapses after this time unless it is certified. */
+  lapsesAt: Nanos.schema,
+  certifier: optional(acct),
+  /** The audit and time of the last certification or capacity increase. */
+  audit: optional(auditId),
+  decidedAt: optional(Nanos.schema),
+  /** The time of the last failed audit. */
+  failedAt: optional(Nanos.schema),
+  /** A certifier cannot lift a suspension imposed by the standard's body. */
+  suspendedBy: optional(acct),
+  status: choice(["APPLIED", "ACTIVE", "SUSPENDED", "ENDED", "LAPSED", "REVOKED"]),
+});
+export type Programme = ValueOf<typeof programme>;
+export const programmes = entity(keyspace("programmes", 32, programmeId, programme), {
+  noun: "programme",
+  columns: ["class", "capacity", "used", "unit", "status"],
+  linkIndex: 16,
+});
+
+export const verdict = choice(["PASS", "FAIL"]);
+
+const audit = tuple({
+  programme: programmeId,
+  auditor: acct,
+  accreditation: accreditationId,
+  verdict,
+  digest: digestSchema,
+  at: Nanos.schema,
+});
+export const audits = entity(keyspace("audits", 33, auditId, audit), { noun: "audit" });
+
+export const certificateSubject = variant({
+  version: [1, { id: idSchema("vers") }],
+  kit: [2, { id: idSchema("kit") }],
+  lot: [3, { id: idSchema("lot") }],
+  unit: [4, { id: idSchema("unit") }],
+  machine: [5, { id: idSchema("mach") }],
+});
+export type CertificateSubject = ValueOf<typeof certificateSubject>;
+
+const VALUES_MAX = 32;
+export const certificateValues = list(
+  tuple({
+    code: text(1, 32),
+    value: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+    unit: text(0, 16),
+  }),
+  0,
+  VALUES_MAX,
+);
+
+const certificate = tuple({
+  subject: certificateSubject,
+  standard: standardId,
+  issuer: acct,
+  accreditation: accreditationId,
+  verdict,
+  values: certificateValues,
+  digest: digestSchema,
+  issuedAt: Nanos.schema,
+  until: optional(Nanos.schema),
+  revokedBy: optional(acct),
+});
+export type Certificate = ValueOf<typeof certificate>;
+export const certificates = entity(keyspace("certificates", 34, certificateId, certificate), {
+  noun: "certificate",
+  columns: ["verdict", "issuer", "subject"],
+  linkIndex: 17,
+});
+
+/** The maximum number of certificates stored per unit. */
+const UNIT_CERTIFICATES_MAX = 16;
+/** The passed certificates of each unit. */
+export const unitCertificates = keyspace(
+  "unitCertificates",
+  37,
+  idSchema("unit"),
+  list(certificateId, 1, UNIT_CERTIFICATES_MAX),
+);
+
+export type CertificateIds = readonly Id<"cert">[];
+
+export const certificationManifest = {
+  name: "certification",
+  keyspaces: [
+    standards,
+    standardCodes,
+    accreditations,
+    accreditationHolders,
+    programmes,
+    audits,
+    certificates,
+    unitCertificates,
+  ],
+  commands: {
+    standard: "Publish versioned standards",
+    accreditation: "Accredit certifiers, auditors and laboratories",
+    programme: "Manage certified production programmes",
+    audit: "Record programme audits, or audit the block order",
+    certificate: "Issue certificates against a standard",
+  },
+  refusals: {
+    NOT_ACCREDITED: [
+      200,
+      "Not accredited for this standard",
+      "Get an accreditation from the standards body.",
+    ],
+    STANDARD_NOT_CURRENT: [201, "Standard is superseded or withdrawn", "Use its current version."],
+    VERSION_NOT_HIGHER: [202, "Version must be higher than the current one", "Use a higher number."],
+    AUDIT_PROGRAMME_MISMATCH: [203, "Audit is for another programme", "Use an audit of this programme."],
+    AUDIT_FAILED: [204, "Audit failed, or a later audit did", "Pass a new audit."],
+    AUDIT_TOO_OLD: [205, "Audit is older than the standard allows", "Pass a new audit."],
+    AUDIT_NOT_NEW: [206, "Audit predates the programme's last decision", "Pass a new audit."],
+    AUDIT_MISSING: [207, "This change requires an audit", "Include the id of a passed audit."],
+    CAPACITY_BELOW_USED: [208, "Capacity is below the quantity already used", "Choose a higher capacity."],
+    CAPACITY_EXCEEDED: [209, "Programme has too little capacity left", "Register less, or have it raised."],
+    PROGRAMME_MISMATCH: [210, "Material does not match the programme", "Check its class and unit."],
+    NOT_IN_PERIOD: [211, "Outside the programme's period", "Check the programme's `from` and `to`."],
+    LIST_FULL: [212, "List has reached its maximum length", "Remove an item or use fewer."],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,183 @@
+import {
+  Amount,
+  boolean,
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  SECOND,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { className, unitName } from "./certification.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+import { priceSchema } from "./materials.ts";
+
+export const designId = idSchema("dsgn");
+export const versionId = idSchema("vers");
+
+export const BPS = 10_000;
+export const AUTHORS_MAX = 8;
+export const VERSION_PARENTS_MAX = 8;
+export const REPRESENTATIONS_MAX = 8;
+export const REQUIRED_STEPS_MAX = 16;
+export const VERSION_MATERIALS_MAX = 8;
+export const CHARACTERISTICS_MAX = 32;
+/** Limits on a version's lineage: ancestors in total, and generations. */
+export const ANCESTORS_MAX = 32;
+export const DEPTH_MAX = 8;
+export const TABLE_MAX = ANCESTORS_MAX + 1;
+
+/** Minimum age of a claim before it can be used. This delay prevents front-running a registration. */
+export const CLAIM_AGE_MIN: Nanos = Nanos.of(SECOND);
+
+export const bps = integer(0, BPS);
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const measure = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+
+/** Claims are keyed by claimant too, so copying a pending claim neither helps nor blocks anyone. */
+const claim = tuple({ at: Nanos.schema, until: Nanos.schema });
+export const claims = keyspace("claims", 80, tuple({ by: acct, claim: digestSchema }), claim);
+
+const design = tuple({
+  owner: acct,
+  /** The newest version. `seq` counts all versions. */
+  head: versionId,
+  seq: count,
+  /** Number of available versions. While above zero, the design is one of the owner's open objects. */
+  current: count,
+  offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
+});
+export type Design = ValueOf<typeof design>;
+export const designs = entity(keyspace("designs", 81, designId, design), {
+  noun: "design",
+  columns: ["seq", "owner", "head"],
+  linkIndex: 1,
+});
+
+export const author = tuple({ payee: acct, bps });
+export const versionParent = tuple({ version: versionId, bps, minIn: Amount.schema });
+
+/** The per-unit amount paid to the authors of one version. A table's amounts add up to the price. */
+export const payout = tuple({ version: versionId, amount: Amount.schema });
+export type Payout = ValueOf<typeof payout>;
+export const payoutTable = list(payout, 1, TABLE_MAX);
+
+/** The allowed consumption of one material class per unit. */
+export const versionMaterial = tuple({
+  class: className,
+  unit: unitName,
+  min: Quantity.schema,
+  max: Quantity.schema,
+});
+/** A measured property and its tolerance, for example 10000 (9950 to 10050) with `unit` "um". */
+export const characteristic = tuple({
+  code: text(1, 32),
+  nominal: measure,
+  lower: measure,
+  upper: measure,
+  unit: text(0, 16),
+});
+export type Characteristic = ValueOf<typeof characteristic>;
+
+export const policySchema = choice(["open", "licensed", "private"]);
+export const remixSchema = choice(["none", "open", "approval"]);
+
+// Fields that the version record shares with `design.register` and `design.revise`.
+export const termsFields = {
+  metaDigest: digestSchema,
+  processDigest: optional(digestSchema),
+  requiredSteps: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
+  policy: policySchema,
+  termsCode: text(1, 32),
+  termsDigest: digestSchema,
+  authors: list(author, 1, AUTHORS_MAX),
+} as const;
+export const remixFields = { remix: remixSchema, remixBps: bps, remixFloor: Amount.schema } as const;
+export const specificationFields = {
+  materials: list(versionMaterial, 0, VERSION_MATERIALS_MAX),
+  characteristics: list(characteristic, 0, CHARACTERISTICS_MAX),
+} as const;
+
+const version = tuple({
+  design: designId,
+  seq: count,
+  previous: optional(versionId),
+  contentDigest: digestSchema,
+  /** When the content was claimed. Arbiters use it to establish priority. */
+  claimedAt: Nanos.schema,
+  mediaType: text(1, 64),
+  /** The same content in other formats. A machine may fabricate from any of them. */
+  representations: list(digestSchema, 0, REPRESENTATIONS_MAX),
+  ...termsFields,
+  parents: list(versionParent, 0, VERSION_PARENTS_MAX),
+  ...remixFields,
+  /** The minimum a derived version pays per unit: `remixFloor` or the parents' total, whichever is larger. */
+  minIn: Amount.schema,
+  currency: currencyCode,
+  price: Amount.schema,
+  /** Incremented on each price change. Orders pin it together with the table. */
+  priceSeq: count,
+  table: payoutTable,
+  /** Number of ancestor generations. */
+  depth: integer(0, DEPTH_MAX),
+  ...specificationFields,
+  /** Number of dismissed contests. Each doubles the next bond. */
+  dismissals: count,
+  /** Set when a contest is upheld. The new author may then register the content again. */
+  wrongful: boolean,
+  status: choice(["LIVE", "CONTESTED", "RETIRED"]),
+});
+export type Version = ValueOf<typeof version>;
+export const designVersions = entity(keyspace("designVersions", 82, versionId, version), {
+  noun: "version",
+  path: "versions",
+  columns: [],
+  linkIndex: 2,
+});
+
+/** Maps each content or representation digest to the version that registered it. */
+export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId);
+
+/** An open challenge to a version's authorship. `royalties` holds what the version earns meanwhile. */
+const contest = tuple({
+  contester: acct,
+  arbiter: acct,
+  bond: idSchema("hold"),
+  royalties: optional(idSchema("hold")),
+  /** The status to restore on dismissal. A version that was LIVE stays available during the contest. */
+  wasLive: boolean,
+  until: Nanos.schema,
+});
+export type Contest = ValueOf<typeof contest>;
+export const contests = keyspace("contests", 84, versionId, contest);
+
+/** Designers who may derive from a version whose `remix` is `approval`. */
+export const remixApprovals = keyspace(
+  "remixApprovals",
+  85,
+  tuple({ version: versionId, designer: acct }),
+  tuple({ at: Nanos.schema }),
+);
+
+export const designsManifest = {
+  name: "designs",
+  keyspaces: [claims, designs, designVersions, contentDigests, contests, remixApprovals],
+  commands: { design: "Register designs, versions and remixes" },
+  refusals: {
+    CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],
+    INVALID_SHARES: [401, "Shares are invalid", "Divide 10,000 basis points among distinct payees."],
+    INVALID_BOUNDS: [402, "A minimum is above its maximum", "Correct the bounds."],
+    REMIX_REFUSED: [403, "A parent version does not allow this remix", "Ask its owner for approval."],
+    PARENT_TERMS_UNMET: [404, "A parent's remix terms are not met", "Raise the price or the parent's share."],
+    LINEAGE_TOO_LARGE: [405, "Version derives from too many others", "Use fewer or earlier parents."],
+    CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
+  },
+} as const satisfies Manifest;

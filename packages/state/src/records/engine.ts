@@ -1,0 +1,69 @@
+import type { Manifest } from "./manifest.ts";
+
+/** The largest validator set that consensus supports. */
+export const VALIDATORS_MAX = 31;
+
+/** The numbers of the engine's own keyspaces. Each is defined next to the code that uses it. */
+export const ENGINE_KEYSPACES = {
+  chain: 1,
+  timers: 2,
+  recent: 3,
+  blocks: 4,
+  parameters: 5,
+  versions: 6,
+  withdrawn: 7,
+  validators: 8,
+  validatorSet: 9,
+} as const;
+
+export const engineManifest = {
+  name: "engine",
+  keyspaces: Object.entries(ENGINE_KEYSPACES).map(([name, number]) => ({ name, number })),
+  commands: {},
+  refusals: {
+    // Checks that precede an operation (L-3).
+    WRONG_CHAIN: [1, "Transaction is for another chain", "Sign it for the chain id in /v1/status."],
+    REPLAYED: [2, "Sender has already used this `at` timestamp", "Use a unique `at` for each transaction."],
+    NOT_YET_VALID: [3, "Not valid yet", "Check the sender's clock, or retry later."],
+    EXPIRED: [4, "Transaction was ordered after `validUntil`", "It will never run. Sign a new one."],
+    VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
+    QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
+    UNKNOWN_SENDER: [
+      7,
+      "Signing key is not registered or not active",
+      "Sign with a current, registered key.",
+    ],
+    NOT_DELEGATED: [8, "Sender has no delegation from this participant", "Get one, or omit `for`."],
+    SUSPENDED: [9, "Participant is suspended", "Contact its registrar. Few operations remain available."],
+    CLOSED: [10, "Account is closed", "Use an open account."],
+    SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
+    KIND_NOT_ACTIVE: [12, "Operation is not active yet", "Wait until its ledger version is activated."],
+    KIND_WITHDRAWN: [13, "Operation was withdrawn by governance", "Wait until a proposal restores it."],
+    // Common codes, which any operation can use without declaring them.
+    NOT_PERMITTED: [20, "This kind of key cannot sign the operation", "Use a key that the operation allows."],
+    OUT_OF_SCOPE: [21, "Outside the scope of the session or delegation", "Use one that covers this request."],
+    SPENDING_LIMIT: [22, "Spending limit is too low", "Raise the limit, or use the participant's own key."],
+    NOT_FOUND: [
+      23,
+      "A referenced record does not exist",
+      "Check the ids. The detail `keyspace` names its kind.",
+    ],
+    NOT_YOURS: [24, "Sender is not the owner or a permitted party", "Send it as the permitted participant."],
+    ROLE_MISSING: [25, "Participant does not have the required role", "Have the role granted first."],
+    NOT_VERIFIED: [26, "Participant is not verified", "Ask a registrar to verify it."],
+    WRONG_STATUS: [27, "Not allowed in the record's current status", "Check the status of the record."],
+    DEADLINE_PASSED: [28, "Deadline has passed", "Check the record's deadline, or choose a future time."],
+    DEADLINE_OUT_OF_BOUNDS: [29, "Deadline is too near or too far", "Check the limits in the parameters."],
+    OVERFLOW: [30, "A number or count exceeds its limit", "Use smaller amounts or fewer operations."],
+    TOO_MANY_OPEN: [31, "Too many open records", "Complete or cancel some of them first."],
+    NOT_INDEPENDENT: [
+      32,
+      "Parties are not independent",
+      "Use a party that is not affiliated with the other.",
+    ],
+    DUPLICATE: [33, "Record or value already exists", "Use the existing one, or remove the duplicate."],
+    KEY_USED: [34, "Key has already been registered", "Generate a new key. Keys cannot be reused."],
+    KEY_UNFIT: [35, "Key is not a valid public key", "Generate a new key with the required algorithm."],
+    POSSESSION_UNPROVEN: [36, "Proof of possession is invalid", "Sign the proof with the new key."],
+  },
+} as const satisfies Manifest;

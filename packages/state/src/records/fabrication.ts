@@ -1,0 +1,92 @@
+import {
+  Amount,
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+import { lotId } from "./materials.ts";
+
+export const jobId = idSchema("job");
+export const JOB_LOTS_MAX = 16;
+export const JOB_UNITS_MAX = 256;
+export const JOB_TYPES = ["order", "stock", "test"] as const;
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+export const lotQuantities = list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX);
+export type LotQuantities = ValueOf<typeof lotQuantities>;
+
+const job = tuple({
+  maker: acct,
+  type: choice(JOB_TYPES),
+  order: optional(idSchema("ordr")),
+  version: versionId,
+  /** Per-unit royalties and kit fee, pinned when the job is opened or copied from its order. */
+  priceSeq: count,
+  currency: currencyCode,
+  table: payoutTable,
+  kit: optional(idSchema("kit")),
+  fee: Amount.schema,
+  licence: optional(idSchema("licn")),
+  machine: idSchema("mach"),
+  /** The quantity still reserved in each lot. */
+  lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
+  qty: integer(1, JOB_UNITS_MAX),
+  made: integer(0, JOB_UNITS_MAX),
+  scrapped: count,
+  /** Stock jobs only: the royalties and kit fees of the units not yet made. */
+  royaltyHold: optional(idSchema("hold")),
+  settingsDigest: digestSchema,
+  /** J-2: the running hash and count of the job's events. */
+  head: digestSchema,
+  seq: count,
+  /** The version's required steps that have been recorded. */
+  stepsDone: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
+  /** Test jobs only: the units made, which are scrapped when the job ends. */
+  tested: list(idSchema("unit"), 0, JOB_UNITS_MAX),
+  /** Inspection counts. Publishing a kit depends on them. */
+  passed: count,
+  failed: count,
+  dueBy: Nanos.schema,
+  status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
+});
+export type Job = ValueOf<typeof job>;
+export const jobs = entity(keyspace("jobs", 120, jobId, job), {
+  noun: "job",
+  columns: ["type", "made", "qty", "status", "maker"],
+  linkIndex: 9,
+});
+
+export const fabricationManifest = {
+  name: "fabrication",
+  keyspaces: [jobs],
+  commands: { job: "Run production jobs on machines" },
+  refusals: {
+    MACHINE_UNSUITABLE: [700, "Machine is not suitable", "Use an active one of the required kind and model."],
+    MATERIAL_MISMATCH: [701, "Lots do not match the design's materials", "Use lots of the listed classes."],
+    CONTENT_MISMATCH: [702, "Content digest differs from the design's", "Load the registered file."],
+    STEPS_MISSING: [703, "Required steps have not been recorded", "Record them with `job.step` first."],
+    MASS_OUT_OF_BOUNDS: [
+      704,
+      "Material consumed is outside the design's range",
+      "Check quantities and scrap.",
+    ],
+    NOT_CALIBRATED: [705, "Instrument is not calibrated", "Use an active, calibrated instrument."],
+    MEASUREMENTS_MISMATCH: [
+      706,
+      "Measurements do not match the design",
+      "Give one value per characteristic.",
+    ],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,266 @@
+/** Identity records. The engine also reads them to determine who is acting (L-7). */
+import {
+  binary,
+  boolean,
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const acct = idSchema("acct");
+export const publicKey = binary(32);
+/** Ed25519 (32 bytes), or compressed P-256 (33 bytes) for a seal's chip. */
+const anyKey = binary(32, 33);
+
+export const ROLES = [
+  "registrar",
+  "standards",
+  "certifier",
+  "auditor",
+  "designer",
+  "maker",
+  "supplier",
+  "carrier",
+  "financier",
+  "arbiter",
+  "issuer",
+  "sealIssuer",
+  "sealVerifier",
+  "attestor",
+] as const;
+export type Role = (typeof ROLES)[number];
+export const roleSchema = choice(ROLES);
+
+/** `by` is the granting registrar. It is absent for roles granted by a proposal or in genesis. */
+const grantedRole = tuple({ role: roleSchema, by: optional(acct), until: optional(Nanos.schema) });
+export type GrantedRole = ValueOf<typeof grantedRole>;
+
+/** I-7: a recovery in progress. `second` is the registrar that confirmed it after an objection. */
+const recovery = tuple({
+  key: publicKey,
+  registrar: acct,
+  second: optional(acct),
+  /** When the key takes effect or, after an objection, the deadline for a second registrar to confirm. */
+  due: Nanos.schema,
+  objected: boolean,
+});
+export type Recovery = ValueOf<typeof recovery>;
+
+/** FUND marks the community fund, which acts only through proposals (I-13). */
+const PARTICIPANT_STATUSES = ["UNVERIFIED", "VERIFIED", "SUSPENDED", "CLOSED", "FUND"] as const;
+export const AFFILIATES_MAX = 16;
+
+export const participantSchema = tuple({
+  legalDigest: digestSchema,
+  name: optional(text(1, 64)),
+  /** ISO 3166-1 alpha-2 code. */
+  country: text(2, 2),
+  key: publicKey,
+  /** The key before the last rotation. It may object until `previousKeyUntil`. */
+  previousKey: optional(publicKey),
+  previousKeyUntil: optional(Nanos.schema),
+  recoveryKey: optional(publicKey),
+  /** A recovery key that takes effect at `due`. */
+  pendingRecoveryKey: optional(tuple({ key: publicKey, due: Nanos.schema })),
+  roles: list(grantedRole, 0, ROLES.length),
+  affiliates: list(acct, 0, AFFILIATES_MAX),
+  /** Participants with an offered or accepted delegation from this one. */
+  delegates: list(acct, 0, AFFILIATES_MAX),
+  registrar: optional(acct),
+  status: choice(PARTICIPANT_STATUSES),
+  /** The status to restore when the suspension ends. */
+  suspendedFrom: optional(choice(["UNVERIFIED", "VERIFIED"])),
+  /** The end of a registrar's suspension. Absent if a proposal made it indefinite. */
+  suspendedUntil: optional(Nanos.schema),
+  /** The registrar cannot suspend the participant again until after this time. */
+  suspensionBarredUntil: optional(Nanos.schema),
+  /** The number of open objects, capped by `openObjectsMax`. */
+  openObjects: integer(0, Number.MAX_SAFE_INTEGER),
+  /** Sessions from an earlier generation are revoked. */
+  sessionGeneration: integer(0, Number.MAX_SAFE_INTEGER),
+  recovery: optional(recovery),
+  /** No new recovery can start until after this time. */
+  recoveryBarredUntil: optional(Nanos.schema),
+  /** The number of balance entries. */
+  balances: integer(0, Number.MAX_SAFE_INTEGER),
+  /** The number of entities that pay or rely on this participant. Must be zero to close. */
+  dependents: integer(0, Number.MAX_SAFE_INTEGER),
+  /** When the participant was first verified. It may vote on proposals opened after that (G-3). */
+  memberSince: optional(Nanos.schema),
+});
+export type Participant = ValueOf<typeof participantSchema>;
+export const participants = entity(keyspace("participants", 21, acct, participantSchema), {
+  noun: "participant",
+  columns: ["name", "country", "status"],
+});
+
+/** Every key ever registered, and its holder. Entries are never removed, so keys cannot be reused. */
+export const keys = keyspace(
+  "keys",
+  20,
+  anyKey,
+  variant({
+    participant: [1, { id: acct }],
+    machine: [2, { id: idSchema("mach") }],
+    session: [3, { id: idSchema("sess") }],
+    seal: [4, { id: idSchema("seal") }],
+    /** A validator's consensus key. `id` is the participant that runs the validator. */
+    validator: [5, { id: acct }],
+  }),
+);
+
+export const MACHINE_KINDS = ["fabricator", "instrument", "reader"] as const;
+export const MACHINE_STATUSES = ["ACTIVE", "SUSPENDED", "RETIRED"] as const;
+
+/** Factory equipment that makes, measures or reads, with its own key. */
+export const machineSchema = tuple({
+  owner: acct,
+  kind: choice(MACHINE_KINDS),
+  model: text(1, 64),
+  serial: text(1, 64),
+  site: text(0, 64),
+  region: text(0, 32),
+  tags: list(text(1, 32), 0, 16),
+  key: publicKey,
+  parent: optional(idSchema("mach")),
+  calibratedUntil: optional(Nanos.schema),
+  /** The number of running jobs. Must be zero for key rotation, transfer and retirement. */
+  openJobs: integer(0, Number.MAX_SAFE_INTEGER),
+  /** The recipient of an open transfer offer. */
+  offer: optional(acct),
+  status: choice(MACHINE_STATUSES),
+});
+export type Equipment = ValueOf<typeof machineSchema>;
+export const machines = entity(keyspace("machines", 22, idSchema("mach"), machineSchema), {
+  noun: "machine",
+  columns: ["model", "serial", "status", "owner"],
+  linkIndex: 13,
+});
+
+/** Maps a registrant's model and serial to one machine, permanently. */
+export const machineSerials = keyspace(
+  "machineSerials",
+  26,
+  tuple({ registrant: acct, model: text(1, 64), serial: text(1, 64) }),
+  idSchema("mach"),
+);
+
+export const SCOPE_OPS_MAX = 32;
+export const SCOPE_OBJECTS_MAX = 32;
+export const SCOPE_LIMITS_MAX = 16;
+
+/** L-8: the scope of a session or delegation: operations, objects and a spending limit per currency. */
+export const scopeFields = {
+  ops: list(integer(1, 65_535), 1, SCOPE_OPS_MAX),
+  objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
+  limits: list(
+    tuple({ currency: currencyCode, left: integer(0, Number.MAX_SAFE_INTEGER) }),
+    0,
+    SCOPE_LIMITS_MAX,
+  ),
+  until: Nanos.schema,
+} as const;
+const scope = tuple(scopeFields);
+export type Scope = ValueOf<typeof scope>;
+
+export const sessionSchema = tuple({
+  grantor: acct,
+  key: publicKey,
+  generation: integer(0, Number.MAX_SAFE_INTEGER),
+  revoked: boolean,
+  ...scopeFields,
+});
+export type Session = ValueOf<typeof sessionSchema>;
+export const sessions = entity(keyspace("sessions", 23, idSchema("sess"), sessionSchema), {
+  noun: "session",
+});
+
+/** There is at most one delegation per (from, to) pair. */
+export const delegationSchema = tuple({
+  id: idSchema("dlgt"),
+  /** False while the delegation is only offered. */
+  accepted: boolean,
+  ...scopeFields,
+});
+export const delegations = keyspace("delegations", 24, tuple({ from: acct, to: acct }), delegationSchema);
+export type Delegation = ValueOf<typeof delegationSchema>;
+
+/** A statement by one participant about another. A VALID credential past `until` is expired. */
+export const credentialSchema = tuple({
+  issuer: acct,
+  subject: acct,
+  type: text(1, 64),
+  digest: digestSchema,
+  until: optional(Nanos.schema),
+  status: choice(["VALID", "REVOKED"]),
+});
+export const credentials = entity(keyspace("credentials", 25, idSchema("cred"), credentialSchema), {
+  noun: "credential",
+});
+
+type NewParticipant = Pick<Participant, "legalDigest" | "name" | "country" | "key" | "status"> &
+  Partial<Pick<Participant, "recoveryKey" | "roles" | "registrar" | "memberSince">>;
+
+/** Builds the initial record of a participant, for genesis or registration. */
+export function newParticipant(fields: NewParticipant): Participant {
+  return {
+    legalDigest: fields.legalDigest,
+    name: fields.name,
+    country: fields.country,
+    key: fields.key,
+    previousKey: undefined,
+    previousKeyUntil: undefined,
+    recoveryKey: fields.recoveryKey,
+    pendingRecoveryKey: undefined,
+    roles: fields.roles ?? [],
+    affiliates: [],
+    delegates: [],
+    registrar: fields.registrar,
+    status: fields.status,
+    suspendedFrom: undefined,
+    suspendedUntil: undefined,
+    suspensionBarredUntil: undefined,
+    openObjects: 0,
+    sessionGeneration: 0,
+    recovery: undefined,
+    recoveryBarredUntil: undefined,
+    balances: 0,
+    dependents: 0,
+    memberSince: fields.memberSince,
+  };
+}
+
+export const identityManifest = {
+  name: "identity",
+  keyspaces: [participants, keys, machines, machineSerials, sessions, delegations, credentials],
+  commands: {
+    participant: "Manage participants and their roles",
+    machine: "Manage factory machines and instruments",
+    session: "Manage restricted keys for automated clients",
+    delegation: "Let other participants act for you",
+    credential: "Issue and revoke credentials about participants",
+  },
+  refusals: {
+    REGISTRATION_CLOSED: [
+      100,
+      "Self-registration is disabled",
+      "Ask a registrar to register the participant.",
+    ],
+    ROLE_NOT_GRANTABLE: [101, "A registrar cannot manage this role", "Open a governance proposal instead."],
+    COOLDOWN: [102, "A recent suspension or recovery blocks this", "Wait until the cooldown ends."],
+    CONSENT_UNPROVEN: [103, "The other party's consent is invalid", "Have it sign a new consent."],
+    KEY_MISMATCH: [104, "Key differs from the one on record", "Read the record and use the key it names."],
+    MACHINE_BUSY: [105, "Machine has open jobs", "Close or abort its jobs first."],
+    STILL_OPEN: [106, "Account is still in use", "Clear its balances, open records and offices first."],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,49 @@
+import { Amount, digestSchema, idSchema, integer, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { versionId } from "./designs.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const kitId = idSchema("kit");
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+const kit = tuple({
+  author: acct,
+  version: versionId,
+  machineModel: text(1, 64),
+  settingsDigest: digestSchema,
+  reportDigest: digestSchema,
+  testJob: idSchema("job"),
+  currency: currencyCode,
+  fee: Amount.schema,
+  feeSeq: count,
+  /** Orders placed before this time owe no fee for the settings. */
+  publishedAt: Nanos.schema,
+  /** Number of units that paid the fee. */
+  used: count,
+  status: choice(["LIVE", "RETIRED"]),
+});
+export type Kit = ValueOf<typeof kit>;
+export const kits = entity(keyspace("kits", 86, kitId, kit), {
+  noun: "kit",
+  columns: ["machineModel", "fee", "currency", "status"],
+  linkIndex: 3,
+});
+
+/** Maps a version's settings to the one kit that published them. */
+export const kitSettings = keyspace(
+  "kitSettings",
+  87,
+  tuple({ version: versionId, settingsDigest: digestSchema }),
+  kitId,
+);
+
+export const kitsManifest = {
+  name: "kits",
+  keyspaces: [kits, kitSettings],
+  commands: { kit: "Publish tested machine settings" },
+  refusals: {
+    TEST_NOT_PASSED: [420, "Job is not a passed test job", "Use a test job whose inspections all passed."],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,70 @@
+import {
+  binary,
+  boolean,
+  idSchema,
+  integer,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { versionId } from "./designs.ts";
+import { choice } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const licenceId = idSchema("licn");
+export const WRAPPED_KEY_BYTES_MAX = 512;
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+export const licenceSubject = variant({
+  version: [1, { id: versionId }],
+  kit: [2, { id: idSchema("kit") }],
+});
+
+const licence = tuple({
+  subject: licenceSubject,
+  /** For a kit licence, the kit's version. */
+  version: versionId,
+  grantor: acct,
+  grantee: acct,
+  /** Set by `licence.take`. The licence then counts against the grantee's open objects. */
+  taken: boolean,
+  /** Restricts the licence to one machine. */
+  machine: optional(idSchema("mach")),
+  /** Restricts the licence to one order. */
+  order: optional(idSchema("ordr")),
+  /** Invariant: used + reserved ≤ quota. */
+  quota: count,
+  used: count,
+  reserved: count,
+  /** Remaining allowances for scrap and for test units. Neither counts against the quota. */
+  scrapLeft: count,
+  testLeft: count,
+  wrappedKey: optional(binary(1, WRAPPED_KEY_BYTES_MAX)),
+  until: Nanos.schema,
+  status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
+});
+export type Licence = ValueOf<typeof licence>;
+export const licences = entity(keyspace("licences", 88, licenceId, licence), {
+  noun: "licence",
+  columns: ["used", "quota", "status", "grantee"],
+  linkIndex: 4,
+});
+
+export const licencesManifest = {
+  name: "licences",
+  keyspaces: [licences],
+  commands: { licence: "Grant licences to manufacture a design" },
+  refusals: {
+    LICENCE_MISMATCH: [
+      440,
+      "Licence does not cover this use",
+      "Use one for this version, machine and order.",
+    ],
+    LICENCE_EXHAUSTED: [441, "Licence has too little quota left", "Make fewer units or get another licence."],
+    LICENCE_GRANT_REQUIRED: [442, "Version requires a granted licence", "Ask the design's owner for one."],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,64 @@
+/**
+ * A manifest declares a module's data: its keyspaces, entities and refusal codes. The state store, the node's
+ * API, the client and the CLI derive their tables from the manifests listed in `all.ts`.
+ */
+import { assert, type Id, type IdKind } from "@touchmark/core";
+import type { Keyspace } from "../store/keyspace.ts";
+
+export interface Manifest {
+  readonly name: string;
+  /** Every keyspace of the module, including its entities. */
+  readonly keyspaces: readonly Pick<Keyspace<unknown, unknown>, "name" | "number">[];
+  /** The CLI help for each of the module's nouns, such as `order` in `touchmark order place`. */
+  readonly commands: Readonly<Record<string, string>>;
+  /** L-6: numbers appear in receipts and are never reused. N-72: the API serves the message and advice. */
+  readonly refusals: Readonly<Record<string, readonly [number: number, message: string, advice: string]>>;
+}
+
+interface EntityOptions<Field = string> {
+  /** The singular name. If it is one of the manifest's `commands`, the CLI adds `show` and `list` to it. */
+  readonly noun: string;
+  /** The API path segment. Defaults to the keyspace name. */
+  readonly path?: string;
+  /** The fields that `list` shows. Set only if the API lists the entity. */
+  readonly columns?: readonly Field[];
+  /**
+   * N-48: a permanent number in the node's link index. If set, the node generates the entity's routes, with
+   * filters by related id and by status.
+   */
+  readonly linkIndex?: number;
+}
+
+/** A keyspace whose records users look up by id or code. */
+export interface Entity<K = unknown, V = unknown> extends Keyspace<K, V>, EntityOptions {
+  readonly path: string;
+  /** The prefix of the entity's ids. Undefined if the key is not an id. */
+  readonly idKind: IdKind | undefined;
+}
+
+export interface ListedEntity<K = unknown, V = unknown> extends Entity<K, V> {
+  readonly columns: readonly string[];
+}
+
+export interface LinkedEntity extends Entity<Id<IdKind>> {
+  readonly idKind: IdKind;
+  readonly linkIndex: number;
+}
+
+export function entity<K, V, const Options extends EntityOptions<keyof V & string>>(
+  space: Keyspace<K, V>,
+  options: Options,
+): Entity<K, V> & Options {
+  const { shape } = space.key;
+  const idKind = shape.kind === "id" ? shape.of : undefined;
+  assert(idKind !== undefined || options.linkIndex === undefined, `${space.name} must be keyed by id`);
+  return { ...space, ...options, path: options.path ?? space.name, idKind };
+}
+
+export function isListed(it: Entity): it is ListedEntity {
+  return it.columns !== undefined;
+}
+
+export function isLinked(it: Entity): it is LinkedEntity {
+  return it.linkIndex !== undefined;
+}

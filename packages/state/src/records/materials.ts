@@ -1,0 +1,80 @@
+/** Lot records, with the quantities that make up the mass balance. */
+import {
+  Amount,
+  boolean,
+  digestSchema,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { certificateId, className, programmeId, unitName } from "./certification.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const lotId = idSchema("lot");
+
+export const PARENTS_MAX = 32;
+export const PARTS_MAX = 16;
+export const CERTIFICATES_MAX = 16;
+export const PRODUCERS_MAX = 16;
+
+export const priceSchema = optional(tuple({ currency: currencyCode, amount: Amount.schema }));
+export type Price = ValueOf<typeof priceSchema>;
+
+const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
+
+const lot = tuple({
+  owner: acct,
+  /** The registrant, or for a merged lot the merging owner and all producers of its parents. Sorted by id. */
+  producers: list(acct, 1, PRODUCERS_MAX),
+  class: className,
+  unit: unitName,
+  /** B-1: registered = left + consumed + moved + lost, and reserved ≤ left. */
+  registered: Quantity.schema,
+  left: Quantity.schema,
+  reserved: Quantity.schema,
+  consumed: Quantity.schema,
+  moved: Quantity.schema,
+  lost: Quantity.schema,
+  programme: optional(programmeId),
+  /** Empty for a registered lot, one entry for a split, several for a merge. */
+  parents: list(lotId, 0, PARENTS_MAX),
+  /** Certificates with the verdict PASS. Sorted by id after a merge. */
+  certificates: list(certificateId, 0, CERTIFICATES_MAX),
+  /** Certificates with the verdict FAIL. Merging never drops them. */
+  findings: list(certificateId, 0, CERTIFICATES_MAX),
+  producedAt: Nanos.schema,
+  bestBefore: optional(Nanos.schema),
+  digest: digestSchema,
+  registeredAt: Nanos.schema,
+  /** Whether the lot has ever changed owner. */
+  transferred: boolean,
+  offer: optional(offer),
+  status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"]),
+});
+export type Lot = ValueOf<typeof lot>;
+export const lots = entity(keyspace("lots", 40, lotId, lot), {
+  noun: "lot",
+  columns: ["class", "left", "unit", "status", "owner"],
+  linkIndex: 12,
+});
+
+export const materialsManifest = {
+  name: "materials",
+  keyspaces: [lots],
+  commands: { lot: "Track lots of material" },
+  refusals: {
+    QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],
+    QUANTITY_EXCEEDED: [301, "Quantity exceeds what is available", "Use a smaller quantity."],
+    LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class and unit."],
+    LOT_RESERVED: [303, "Part of the lot is reserved for a job", "Wait until the job ends."],
+    LOT_ALREADY_USED: [304, "Lot has already been used", "Only an unused lot can be withdrawn."],
+    TERMS_CHANGED: [305, "Terms differ from the current offer", "Read the offer again and accept its terms."],
+  },
+} as const satisfies Manifest;

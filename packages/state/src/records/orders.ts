@@ -1,0 +1,189 @@
+import {
+  Amount,
+  boolean,
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { standardId } from "./certification.ts";
+import { bps, payoutTable, versionId } from "./designs.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const orderId = idSchema("ordr");
+export const offerId = idSchema("offr");
+const unitId = idSchema("unit");
+
+export const ORDER_UNITS_MAX = 256;
+export const ORDER_JOBS_MAX = 8;
+export const LINES_MAX = 4;
+const REQUIRED_STANDARDS_MAX = 8;
+
+/** A payment to a third party, such as freight or insurance, made on shipping or on delivery. */
+export const line = tuple({ payee: acct, amount: Amount.schema, when: choice(["shipped", "delivered"]) });
+
+/** The terms shared by offers, RFQs and orders. */
+const offerTermsFields = {
+  version: versionId,
+  currency: currencyCode,
+  inspectionFee: Amount.schema,
+  inspector: optional(acct),
+  lines: list(line, 0, LINES_MAX),
+  carrier: optional(acct),
+  /** The grace period after `dueAt`. The order fails when it ends. */
+  lateMax: Nanos.schema,
+  lateBpsPerDay: bps,
+  lateCapBps: bps,
+  /** The buyer's review window after delivery. */
+  window: Nanos.schema,
+  /** Release conditions: the evidence that settles the order without the buyer's confirmation (A-6). */
+  releaseSeal: boolean,
+  releaseInspection: boolean,
+  releaseCertificates: boolean,
+  lotStandards: list(standardId, 0, REQUIRED_STANDARDS_MAX),
+  unitStandards: list(standardId, 0, REQUIRED_STANDARDS_MAX),
+  activation: choice(["inspector", "buyer", "maker"]),
+  bond: Amount.schema,
+  arbiter: acct,
+  backupArbiter: acct,
+  arbiterFee: Amount.schema,
+  termsDigest: digestSchema,
+  jurisdiction: text(0, 32),
+  market: text(0, 32),
+} as const;
+
+/** The terms that the buyer chooses. An RFQ fixes them before there is a maker. */
+const agreementFields = {
+  ...offerTermsFields,
+  qty: integer(1, ORDER_UNITS_MAX),
+  configDigest: optional(digestSchema),
+} as const;
+export const offerTermsSchema = tuple(offerTermsFields);
+export const agreementSchema = tuple(agreementFields);
+
+const terms = tuple({
+  ...agreementFields,
+  buyer: acct,
+  maker: acct,
+  /** The version's price and payout table, pinned at placement. */
+  priceSeq: integer(0, Number.MAX_SAFE_INTEGER),
+  table: payoutTable,
+  kit: optional(idSchema("kit")),
+  feeSeq: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  /** The kit fee per unit. */
+  fee: Amount.schema,
+  unitPrice: Amount.schema,
+  acceptBy: Nanos.schema,
+  dueAt: Nanos.schema,
+  fundBps: bps,
+});
+export type Terms = ValueOf<typeof terms>;
+
+export const ORDER_STATUSES = [
+  "PLACED",
+  "ACCEPTED",
+  "MAKING",
+  "READY",
+  "SHIPPED",
+  "DELIVERED",
+  "DISPUTED",
+  "RULED",
+  "SETTLED",
+  "CANCELLED",
+] as const;
+
+/** A settlement outcome, decided by an arbiter or agreed by buyer and maker (A-9). */
+export const ruling = tuple({
+  voidUnits: list(unitId, 0, ORDER_UNITS_MAX),
+  buyerBps: bps,
+  feeOnBuyerBps: bps,
+  bondBps: bps,
+});
+export type Ruling = ValueOf<typeof ruling>;
+
+const order = tuple({
+  terms,
+  /** Absent once it is empty. */
+  escrow: optional(idSchema("hold")),
+  reserve: optional(idSchema("hold")),
+  bond: optional(idSchema("hold")),
+  licence: optional(idSchema("licn")),
+  /** Licence quota reserved for the order and not yet assigned to a job. */
+  quota: integer(0, ORDER_UNITS_MAX),
+  placedAt: Nanos.schema,
+  /** Open jobs. */
+  jobs: list(idSchema("job"), 0, ORDER_JOBS_MAX),
+  /** Units made for the order, excluding scrapped ones. */
+  units: list(unitId, 0, ORDER_UNITS_MAX),
+  /** Units that the buyer has accepted and not returned to the maker. */
+  received: list(unitId, 0, ORDER_UNITS_MAX),
+  isInspectionPaid: boolean,
+  shippedAt: optional(Nanos.schema),
+  /** A-5: when each unit was first handed or offered to the buyer after shipping. Determines lateness. */
+  tendered: list(tuple({ unit: unitId, at: Nanos.schema }), 0, ORDER_UNITS_MAX),
+  deliveredAt: optional(Nanos.schema),
+  /** `by` is absent if a seal or deadline caused the dispute. `isBackup` marks the backup's term. */
+  dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
+  ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
+  /** The pending proposal. It is discarded on every status change. */
+  proposal: optional(tuple({ by: acct, digest: digestSchema })),
+  until: optional(Nanos.schema),
+  status: choice(ORDER_STATUSES),
+});
+export type Order = ValueOf<typeof order>;
+export const orders = entity(keyspace("orders", 101, orderId, order), {
+  noun: "order",
+  columns: ["status", "placedAt", "until"],
+  linkIndex: 6,
+});
+
+/** An offer's terms never change. Only `qtyLeft` and `status` do. */
+const offer = tuple({
+  maker: acct,
+  agreement: offerTermsSchema,
+  kit: optional(idSchema("kit")),
+  /** The offer is valid only while the version's price and the kit's fee have these sequence numbers. */
+  priceSeq: integer(0, Number.MAX_SAFE_INTEGER),
+  feeSeq: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  /** The licence on which orders from a firm offer reserve quota. */
+  licence: optional(idSchema("licn")),
+  machineModel: text(1, 64),
+  region: text(0, 32),
+  unitPrice: Amount.schema,
+  leadTime: Nanos.schema,
+  qtyLeft: integer(0, Number.MAX_SAFE_INTEGER),
+  /** Orders from a firm offer are accepted automatically. */
+  firm: boolean,
+  until: Nanos.schema,
+  status: choice(["OPEN", "CLOSED"]),
+});
+export type Offer = ValueOf<typeof offer>;
+export const offers = entity(keyspace("offers", 100, offerId, offer), {
+  noun: "offer",
+  columns: ["machineModel", "unitPrice", "qtyLeft", "status"],
+  linkIndex: 5,
+});
+
+export const ordersManifest = {
+  name: "orders",
+  keyspaces: [orders, offers],
+  commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
+  refusals: {
+    PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],
+    BOND_TOO_LOW: [601, "Bond is too low", "Raise it to at least the minimum in the details."],
+    PENALTY_TOO_HIGH: [602, "Late penalty is above the chain's limit", "Lower the penalty."],
+    TERMS_INCOMPLETE: [603, "Terms lack a field that they depend on", "See the detail `missing`."],
+    KIT_MISMATCH: [604, "Kit is for another design version", "Use a kit for this version, or none."],
+    RELEASE_UNMET: [605, "Order's release conditions are not met", "See the detail `missing`."],
+    INVALID_VOID_UNITS: [606, "A unit is repeated or not in the order", "List each voided unit once."],
+    ALREADY_PAID: [607, "Inspection fee has already been paid", "Leave the fee unchanged."],
+  },
+} as const satisfies Manifest;

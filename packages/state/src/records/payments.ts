@@ -1,0 +1,104 @@
+/** Payment records: currencies, balances and holds. */
+import {
+  Amount,
+  binary,
+  boolean,
+  digestSchema,
+  type Id,
+  idSchema,
+  integer,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+const currency = tuple({
+  issuer: acct,
+  decimals: integer(0, 9),
+  supply: Amount.schema,
+  /** The reserves in the latest attestation, which is valid until `attestedUntil`. */
+  attested: Amount.schema,
+  attestedUntil: Nanos.schema,
+  attestor: acct,
+  paused: boolean,
+});
+export type Currency = ValueOf<typeof currency>;
+/** Keyed by currency code, such as `EUR`. */
+export const currencies = entity(keyspace("currencies", 50, currencyCode, currency), {
+  noun: "currency",
+  columns: ["supply", "decimals", "issuer"],
+});
+
+const balance = tuple({
+  free: Amount.schema,
+  /** The total remaining in this account's holds. */
+  held: Amount.schema,
+  /** The digest of the legal order that froze the account, if any. */
+  frozen: optional(digestSchema),
+});
+export type Balance = ValueOf<typeof balance>;
+/** Empty, unfrozen balances are not stored. */
+export const balances = keyspace("balances", 51, tuple({ account: acct, currency: currencyCode }), balance);
+
+/** Determines who may move the money in a hold. */
+export const holdOwner = variant({
+  /** An entity of another module, such as an order. Only that module moves the money. */
+  object: [1, { id: binary(20) }],
+  /** Created by `pay.hold`. The releaser pays the payee. */
+  parties: [2, { releaser: acct, payee: acct }],
+  /** Created by `pay.redeem`. Waits for the issuer to pay out. */
+  redemption: [3, { issuer: acct, payout: digestSchema }],
+});
+export type HoldOwner = ValueOf<typeof holdOwner>;
+
+const hold = tuple({
+  payer: acct,
+  currency: currencyCode,
+  left: Amount.schema,
+  owner: holdOwner,
+  until: optional(Nanos.schema),
+});
+export type Hold = ValueOf<typeof hold>;
+/** Empty holds are deleted. */
+export const holds = entity(keyspace("holds", 52, idSchema("hold"), hold), { noun: "hold" });
+
+export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
+  const zero = Amount.of(0);
+  return {
+    issuer,
+    decimals,
+    supply: zero,
+    attested: zero,
+    attestedUntil: Nanos.of(0n),
+    attestor,
+    paused: false,
+  };
+}
+
+export const paymentsManifest = {
+  name: "payments",
+  keyspaces: [currencies, balances, holds],
+  commands: {
+    currency: "Issue currencies and attest their reserves",
+    pay: "Make payments, place holds and view balances",
+  },
+  refusals: {
+    AMOUNT_ZERO: [500, "Amount is zero", "Use a positive amount."],
+    INSUFFICIENT_FUNDS: [501, "Insufficient free balance", "Check the balance and add funds."],
+    FROZEN: [502, "Balance is frozen", "Contact the currency's issuer."],
+    CURRENCY_PAUSED: [503, "Currency is paused", "Wait until a proposal resumes it."],
+    RESERVES_EXCEEDED: [504, "Supply would exceed attested reserves", "Have more reserves attested first."],
+    ATTESTATION_EXPIRED: [505, "Reserve attestation has expired", "Ask the attestor to renew it."],
+    NOT_RELEASER: [506, "Sender is not the hold's releaser", "Send it as the releaser."],
+    HOLD_NOT_DUE: [507, "Hold has not expired", "Wait until it expires, or ask the releaser to void it."],
+    HOLD_OWNED: [508, "Hold is managed by another record", "Settle or cancel that record instead."],
+    SAME_PARTY: [509, "Both parties are the same", "Name two different participants."],
+    NOT_FROZEN: [510, "Balance is not frozen", "Check the account and the currency."],
+  },
+} as const satisfies Manifest;

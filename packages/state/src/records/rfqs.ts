@@ -1,0 +1,151 @@
+import {
+  Amount,
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { certificateId, programmeId, standardId } from "./certification.ts";
+import { bps, payoutTable } from "./designs.ts";
+import { choice } from "./fields.ts";
+import { acct, roleSchema } from "./identity.ts";
+import { kitId } from "./kits.ts";
+import { licenceId } from "./licences.ts";
+import { entity, type Manifest } from "./manifest.ts";
+import { agreementSchema } from "./orders.ts";
+
+export const rfqId = idSchema("rfq");
+export const bidId = idSchema("bid");
+
+export const BIDS_MAX = 64;
+const INVITED_MAX = 32;
+const MACHINE_CRITERIA_MAX = 16;
+const QUALIFICATIONS_MAX = 8;
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** Criteria that bidders must meet. Empty criteria do not restrict. */
+export const eligibilitySchema = tuple({
+  role: optional(roleSchema),
+  /** Each needs a programme of the bidder or a certificate of the bidder's machine. */
+  standards: list(standardId, 0, QUALIFICATIONS_MAX),
+  /** The bidder's machine must have all the tags, be of the model, and be in one of the regions. */
+  tags: list(text(1, 32), 0, MACHINE_CRITERIA_MAX),
+  model: optional(text(1, 64)),
+  regions: list(text(1, 32), 0, MACHINE_CRITERIA_MAX),
+  /** Maker reputation: the minimum completed count and the maximum dispute rate in basis points. */
+  minCompleted: count,
+  maxDisputedBps: bps,
+  /** If not empty, only these participants may bid. */
+  invited: list(acct, 0, INVITED_MAX),
+});
+export type Eligibility = ValueOf<typeof eligibilitySchema>;
+
+export const biddingSchema = variant({
+  /** An improvement must be at least `tick`. A bid near the deadline extends it, up to `closesBy`. */
+  open: [
+    1,
+    { tick: Amount.schema, softClose: optional(tuple({ window: Nanos.schema, closesBy: Nanos.schema })) },
+  ],
+  /** Bidders commit to a digest and reveal the price after bidding closes, by `revealsBy`. */
+  sealed: [2, { revealsBy: Nanos.schema }],
+});
+
+/** The resources and qualifications that a bidder names. They are public even in a sealed bid. */
+export const resourceFields = {
+  kit: optional(kitId),
+  licence: optional(licenceId),
+  machine: optional(idSchema("mach")),
+  qualifications: list(
+    variant({ programme: [1, { id: programmeId }], certificate: [2, { id: certificateId }] }),
+    0,
+    QUALIFICATIONS_MAX,
+  ),
+} as const;
+const resources = tuple(resourceFields);
+export type BidResources = ValueOf<typeof resources>;
+
+export const RFQ_STATUSES = ["OPEN", "REVEALING", "CHOOSING", "AWARDED", "CANCELLED", "FAILED"] as const;
+
+const rfq = tuple({
+  buyer: acct,
+  agreement: agreementSchema,
+  /** The version's price, payout table and fund share, pinned at publication. */
+  priceSeq: count,
+  table: payoutTable,
+  fundBps: bps,
+  maxUnitPrice: Amount.schema,
+  /** The latest delivery date that a bid may quote. */
+  dueAt: Nanos.schema,
+  eligibility: eligibilitySchema,
+  bidding: biddingSchema,
+  /** If set, the buyer picks the winner by this time. Otherwise the best bid wins. */
+  chooseBy: optional(Nanos.schema),
+  /** The latest time of the award. Every quoted delivery date must be later. */
+  decidedBy: Nanos.schema,
+  /** The buyer's holds: funds for the costliest possible order, and a deposit against backing out. */
+  budget: optional(idSchema("hold")),
+  deposit: optional(idSchema("hold")),
+  bids: list(bidId, 0, BIDS_MAX),
+  /** The deadline of the current status. */
+  until: optional(Nanos.schema),
+  status: choice(RFQ_STATUSES),
+});
+export type Rfq = ValueOf<typeof rfq>;
+export const rfqs = entity(keyspace("rfqs", 102, rfqId, rfq), {
+  noun: "rfq",
+  columns: ["status", "maxUnitPrice", "dueAt", "buyer"],
+  linkIndex: 7,
+});
+
+export const quoteFields = { unitPrice: Amount.schema, dueAt: Nanos.schema } as const;
+const quote = tuple(quoteFields);
+export type Quote = ValueOf<typeof quote>;
+
+const BID_STATUSES = ["SEALED", "STANDING", "AWARDED", "RETURNED", "FORFEITED"] as const;
+
+const bid = tuple({
+  rfq: rfqId,
+  bidder: acct,
+  resources,
+  /** The kit fee, pinned at bid time. */
+  feeSeq: optional(count),
+  fee: Amount.schema,
+  /** Sealed bids only. */
+  commitment: optional(digestSchema),
+  quote: optional(quote),
+  /** R-3: consensus time of the commitment, or of the latest price improvement. */
+  priorityAt: Nanos.schema,
+  deposit: optional(idSchema("hold")),
+  status: choice(BID_STATUSES),
+});
+export type Bid = ValueOf<typeof bid>;
+export const bids = entity(keyspace("bids", 103, bidId, bid), {
+  noun: "bid",
+  columns: ["status", "priorityAt", "bidder"],
+  linkIndex: 8,
+});
+
+export const rfqsManifest = {
+  name: "rfqs",
+  keyspaces: [rfqs, bids],
+  commands: { rfq: "Run open or sealed requests for quotes", bid: "View bids on requests for quotes" },
+  refusals: {
+    BIDDING_MISMATCH: [660, "RFQ uses the other kind of bidding", "Check whether it is open or sealed."],
+    NOT_ELIGIBLE: [661, "Bidder does not meet the RFQ's criteria", "See the detail `criterion`."],
+    QUOTE_OUT_OF_BOUNDS: [662, "Price or due date is outside the RFQ's limits", "Bid within them."],
+    BID_NOT_IMPROVED: [663, "Bid does not improve on your last one", "Lower the price by at least one tick."],
+    REVEAL_MISMATCH: [
+      664,
+      "Reveal does not match the commitment",
+      "Send the committed price, date and salt.",
+    ],
+    TOO_EARLY: [665, "Bidding is still open", "Reveal the bid after the RFQ closes."],
+  },
+} as const satisfies Manifest;

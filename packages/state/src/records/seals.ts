@@ -1,0 +1,134 @@
+import {
+  binary,
+  digestSchema,
+  Height,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  SIGNATURE_BYTES,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { choice } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+import { slotName, unitId } from "./units.ts";
+
+export const sealId = idSchema("seal");
+const VERIFIERS_MAX = 16;
+export const UNIT_SEALS_MAX = 8;
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** The factory-assigned UID: 4, 7 or 10 bytes for NFC chips, and up to 16 for others. */
+export const uidSchema = binary(4, 16);
+
+const chipAlgorithm = choice(["ed25519", "p256"]);
+const chipKey = { algorithm: chipAlgorithm, key: binary(32, 33) } as const;
+
+/** The chip's profile, which determines how it authenticates. */
+export const chipSchema = variant({
+  /** Signs a digest. */
+  challenge: [1, chipKey],
+  /** Signs a digest together with its counter and tamper bit. */
+  counter: [2, chipKey],
+  /**
+   * Shares a secret with its verifiers, `threshold` of whom must agree on each response. It cannot sign a
+   * binding, so the only participant allowed to bind it is named in advance.
+   */
+  attested: [
+    3,
+    { verifiers: list(acct, 1, VERIFIERS_MAX), threshold: integer(1, VERIFIERS_MAX), binder: acct },
+  ],
+});
+export type Chip = ValueOf<typeof chipSchema>;
+
+const SEAL_STATUSES = [
+  "PROVISIONED",
+  "BOUND",
+  "ACTIVE",
+  "SUSPENDED",
+  "SUSPECT",
+  "TAMPERED",
+  "RETIRED",
+] as const;
+
+const seal = tuple({
+  chip: chipSchema,
+  uid: uidSchema,
+  issuer: acct,
+  unit: optional(unitId),
+  slot: optional(slotName),
+  boundBy: optional(acct),
+  /** The last accepted counter, and the height at which it was accepted. */
+  counter: count,
+  counterHeight: Height.schema,
+  /** The last accepted signature, not normalised, to tell a replay from a malleated copy (W-24). */
+  signature: optional(binary(SIGNATURE_BYTES)),
+  /** The newest block used in an accepted challenge. */
+  challengeHeight: Height.schema,
+  lastProof: optional(tuple({ at: Nanos.schema, by: acct })),
+  /** The order whose buyer gave a receipt proof for this seal. */
+  receivedFor: optional(idSchema("ordr")),
+  /** The highest counter used as clone evidence. Prevents the same evidence from being submitted twice. */
+  cloneCounter: optional(count),
+  /** Determines who may resume the seal. */
+  suspendedBy: optional(acct),
+  status: choice(SEAL_STATUSES),
+});
+export type Seal = ValueOf<typeof seal>;
+export const seals = entity(keyspace("seals", 140, sealId, seal), {
+  noun: "seal",
+  columns: ["status", "counter", "unit"],
+  linkIndex: 11,
+});
+
+/** Every UID ever provisioned. */
+export const sealUids = keyspace("sealUids", 141, uidSchema, sealId);
+
+/** The seals bound to a unit, one per slot. */
+const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);
+export type SealSlots = ValueOf<typeof slots>;
+export const sealSlots = keyspace("sealSlots", 142, unitId, slots);
+
+/** Matching verifier statements that have not reached the threshold yet. */
+export const attestations = keyspace(
+  "attestations",
+  144,
+  tuple({ seal: sealId, statement: digestSchema }),
+  tuple({ verifiers: list(acct, 1, VERIFIERS_MAX), until: Nanos.schema }),
+);
+
+/** An open report against a seal, backed by the reporter's bond. */
+const sealCase = tuple({
+  by: acct,
+  bond: optional(idSchema("hold")),
+  digest: digestSchema,
+  until: Nanos.schema,
+});
+export const sealCases = keyspace("sealCases", 145, sealId, sealCase);
+
+export const sealsManifest = {
+  name: "seals",
+  keyspaces: [seals, sealUids, sealSlots, attestations, sealCases],
+  commands: { seal: "Authenticate units with chips" },
+  refusals: {
+    UID_USED: [900, "A seal with this UID already exists", "A chip can be provisioned only once."],
+    PROFILE_MISMATCH: [901, "Response does not match the chip's profile", "Use the seal's response format."],
+    PROOF_INVALID: [902, "Chip signature is invalid", "Challenge this seal's chip again for this sender."],
+    CHIP_TAMPERED: [903, "Chip reports tampering", "Use another chip."],
+    THRESHOLD_TOO_HIGH: [904, "Threshold exceeds the number of verifiers", "Lower it or add verifiers."],
+    SLOT_TAKEN: [905, "Slot is occupied", "Free the slot or choose another."],
+    UNIT_IN_DELIVERY: [906, "Unit is being delivered under an order", "Wait until the order ends."],
+    CHALLENGE_EXPIRED: [907, "Challenge block is too old or unknown", "Use a recent block."],
+    CHALLENGE_USED: [908, "Chip has since answered a newer challenge", "Use a newer block."],
+    COUNTER_STALE: [909, "Chip has since reported a higher counter", "Challenge the chip again."],
+    NOT_RECEIVED: [910, "Only the buyer holding the unit can prove receipt", "Accept custody first."],
+    RESPONSE_REPLAYED: [911, "Chip response has already been used", "Challenge the chip again."],
+    RESPONSE_MALLEATED: [912, "Response is an altered copy of an earlier one", "Investigate its sender."],
+    PURPOSE_MISMATCH: [913, "Chip was challenged for another purpose", "Challenge it for this purpose."],
+  },
+} as const satisfies Manifest;

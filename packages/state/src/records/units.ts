@@ -1,0 +1,83 @@
+import {
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { versionId } from "./designs.ts";
+import { choice } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+import { priceSchema } from "./materials.ts";
+
+export const unitId = idSchema("unit");
+export const CHILDREN_MAX = 64;
+/** Lower while MADE, because one settlement may scrap every unit and its events are bounded (L-15). */
+export const MADE_CHILDREN_MAX = 16;
+export const ASSEMBLY_DEPTH_MAX = 8;
+export const FINGERPRINTS_MAX = 4;
+export const slotName = text(1, 32);
+export const serialText = text(1, 64);
+
+export const offeredRight = choice(["ownership", "custody", "both"]);
+
+const unit = tuple({
+  job: idSchema("job"),
+  order: optional(idSchema("ordr")),
+  version: versionId,
+  kit: optional(idSchema("kit")),
+  maker: acct,
+  serial: serialText,
+  /** Digests of features that identify this physical unit, such as a surface scan. */
+  fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
+  /** Absent while INSTALLED. `holdersOf` then resolves them through the assembly. */
+  owner: optional(acct),
+  custodian: optional(acct),
+  /** DUE changes exactly once, to PAID or VOID. */
+  royalty: choice(["DUE", "PAID", "VOID"]),
+  quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
+  /** A deviation that one side has approved so far. */
+  concession: optional(tuple({ digest: digestSchema, by: choice(["designer", "buyer"]) })),
+  parent: optional(unitId),
+  slot: optional(slotName),
+  children: list(tuple({ unit: unitId, slot: slotName }), 0, CHILDREN_MAX),
+  /** Levels of parts below this unit. */
+  height: integer(0, ASSEMBLY_DEPTH_MAX),
+  market: text(0, 32),
+  bestBefore: optional(Nanos.schema),
+  flag: choice(["none", "stolen", "lost"]),
+  /** The financier to whom the unit is pledged. The unit cannot be sold until the lien is released. */
+  lien: optional(acct),
+  offer: optional(tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema })),
+  /** U-1: the running hash and count of the unit's events. */
+  head: digestSchema,
+  seq: integer(0, Number.MAX_SAFE_INTEGER),
+  status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
+});
+export type Unit = ValueOf<typeof unit>;
+export const units = entity(keyspace("units", 121, unitId, unit), {
+  noun: "unit",
+  columns: ["serial", "status", "quality", "owner"],
+  linkIndex: 10,
+});
+
+/** A maker can never reuse a serial. */
+export const unitSerials = keyspace("unitSerials", 122, tuple({ maker: acct, serial: serialText }), unitId);
+
+export const unitsManifest = {
+  name: "units",
+  keyspaces: [units, unitSerials],
+  commands: { unit: "Track serialised units and their digital threads" },
+  refusals: {
+    UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],
+    UNIT_PLEDGED: [801, "Unit is pledged", "The pledge holder must release it first."],
+    CUSTODY_MISMATCH: [802, "Units have different custodians", "Transfer both to the same custodian."],
+    ASSEMBLY_TOO_DEEP: [803, "Assembly is nested too deeply", "Use fewer levels of parts."],
+  },
+} as const satisfies Manifest;

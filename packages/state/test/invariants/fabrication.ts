@@ -1,0 +1,68 @@
+/** State invariants of jobs (J-1, J-4). */
+import { bytesToHex, bytesToKey } from "@touchmark/core";
+import { royaltyPerUnit } from "../../src/modules/designs/royalty-split.ts";
+import { isJobOpen } from "../../src/modules/job-lifecycle/transitions.ts";
+import { type Job, jobs } from "../../src/records/fabrication.ts";
+import { machines } from "../../src/records/identity.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { orders } from "../../src/records/orders.ts";
+import { holds } from "../../src/records/payments.ts";
+import { units } from "../../src/records/units.ts";
+import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+
+class Sums {
+  private readonly sums = new Map<string, bigint>();
+
+  add(id: Uint8Array, count: number): void {
+    const name = bytesToKey(id);
+    this.sums.set(name, (this.sums.get(name) ?? 0n) + BigInt(count));
+  }
+
+  of(id: Uint8Array): bigint {
+    return this.sums.get(bytesToKey(id)) ?? 0n;
+  }
+}
+
+/** Lot, licence and machine counters must equal the totals over jobs, and every unit made must exist. */
+export function fabricationViolations(reader: Reader): readonly string[] {
+  const [lotTotals, licenceTotals, machineTotals, unitTotals] = [
+    new Sums(),
+    new Sums(),
+    new Sums(),
+    new Sums(),
+  ];
+  const violations: string[] = [];
+  for (const [, { job }] of readAll(reader, units)) unitTotals.add(job, 1);
+  for (const [, { licence, quota }] of readAll(reader, orders))
+    if (licence !== undefined) licenceTotals.add(licence, quota);
+  for (const [id, job] of readAll(reader, jobs)) {
+    const faults = [...jobFaults(reader, job)];
+    if (unitTotals.of(id) !== BigInt(job.made))
+      faults.push(`made is ${job.made} but ${unitTotals.of(id)} units exist`);
+    violations.push(...faults.map((it) => `job ${bytesToHex(id)}: ${it}`));
+    for (const { lot, reserved } of job.lots) lotTotals.add(lot, reserved);
+    if (!isJobOpen(job)) continue;
+    machineTotals.add(job.machine, 1);
+    if (job.licence !== undefined && job.type !== "test") licenceTotals.add(job.licence, job.qty - job.made);
+  }
+  const compare = (kind: string, id: Uint8Array, recorded: number, sums: Sums) => {
+    if (BigInt(recorded) !== sums.of(id))
+      violations.push(`${kind} ${bytesToHex(id)}: records ${recorded} but the jobs total ${sums.of(id)}`);
+  };
+  for (const [id, { reserved }] of readAll(reader, lots)) compare("lot", id, reserved, lotTotals);
+  for (const [id, { reserved }] of readAll(reader, licences)) compare("licence", id, reserved, licenceTotals);
+  for (const [id, { openJobs }] of readAll(reader, machines)) compare("machine", id, openJobs, machineTotals);
+  return violations;
+}
+
+function* jobFaults(reader: Reader, job: Job): Iterable<string> {
+  if (job.made > job.qty) yield `made ${job.made} units, more than the planned ${job.qty}`;
+  const owed = (job.qty - job.made) * (royaltyPerUnit(job.table) + job.fee);
+  const balance = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
+  const expected = isJobOpen(job) && job.type === "stock" ? owed : 0;
+  if (balance !== expected) yield `royalty hold has ${balance}, expected ${expected}`;
+  if (isJobOpen(job)) return;
+  const isReleased = job.lots.every((it) => it.reserved === 0) && job.tested.length === 0;
+  if (!isReleased) yield `${job.status} but still has reserved material or test units`;
+}

@@ -1,0 +1,234 @@
+/** Identity invariants, for tests and random walks. They scan the whole store. */
+import { bytesToHex, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import type { Registry } from "../../src/engine/registry.ts";
+import { registry as ledger } from "../../src/modules/all.ts";
+import {
+  credentials,
+  delegations,
+  keys,
+  machineSerials,
+  machines,
+  type Participant,
+  participants,
+  sessions,
+} from "../../src/records/identity.ts";
+import { balances } from "../../src/records/payments.ts";
+import type { StateView } from "../../src/store/keyspace.ts";
+import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+
+/** Describes a broken invariant and the record that breaks it. */
+type Violation = string;
+
+/** Checks L-7 and I-1 to I-12. */
+export function identityViolations(reader: Reader, registry: Registry = ledger): readonly Violation[] {
+  const counts = countsOf(reader);
+  const scan: Scan = { reader, view: viewOf(reader), counts, timers: timersOf(reader, registry) };
+  return [
+    ...keyViolations(scan),
+    ...[...readAll(reader, participants)].flatMap(([id, it]) => participantViolations(scan, id, it)),
+    ...machineViolations(scan),
+    ...sessionViolations(scan),
+    ...delegationViolations(scan),
+    ...credentialViolations(scan),
+  ];
+}
+
+interface Counts {
+  /** Unretired machines plus unrevoked sessions, per participant. */
+  readonly open: ReadonlyMap<string, number>;
+  readonly balances: ReadonlyMap<string, number>;
+}
+
+interface Scan {
+  readonly reader: Reader;
+  readonly view: StateView;
+  readonly counts: Counts;
+  /** One `timerText` string per pending timer. */
+  readonly timers: ReadonlySet<string>;
+}
+
+function countsOf(reader: Reader): Counts {
+  const counts = { open: new Map<string, number>(), balances: new Map<string, number>() };
+  const add = (to: Map<string, number>, id: Uint8Array) =>
+    to.set(bytesToHex(id), (to.get(bytesToHex(id)) ?? 0) + 1);
+  for (const [, { owner, status }] of readAll(reader, machines))
+    if (status !== "RETIRED") add(counts.open, owner);
+  for (const [, { grantor: of, revoked }] of readAll(reader, sessions)) if (!revoked) add(counts.open, of);
+  for (const [{ account }] of readAll(reader, balances)) add(counts.balances, account);
+  return counts;
+}
+
+function timerText(kind: string, due: Nanos, ids: readonly Uint8Array[]): string {
+  return [kind, due, ...ids.map(bytesToHex)].join(" ");
+}
+
+function timersOf(reader: Reader, { timerSpace }: Registry): ReadonlySet<string> {
+  const texts = [...readAll(reader, timerSpace)].map(([{ due }, { kind, ...fields }]) =>
+    timerText(
+      kind,
+      due,
+      Object.values(fields).filter((it) => it instanceof Uint8Array),
+    ),
+  );
+  return new Set(texts);
+}
+
+/** Prefixes each problem with the entity's kind and id, skipping checks that passed. */
+function labelled(kind: string, id: Uint8Array, problems: readonly (string | false)[]): readonly Violation[] {
+  return problems.filter((it) => it !== false).map((it) => `${kind} ${bytesToHex(id)}: ${it}`);
+}
+
+/** Every key record must point to an existing holder. The reverse direction is checked per holder. */
+function keyViolations({ reader, view }: Scan): readonly Violation[] {
+  return [...readAll(reader, keys)].flatMap(([key, record]) => {
+    // Seal keys are checked by the seals module.
+    const hasHolder =
+      record.kind === "seal" ||
+      ((record.kind === "participant" || record.kind === "validator") &&
+        view.get(participants, record.id) !== undefined) ||
+      (record.kind === "machine" && view.get(machines, record.id) !== undefined) ||
+      (record.kind === "session" && view.get(sessions, record.id) !== undefined);
+    return labelled("key", key, [!hasHolder && "holder does not exist"]);
+  });
+}
+
+function isRegisteredTo(
+  { view }: Scan,
+  key: Uint8Array | undefined,
+  kind: "participant" | "machine" | "session",
+  id: Uint8Array,
+): boolean {
+  if (key === undefined) return true;
+  const record = view.get(keys, key);
+  return record?.kind === kind && equalBytes(record.id, id);
+}
+
+function hasTimer(scan: Scan, kind: string, due: Nanos | undefined, ...ids: readonly Uint8Array[]): boolean {
+  return due === undefined || scan.timers.has(timerText(kind, due, ids));
+}
+
+function participantViolations(scan: Scan, id: Id<"acct">, participant: Participant): readonly Violation[] {
+  const { counts, view } = scan;
+  const ownKeys = [
+    participant.key,
+    participant.previousKey,
+    participant.recoveryKey,
+    participant.pendingRecoveryKey?.key,
+    participant.recovery?.key,
+  ];
+  const name = bytesToHex(id);
+  const open = counts.open.get(name) ?? 0;
+  const roles = new Set(participant.roles.map(({ role }) => role));
+  const isSuspended = participant.status === "SUSPENDED";
+  const isClosed = participant.status === "CLOSED";
+  const isKnown = (other: Id<"acct">) => view.get(participants, other) !== undefined;
+  const registrars = [
+    participant.registrar,
+    participant.recovery?.registrar,
+    participant.recovery?.second,
+    ...participant.roles.map(({ by }) => by),
+  ];
+  return labelled("participant", id, [
+    !ownKeys.every((key) => isRegisteredTo(scan, key, "participant", id)) &&
+      "one of its keys is not registered to it",
+    roles.size !== participant.roles.length && "has a duplicate role",
+    !registrars.every((other) => other === undefined || isKnown(other)) &&
+      "refers to a registrar that does not exist",
+    isSuspended !== (participant.suspendedFrom !== undefined) && "suspendedFrom does not match the status",
+    !isSuspended && participant.suspendedUntil !== undefined && "has suspendedUntil but is not suspended",
+    !hasTimer(scan, "participant.suspensionEnds", participant.suspendedUntil, id) &&
+      "suspension has no timer",
+    !hasTimer(scan, "participant.previousKeyExpires", participant.previousKeyUntil, id) &&
+      "previous key has no timer",
+    (participant.previousKey === undefined) !== (participant.previousKeyUntil === undefined) &&
+      "has only one of previousKey and previousKeyUntil",
+    !hasTimer(scan, "participant.recoveryKeyActivates", participant.pendingRecoveryKey?.due, id) &&
+      "pending recovery key has no timer",
+    !hasTimer(scan, "participant.recoveryDue", participant.recovery?.due, id) && "recovery has no timer",
+    participant.recovery?.second !== undefined &&
+      !participant.recovery.objected &&
+      "recovery has a second registrar but no objection",
+    participant.openObjects < open &&
+      `has ${open} open objects, but openObjects is ${participant.openObjects}`,
+    participant.balances !== (counts.balances.get(name) ?? 0) && "balance count does not match its balances",
+    participant.dependents < 0 && "dependent count is negative",
+    isClosed &&
+      (participant.openObjects > 0 || participant.balances > 0 || participant.dependents > 0) &&
+      "is closed but has open objects, balances or dependents",
+    isClosed &&
+      (participant.delegates.length > 0 || participant.recovery !== undefined) &&
+      "is closed but has delegations or a recovery",
+    !participant.affiliates.every((other) => isLinked(view, other, id)) && "affiliation is not mutual",
+    !participant.delegates.every((to) => view.get(delegations, { from: id, to }) !== undefined) &&
+      "lists a delegate that has no delegation",
+  ]);
+}
+
+function isLinked(view: StateView, other: Id<"acct">, id: Uint8Array): boolean {
+  const affiliates = view.get(participants, other)?.affiliates ?? [];
+  return !equalBytes(other, id) && affiliates.filter((it) => equalBytes(it, id)).length === 1;
+}
+
+function machineViolations(scan: Scan): readonly Violation[] {
+  const { reader, view } = scan;
+  const serialCounts = new Map<string, number>();
+  const serials = [...readAll(reader, machineSerials)].flatMap(([{ model, serial }, id]) => {
+    serialCounts.set(bytesToKey(id), (serialCounts.get(bytesToKey(id)) ?? 0) + 1);
+    const machine = view.get(machines, id);
+    const matches = machine?.model === model && machine.serial === serial;
+    return labelled("machine", id, [!matches && "does not match its serial index entry"]);
+  });
+  const rest = [...readAll(reader, machines)].flatMap(([id, it]) => {
+    return labelled("machine", id, [
+      !isRegisteredTo(scan, it.key, "machine", id) && "key is not registered to it",
+      view.get(participants, it.owner) === undefined && "owner does not exist",
+      view.get(participants, it.owner)?.status === "CLOSED" && it.status !== "RETIRED" && "owner is closed",
+      it.parent !== undefined && view.get(machines, it.parent) === undefined && "parent does not exist",
+      it.status === "RETIRED" &&
+        (it.openJobs > 0 || it.offer !== undefined) &&
+        "is retired but has a job or an offer",
+      serialCounts.get(bytesToKey(id)) !== 1 && "is not in the serial index exactly once",
+    ]);
+  });
+  return [...serials, ...rest];
+}
+
+function sessionViolations(scan: Scan): readonly Violation[] {
+  const { reader, view } = scan;
+  return [...readAll(reader, sessions)].flatMap(([id, it]) => {
+    const grantor = view.get(participants, it.grantor);
+    const isActive = !it.revoked && it.generation === grantor?.sessionGeneration;
+    return labelled("session", id, [
+      !isRegisteredTo(scan, it.key, "session", id) && "key is not registered to it",
+      grantor === undefined && "grantor does not exist",
+      it.generation > (grantor?.sessionGeneration ?? 0) && "generation is ahead of its grantor's",
+      isActive &&
+        (grantor.status === "SUSPENDED" || grantor.status === "CLOSED") &&
+        "is active but its grantor is suspended or closed",
+      !it.revoked && !hasTimer(scan, "session.expires", it.until, id) && "has no expiry timer",
+    ]);
+  });
+}
+
+function delegationViolations(scan: Scan): readonly Violation[] {
+  const { reader, view } = scan;
+  return [...readAll(reader, delegations)].flatMap(([{ from, to }, { id, until }]) => {
+    const listed = view.get(participants, from)?.delegates.filter((it) => equalBytes(it, to)) ?? [];
+    return labelled("delegation", id, [
+      listed.length !== 1 && "is not listed exactly once by its grantor",
+      view.get(participants, to) === undefined && "delegate does not exist",
+      equalBytes(from, to) && "grantor and delegate are the same",
+      !hasTimer(scan, "delegation.expires", until, from, to) && "has no expiry timer",
+    ]);
+  });
+}
+
+function credentialViolations({ reader, view }: Scan): readonly Violation[] {
+  return [...readAll(reader, credentials)].flatMap(([id, { issuer, subject }]) =>
+    labelled("credential", id, [
+      view.get(participants, issuer) === undefined && "issuer does not exist",
+      view.get(participants, subject) === undefined && "subject does not exist",
+      equalBytes(issuer, subject) && "issuer and subject are the same",
+    ]),
+  );
+}

@@ -1,0 +1,76 @@
+/** Lot invariants, for tests and random walks. They scan the whole store. */
+import { bytesToHex, bytesToKey } from "@touchmark/core";
+import { certificates, programmes } from "../../src/records/certification.ts";
+import { participants } from "../../src/records/identity.ts";
+import { type Lot, lots } from "../../src/records/materials.ts";
+import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+
+/** Describes a broken invariant and the record that breaks it. */
+type Violation = string;
+
+function addTo(sums: Map<string, bigint>, name: string, quantity: number): void {
+  sums.set(name, (sums.get(name) ?? 0n) + BigInt(quantity));
+}
+
+/** B-1, B-2: checks the mass balance, the capacity used, and that every reference resolves. */
+export function materialViolations(reader: Reader): readonly Violation[] {
+  const violations: Violation[] = [];
+  /** Per class, unit and programme: the quantity moved out of lots minus the quantity moved into new lots. */
+  const inTransit = new Map<string, bigint>();
+  const used = new Map<string, bigint>();
+  for (const [id, lot] of readAll(reader, lots)) {
+    const name = `lot ${bytesToHex(id)}`;
+    const faults = [...balanceFaults(lot), ...statusFaults(lot), ...referenceFaults(reader, lot)];
+    violations.push(...faults.map((it) => `${name}: ${it}`));
+    const programme = lot.programme === undefined ? "" : bytesToKey(lot.programme);
+    const goods = JSON.stringify([lot.class, lot.unit, programme]);
+    addTo(inTransit, goods, lot.moved);
+    if (lot.parents.length > 0) addTo(inTransit, goods, -lot.registered);
+    else if (lot.status !== "WITHDRAWN") addTo(used, programme, lot.registered);
+  }
+  for (const difference of inTransit.values()) {
+    if (difference !== 0n) violations.push(`lots: quantities moved out and moved in differ by ${difference}`);
+  }
+  for (const [id, programme] of readAll(reader, programmes)) {
+    const registered = used.get(bytesToKey(id)) ?? 0n;
+    if (registered !== BigInt(programme.used))
+      violations.push(
+        `programme ${bytesToHex(id)}: used is ${programme.used} but its lots total ${registered}`,
+      );
+  }
+  return violations;
+}
+
+function* balanceFaults(lot: Lot): Iterable<Violation> {
+  const { registered, left, reserved, consumed, moved, lost } = lot;
+  const sum = BigInt(left) + BigInt(consumed) + BigInt(moved) + BigInt(lost);
+  if (sum !== BigInt(registered)) yield `${registered} registered but ${sum} accounted for`;
+  if (reserved > left) yield `${reserved} reserved but only ${left} left`;
+  if (registered === 0) yield "registered quantity is zero";
+}
+
+function* statusFaults(lot: Lot): Iterable<Violation> {
+  const { status, left, registered, reserved, offer, parents, transferred, findings } = lot;
+  if ((status === "EXHAUSTED") !== (left === 0)) yield `is ${status} with ${left} left`;
+  if ((status === "OFFERED") !== (offer !== undefined)) yield `status ${status} does not match its offer`;
+  if (reserved > 0 && status !== "OPEN" && status !== "BLOCKED") yield `is ${status} but has reservations`;
+  const isUnused = left === registered && parents.length === 0 && !transferred && findings.length === 0;
+  if (status === "WITHDRAWN" && !isUnused) yield "is withdrawn but was already used";
+  if (status === "BLOCKED" && lot.programme === undefined) yield "is blocked but has no programme";
+}
+
+function* referenceFaults(reader: Reader, lot: Lot): Iterable<Violation> {
+  const view = viewOf(reader);
+  for (const id of [lot.owner, ...lot.producers])
+    if (view.get(participants, id) === undefined) yield "owner or producer does not exist";
+  for (const id of lot.parents) if (view.get(lots, id) === undefined) yield "parent does not exist";
+  for (const id of lot.certificates)
+    if (view.get(certificates, id)?.verdict !== "PASS") yield "lists a certificate whose verdict is not PASS";
+  for (const id of lot.findings)
+    if (view.get(certificates, id)?.verdict !== "FAIL") yield "lists a finding whose verdict is not FAIL";
+  if (lot.programme === undefined) return;
+  const programme = view.get(programmes, lot.programme);
+  if (programme === undefined) yield "programme does not exist";
+  else if (programme.class !== lot.class || programme.unit !== lot.unit)
+    yield "class or unit differs from its programme";
+}

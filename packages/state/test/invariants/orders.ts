@@ -1,0 +1,90 @@
+/** State invariants of offers and orders (A-3, A-4). */
+
+import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
+import { isOrderEnded } from "../../src/modules/orders/lifecycle.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { type Order, offers, orders } from "../../src/records/orders.ts";
+import { holds } from "../../src/records/payments.ts";
+import { units } from "../../src/records/units.ts";
+import type { StateView } from "../../src/store/keyspace.ts";
+import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+
+export function orderViolations(reader: Reader): readonly string[] {
+  const view = viewOf(reader);
+  const violations: string[] = [];
+  const owned = new Map<string, number>();
+  for (const [, { owner }] of readAll(reader, holds)) {
+    if (owner.kind !== "object") continue;
+    const name = bytesToKey(owner.id);
+    owned.set(name, (owned.get(name) ?? 0) + 1);
+  }
+  for (const [id, order] of readAll(reader, orders)) {
+    const holdCount = owned.get(bytesToKey(id)) ?? 0;
+    const faults = [
+      ...moneyFaults(view, order, holdCount),
+      ...unitFaults(view, id, order),
+      ...statusFaults(order),
+    ];
+    violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
+  }
+  for (const [id, { status, qtyLeft }] of readAll(reader, offers))
+    if (status === "OPEN" && qtyLeft === 0)
+      violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
+  return violations;
+}
+
+/** A-3: each hold contains exactly the amount still owed from it, and no hold is orphaned. */
+function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<string> {
+  const { terms, status, escrow, reserve, bond, isInspectionPaid, shippedAt, deliveredAt } = order;
+  const isBonded = !isOrderEnded(order) && status !== "PLACED";
+  const owed = terms.lines
+    .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
+    .reduce(
+      (sum, { amount }) => sum + BigInt(amount),
+      BigInt(terms.qty) * BigInt(terms.unitPrice) + (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
+    );
+  const expected = [
+    ["escrow", escrow, isOrderEnded(order) ? 0n : owed],
+    ["reserve", reserve, isOrderEnded(order) ? 0n : BigInt(terms.arbiterFee)],
+    ["bond", bond, isBonded ? BigInt(terms.bond) : 0n],
+  ] as const;
+  for (const [name, hold, amount] of expected) {
+    const left = hold === undefined ? 0n : BigInt(view.get(holds, hold)?.left ?? -1);
+    if (left !== amount) yield `${name} holds ${left}, expected ${amount}`;
+  }
+  const referenced = [escrow, reserve, bond].filter((it) => it !== undefined).length;
+  if (referenced !== owned) yield `owns ${owned} holds but references ${referenced}`;
+}
+
+/** A-4: made and planned units never exceed the quantity, and their royalties stay due until settlement. */
+function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<string> {
+  if (isOrderEnded(order)) return;
+  const { terms, units: made, received, jobs: open, status } = order;
+  const names = new Set(made.map(bytesToKey));
+  if (names.size !== made.length) yield "a unit is listed twice";
+  if (!received.every((unit) => names.has(bytesToKey(unit))))
+    yield "a received unit was not made for this order";
+  for (const unit of made.map((it) => view.get(units, it))) {
+    if (unit?.order === undefined || bytesToKey(unit.order) !== bytesToKey(id))
+      yield "a unit belongs to another order";
+    else if (unit.royalty !== "DUE" || unit.status !== "MADE")
+      yield `a unit is ${unit.royalty} and ${unit.status}, expected DUE and MADE`;
+  }
+  const planned = open
+    .map((it) => view.get(jobs, it))
+    .reduce((sum, job) => sum + (job ? job.qty - job.made : 0), 0);
+  if (made.length + planned > terms.qty)
+    yield `${made.length} made and ${planned} planned exceed the ${terms.qty} ordered`;
+  const isComplete = made.length === terms.qty;
+  const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
+  if (isMaking === isComplete) yield `status ${status} with ${made.length} of ${terms.qty} units made`;
+}
+
+function* statusFaults(order: Order): Iterable<string> {
+  const { status, until, dispute, ruling, quota, licence, jobs: open } = order;
+  if ((until === undefined) !== isOrderEnded(order)) yield `status ${status} does not match the deadline`;
+  if (status === "DISPUTED" && dispute === undefined) yield "DISPUTED without a dispute record";
+  if (status === "RULED" && ruling === undefined) yield "RULED without a ruling";
+  if (isOrderEnded(order) && (quota > 0 || open.length > 0)) yield "ended but still has jobs or quota";
+  if (licence === undefined && quota > 0) yield "has quota but no licence";
+}

@@ -1,0 +1,52 @@
+/** State invariants of units (U-2, U-3, U-5). */
+import { bytesToHex } from "@touchmark/core";
+import { isOrderOpen } from "../../src/modules/orders/hooks.ts";
+import { isEndOfLife, isSameId } from "../../src/modules/unit-lifecycle/guards.ts";
+import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "../../src/records/units.ts";
+import type { StateView } from "../../src/store/keyspace.ts";
+import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
+
+export function unitViolations(reader: Reader): readonly string[] {
+  const view = viewOf(reader);
+  const violations: string[] = [];
+  for (const [id, unit] of readAll(reader, units)) {
+    const faults = [...statusFaults(view, unit), ...assemblyFaults(view, id, unit)];
+    const { maker, serial } = unit;
+    if (!isSameId(view.get(unitSerials, { maker, serial }), id))
+      faults.push("the serial index points to another unit");
+    violations.push(...faults.map((it) => `unit ${bytesToHex(id)}: ${it}`));
+  }
+  return violations;
+}
+
+function* statusFaults(
+  view: StateView,
+  { status, royalty, order, offer, lien, seq }: Unit,
+): Iterable<string> {
+  const isUsed = status === "LIVE" || status === "INSTALLED" || status === "RETIRED";
+  if (isUsed && royalty !== "PAID") yield `${status} with royalty ${royalty}`;
+  if (isUsed && isOrderOpen(view, order)) yield `${status} while its order is open`;
+  if (royalty === "DUE" && status !== "MADE") yield `${status} with royalty DUE`;
+  if (status === "MADE" && royalty === "PAID") yield "MADE with royalty PAID";
+  if (offer !== undefined && status !== "MADE" && status !== "LIVE") yield `${status} with a pending offer`;
+  if (lien !== undefined && status !== "LIVE") yield `${status} with a lien`;
+  if (seq === 0) yield "empty digital thread";
+}
+
+function* assemblyFaults(view: StateView, id: Uint8Array, unit: Unit): Iterable<string> {
+  const { status, parent, slot, owner, custodian, children, height } = unit;
+  const isPart = status === "INSTALLED";
+  const assembly = parent === undefined ? undefined : view.get(units, parent);
+  const entry = assembly?.children.find((it) => it.slot === slot);
+  if (isPart !== (entry !== undefined && isSameId(entry.unit, id)))
+    yield `status ${status} does not match the parent's slots`;
+  if (isPart !== (owner === undefined) || isPart !== (custodian === undefined))
+    yield `status ${status} does not match the owner and custodian`;
+  const parts = children.map((it) => view.get(units, it.unit));
+  if (!parts.every((it) => isSameId(it?.parent, id))) yield "a part has a different parent";
+  if (new Set(children.map((it) => it.slot)).size < children.length) yield "two parts share a slot";
+  const expectedHeight = Math.max(0, ...parts.map((it) => (it?.height ?? 0) + 1));
+  if (height !== expectedHeight || height > ASSEMBLY_DEPTH_MAX)
+    yield `height is ${height}, expected ${expectedHeight} and within the limit`;
+  if (isEndOfLife(unit) && children.length > 0) yield `${status} but still has parts`;
+}

@@ -1,0 +1,112 @@
+/** Generates docs/reference/operations.md from the modules and their manifests. */
+import { DAY, HOUR, MINUTE, SECOND } from "@touchmark/core";
+import { DEFAULT_VIA, type Module, type Operation, type TimerDefinition } from "../../src/engine/module.ts";
+import { MODULES, registry } from "../../src/modules/all.ts";
+import { MANIFESTS } from "../../src/records/all.ts";
+import type { Manifest } from "../../src/records/manifest.ts";
+import { PARAMETERS } from "../../src/records/parameters.ts";
+
+const INTRODUCTION = `# Operations reference
+
+This page lists every operation, timer, event, refusal code and parameter of the ledger. [State and execution](../spec/state.md) specifies how they run.
+
+- An operation accepts the participant's current key, sessions and delegations, unless **Sender** lists other keys. Keys and governance cannot be delegated (L-8).
+- An *always allowed* operation is open to suspended participants and cannot be withdrawn.
+- **Codes** omits the [engine's codes](#engine), which apply to every operation.
+
+The page is generated. To update it, run \`TOUCHMARK_WRITE_SPEC=1 pnpm vitest run packages/state/test/operations-reference.test.ts\`.`;
+
+type Row = readonly (string | number)[];
+
+function table(header: Row, rows: readonly Row[]): readonly string[] {
+  const line = (cells: Row) => `| ${cells.map((it) => `${it}`.replaceAll("|", "\\|")).join(" | ")} |`;
+  return rows.length === 0 ? [] : [[header, header.map(() => "---"), ...rows].map(line).join("\n")];
+}
+
+function code(...names: readonly string[]): string {
+  return [...new Set(names)].map((it) => `\`${it}\``).join(" ") || "–";
+}
+
+function fieldsOf({ fields }: { readonly fields: object }): string {
+  return Object.keys(fields).join(", ") || "–";
+}
+
+function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed }: Operation): string {
+  const notes = [
+    ...(by === DEFAULT_VIA ? [] : [`via ${by.join(", ")}`]),
+    ...(alwaysAllowed ? ["always allowed"] : []),
+  ];
+  return notes.length === 0 ? who : `${who} (${notes.join("; ")})`;
+}
+
+function outcomeOf({ guard, codes, events }: Operation | TimerDefinition): Row {
+  return [guard, code(...codes), code(...events.map((it) => it.name))];
+}
+
+/** An event is listed under the module whose operations have the nearest numbers at or below its own. */
+function ownerOf(event: number): Module | undefined {
+  const start = (module: Module) => Math.min(...Object.values(module.operations).map((it) => it.number));
+  return MODULES.toSorted((a, b) => start(a) - start(b)).findLast((it) => start(it) <= event);
+}
+
+function sectionOf({ name, refusals }: Manifest): readonly string[] {
+  const module: Module | undefined = MODULES.find((it) => it.name === name);
+  const operations = registry.operations.filter((it) => module?.operations[it.name] === it);
+  const timers = registry.timers.filter((it) => module?.timers.includes(it));
+  const events = registry.events.filter((it) => ownerOf(it.number)?.name === name);
+  const tables = [
+    ...table(
+      ["Operation", "Number", "Since", "Fields", "Sender", "Description", "Codes", "Events"],
+      operations.map((it) => [
+        code(it.name),
+        it.number,
+        it.since,
+        fieldsOf(it),
+        senderOf(it),
+        ...outcomeOf(it),
+      ]),
+    ),
+    ...table(
+      ["Timer", "Number", "Fields", "Description", "Codes", "Events"],
+      timers.map((it) => [code(it.name), it.number, fieldsOf(it), ...outcomeOf(it)]),
+    ),
+    ...table(
+      ["Event", "Number", "Fields"],
+      events.map((it) => [code(it.name), it.number, fieldsOf(it)]),
+    ),
+    ...table(
+      ["Refusal code", "Number", "Meaning", "What to do"],
+      Object.entries(refusals).map(([refusal, definition]) => [code(refusal), ...definition]),
+    ),
+  ];
+  const title = name === "rfqs" ? "RFQs" : name.charAt(0).toUpperCase() + name.slice(1);
+  return tables.length === 0 ? [] : [`## ${title}`, ...tables];
+}
+
+const UNITS = [
+  [DAY, "d"],
+  [HOUR, "h"],
+  [MINUTE, "min"],
+  [SECOND, "s"],
+] as const;
+
+function formatValue(value: number | bigint): string {
+  if (typeof value === "number") return `${value}`;
+  const unit = UNITS.find(([nanos]) => value >= nanos && value % nanos === 0n);
+  return unit === undefined ? `${value} ns` : `${value / unit[0]} ${unit[1]}`;
+}
+
+export function operationsReference(): string {
+  const parameters = table(
+    ["Parameter", "Number", "Default", "Min", "Max", "Changed by"],
+    Object.entries(PARAMETERS)
+      .sort(([, a], [, b]) => a.number - b.number)
+      .map(([name, it]) => [
+        code(name),
+        it.number,
+        ...[it.defaultValue, it.min, it.max].map(formatValue),
+        it.by,
+      ]),
+  );
+  return `${[INTRODUCTION, ...MANIFESTS.flatMap(sectionOf), "## Parameters", ...parameters].join("\n\n")}\n`;
+}
