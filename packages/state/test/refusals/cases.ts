@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import type { RefusalCode } from "../../src/engine/codes.ts";
-import { type Participant, participants } from "../../src/modules/identity/records.ts";
+import { type RefusalCode } from "../../src/records/all.ts";
+import { type Participant, participants } from "../../src/records/identity.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
