@@ -34,7 +34,7 @@ function report(summary: Summary, json: boolean): void {
 class Progress {
   private readonly startedAt = performance.now();
   private readonly total: number;
-  private shownAt = this.startedAt;
+  private lastPrintedAt = this.startedAt;
 
   constructor(total: number) {
     this.total = total;
@@ -42,8 +42,8 @@ class Progress {
 
   show(done: number, failed: number): void {
     const { isTTY } = process.stderr;
-    if (performance.now() - this.shownAt < (isTTY ? PROGRESS_EVERY_MS : LINE_EVERY_MS)) return;
-    this.shownAt = performance.now();
+    if (performance.now() - this.lastPrintedAt < (isTTY ? PROGRESS_EVERY_MS : LINE_EVERY_MS)) return;
+    this.lastPrintedAt = performance.now();
     const rate = (done * 60) / secondsSince(this.startedAt);
     const line = `${done}/${this.total} seeds, ${rate.toFixed(0)} per minute, ${failed} failed`;
     process.stderr.write(isTTY ? `\r${line} ` : `${line}\n`);

@@ -54,7 +54,7 @@ export function summaryJson(summary: Summary): string {
     seeds,
     seconds,
     ...counts,
-    acts: attacks,
+    attacks,
     seedsPerMinute: perMinute(seeds, seconds),
     virtualHoursPerRealMinute: perMinute(counts.virtualTime / NANOS_PER_HOUR, seconds),
     violations: violations.map(({ seed, violation }) => ({ seed, ...violation })),

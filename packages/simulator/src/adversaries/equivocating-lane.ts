@@ -30,7 +30,7 @@ class LaneForker {
     this.honestBatchesLeft = world.prng.below(30);
   }
 
-  turn(effects: readonly Effect[]): Effect[] {
+  intercept(effects: readonly Effect[]): Effect[] {
     return effects.flatMap((effect): readonly Effect[] => {
       if (!isOutgoing(effect) || effect.message.kind !== "batch") return [effect];
       const { message } = effect;
@@ -74,5 +74,5 @@ class LaneForker {
 
 export function createEquivocatingLane(world: AdversaryContext): Adversary {
   const forker = new LaneForker(world);
-  return { intercept: (_input, effects) => forker.turn(effects) };
+  return { intercept: (_input, effects) => forker.intercept(effects) };
 }

@@ -37,7 +37,7 @@ class Equivocator {
     this.forger = forger;
   }
 
-  turn(effects: readonly Effect[]): Effect[] {
+  intercept(effects: readonly Effect[]): Effect[] {
     return effects.flatMap((effect): readonly Effect[] => {
       if (!isOutgoing(effect)) return [effect];
       const { message } = effect;
@@ -102,7 +102,7 @@ export function createEquivocatingLeader(world: AdversaryContext): Adversary {
   return {
     intercept(input, effects) {
       forger.watch(input, effects);
-      return equivocator.turn(effects);
+      return equivocator.intercept(effects);
     },
   };
 }

@@ -25,7 +25,7 @@ export function createJunkTxids(world: AdversaryContext): Adversary {
     world.reportAttack(`${extra.length} invented txids`);
     return { head, sightings: [...sightings, ...extra] };
   });
-  return { intercept: (_input, effects) => lane.turn(effects) };
+  return { intercept: (_input, effects) => lane.intercept(effects) };
 }
 
 const OLD_MAX = 6;
@@ -96,7 +96,7 @@ export function createReplayedTransactions(world: AdversaryContext): Adversary {
   return {
     intercept(_input, effects) {
       replayer.recordDeliveries(effects);
-      return replayer.lane.turn(effects);
+      return replayer.lane.intercept(effects);
     },
   };
 }

@@ -11,7 +11,7 @@ export function createPastTimestamps(world: AdversaryContext): Adversary {
     const early = sightings.map(({ txid }, at) => ({ txid, timestamp: Nanos.of(prevHead + BigInt(at + 1)) }));
     return { head: Nanos.of(prevHead + BigInt(sightings.length)), sightings: early };
   });
-  return { intercept: (_input, effects) => lane.turn(effects) };
+  return { intercept: (_input, effects) => lane.intercept(effects) };
 }
 
 const TIME_SHIFTS: readonly Nanos[] = [
@@ -31,7 +31,7 @@ export function createFutureTimestamps(world: AdversaryContext): Adversary {
     const late = sightings.map(({ txid, timestamp }) => ({ txid, timestamp: addNanos(timestamp, shift) }));
     return { head: addNanos(head, shift), sightings: late };
   });
-  return { intercept: (_input, effects) => lane.turn(effects) };
+  return { intercept: (_input, effects) => lane.intercept(effects) };
 }
 
 /** The largest encodable time. */

@@ -35,7 +35,7 @@ class ViewChangeForger {
     this.world = world;
   }
 
-  turn(input: Input, effects: readonly Effect[]): Effect[] {
+  intercept(input: Input, effects: readonly Effect[]): Effect[] {
     if (input.kind === "message") this.watch(input.message);
     const altered = effects.map((effect) => this.alter(effect));
     if (this.nextAt !== undefined && input.now < this.nextAt) return altered;
@@ -116,5 +116,5 @@ class ViewChangeForger {
 
 export function createForgedViewChanges(world: AdversaryContext): Adversary {
   const forger = new ViewChangeForger(world);
-  return { intercept: (input, effects) => forger.turn(input, effects) };
+  return { intercept: (input, effects) => forger.intercept(input, effects) };
 }

@@ -66,7 +66,7 @@ class LanePoison implements Adversary {
   intercept(input: Input, effects: readonly Effect[]): readonly Effect[] {
     this.now = input.now;
     this.revealDue();
-    const altered = this.lane.turn(effects);
+    const altered = this.lane.intercept(effects);
     return this.hidesBatches ? altered.flatMap((effect) => this.hide(effect)) : altered;
   }
 
@@ -123,8 +123,8 @@ class LanePoison implements Adversary {
   private victimsOf({ metadata }: SimTransaction): readonly ValidatorKey[] {
     const { colluders, committee, genesis, key } = this.world;
     const { keys, f } = committee();
-    const isAccomplice = (it: ValidatorKey): boolean => colluders.some((other) => equalBytes(it, other));
-    const correct = keys.filter((it) => !isAccomplice(it));
+    const isColluder = (it: ValidatorKey): boolean => colluders.some((other) => equalBytes(it, other));
+    const correct = keys.filter((it) => !isColluder(it));
     const number = colluders.findIndex((it) => equalBytes(it, key));
     const first = (genesis.digest[1] ?? 0) + (this.strategy === "apart" ? number * f : 0);
     const from = (this.strategy === "around" ? (metadata.txid[0] ?? 0) : first) % Math.max(1, correct.length);

@@ -31,7 +31,7 @@ export class LaneRewriter {
     this.last = { seq: 0, digest: ZERO_DIGEST, head: world.genesis.time };
   }
 
-  turn(effects: readonly Effect[]): Effect[] {
+  intercept(effects: readonly Effect[]): Effect[] {
     return effects.flatMap((effect): readonly Effect[] => {
       if (effect.kind === "persist" && effect.record.kind === "batch") {
         const batch = this.replace(effect.record.batch);

@@ -18,7 +18,7 @@ class StaleTipsLeader {
     this.victims = new Set(world.prng.shuffle(indexes).slice(0, world.prng.between(1, n)));
   }
 
-  turn(effects: readonly Effect[]): Effect[] {
+  intercept(effects: readonly Effect[]): Effect[] {
     return effects.map((effect): Effect => {
       if (effect.kind === "broadcast" && effect.message.kind === "preprepare") {
         return { kind: "broadcast", message: this.stale(effect.message) };
@@ -59,7 +59,7 @@ export function createStaleTips(world: AdversaryContext): Adversary {
   return {
     intercept(input, effects) {
       forger.watch(input, effects);
-      return leader.turn(effects);
+      return leader.intercept(effects);
     },
   };
 }

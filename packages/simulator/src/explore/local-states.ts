@@ -292,7 +292,7 @@ function newViewText({ kind, view, chosen, viewChanges }: MessageOf<"newView">):
   const cuts = viewChanges.flatMap((it) =>
     it.prepared.map(({ certificate }) => bytesToKey(certificate.digest)),
   );
-  return `${kind} ${view} ${fingerprint(chosen)} ${[...new Set(cuts)].sort().join()}`;
+  return `${kind} ${view} ${fingerprint(chosen)} ${[...new Set(cuts)].sort((a, b) => (a < b ? -1 : 1)).join()}`;
 }
 
 function pathTo(local: LocalState): readonly Transition[] {

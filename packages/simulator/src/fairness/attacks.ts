@@ -39,7 +39,7 @@ export function createUnfairReplica(
   const lane = createUnfairLane({ ...config, key }, pairTracker);
   const leads = isMember(validators.slice(0, 1), config);
   const inner = leads ? new UnfairLeader(replica, key, validators, colluders, pairTracker) : replica;
-  return { step: (input) => lane.turn(inner.step(input)) };
+  return { step: (input) => lane.intercept(inner.step(input)) };
 }
 
 /**

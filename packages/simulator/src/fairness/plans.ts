@@ -42,7 +42,7 @@ function planOf({ seed, validators, spread, submissions }: PlanBase): Plan {
 }
 
 function submit(at: SimTime, to: number): Submission {
-  return { at, to: [to], validFor: VALID_FOR, bytes: TRANSACTION_BYTES, sender: "known", isJunk: false };
+  return { at, to: [to], validFor: VALID_FOR, bytes: TRANSACTION_BYTES, sender: "known", isInvalid: false };
 }
 
 /**

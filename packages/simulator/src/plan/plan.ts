@@ -24,14 +24,14 @@ export type Fault = { readonly at: SimTime } & (
   | { readonly kind: "heal" }
 );
 
-function numbers(hosts: Iterable<number>): string {
+function hostList(hosts: Iterable<number>): string {
   return [...hosts].join(",");
 }
 
 function biasToText({ traffic, from, to, factor, loss }: Bias): string {
   const kinds = traffic === undefined ? "everything" : [...traffic].join(",");
-  const sender = from === undefined ? "all" : numbers(from);
-  const receiver = to === undefined ? "all" : numbers(to);
+  const sender = from === undefined ? "all" : hostList(from);
+  const receiver = to === undefined ? "all" : hostList(to);
   return `${kinds} ${sender}>${receiver} x${factor} loss ${loss}`;
 }
 
@@ -40,7 +40,7 @@ export function networkFaultToText(fault: Fault): string | undefined {
   switch (fault.kind) {
     case "disconnect":
     case "reconnect":
-      return `${fault.kind} ${numbers(fault.from)}>${numbers(fault.to)}`;
+      return `${fault.kind} ${hostList(fault.from)}>${hostList(fault.to)}`;
     case "slowLinks":
       return `links of ${fault.host} x${fault.factor}`;
     case "bias":
@@ -61,7 +61,7 @@ export interface Submission {
   readonly validFor: SimTime;
   readonly bytes: number;
   readonly sender: SenderKind;
-  readonly isJunk: boolean;
+  readonly isInvalid: boolean;
 }
 
 /**
@@ -109,7 +109,7 @@ export function quietPlan(options: QuietPlanOptions): Plan {
   const submissions = Array.from({ length: count }, (_, index): Submission => {
     const at = (index + 1) * SUBMIT_EVERY;
     const validFor = Math.floor(toSimTime(params.ttl) / 2);
-    return { at, to: [index % validators], validFor, bytes: BYTES, sender: "known", isJunk: false };
+    return { at, to: [index % validators], validFor, bytes: BYTES, sender: "known", isInvalid: false };
   });
   return {
     seed,

@@ -110,7 +110,7 @@ export function randomPlan(seed: number, options: PlanOptions): Plan {
   const [ttl, minValidity] = [toSimTime(params.ttl), toSimTime(params.minValidity)];
   const limits = { blockTransactionsMax, batchSightingsMax, liveMax };
   const workload = { validators, ttl, minValidity, until, ...limits };
-  const hosts = planHosts(prng.fork("hosts"), roles);
+  const hosts = planHosts(prng.fork("machines"), roles);
   const links = planLinks(prng.fork("links"), roles.length);
   const setChanges = hasEpochs ? drawSetChanges(epochs, validators) : [];
   const submissions = planSubmissions(prng.fork("submissions"), workload);

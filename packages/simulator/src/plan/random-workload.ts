@@ -65,7 +65,7 @@ function createSubmission(prng: Prng, workload: Workload, at: SimTime): Submissi
     validFor,
     bytes: prng.between(100, BYTES_MAX),
     sender: kind,
-    isJunk: prng.chance(0.03),
+    isInvalid: prng.chance(0.03),
   };
 }
 
@@ -86,7 +86,7 @@ function createFlood(prng: Prng, { validators, until, minValidity }: Workload): 
       validFor,
       bytes: FLOOD_BYTES,
       sender: "known",
-      isJunk: false,
+      isInvalid: false,
     };
   });
 }
@@ -104,7 +104,7 @@ function createShortLived(prng: Prng, { validators, until, minValidity }: Worklo
     { length: prng.between(Math.floor((2 * maxCount) / 3), maxCount) },
     (_, index): Submission => {
       const to = [victim ?? index % validators];
-      return { at: first + index * gap, to, validFor, bytes: FLOOD_BYTES, sender: "known", isJunk: false };
+      return { at: first + index * gap, to, validFor, bytes: FLOOD_BYTES, sender: "known", isInvalid: false };
     },
   );
 }

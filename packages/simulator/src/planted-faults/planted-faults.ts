@@ -1,8 +1,8 @@
+/** Deliberate bugs in single protocol rules. Tests use them to show that the checker and the scenarios detect each one. */
+
 import { type Committee, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
 import { Nanos, SECOND } from "@touchmark/core";
-
-/** Deliberately wrong variants of the ordering rules, for planted faults only. */
 
 /** O-1: uses the lower median of the available timestamps, which a single Byzantine lane can shift. */
 export const MEDIAN_TIMESTAMP: OrderRules = {

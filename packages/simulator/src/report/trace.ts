@@ -70,7 +70,7 @@ export function messageToText(message: Message): string {
     case "snapshot":
       return `snapshot h${message.manifest.height} with ${message.changes.length} validator set changes`;
     case "getChunks":
-      return `askChunks h${message.height} [${message.indexes.join(" ")}]`;
+      return `getChunks h${message.height} [${message.indexes.join(" ")}]`;
     case "chunk":
       return `chunk h${message.height} ${message.index} with ${message.entries.length} entries`;
     case "committed":

@@ -234,13 +234,14 @@ export class Cluster {
     const known = detail ?? prng.between(KNOWN_LATER_MIN, KNOWN_LATER_MAX);
     const sender = createSender(prng, submission.sender, known);
     const validUntil = toNanos(this.now + submission.validFor);
-    const transaction = world.pool.create(prng, sender, validUntil, submission.bytes, submission.isJunk);
-    if (!submission.isJunk) {
+    const transaction = world.pool.create(prng, sender, validUntil, submission.bytes, submission.isInvalid);
+    if (!submission.isInvalid) {
       const { txid, bytes } = transaction.metadata;
       events.emit({ at: events.at, host: NO_HOST, kind: "submitted", txid, validUntil, bytes });
     }
     const hosts = submission.to.map((number) => this.hostAt(number)).filter((it) => it.isUp);
-    const counts = !submission.isJunk && submission.sender !== "unknown" && hosts.some((it) => it.isCorrect);
+    const counts =
+      !submission.isInvalid && submission.sender !== "unknown" && hosts.some((it) => it.isCorrect);
     if (counts) this.outstanding.set(transaction.key, transaction);
     for (const host of hosts) host.receiveBody(transaction, "client");
     return transaction;
@@ -253,7 +254,7 @@ export class Cluster {
 
   private submitExtra(to: readonly number[], sender: SenderKind, detail?: number): void {
     const validFor = Math.floor(toSimTime(this.plan.params.ttl) / 2);
-    this.submit({ at: this.now, to, validFor, bytes: FILLER_BYTES, sender, isJunk: false }, detail);
+    this.submit({ at: this.now, to, validFor, bytes: FILLER_BYTES, sender, isInvalid: false }, detail);
   }
 
   /** E-2: each admitted joiner that has caught up declares itself ready, until the state records it. */

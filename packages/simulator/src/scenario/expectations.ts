@@ -101,7 +101,7 @@ export class ScenarioObserver implements RunListener {
 
 /** The data that an expectation is evaluated against. */
 export interface Observations {
-  readonly watcher: ScenarioObserver;
+  readonly observer: ScenarioObserver;
   /** The hosts that the expectation applies to. */
   readonly hosts: readonly number[];
   /** The txids submitted under a name, as map keys. */
@@ -114,14 +114,14 @@ function isMet({ number, orMore }: ExpectedNumber, actual: number): boolean {
 
 /** Describes how the run differs from the expectation, or returns undefined if the expectation is met. */
 export function findMismatch(expectation: Expectation, observations: Observations): string | undefined {
-  const { watcher, hosts } = observations;
+  const { observer, hosts } = observations;
   if (expectation.of === "no fork") {
-    const height = watcher.forkedAt;
+    const height = observer.forkedAt;
     return height === undefined ? undefined : `two blocks at height ${height}`;
   }
   if (hosts.length === 0) return "no correct host is running";
   const mismatches = hosts.flatMap((host) => {
-    const reason = mismatchAt(expectation, watcher.at(host), observations);
+    const reason = mismatchAt(expectation, observer.at(host), observations);
     return reason === undefined ? [] : [`host ${host} ${reason}`];
   });
   return mismatches.length === 0 ? undefined : mismatches.join("; ");

@@ -103,7 +103,7 @@ type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
 /** Executes the steps of a scenario in simulated time. */
 class ScenarioRun {
   readonly cluster: Cluster;
-  readonly watcher = new ScenarioObserver();
+  readonly observer = new ScenarioObserver();
   private readonly gate: ScriptedGate;
   private readonly scriptedAdversaries = new Map<number, ScriptedAdversary>();
   private readonly transactions = new Map<string, SimTransaction[]>();
@@ -118,7 +118,7 @@ class ScenarioRun {
     this.cluster = new Cluster(plantedFault === undefined ? setup : { ...setup, plantedFault });
     const { scheduler, network } = this.cluster.world;
     this.gate = new ScriptedGate(scheduler, network);
-    this.cluster.listen(this.watcher);
+    this.cluster.listen(this.observer);
   }
 
   private adversaryFactory(host: number): CreateAdversary {
@@ -184,7 +184,14 @@ class ScenarioRun {
   ): Parameters<Cluster["submit"]>[0] {
     const { params } = this.cluster.plan;
     const longest = Math.floor(toSimTime(params.ttl) / 2);
-    return { at: this.cluster.now, to, validFor: validFor ?? longest, bytes: BYTES, sender, isJunk: false };
+    return {
+      at: this.cluster.now,
+      to,
+      validFor: validFor ?? longest,
+      bytes: BYTES,
+      sender,
+      isInvalid: false,
+    };
   }
 
   private submit({ names, count, to, every, validFor }: StepOf<"submit">): void {
@@ -205,7 +212,7 @@ class ScenarioRun {
 
   private propose({ host, view, height, ofView, to }: StepOf<"propose">): void {
     const adversary = this.scriptedAdversaries.get(host);
-    const cut = this.watcher.cutOf(height, ofView);
+    const cut = this.observer.cutOf(height, ofView);
     assert(adversary !== undefined, 'a scripted proposal comes from a host declared "byzantine"');
     assert(cut !== undefined, "a scripted proposal reuses a cut that was proposed earlier");
     const keys = to.map((number) => this.host(number).key);
@@ -215,15 +222,15 @@ class ScenarioRun {
   private expect({ expectation, within }: StepOf<"expect">): string | undefined {
     const correct = this.cluster.hosts.filter((it) => it.isCorrect && it.isUp).map((it) => it.number);
     const observations = {
-      watcher: this.watcher,
+      observer: this.observer,
       hosts: expectation.at ?? correct,
       keysOf: (name: string) => (this.transactions.get(name) ?? []).map((it) => it.key),
     };
     let version = -1;
     let mismatch = findMismatch(expectation, observations);
     const isMet = (): boolean => {
-      if (this.watcher.version !== version) mismatch = findMismatch(expectation, observations);
-      ({ version } = this.watcher);
+      if (this.observer.version !== version) mismatch = findMismatch(expectation, observations);
+      ({ version } = this.observer);
       return mismatch === undefined;
     };
     if (within > 0) this.run(within, isMet);

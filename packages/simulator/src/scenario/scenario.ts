@@ -115,4 +115,4 @@ const MESSAGES: Readonly<Record<Message["kind"], true>> = {
 };
 
 /** The kinds that traffic rules accept: all consensus messages, plus transaction body traffic. */
-export const TRAFFIC: readonly string[] = [...Object.keys(MESSAGES), "body", "askBody"];
+export const TRAFFIC: readonly string[] = [...Object.keys(MESSAGES), "body", "getBody"];

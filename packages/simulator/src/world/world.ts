@@ -278,7 +278,7 @@ export class World {
   }
 
   requestBody(from: Endpoint, peer: Endpoint, transaction: SimTransaction): void {
-    this.network.send(from.number, peer.number, "askBody", () => peer.onBodyRequest(from, transaction));
+    this.network.send(from.number, peer.number, "getBody", () => peer.onBodyRequest(from, transaction));
   }
 
   transmit(from: Endpoint, to: Endpoint, message: Message): void {

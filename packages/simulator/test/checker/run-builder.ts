@@ -352,12 +352,12 @@ export class RunBuilder {
     return this.push(this.endTime, host, { kind: "final", finality });
   }
 
-  vote(kind: Vote["kind"], host: number, content: string, height = 1, view = 0): Message {
+  vote(kind: Vote["kind"], host: number, value: string, height = 1, view = 0): Message {
     return {
       kind,
       ...this.at(view),
       height: Height.of(height),
-      digest: digest(content),
+      digest: digest(value),
       ...this.by(host),
     };
   }

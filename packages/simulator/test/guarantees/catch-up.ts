@@ -105,14 +105,14 @@ export function catchUpTests(heights: number): void {
     (testCase) => {
       const watch = watchRun(heights, testCase, true);
       const without = watchRun(heights, testCase, false);
-      const took = must(watch.caughtUpAfter, "the time at which it caught up");
+      const elapsed = must(watch.caughtUpAfter, "the time at which it caught up");
       // Measure for at least 5 s, however quickly it catches up.
-      const span = Math.max(took, 5 * SECONDS);
+      const span = Math.max(elapsed, 5 * SECONDS);
       console.log(
-        `${watch.missed} heights behind: caught up after ${inSeconds(took)} s; ${watch.rate(span)} heights/s, without it ${without.rate(span)}`,
+        `${watch.missed} heights behind: caught up after ${inSeconds(elapsed)} s; ${watch.rate(span)} heights/s, without it ${without.rate(span)}`,
       );
       expect(watch.missed).toBeGreaterThanOrEqual(MISSED_SHARE * heights);
-      expect(took).toBeLessThan((heights / 1_000) * SECONDS_PER_THOUSAND * SECONDS);
+      expect(elapsed).toBeLessThan((heights / 1_000) * SECONDS_PER_THOUSAND * SECONDS);
       expect(watch.rate(span)).toBeGreaterThanOrEqual(RATE_SHARE * without.rate(span));
       expect(watch.viewChanges).toBe(0);
     },

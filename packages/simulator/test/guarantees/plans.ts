@@ -30,7 +30,7 @@ export function load({ from, until, every, to, validFor }: Load): readonly Submi
     validFor,
     bytes: BYTES,
     sender: "known",
-    isJunk: false,
+    isInvalid: false,
   }));
 }
 

@@ -110,7 +110,7 @@ class RecoveryWatch implements RunListener {
   }
 
   /** Time from healing until the last host delivered a height. */
-  get took(): SimTime {
+  get elapsed(): SimTime {
     return Math.max(...this.delivered.values());
   }
 
@@ -149,10 +149,10 @@ export function recoveryTests(minutes: number): void {
       // Confirms that the outage drove the timeout to its cap.
       if (it.outage !== "partition") expect(watch.timer).toBeGreaterThanOrEqual(cap);
       expect(watch.recovered).toBe(it.validators - it.dead);
-      expect(watch.took).toBeLessThan(SETTLING + it.dead * cap);
+      expect(watch.elapsed).toBeLessThan(SETTLING + it.dead * cap);
       expect(watch.views).toBeLessThanOrEqual(it.dead + 2);
       console.log(
-        `${minutes} min of ${it.outage}, n = ${it.validators}, ${it.dead} dead: ${inSeconds(watch.took).toFixed(2)} s, ${watch.views} views`,
+        `${minutes} min of ${it.outage}, n = ${it.validators}, ${it.dead} dead: ${inSeconds(watch.elapsed).toFixed(2)} s, ${watch.views} views`,
       );
     },
   );

@@ -12,7 +12,7 @@ function shortLived(index: number): Submission {
     validFor: MILLIS,
     bytes: 200,
     sender: "known",
-    isJunk: false,
+    isInvalid: false,
   };
 }
 

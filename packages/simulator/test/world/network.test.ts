@@ -52,9 +52,9 @@ describe("Network", () => {
     send(network, 0, 1, "reconnected last");
     scheduler.run(1_000);
     expect([...received].sort()).toEqual([
+      "in flight",
       "reconnected",
       "reconnected last",
-      "in flight",
       "the other direction",
     ]);
   });

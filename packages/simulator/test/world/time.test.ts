@@ -40,7 +40,7 @@ describe("Scheduler", () => {
   test("rejects a time in the past or a fractional time", () => {
     const scheduler = new Scheduler();
     scheduler.run(10);
-    expect(() => scheduler.at(9, () => undefined)).toThrow("ahead");
+    expect(() => scheduler.at(9, () => undefined)).toThrow("not in the past");
     expect(() => scheduler.at(10.5, () => undefined)).toThrow("whole");
   });
 });
