@@ -1,4 +1,4 @@
-import { bytesToHex, type Digest, equalBytes, Height, must } from "@touchmark/core";
+import { type Digest, equalBytes, Height, must } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
@@ -130,7 +130,7 @@ export class Delivery {
     this.context.archive.add(open);
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
-    this.context.checkpoints.delivered(state.delivered, this.context.open.order);
+    this.context.checkpoints.delivered(state.delivered, this.context.open.engine);
     state.out.push({ kind: "deliver", block });
     state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });
     this.advanceFinalHeight();
@@ -164,11 +164,10 @@ export class Delivery {
   }
 
   /** Y-1: checks that the state adopted with a checkpoint matches its finality certificate. */
-  private checkAdoptedState({ height, stateRoot }: ExecutionResult): void {
+  private checkAdoptedState({ stateRoot }: ExecutionResult): void {
     const { finality } = this.context.state;
-    if (finality !== undefined && !equalBytes(finality.stateRoot, stateRoot)) {
-      this.haltOnState(height, stateRoot, finality.stateRoot);
-    }
+    if (finality === undefined || equalBytes(finality.stateRoot, stateRoot)) return;
+    this.halt(splitDiagnosis({ ...finality, stateRoot }, finality));
   }
 
   /**
@@ -193,8 +192,7 @@ export class Delivery {
     const block = this.blocks.get(height);
     const onExecuted = state.executed.get(height);
     if (block === undefined || onExecuted === undefined) return undefined;
-    // Y-1: FINAL signs the validator set of the next height, so any certificate identifies the signers of
-    // later ones.
+    // Y-1: FINAL signs the next height's validators, so any certificate identifies later signers.
     const isLast = height === state.epochEnd;
     const next = (isLast ? onExecuted.nextValidators : undefined) ?? state.committee.keys;
     return {
@@ -247,11 +245,6 @@ export class Delivery {
     const own = body ?? this.finalBodyAt(height);
     const other = own === undefined ? undefined : finalVotes.find((it) => !isSameState(it, own));
     if (own !== undefined && other !== undefined) this.halt(splitDiagnosis(own, other));
-  }
-
-  private haltOnState(height: Height, ours: Digest, theirs: Digest): void {
-    const [our, their] = [ours, theirs].map(bytesToHex);
-    this.halt(`State divergence after height ${height}: our root ${our}, theirs ${their}`);
   }
 
   /** P-6: accepts a verified finality certificate from any source. */
@@ -357,14 +350,11 @@ export class Delivery {
   get base(): { readonly height: Height; readonly digest: Digest } {
     const { state } = this.context;
     const finality = state.newestFinality;
-    if (
-      finality === undefined ||
-      !state.rules.agreement.votesAboveHighestFinality ||
-      finality.height < state.finalHeight ||
-      finality.epoch < state.committee.epoch
-    ) {
-      return { height: state.finalHeight, digest: state.finalDigest };
-    }
-    return finality;
+    const isUsable =
+      finality !== undefined &&
+      finality.height >= state.finalHeight &&
+      finality.epoch >= state.committee.epoch;
+    if (isUsable && state.rules.agreement.votesAboveHighestFinality) return finality;
+    return { height: state.finalHeight, digest: state.finalDigest };
   }
 }

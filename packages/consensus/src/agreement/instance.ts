@@ -106,9 +106,10 @@ export class Instances {
   }
 }
 
-/** Returns a sorted copy, because more signers may still be appended to the original. */
+/** Returns the signers of these votes in the order that certificates require. */
 function sortedByValidator(signers: readonly Signer[]): readonly Signer[] {
-  return [...signers].sort((a, b) => a.validator - b.validator);
+  const copies = signers.map(({ validator, signature }) => ({ validator, signature }));
+  return copies.sort((a, b) => a.validator - b.validator);
 }
 
 /** The votes of one phase at one height. P-6: only each validator's highest view is stored. */
@@ -150,14 +151,10 @@ export class Ballot {
       );
       const [first] = votes;
       if (first === undefined || votes.length < quorum) continue;
-      return { digest: first.digest, signers: sortedByValidator(votes.slice(0, quorum)).map(signerOf) };
+      return { digest: first.digest, signers: sortedByValidator(votes.slice(0, quorum)) };
     }
     return undefined;
   }
-}
-
-function signerOf({ validator, signature }: Signer): Signer {
-  return { validator, signature };
 }
 
 type Final = MessageOf<"final">;
@@ -176,10 +173,9 @@ export class FinalBallot {
   add(final: Final): boolean {
     if (this.voters.has(final.validator)) return false;
     this.voters.add(final.validator);
-    const signer = signerOf(final);
     const group = this.groups.find((it) => isSameState(it.final, final));
-    if (group === undefined) this.groups.push({ final, signers: [signer] });
-    else group.signers.push(signer);
+    if (group === undefined) this.groups.push({ final, signers: [final] });
+    else group.signers.push(final);
     return true;
   }
 

@@ -1,16 +1,16 @@
 import {
-  assert,
   bytesToKey,
   type Digest,
   equalBytes,
   type Height,
   isRejection,
+  must,
   type Nanos,
 } from "@touchmark/core";
-import { type LanePosition, positionOf } from "../lanes/lane.ts";
+import { type HeldBatch, type Lane, type LanePosition, positionOf } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderEngine } from "../order/order-engine.ts";
-import type { LaneAdvance, OrderPoint } from "../order/point.ts";
+import type { Extension, LaneAdvance, OrderPoint } from "../order/point.ts";
 import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { BatchId, Cut, Tip } from "../protocol/messages.ts";
@@ -64,7 +64,7 @@ interface Parent {
 export class OpenChain {
   private readonly state: ReplicaState;
   private readonly lanes: LaneSet;
-  private readonly engine: OrderEngine;
+  readonly engine: OrderEngine;
   private readonly cuts = new Map<string, OpenCut>();
   /** Incremented when a cut is added or discarded. */
   private version = 0;
@@ -73,10 +73,6 @@ export class OpenChain {
     this.state = state;
     this.lanes = lanes;
     this.engine = engine;
-  }
-
-  get order(): OrderEngine {
-    return this.engine;
   }
 
   add(cut: Cut, digest: Digest = this.digestOf(cut)): OpenCut {
@@ -109,21 +105,19 @@ export class OpenChain {
 
   private get settledParent(): Parent {
     const { height, digest, horizon } = this.state.delivered;
-    const positions = this.state.rosterAt(height).map((key) => this.settledPosition(key));
+    const positions = this.state.rosterAt(height).map((key) => this.laneOf(key).settled);
     return { height, digest, horizon, point: this.engine.settled, positions };
   }
 
-  private settledPosition(key: ValidatorKey): LanePosition {
-    const lane = this.lanes.get(key);
-    assert(lane !== undefined, "every lane in the roster must be admitted");
-    return lane.settled;
+  private laneOf(key: ValidatorKey): Lane {
+    return must(this.lanes.get(key), "lane of the roster");
   }
 
   /** The lane's position at the parent. Its index there may differ if joiners were admitted in between. */
   private positionAtParent(parent: Parent, key: ValidatorKey, i: number): LanePosition {
     const roster = this.state.rosterAt(parent.height);
     const at = roster[i] === key ? i : roster.findIndex((other) => equalBytes(other, key));
-    return parent.positions[at] ?? this.settledPosition(key);
+    return parent.positions[at] ?? this.laneOf(key).settled;
   }
 
   private parentOf(height: number, digest: Digest): Parent | undefined {
@@ -136,14 +130,8 @@ export class OpenChain {
     if (open === undefined) return undefined;
     const { kind } = this.evaluate(open);
     if (kind !== "ready" || open.point === undefined || open.cut.height !== height - 1) return undefined;
-    const { horizon } = open.cut;
-    return {
-      height: open.cut.height,
-      digest: open.digest,
-      horizon,
-      point: open.point,
-      positions: open.positions,
-    };
+    const { cut, point, positions } = open;
+    return { height: cut.height, digest, horizon: cut.horizon, point, positions };
   }
 
   /** Validates the cut (C-1, C-2, C-3), or reports the data needed to do so (V-1). */
@@ -191,16 +179,11 @@ export class OpenChain {
     return { kind: "invalid", reason };
   }
 
-  private extend(
-    parent: Parent,
-    height: Height,
-    lanes: readonly LaneAdvance[],
-  ): ReturnType<OrderEngine["extend"]> {
+  private extend(parent: Parent, height: Height, lanes: readonly LaneAdvance[]): Extension {
     const { f } = this.state.committee;
     return this.engine.extend(parent.point, { height, parentDigest: parent.digest, f, lanes });
   }
 
-  /** C-3 */
   private tooManyLive(point: OrderPoint): boolean {
     return point.liveCounts.some((count) => count > this.state.params.liveMax);
   }
@@ -257,21 +240,19 @@ export class OpenChain {
     const parent = this.parentOf(height, parentDigest);
     if (parent === undefined) return undefined;
     const roster = this.state.rosterAt(height);
-    const tips = roster.map((key, i) => this.farthestTip(key, this.positionAtParent(parent, key, i)));
+    const tips = roster.map((key, i) => {
+      const from = this.positionAtParent(parent, key, i);
+      return tipAt(this.allowedPath(key, from).at(-1), from);
+    });
     const full = this.candidateOf(parent, height, tips);
     if (full === undefined || "length" in full || !this.tooManyLive(full.point)) return full;
     this.discard(full.point);
     // C-3: shorten each lane that exceeds the live sighting limit.
     const { liveCounts } = full.point;
-    const shorter = roster.map((key, i) =>
-      this.tipWithinLiveLimit(
-        key,
-        this.positionAtParent(parent, key, i),
-        tips[i],
-        parent.point,
-        liveCounts[i] ?? 0,
-      ),
-    );
+    const shorter = roster.map((key, i) => {
+      const from = this.positionAtParent(parent, key, i);
+      return this.tipWithinLiveLimit(key, from, parent.point, liveCounts[i] ?? 0);
+    });
     return this.candidateOf(parent, height, shorter);
   }
 
@@ -292,12 +273,10 @@ export class OpenChain {
     const tips: Tip[] = [];
     for (const [i, key] of this.state.rosterAt(height).entries()) {
       const from = this.positionAtParent(parent, key, i);
-      const path = this.lanes.get(key)?.path(from, this.farthestTip(key, from)) ?? [];
+      const path = this.allowedPath(key, from);
       const end = path.findIndex(({ records }) => records.some((it) => missingSet.has(it)));
       if ((path[end]?.heldAt ?? requiredBefore) < requiredBefore) return undefined;
-      const last = end < 0 ? path.at(-1) : path[end - 1];
-      const { seq, digest } = last === undefined ? from : positionOf(last);
-      tips.push({ seq, digest });
+      tips.push(tipAt(end < 0 ? path.at(-1) : path[end - 1], from));
     }
     const shorter = this.candidateOf(parent, height, tips);
     if (shorter === undefined || "length" in shorter) return undefined;
@@ -307,23 +286,15 @@ export class OpenChain {
   }
 
   /** Moves the tip back until the lane's live sightings fit the limit. */
-  private tipWithinLiveLimit(
-    key: ValidatorKey,
-    from: LanePosition,
-    farthest: Tip | undefined,
-    parent: OrderPoint,
-    live: number,
-  ): Tip {
-    const path = [...((farthest && this.lanes.get(key)?.path(from, farthest)) ?? [])];
+  private tipWithinLiveLimit(key: ValidatorKey, from: LanePosition, parent: OrderPoint, live: number): Tip {
+    const path = this.allowedPath(key, from);
     let excess = live - this.state.params.liveMax;
     while (excess > 0) {
       const last = path.pop();
       if (last === undefined) break;
       excess -= this.engine.countLive(parent, [last]);
     }
-    const last = path[path.length - 1];
-    const { seq, digest } = last === undefined ? from : positionOf(last);
-    return { seq, digest };
+    return tipAt(path.at(-1), from);
   }
 
   private candidateOf(
@@ -340,20 +311,18 @@ export class OpenChain {
     return { cut, point, tipsAdvance: advances.farthest };
   }
 
-  private farthestTip(key: ValidatorKey, from: LanePosition): Tip {
-    const lane = this.lanes.get(key);
-    assert(lane !== undefined, "every lane in the roster must be admitted");
+  /** C-3: the held batches after `from` that one cut may cover. */
+  private allowedPath(key: ValidatorKey, from: LanePosition): HeldBatch[] {
+    const lane = this.laneOf(key);
     const { laneAheadBatches, laneAheadBytes } = this.state.params;
-    let position = from;
+    const path: HeldBatch[] = [];
     let bytes = 0;
-    let count = 0;
     for (const held of lane.dead ? [] : lane.beyond(from)) {
       bytes += held.bytes;
-      count++;
-      if (count > laneAheadBatches || bytes > laneAheadBytes) break;
-      position = positionOf(held);
+      if (path.length >= laneAheadBatches || bytes > laneAheadBytes) break;
+      path.push(held);
     }
-    return { seq: position.seq, digest: position.digest };
+    return path;
   }
 
   /** Frees the order computed for a candidate, unless an open cut uses it. */
@@ -405,6 +374,11 @@ export class OpenChain {
   }
 }
 
+function tipAt(last: HeldBatch | undefined, from: Tip): Tip {
+  const { seq, digest } = last === undefined ? from : positionOf(last);
+  return { seq, digest };
+}
+
 interface Advances {
   readonly lanes: readonly LaneAdvance[];
   readonly positions: readonly LanePosition[];
@@ -419,12 +393,10 @@ const CATCH_UP_FRACTION = 1 / 4;
 
 /** V-3: whether any state from the last final height on has a timer due in (from, to]. */
 function timerDue(state: ReplicaState, parentHeight: number, from: bigint, to: bigint): boolean {
-  for (const { height, due: nextTimerDue } of state.timersDue) {
-    if (height < state.finalHeight) continue;
-    // A timer still overdue in the parent's state exceeded that block's budget and runs in the next block.
-    if (nextTimerDue <= to && (nextTimerDue > from || height === parentHeight)) return true;
-  }
-  return false;
+  // A timer still overdue in the parent's state exceeded that block's budget and runs in the next block.
+  return state.timersDue.some(
+    ({ height, due }) => height >= state.finalHeight && due <= to && (due > from || height === parentHeight),
+  );
 }
 
 /**

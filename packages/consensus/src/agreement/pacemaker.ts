@@ -27,6 +27,8 @@ const CHECKS_PER_TIMEOUT = 16n;
 /** Up to this many unsettled batches per lane, a prospect is cheap enough to compute on every input. */
 const CHEAP_BATCHES = 8;
 
+const NO_PROSPECT: Prospect = { isUseful: false, until: "anything" };
+
 /** Monotonic counters of everything that a prospect depends on. */
 interface Versions {
   readonly epoch: number;
@@ -66,8 +68,7 @@ export class Pacemaker {
   /** The next time at which the pacemaker needs a tick. */
   get nextAt(): Nanos | undefined {
     const { now, viewActive } = this.context.state;
-    // Recheck a running timer too. It must stop when its work is done, or later work would inherit its
-    // deadline.
+    // Recheck a running timer too, or later work would inherit the deadline of finished work.
     const isNext = this.deadline === undefined || this.nextCheckAt < this.deadline;
     return viewActive && now < this.nextCheckAt && isNext ? Nanos.of(this.nextCheckAt) : this.deadline;
   }
@@ -197,18 +198,13 @@ export class Pacemaker {
   private computeProspect(height: Height, digest: Digest): Prospect {
     const { state } = this.context;
     const candidate = this.open.candidate(height, digest);
-    if (candidate === undefined) return { isUseful: false, until: "anything" };
+    if (candidate === undefined) return NO_PROSPECT;
     // f + 1 lanes have sighted a transaction whose body is missing. Assume that it is due.
-    if (!("cut" in candidate)) {
-      return candidate.length > 0
-        ? { isUseful: true, until: candidate }
-        : { isUseful: false, until: "anything" };
-    }
+    if (!("cut" in candidate))
+      return candidate.length > 0 ? { isUseful: true, until: candidate } : NO_PROSPECT;
     const { point, tipsAdvance } = candidate;
     this.open.discard(point);
     if (isPermanentlyUseful(state, point, tipsAdvance)) return { isUseful: true, until: "delivery" };
-    return isUseful(state, point, tipsAdvance)
-      ? { isUseful: true, until: "states" }
-      : { isUseful: false, until: "anything" };
+    return isUseful(state, point, tipsAdvance) ? { isUseful: true, until: "states" } : NO_PROSPECT;
   }
 }

@@ -83,10 +83,7 @@ export class Proposer {
     return undefined;
   }
 
-  /**
-   * Requests the missing bodies. They are usually in transit, so the first attempt waits one batch interval.
-   * Later attempts build a shorter cut without them.
-   */
+  /** Requests the missing bodies. If they are still missing on a retry, builds a cut without them. */
   private candidateWithout(
     missing: readonly TransactionRecord[],
     { height, parent }: Slot,
@@ -101,14 +98,9 @@ export class Proposer {
 
   /** Avoids rebuilding a candidate that is known to be missing bodies. */
   private isWaitingForBodies({ parent }: Slot): boolean {
-    const { missingBodies } = this;
-    if (
-      missingBodies === undefined ||
-      !equalBytes(missingBodies.parent, parent) ||
-      this.context.state.now >= missingBodies.until
-    )
-      return false;
-    return missingBodies.records.some(isBodyMissing);
+    const missing = this.missingBodies;
+    if (missing === undefined || !equalBytes(missing.parent, parent)) return false;
+    return this.context.state.now < missing.until && missing.records.some(isBodyMissing);
   }
 
   /** P-9: a lagging leader pauses between proposals. */

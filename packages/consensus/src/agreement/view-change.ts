@@ -84,8 +84,7 @@ export class ViewChanger {
     const known = this.claims.get(message.validator);
     if (known !== undefined && known.view >= message.view) return;
     this.claims.set(message.validator, message);
-    // P-5: f + 1 requests include a correct validator's. The jump is unlimited so that a replica far behind
-    // can catch up.
+    // P-5: f + 1 requests include a correct validator's, so the jump needs no limit.
     const claim = highestViewClaimedBy(
       [...this.claims.values()].map((it) => it.view),
       state.committee.f + 1,

@@ -130,14 +130,12 @@ export class Voting {
    * view may have certified a different cut.
    */
   private chainBelow(height: number, parent: Digest): readonly PrepareCertificate[] | undefined {
-    const { base } = this.context.delivery;
+    const { state, instances, delivery } = this.context;
+    const { base } = delivery;
     const chain: PrepareCertificate[] = [];
     let expected: Digest = parent;
     for (let h = height - 1; h > base.height; h--) {
-      const certificate = this.rules.certificateOf(
-        this.context.instances.find(h)?.certificates,
-        this.context.state.view,
-      );
+      const certificate = this.rules.certificateOf(instances.find(h)?.certificates, state.view);
       if (certificate === undefined || !equalBytes(certificate.digest, expected)) return undefined;
       const cut = this.cutOf(Height.of(h), certificate.digest);
       if (cut === undefined) return undefined;
@@ -190,7 +188,7 @@ export class Voting {
 
   /** Checks C-1 to C-3 and V-1. Missing data is requested from the leader first. */
   private validate(open: OpenCut, proposal: Proposal): OrderPoint | undefined {
-    const { state } = this.context;
+    const { state, requests, sightings } = this.context;
     const leader = state.leaderKey;
     const evaluation = this.context.open.evaluate(open);
     const isIncomplete = evaluation.kind === "needsBatches" || evaluation.kind === "needsBodies";
@@ -202,14 +200,10 @@ export class Voting {
         this.reject(proposal, evaluation.reason);
         return undefined;
       case "needsBatches":
-        this.context.requests.batches(evaluation.ids, [leader]);
+        requests.batches(evaluation.ids, [leader]);
         return undefined;
       case "needsBodies":
-        this.context.requests.bodies(
-          evaluation.records,
-          (record) => [leader, ...this.context.sightings.ownersOf(record)],
-          0n,
-        );
+        requests.bodies(evaluation.records, (record) => [leader, ...sightings.ownersOf(record)], 0n);
         return undefined;
       case "needsParent":
         return undefined;
@@ -220,16 +214,10 @@ export class Voting {
   private isFairAndUseful(open: OpenCut, point: OrderPoint, proposal: Proposal): boolean {
     const { state } = this.context;
     const lane = this.context.inclusion.findOmittedLane(open, point, proposal.arrivedAt);
-    if (lane !== undefined) {
-      const index = state.committee.indexOf(lane);
-      this.reject(proposal, `V-2 lane ${index}`);
-      return false;
-    }
-    if (!this.rules.isFreshEnough(state.now - point.horizon)) {
-      this.reject(proposal, "TOO OLD");
-      return false;
-    }
-    return isUseful(state, point, open.tipsAdvance);
+    if (lane !== undefined) this.reject(proposal, `V-2 lane ${state.committee.indexOf(lane)}`);
+    else if (!this.rules.isFreshEnough(state.now - point.horizon)) this.reject(proposal, "TOO OLD");
+    else return isUseful(state, point, open.tipsAdvance);
+    return false;
   }
 
   private commit(instance: Instance): void {

@@ -317,12 +317,7 @@ export class Lane {
       if (batch.seq <= tip.seq + 1) this.takeSuccessor(prevKey);
     }
     const isPrefix = covered.every((held, i) => this.mainBranch[i] === held);
-    const farthest = isPrefix ? undefined : this.farthest();
-    this.mainBranch = isPrefix
-      ? this.mainBranch.slice(covered.length)
-      : farthest === undefined
-        ? []
-        : this.branchTo(farthest);
+    this.mainBranch = isPrefix ? this.mainBranch.slice(covered.length) : this.longestBranch();
     return dropped;
   }
 
@@ -332,12 +327,12 @@ export class Lane {
     return [...this.byKey.values()].filter((held) => held.batch.seq <= tip.seq || !descendants.has(held.key));
   }
 
-  private farthest(): HeldBatch | undefined {
+  private longestBranch(): HeldBatch[] {
     let farthest: HeldBatch | undefined;
     for (const held of this.byKey.values()) {
       if (farthest === undefined || held.batch.seq > farthest.batch.seq) farthest = held;
     }
-    return farthest;
+    return farthest === undefined ? [] : this.branchTo(farthest);
   }
 
   /** S-5: finds the settled position's descendants in one pass. A walk per batch would be quadratic. */
@@ -360,7 +355,7 @@ type SettledBatch = Pick<HeldBatch, "key" | "batch" | "bytes">;
  * S-5: the recently settled batches of one lane, used to detect a conflicting batch that arrives late. The
  * archive retains the same batch objects (Y-1), so this costs little extra memory.
  */
-export class SettledBatches {
+class SettledBatches {
   private readonly heightsMax: number;
   private readonly bytesMax: number;
   private bytes = 0;
@@ -386,14 +381,10 @@ export class SettledBatches {
     }
   }
 
-  find(seq: number): SettledBatch | undefined {
-    const [first] = this.chain;
-    return first === undefined ? undefined : this.chain[seq - first.batch.seq];
-  }
-
   /** S-5: returns the settled batch with the same sequence number, if it differs. */
   contradictedBy(batch: LaneBatch, key: string): LaneBatch | undefined {
-    const settled = this.find(batch.seq);
+    const [first] = this.chain;
+    const settled = first && this.chain[batch.seq - first.batch.seq];
     return settled === undefined || settled.key === key ? undefined : settled.batch;
   }
 }

@@ -12,10 +12,7 @@ interface Offset {
 /** A slower round trip gives too imprecise an offset. */
 const ROUND_TRIP_MAX = 2_000_000_000n;
 
-/**
- * S-7: estimates other validators' clocks from signed responses to pings. Lane heads cannot be used for this,
- * because they do not advance while the chain is idle.
- */
+/** S-7: estimates peers' clocks from signed pongs. Lane heads cannot serve: they stop on an idle chain. */
 export class PeerClocks {
   private readonly params: Params;
   private readonly offsets = new Map<string, Offset>();

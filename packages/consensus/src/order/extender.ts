@@ -2,16 +2,21 @@ import { assert, must, Nanos } from "@touchmark/core";
 import type { OrderedTransaction } from "../protocol/block.ts";
 import type { OrderRules } from "../protocol/rules.ts";
 import type { Cursor, Departure, Step } from "./cursor.ts";
-import type { CutAdvance, LaneAdvance, MissingBodies, Point, PointLane, PointResult } from "./point.ts";
+import {
+  type CutAdvance,
+  countsDifferently,
+  type LaneAdvance,
+  type MissingBodies,
+  type NewLane,
+  type Point,
+  type PointResult,
+} from "./point.ts";
 import { type Ranked, type Ranking, sortByTimestamp } from "./ranking.ts";
 import { type Entry, LANE_IDS_MAX, NONE } from "./sighting-pool.ts";
 
 export interface ExtenderLimits extends BlockLimits {
   readonly ttl: Nanos;
 }
-
-/** A lane of a new point, before its live count is known. */
-export type NewLane = Omit<PointLane, "live">;
 
 /** The inputs for ordering one cut. */
 interface OrderJob {
@@ -91,7 +96,7 @@ export class Extender {
     lanes: readonly NewLane[],
     sighted: readonly Entry[],
   ): readonly Entry[] {
-    if (from.timestamped === undefined || from.countsDifferently(f, lanes)) return this.everyEntry(lanes);
+    if (from.timestamped === undefined || countsDifferently(from, f, lanes)) return this.everyEntry(lanes);
     const [first] = sighted;
     if (first === undefined) return from.timestamped;
     return [...from.timestamped.filter(({ visitedBy }) => visitedBy !== first.visitedBy), ...sighted];

@@ -15,13 +15,19 @@ import type { ValidatorKey } from "../protocol/committee.ts";
 import { FAIR_ORDER, type OrderRules } from "../protocol/rules.ts";
 import type { LaneState, OrderState, RememberedChunk } from "../protocol/snapshot.ts";
 import { Cursor, type Departure, Step } from "./cursor.ts";
-import { Extender, type ExtenderLimits, horizonOf, type NewLane } from "./extender.ts";
+import { Extender, type ExtenderLimits, horizonOf } from "./extender.ts";
 import {
   type CutAdvance,
+  createPoint,
+  descendsFrom,
   type Extension,
+  findChild,
+  isPoint,
   type LaneAdvance,
+  laneOf,
+  type NewLane,
   type OrderPoint,
-  Point,
+  type Point,
   type PointLane,
   type SightedBatch,
 } from "./point.ts";
@@ -111,10 +117,10 @@ export class OrderEngine {
 
   /** Applies a cut to a parent point. Applying the same cut again returns the same point. */
   extend(parent: OrderPoint, advance: CutAdvance): Extension {
-    assert(parent instanceof Point, "the point must come from an order engine");
+    assert(isPoint(parent), "the point must come from an order engine");
     if (!this.isOpen(parent)) return reject("PARENT_GONE", { height: parent.height });
     assert(advance.height === parent.height + 1, "a cut's height must be its parent's height plus one");
-    const known = parent.findChild(advance);
+    const known = findChild(parent, advance);
     if (known !== undefined) return known;
     // C-2: the horizon must advance, unless the cut lets slower lanes catch up.
     const reached = horizonOf(advance.lanes, advance.f, this.rules);
@@ -131,20 +137,20 @@ export class OrderEngine {
       this.cursor.abandon(step);
       return result;
     }
-    const point = new Point(result, { parent, parentDigest: advance.parentDigest, step });
+    const point = createPoint(result, { parent, parentDigest: advance.parentDigest, step });
     this.cursor.arrive(point);
     return point;
   }
 
   /** Whether the point is the settled point or a descendant of it. */
   private isOpen(point: Point): boolean {
-    return point.descendsFrom(this.settledPoint);
+    return descendsFrom(point, this.settledPoint);
   }
 
   private lanesOf(parent: Point, advances: readonly LaneAdvance[]): readonly NewLane[] {
     const opened: OrderLane[] = [];
     return advances.map(({ key, tip, head, counts }, i) => {
-      let lane = parent.laneOf(key, i);
+      let lane = laneOf(parent, key, i);
       if (lane === undefined) {
         lane = this.stores.sightings.openLane(key, [...this.lanesInUse(), ...opened]);
         opened.push(lane);
@@ -173,7 +179,7 @@ export class OrderEngine {
 
   /** C-3: counts the sightings in these batches that would be live at the point. */
   countLive(point: OrderPoint, batches: readonly SightedBatch[]): number {
-    assert(point instanceof Point && this.isOpen(point), "the point must be open in this order engine");
+    assert(isPoint(point) && this.isOpen(point), "the point must be open in this order engine");
     this.cursor.moveTo(point);
     const ignoredUpTo = this.rules.ignoredUpTo(point.horizon, this.limits.ttl);
     let count = 0;
@@ -189,10 +195,10 @@ export class OrderEngine {
 
   /** Settles a delivered cut's point and discards its siblings. Returns the released records. */
   settle(point: OrderPoint): readonly TransactionRecord[] {
-    assert(point instanceof Point, "the point must come from an order engine");
+    assert(isPoint(point), "the point must come from an order engine");
     const { parent, step } = must(point.link, "parent link of the point being settled");
     assert(parent === this.settledPoint, "points must settle in order");
-    if (!this.cursor.current.descendsFrom(point)) this.cursor.moveTo(point);
+    if (!descendsFrom(this.cursor.current, point)) this.cursor.moveTo(point);
     for (const sibling of parent.children) if (sibling !== point) this.release(sibling);
     const { sightings, entries, remembered } = this.stores;
     remembered.add(step.departures, point.horizon);
@@ -218,10 +224,10 @@ export class OrderEngine {
 
   /** Discards an open point and its descendants. */
   drop(point: OrderPoint): void {
-    assert(point instanceof Point, "the point must come from an order engine");
+    assert(isPoint(point), "the point must come from an order engine");
     if (!this.isOpen(point) || point.link === undefined) return;
     const { parent } = point.link;
-    if (this.cursor.current.descendsFrom(point)) this.cursor.moveTo(parent);
+    if (descendsFrom(this.cursor.current, point)) this.cursor.moveTo(parent);
     parent.children.splice(parent.children.indexOf(point), 1);
     this.release(point);
     point.link = undefined;
@@ -265,10 +271,7 @@ function liveLanes(
   });
 }
 
-/**
- * Y-1: exports all state that later blocks depend on. Remembered transactions are listed in chain order, so
- * the result is identical on every replica.
- */
+/** Y-1: exports all state that later blocks depend on. The result is identical on every replica. */
 function exportState(stores: OrderStores, settled: Point, id: SettledId): OrderState {
   const { horizon, height, lastTime } = settled;
   const remembered = stores.remembered.at(horizon);
@@ -325,5 +328,5 @@ function settledPoint(
     f: undefined,
     timestamped: undefined,
   };
-  return new Point(result, undefined);
+  return createPoint(result, undefined);
 }

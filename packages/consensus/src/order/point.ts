@@ -79,6 +79,9 @@ export interface PointLane {
   readonly live: number;
 }
 
+/** A lane of a new point, before its live count is known. */
+export type NewLane = Omit<PointLane, "live">;
+
 export interface PointResult extends Omit<OrderPoint, "liveAfter"> {
   readonly lanes: readonly PointLane[];
   /** The fault threshold of this point's cut. Undefined at genesis and for an imported state. */
@@ -88,83 +91,60 @@ export interface PointResult extends Omit<OrderPoint, "liveAfter"> {
 }
 
 /** A node in the tree of open points, with the links that the cursor needs to move through it. */
-export class Point implements OrderPoint {
-  readonly height: Height;
-  readonly horizon: Nanos;
-  readonly parentHorizon: Nanos;
-  readonly full: boolean;
-  readonly transactions: readonly OrderedTransaction[];
-  readonly lastTime: Nanos;
-  readonly timersUntil: Nanos;
-  readonly stillDue: number;
-  readonly liveCounts: readonly number[];
-  readonly lanes: readonly PointLane[];
-  readonly f: number | undefined;
-  readonly timestamped: readonly Entry[] | undefined;
+export interface Point extends PointResult, OrderPoint {
   /** Undefined once the point is settled or dropped. */
   link: PointLink | undefined;
-  readonly children: Point[] = [];
+  readonly children: Point[];
+}
 
-  constructor(result: PointResult, link: PointLink | undefined) {
-    this.height = result.height;
-    this.horizon = result.horizon;
-    this.parentHorizon = result.parentHorizon;
-    this.full = result.full;
-    this.transactions = result.transactions;
-    this.lastTime = result.lastTime;
-    this.timersUntil = result.timersUntil;
-    this.stillDue = result.stillDue;
-    this.liveCounts = result.liveCounts;
-    this.lanes = result.lanes;
-    this.f = result.f;
-    this.timestamped = result.timestamped;
-    this.link = link;
-    link?.parent.children.push(this);
-  }
+export function createPoint(result: PointResult, link: PointLink | undefined): Point {
+  const point = { ...result, liveAfter: result.lanes.map(({ live }) => live), link, children: [] };
+  link?.parent.children.push(point);
+  return point;
+}
 
-  get liveAfter(): readonly number[] {
-    return this.lanes.map(({ live }) => live);
-  }
+export function isPoint(point: OrderPoint): point is Point {
+  return "children" in point;
+}
 
-  /** Whether this is `point` or a descendant of it. */
-  descendsFrom(point: Point): boolean {
-    let at: Point | undefined = this;
-    while (at !== undefined && at.height > point.height) at = at.link?.parent;
-    return at === point;
-  }
+/** Whether `point` is `ancestor` or a descendant of it. */
+export function descendsFrom(point: Point, ancestor: Point): boolean {
+  let at: Point | undefined = point;
+  while (at !== undefined && at.height > ancestor.height) at = at.link?.parent;
+  return at === ancestor;
+}
 
-  /** Finds a lane by key. `index` is a hint, since lanes rarely move between cuts. */
-  laneOf(key: ValidatorKey, index: number): OrderLane | undefined {
-    const same = this.lanes[index]?.lane;
-    if (same !== undefined && equalBytes(same.key, key)) return same;
-    return this.lanes.find(({ lane }) => equalBytes(lane.key, key))?.lane;
-  }
+/** Finds a lane by key. `index` is a hint, since lanes rarely move between cuts. */
+export function laneOf(point: Point, key: ValidatorKey, index: number): OrderLane | undefined {
+  const same = point.lanes[index]?.lane;
+  if (same !== undefined && equalBytes(same.key, key)) return same;
+  return point.lanes.find(({ lane }) => equalBytes(lane.key, key))?.lane;
+}
 
-  /** Returns the child that the same cut produced earlier, if any. */
-  findChild(advance: CutAdvance): Point | undefined {
-    return this.children.find((child) => child.isResultOf(advance));
-  }
+/** Returns the child that the same cut produced earlier, if any. */
+export function findChild(point: Point, advance: CutAdvance): Point | undefined {
+  return point.children.find((child) => isResultOf(child, advance));
+}
 
-  private isResultOf({ parentDigest, f, lanes }: CutAdvance): boolean {
-    if (this.link === undefined || this.f !== f || this.lanes.length !== lanes.length) return false;
-    if (!equalBytes(this.link.parentDigest, parentDigest)) return false;
-    return this.lanes.every(({ lane, tip, head, counts }, i) => {
-      const other = must(lanes[i], "lane");
-      return (
-        counts === other.counts &&
-        head === other.head &&
-        tip.seq === other.tip.seq &&
-        equalBytes(tip.digest, other.tip.digest) &&
-        equalBytes(lane.key, other.key)
-      );
-    });
-  }
+function isResultOf(point: Point, { parentDigest, f, lanes }: CutAdvance): boolean {
+  if (point.link === undefined || point.f !== f || point.lanes.length !== lanes.length) return false;
+  if (!equalBytes(point.link.parentDigest, parentDigest)) return false;
+  return point.lanes.every(({ lane, tip, head, counts }, i) => {
+    const other = must(lanes[i], "lane");
+    return (
+      counts === other.counts &&
+      head === other.head &&
+      tip.seq === other.tip.seq &&
+      equalBytes(tip.digest, other.tip.digest) &&
+      equalBytes(lane.key, other.key)
+    );
+  });
+}
 
-  /** C-2, O-1: whether f or the counting lanes differ, so that any consensus timestamp may have changed. */
-  countsDifferently(f: number, lanes: readonly Pick<PointLane, "lane" | "counts">[]): boolean {
-    if (this.f !== f || this.lanes.length !== lanes.length) return true;
-    return this.lanes.some(({ lane, counts }, i) => lane !== lanes[i]?.lane || counts !== lanes[i].counts);
-  }
+/** C-2, O-1: whether f or the counting lanes differ, so that any consensus timestamp may have changed. */
+export function countsDifferently(point: Point, f: number, lanes: readonly NewLane[]): boolean {
+  if (point.f !== f || point.lanes.length !== lanes.length) return true;
+  return point.lanes.some(({ lane, counts }, i) => lane !== lanes[i]?.lane || counts !== lanes[i].counts);
 }
 
 export interface PointLink {

@@ -91,8 +91,7 @@ export class Ranking {
       const lane = lanes[at] ?? 0;
       const timestamp = timestamps[at] ?? NO_TIMESTAMP;
       if (this.counts[lane] === 0 || timestamp <= this.ignoredUpTo) continue;
-      // O-1: if a lane sighted it twice, the smaller timestamp counts. That is the older one, which is
-      // visited last.
+      // O-1: of two sightings by one lane, the smaller timestamp counts. It is visited last.
       if (this.passOfLane[lane] === pass) this.remove(this.timestampOfLane[lane] ?? NO_TIMESTAMP);
       this.passOfLane[lane] = pass;
       this.timestampOfLane[lane] = timestamp;

@@ -173,22 +173,12 @@ export class SightingPool {
 
   private grow(): void {
     const capacity = 2 * this.timestamps.length;
-    const widen = (column: Int32Array): Int32Array<ArrayBuffer> => {
-      const copy = new Int32Array(capacity);
-      copy.set(column);
-      return copy;
-    };
-    const timestamps = new BigUint64Array(capacity);
-    timestamps.set(this.timestamps);
-    const [laneIds, departed] = [new Uint8Array(capacity), new Uint8Array(capacity)];
-    laneIds.set(this.laneIds);
-    departed.set(this.departed);
-    this.timestamps = timestamps;
-    this.laneIds = laneIds;
-    this.departed = departed;
-    this.older = widen(this.older);
-    this.beforeInLane = widen(this.beforeInLane);
-    this.afterInLane = widen(this.afterInLane);
+    this.timestamps = copyInto(new BigUint64Array(capacity), this.timestamps);
+    this.laneIds = copyInto(new Uint8Array(capacity), this.laneIds);
+    this.departed = copyInto(new Uint8Array(capacity), this.departed);
+    this.older = copyInto(new Int32Array(capacity), this.older);
+    this.beforeInLane = copyInto(new Int32Array(capacity), this.beforeInLane);
+    this.afterInLane = copyInto(new Int32Array(capacity), this.afterInLane);
   }
 
   /** Undoes the lane's last `push`. The sighting's reference to the entry passes to the caller. */
@@ -278,4 +268,9 @@ export class SightingPool {
     while (this.olderOf(newer) !== at) newer = this.olderOf(newer);
     this.older[newer] = older;
   }
+}
+
+function copyInto<T extends { set(source: T): void }>(target: T, source: T): T {
+  target.set(source);
+  return target;
 }

@@ -33,7 +33,6 @@ export function mayBeSighted(
   return timestamp + (minValidity * steps) / BigInt(f + 1) < validUntil;
 }
 
-/** Replaceable lane rules. */
 export interface LaneRules {
   /** S-7: the local clock's excessive lead, if any, given its lead over peers' clocks and lane heads. */
   clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
@@ -77,8 +76,7 @@ export const FAIR_ORDER: OrderRules = {
   // O-1: f lanes may lie, so the f smallest timestamps prove nothing.
   timestampsBelow: (_present, f) => f,
   ignoredUpTo: (parentHorizon, ttl) => (parentHorizon > ttl ? parentHorizon - ttl : 0n),
-  // O-2: the first clause makes expiry permanent. Once the horizon reaches `validUntil`, no late sighting
-  // revives the transaction.
+  // O-2: the first clause makes expiry permanent, so no late sighting revives a transaction.
   isInTime: (c, parentHorizon, validUntil, ttl) =>
     parentHorizon < validUntil && c <= validUntil && validUntil - c <= ttl,
   // O-2: by then, every timestamp that a correct lane could have given it is ignored.
@@ -89,8 +87,7 @@ export const FAIR_ORDER: OrderRules = {
   lanesBehind: (_lanes, f) => f,
   // C-2: f lanes may have failed at the horizon while another is more than one cut (C-3) behind it.
   catchesUp: true,
-  // C-2: a slow lane that catches up can make more than a block of transactions due below the parent's
-  // horizon.
+  // C-2: a slow lane's backlog can put more than one block below the parent's horizon.
   takesPrefix: true,
   keepsUncounted: true,
 };
@@ -101,7 +98,6 @@ export interface CertificatesByView {
   forView(view: View): PrepareCertificate | undefined;
 }
 
-/** Replaceable agreement rules. */
 export interface AgreementRules {
   /** The number of votes in one phase that certify a cut. */
   quorum(committee: Committee): number;
@@ -129,10 +125,7 @@ export interface AgreementRules {
   readonly repeatsNewView: boolean;
   /** P-6: whether a peer in a past epoch is sent that epoch's last certificate. */
   readonly respondsToPastEpochs: boolean;
-  /**
-   * P-8: whether a slow height counts against the leader. `isLate` means that the PRE-PREPARE arrived more
-   * than Λ after the previous delivery.
-   */
+  /** P-8: whether a slow height counts. `isLate`: proposed more than Λ after the previous delivery. */
   countsAgainstLeader(isFull: boolean, isLate: boolean): boolean;
   /** P-8: whether a fast height clears the count of slow ones. */
   readonly resetsAfterFastHeight: boolean;

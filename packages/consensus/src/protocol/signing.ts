@@ -31,10 +31,7 @@ import {
   type ViewChange,
 } from "./messages.ts";
 
-/**
- * M-1: the signing context. Every signature covers a digest tagged with the message type, chain and epoch, so
- * it cannot be reused for another purpose.
- */
+/** M-1: every signed digest is tagged with its type, chain and epoch, so it cannot be reused. */
 export interface Chain {
   readonly chainId: string;
   readonly hasher: Hasher;
@@ -113,12 +110,8 @@ export function viewChangeDigest(
   const prepared = message.prepared.map(({ certificate }) =>
     concatBytes(u64(certificate.height), certificate.digest, u64(certificate.view)),
   );
-  return digestOf(
-    chain,
-    "viewchange",
-    message.epoch,
-    concatBytes(u64(message.view), ...finality, ...prepared),
-  );
+  const fields = concatBytes(u64(message.view), ...finality, ...prepared);
+  return digestOf(chain, "viewchange", message.epoch, fields);
 }
 
 function finalityFields(finality: FinalityCertificate | undefined): readonly Uint8Array[] {

@@ -61,9 +61,10 @@ export class MessageVerifier {
   }
 
   verify(message: Message): Result<Verified, VerifyCode> {
-    const items: SignedItem[] = [];
-    const failure = new SignatureCollector(this.chain, this.committeeOf, items).collect(message);
+    const collector = new SignatureCollector(this.chain, this.committeeOf);
+    const failure = collector.collect(message);
     if (failure !== undefined) return failure;
+    const { items } = collector;
     const [first] = items;
     const isValid =
       items.length === 1 && first !== undefined
@@ -81,12 +82,11 @@ type Failure = Rejection<VerifyCode> | undefined;
 class SignatureCollector {
   private readonly chain: Chain;
   private readonly committeeOf: CommitteeOf;
-  private readonly items: SignedItem[];
+  readonly items: SignedItem[] = [];
 
-  constructor(chain: Chain, committeeOf: CommitteeOf, items: SignedItem[]) {
+  constructor(chain: Chain, committeeOf: CommitteeOf) {
     this.chain = chain;
     this.committeeOf = committeeOf;
-    this.items = items;
   }
 
   collect(message: Message): Failure {
@@ -107,9 +107,7 @@ class SignatureCollector {
       case "complaint":
         return this.byValidator(message, complaintDigest(this.chain, message.epoch, message.view));
       case "evidence":
-        return (
-          this.batch(message.first) ?? (message.second === undefined ? undefined : this.batch(message.second))
-        );
+        return this.batch(message.first) ?? (message.second && this.batch(message.second));
       case "block":
         return this.block(message);
       case "finality":

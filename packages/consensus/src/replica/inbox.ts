@@ -29,14 +29,12 @@ const BLOCKS_ACCEPTED_AHEAD = 2 * BLOCKS_AHEAD;
 /** Routes each verified message to the component that handles it, and responds to peers that are behind. */
 export class Inbox {
   private readonly parts: Incarnation;
+  private readonly state: ReplicaState;
   private readonly pongs = new PeerQuota(PONGS_PER_SECOND);
 
   constructor(parts: Incarnation) {
     this.parts = parts;
-  }
-
-  private get state(): ReplicaState {
-    return this.parts.state;
+    this.state = parts.state;
   }
 
   /** Returns false if nothing can follow from the message, such as a vote that completes no quorum. */
@@ -45,10 +43,8 @@ export class Inbox {
     if (this.state.isSelf(from)) this.parts.resend.track(message);
     switch (message.kind) {
       case "prepare":
-        return (
-          this.isCurrent(from, message.epoch, message.height, message.view) &&
-          this.parts.voting.onVote(message)
-        );
+        if (!this.isCurrent(from, message.epoch, message.height, message.view)) return false;
+        return this.parts.voting.onVote(message);
       case "commit":
         // P-6: COMMITs from an earlier view still count. The other validators may have delivered the height
         // and be waiting only for this replica's FINAL, with their view timers stopped.
@@ -97,7 +93,6 @@ export class Inbox {
     }
   }
 
-  /** Handles synchronisation and clock messages. */
   private receiveSync(from: PeerKey, message: Message): void {
     const { committee } = this.state;
     const { server, snapshotFetch } = this.parts;
@@ -144,14 +139,8 @@ export class Inbox {
         break;
       case "pong":
         // S-7: a pong does not identify its recipient, so it is accepted only directly from its signer.
-        if (message.epoch === committee.epoch && committee.indexOf(from) === message.validator) {
-          this.parts.clocks.onPong(
-            committee.keyOf(message.validator),
-            message.nonce,
-            message.time,
-            this.state.now,
-          );
-        }
+        if (message.epoch === committee.epoch && committee.indexOf(from) === message.validator)
+          this.parts.clocks.onPong(from, message.nonce, message.time, this.state.now);
         break;
       default:
         break;
@@ -159,7 +148,7 @@ export class Inbox {
   }
 
   private isCurrent(from: PeerKey, epoch: number, height: number, view: number | undefined): boolean {
-    const { state } = this;
+    const { state } = this.parts;
     if (epoch > state.committee.epoch) return false;
     const isBehind =
       epoch < state.committee.epoch ||
@@ -179,8 +168,7 @@ export class Inbox {
 
   /** Returns false if the batch changes nothing, as is usual for duplicates and out-of-order batches. */
   private onBatch(from: PeerKey, batch: LaneBatch): boolean {
-    const { state } = this;
-    const { lanes, requests } = this.parts;
+    const { state, lanes, requests } = this.parts;
     const { version } = lanes;
     // P-9: the loopback delay of the replica's own batch measures host lag.
     if (state.isSelf(from)) state.lag.onBatchReturned(batch.seq, state.now);
@@ -193,7 +181,7 @@ export class Inbox {
   }
 
   private onViewChange(from: PeerKey, message: MessageOf<"viewChange">): void {
-    const { state } = this;
+    const { state } = this.parts;
     if (message.epoch > state.committee.epoch) return;
     const isBehind =
       message.epoch < state.committee.epoch ||
@@ -271,8 +259,7 @@ export class Inbox {
 
   /** Y-1: handles a final block fetched during catch-up. */
   private onBlock(from: PeerKey, message: MessageOf<"block">): void {
-    const { state } = this;
-    const { open, lanes, requests, catchUp } = this.parts;
+    const { state, open, lanes, requests, catchUp } = this.parts;
     const { height } = message.cut;
     const isWanted =
       height > state.delivered.height && height <= state.delivered.height + BLOCKS_ACCEPTED_AHEAD;
@@ -287,7 +274,7 @@ export class Inbox {
   }
 
   private pong(from: PeerKey, nonce: Nanos): void {
-    const { state } = this;
+    const { state } = this.parts;
     if (state.self === undefined || state.isSelf(from) || !this.pongs.trySpend(from, state.now, 1)) return;
     const { epoch } = state.committee;
     const time = state.now;

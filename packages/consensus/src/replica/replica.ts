@@ -174,13 +174,9 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
 
   /** Returns false if nothing can follow from the input. */
   private handle(input: Input): boolean {
-    if (input.kind === "message") return this.inbox.receive(input.from, input.message);
-    this.handleLocal(input);
-    return true;
-  }
-
-  private handleLocal(input: Exclude<Input, { readonly kind: "message" }>): void {
     switch (input.kind) {
+      case "message":
+        return this.inbox.receive(input.from, input.message);
       case "start":
         this.state.observing = input.recovered.observeOnly;
         this.sightings.setAdmission(input.recovered.admission);
@@ -204,6 +200,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       default:
         assertNever(input);
     }
+    return true;
   }
 
   private persistCheckpoint(snapshot: FinalSnapshot): void {
@@ -385,7 +382,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       this.sendsOffers ? this.inclusion.nextOffer : undefined,
       this.resend.nextPing,
       this.stragglers.nextAt,
-    ].reduce<Nanos>((min, at) => minTime(min, at ?? min), this.resend.nextAt);
+    ].reduce<Nanos>((min, time) => minTime(min, time ?? min), this.resend.nextAt);
     // Overdue work that was not done is blocked on something else. Check again shortly instead of spinning.
     const at = earliest > state.now ? earliest : Nanos.of(state.now + OVERDUE_RETRY);
     if (at === this.wakeAt) return;

@@ -163,8 +163,7 @@ export function serveFromArchive(store: ArchiveStore, request: ArchiveRequest): 
       const found = store.block(request.height);
       if (found === undefined) return [];
       const { cut, finality } = found;
-      // The digest can be checked here only if the certificate is for this height. The requester always
-      // checks it.
+      // Only a certificate for this height reveals the digest. The requester always checks it.
       const isOther = finality.height === request.height && !equalBytes(finality.digest, request.digest);
       return isOther ? [] : [{ kind: "cut", epoch: finality.epoch, cut }];
     }

@@ -33,7 +33,6 @@ export class CatchUp {
     this.hasDecidedCut = hasDecidedCut;
   }
 
-  /** Called when a requested block arrives. */
   onBlock(height: Height, bytes: number): void {
     // A speculative request succeeded, so there may be more.
     if (height > this.state.highestFinalHeight) this.isBehind = true;

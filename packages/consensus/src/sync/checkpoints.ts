@@ -87,9 +87,8 @@ export class Checkpoints {
     const snapshot = this.pending.get(height);
     this.pending.delete(height);
     // Only the height's own certificate signs the snapshot. Without it, wait for the next snapshot height.
-    return snapshot === undefined || finality.height !== height
-      ? []
-      : [this.serve({ ...snapshot, finality })];
+    if (snapshot === undefined || finality.height !== height) return [];
+    return [this.serve({ ...snapshot, finality })];
   }
 
   private serve(snapshot: FinalSnapshot): FinalSnapshot {

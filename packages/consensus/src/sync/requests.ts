@@ -90,16 +90,21 @@ const GAP_DELAY = 50_000_000n;
 const ROUNDS_BEFORE_UNAVAILABLE = 5;
 const TXIDS_PER_FETCH_MAX = 512;
 
+type Groups<T> = Map<string, { readonly to: ValidatorKey; readonly items: T[] }>;
+
+function addToGroup<T>(groups: Groups<T>, to: ValidatorKey, item: T): void {
+  const group = groups.get(bytesToKey(to));
+  if (group === undefined) groups.set(bytesToKey(to), { to, items: [item] });
+  else group.items.push(item);
+}
+
 /** Splits a list across messages. Truncating it instead would drop the same items on every retry. */
 function splitInto<T>(items: readonly T[], maxSize: number): readonly (readonly T[])[] {
   const parts = Math.ceil(items.length / maxSize);
   return Array.from({ length: parts }, (_, i) => items.slice(i * maxSize, (i + 1) * maxSize));
 }
 
-/**
- * Tracks missing batches, cuts, blocks and bodies, and requests each from one peer after another until it
- * arrives or is no longer needed.
- */
+/** Requests missing batches, cuts, blocks and bodies from one peer after another until they arrive. */
 export class Requests {
   private readonly context: ReplicaContext;
   private readonly pending = new Map<string, PendingRequest>();
@@ -160,8 +165,7 @@ export class Requests {
   block(height: Height, isFinal: boolean): void {
     const key = `h${height}`;
     const known = this.pending.get(key);
-    // Restart a speculative request once the block is known to be final. Peers did not respond while it was
-    // not.
+    // Restart a speculative request once the block is final. Peers could not respond before that.
     if (isFinal && known?.isFinalData === false) this.close(key);
     else if (known !== undefined && !isFinal) known.attempts = 0;
     this.add(key, { kind: "block", height }, [], 0n, isFinal);
@@ -296,8 +300,8 @@ export class Requests {
   tick(): void {
     const { now } = this.context.state;
     if (this.earliest === undefined || now < this.earliest) return;
-    const batches = new Map<string, { to: ValidatorKey; ids: BatchId[] }>();
-    const bodies = new Map<string, { to: ValidatorKey; txids: Txid[] }>();
+    const batches: Groups<BatchId> = new Map();
+    const bodies: Groups<Txid> = new Map();
     this.syncPeers.tick();
     for (const [key, it] of this.pending) {
       if (it.sendAt > now) continue;
@@ -319,16 +323,14 @@ export class Requests {
       for (const to of peers) this.send(it.target, to, batches, bodies);
     }
     this.earliest = undefined;
-    for (const { sendAt } of this.pending.values()) {
-      if (this.earliest === undefined || sendAt < this.earliest) this.earliest = sendAt;
-    }
+    for (const request of this.pending.values()) this.schedule(request, request.sendAt);
     const { out } = this.context.state;
-    for (const { to, ids } of batches.values()) {
+    for (const { to, items: ids } of batches.values()) {
       const wanted = ids.map((id) => ({ above: this.heldUpTo(id), id }));
       for (const part of splitInto(wanted, BATCH_IDS_MAX))
         out.send(to, { kind: "getBatches", batches: part });
     }
-    for (const { to, txids } of bodies.values())
+    for (const { to, items: txids } of bodies.values())
       for (const part of splitInto(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
   }
 
@@ -337,24 +339,18 @@ export class Requests {
     return lane.isHalfFree && !this.context.state.isFarBehind;
   }
 
+  /** Batch and body requests are grouped, so that one message per peer carries them all. */
   private send(
     target: RequestTarget,
     to: ValidatorKey,
-    batches: Map<string, { to: ValidatorKey; ids: BatchId[] }>,
-    bodies: Map<string, { to: ValidatorKey; txids: Txid[] }>,
+    batches: Groups<BatchId>,
+    bodies: Groups<Txid>,
   ): void {
     const { out } = this.context.state;
-    const peerKey = bytesToKey(to);
     const batch = batchOf(target);
-    if (batch !== undefined) {
-      const entry = batches.get(peerKey) ?? { to, ids: [] };
-      batches.set(peerKey, entry);
-      entry.ids.push(batch);
-    } else if (target.kind === "body") {
-      const entry = bodies.get(peerKey) ?? { to, txids: [] };
-      bodies.set(peerKey, entry);
-      entry.txids.push(target.record.txid);
-    } else if (target.kind === "cut")
+    if (batch !== undefined) addToGroup(batches, to, batch);
+    else if (target.kind === "body") addToGroup(bodies, to, target.record.txid);
+    else if (target.kind === "cut")
       out.send(to, { kind: "getCut", height: target.height, digest: target.digest });
     else if (target.kind === "block") out.send(to, { kind: "getBlock", height: target.height });
   }
@@ -420,10 +416,7 @@ function includesKey(peers: readonly ValidatorKey[], key: ValidatorKey): boolean
   return peers.some((it) => equalBytes(it, key));
 }
 
-/**
- * Y-1: ranks peers for block requests. The peer that failed most recently comes last, so that an offline or
- * withholding peer does not cost a timeout for every block.
- */
+/** Y-1: ranks peers by their last failure, so that an offline peer does not cost a timeout per block. */
 class SyncPeers {
   private readonly state: ReplicaState;
   /** When each peer last failed to serve a request. */

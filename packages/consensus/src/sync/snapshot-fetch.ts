@@ -134,8 +134,7 @@ export class SnapshotFetch {
     const { height } = message.manifest;
     if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height)
       return;
-    // Y-1: accept only proofs that start from the current committee. The keys of an earlier one may have been
-    // compromised since.
+    // Y-1: the proof must start from the current committee. Earlier keys may have been compromised.
     if (message.knownEpoch !== state.committee.epoch) return;
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;

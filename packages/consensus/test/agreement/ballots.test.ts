@@ -24,8 +24,8 @@ function vote(by: number, digest: string, v = 0): Vote {
 const signersIn = (ballot: Ballot, committee: Committee, v = 0) =>
   ballot.quorum(committee, view(v), committee.quorum)?.signers.map((it) => it.validator);
 
-describe("votes of one phase", () => {
-  test("P-6 one for each validator: what it says again in the same view, or in a lower one, doesn't count", () => {
+describe("Ballot", () => {
+  test("P-6 ignores a validator's second vote in the same view or a lower one", () => {
     const ballot = new Ballot();
     const committee = committeeOf(4);
     expect(ballot.add(vote(0, "a", 2))).toBe(true);
@@ -39,7 +39,7 @@ describe("votes of one phase", () => {
     expect(signersIn(ballot, committee, 2)).toEqual([1, 2, 3]);
   });
 
-  test("P-6 a vote of a higher view takes the place of the lower one", () => {
+  test("P-6 a vote in a higher view replaces the validator's earlier vote", () => {
     const ballot = new Ballot();
     const committee = committeeOf(4);
     for (const by of [0, 1]) ballot.add(vote(by, "a", 0));
@@ -58,7 +58,7 @@ describe("votes of one phase", () => {
     [5, 4],
     [6, 4],
     [7, 5],
-  ])("section 1: of %i validators %i are a quorum, and one less is none", (n, quorum) => {
+  ])("with %i validators, %i votes are a quorum and one fewer is not", (n, quorum) => {
     const committee = committeeOf(n);
     expect(committee.quorum).toBe(quorum);
     expect(2 * quorum - n).toBeGreaterThan(committee.f);
@@ -69,7 +69,7 @@ describe("votes of one phase", () => {
     expect(signersIn(ballot, committee)?.length).toBe(quorum);
   });
 
-  test("P-1 a quorum is on one digest; its signers ascend", () => {
+  test("P-1 a quorum needs one digest and lists its signers in ascending order", () => {
     const ballot = new Ballot();
     const committee = committeeOf(7);
     for (const by of [6, 1, 4, 3]) ballot.add(vote(by, "a"));
@@ -80,7 +80,7 @@ describe("votes of one phase", () => {
     expect(ballot.quorum(committee, view(0), 5)?.digest).toEqual(digestOf("a"));
   });
 
-  test("E-1 a vote of an index outside of the set counts for nothing", () => {
+  test("E-1 ignores a vote from an index outside the committee", () => {
     const ballot = new Ballot();
     for (const by of [0, 1, 6]) ballot.add(vote(by, "a"));
     expect(signersIn(ballot, committeeOf(4))).toBe(undefined);
@@ -103,7 +103,7 @@ function final(by: number, change: Partial<MessageOf<"final">> = {}): MessageOf<
   };
 }
 
-describe("FINALs of one height", () => {
+describe("FinalBallot", () => {
   const differences: readonly Partial<MessageOf<"final">>[] = [
     { stateRoot: digestOf("other") },
     { blockHash: digestOf("other") },
@@ -112,7 +112,7 @@ describe("FINALs of one height", () => {
     { digest: digestOf("other") },
   ];
 
-  test("P-3 q that say the same in all are a certificate, with ascending signers", () => {
+  test("P-3 a quorum of identical FINAL votes forms a certificate with sorted signers", () => {
     const ballot = new FinalBallot();
     for (const by of [3, 0]) ballot.add(final(by));
     expect(ballot.certificate(3)).toBe(undefined);
@@ -123,14 +123,17 @@ describe("FINALs of one height", () => {
     expect("kind" in certificate).toBe(false);
   });
 
-  test.each(differences)("P-3 one that differs in %o is not of them", (change) => {
-    const ballot = new FinalBallot();
-    for (const by of [0, 1]) ballot.add(final(by));
-    ballot.add(final(2, change));
-    expect(ballot.certificate(3)).toBe(undefined);
-  });
+  test.each(differences)(
+    "P-3 a FINAL vote that differs in %o does not count towards the quorum",
+    (change) => {
+      const ballot = new FinalBallot();
+      for (const by of [0, 1]) ballot.add(final(by));
+      ballot.add(final(2, change));
+      expect(ballot.certificate(3)).toBe(undefined);
+    },
+  );
 
-  test("P-6 only the first FINAL of a validator counts", () => {
+  test("P-6 only a validator's first FINAL vote counts", () => {
     const ballot = new FinalBallot();
     expect(ballot.add(final(0, { stateRoot: digestOf("wrong") }))).toBe(true);
     expect(ballot.add(final(0))).toBe(false);
@@ -139,7 +142,7 @@ describe("FINALs of one height", () => {
   });
 
   test.each(differences)(
-    "P-3 f + 1 that agree against others in %o are told apart from them, f aren't",
+    "P-3 votes that differ in %o are reported as a group at f + 1 votes, not at f",
     (change) => {
       const ballot = new FinalBallot();
       ballot.add(final(0));
@@ -152,7 +155,7 @@ describe("FINALs of one height", () => {
   );
 });
 
-describe("certificates of one height", () => {
+describe("Certificates", () => {
   const certificate = (v: number, digest = "a"): PrepareCertificate => ({
     epoch: core.Epoch.of(0),
     view: view(v),
@@ -161,7 +164,7 @@ describe("certificates of one height", () => {
     signers: [],
   });
 
-  test("P-4 the highest view's is the one that VIEW-CHANGE carries; each view has one", () => {
+  test("P-4 stores one certificate per view and returns the highest", () => {
     const certificates = new Certificates();
     expect(certificates.highest).toBe(undefined);
     for (const v of [2, 5, 3]) expect(certificates.add(certificate(v))).toBe(true);
@@ -171,7 +174,7 @@ describe("certificates of one height", () => {
     expect(certificates.forView(view(4))).toBe(undefined);
   });
 
-  test("P-4, P-6 of lower views only the highest stays; this view's and later ones stay, for VIEW-CHANGE carries them", () => {
+  test("P-4, P-6 pruning retains the highest lower view, the current view and later views", () => {
     const certificates = new Certificates();
     for (const v of [0, 2, 5, 6, 8]) certificates.add(certificate(v, `cut ${v}`));
     certificates.forgetBelow(6);
@@ -181,7 +184,7 @@ describe("certificates of one height", () => {
   });
 });
 
-describe("P-6 one height", () => {
+describe("Instance", () => {
   const proposal = (v: number, digest: string): Proposal => ({
     message: { view: view(v) } as Proposal["message"],
     digest: digestOf(digest),
@@ -190,7 +193,7 @@ describe("P-6 one height", () => {
     rejection: undefined,
   });
 
-  test("P-6 keeps one proposal of each leader, and names its cut until a later one replaces it", () => {
+  test("P-6 stores one proposal per leader and references its cut until it is replaced", () => {
     const instance = new Instance(core.Height.of(1));
     const [first, second] = INDEXES;
     expect(instance.addProposal(core.must(first, "index"), proposal(0, "a"))).toBe("first");

@@ -1,11 +1,18 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { batchDigest } from "../../src/index.ts";
-import { assertOneChain, factsOf, hashesOf, MS, orderOf, signedTwice, submitMany } from "./cluster-checks.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
-import { CHAIN, type SmallNode } from "./small-node.ts";
+import {
+  assertOneChain,
+  eventsOf,
+  hashesOf,
+  MS,
+  orderOf,
+  signedTwice,
+  submitMany,
+} from "../support/cluster-checks.ts";
+import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
-/** A second first batch of that node's lane. */
+/** A conflicting first batch for the node's lane. */
 function otherBatch(owner: SmallNode) {
   const head = core.Nanos.of(T0 + 1n);
   const body = {
@@ -20,8 +27,8 @@ function otherBatch(owner: SmallNode) {
   return { kind: "batch" as const, batch: { ...body, signature } };
 }
 
-describe("across epochs", () => {
-  test("E-1 the pipeline drains at each end, and the order goes on", () => {
+describe("epoch changes", () => {
+  test("E-1 the pipeline drains at the end of each epoch and ordering continues", () => {
     const cluster = new SmallCluster(4, { params: { epochHeights: 6 } });
     submitMany(cluster, 60, T0 + 10n * MS, 10n * MS);
     cluster.run(T0 + 2_000n * MS);
@@ -30,12 +37,12 @@ describe("across epochs", () => {
       expect(orderOf(node).length).toBe(60);
       expect(node.blocks.size).toBeGreaterThan(12);
       expect(hashesOf(node)).toEqual(hashesOf(cluster.at(0)));
-      expect(factsOf(node, "viewChange")).toEqual([]);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
       for (const block of node.blocks.values()) expect(block.epoch).toBe(Math.floor((block.height - 1) / 6));
     }
   });
 
-  test("E-1, P-7 a replica that restarts in a later epoch gets there again from its log, and signs nothing twice", () => {
+  test("E-1, P-7 a replica restarted in a later epoch recovers from its WAL without equivocating", () => {
     const cluster = new SmallCluster(4, { params: { epochHeights: 6 } });
     submitMany(cluster, 60, T0 + 10n * MS, 10n * MS);
     for (let i = 1; i <= 6; i++) {
@@ -51,15 +58,15 @@ describe("across epochs", () => {
     }
   });
 
-  test("S-5, E-1 what only one replica knows of a lane's owner changes nothing about the order", () => {
+  test("S-5, E-1 evidence known to only one replica does not change the order", () => {
     const cluster = new SmallCluster(4, { params: { epochHeights: 6 } });
-    const [witness, liar] = [cluster.at(1), cluster.at(3)];
+    const [witness, byzantine] = [cluster.at(1), cluster.at(3)];
     cluster.drops = (from, to, message) => message.kind === "evidence" && from !== to;
     submitMany(cluster, 60, T0 + 10n * MS, 10n * MS);
     cluster.run(T0 + 12n * MS + 1n);
-    cluster.inject(liar, witness, otherBatch(liar));
+    cluster.inject(byzantine, witness, otherBatch(byzantine));
     cluster.run(T0 + 3_000n * MS);
-    expect(factsOf(witness, "equivocation").length).toBe(1);
+    expect(eventsOf(witness, "equivocation").length).toBe(1);
     assertOneChain(cluster);
     for (const node of cluster.nodes) {
       expect([node.index, node.halted]).toEqual([node.index, undefined]);

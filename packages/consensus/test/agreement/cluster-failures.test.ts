@@ -1,10 +1,18 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { assertOneChain, factsOf, hashesOf, MS, orderOf, signedTwice, submitMany } from "./cluster-checks.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
+import {
+  assertOneChain,
+  eventsOf,
+  hashesOf,
+  MS,
+  orderOf,
+  signedTwice,
+  submitMany,
+} from "../support/cluster-checks.ts";
+import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
-describe("a dead leader", () => {
-  test.each([4, 7])("P-4, P-5 of %i costs one view change, and nothing that was sent is lost", (n) => {
+describe("a crashed leader", () => {
+  test.each([4, 7])("P-4, P-5 with %i validators, costs one view change and loses no transaction", (n) => {
     const cluster = new SmallCluster(n);
     submitMany(cluster, 20, T0 + 10n * MS, 3n * MS);
     cluster.run(T0 + 40n * MS);
@@ -12,33 +20,33 @@ describe("a dead leader", () => {
     cluster.run(T0 + 3_000n * MS);
     assertOneChain(cluster);
     for (const node of cluster.nodes.slice(1)) {
-      expect(factsOf(node, "viewChange").map((it) => it.fact.view)).toEqual([1]);
-      expect(factsOf(node, "newView").map((it) => it.fact.view)).toEqual([1]);
-      // What only the dead one had got is with everyone: content spreads apart from order.
+      expect(eventsOf(node, "viewChange").map((it) => it.event.view)).toEqual([1]);
+      expect(eventsOf(node, "newView").map((it) => it.event.view)).toEqual([1]);
+      // Transactions submitted to the crashed leader survive, because bodies are gossiped separately.
       expect(orderOf(node).length).toBe(20);
       expect(hashesOf(node)).toEqual(hashesOf(cluster.at(1)));
       expect(signedTwice(node)).toEqual([]);
     }
   });
 
-  test("P-5 one that is dead from the beginning costs a view timeout, and two of 7 in a row cost two views", () => {
+  test("P-5 two consecutive crashed leaders out of 7 cost two view timeouts", () => {
     const cluster = new SmallCluster(7);
     cluster.crash(cluster.at(0));
     cluster.crash(cluster.at(1));
     cluster.submit(T0 + 10n * MS, "one", 3);
     cluster.run(T0 + 6_000n * MS);
     for (const node of cluster.nodes.slice(2)) {
-      expect(factsOf(node, "viewChange").map((it) => it.fact.view)).toEqual([1, 2]);
+      expect(eventsOf(node, "viewChange").map((it) => it.event.view)).toEqual([1, 2]);
       expect(orderOf(node).length).toBe(1);
       const deliveredAt = core.must(node.deliveredAt.get(1), "delivery") - T0;
-      // 1 s in view 0, then 2 s for view 1.
+      // 1 s in view 0, then 2 s in view 1.
       expect(deliveredAt).toBeLessThan(3_200n * MS);
     }
   });
 });
 
 describe("slow execution", () => {
-  test("P-2, P-5 one that lags by more than W blocks stops the own votes, and changes no view", () => {
+  test("P-2, P-5 a replica more than W blocks behind stops voting and causes no view change", () => {
     const cluster = new SmallCluster(4);
     const slow = cluster.at(2);
     cluster.execution = (node) => (node === slow ? 300n * MS : 0n);
@@ -52,44 +60,47 @@ describe("slow execution", () => {
     cluster.run(T0 + 30_000n * MS);
     assertOneChain(cluster);
     for (const node of cluster.nodes) {
-      expect(factsOf(node, "viewChange")).toEqual([]);
-      if (node !== slow) expect(factsOf(node, "complained")).toEqual([]);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
+      if (node !== slow) expect(eventsOf(node, "complained")).toEqual([]);
     }
     expect(orderOf(slow).length).toBe(60);
   });
 
-  test("P-2, P-5, P-8 where all of them lag, the window closes and no leader is blamed", () => {
+  test("P-2, P-5, P-8 if all replicas lag, the window closes and the leader is not blamed", () => {
     const cluster = new SmallCluster(4, { execution: 400n * MS });
     submitMany(cluster, 40, T0 + 10n * MS, 20n * MS);
     cluster.run(T0 + 20_000n * MS);
     assertOneChain(cluster);
     for (const node of cluster.nodes) {
       expect(orderOf(node).length).toBe(40);
-      expect(factsOf(node, "viewChange")).toEqual([]);
-      expect(factsOf(node, "complained")).toEqual([]);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
+      expect(eventsOf(node, "complained")).toEqual([]);
     }
   });
 });
 
-describe("a restart from the log", () => {
-  test.each([1, 4])("P-7, S-3 of one of %i replicas goes on where it was, and signs nothing twice", (n) => {
-    const cluster = new SmallCluster(n);
-    const node = cluster.at(n - 1);
-    submitMany(cluster, 40, T0 + 10n * MS, 5n * MS);
-    for (let i = 1; i <= 8; i++) {
-      cluster.run(T0 + BigInt(i) * 27n * MS);
-      cluster.restart(node);
-    }
-    cluster.run(T0 + 4_000n * MS);
-    assertOneChain(cluster);
-    expect(node.halted).toBe(undefined);
-    expect(signedTwice(node)).toEqual([]);
-    // A content that was in the air at the crash may have come too late for it; n = 1 loses such arrivals.
-    for (const other of cluster.nodes) expect(hashesOf(other)).toEqual(hashesOf(cluster.at(0)));
-    expect(orderOf(node).length).toBeGreaterThan(30);
-  });
+describe("restart from the WAL", () => {
+  test.each([1, 4])(
+    "P-7, S-3 one of %i replicas resumes after repeated restarts without equivocating",
+    (n) => {
+      const cluster = new SmallCluster(n);
+      const node = cluster.at(n - 1);
+      submitMany(cluster, 40, T0 + 10n * MS, 5n * MS);
+      for (let i = 1; i <= 8; i++) {
+        cluster.run(T0 + BigInt(i) * 27n * MS);
+        cluster.restart(node);
+      }
+      cluster.run(T0 + 4_000n * MS);
+      assertOneChain(cluster);
+      expect(node.halted).toBe(undefined);
+      expect(signedTwice(node)).toEqual([]);
+      // With n = 1, a body in transit during a crash is lost, so some transactions may be missing.
+      for (const other of cluster.nodes) expect(hashesOf(other)).toEqual(hashesOf(cluster.at(0)));
+      expect(orderOf(node).length).toBeGreaterThan(30);
+    },
+  );
 
-  test("P-7 of the leader, at every moment of a height, signs nothing twice and loses no height", () => {
+  test("P-7 a leader restarted at any point of a height neither equivocates nor loses the height", () => {
     for (let moment = 0n; moment < 16n; moment++) {
       const cluster = new SmallCluster(4, { delay: 2n * MS });
       submitMany(cluster, 10, T0 + 10n * MS, 2n * MS);
@@ -104,7 +115,7 @@ describe("a restart from the log", () => {
     }
   });
 
-  test("P-6 of all at once says nothing again of what a certificate in the log decides, however long it executes that", () => {
+  test("P-6 after all replicas restart, none resends votes for final heights during slow replay", () => {
     const cluster = new SmallCluster(4);
     submitMany(cluster, 60, T0 + 10n * MS, 30n * MS);
     cluster.run(T0 + 4_000n * MS);
@@ -126,7 +137,7 @@ describe("a restart from the log", () => {
     }
   });
 
-  test("P-7 of all at once goes on, and what was delivered before stands", () => {
+  test("P-7 after all replicas restart, the chain continues and delivered blocks are unchanged", () => {
     const cluster = new SmallCluster(4);
     submitMany(cluster, 30, T0 + 10n * MS, 3n * MS);
     cluster.run(T0 + 60n * MS);
@@ -142,7 +153,7 @@ describe("a restart from the log", () => {
     }
   });
 
-  test("P-7, S-3 a replica that lost its log follows, signs nothing, and does not spin", () => {
+  test("P-7, S-3 a replica that lost its WAL follows the chain, signs nothing and does not busy-loop", () => {
     const cluster = new SmallCluster(4);
     const lost = cluster.at(3);
     submitMany(cluster, 10, T0 + 10n * MS, 5n * MS);
@@ -150,7 +161,7 @@ describe("a restart from the log", () => {
     lost.records.length = 0;
     const [sent, steps] = [lost.sent.length, lost.steps];
     cluster.restart(lost, true);
-    // Virtual time stands still where a replica asks to be woken at once, for ever: hence the small step.
+    // A replica that kept requesting immediate wakes would freeze virtual time, so advance only slightly.
     cluster.run(T0 + 30n * MS + 1_000n);
     expect(lost.steps - steps).toBeLessThan(20);
     cluster.run(T0 + 3_000n * MS);
@@ -161,8 +172,8 @@ describe("a restart from the log", () => {
   });
 });
 
-describe("the network's own work", () => {
-  test("P-6 one's own messages come back: with n = 1 a replica is its own quorum", () => {
+describe("loopback and proposal timing", () => {
+  test("P-6 with n = 1, a replica's own looped-back messages form a quorum", () => {
     const cluster = new SmallCluster(1);
     cluster.submit(T0 + 10n * MS, "one");
     cluster.run(T0 + 20n * MS);
@@ -177,16 +188,16 @@ describe("the network's own work", () => {
     ]);
   });
 
-  test("O-5 an open height makes the leader wait for its pace; none makes it propose at once", () => {
+  test("O-5 the leader waits for the proposal interval while a height is open", () => {
     const cluster = new SmallCluster(4, { delay: 30n * MS });
     submitMany(cluster, 100, T0 + 10n * MS, 3n * MS);
     cluster.run(T0 + 1_000n * MS);
     const leader = cluster.at(0);
-    const proposals = factsOf(leader, "proposed").filter((it) => it.fact.height > 0);
+    const proposals = eventsOf(leader, "proposed").filter((it) => it.event.height > 0);
     const { proposalInterval } = cluster.config.params;
-    for (const [i, { at, fact }] of proposals.entries()) {
+    for (const [i, { at, event }] of proposals.entries()) {
       const before = proposals[i - 1];
-      const below = leader.deliveredAt.get(fact.height - 1);
+      const below = leader.deliveredAt.get(event.height - 1);
       const isOpen = before !== undefined && (below === undefined || below > at);
       if (isOpen) expect(at - before.at).toBeGreaterThanOrEqual(proposalInterval);
     }

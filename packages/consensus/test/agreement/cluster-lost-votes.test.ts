@@ -1,14 +1,22 @@
 import { describe, expect, test } from "vitest";
-import { assertOneChain, factsOf, MS, orderOf, signedTwice, submitMany } from "./cluster-checks.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
+import {
+  assertOneChain,
+  eventsOf,
+  hashesOf,
+  MS,
+  orderOf,
+  signedTwice,
+  submitMany,
+} from "../support/cluster-checks.ts";
+import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
 /**
- * A height that one replica has delivered, and the others have only prepared, when the leader dies: whoever
- * has delivered must help the others to get there in the next view, since no quorum is there without it.
+ * The leader crashes when one replica has delivered a height that the others have only prepared. That replica
+ * must vote on the height again in the next view, because there is no quorum without it.
  */
-describe("a height that one replica alone has delivered, without a leader", () => {
+describe("lost votes", () => {
   test.each([1, 2, 3])(
-    "P-4 is proposed, prepared and delivered again with replica %i the only one ahead",
+    "P-4 a height delivered only by replica %i is re-proposed and delivered by all",
     (ahead) => {
       const cluster = new SmallCluster(4);
       const leader = cluster.at(0);
@@ -17,7 +25,7 @@ describe("a height that one replica alone has delivered, without a leader", () =
       submitMany(cluster, 3, T0 + 10n * MS, MS);
       cluster.run(T0 + 60n * MS);
       expect(cluster.nodes.map((node) => node.blocks.size > 0)).toEqual([0, 1, 2, 3].map((i) => i === ahead));
-      // The COMMITs of view 0 never come, however often they are sent again: the view has failed by then.
+      // COMMITs of view 0 are always dropped, including retransmissions.
       cluster.crash(leader);
       cluster.run(T0 + 20_000n * MS);
       assertOneChain(cluster);
@@ -29,7 +37,7 @@ describe("a height that one replica alone has delivered, without a leader", () =
     },
   );
 
-  test("P-6 trace (i): the FINALs of W heights are lost, and all goes on once they are sent again", () => {
+  test("P-6 trace (i): the chain resumes when the lost FINALs of W heights are retransmitted", () => {
     const cluster = new SmallCluster(4);
     cluster.drops = (from, to, message) =>
       (message.kind === "final" || message.kind === "finality") && from !== to;
@@ -44,13 +52,14 @@ describe("a height that one replica alone has delivered, without a leader", () =
     assertOneChain(cluster);
     for (const node of cluster.nodes) {
       expect(orderOf(node).length).toBe(40);
-      expect(factsOf(node, "viewChange")).toEqual([]);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
     }
   });
 
-  test("P-1, P-4 trace (b): one commits h + 1 before it holds PC(h), and a delivered height is never lost", () => {
+  test("P-1, P-4 trace (b): a delivered height survives when replicas miss lower prepare certificates", () => {
     const cluster = new SmallCluster(4, { delay: 5n * MS });
-    // Replica 3 gets no PREPARE of odd heights, replica 2 none of the leader's; then the leader dies.
+    // Replica 3 gets no PREPAREs at odd heights, and replica 2 gets none from the leader. Then the leader
+    // crashes.
     cluster.drops = (from, to, message) =>
       message.kind === "prepare" &&
       from !== to &&
@@ -65,33 +74,33 @@ describe("a height that one replica alone has delivered, without a leader", () =
     for (const node of cluster.nodes.slice(1)) expect(orderOf(node).length).toBe(30);
   });
 
-  test("P-6 trace (q): a NEW-VIEW that is lost to one replica is sent again", () => {
+  test("P-6 trace (q): a NEW-VIEW lost on the way to one replica is retransmitted", () => {
     const cluster = new SmallCluster(4);
-    const deaf = cluster.at(3);
+    const excluded = cluster.at(3);
     cluster.crash(cluster.at(0));
-    cluster.drops = (_, to, message) => to === deaf && message.kind === "newView";
+    cluster.drops = (_, to, message) => to === excluded && message.kind === "newView";
     cluster.submit(T0 + 10n * MS, "one", 1);
     cluster.run(T0 + 1_300n * MS);
     cluster.drops = () => false;
     cluster.run(T0 + 3_000n * MS);
     for (const node of cluster.nodes.slice(1)) {
       expect(orderOf(node).length).toBe(1);
-      expect(factsOf(node, "newView").map((it) => it.fact.view)).toEqual([1]);
+      expect(eventsOf(node, "newView").map((it) => it.event.view)).toEqual([1]);
     }
   });
 
-  test("P-5 trace (h): one that was cut off far behind the others' view joins them in one step", () => {
+  test("P-5 trace (h): a partitioned replica many views behind rejoins the current view", () => {
     const cluster = new SmallCluster(4);
-    const away = cluster.at(3);
-    cluster.drops = (from, to) => from === away || to === away;
-    // Views fail, since every PREPARE is lost among the others too.
-    const cut = cluster.drops;
+    const partitioned = cluster.at(3);
+    cluster.drops = (from, to) => from === partitioned || to === partitioned;
+    // Views keep failing, because PREPAREs between the other replicas are dropped too.
+    const partition = cluster.drops;
     cluster.drops = (from, to, message) =>
-      cut(from, to, message) || (message.kind === "prepare" && from !== to);
+      partition(from, to, message) || (message.kind === "prepare" && from !== to);
     cluster.submit(T0 + 10n * MS, "one", 1);
     cluster.run(T0 + 20_000n * MS);
     const reached = Math.max(
-      ...cluster.nodes.slice(0, 3).flatMap((node) => factsOf(node, "newView").map((it) => it.fact.view)),
+      ...cluster.nodes.slice(0, 3).flatMap((node) => eventsOf(node, "newView").map((it) => it.event.view)),
     );
     expect(reached).toBeGreaterThanOrEqual(3);
     cluster.drops = () => false;
@@ -99,4 +108,95 @@ describe("a height that one replica alone has delivered, without a leader", () =
     assertOneChain(cluster);
     for (const node of cluster.nodes) expect(orderOf(node).length).toBe(1);
   });
+});
+
+test("P-6 a replica counts COMMITs from a view it has left, so the others receive its FINAL", () => {
+  const cluster = new SmallCluster(4);
+  const [leaver, silent] = [cluster.at(0), cluster.at(1)];
+  cluster.crash(cluster.at(3));
+  // The others deliver W heights, which cannot become final without this replica.
+  cluster.drops = (from, to, { kind }) =>
+    kind === "committed" || (kind === "commit" && from === silent && to === leaver);
+  for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 30 * i) * MS, `transaction ${i}`, i % 3);
+  cluster.run(T0 + 1_900n * MS);
+  expect(eventsOf(leaver, "viewChange").length).toBe(1);
+  expect(leaver.blocks.size).toBe(0);
+  expect(silent.blocks.size).toBe(cluster.config.params.window);
+  cluster.drops = (_from, _to, { kind }) => kind === "committed";
+  cluster.run(T0 + 8_000n * MS);
+  assertOneChain(cluster);
+  expect(leaver.blocks.size).toBeGreaterThan(cluster.config.params.window);
+  expect(hashesOf(leaver)).toEqual(hashesOf(silent));
+});
+
+test("P-6 a replica that missed a crashed validator's COMMITs receives the commit certificates", () => {
+  const cluster = new SmallCluster(4);
+  const [leader, excluded] = [cluster.at(0), cluster.at(3)];
+  const others = [cluster.at(1), cluster.at(2)];
+  // The others fill the window with heights that this replica never sees. None can become final without it.
+  cluster.drops = (_, to, message) => to === excluded && message.kind !== "batch";
+  for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 30 * i) * MS, `transaction ${i}`, i % 3);
+  cluster.execution = (node) => (node === leader ? undefined : 0n);
+  cluster.run(T0 + 700n * MS);
+  for (const node of others) expect(node.blocks.size).toBe(cluster.config.params.window);
+  expect(excluded.blocks.size).toBe(0);
+  cluster.crash(leader);
+  cluster.drops = () => false;
+  cluster.run(T0 + 8_000n * MS);
+  assertOneChain(cluster);
+  expect(excluded.blocks.size).toBeGreaterThan(cluster.config.params.window);
+  for (const node of others) expect(hashesOf(node)).toEqual(hashesOf(excluded));
+});
+
+test("P-6 a leader that excludes one validator and withholds FINAL barely slows the chain", () => {
+  const cluster = new SmallCluster(4);
+  const [leader, excluded] = [cluster.at(0), cluster.at(3)];
+  const withheld = new Set(["final", "finality", "committed"]);
+  cluster.drops = (from, to, { kind }) =>
+    from === leader && to !== leader && (to === excluded ? kind !== "batch" : withheld.has(kind));
+  const [seconds, everyMs] = [5, 20];
+  for (let ms = 0; ms < 1_000 * seconds; ms += everyMs)
+    cluster.submit(T0 + BigInt(10 + ms) * MS, `transaction ${ms}`, ms % 3);
+  cluster.run(T0 + BigInt(1_000 * seconds) * MS);
+  assertOneChain(cluster);
+  for (const node of cluster.nodes) expect(eventsOf(node, "viewChange")).toEqual([]);
+  expect(excluded.finalAt.size).toBeGreaterThan(30 * seconds);
+});
+
+test("P-1 trace (t): restarted replicas do not vote below the finality certificate in NEW-VIEW", () => {
+  const cluster = new SmallCluster(4, { delay: 10n * MS });
+  const informed = 3;
+  // All replicas deliver two heights, but only one learns that the second is final. The others then restart.
+  cluster.drops = (_from, to, message) => {
+    switch (message.kind) {
+      case "final":
+        return to.index !== informed || message.height !== 2;
+      case "finality":
+      case "viewChange":
+      case "newView":
+        return true;
+      default:
+        return message.kind === "preprepare" && message.cut.height > 2;
+    }
+  };
+  cluster.submit(T0 + 50n * MS, "one");
+  cluster.submit(T0 + 120n * MS, "two");
+  cluster.run(T0 + 400n * MS);
+  expect(cluster.nodes.map((node) => node.blocks.size)).toEqual([2, 2, 2, 2]);
+  cluster.submit(T0 + 500n * MS, "three");
+  cluster.run(T0 + 2_000n * MS);
+  // Only the informed replica's VIEW-CHANGE gets through, and the new leader needs it for a quorum.
+  cluster.drops = (from, to, message) => {
+    if (message.kind === "final" && cluster.now < T0 + 4_000n * MS) return true;
+    if (from.index === informed && to.index !== informed) return message.kind !== "viewChange";
+    return message.kind === "viewChange" && from.index === 0 && to.index === 1;
+  };
+  for (const index of [0, 1, 2]) cluster.restart(cluster.at(index));
+  cluster.run(T0 + 6_000n * MS);
+  assertOneChain(cluster);
+  for (const node of cluster.nodes) {
+    expect(node.halted).toBeUndefined();
+    expect(orderOf(node).length).toBe(3);
+    expect(signedTwice(node)).toEqual([]);
+  }
 });

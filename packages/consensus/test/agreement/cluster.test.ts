@@ -2,38 +2,41 @@ import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import {
   assertOneChain,
-  factsOf,
+  eventsOf,
   hashesOf,
   MS,
   orderOf,
   sentKinds,
   signedTwice,
   submitMany,
-} from "./cluster-checks.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
+} from "../support/cluster-checks.ts";
+import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
-describe("a perfect network", () => {
+describe("a reliable network", () => {
   const cases = [1, 4, 7].flatMap((n) => [1, 4].map((window) => ({ n, window, count: 40, gap: 3n * MS })));
   const all = [...cases, { n: 31, window: 4, count: 6, gap: 20n * MS }];
-  test.each(all)("P-1, O-3 $n replicas with a window of $window deliver everything in one order", (run) => {
-    const cluster = new SmallCluster(run.n, { params: { window: run.window } });
-    const txids = submitMany(cluster, run.count, T0 + 10n * MS, run.gap);
-    cluster.run(T0 + 10n * MS + BigInt(run.count) * run.gap + 200n * MS);
-    assertOneChain(cluster);
-    const want = txids.map(core.bytesToHex);
-    for (const node of cluster.nodes) {
-      // O-3: what arrives a gap apart, everywhere, is ordered as it came.
-      expect(orderOf(node)).toEqual(want);
-      expect(hashesOf(node)).toEqual(hashesOf(cluster.at(0)));
-      expect(node.finalAt.size).toBe(node.blocks.size);
-      expect(factsOf(node, "viewChange")).toEqual([]);
-      expect(factsOf(node, "rejectedCut")).toEqual([]);
-      expect(signedTwice(node)).toEqual([]);
-      expect(node.halted).toBe(undefined);
-    }
-  });
+  test.each(all)(
+    "P-1, O-3 $n replicas with a window of $window deliver all transactions in the same order",
+    (run) => {
+      const cluster = new SmallCluster(run.n, { params: { window: run.window } });
+      const txids = submitMany(cluster, run.count, T0 + 10n * MS, run.gap);
+      cluster.run(T0 + 10n * MS + BigInt(run.count) * run.gap + 200n * MS);
+      assertOneChain(cluster);
+      const expected = txids.map(core.bytesToHex);
+      for (const node of cluster.nodes) {
+        // O-3: transactions that arrive well apart at every node are ordered by arrival.
+        expect(orderOf(node)).toEqual(expected);
+        expect(hashesOf(node)).toEqual(hashesOf(cluster.at(0)));
+        expect(node.finalAt.size).toBe(node.blocks.size);
+        expect(eventsOf(node, "viewChange")).toEqual([]);
+        expect(eventsOf(node, "rejectedCut")).toEqual([]);
+        expect(signedTwice(node)).toEqual([]);
+        expect(node.halted).toBe(undefined);
+      }
+    },
+  );
 
-  test("P-1, P-2 with W = 4 heights overlap, with W = 1 none does", () => {
+  test("P-1, P-2 heights overlap with W = 4 but not with W = 1", () => {
     const overlaps = [1, 4].map((window) => {
       const cluster = new SmallCluster(4, { params: { window }, delay: 20n * MS });
       submitMany(cluster, 40, T0 + 10n * MS, 5n * MS);
@@ -41,9 +44,9 @@ describe("a perfect network", () => {
       assertOneChain(cluster);
       expect(orderOf(cluster.at(3)).length).toBe(40);
       const leader = cluster.at(0);
-      return factsOf(leader, "proposed").filter(({ at, fact }) => {
-        const below = leader.finalAt.get(fact.height - 1);
-        return fact.height > 1 && (below === undefined || below > at);
+      return eventsOf(leader, "proposed").filter(({ at, event }) => {
+        const below = leader.finalAt.get(event.height - 1);
+        return event.height > 1 && (below === undefined || below > at);
       }).length;
     });
     expect(overlaps[0]).toBe(0);
@@ -52,28 +55,31 @@ describe("a perfect network", () => {
 });
 
 describe("latency without failures", () => {
-  test.each([4, 7])("section 2: with %i replicas delivery takes 5 md, finality 6 md and at most δ", (n) => {
-    const md = 10n * MS;
-    const cluster = new SmallCluster(n, { delay: md });
-    const sentAt = T0 + 50n * MS;
-    cluster.submit(sentAt, "one", 1);
-    cluster.run(sentAt + 200n * MS);
-    const { batchInterval } = cluster.config.params;
-    for (const node of cluster.nodes) {
-      const height = [...node.blocks.values()].find((block) => block.transactions.length > 0)?.height ?? 0;
-      const delivered = core.must(node.deliveredAt.get(height), "delivery") - sentAt;
-      const final = core.must(node.finalAt.get(height), "finality") - sentAt;
-      // content 1, batch 1, PRE-PREPARE 1, PREPARE 1, COMMIT 1; then FINAL 1.
-      expect(delivered).toBeGreaterThanOrEqual(5n * md);
-      expect(delivered).toBeLessThanOrEqual(5n * md + batchInterval);
-      expect(final).toBeGreaterThanOrEqual(6n * md);
-      expect(final).toBeLessThanOrEqual(6n * md + batchInterval);
-    }
-  });
+  test.each([4, 7])(
+    "with %i replicas, delivery takes 5 message delays and finality 6, plus at most δ",
+    (n) => {
+      const md = 10n * MS;
+      const cluster = new SmallCluster(n, { delay: md });
+      const sentAt = T0 + 50n * MS;
+      cluster.submit(sentAt, "one", 1);
+      cluster.run(sentAt + 200n * MS);
+      const { batchInterval } = cluster.config.params;
+      for (const node of cluster.nodes) {
+        const height = [...node.blocks.values()].find((block) => block.transactions.length > 0)?.height ?? 0;
+        const delivered = core.must(node.deliveredAt.get(height), "delivery") - sentAt;
+        const final = core.must(node.finalAt.get(height), "finality") - sentAt;
+        // One delay each for the body, batch, PRE-PREPARE, PREPARE and COMMIT, then one for FINAL.
+        expect(delivered).toBeGreaterThanOrEqual(5n * md);
+        expect(delivered).toBeLessThanOrEqual(5n * md + batchInterval);
+        expect(final).toBeGreaterThanOrEqual(6n * md);
+        expect(final).toBeLessThanOrEqual(6n * md + batchInterval);
+      }
+    },
+  );
 });
 
 describe("an idle network", () => {
-  test("P-5, V-3 sends pings alone and changes no view, then makes one idle block after 60 s", () => {
+  test("P-5, V-3 sends only pings, stays in its view and makes one idle block every 60 s", () => {
     const cluster = new SmallCluster(4);
     cluster.run(T0 + 59_000n * MS);
     for (const node of cluster.nodes) {
@@ -86,7 +92,7 @@ describe("an idle network", () => {
     for (const node of cluster.nodes) {
       expect(node.blocks.size).toBe(1);
       expect(node.blocks.get(1)?.transactions).toEqual([]);
-      expect(factsOf(node, "viewChange")).toEqual([]);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
     }
     cluster.run(T0 + 110_000n * MS);
     for (const node of cluster.nodes) {
@@ -96,7 +102,7 @@ describe("an idle network", () => {
     cluster.run(T0 + 123_000n * MS);
     for (const node of cluster.nodes) {
       expect(node.blocks.size).toBe(2);
-      expect(factsOf(node, "viewChange")).toEqual([]);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
     }
   });
 });

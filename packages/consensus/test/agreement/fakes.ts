@@ -6,24 +6,24 @@ import type { TransactionRecord } from "../../src/order/transaction-table.ts";
 import type { ReplicaContext } from "../../src/state/replica-state.ts";
 import { T0, txidOf } from "../lanes/lane-world.ts";
 
-/** A point of the order with nothing in it but what a test says. */
-export function pointOf(said: Partial<OrderPoint>): OrderPoint {
+/** An empty order point with the given overrides. */
+export function pointOf(overrides: Partial<OrderPoint>): OrderPoint {
   const times = { horizon: T0, parentHorizon: T0, lastTime: T0, timersUntil: T0 };
-  const nothing = { full: false, transactions: [], stillDue: 0, liveCounts: [], liveAfter: [] };
-  return { height: Height.of(1), ...times, ...nothing, ...said };
+  const empty = { full: false, transactions: [], stillDue: 0, liveCounts: [], liveAfter: [] };
+  return { height: Height.of(1), ...times, ...empty, ...overrides };
 }
 
-/** Open cuts of a replica that could propose a block of so many transactions on any parent. */
+/** An `OpenChain` whose candidate on any parent has `prospect` transactions. */
 export class FakeChain extends OpenChain {
   prospect = 0;
   horizon: Nanos = T0;
-  /** Content without which nothing can be proposed. */
+  /** If not empty, `candidate` reports these bodies as missing. */
   missing: readonly TransactionRecord[] = [];
 
   constructor({ state, lanes }: ReplicaContext) {
     const { genesis, params } = state.config;
-    const setting = { limits: params, table: state.table, hasher: state.chain.hasher };
-    super(state, lanes, OrderEngine.atGenesis(setting, genesis.time, genesis.validators));
+    const options = { limits: params, table: state.table, hasher: state.chain.hasher };
+    super(state, lanes, OrderEngine.atGenesis(options, genesis.time, genesis.validators));
   }
 
   override candidate(height: Height, parent: Digest): Candidate | readonly TransactionRecord[] {
@@ -39,6 +39,6 @@ export class FakeChain extends OpenChain {
   }
 
   override discard(): void {
-    // Nothing was extended.
+    // The fake candidate holds no order state.
   }
 }

@@ -7,7 +7,7 @@ import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import type { Cut, LaneBatch } from "../../src/protocol/messages.ts";
 import { defaultParams, type Params } from "../../src/protocol/params.ts";
 import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
-import { at, CHAIN, chainOf, EPOCH, keyOf, placeOf, signerOf, T0 } from "../lanes/lane-world.ts";
+import { at, CHAIN, chainOf, EPOCH, keyOf, signerOf, T0, tipOf } from "../lanes/lane-world.ts";
 import { FakeChain, pointOf } from "./fakes.ts";
 
 const MS = core.MILLISECOND;
@@ -16,7 +16,7 @@ const signer = (i: number) => core.must(SIGNERS[i], "signer");
 const nth = (chain: readonly LaneBatch[], i: number): LaneBatch => core.must(chain[i], "batch");
 
 class Rig {
-  readonly shared: ReplicaContext;
+  readonly context: ReplicaContext;
   readonly inclusion: Inclusion;
   readonly params: Params;
   readonly chain = chainOf(signer(1), 12);
@@ -31,18 +31,18 @@ class Rig {
       forked: () => undefined,
     });
     for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
-    this.shared = { state, lanes, clocks: new PeerClocks(this.params) };
-    this.inclusion = new Inclusion(this.shared);
+    this.context = { state, lanes, clocks: new PeerClocks(this.params) };
+    this.inclusion = new Inclusion(this.context);
   }
 
   at(time: bigint): this {
-    this.shared.state.now = at(time);
+    this.context.state.now = at(time);
     return this;
   }
 
   hold(count: number): this {
     for (const batch of this.chain.slice(0, count))
-      this.shared.lanes.add(batch, EPOCH, this.shared.state.now);
+      this.context.lanes.add(batch, EPOCH, this.context.state.now);
     return this;
   }
 
@@ -50,32 +50,30 @@ class Rig {
     return this.inclusion.offersDue().map((it) => it.seq);
   }
 
-  /** A cut whose tip of lane 1 is at this number; the other lanes stay. */
+  /** A cut that advances only lane 1, to this sequence number. */
   cut(seq: number): Cut {
     const tips = SIGNERS.map((_, i) => {
-      const isBeginning = i !== 1 || seq === 0;
-      return isBeginning
-        ? { seq: core.Seq.of(0), digest: core.ZERO_DIGEST }
-        : placeOf(nth(this.chain, seq - 1));
+      const isEmpty = i !== 1 || seq === 0;
+      return isEmpty ? { seq: core.Seq.of(0), digest: core.ZERO_DIGEST } : tipOf(nth(this.chain, seq - 1));
     });
     return { height: core.Height.of(1), parent: core.ZERO_DIGEST, horizon: at(1), tips };
   }
 
-  /** Whether a PRE-PREPARE with this tip, that arrives now, leaves out what had to be in it. */
+  /** Whether a PRE-PREPARE with this tip, arriving now, violates the inclusion rule. */
   fallsShort(seq: number, point: { readonly full?: boolean; readonly live?: number } = {}): boolean {
     const from = SIGNERS.map(() => Lane.genesisPosition(T0));
-    const open = new FakeChain(this.shared).add(this.cut(seq));
+    const open = new FakeChain(this.context).add(this.cut(seq));
     open.from = from;
     const live = SIGNERS.map(() => point.live ?? 0);
     const after = pointOf({ full: point.full ?? false, liveCounts: live });
-    return this.inclusion.findOmittedLane(open, after, this.shared.state.now) !== undefined;
+    return this.inclusion.findOmittedLane(open, after, this.context.state.now) !== undefined;
   }
 }
 
 const LAMBDA = 250n * MS;
 
 describe("offers", () => {
-  test("V-2 a batch is offered once, after it was held for Λ/4, unless a proposal of this view covers it", () => {
+  test("V-2 a batch is offered once after Λ/4, unless a proposal in this view covers it", () => {
     const rig = new Rig().at(0n).hold(2);
     expect(rig.offered()).toEqual([]);
     expect(rig.inclusion.nextOffer).toBe(at(LAMBDA / 4n));
@@ -86,7 +84,7 @@ describe("offers", () => {
     expect(rig.inclusion.nextOffer).toBe(undefined);
   });
 
-  test("P-6 what no proposal covers is offered again after a while, also where no batch is new", () => {
+  test("P-6 retransmission repeats the offers that no proposal covers", () => {
     const rig = new Rig().at(0n).hold(2).at(LAMBDA);
     expect(rig.offered()).toEqual([1, 2]);
     expect(rig.at(2n * LAMBDA).offered()).toEqual([]);
@@ -98,19 +96,19 @@ describe("offers", () => {
     expect(rig.inclusion.nextOffer).toBe(undefined);
   });
 
-  test("V-2 on entering a view all that the chain doesn't cover is offered again", () => {
+  test("V-2 a new view offers all unsettled batches again", () => {
     const rig = new Rig().at(0n).hold(3).at(LAMBDA);
     expect(rig.offered()).toEqual([1, 2, 3]);
     rig.inclusion.enterView();
     expect(rig.at(2n * LAMBDA).offered()).toEqual([1, 2, 3]);
-    rig.shared.lanes.settle(keyOf(signer(1)), placeOf(nth(rig.chain, 1)));
+    rig.context.lanes.settle(keyOf(signer(1)), tipOf(nth(rig.chain, 1)));
     rig.inclusion.enterView();
     expect(rig.at(3n * LAMBDA).offered()).toEqual([3]);
   });
 });
 
-describe("what must be in a cut", () => {
-  test("V-2 is what was held and offered Λ before the PRE-PREPARE came", () => {
+describe("inclusion rule", () => {
+  test("V-2 a cut must cover batches held and offered Λ before the PRE-PREPARE arrived", () => {
     const rig = new Rig().at(0n).hold(2);
     rig.at(LAMBDA / 4n).offered();
     expect(rig.at(LAMBDA / 4n + LAMBDA - 1n).fallsShort(0)).toBe(false);
@@ -118,16 +116,16 @@ describe("what must be in a cut", () => {
     expect([0, 1, 2].map((seq) => rig.fallsShort(seq))).toEqual([true, true, false]);
   });
 
-  test("P-9 is less by four times what this replica itself is woken late", () => {
+  test("P-9 Λ is extended by four times the local lag", () => {
     const rig = new Rig().at(0n).hold(2);
     rig.at(LAMBDA / 4n).offered();
-    const { lag: lateness, now } = rig.shared.state;
-    lateness.onWake(core.Nanos.of(now + 30n * MS), now);
+    const { lag, now } = rig.context.state;
+    lag.onWake(core.Nanos.of(now + 30n * MS), now);
     expect(rig.at(LAMBDA / 4n + LAMBDA + 120n * MS - 1n).fallsShort(0)).toBe(false);
     expect(rig.at(LAMBDA / 4n + LAMBDA + 120n * MS).fallsShort(0)).toBe(true);
   });
 
-  test("V-2 trace (e): what was held and never offered to this view's leader may be left out", () => {
+  test("V-2 trace (e): a cut may omit batches that were never offered to this view's leader", () => {
     const rig = new Rig().at(0n).hold(2);
     expect(rig.at(20n * LAMBDA).fallsShort(0)).toBe(false);
     rig.offered();
@@ -135,14 +133,14 @@ describe("what must be in a cut", () => {
     expect(rig.at(40n * LAMBDA).fallsShort(0)).toBe(false);
   });
 
-  test("V-2 what this view's leader has shown in a cut counts as offered", () => {
+  test("V-2 batches in the leader's earlier proposal count as offered", () => {
     const rig = new Rig().at(0n).hold(3);
     rig.inclusion.onProposal(rig.cut(3));
     rig.at(LAMBDA);
     expect([2, 3].map((seq) => rig.fallsShort(seq))).toEqual([true, false]);
   });
 
-  test("V-2 a cut with tips that nobody has shows nothing: what is held is offered, and blamed for, all the same", () => {
+  test("V-2 a proposal with invented tips suppresses neither offers nor the inclusion rule", () => {
     const rig = new Rig().at(0n).hold(3);
     const bogus = { seq: core.Seq.of(2 ** 53 - 1), digest: core.ZERO_DIGEST };
     rig.inclusion.onProposal({ ...rig.cut(0), tips: SIGNERS.map(() => bogus) });
@@ -150,27 +148,27 @@ describe("what must be in a cut", () => {
     expect(rig.at(3n * LAMBDA).fallsShort(2)).toBe(true);
   });
 
-  test("V-2 a lane with evidence, a full block, and a tip at its C-3 limit are exempt", () => {
-    const held = () => {
+  test("V-2 forked lanes, full blocks and tips at the C-3 limit are exempt", () => {
+    const rigWithOffers = () => {
       const rig = new Rig({ laneAheadBatches: 4, liveMax: 2_000 }).at(0n).hold(8);
       rig.at(LAMBDA).offered();
       return rig.at(3n * LAMBDA);
     };
-    expect(held().fallsShort(3)).toBe(true);
-    expect(held().fallsShort(3, { full: true })).toBe(false);
-    expect(held().fallsShort(4)).toBe(false);
-    expect(held().fallsShort(3, { live: 2_000 })).toBe(false);
-    const forked = held();
-    const lane = core.must(forked.shared.lanes.get(keyOf(signer(1))), "lane");
+    expect(rigWithOffers().fallsShort(3)).toBe(true);
+    expect(rigWithOffers().fallsShort(3, { full: true })).toBe(false);
+    expect(rigWithOffers().fallsShort(4)).toBe(false);
+    expect(rigWithOffers().fallsShort(3, { live: 2_000 })).toBe(false);
+    const forked = rigWithOffers();
+    const lane = core.must(forked.context.lanes.get(keyOf(signer(1))), "lane");
     lane.prove();
     expect(forked.fallsShort(3)).toBe(false);
   });
 });
 
 describe("Λ", () => {
-  test("V-2 doubles per failed view up to its cap, and halves once per 100 delivered heights", () => {
+  test("V-2 doubles per failed view up to its cap, and halves every 100 delivered heights", () => {
     const rig = new Rig();
-    const { state } = rig.shared;
+    const { state } = rig.context;
     expect(rig.inclusion.inclusionDelay).toBe(LAMBDA);
     for (let i = 0; i < 3; i++) rig.inclusion.viewFailed();
     expect(rig.inclusion.inclusionDelay).toBe(8n * LAMBDA);
@@ -188,9 +186,9 @@ describe("Λ", () => {
     expect(last).toBe(LAMBDA);
   });
 
-  test("V-2 after 2n failed views at one height it is waived until 100 heights are delivered", () => {
+  test("V-2 after 2n failed views at one height, the rule is waived for 100 heights", () => {
     const rig = new Rig();
-    const { state } = rig.shared;
+    const { state } = rig.context;
     const isShort = () => {
       rig.inclusion.enterView();
       rig.at(state.now - T0 + 100n * LAMBDA).offered();

@@ -1,11 +1,11 @@
 /**
- * When the leader proposes what, by the text of the rules alone: S-4 says when lanes speak, C-2 and O-1 what
- * a cut contains, O-5 and P-1 when the next may come. For lanes that always have something new to say, on
- * links that all take one md, without execution, disks or failures.
+ * An independent model of when the leader proposes each transaction, derived from S-4, C-2, O-1, O-5 and P-1.
+ * It assumes that lanes always have new sightings, every link takes one message delay (md), execution and
+ * disks are instant, and nothing fails.
  */
 export interface Arrival {
   readonly at: bigint;
-  /** The validator that the client sent it to. The first n arrivals are those of validators 0, 1 … */
+  /** The validator that the client submitted it to. The first n arrivals go to validators 0, 1 and so on. */
   readonly entry: number;
 }
 
@@ -22,7 +22,7 @@ function ascending(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** The k-th smallest, from 0. */
+/** The k-th smallest value, counting from 0. */
 function nth(values: readonly bigint[], k: number): bigint | undefined {
   return values.toSorted(ascending)[k];
 }
@@ -44,17 +44,17 @@ class Model {
     this.arrivals = arrivals;
   }
 
-  /** S-1: when content is whole there. */
+  /** S-1: when the body arrives at this lane's owner. */
   private timestamp({ at, entry }: Arrival, lane: number): bigint {
     return lane === entry ? at : at + this.setting.md;
   }
 
-  /** S-4: lane v speaks first with its own first transaction, and then every δ. */
+  /** S-4: a lane sends its first batch with its first transaction, then one every δ. */
   private firstBatch(lane: number): bigint {
     return this.arrivals[lane]?.at ?? 0n;
   }
 
-  /** The head of the newest batch that the leader holds of a lane; 0 for none. */
+  /** The head of the lane's newest batch that has reached the leader, or 0. */
   private head(lane: number, now: bigint): bigint {
     const { md, batchInterval } = this.setting;
     const sentBy = lane === LEADER ? now : now - md;
@@ -62,7 +62,7 @@ class Model {
     return sentBy < first ? 0n : first + ((sentBy - first) / batchInterval) * batchInterval;
   }
 
-  /** C-2, O-1, O-2: what is due in a cut of all that the leader holds. */
+  /** C-2, O-1, O-2: the transactions due in a cut of all batches that the leader holds. */
   due(now: bigint, done: ReadonlySet<number>): readonly number[] {
     const { n } = this.setting;
     const f = Math.floor((n - 1) / 3);
@@ -79,7 +79,7 @@ class Model {
     });
   }
 
-  /** The moments at which the leader comes to hold something new. */
+  /** The times at which a batch reaches the leader. */
   moments(until: bigint): readonly bigint[] {
     const { n, md, batchInterval } = this.setting;
     const moments: bigint[] = [];
@@ -91,10 +91,10 @@ class Model {
   }
 }
 
-/** For each transaction, when it was proposed. */
+/** Returns the proposal time of each transaction. */
 export function proposalTimes(setting: Setting, arrivals: readonly Arrival[]): readonly bigint[] {
   const { md, proposalInterval, batchInterval } = setting;
-  // P-1: the certificate below is there after 2 md. O-5: once that height is delivered none is open, after 3 md.
+  // P-1: the parent's certificate takes 2 md. O-5: the interval no longer applies after delivery, at 3 md.
   const apart = larger(2n * md, smaller(3n * md, proposalInterval));
   const model = new Model(setting, arrivals);
   const done = new Set<number>();
@@ -104,7 +104,7 @@ export function proposalTimes(setting: Setting, arrivals: readonly Arrival[]): r
   const moments = model.moments(last + 3n * md + 2n * batchInterval + apart);
   let next = 0;
   while (done.size < arrivals.length && next < moments.length) {
-    // Either something new comes in, or the pace allows what is already there.
+    // Advance to the next batch arrival, or to the end of the proposal interval.
     const now = larger(moments[next] ?? 0n, allowedAt);
     while ((moments[next] ?? now + 1n) <= now) next++;
     const due = model.due(now, done);

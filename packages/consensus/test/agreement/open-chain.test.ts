@@ -8,22 +8,22 @@ import type { Cut, LaneBatch } from "../../src/protocol/messages.ts";
 import { defaultParams, type Params } from "../../src/protocol/params.ts";
 import { ReplicaState } from "../../src/state/replica-state.ts";
 import {
-  BEGINNING,
   batchOf,
   CHAIN,
   EPOCH,
   keyOf,
-  type Place,
-  placeOf,
+  LANE_START,
+  type Position,
   signerOf,
   T0,
+  tipOf,
 } from "../lanes/lane-world.ts";
 
 const SIGNERS = [1, 2, 3, 4].map(signerOf).sort((a, b) => core.compareBytes(a.publicKey, b.publicKey));
 const signer = (i: number) => core.must(SIGNERS[i], "signer");
 const HEIGHT = core.Height.of(1);
 
-/** The open cuts of a replica of four, and what it holds of their lanes. */
+/** The open chain and lanes of one replica in a committee of four. */
 class Rig {
   readonly state: ReplicaState;
   readonly lanes: LaneSet;
@@ -40,45 +40,45 @@ class Rig {
       forked: () => undefined,
     });
     for (const key of validators) this.lanes.admit(key, Lane.genesisPosition(T0));
-    const setting = { limits: all, table, hasher: CHAIN.hasher };
-    this.open = new OpenChain(this.state, this.lanes, OrderEngine.atGenesis(setting, T0, validators));
+    const options = { limits: all, table, hasher: CHAIN.hasher };
+    this.open = new OpenChain(this.state, this.lanes, OrderEngine.atGenesis(options, T0, validators));
   }
 
-  /** Batches of one lane, each with so many sightings of transactions that nobody else names. */
+  /** Adds one batch per element to a lane, with that many sightings of unique transactions. */
   write(lane: number, sightings: readonly number[]): LaneBatch[] {
-    let prev: Place = BEGINNING;
+    let prev: Position = LANE_START;
     return sightings.map((count, at) => {
       const head = (at + 1) * 100;
-      const named = Array.from({ length: count }, (_, i) => [`${lane}/${at}/${i}`, head - 50 + i] as const);
-      const batch = batchOf(signer(lane), prev, head, named);
+      const unique = Array.from({ length: count }, (_, i) => [`${lane}/${at}/${i}`, head - 50 + i] as const);
+      const batch = batchOf(signer(lane), prev, head, unique);
       this.lanes.add(batch, EPOCH, T0);
-      prev = placeOf(batch);
+      prev = tipOf(batch);
       return batch;
     });
   }
 
-  /** The cut of height 1 with these tips, valid or not. */
-  cut(horizon: number, tips: readonly Place[], height = 1, parent: core.Digest = core.ZERO_DIGEST): Cut {
-    const named = tips.map(({ seq, digest }) => ({ seq: core.Seq.of(seq), digest }));
+  /** Builds a cut with these tips, without validating it. */
+  cut(horizon: number, tips: readonly Position[], height = 1, parent: core.Digest = core.ZERO_DIGEST): Cut {
+    const cutTips = tips.map(({ seq, digest }) => ({ seq: core.Seq.of(seq), digest }));
     return {
       height: core.Height.of(height),
       parent,
       horizon: core.Nanos.of(T0 + BigInt(horizon)),
-      tips: named,
+      tips: cutTips,
     };
   }
 
-  /** How far the candidate on genesis goes, lane by lane. */
+  /** The tips of the candidate on top of genesis. */
   tips(): readonly number[] {
     const candidate = this.open.candidate(HEIGHT, core.ZERO_DIGEST);
-    core.assert(candidate !== undefined && "cut" in candidate, "something can be proposed");
+    core.assert(candidate !== undefined && "cut" in candidate, "a candidate must exist");
     expect(this.open.evaluate(this.open.add(candidate.cut)).kind).toBe("ready");
     return candidate.cut.tips.map((it) => it.seq);
   }
 }
 
-describe("C-3 the leader's candidate", () => {
-  test("C-3 a lane with more live sightings than it may have goes as far as they fit", () => {
+describe("the leader's candidate", () => {
+  test("C-3 a lane over the live sighting limit advances only as far as the limit allows", () => {
     const rig = new Rig({ liveMax: 10 });
     rig.write(0, [1, 1]);
     rig.write(1, [3, 3, 3, 3, 3]);
@@ -87,7 +87,7 @@ describe("C-3 the leader's candidate", () => {
     expect(rig.tips()).toEqual([2, 3, 0, 1]);
   });
 
-  test("C-3 a lane that is too far ahead goes as far as batches and bytes allow", () => {
+  test("C-3 a lane far ahead advances only as far as the batch and byte limits allow", () => {
     const rig = new Rig({ laneAheadBatches: 4, laneAheadBytes: 3_000 });
     rig.write(0, [0, 0, 0, 0, 0, 0]);
     rig.write(1, [20, 20, 20]);
@@ -96,11 +96,11 @@ describe("C-3 the leader's candidate", () => {
   });
 });
 
-describe("P-6 open cuts", () => {
-  test("P-6 what nothing names goes, unless something that is named hangs on it, and may come again", () => {
+describe("open cuts", () => {
+  test("P-6 unreferenced cuts are discarded unless they are ancestors of a referenced cut, and can be re-added", () => {
     const rig = new Rig({});
     const written = [0, 1, 2, 3].map((lane) => rig.write(lane, [1, 1, 1]));
-    const tips = (seq: number) => written.map((batches) => placeOf(core.must(batches[seq - 1], "batch")));
+    const tips = (seq: number) => written.map((batches) => tipOf(core.must(batches[seq - 1], "batch")));
     const first = rig.open.add(rig.cut(100, tips(1)));
     const second = rig.open.add(rig.cut(200, tips(2), 2, first.digest));
     const other = rig.open.add(rig.cut(200, tips(2)));
@@ -114,10 +114,10 @@ describe("P-6 open cuts", () => {
     for (const open of [first, second, other]) expect(rig.open.find(open.digest)).toBe(undefined);
   });
 
-  test("P-6 a cut whose parent comes back after it had gone is judged anew", () => {
+  test("P-6 a cut is re-evaluated when its missing parent arrives", () => {
     const rig = new Rig({});
     const written = [0, 1, 2, 3].map((lane) => rig.write(lane, [1, 1]));
-    const tips = (seq: number) => written.map((batches) => placeOf(core.must(batches[seq - 1], "batch")));
+    const tips = (seq: number) => written.map((batches) => tipOf(core.must(batches[seq - 1], "batch")));
     const parent = rig.cut(100, tips(1));
     const unrelated = rig.open.add(rig.cut(150, tips(1)));
     const child = rig.open.add(rig.cut(200, tips(2), 2, rig.open.digestOf(parent)));
@@ -127,12 +127,12 @@ describe("P-6 open cuts", () => {
     expect(rig.open.evaluate(child).kind).toBe("ready");
   });
 
-  test("C-3 a tip too far ahead is refused by its number, before any batch is asked for", () => {
+  test("C-3 a tip too far ahead is rejected by its sequence number, before any batch is requested", () => {
     const rig = new Rig({ laneAheadBatches: 4 });
     const far = { seq: 5, digest: CHAIN.hasher.sha256(Uint8Array.of(1)) };
     const near = { seq: 4, digest: CHAIN.hasher.sha256(Uint8Array.of(1)) };
-    const judge = (tip: Place) =>
-      rig.open.evaluate(rig.open.add(rig.cut(100, [tip, BEGINNING, BEGINNING, BEGINNING]))).kind;
-    expect([judge(far), judge(near)]).toEqual(["invalid", "needsBatches"]);
+    const evaluate = (tip: Position) =>
+      rig.open.evaluate(rig.open.add(rig.cut(100, [tip, LANE_START, LANE_START, LANE_START]))).kind;
+    expect([evaluate(far), evaluate(near)]).toEqual(["invalid", "needsBatches"]);
   });
 });

@@ -2,11 +2,18 @@ import * as core from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
-import { assertOneChain, factsOf, hashesOf, MS, orderOf, signedTwice, submitMany } from "./cluster-checks.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
-import { CHAIN } from "./small-node.ts";
+import {
+  assertOneChain,
+  eventsOf,
+  hashesOf,
+  MS,
+  orderOf,
+  signedTwice,
+  submitMany,
+} from "../support/cluster-checks.ts";
+import { CHAIN, SmallCluster, T0 } from "../support/small-cluster.ts";
 
-/** A few heights, the leader's crash, a view without it, its restart, and more heights: all with real keys. */
+/** Runs a few heights, crashes the leader, changes view, restarts the leader and runs another height. */
 function runCluster(): SmallCluster {
   const cluster = new SmallCluster(4);
   submitMany(cluster, 6, T0 + 10n * MS, 30n * MS);
@@ -19,7 +26,7 @@ function runCluster(): SmallCluster {
   return cluster;
 }
 
-/** One message of each kind that the run sent, the longest, which has the most signatures in it. */
+/** The longest sent message of each kind, which contains the most signatures. */
 function messagesOf(cluster: SmallCluster): ReadonlyMap<string, consensus.Message> {
   const longest = new Map<string, { readonly message: consensus.Message; readonly length: number }>();
   for (const { message } of cluster.nodes.flatMap((node) => node.sent)) {
@@ -29,15 +36,15 @@ function messagesOf(cluster: SmallCluster): ReadonlyMap<string, consensus.Messag
   return new Map([...longest].map(([kind, { message }]) => [kind, message]));
 }
 
-/** The same message with one bit of one signature turned, for each signature in it. */
+/** Yields one copy of the message per signature, with one bit of that signature flipped. */
 function* damaged(message: consensus.Message): Iterable<consensus.Message> {
   const bytes = core.encode(consensus.message, message);
-  // Signatures alone are binaries of 64 bytes: a marker of two bytes and then the length.
+  // Signatures are the only 64-byte binary values, so they are found by their MessagePack header.
   for (let at = 0; at + 2 + core.SIGNATURE_BYTES <= bytes.length; at++) {
     if (bytes[at] !== 0xc4 || bytes[at + 1] !== core.SIGNATURE_BYTES) continue;
     const copy = bytes.slice();
-    const place = at + 2 + 40;
-    copy[place] = (copy[place] ?? 0) ^ 1;
+    const offset = at + 2 + 40;
+    copy[offset] = (copy[offset] ?? 0) ^ 1;
     const decoded = core.decode(consensus.message, copy);
     if (!core.isRejection(decoded)) yield decoded;
     at += 1 + core.SIGNATURE_BYTES;
@@ -52,7 +59,7 @@ describe("a cluster with real Ed25519 keys, through a view change and a restart"
     (signatures) => new consensus.MessageVerifier(CHAIN, committeeOf, signatures),
   );
 
-  test("P-4, P-7 delivers everything in one order, and signs nothing twice", () => {
+  test("P-4, P-7 delivers all transactions in the same order without equivocating", () => {
     assertOneChain(cluster);
     for (const node of cluster.nodes) {
       expect(node.halted).toBe(undefined);
@@ -60,7 +67,7 @@ describe("a cluster with real Ed25519 keys, through a view change and a restart"
       expect(hashesOf(node)).toEqual(hashesOf(cluster.at(1)));
       expect(signedTwice(node)).toEqual([]);
     }
-    expect(factsOf(cluster.at(1), "newView").map(({ fact }) => fact.view)).toEqual([1]);
+    expect(eventsOf(cluster.at(1), "newView").map(({ event }) => event.view)).toEqual([1]);
   });
 
   const messages = messagesOf(cluster);
@@ -75,18 +82,14 @@ describe("a cluster with real Ed25519 keys, through a view change and a restart"
     "newView",
     "finality",
     "pong",
-  ])(
-    "M-1, M-2, W-29 a %s is good to the native verifier and to the portable one, and with a bit of any signature turned to neither",
-    (kind) => {
-      const message = core.must(messages.get(kind), `a ${kind} was sent`);
-      for (const verifier of verifiers) expect(core.isRejection(verifier.verify(message))).toBe(false);
-      let tried = 0;
-      for (const bad of damaged(message)) {
-        tried += 1;
-        for (const verifier of verifiers)
-          expect(verifier.verify(bad)).toMatchObject({ code: "BAD_SIGNATURE" });
-      }
-      expect(tried).toBeGreaterThan(0);
-    },
-  );
+  ])("M-1, M-2, W-29 both verifiers accept a %s and reject it if any signature is corrupted", (kind) => {
+    const message = core.must(messages.get(kind), `a ${kind} was sent`);
+    for (const verifier of verifiers) expect(core.isRejection(verifier.verify(message))).toBe(false);
+    let tried = 0;
+    for (const bad of damaged(message)) {
+      tried += 1;
+      for (const verifier of verifiers) expect(verifier.verify(bad)).toMatchObject({ code: "BAD_SIGNATURE" });
+    }
+    expect(tried).toBeGreaterThan(0);
+  });
 });

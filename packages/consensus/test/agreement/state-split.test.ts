@@ -1,8 +1,7 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { type FinalBody, finalDigest, type MessageOf } from "../../src/index.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
-import { CHAIN, type SmallNode } from "./small-node.ts";
+import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
 const MS = core.MILLISECOND;
 
@@ -14,14 +13,14 @@ function finalOf(node: SmallNode, height: number): MessageOf<"final"> {
   );
 }
 
-/** The same FINAL with something else in it, signed as well. */
-function otherThan(node: SmallNode, height: number, change: Partial<FinalBody>): MessageOf<"final"> {
+/** The node's FINAL vote with changed fields and a valid signature. */
+function alteredFinal(node: SmallNode, height: number, change: Partial<FinalBody>): MessageOf<"final"> {
   const message = { ...finalOf(node, height), ...change };
   return { ...message, signature: node.signer.sign(finalDigest(CHAIN, message)) };
 }
 
 function splits(node: SmallNode): readonly unknown[] {
-  return node.facts.flatMap(({ fact }) => (fact.kind === "stateSplit" ? [fact] : []));
+  return node.events.flatMap(({ event }) => (event.kind === "stateSplit" ? [event] : []));
 }
 
 function delivered(drops: SmallCluster["drops"] = () => false): SmallCluster {
@@ -32,32 +31,32 @@ function delivered(drops: SmallCluster["drops"] = () => false): SmallCluster {
   return cluster;
 }
 
-/** Neither the others' FINALs, nor what they answer when it asks by its CC. */
-const hearsNoFinality: SmallCluster["drops"] = (_from, to, { kind }) =>
+/** Node 0 receives neither FINAL votes nor finality certificates. */
+const dropFinality: SmallCluster["drops"] = (_from, to, { kind }) =>
   (kind === "final" || kind === "finality") && to.index === 0;
 
 const OTHER = CHAIN.hasher.sha256(Uint8Array.of(7));
 
-describe("P-3 a split", () => {
-  test("P-3 a FINAL that differs is an alarm that names height and fields, once for each height, also when late", () => {
+describe("state divergence", () => {
+  test("P-3 a differing FINAL raises one alarm per height with the differing fields, even if it arrives late", () => {
     const cluster = delivered();
-    const [node, liar] = [cluster.at(0), cluster.at(3)];
+    const [node, byzantine] = [cluster.at(0), cluster.at(3)];
     expect(node.finalAt.has(1)).toBe(true);
     expect(splits(node)).toEqual([]);
-    cluster.inject(liar, node, otherThan(liar, 1, { nextValidatorsHash: OTHER }));
-    cluster.inject(liar, node, otherThan(liar, 1, { stateRoot: OTHER, blockHash: OTHER }));
+    cluster.inject(byzantine, node, alteredFinal(byzantine, 1, { nextValidatorsHash: OTHER }));
+    cluster.inject(byzantine, node, alteredFinal(byzantine, 1, { stateRoot: OTHER, blockHash: OTHER }));
     cluster.run(T0 + 510n * MS);
     expect(splits(node)).toEqual([{ kind: "stateSplit", height: 1, fields: ["nextValidatorsHash"] }]);
     expect(node.halted).toBe(undefined);
   });
 
   test.each(["digest", "blockHash", "stateRoot", "nextValidatorsHash", "liveHash"] as const)(
-    "P-3 f + 1 equal FINALs that contradict the own one in %s stop the replica, with height and both roots",
+    "P-3 f + 1 matching FINALs that differ in %s halt the replica with the height and both roots",
     (field) => {
-      const cluster = delivered(hearsNoFinality);
+      const cluster = delivered(dropFinality);
       const node = cluster.at(0);
       for (const index of [1, 2]) {
-        const other = otherThan(cluster.at(index), 1, { [field]: OTHER });
+        const other = alteredFinal(cluster.at(index), 1, { [field]: OTHER });
         cluster.inject(cluster.at(index), node, other);
       }
       const ours = finalOf(node, 1).stateRoot;
@@ -69,10 +68,12 @@ describe("P-3 a split", () => {
     },
   );
 
-  test("P-3 a certificate that says something else stops the replica, whatever it differs in", () => {
-    const cluster = delivered(hearsNoFinality);
+  test("P-3 a finality certificate that differs from the local result halts the replica", () => {
+    const cluster = delivered(dropFinality);
     const node = cluster.at(0);
-    const finals = [1, 2, 3].map((index) => otherThan(cluster.at(index), 1, { nextValidatorsHash: OTHER }));
+    const finals = [1, 2, 3].map((index) =>
+      alteredFinal(cluster.at(index), 1, { nextValidatorsHash: OTHER }),
+    );
     const [first] = finals;
     const { kind: _kind, validator, signature, ...body } = core.must(first, "FINAL");
     const signers = finals.map((it) => ({ validator: it.validator, signature: it.signature }));

@@ -19,7 +19,7 @@ const SIGNERS = [1, 2, 3, 4].map(signerOf).sort((a, b) => core.compareBytes(a.pu
 const PARAMS = defaultParams(4);
 
 class Rig {
-  readonly shared: ReplicaContext;
+  readonly context: ReplicaContext;
   readonly pacemaker: Pacemaker;
   readonly complaints: Complaints;
   readonly instances = new Instances();
@@ -35,33 +35,33 @@ class Rig {
       held: () => undefined,
       forked: () => undefined,
     });
-    this.shared = { state, lanes, clocks: new PeerClocks(PARAMS) };
-    this.open = new FakeChain(this.shared);
-    this.pacemaker = new Pacemaker(this.shared, this.open, this.instances);
-    this.complaints = new Complaints(this.shared);
+    this.context = { state, lanes, clocks: new PeerClocks(PARAMS) };
+    this.open = new FakeChain(this.context);
+    this.pacemaker = new Pacemaker(this.context, this.open, this.instances);
+    this.complaints = new Complaints(this.context);
   }
 
   at(time: bigint): this {
-    this.shared.state.now = at(time);
+    this.context.state.now = at(time);
     return this;
   }
 
-  /** When the replica looks again for what the next height could be. */
+  /** Advances to the pacemaker's next check. */
   later(): this {
-    return this.at(this.shared.state.now - T0 + PARAMS.viewTimeout / 16n);
+    return this.at(this.context.state.now - T0 + PARAMS.viewTimeout / 16n);
   }
 
-  /** Something due came in: the lanes changed. */
+  /** Makes this many transactions due. */
   due(count: number): this {
     this.open.prospect = count;
-    this.shared.lanes.version++;
+    this.context.lanes.version++;
     return this;
   }
 
-  /** The lanes allow for an empty block up to there. */
+  /** Makes an empty block with this horizon possible. */
   empty(horizon: core.Nanos): this {
     this.open.horizon = horizon;
-    this.shared.lanes.version++;
+    this.context.lanes.version++;
     return this;
   }
 
@@ -74,16 +74,16 @@ class Rig {
     return this.pacemaker.tick(quorumHasLeft);
   }
 
-  /** Delivered, and executed unless it lags. */
+  /** Marks the height as delivered and, by default, as executed and final. */
   deliver(height: number, isExecuted = true): void {
-    const { state } = this.shared;
+    const { state } = this.context;
     state.delivered = { ...state.delivered, height: core.Height.of(height) };
     if (isExecuted) state.executedHeight = core.Height.of(height);
     if (isExecuted) state.finalHeight = core.Height.of(height);
   }
 
   get complained(): readonly MessageOf<"complaint">[] {
-    const effects = this.shared.state.out.take();
+    const effects = this.context.state.out.take();
     return effects.flatMap((it) =>
       it.kind === "broadcast" && it.message.kind === "complaint" ? [it.message] : [],
     );
@@ -91,7 +91,7 @@ class Rig {
 }
 
 describe("the view timer", () => {
-  test("P-5 runs only while something useful waits", () => {
+  test("P-5 runs only while useful work is pending", () => {
     const rig = new Rig().at(0n);
     expect(rig.tick()).toBe(false);
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
@@ -104,7 +104,7 @@ describe("the view timer", () => {
     expect(rig.at(6_000n * MS).tick()).toBe(true);
   });
 
-  test("P-5 starts anew with every delivery and every new FC", () => {
+  test("P-5 restarts on every delivery and every new finality certificate", () => {
     const rig = new Rig().at(0n).due(1);
     rig.tick();
     rig.at(900n * MS).deliver(1);
@@ -112,25 +112,25 @@ describe("the view timer", () => {
     expect(rig.pacemaker.deadlineAt).toBe(at(1_900n * MS));
     rig.at(1_000n * MS).pacemaker.restart();
     expect(rig.pacemaker.deadlineAt).toBe(at(2_000n * MS));
-    // With nothing useful on the new height it stops.
+    // It stops if the new height has no useful work.
     rig.due(0).tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
   });
 
-  test("P-5 starts a sixteenth of the first timeout after a delivery, unless it ran", () => {
+  test("P-5 an idle timer starts no earlier than 1/16 of the base timeout after a delivery", () => {
     const rig = new Rig().at(0n).due(0);
     rig.tick();
     rig.at(100n * MS).deliver(1);
     rig.pacemaker.onDelivered();
     rig.due(1).tick();
-    const looksAt = 100n * MS + core.SECOND / 16n;
-    expect([rig.pacemaker.deadlineAt, rig.pacemaker.nextAt]).toEqual([undefined, at(looksAt)]);
-    rig.at(looksAt).tick();
-    expect(rig.pacemaker.deadlineAt).toBe(at(looksAt + core.SECOND));
+    const checkAt = 100n * MS + core.SECOND / 16n;
+    expect([rig.pacemaker.deadlineAt, rig.pacemaker.nextAt]).toEqual([undefined, at(checkAt)]);
+    rig.at(checkAt).tick();
+    expect(rig.pacemaker.deadlineAt).toBe(at(checkAt + core.SECOND));
     expect(rig.pacemaker.nextAt).toBe(rig.pacemaker.deadlineAt);
   });
 
-  test("P-5 ends with what it ran for, though nothing more comes in: what waits later has its own time", () => {
+  test("P-5 stops at the next check once its work is done, so later work gets a full timeout", () => {
     const rig = new Rig().at(0n).due(1);
     rig.tick();
     rig.at(900n * MS).deliver(1);
@@ -139,9 +139,9 @@ describe("the view timer", () => {
       .due(0)
       .at(910n * MS)
       .tick();
-    const looksAt = 900n * MS + core.SECOND / 16n;
-    expect([rig.pacemaker.deadlineAt, rig.pacemaker.nextAt]).toEqual([at(1_900n * MS), at(looksAt)]);
-    rig.at(looksAt).tick();
+    const checkAt = 900n * MS + core.SECOND / 16n;
+    expect([rig.pacemaker.deadlineAt, rig.pacemaker.nextAt]).toEqual([at(1_900n * MS), at(checkAt)]);
+    rig.at(checkAt).tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
     expect(
       rig
@@ -151,19 +151,19 @@ describe("the view timer", () => {
     ).toBe(false);
   });
 
-  test("P-2, P-5 stands still while the window is closed", () => {
+  test("P-2, P-5 does not run while the window is closed", () => {
     const rig = new Rig().at(0n).due(1);
     for (let height = 1; height <= PARAMS.window; height++) rig.deliver(height, false);
     rig.tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
     rig.deliver(PARAMS.window);
     rig.later().tick();
-    expect(rig.pacemaker.deadlineAt).toBe(core.Nanos.of(rig.shared.state.now + core.SECOND));
+    expect(rig.pacemaker.deadlineAt).toBe(core.Nanos.of(rig.context.state.now + core.SECOND));
   });
 
-  test("P-5 after the own VIEW-CHANGE it waits for q, then runs towards the next view", () => {
+  test("P-5 during a view change, starts only once a quorum has left the view", () => {
     const rig = new Rig().at(0n).due(1);
-    rig.shared.state.viewActive = false;
+    rig.context.state.viewActive = false;
     rig.pacemaker.viewLeft();
     expect(rig.at(50_000n * MS).tick(false)).toBe(false);
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
@@ -172,12 +172,12 @@ describe("the view timer", () => {
     expect(rig.at(52_000n * MS).tick(true)).toBe(true);
   });
 
-  test("P-5 its length doubles with each view up to the cap, is kept, and halves per 100 heights", () => {
+  test("P-5 the timeout doubles per view up to the cap, and halves every 100 heights", () => {
     const rig = new Rig().at(0n).due(1);
     const length = () => {
       rig.pacemaker.viewEntered();
       rig.tick();
-      return (rig.pacemaker.deadlineAt ?? 0n) - rig.shared.state.now;
+      return (rig.pacemaker.deadlineAt ?? 0n) - rig.context.state.now;
     };
     const lengths: bigint[] = [length()];
     for (let i = 0; i < 7; i++) {
@@ -196,77 +196,77 @@ describe("the view timer", () => {
   });
 });
 
-describe("what waits", () => {
-  const answered = (rig: Rig, offset: bigint) => {
-    const { clocks, state } = rig.shared;
+describe("pending work", () => {
+  const receivePongs = (rig: Rig, offset: bigint) => {
+    const { clocks, state } = rig.context;
     const nonce = core.must(clocks.pingDue(state.now), "ping");
     for (const signer of SIGNERS.slice(1)) {
       clocks.onPong(keyOf(signer), nonce, core.Nanos.of(state.now + offset), state.now);
     }
   };
 
-  test("V-3, P-5 idle time is over by the (f+1)-th highest peer clock, not by the own one", () => {
+  test("V-3, P-5 idle time is measured by the (f + 1)-th highest peer clock", () => {
     const rig = new Rig().at(61_000n * MS);
     expect(rig.pacemaker.isIdleBlockDue).toBe(false);
-    answered(rig, -900n * MS);
+    receivePongs(rig, -900n * MS);
     expect(rig.pacemaker.isIdleBlockDue).toBe(true);
     const slow = new Rig().at(40_000n * MS);
-    answered(slow, 20_000n * MS);
+    receivePongs(slow, 20_000n * MS);
     expect(slow.pacemaker.isIdleBlockDue).toBe(true);
   });
 
-  test("P-5, S-7 while the own clock is ahead of the others an idle block doesn't count as waiting", () => {
+  test("P-5, S-7 no idle block is due while the local clock is too far ahead", () => {
     const rig = new Rig().at(90_000n * MS);
-    answered(rig, -1_001n * MS);
+    receivePongs(rig, -1_001n * MS);
     expect(rig.pacemaker.isIdleBlockDue).toBe(false);
     expect(rig.tick()).toBe(false);
   });
 
-  test("V-3, P-5 a timer of the genesis state waits for a block, until another state is executed", () => {
+  test("V-3, P-5 a genesis timer is pending until a later state is executed", () => {
     const rig = new Rig(at(101n)).at(100n);
     expect(rig.pacemaker.isTimerDue).toBe(false);
     expect(rig.at(101n).pacemaker.isTimerDue).toBe(true);
-    expect(rig.shared.state.timersDue).toEqual([{ height: 0, due: at(101n) }]);
+    expect(rig.context.state.timersDue).toEqual([{ height: 0, due: at(101n) }]);
     rig.deliver(1);
     expect(rig.pacemaker.isTimerDue).toBe(false);
-    expect(rig.shared.state.timersDue).toEqual([]);
+    expect(rig.context.state.timersDue).toEqual([]);
   });
 
-  test("P-5, S-7 while the own clock is ahead of the others no timer of the state is due by it", () => {
+  test("P-5, S-7 no state timer is due while the local clock is too far ahead", () => {
     const rig = new Rig(at(10_000n * MS)).at(10_000n * MS);
-    answered(rig, -900n * MS);
+    receivePongs(rig, -900n * MS);
     expect(rig.pacemaker.isTimerDue).toBe(true);
     const ahead = new Rig(at(10_000n * MS)).at(10_000n * MS);
-    answered(ahead, -1_001n * MS);
+    receivePongs(ahead, -1_001n * MS);
     expect(ahead.pacemaker.isTimerDue).toBe(false);
   });
 
-  test("V-3, P-5 a block that only a timer made useful is waited for no more once that timer has run", () => {
+  test("V-3, P-5 a block needed only for a state timer stops being pending once that timer has run", () => {
     const rig = new Rig(at(50n)).at(1n);
     rig.empty(at(100n)).tick();
     expect(rig.pacemaker.deadlineAt).not.toBe(undefined);
-    // Something else executed it, and no state has a timer now: an honest leader must not be given up for it.
+    // No state has a timer any more, so the leader must not be timed out for it.
     rig.deliver(1);
-    rig.shared.state.delivered = { ...rig.shared.state.delivered, height: core.Height.of(0) };
+    rig.context.state.delivered = { ...rig.context.state.delivered, height: core.Height.of(0) };
     rig.later().tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
   });
 
-  test("V-1, P-5 content that is missing is waited for until it is here, and no longer if it is useless", () => {
+  test("V-1, P-5 a missing body is pending work until it arrives and turns out not to be due", () => {
     const rig = new Rig().at(1n);
-    const record = rig.shared.state.table.use(txidOf("missing"));
+    const record = rig.context.state.table.use(txidOf("missing"));
     rig.missing([record]).tick();
     expect(rig.pacemaker.deadlineAt).not.toBe(undefined);
     rig.missing([]);
     rig.later().tick();
     expect(rig.pacemaker.deadlineAt).not.toBe(undefined);
-    const facts = { txid: record.txid, sender: new Uint8Array(32), validUntil: at(5n), bytes: 100 };
-    rig.shared.state.table.hold(record, facts, at(1n));
+    const metadata = { txid: record.txid, sender: new Uint8Array(32), validUntil: at(5n), bytes: 100 };
+    rig.context.state.table.hold(record, metadata, at(1n));
     rig.tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
   });
 
-  test("V-3, P-5 a transaction that was due on a parent stays so whatever else comes in, until another height", () => {
+  test("V-3, P-5 a due transaction stays pending until the next delivery", () => {
     const rig = new Rig().at(1n).due(1);
     rig.tick();
     rig.due(0).tick();
@@ -274,20 +274,20 @@ describe("what waits", () => {
     rig.deliver(1);
     rig.later().tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
-    // E-1: the same height means nothing in another epoch.
+    // E-1: a new epoch invalidates the cached result.
     rig.due(1).later().tick();
     expect(rig.pacemaker.deadlineAt).not.toBe(undefined);
     rig.due(0);
-    rig.shared.state.startEpoch(rig.shared.state.committee.keys);
+    rig.context.state.startEpoch(rig.context.state.committee.keys);
     rig.later().tick();
     expect(rig.pacemaker.deadlineAt).toBe(undefined);
   });
 
-  test("V-3, P-5 a timer that is due in the executed state waits for a block", () => {
+  test("V-3, P-5 a timer that is due in the executed state is pending work", () => {
     const rig = new Rig().at(100n);
     const block = { height: core.Height.of(0), blockHash: core.ZERO_DIGEST };
     const executed = { ...executedOf(block as Parameters<typeof executedOf>[0]), nextTimerDue: at(101n) };
-    rig.shared.state.executed.set(0, executed);
+    rig.context.state.executed.set(0, executed);
     expect(rig.pacemaker.isTimerDue).toBe(false);
     expect(rig.at(101n).pacemaker.isTimerDue).toBe(true);
     expect(rig.pacemaker.hasPendingWork).toBe(true);
@@ -298,7 +298,7 @@ describe("complaints", () => {
   const LAMBDA = PARAMS.inclusionDelay;
   const waiting = () => {
     const rig = new Rig().at(0n);
-    rig.complaints.trackDue([rig.shared.state.table.use(txidOf("old"))]);
+    rig.complaints.trackDue([rig.context.state.table.use(txidOf("old"))]);
     return rig;
   };
   const slow = (rig: Rig, height: number, isFull = false, arrivedAt: bigint | undefined = undefined) => {
@@ -306,7 +306,7 @@ describe("complaints", () => {
     rig.complaints.onDelivered(isFull, arrivedAt === undefined ? undefined : at(arrivedAt), LAMBDA);
   };
 
-  test("P-8 three slow heights with something due for more than 2Λ make one complaint", () => {
+  test("P-8 three heights with a transaction due for over 2Λ cause exactly one complaint", () => {
     const rig = waiting().at(2n * LAMBDA + 1n);
     slow(rig, 1);
     slow(rig, 2);
@@ -317,22 +317,22 @@ describe("complaints", () => {
     expect(rig.complained).toEqual([]);
   });
 
-  test("P-8 something due for no longer than 2Λ makes no height slow", () => {
+  test("P-8 a transaction due for at most 2Λ does not make a height slow", () => {
     const rig = waiting().at(2n * LAMBDA);
     for (const height of [1, 2, 3, 4]) slow(rig, height);
     expect(rig.complained).toEqual([]);
   });
 
-  test("P-8 quick heights between slow ones make up for nothing, and 40Λ do", () => {
+  test("P-8 fast heights do not clear slow ones, but 40Λ of elapsed time does", () => {
     const complaintsOf = (apart: bigint): number => {
       const rig = new Rig().at(0n);
       for (let height = 1; height < 12; height += 2) {
-        const record = rig.shared.state.table.use(txidOf(`old ${height}`));
+        const record = rig.context.state.table.use(txidOf(`old ${height}`));
         rig.complaints.trackDue([record]);
         rig.at(BigInt(height) * apart);
         record.orderedAt = core.Height.of(height);
         slow(rig, height);
-        // Nothing is due any more.
+        // No transaction is due at this height.
         slow(rig, height + 1);
       }
       return rig.complained.length;
@@ -341,7 +341,7 @@ describe("complaints", () => {
     expect(complaintsOf(21n * LAMBDA)).toBe(0);
   });
 
-  test("P-8 trace (o): a full block counts for nothing", () => {
+  test("P-8 trace (o): a full block does not count as slow", () => {
     const rig = waiting().at(2n * LAMBDA + 1n);
     slow(rig, 1);
     for (const height of [2, 3, 4, 5]) slow(rig, height, true, 2n * LAMBDA);
@@ -351,19 +351,19 @@ describe("complaints", () => {
     expect(rig.complained.length).toBe(1);
   });
 
-  test("P-8 trace (r): a full block counts if its PRE-PREPARE came more than Λ after the delivery before", () => {
+  test("P-8 trace (r): a full block counts if its PRE-PREPARE arrived over Λ after the previous delivery", () => {
     const rig = waiting().at(3n * LAMBDA);
     for (const height of [1, 2, 3]) {
-      const before = rig.shared.state.now - T0;
+      const before = rig.context.state.now - T0;
       rig.at(before + LAMBDA + 2n);
       slow(rig, height, true, before + LAMBDA + 1n);
     }
     expect(rig.complained.length).toBe(1);
   });
 
-  test("P-8 trace (s): time with a closed window doesn't count", () => {
+  test("P-8 trace (s): time with a closed window does not count", () => {
     const rig = waiting().at(1n);
-    const { state } = rig.shared;
+    const { state } = rig.context;
     for (let height = 1; height <= PARAMS.window; height++) rig.deliver(height, false);
     rig.complaints.tick();
     rig.at(20n * LAMBDA);
@@ -378,33 +378,33 @@ describe("complaints", () => {
     expect(rig.complained.length).toBe(1);
   });
 
-  test("P-8 what no lane names any more was never due, and is held against nobody", () => {
+  test("P-8 a transaction that is no longer referenced does not count against the leader", () => {
     const rig = waiting().at(9n * LAMBDA);
-    rig.shared.state.table.release(core.must(rig.shared.state.table.find(txidOf("old")), "record"));
+    rig.context.state.table.release(core.must(rig.context.state.table.find(txidOf("old")), "record"));
     for (const height of [1, 2, 3, 4]) slow(rig, height);
     expect(rig.complained.length).toBe(0);
   });
 
-  test("P-8 a new view begins with nothing known as due", () => {
+  test("P-8 a new view resets the due transactions", () => {
     const rig = waiting().at(9n * LAMBDA);
     rig.complaints.enterView();
     for (const height of [1, 2, 3]) slow(rig, height);
     expect(rig.complained).toEqual([]);
   });
 
-  test("P-8 f + 1 complaints of the present view count, those of other views don't", () => {
+  test("P-8 only f + 1 complaints about the current view trigger a view change", () => {
     const rig = new Rig();
-    const by = (validator: number, view: number) =>
+    const complain = (validator: number, view: number) =>
       rig.complaints.onComplaint({
         kind: "complaint",
         epoch: core.Epoch.of(0),
         view: core.View.of(view),
-        validator: core.must(rig.shared.state.committee.indexes[validator], "index"),
+        validator: core.must(rig.context.state.committee.indexes[validator], "index"),
         signature: new Uint8Array(64),
       });
-    expect(by(1, 0)).toBe(false);
-    expect(by(1, 0)).toBe(false);
-    expect(by(2, 3)).toBe(false);
-    expect(by(3, 0)).toBe(true);
+    expect(complain(1, 0)).toBe(false);
+    expect(complain(1, 0)).toBe(false);
+    expect(complain(2, 3)).toBe(false);
+    expect(complain(3, 0)).toBe(true);
   });
 });

@@ -20,7 +20,7 @@ export function signerOf(seed: number): core.Signer {
 
 export function keyOf(signer: core.Signer): ValidatorKey {
   const { publicKey } = signer;
-  if (!isValidatorKey(publicKey)) throw new Error("no key of a validator");
+  if (!isValidatorKey(publicKey)) throw new Error("not a valid validator key");
   return publicKey;
 }
 
@@ -28,17 +28,17 @@ export function txidOf(name: string | number): core.Txid {
   return core.toTxid(nativeHasher.sha256(core.utf8ToBytes(`tx ${name}`)));
 }
 
-export interface Place {
+export interface Position {
   readonly seq: number;
   readonly digest: core.Digest;
 }
 
-export const BEGINNING: Place = { seq: 0, digest: core.ZERO_DIGEST };
+export const LANE_START: Position = { seq: 0, digest: core.ZERO_DIGEST };
 
-/** A signed batch; stamps and head count from T0. */
+/** Builds a signed batch. Timestamps and the head are offsets from T0. */
 export function batchOf(
   signer: core.Signer,
-  prev: Place,
+  prev: Position,
   head: number,
   sightings: readonly (readonly [name: string | number, timestamp: number])[] = [],
   epoch = EPOCH,
@@ -56,15 +56,15 @@ export function batchOf(
   return { ...body, signature: signer.sign(batchDigest(CHAIN, body)) };
 }
 
-export function placeOf(batch: LaneBatch): { seq: core.Seq; digest: core.Digest } {
+export function tipOf(batch: LaneBatch): { seq: core.Seq; digest: core.Digest } {
   return { seq: batch.seq, digest: batchDigest(CHAIN, batch) };
 }
 
-/** A chain of batches, one transaction each, ten apart. */
+/** A chain of batches with one transaction each, and heads 10 ns apart. */
 export function chainOf(
   signer: core.Signer,
   length: number,
-  from: Place = BEGINNING,
+  from: Position = LANE_START,
   label = "",
 ): LaneBatch[] {
   const chain: LaneBatch[] = [];
@@ -73,7 +73,7 @@ export function chainOf(
     const head = (prev.seq + 1) * 10;
     const batch = batchOf(signer, prev, head, [[`${label}${head}`, head - 5]]);
     chain.push(batch);
-    prev = placeOf(batch);
+    prev = tipOf(batch);
   }
   return chain;
 }
@@ -88,13 +88,13 @@ export interface LaneWorld {
   add(batch: LaneBatch): ReturnType<LaneSet["add"]>;
 }
 
-/** One lane among the admitted ones, and what was told about it. */
-export function laneWorld(room: LaneCapacity = laneCapacity(defaultParams(4))): LaneWorld {
+/** A lane set with one lane, and a record of its listener's calls. */
+export function laneWorld(capacity: LaneCapacity = laneCapacity(defaultParams(4))): LaneWorld {
   const signer = signerOf(1);
   const table = new TransactionTable();
   const held: HeldBatch[] = [];
   const evidence: Evidence[] = [];
-  const lanes = new LaneSet(CHAIN, table, room, {
+  const lanes = new LaneSet(CHAIN, table, capacity, {
     held: (_, it) => held.push(it),
     forked: (_, it) => evidence.push(it),
   });
@@ -102,22 +102,25 @@ export function laneWorld(room: LaneCapacity = laneCapacity(defaultParams(4))): 
   return { signer, lane, lanes, table, held, evidence, add: (batch) => lanes.add(batch, EPOCH, at(0)) };
 }
 
-/** S-1, judged without the code under test: what a lane signed, batch by batch, from its beginning. */
-export function brokenPromises(batches: readonly LaneBatch[], genesis: bigint = T0): readonly string[] {
-  const broken: string[] = [];
+/** An independent check of S-1 over a lane's batches from genesis. Returns the violations. */
+export function laneViolations(batches: readonly LaneBatch[], genesis: bigint = T0): readonly string[] {
+  const violations: string[] = [];
   let [seq, head, last] = [0, genesis, genesis];
   let prev: Uint8Array = new Uint8Array(32);
   for (const batch of batches) {
-    if (batch.seq !== seq + 1) broken.push(`seq ${batch.seq} after ${seq}`);
-    if (core.bytesToHex(batch.prev) !== core.bytesToHex(prev)) broken.push(`prev of ${batch.seq}`);
-    if (batch.head <= head) broken.push(`head of ${batch.seq} does not rise`);
+    if (batch.seq !== seq + 1) violations.push(`seq ${batch.seq} after ${seq}`);
+    if (core.bytesToHex(batch.prev) !== core.bytesToHex(prev)) violations.push(`prev of ${batch.seq}`);
+    if (batch.head <= head) violations.push(`head of batch ${batch.seq} does not increase`);
     for (const { timestamp } of batch.sightings) {
-      if (timestamp <= last) broken.push(`stamp ${timestamp} of ${batch.seq} is not past ${last}`);
-      if (timestamp <= head) broken.push(`stamp ${timestamp} of ${batch.seq} was promised not to come`);
-      if (timestamp > batch.head) broken.push(`stamp ${timestamp} of ${batch.seq} is past its head`);
+      if (timestamp <= last)
+        violations.push(`timestamp ${timestamp} in batch ${batch.seq} is not after ${last}`);
+      if (timestamp <= head)
+        violations.push(`timestamp ${timestamp} in batch ${batch.seq} is not after the previous head`);
+      if (timestamp > batch.head)
+        violations.push(`timestamp ${timestamp} in batch ${batch.seq} is after its head`);
       last = timestamp;
     }
-    [seq, head, prev] = [batch.seq, batch.head, placeOf(batch).digest];
+    [seq, head, prev] = [batch.seq, batch.head, tipOf(batch).digest];
   }
-  return broken;
+  return violations;
 }

@@ -9,7 +9,7 @@ const PARAMS = defaultParams(7);
 const PEERS = [11, 12, 13, 14, 15, 16].map((seed) => keyOf(signerOf(seed)));
 const peer = (index: number) => core.must(PEERS[index], "peer");
 
-/** Pings at `sentAt`; each peer's clock is off by its offset, and answers after half the round trip. */
+/** Pings at `sentAt`. Each peer responds halfway through the round trip, with its clock offset. */
 function measured(
   offsets: readonly bigint[],
   sentAt: bigint,
@@ -23,8 +23,8 @@ function measured(
   return clocks;
 }
 
-describe("the reference", () => {
-  test("S-7 is the (f+1)-th highest peer clock: f liars can't push it up, nor can any number pull it below", () => {
+describe("the reference clock", () => {
+  test("S-7 is the (f + 1)-th highest peer clock, so f Byzantine peers cannot raise it", () => {
     const offsets = [900n * S, 800n * S, 3n * S, 2n * S, -5n * S, -700n * S];
     const clocks = measured(offsets, 0n);
     expect(clocks.reference(2, at(0))).toBe(at(3n * S));
@@ -32,7 +32,7 @@ describe("the reference", () => {
     expect(clocks.reference(5, at(0))).toBe(at(-700n * S));
   });
 
-  test("S-7, E-1 whoever has left the set says nothing more, or the next set's f would be too small for its liars", () => {
+  test("S-7, E-1 ignores validators that have left the committee", () => {
     const clocks = measured([900n * S, 800n * S, 0n, 0n], 0n);
     expect(clocks.reference(1, at(0))).toBe(at(800n * S));
     clocks.keepOnly([peer(1), peer(2), peer(3)]);
@@ -41,7 +41,7 @@ describe("the reference", () => {
     expect(clocks.reference(1, at(0))).toBe(undefined);
   });
 
-  test("S-7 a clock outside of all time is a time all the same", () => {
+  test("S-7 is clamped to the valid time range", () => {
     const end = 2n ** 64n - 1n;
     const clocks = new PeerClocks(PARAMS);
     const nonce = core.must(clocks.pingDue(at(0)), "ping");
@@ -52,26 +52,26 @@ describe("the reference", () => {
     expect(clocks.reference(1, at(0))).toBe(0n);
   });
 
-  test("S-7 needs f + 1 answers", () => {
+  test("S-7 needs f + 1 samples", () => {
     const clocks = measured([0n, 0n], 0n);
     expect(clocks.reference(2, at(0))).toBe(undefined);
     expect(clocks.ahead(2, at(0))).toBe(undefined);
     expect(clocks.reference(1, at(0))).toBe(at(0));
   });
 
-  test("S-7 goes on with the own clock between pings, for as long as the answers are fresh", () => {
+  test("S-7 advances with the local clock while the samples are fresh", () => {
     const clocks = measured([5n * S, 5n * S, 5n * S], 0n);
     expect(clocks.reference(2, at(7n * S))).toBe(at(12n * S));
     expect(clocks.reference(2, at(PARAMS.clockSampleTtl))).not.toBe(undefined);
     expect(clocks.reference(2, at(PARAMS.clockSampleTtl + 1n))).toBe(undefined);
   });
 
-  test("S-7 allows half of the round trip", () => {
+  test("S-7 compensates for half the round trip", () => {
     const clocks = measured([0n, 0n, 0n], 0n, 1n * S);
     expect(clocks.reference(2, at(1n * S))).toBe(at(1n * S));
   });
 
-  test("S-7 does not fall below zero where a peer's clock stands at the beginning of time", () => {
+  test("S-7 is never negative when a peer reports time zero", () => {
     const clocks = new PeerClocks(PARAMS);
     const nonce = core.must(clocks.pingDue(at(0)), "ping");
     clocks.onPong(peer(0), nonce, core.Nanos.of(0n), at(0));
@@ -80,8 +80,8 @@ describe("the reference", () => {
   });
 });
 
-describe("answers", () => {
-  test("S-7 an answer that took more than two seconds, to no ping or to an older one, says nothing", () => {
+describe("pongs", () => {
+  test("S-7 ignores a pong that took over two seconds or does not match the latest ping", () => {
     const clocks = measured([9n * S], 0n, 2n * S + 1n);
     expect(clocks.reference(0, at(3n * S))).toBe(undefined);
     clocks.onPong(peer(0), at(12_345), at(0), at(3n * S));
@@ -92,22 +92,22 @@ describe("answers", () => {
     expect(new PeerClocks(PARAMS).reference(0, at(0))).toBe(undefined);
   });
 
-  test("S-7 the first answer to a ping counts: one that is sent again later can't shift a peer's clock", () => {
+  test("S-7 only the first pong counts, so a replay cannot shift a peer's clock", () => {
     const clocks = measured([0n, 0n, 0n], 0n);
     const replayedAt = at(1_900_000_000n);
     for (const i of [0, 1, 2]) clocks.onPong(peer(i), at(0), at(0), replayedAt);
     expect(clocks.reference(2, replayedAt)).toBe(replayedAt);
   });
 
-  test("S-7 each ping replaces what was known of a peer", () => {
+  test("S-7 each new sample replaces the peer's previous one", () => {
     const clocks = measured([5n * S], 0n);
     measured([-2n * S], PARAMS.pingInterval, 0n, clocks);
     expect(clocks.reference(0, at(PARAMS.pingInterval))).toBe(at(PARAMS.pingInterval - 2n * S));
   });
 });
 
-describe("the own clock", () => {
-  test("S-7 is ahead from more than a second past the (f+1)-th highest peer clock on", () => {
+describe("the local clock", () => {
+  test("S-7 is ahead once it exceeds the reference by more than one second", () => {
     const second = PARAMS.clockAheadMax;
     const clocks = measured([-second, -second, -second, 60n * S, 60n * S, -90n * S], 0n);
     expect(clocks.ahead(2, at(0))).toBe(undefined);
@@ -115,7 +115,7 @@ describe("the own clock", () => {
     expect(further.ahead(2, at(0))).toBe(second + 1n);
   });
 
-  test("S-7 pings go out at their interval", () => {
+  test("S-7 pings are sent at the ping interval", () => {
     const clocks = new PeerClocks(PARAMS);
     expect(clocks.nextPing).toBe(0n);
     expect(clocks.pingDue(at(5))).toBe(at(5));

@@ -5,16 +5,16 @@ import { TransactionTable } from "../../src/order/transaction-table.ts";
 import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import type { OrderState } from "../../src/protocol/snapshot.ts";
 import {
-  giveContent,
   hasher,
+  hashName,
   heightOf,
   keyOf,
-  named,
   plain,
+  setMetadata,
   toAdvance,
   toBatch,
   txidOf,
-} from "./book-world.ts";
+} from "./fixtures.ts";
 
 export interface HandLimits {
   readonly ttl: bigint;
@@ -22,18 +22,18 @@ export interface HandLimits {
   readonly bytes: number;
 }
 
-/** What a cut adds of a lane: its new head, and what it has seen since, ascending. */
-export interface Said {
+/** What a cut adds to a lane: its new head and its new sightings, in ascending order. */
+export interface LaneUpdate {
   readonly head: bigint;
   readonly sees?: readonly (readonly [transaction: string, timestamp: bigint])[];
-  /** True where nothing is said. */
+  /** Defaults to true. */
   readonly counts?: boolean;
 }
 
 export interface HandCut {
-  /** By lane; one that isn't named here stays where it is. */
-  readonly lanes: Readonly<Record<string, Said>>;
-  /** Lanes that leave. */
+  /** Updates by lane name. Other lanes do not advance. */
+  readonly lanes: Readonly<Record<string, LaneUpdate>>;
+  /** Lanes that leave the roster. */
   readonly without?: readonly string[];
 }
 
@@ -48,12 +48,12 @@ interface PointAt {
   readonly digest: Uint8Array;
 }
 
-const GENESIS = named("genesis");
+const GENESIS = hashName("genesis");
 
-/** Cuts by hand, with names for lanes and transactions. */
+/** Drives an order engine with hand-written cuts that use names for lanes and transactions. */
 export class HandChain {
   readonly table = new TransactionTable();
-  book: OrderEngine;
+  engine: OrderEngine;
   readonly limits: HandLimits;
   private readonly rules: OrderRules;
   private readonly at = new Map<OrderPoint, PointAt>();
@@ -64,19 +64,19 @@ export class HandChain {
     this.limits = { ttl: 1_000n, transactions: 1_000, bytes: 1_000_000, ...limits };
     this.rules = rules;
     const names = Array.from({ length: lanes }, (_, i) => `lane ${i}`);
-    this.book = OrderEngine.atGenesis(this.setting(this.table), Nanos.of(genesis), names.map(keyOf));
+    this.engine = OrderEngine.atGenesis(this.engineOptions(this.table), Nanos.of(genesis), names.map(keyOf));
     const start = names.map((name) => [name, { seq: 0, head: genesis, counts: true }] as const);
-    this.at.set(this.book.settled, { lanes: new Map(start), digest: GENESIS });
+    this.at.set(this.engine.settled, { lanes: new Map(start), digest: GENESIS });
   }
 
-  private setting(table: TransactionTable) {
+  private engineOptions(table: TransactionTable) {
     const { ttl, transactions, bytes } = this.limits;
     const limits = { ttl: Nanos.of(ttl), blockTransactionsMax: transactions, blockBytesMax: bytes };
     return { limits, table, hasher, rules: this.rules };
   }
 
   txid(name: string): string {
-    const txid = bytesToHex(named(name));
+    const txid = bytesToHex(hashName(name));
     this.names.set(txid, name);
     return txid;
   }
@@ -89,25 +89,25 @@ export class HandChain {
     return must(this.names.get(bytesToHex(txid)), "name");
   }
 
-  /** Content is held from now on. */
-  content(name: string, validUntil: bigint, bytes = 1): void {
-    giveContent(this.table.use(this.idOf(name)), validUntil, bytes);
+  /** Makes a transaction's body available. */
+  addBody(name: string, validUntil: bigint, bytes = 1): void {
+    setMetadata(this.table.use(this.idOf(name)), validUntil, bytes);
   }
 
-  usesOf(name: string): number {
+  refCountOf(name: string): number {
     return this.table.find(this.idOf(name))?.refCount ?? 0;
   }
 
   tryExtend(parent: OrderPoint, cut: HandCut): Extension {
-    const before = must(this.at.get(parent), "a point of this chain");
+    const before = must(this.at.get(parent), "point of this chain");
     const lanes = new Map(before.lanes);
     for (const name of cut.without ?? []) lanes.delete(name);
-    for (const [name, said] of Object.entries(cut.lanes)) {
+    for (const [name, update] of Object.entries(cut.lanes)) {
       const seq = (lanes.get(name)?.seq ?? 0) + 1;
-      lanes.set(name, { seq, head: said.head, counts: said.counts ?? true });
+      lanes.set(name, { seq, head: update.head, counts: update.counts ?? true });
     }
     const counting = [...lanes.values()].filter(({ counts }) => counts).length;
-    const extension = this.book.extend(parent, {
+    const extension = this.engine.extend(parent, {
       height: heightOf(parent.height + 1),
       parentDigest: before.digest,
       f: Math.floor((counting - 1) / 3),
@@ -122,7 +122,7 @@ export class HandChain {
     if (isRejection(extension) || "missing" in extension) return extension;
     this.at.set(extension, {
       lanes,
-      digest: named(`${bytesToHex(before.digest)}${JSON.stringify(plain(extension), text)}`),
+      digest: hashName(`${bytesToHex(before.digest)}${JSON.stringify(plain(extension), bigintReplacer)}`),
     });
     return extension;
   }
@@ -130,52 +130,52 @@ export class HandChain {
   extend(parent: OrderPoint, cut: HandCut): OrderPoint {
     const extension = this.tryExtend(parent, cut);
     if (isRejection(extension) || "missing" in extension)
-      throw new Error(`no point: ${JSON.stringify(extension, text)}`);
+      throw new Error(`the cut could not be ordered: ${JSON.stringify(extension, bigintReplacer)}`);
     return extension;
   }
 
-  /** On the settled point, and settled at once. */
+  /** Extends the settled point and settles the result. */
   deliver(cut: HandCut): OrderPoint {
-    const point = this.extend(this.book.settled, cut);
-    this.book.settle(point);
+    const point = this.extend(this.engine.settled, cut);
+    this.engine.settle(point);
     return point;
   }
 
-  /** The block, as `A@12`, and `A@12!` where it expired. */
+  /** Formats each transaction as `name@time`, with `!` appended if it expired. */
   block(point: OrderPoint): readonly string[] {
     return point.transactions.map(
       ({ txid, time, expired }) => `${this.nameOf(txid)}@${time}${expired ? "!" : ""}`,
     );
   }
 
-  memory(): OrderState {
-    const digest = toDigest(must(this.at.get(this.book.settled), "settled").digest);
-    return this.book.exportState({ epoch: Epoch.of(0), digest, blockHash: digest });
+  exportState(): OrderState {
+    const digest = toDigest(must(this.at.get(this.engine.settled), "settled").digest);
+    return this.engine.exportState({ epoch: Epoch.of(0), digest, blockHash: digest });
   }
 
-  /** The same chain, gone on with from the memory alone. */
+  /** Returns a new chain that continues from this one's exported state. */
   restart(): HandChain {
-    const { lanes, digest } = must(this.at.get(this.book.settled), "settled");
+    const { lanes, digest } = must(this.at.get(this.engine.settled), "settled");
     const other = new HandChain(0, { ...this.limits, rules: this.rules });
-    other.book = OrderEngine.fromState(other.setting(other.table), this.memory());
-    other.at.set(other.book.settled, { lanes, digest });
+    other.engine = OrderEngine.fromState(other.engineOptions(other.table), this.exportState());
+    other.at.set(other.engine.settled, { lanes, digest });
     for (const [txid, name] of this.names) {
-      const facts = this.table.find(txidOf(txid))?.metadata;
-      if (facts !== undefined) other.content(name, facts.validUntil, facts.bytes);
+      const metadata = this.table.find(txidOf(txid))?.metadata;
+      if (metadata !== undefined) other.addBody(name, metadata.validUntil, metadata.bytes);
     }
     return other;
   }
 }
 
-function text(_: string, value: unknown): unknown {
+function bigintReplacer(_: string, value: unknown): unknown {
   return typeof value === "bigint" ? `${value}` : value;
 }
 
-/** The same for every lane: all heads there, and these sightings by lane. */
-export function everyone(
+/** A cut that advances every lane to `head`, with the sightings given per lane. */
+export function allLanes(
   lanes: number,
   head: bigint,
-  sees: (lane: number) => NonNullable<Said["sees"]> = () => [],
+  sees: (lane: number) => NonNullable<LaneUpdate["sees"]> = () => [],
 ): HandCut {
   return {
     lanes: Object.fromEntries(

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 
 /**
- * The order as the rules tell it, computed again from the whole history of cuts each time, with plain arrays
- * and bigints. It shares no code with the product, and nothing here is clever on purpose.
+ * A naive reference implementation of docs/spec/order.md. It shares no code with the product and recomputes
+ * the order from the whole history of cuts each time.
  *
- * The state after a cut is what Y-1 says that a snapshot needs: the horizon, the last time, the sightings that
- * are live, and the txids that are remembered. A sighting that is live no more never counts again.
+ * Its state is what a snapshot holds (Y-1): the horizon, the last time, the live sightings and the remembered
+ * txids.
  */
 interface OracleSighting {
   readonly txid: string;
@@ -16,7 +16,7 @@ interface OracleLane {
   readonly name: string;
   readonly head: bigint;
   readonly counts: boolean;
-  /** How many batches the cut adds of this lane, and what these name. */
+  /** The number of batches that the cut adds to this lane, and their sightings. */
   readonly batches: number;
   readonly sightings: readonly OracleSighting[];
 }
@@ -27,7 +27,7 @@ export interface OracleCut {
   readonly lanes: readonly OracleLane[];
 }
 
-interface OracleFacts {
+interface OracleMetadata {
   readonly validUntil: bigint;
   readonly bytes: number;
 }
@@ -41,11 +41,10 @@ export interface OracleLimits {
 export interface OracleWorld {
   readonly genesisTime: bigint;
   readonly limits: OracleLimits;
-  /** By txid; undefined where the content isn't held. */
-  readonly facts: (txid: string) => OracleFacts | undefined;
+  /** Undefined if the body is missing. */
+  readonly metadata: (txid: string) => OracleMetadata | undefined;
   /**
-   * The plainest reading of O-1 and O-2, without S-6: every sighting counts until it is ignored, and a
-   * block is remembered for ever.
+   * Disables S-6: every sighting counts until it is ignored, and ordered transactions are remembered forever.
    */
   readonly dropsNothing?: boolean;
 }
@@ -64,28 +63,28 @@ interface OracleBlock {
   readonly lastTime: bigint;
   readonly timersUntil: bigint;
   readonly stillDue: number;
-  /** C-3, by lane of the cut. */
+  /** C-3: per lane. */
   readonly liveCounts: readonly number[];
-  /** S-6, by lane of the cut, in the order of the lane. */
+  /** S-6: per lane, in lane order. */
   readonly live: readonly (readonly OracleSighting[])[];
   readonly remembered: readonly { readonly txid: string; readonly validUntil: bigint }[];
 }
 
-export type OracleAnswer =
+export type OracleResult =
   | OracleBlock
   | { readonly kind: "rejected" }
   | { readonly kind: "missing"; readonly txids: readonly string[] };
 
 const MISSING_TIMESTAMP = 2n ** 64n - 1n;
 
-interface Held extends OracleSighting {
+interface LaneSighting extends OracleSighting {
   readonly lane: string;
 }
 
 interface State {
   horizon: bigint;
   lastTime: bigint;
-  held: Held[];
+  sightings: LaneSighting[];
   remembered: { txid: string; validUntil: bigint }[];
 }
 
@@ -93,12 +92,17 @@ function subtract(a: bigint, b: bigint): bigint {
   return a < b ? 0n : a - b;
 }
 
-/** O-1, the sorted list; O-2, what is ignored. */
-function timestampsOf(txid: string, held: readonly Held[], cut: OracleCut, ignoredUpTo: bigint): bigint[] {
+/** O-1, O-2: the transaction's sorted timestamps, excluding ignored ones. */
+function timestampsOf(
+  txid: string,
+  sightings: readonly LaneSighting[],
+  cut: OracleCut,
+  ignoredUpTo: bigint,
+): bigint[] {
   const list: bigint[] = [];
   for (const lane of cut.lanes) {
     if (!lane.counts) continue;
-    const own = held
+    const own = sightings
       .filter((it) => it.lane === lane.name && it.txid === txid && it.timestamp > ignoredUpTo)
       .map((it) => it.timestamp);
     if (own.length > 0) list.push(own.reduce((a, b) => (a < b ? a : b)));
@@ -119,7 +123,7 @@ interface Candidate {
   readonly txid: string;
   readonly timestamps: readonly bigint[];
   readonly c: bigint;
-  readonly facts: OracleFacts | undefined;
+  readonly metadata: OracleMetadata | undefined;
 }
 
 function byFairOrder(cut: OracleCut): (a: Candidate, b: Candidate) => number {
@@ -134,7 +138,7 @@ function byFairOrder(cut: OracleCut): (a: Candidate, b: Candidate) => number {
 }
 
 function fits(candidates: readonly Candidate[], limits: OracleLimits): boolean {
-  const bytes = candidates.reduce((sum, it) => sum + (it.facts?.bytes ?? 0), 0);
+  const bytes = candidates.reduce((sum, it) => sum + (it.metadata?.bytes ?? 0), 0);
   return candidates.length <= limits.transactions && bytes <= limits.bytes;
 }
 
@@ -148,14 +152,15 @@ interface Choice {
 function choose(
   due: readonly Candidate[],
   parentHorizon: bigint,
-  ofTips: bigint,
+  tipsHorizon: bigint,
   cut: OracleCut,
   limits: OracleLimits,
 ): Choice {
   const dueAt = (horizon: bigint): Candidate[] => due.filter((it) => it.c <= horizon).sort(byFairOrder(cut));
-  if (fits(dueAt(ofTips), limits)) return { horizon: ofTips, full: false, block: dueAt(ofTips) };
-  // What is due grows only where some c is, so the largest horizon that fits is just below one.
-  const horizons = due.map((it) => it.c - 1n).filter((it) => it > parentHorizon && it < ofTips);
+  if (fits(dueAt(tipsHorizon), limits))
+    return { horizon: tipsHorizon, full: false, block: dueAt(tipsHorizon) };
+  // The due set grows only at a consensus timestamp, so the largest horizon that fits is just below one.
+  const horizons = due.map((it) => it.c - 1n).filter((it) => it > parentHorizon && it < tipsHorizon);
   horizons.sort((a, b) => (a > b ? -1 : a < b ? 1 : 0));
   for (const horizon of horizons) {
     if (fits(dueAt(horizon), limits)) return { horizon, full: true, block: dueAt(horizon) };
@@ -168,36 +173,36 @@ function choose(
 
 function addSightings(state: State, cut: OracleCut, world: OracleWorld): void {
   const ignoredUpTo = subtract(state.horizon, world.limits.ttl);
-  // E-1: a lane that has left counts no more, nor if it comes back.
-  state.held = state.held.filter((it) => cut.lanes.some((lane) => lane.name === it.lane));
+  // E-1: sightings of a lane that has left never count again, even if the lane returns.
+  state.sightings = state.sightings.filter((it) => cut.lanes.some((lane) => lane.name === it.lane));
   for (const lane of cut.lanes) {
     for (const { txid, timestamp } of lane.sightings) {
       if (timestamp <= ignoredUpTo || state.remembered.some((it) => it.txid === txid)) continue;
-      state.held.push({ lane: lane.name, txid, timestamp });
+      state.sightings.push({ lane: lane.name, txid, timestamp });
     }
   }
 }
 
-/** S-6, O-2: what stays after the block; gives how many of it are due. */
-function keep(state: State, cut: OracleCut, world: OracleWorld): number {
+/** S-6, O-2: drops state that is no longer needed. Returns the number of transactions still due. */
+function prune(state: State, cut: OracleCut, world: OracleWorld): number {
   const { ttl } = world.limits;
   const ignoredUpTo = subtract(state.horizon, ttl);
-  state.held = state.held.filter((it) => it.timestamp > ignoredUpTo);
+  state.sightings = state.sightings.filter((it) => it.timestamp > ignoredUpTo);
   let stillDue = 0;
-  for (const txid of new Set(state.held.map((it) => it.txid))) {
-    const c = timestampsOf(txid, state.held, cut, ignoredUpTo)[cut.f];
+  for (const txid of new Set(state.sightings.map((it) => it.txid))) {
+    const c = timestampsOf(txid, state.sightings, cut, ignoredUpTo)[cut.f];
     if (c === undefined || c > state.horizon) continue;
-    const facts = world.facts(txid);
-    if (facts === undefined) throw new Error("the oracle lacks content within the horizon");
-    if (isInTime(c, state.horizon, facts.validUntil, ttl)) stillDue++;
-    else if (world.dropsNothing !== true) state.held = state.held.filter((it) => it.txid !== txid);
+    const metadata = world.metadata(txid);
+    if (metadata === undefined) throw new Error("the oracle is missing a body within the horizon");
+    if (isInTime(c, state.horizon, metadata.validUntil, ttl)) stillDue++;
+    else if (world.dropsNothing !== true) state.sightings = state.sightings.filter((it) => it.txid !== txid);
   }
   if (world.dropsNothing === true) return stillDue;
   state.remembered = state.remembered.filter((it) => state.horizon < it.validUntil + ttl);
   return stillDue;
 }
 
-function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleAnswer {
+function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleResult {
   const parentHorizon = state.horizon;
   const ignoredUpTo = subtract(parentHorizon, world.limits.ttl);
   const heads = cut.lanes.filter((it) => it.counts).map((it) => it.head);
@@ -205,36 +210,38 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleAnswe
   const reached = heads[cut.f] ?? 0n;
   const isCatchingUp = reached <= parentHorizon;
   if (isCatchingUp && !cut.lanes.some((it) => it.batches > 0)) return { kind: "rejected" };
-  const ofTips = isCatchingUp ? parentHorizon : reached;
+  const tipsHorizon = isCatchingUp ? parentHorizon : reached;
   addSightings(state, cut, world);
-  const liveCounts = cut.lanes.map((lane) => state.held.filter((it) => it.lane === lane.name).length);
+  const liveCounts = cut.lanes.map((lane) => state.sightings.filter((it) => it.lane === lane.name).length);
   const candidates: Candidate[] = [];
-  for (const txid of new Set(state.held.map((it) => it.txid))) {
-    const timestamps = timestampsOf(txid, state.held, cut, ignoredUpTo);
+  for (const txid of new Set(state.sightings.map((it) => it.txid))) {
+    const timestamps = timestampsOf(txid, state.sightings, cut, ignoredUpTo);
     const c = timestamps[cut.f];
-    if (c !== undefined && c <= ofTips) candidates.push({ txid, timestamps, c, facts: world.facts(txid) });
+    if (c !== undefined && c <= tipsHorizon)
+      candidates.push({ txid, timestamps, c, metadata: world.metadata(txid) });
   }
   const due = candidates.filter(
-    ({ c, facts }) => facts !== undefined && isInTime(c, parentHorizon, facts.validUntil, world.limits.ttl),
+    ({ c, metadata }) =>
+      metadata !== undefined && isInTime(c, parentHorizon, metadata.validUntil, world.limits.ttl),
   );
   const choice = isCatchingUp
     ? { horizon: parentHorizon, full: false, block: [] }
-    : choose(due, parentHorizon, ofTips, cut, world.limits);
-  const missing = candidates.filter(({ c, facts }) => facts === undefined && c <= choice.horizon);
+    : choose(due, parentHorizon, tipsHorizon, cut, world.limits);
+  const missing = candidates.filter(({ c, metadata }) => metadata === undefined && c <= choice.horizon);
   if (missing.length > 0) return { kind: "missing", txids: missing.map((it) => it.txid).sort() };
 
-  const transactions = choice.block.map(({ txid, c, facts }) => {
-    const validUntil = facts?.validUntil ?? 0n;
+  const transactions = choice.block.map(({ txid, c, metadata }) => {
+    const validUntil = metadata?.validUntil ?? 0n;
     let time = c;
     if (time < parentHorizon + 1n) time = parentHorizon + 1n;
     if (time < state.lastTime + 1n) time = state.lastTime + 1n;
     state.lastTime = time;
-    state.held = state.held.filter((it) => it.txid !== txid);
+    state.sightings = state.sightings.filter((it) => it.txid !== txid);
     state.remembered.push({ txid, validUntil });
     return { txid, time, expired: time > validUntil };
   });
   state.horizon = choice.horizon;
-  const stillDue = keep(state, cut, world);
+  const stillDue = prune(state, cut, world);
   const last = transactions.at(-1)?.time ?? 0n;
   return {
     kind: "block",
@@ -246,7 +253,7 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleAnswe
     stillDue,
     liveCounts,
     live: cut.lanes.map((lane) =>
-      state.held
+      state.sightings
         .filter((it) => it.lane === lane.name)
         .map(({ txid, timestamp }) => ({ txid, timestamp }))
         .sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1)),
@@ -255,18 +262,18 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleAnswe
   };
 }
 
-/** What the last cut of the history leads to. */
-export function orderByOracle(history: readonly OracleCut[], world: OracleWorld): OracleAnswer {
+/** Returns the result of the last cut in the history. */
+export function orderByOracle(history: readonly OracleCut[], world: OracleWorld): OracleResult {
   const state: State = {
     horizon: world.genesisTime,
     lastTime: world.genesisTime,
-    held: [],
+    sightings: [],
     remembered: [],
   };
-  let answer: OracleAnswer = { kind: "rejected" };
+  let result: OracleResult = { kind: "rejected" };
   for (const cut of history) {
-    answer = orderCut(state, cut, world);
-    if (answer.kind !== "block") return answer;
+    result = orderCut(state, cut, world);
+    if (result.kind !== "block") return result;
   }
-  return answer;
+  return result;
 }

@@ -2,10 +2,10 @@ import { bytesToHex, isRejection, must, Prng } from "@touchmark/core";
 import { JOINER_LANE_RESET } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import type { OrderPoint } from "../../src/order/point.ts";
-import { plain } from "./book-world.ts";
-import { everyone, HandChain, type HandCut } from "./hand-chain.ts";
+import { plain } from "./fixtures.ts";
+import { allLanes, HandChain, type HandCut } from "./hand-chain.ts";
 
-/** What a drawn lane says: each of the transactions once, somewhere in its time. */
+/** Random cuts in which each lane sights each transaction at most once, at a random time. */
 function drawCuts(prng: Prng, lanes: number, cuts: number, names: readonly string[]): readonly HandCut[] {
   const plans = Array.from({ length: lanes }, () =>
     names
@@ -15,7 +15,7 @@ function drawCuts(prng: Prng, lanes: number, cuts: number, names: readonly strin
   );
   return Array.from({ length: cuts }, (_, cut) => {
     const [from, head] = [BigInt(cut * 10), BigInt((cut + 1) * 10)];
-    return everyone(lanes, head, (lane) =>
+    return allLanes(lanes, head, (lane) =>
       must(plans[lane], "plan")
         .filter(({ timestamp }) => timestamp > from && timestamp <= head)
         .map(({ name, timestamp }) => [name, timestamp] as const),
@@ -28,27 +28,27 @@ const NAMES = Array.from({ length: 40 }, (_, i) => `transaction ${i}`);
 function chainOf(lanes: number, transactions = 5): HandChain {
   const chain = new HandChain(lanes, { ttl: 10_000n, transactions });
   NAMES.forEach((name, i) => {
-    chain.content(name, 5_000n + BigInt(i));
+    chain.addBody(name, 5_000n + BigInt(i));
   });
   return chain;
 }
 
-test("P-2 sixteen cuts hang on one another before the first is settled, and give what one by one they give", () => {
+test("P-2 sixteen stacked open cuts give the same blocks as settling each in turn", () => {
   const cuts = drawCuts(new Prng(7), 4, 40, NAMES);
   const [deep, flat] = [chainOf(4), chainOf(4)];
   const open: OrderPoint[] = [];
-  let tip = deep.book.settled;
+  let tip = deep.engine.settled;
   for (const cut of cuts) {
     tip = deep.extend(tip, cut);
     open.push(tip);
     expect(plain(tip)).toEqual(plain(flat.deliver(cut)));
-    if (open.length > 16) deep.book.settle(must(open.shift(), "point"));
+    if (open.length > 16) deep.engine.settle(must(open.shift(), "point"));
   }
-  for (const point of open) deep.book.settle(point);
-  expect(deep.memory()).toEqual(flat.memory());
+  for (const point of open) deep.engine.settle(point);
+  expect(deep.exportState()).toEqual(flat.exportState());
 });
 
-test("P-4 cuts beside one another don't disturb each other, in whatever order they are asked for", () => {
+test("P-4 competing branches do not affect each other, in any evaluation order", () => {
   const prng = new Prng(11);
   const [left, right] = [drawCuts(prng, 4, 6, NAMES), drawCuts(prng, 4, 6, NAMES)];
   const alone = [left, right].map((cuts) => {
@@ -56,7 +56,7 @@ test("P-4 cuts beside one another don't disturb each other, in whatever order th
     return cuts.map((cut) => plain(chain.deliver(cut)));
   });
   const chain = chainOf(4);
-  const tips = [chain.book.settled, chain.book.settled];
+  const tips = [chain.engine.settled, chain.engine.settled];
   for (let i = 0; i < 6; i++) {
     for (const side of prng.shuffle([0, 1])) {
       const cut = must((side === 0 ? left : right)[i], "cut");
@@ -67,41 +67,41 @@ test("P-4 cuts beside one another don't disturb each other, in whatever order th
   }
 });
 
-test("C-1 on a point that a delivered cut has ruled out nothing can hang any more", () => {
+test("C-1 a point ruled out by a delivered cut cannot be extended", () => {
   const chain = new HandChain(1);
-  const [left, right] = [10n, 20n].map((head) => chain.extend(chain.book.settled, everyone(1, head)));
-  const deep = chain.extend(must(right, "right"), everyone(1, 30n));
-  chain.book.settle(must(left, "left"));
+  const [left, right] = [10n, 20n].map((head) => chain.extend(chain.engine.settled, allLanes(1, head)));
+  const deep = chain.extend(must(right, "right"), allLanes(1, 30n));
+  chain.engine.settle(must(left, "left"));
   for (const parent of [right, deep]) {
-    const refused = chain.tryExtend(must(parent, "parent"), everyone(1, 90n));
-    expect(isRejection(refused) && refused.code).toBe("PARENT_GONE");
+    const result = chain.tryExtend(must(parent, "parent"), allLanes(1, 90n));
+    expect(isRejection(result) && result.code).toBe("PARENT_GONE");
   }
 });
 
-test("C-1 the same cut on the same parent is the same point", () => {
+test("C-1 the same cut on the same parent returns the same point", () => {
   const chain = new HandChain(1);
-  chain.content("A", 90n);
-  const cut = everyone(1, 10n, () => [["A", 5n]]);
-  const point = chain.extend(chain.book.settled, cut);
-  expect(chain.extend(chain.book.settled, cut)).toBe(point);
-  chain.book.drop(point);
-  const again = chain.extend(chain.book.settled, cut);
+  chain.addBody("A", 90n);
+  const cut = allLanes(1, 10n, () => [["A", 5n]]);
+  const point = chain.extend(chain.engine.settled, cut);
+  expect(chain.extend(chain.engine.settled, cut)).toBe(point);
+  chain.engine.drop(point);
+  const again = chain.extend(chain.engine.settled, cut);
   expect(again).not.toBe(point);
   expect(plain(again)).toEqual(plain(point));
 });
 
-test("O-3 one block for every order of arrival: of lanes, of transactions, of content", () => {
+test("O-3 the block does not depend on the order of lanes or of body arrivals", () => {
   const prng = new Prng(23);
   for (let round = 0; round < 50; round++) {
     const lanes = prng.between(1, 10);
     const cuts = drawCuts(prng, lanes, 4, NAMES);
     const blocks = Array.from({ length: 4 }, () => {
       const chain = new HandChain(lanes, { ttl: 10_000n, transactions: 7 });
-      for (const name of prng.shuffle(NAMES)) chain.content(name, 5_000n);
+      for (const name of prng.shuffle(NAMES)) chain.addBody(name, 5_000n);
       return cuts.map((cut) => {
         const shuffled = { lanes: Object.fromEntries(prng.shuffle(Object.entries(cut.lanes))) };
-        // Another replica has looked at other cuts in between.
-        if (prng.chance(0.5)) chain.tryExtend(chain.book.settled, everyone(lanes, 1_000_000n));
+        // Some replicas evaluate other cuts in between.
+        if (prng.chance(0.5)) chain.tryExtend(chain.engine.settled, allLanes(lanes, 1_000_000n));
         return chain.block(chain.deliver(shuffled));
       });
     });
@@ -109,10 +109,10 @@ test("O-3 one block for every order of arrival: of lanes, of transactions, of co
   }
 });
 
-test("E-1, trace (p): what a joiner has sighted before its epoch counts from its first cut on", () => {
+test("E-1, trace (p): a joiner's earlier sightings count from its first cut as a validator", () => {
   const run = (chain: HandChain): readonly string[] => {
-    for (const name of ["A", "B"]) chain.content(name, 900n);
-    // A set of three, f = 0, becomes one of four, f = 1.
+    for (const name of ["A", "B"]) chain.addBody(name, 900n);
+    // The committee grows from three (f = 0) to four (f = 1).
     chain.deliver({
       lanes: {
         "lane 0": { head: 9n },
@@ -148,9 +148,9 @@ test("E-1, trace (p): what a joiner has sighted before its epoch counts from its
   expect(run(new HandChain(3, { rules: JOINER_LANE_RESET }))).toEqual(["B@21"]);
 });
 
-test("E-1 a lane that doesn't count moves neither c nor the horizon, and is held to S-6 all the same", () => {
+test("E-1 a non-counting lane affects neither timestamps nor the horizon, but S-6 still applies to it", () => {
   const chain = new HandChain(1);
-  chain.content("A", 900n);
+  chain.addBody("A", 900n);
   const point = chain.deliver({
     lanes: {
       "lane 0": { head: 50n },
@@ -160,35 +160,35 @@ test("E-1 a lane that doesn't count moves neither c nor the horizon, and is held
   expect([point.horizon, chain.block(point), point.liveCounts]).toEqual([50n, [], [0, 1]]);
 });
 
-test("E-1 the stamps of a lane that has left count no more, and neither do they when it comes back", () => {
+test("E-1 the sightings of a lane that left no longer count, even if it returns", () => {
   const run = (without: readonly string[]): readonly (readonly string[])[] => {
     const chain = new HandChain(5);
-    chain.content("A", 900n);
-    const points = [chain.deliver(everyone(5, 20n, (lane) => (lane === 0 ? [["A", 10n]] : [])))];
-    const { "lane 0": _, ...others } = everyone(5, 40n).lanes;
+    chain.addBody("A", 900n);
+    const points = [chain.deliver(allLanes(5, 20n, (lane) => (lane === 0 ? [["A", 10n]] : [])))];
+    const { "lane 0": _, ...others } = allLanes(5, 40n).lanes;
     points.push(chain.deliver({ lanes: others, without }));
-    const back = everyone(5, 60n, (lane) => (lane === 1 ? [["A", 50n]] : [])).lanes;
+    const back = allLanes(5, 60n, (lane) => (lane === 1 ? [["A", 50n]] : [])).lanes;
     points.push(chain.deliver({ lanes: { ...back, "lane 0": { head: 60n } } }));
     expect(points[2]?.liveAfter).toEqual(without.length === 0 ? [0, 0, 0, 0, 0] : [1, 0, 0, 0, 0]);
     return points.map((point) => chain.block(point));
   };
-  // With lane 0 in the set all along, two of five have seen it.
+  // If lane 0 never leaves, two of five lanes have sighted A.
   expect(run([])).toEqual([[], [], ["A@50"]]);
   expect(run(["lane 0"])).toEqual([[], [], []]);
 });
 
-test("E-1 a lane that joins is not taken for one that has left and still hangs in open cuts", () => {
+test("E-1 a joining lane does not reuse the id of a departed lane that open cuts still refer to", () => {
   const chain = new HandChain(5);
-  for (const name of ["A", "B"]) chain.content(name, 900n);
-  chain.deliver(everyone(5, 20n, (lane) => (lane === 0 ? [["A", 10n]] : [])));
-  const { "lane 0": _, ...others } = everyone(5, 40n, (lane) => (lane === 1 ? [["A", 35n]] : [])).lanes;
-  const left = chain.extend(chain.book.settled, { lanes: others, without: ["lane 0"] });
-  // A second stamp orders A here, and what lane 0 had seen of it hangs in this open cut.
-  const { "lane 0": __, ...seen } = everyone(5, 60n, (lane) => (lane === 2 ? [["A", 45n]] : [])).lanes;
+  for (const name of ["A", "B"]) chain.addBody(name, 900n);
+  chain.deliver(allLanes(5, 20n, (lane) => (lane === 0 ? [["A", 10n]] : [])));
+  const { "lane 0": _, ...others } = allLanes(5, 40n, (lane) => (lane === 1 ? [["A", 35n]] : [])).lanes;
+  const left = chain.extend(chain.engine.settled, { lanes: others, without: ["lane 0"] });
+  // A second timestamp orders A here, so this open cut owns lane 0's sighting.
+  const { "lane 0": __, ...seen } = allLanes(5, 60n, (lane) => (lane === 2 ? [["A", 45n]] : [])).lanes;
   expect(chain.block(chain.extend(left, { lanes: seen }))).toEqual(["A@45"]);
-  chain.book.settle(left);
-  // Beside it two lanes join at once; neither has what lane 0 had, nor what the other has.
-  const { "lane 0": ___, ...quiet } = everyone(5, 60n).lanes;
+  chain.engine.settle(left);
+  // On a competing branch two lanes join. Neither may inherit lane 0's sightings or the other's.
+  const { "lane 0": ___, ...quiet } = allLanes(5, 60n).lanes;
   const joined = chain.extend(left, {
     lanes: {
       ...quiet,
@@ -200,17 +200,17 @@ test("E-1 a lane that joins is not taken for one that has left and still hangs i
   expect(joined.liveAfter).toEqual([1, 0, 0, 0, 0, 0]);
 });
 
-test("S-6 live is what is in no block, not ignored, and past the horizon or still due", () => {
+test("S-6 a sighting is live if it is unordered, not ignored, and either beyond the horizon or still due", () => {
   const chain = new HandChain(4, { ttl: 100n, transactions: 1 });
   for (const [name, validUntil] of [
     ["ordered", 90n],
     ["still due", 90n],
     ["expired", 15n],
   ] as const) {
-    chain.content(name, validUntil);
+    chain.addBody(name, validUntil);
   }
   chain.deliver(
-    everyone(3, 20n, (lane) =>
+    allLanes(3, 20n, (lane) =>
       lane === 0
         ? [
             ["ordered", 5n],
@@ -221,7 +221,7 @@ test("S-6 live is what is in no block, not ignored, and past the horizon or stil
     ),
   );
   const point = chain.deliver(
-    everyone(4, 30n, (lane) =>
+    allLanes(4, 30n, (lane) =>
       lane === 3
         ? [
             ["ordered", 5n],
@@ -233,51 +233,51 @@ test("S-6 live is what is in no block, not ignored, and past the horizon or stil
     ),
   );
   expect(chain.block(point)).toEqual(["ordered@21"]);
-  // Before: all of lane 0, and what lane 3 brings. After: the one that is due, and what too few have seen.
+  // Before: all sightings of lanes 0 and 3. After: the transaction still due, and the junk.
   expect([point.liveCounts, point.liveAfter]).toEqual([
     [3, 0, 0, 4],
     [1, 0, 0, 2],
   ]);
-  const rest = chain.deliver(everyone(4, 107n));
+  const rest = chain.deliver(allLanes(4, 107n));
   expect(chain.block(rest)).toEqual(["still due@22"]);
   expect(rest.liveAfter).toEqual([0, 0, 0, 1]);
-  // T − TTL reaches the junk's stamp.
-  expect(chain.deliver(everyone(4, 108n)).liveAfter).toEqual([0, 0, 0, 0]);
+  // T − TTL reaches the junk's timestamp.
+  expect(chain.deliver(allLanes(4, 108n)).liveAfter).toEqual([0, 0, 0, 0]);
 });
 
-test("C-3 what a batch would add to the live sightings of its lane can be asked before it is in a cut", () => {
+test("C-3 countLive predicts the live sightings that a batch would add", () => {
   const chain = new HandChain(1, { ttl: 100n });
-  chain.content("A", 90n);
-  chain.deliver(everyone(1, 10n, () => [["A", 5n]]));
-  const cut = everyone(1, 20n, () => [
+  chain.addBody("A", 90n);
+  chain.deliver(allLanes(1, 10n, () => [["A", 5n]]));
+  const cut = allLanes(1, 20n, () => [
     ["A", 15n],
     ["B", 16n],
     ["C", 17n],
   ]);
   const record = (name: string) => chain.table.use(chain.idOf(name));
   const batch = { records: ["A", "B", "C"].map(record), timestamps: BigUint64Array.of(15n, 16n, 17n) };
-  expect(chain.book.countLive(chain.book.settled, [batch])).toBe(2);
-  for (const name of ["B", "C"]) chain.content(name, 90n);
-  expect(chain.extend(chain.book.settled, cut).liveCounts).toEqual([2]);
+  expect(chain.engine.countLive(chain.engine.settled, [batch])).toBe(2);
+  for (const name of ["B", "C"]) chain.addBody(name, 90n);
+  expect(chain.extend(chain.engine.settled, cut).liveCounts).toEqual([2]);
 });
 
-test("Y-1 a memory is the same for all, and what is gone on from it is too", () => {
+test("Y-1 the exported state is identical on all replicas, and so are the blocks that follow from it", () => {
   const cuts = drawCuts(new Prng(31), 7, 12, NAMES);
   const one = chainOf(7, 3);
   const other = chainOf(7, 3);
   cuts.forEach((cut, i) => {
     one.deliver(cut);
-    // The other one is made anew from its own memory, time and again, and looks ahead before it settles.
-    other.tryExtend(other.book.settled, everyone(7, 9_999n));
+    // The second chain evaluates a speculative cut before each delivery, and is periodically restarted.
+    other.tryExtend(other.engine.settled, allLanes(7, 9_999n));
     other.deliver(cut);
-    expect(other.memory()).toEqual(one.memory());
+    expect(other.exportState()).toEqual(one.exportState());
     if (i % 3 === 2) {
       const restarted = other.restart();
-      expect(restarted.memory()).toEqual(one.memory());
+      expect(restarted.exportState()).toEqual(one.exportState());
       for (const later of cuts.slice(i + 1, i + 4)) {
-        const beside = one.restart();
-        expect(beside.block(beside.deliver(later))).toEqual(
-          restarted.block(restarted.extend(restarted.book.settled, later)),
+        const reference = one.restart();
+        expect(reference.block(reference.deliver(later))).toEqual(
+          restarted.block(restarted.extend(restarted.engine.settled, later)),
         );
         break;
       }
@@ -285,64 +285,64 @@ test("Y-1 a memory is the same for all, and what is gone on from it is too", () 
   });
 });
 
-test("Y-1 small blocks share a piece of the memory, and one that is forgotten takes nothing more in", () => {
+test("Y-1 small blocks share a chunk, and an expired chunk is not extended", () => {
   const chain = new HandChain(1, { ttl: 100n });
   const deliver = (name: string, head: bigint, validUntil: bigint): void => {
-    chain.content(name, validUntil);
-    chain.deliver(everyone(1, head, () => [[name, head - 1n]]));
+    chain.addBody(name, validUntil);
+    chain.deliver(allLanes(1, head, () => [[name, head - 1n]]));
   };
-  const chunks = () => chain.memory().remembered.map((chunk) => chunk.length);
+  const chunks = () => chain.exportState().remembered.map((chunk) => chunk.length);
   deliver("A", 10n, 20n);
   deliver("B", 20n, 30n);
   deliver("C", 30n, 60n);
   expect(chunks()).toEqual([3]);
-  // A and B are forgotten at 130, and stand there as long as C.
+  // A and B are forgotten at 130, but stay in the chunk as long as C does.
   deliver("D", 140n, 150n);
   expect(chunks()).toEqual([4]);
-  expect(chain.restart().memory()).toEqual(chain.memory());
-  chain.deliver(everyone(1, 250n));
+  expect(chain.restart().exportState()).toEqual(chain.exportState());
+  chain.deliver(allLanes(1, 250n));
   expect(chunks()).toEqual([]);
   deliver("E", 260n, 270n);
   expect(chunks()).toEqual([1]);
 });
 
-test("O-2 the content of what died is kept until whatever saw it in time is ignored", () => {
+test("O-2 a dead transaction's body is retained until all its timely sightings are ignored", () => {
   const chain = new HandChain(4, { ttl: 100n });
-  chain.content("A", 15n);
-  const { "lane 3": _, ...others } = everyone(4, 20n, (lane) => (lane === 0 ? [["A", 10n]] : [])).lanes;
+  chain.addBody("A", 15n);
+  const { "lane 3": _, ...others } = allLanes(4, 20n, (lane) => (lane === 0 ? [["A", 10n]] : [])).lanes;
   chain.deliver({ lanes: others });
-  const before = chain.usesOf("A");
-  const dead = chain.deliver(everyone(4, 30n, (lane) => (lane === 3 ? [["A", 12n]] : [])));
+  const before = chain.refCountOf("A");
+  const dead = chain.deliver(allLanes(4, 30n, (lane) => (lane === 3 ? [["A", 12n]] : [])));
   expect([chain.block(dead), dead.liveAfter]).toEqual([[], [0, 0, 0, 0]]);
-  // One more for the second batch.
-  expect(chain.usesOf("A")).toBe(before + 1);
-  chain.deliver(everyone(4, 129n));
-  expect(chain.usesOf("A")).toBe(before + 1);
-  chain.deliver(everyone(4, 130n));
-  expect(chain.usesOf("A")).toBe(before);
+  // The second batch adds one reference.
+  expect(chain.refCountOf("A")).toBe(before + 1);
+  chain.deliver(allLanes(4, 129n));
+  expect(chain.refCountOf("A")).toBe(before + 1);
+  chain.deliver(allLanes(4, 130n));
+  expect(chain.refCountOf("A")).toBe(before);
 });
 
-test("S-3 the book holds one use of a record as long as it is live, remembered, or in an open cut", () => {
+test("S-3 the engine holds one reference while a record is live, remembered or in an open cut", () => {
   const chain = new HandChain(1, { ttl: 100n });
-  const uses = (): readonly number[] => ["A", "B"].map((name) => chain.usesOf(name));
-  chain.content("A", 90n);
-  chain.content("B", 90n);
+  const refCounts = (): readonly number[] => ["A", "B"].map((name) => chain.refCountOf(name));
+  chain.addBody("A", 90n);
+  chain.addBody("B", 90n);
   const [a, b] = ["A", "B"].map((name) => must(chain.table.find(chain.idOf(name)), "record"));
-  const before = uses();
+  const before = refCounts();
   const left = chain.extend(
-    chain.book.settled,
-    everyone(1, 10n, () => [["A", 5n]]),
+    chain.engine.settled,
+    allLanes(1, 10n, () => [["A", 5n]]),
   );
   chain.extend(
-    chain.book.settled,
-    everyone(1, 11n, () => [["B", 5n]]),
+    chain.engine.settled,
+    allLanes(1, 11n, () => [["B", 5n]]),
   );
-  // Each has one more for its batch, and one for the book.
-  expect(uses()).toEqual(before.map((it) => it + 2));
-  chain.book.settle(left);
-  expect(uses()).toEqual([(before[0] ?? 0) + 2, (before[1] ?? 0) + 1]);
+  // Each gains one reference from its batch and one from the engine.
+  expect(refCounts()).toEqual(before.map((it) => it + 2));
+  chain.engine.settle(left);
+  expect(refCounts()).toEqual([(before[0] ?? 0) + 2, (before[1] ?? 0) + 1]);
   for (const record of [a, b]) if (record !== undefined) record.refCount = record === a ? 1 : 0;
-  expect(chain.book.settle(chain.extend(chain.book.settled, everyone(1, 189n)))).toEqual([]);
-  const released = chain.book.settle(chain.extend(chain.book.settled, everyone(1, 190n)));
+  expect(chain.engine.settle(chain.extend(chain.engine.settled, allLanes(1, 189n)))).toEqual([]);
+  const released = chain.engine.settle(chain.extend(chain.engine.settled, allLanes(1, 190n)));
   expect(released.map(({ txid }) => bytesToHex(txid))).toEqual([chain.txid("A")]);
 });

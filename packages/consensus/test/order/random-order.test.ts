@@ -11,13 +11,13 @@ import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import { Difference, drawShape, RandomWorld, type WorldShape } from "./random-world.ts";
 
 const WORLDS = 600;
-const WORLDS_FOR_A_FLAW = 100;
+const WORLDS_PER_FAULT = 100;
 
 type ShapeOf = (drawn: WorldShape) => WorldShape;
 
-/** How often each kind of thing happened in the worlds of these seeds; fails with the seed of the first difference. */
+/** Runs one world per seed and returns the coverage counts. Throws with the seed of the first difference. */
 function runWorlds(from: number, count: number, shapeOf: ShapeOf): ReadonlyMap<string, number> {
-  const seen = new Map<string, number>();
+  const coverage = new Map<string, number>();
   for (let seed = from; seed < from + count; seed++) {
     const world = new RandomWorld(seed, FAIR_ORDER, shapeOf(drawShape(new Prng(seed))));
     try {
@@ -25,47 +25,47 @@ function runWorlds(from: number, count: number, shapeOf: ShapeOf): ReadonlyMap<s
     } catch (error) {
       throw new Error(`seed ${seed}: ${error}`, { cause: error });
     }
-    for (const [what, times] of world.seen) seen.set(what, (seen.get(what) ?? 0) + times);
+    for (const [event, times] of world.coverage) coverage.set(event, (coverage.get(event) ?? 0) + times);
   }
-  return seen;
+  return coverage;
 }
 
-test("O-1 to O-4, C-2, C-3, S-6, V-1 and Y-1: random trees of cuts are ordered as the oracle orders them", () => {
-  const seen = runWorlds(0, WORLDS, (drawn) => ({ ...drawn, epochs: false }));
-  for (const what of [
+test("O-1 to O-4, C-2, C-3, S-6, V-1, Y-1 the engine matches the oracle on random trees of cuts", () => {
+  const coverage = runWorlds(0, WORLDS, (drawn) => ({ ...drawn, epochs: false }));
+  for (const event of [
     "several",
     "full",
     "still due",
     "expired",
     "missing",
-    "from memory",
+    "from exported state",
     "dropped",
     "rejected",
   ]) {
-    expect([what, (seen.get(what) ?? 0) > 10]).toEqual([what, true]);
+    expect([event, (coverage.get(event) ?? 0) > 10]).toEqual([event, true]);
   }
 });
 
-test("E-1 and so are they while lanes join, count, die and leave", () => {
-  const seen = runWorlds(WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: true }));
-  for (const what of ["joiner", "joiner counts", "lane dies", "lane leaves"]) {
-    expect([what, (seen.get(what) ?? 0) > 50]).toEqual([what, true]);
+test("E-1 the engine matches the oracle while lanes join, start counting, die and leave", () => {
+  const coverage = runWorlds(WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: true }));
+  for (const event of ["joiner", "joiner counts", "lane dies", "lane leaves"]) {
+    expect([event, (coverage.get(event) ?? 0) > 50]).toEqual([event, true]);
   }
 });
 
-test("S-6, O-2 under S-2, dropping what is dead and forgetting what is ordered changes no block", () => {
-  const seen = runWorlds(2 * WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: false, keepsS2: true }));
-  expect(seen.get("ordered") ?? 0).toBeGreaterThan(1_000);
+test("S-6, O-2 if correct lanes follow S-2, dropping dead and old transactions changes no block", () => {
+  const coverage = runWorlds(2 * WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: false, followsS2: true }));
+  expect(coverage.get("ordered") ?? 0).toBeGreaterThan(1_000);
 });
 
 test.each<[string, OrderRules]>([
-  ["O-1 PRESENT_MEDIAN", MEDIAN_TIMESTAMP],
-  ["O-2 FORGETS_AT_VALID_UNTIL", FORGET_AT_EXPIRY],
-  ["O-2 LITERAL_TTL", ORDER_AFTER_EXPIRY],
+  ["O-1 MEDIAN_TIMESTAMP", MEDIAN_TIMESTAMP],
+  ["O-2 FORGET_AT_EXPIRY", FORGET_AT_EXPIRY],
+  ["O-2 ORDER_AFTER_EXPIRY", ORDER_AFTER_EXPIRY],
   ["O-4 TIME_BEFORE_TIMER", TIME_BEFORE_TIMER],
-  ["E-1 JOINER_RESIGHTS", JOINER_LANE_RESET],
-])("%s: the oracle catches the flaw", (_, rules) => {
-  const caught = Array.from({ length: WORLDS_FOR_A_FLAW }, (__, seed) => {
+  ["E-1 JOINER_LANE_RESET", JOINER_LANE_RESET],
+])("%s: the oracle detects the planted fault", (_, rules) => {
+  const caught = Array.from({ length: WORLDS_PER_FAULT }, (__, seed) => {
     try {
       new RandomWorld(seed, rules).run();
       return false;

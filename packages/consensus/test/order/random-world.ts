@@ -5,33 +5,34 @@ import { TransactionTable } from "../../src/order/transaction-table.ts";
 import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import type { OrderState } from "../../src/protocol/snapshot.ts";
 import {
-  giveContent,
   hasher,
+  hashName,
   heightOf,
   keyOf,
-  named,
   type PlainSighting,
   plain,
   releaseBatch,
+  setMetadata,
   toAdvance,
   toBatch,
   txidOf,
-} from "./book-world.ts";
-import { type OracleAnswer, type OracleCut, type OracleLimits, orderByOracle } from "./oracle.ts";
+} from "./fixtures.ts";
+import { type OracleCut, type OracleLimits, type OracleResult, orderByOracle } from "./oracle.ts";
 
-/** The difference that ends a run: what the book says, and what the oracle says. */
+/** Thrown when the engine and the oracle disagree. */
 export class Difference extends Error {}
 
-function check(what: string, got: unknown, want: unknown): void {
+function check(label: string, actual: unknown, expected: unknown): void {
   const text = (value: unknown): string =>
     JSON.stringify(value, (_, it: unknown) => (typeof it === "bigint" ? `${it}` : it));
-  if (text(got) !== text(want)) throw new Difference(`${what}: book ${text(got)}, oracle ${text(want)}`);
+  if (text(actual) !== text(expected))
+    throw new Difference(`${label}: engine ${text(actual)}, oracle ${text(expected)}`);
 }
 
 interface LaneState {
   readonly name: string;
-  /** S-2: what it has named, if it names nothing twice. */
-  readonly named: ReadonlySet<string>;
+  /** S-2: the transactions that a correct lane has already sighted. */
+  readonly sighted: ReadonlySet<string>;
 
   readonly seq: number;
   readonly head: bigint;
@@ -42,7 +43,7 @@ interface LaneMove extends LaneState {
   readonly parts: readonly (readonly PlainSighting[])[];
 }
 
-/** One cut of the tree of cuts that a run grows. */
+/** One cut in the random tree. */
 interface Node {
   parent: Node | undefined;
   readonly children: Node[];
@@ -68,23 +69,23 @@ export interface WorldShape {
   readonly genesisTime: bigint;
   readonly transactionsMax: number;
   readonly bytesMax: number;
-  /** How fast the lanes' clocks run, in stamps for each cut. */
-  readonly pace: number;
+  /** The maximum clock advance per cut. */
+  readonly clockStep: number;
   readonly steps: number;
-  /** Whether sets of lanes change. */
+  /** Whether the roster changes. */
   readonly epochs: boolean;
-  /** Open cuts on one another, at most. */
+  /** The maximum depth of open cuts. */
   readonly depth: number;
-  /** Transactions that lanes name at one time, and how likely a lane names a new one. */
+  /** The number of transactions in circulation, and the probability that a lane sights a new one. */
   readonly pool: number;
   readonly fresh: number;
-  /** The most sightings of one lane in one cut. */
+  /** The maximum number of sightings per lane and cut. */
   readonly burst: number;
   /**
-   * S-2: all but f lanes name what is in time, and once. Then the plainest reading of the rules, in which
-   * nothing is ever dropped, must give the same blocks.
+   * S-2: all but f lanes sight only valid transactions, once each. An oracle that never drops anything must
+   * then produce the same blocks.
    */
-  readonly keepsS2?: boolean;
+  readonly followsS2?: boolean;
 }
 
 export function drawShape(prng: Prng): WorldShape {
@@ -94,7 +95,7 @@ export function drawShape(prng: Prng): WorldShape {
     genesisTime: prng.pick([0n, 10n, 1_000n, 1_790_000_000_000_000_000n]),
     transactionsMax: prng.pick([1, 2, 3, 1_000]),
     bytesMax: prng.pick([10, 15, 1_000_000]),
-    pace: prng.pick([2, 5, 20]),
+    clockStep: prng.pick([2, 5, 20]),
     steps: prng.between(4, 22),
     epochs: prng.chance(0.3),
     depth: prng.pick([1, 4, 16]),
@@ -105,8 +106,8 @@ export function drawShape(prng: Prng): WorldShape {
 }
 
 /**
- * A random tree of cuts over random lanes, ordered by a book and by the oracle. Every stamp is drawn from a
- * few, so that ties, late stamps, duplicates and expiry are everywhere.
+ * Grows a random tree of cuts and compares the engine with the oracle. Timestamps come from a small range, so
+ * that ties, late sightings, duplicates and expiry are common.
  */
 export class RandomWorld {
   readonly shape: WorldShape;
@@ -114,16 +115,16 @@ export class RandomWorld {
   private readonly rules: OrderRules;
   private readonly limits: OracleLimits;
   private table = new TransactionTable();
-  private book: OrderEngine;
+  private engine: OrderEngine;
   private root: Node;
   private readonly all = new Map<string, Transaction>();
-  /** Those that lanes name now and then. */
+  /** The transactions in circulation. */
   private readonly pool: Transaction[] = [];
-  /** Those whose content is held. */
+  /** The transactions whose bodies are available. */
   private readonly known = new Map<string, Transaction>();
-  private made = 0;
-  /** How often each kind of thing happened, to see that the runs reach everywhere. */
-  readonly seen = new Map<string, number>();
+  private transactionCount = 0;
+  /** Coverage counts, so that tests can assert that every case was reached. */
+  readonly coverage = new Map<string, number>();
 
   constructor(seed: number, rules: OrderRules = FAIR_ORDER, shape?: WorldShape) {
     this.prng = new Prng(seed);
@@ -132,10 +133,10 @@ export class RandomWorld {
     const { ttl, transactionsMax, bytesMax, genesisTime } = this.shape;
     this.limits = { ttl, transactions: transactionsMax, bytes: bytesMax };
     const lanes = Array.from({ length: this.shape.lanes }, (_, i): LaneState => {
-      return { name: `lane ${i}`, named: new Set(), seq: 0, head: genesisTime, counts: true };
+      return { name: `lane ${i}`, sighted: new Set(), seq: 0, head: genesisTime, counts: true };
     });
-    this.book = OrderEngine.atGenesis(
-      this.setting(),
+    this.engine = OrderEngine.atGenesis(
+      this.engineOptions(),
       Nanos.of(genesisTime),
       lanes.map(({ name }) => keyOf(name)),
     );
@@ -145,15 +146,15 @@ export class RandomWorld {
       lanes,
       moves: [],
       history: [],
-      digest: named("genesis"),
+      digest: hashName("genesis"),
       f: Math.floor((lanes.length - 1) / 3),
       height: 0,
-      point: this.book.settled,
+      point: this.engine.settled,
       batches: [],
     };
   }
 
-  private setting() {
+  private engineOptions() {
     const { ttl, transactionsMax, bytesMax } = this.shape;
     const limits = {
       ttl: Nanos.of(ttl),
@@ -163,8 +164,8 @@ export class RandomWorld {
     return { limits, table: this.table, hasher, rules: this.rules };
   }
 
-  private note(what: string, times = 1): void {
-    this.seen.set(what, (this.seen.get(what) ?? 0) + times);
+  private count(label: string, times = 1): void {
+    this.coverage.set(label, (this.coverage.get(label) ?? 0) + times);
   }
 
   run(): void {
@@ -178,7 +179,7 @@ export class RandomWorld {
     if (draw < 60) this.grow(this.prng.pick(open));
     else if (draw < 75) this.grow(must(open.at(-1), "open"));
     else if (draw < 90) this.settle();
-    else if (draw < 95) this.remember();
+    else if (draw < 95) this.restart();
     else if (draw < 98) this.dropSome();
     else this.countSome();
   }
@@ -198,7 +199,7 @@ export class RandomWorld {
     const { ttl } = this.shape;
     const ahead = ttl > 1_000n ? BigInt(prng.below(200)) : BigInt(prng.below(Number(ttl) + 4));
     const transaction = {
-      txid: bytesToHex(named(`transaction ${this.made++}`)),
+      txid: bytesToHex(hashName(`transaction ${this.transactionCount++}`)),
       validUntil: now + (prng.chance(0.1) ? 0n : ahead),
       bytes: prng.between(1, 10),
     };
@@ -230,51 +231,52 @@ export class RandomWorld {
       case 0: {
         const name = `joiner ${prng.below(3)}`;
         if ([...lanes, ...before].some((it) => it.name === name)) return lanes;
-        this.note("joiner");
+        this.count("joiner");
         const head = this.shape.genesisTime;
-        return [...lanes, { name, named: new Set(), seq: 0, head, counts: prng.chance(0.2) }];
+        return [...lanes, { name, sighted: new Set(), seq: 0, head, counts: prng.chance(0.2) }];
       }
       case 1:
-        this.note("joiner counts");
+        this.count("joiner counts");
         return lanes.map((it) => ({ ...it, counts: true }));
       case 2: {
-        this.note("lane leaves");
-        const gone = prng.pick(lanes);
-        return lanes.filter((it) => it !== gone);
+        this.count("lane leaves");
+        const leaving = prng.pick(lanes);
+        return lanes.filter((it) => it !== leaving);
       }
       default: {
-        this.note("lane dies");
+        this.count("lane dies");
         const dead = prng.pick(lanes);
         return lanes.map((it) => (it === dead ? { ...it, counts: false } : it));
       }
     }
   }
 
-  /** E-1: with the set f changes too; here it may change without. */
+  /** E-1: f normally changes only with the committee, but may change independently here. */
   private drawF(counting: number): number {
-    const most = Math.floor((counting - 1) / 3);
-    return this.shape.epochs && this.prng.chance(0.1) ? this.prng.between(0, most) : most;
+    const maxF = Math.floor((counting - 1) / 3);
+    return this.shape.epochs && this.prng.chance(0.1) ? this.prng.between(0, maxF) : maxF;
   }
 
   private move(lane: LaneState, now: bigint): LaneMove {
     const { prng } = this;
     if (prng.chance(0.2)) return { ...lane, parts: [] };
-    const target = now + BigInt(prng.below(this.shape.pace) - (prng.chance(0.15) ? this.shape.pace : 0));
-    const already = new Set(lane.named);
-    const least = lane.head + 1n;
-    // A lane that fell behind, or begins, may catch up with a jump.
-    const head = target > least ? target : least;
+    const target =
+      now + BigInt(prng.below(this.shape.clockStep) - (prng.chance(0.15) ? this.shape.clockStep : 0));
+    const sighted = new Set(lane.sighted);
+    const minHead = lane.head + 1n;
+    // A new or lagging lane may jump ahead.
+    const head = target > minHead ? target : minHead;
     const span = head - lane.head > 60n ? 60 : Number(head - lane.head);
     const count = Math.min(span, prng.between(0, this.shape.burst));
     const offsets = new Set<number>();
     while (offsets.size < count) offsets.add(prng.below(span));
     const timestamps = [...offsets].sort((a, b) => b - a).map((offset) => head - BigInt(offset));
     const all = timestamps.map((timestamp) => ({ txid: this.pickTxid(timestamp), timestamp }));
-    const sightings = this.isFaulty(lane) ? all : all.filter((it) => this.isProper(it, already));
+    const sightings = this.isFaulty(lane) ? all : all.filter((it) => this.isProper(it, sighted));
     const split = prng.below(sightings.length + 1);
     return {
       ...lane,
-      named: already,
+      sighted,
       seq: lane.seq + 1,
       head,
       parts: [sightings.slice(0, split), sightings.slice(split)],
@@ -283,24 +285,24 @@ export class RandomWorld {
 
   private isFaulty({ name }: LaneState): boolean {
     const f = Math.floor((this.shape.lanes - 1) / 3);
-    return this.shape.keepsS2 !== true || Number(name.slice("lane ".length)) < f;
+    return this.shape.followsS2 !== true || Number(name.slice("lane ".length)) < f;
   }
 
   /** S-2 (a) */
-  private isProper({ txid, timestamp }: PlainSighting, already: Set<string>): boolean {
+  private isProper({ txid, timestamp }: PlainSighting, sighted: Set<string>): boolean {
     const { validUntil } = must(this.all.get(txid), "transaction");
-    if (already.has(txid) || validUntil <= timestamp || validUntil > timestamp + this.shape.ttl) return false;
-    already.add(txid);
+    if (sighted.has(txid) || validUntil <= timestamp || validUntil > timestamp + this.shape.ttl) return false;
+    sighted.add(txid);
     return true;
   }
 
   private grow(parent: Node): void {
-    const now = (parent.point.horizon as bigint) + BigInt(this.prng.below(this.shape.pace) + 1);
+    const now = (parent.point.horizon as bigint) + BigInt(this.prng.below(this.shape.clockStep) + 1);
     const moves = this.nextLanes(parent).map((lane) => this.move(lane, now));
     this.extend(parent, moves);
   }
 
-  /** Orders one more cut both ways, giving content bit by bit where some is missing. */
+  /** Orders one more cut with both implementations, supplying missing bodies a few at a time. */
   private extend(parent: Node, moves: readonly LaneMove[]): Node | undefined {
     const f = this.drawF(moves.filter((it) => it.counts).length);
     const cut: OracleCut = {
@@ -321,38 +323,38 @@ export class RandomWorld {
       lanes: moves.map(({ parts: _, ...lane }) => lane),
       moves,
       history,
-      digest: named(`cut ${this.prng.u32()}`),
+      digest: hashName(`cut ${this.prng.u32()}`),
       f,
       height: parent.height + 1,
       batches: this.toBatches(moves),
     };
     for (;;) {
-      const want = this.oracle(history);
-      const got = this.book.extend(parent.point, this.advanceOf(parent, node));
-      if (isRejection(got)) {
-        check("rejected", "rejected", want.kind);
-        this.note("rejected");
+      const expected = this.oracle(history);
+      const actual = this.engine.extend(parent.point, this.advanceOf(parent, node));
+      if (isRejection(actual)) {
+        check("rejected", "rejected", expected.kind);
+        this.count("rejected");
         this.release(node);
         return undefined;
       }
-      if ("missing" in got) {
-        const txids = got.missing.map(({ txid }) => bytesToHex(txid)).sort();
-        check("missing", { kind: "missing", txids }, want);
-        this.note("missing");
+      if ("missing" in actual) {
+        const txids = actual.missing.map(({ txid }) => bytesToHex(txid)).sort();
+        check("missing", { kind: "missing", txids }, expected);
+        this.count("missing");
         const some = txids.filter(() => this.prng.chance(0.6));
         for (const txid of some.length > 0 ? some : txids) this.learn(txid);
         continue;
       }
-      this.checkPoint(got, want);
-      const same = parent.children.find(({ point }) => point === got);
+      this.checkPoint(actual, expected);
+      const same = parent.children.find(({ point }) => point === actual);
       if (same !== undefined) {
-        this.note("same cut");
+        this.count("same cut");
         this.release(node);
         return same;
       }
-      const made: Node = { ...node, point: got };
-      parent.children.push(made);
-      return made;
+      const child: Node = { ...node, point: actual };
+      parent.children.push(child);
+      return child;
     }
   }
 
@@ -384,55 +386,56 @@ export class RandomWorld {
     const transaction = must(this.all.get(txid), "transaction");
     this.known.set(txid, transaction);
     const record = this.table.find(txidOf(txid));
-    if (record !== undefined) giveContent(record, transaction.validUntil, transaction.bytes);
+    if (record !== undefined) setMetadata(record, transaction.validUntil, transaction.bytes);
   }
 
-  private oracle(history: readonly OracleCut[]): OracleAnswer {
+  private oracle(history: readonly OracleCut[]): OracleResult {
     return orderByOracle(history, {
       genesisTime: this.shape.genesisTime,
       limits: this.limits,
-      facts: (txid) => this.known.get(txid),
-      dropsNothing: this.shape.keepsS2 === true,
+      metadata: (txid) => this.known.get(txid),
+      dropsNothing: this.shape.followsS2 === true,
     });
   }
 
-  private checkPoint(point: OrderPoint, want: OracleAnswer): void {
-    if (want.kind !== "block") throw new Difference(`book made a block, oracle ${JSON.stringify(want)}`);
-    const { kind: _, live, remembered: __, ...rest } = want;
-    const { liveAfter, ...got } = plain(point);
+  private checkPoint(point: OrderPoint, expected: OracleResult): void {
+    if (expected.kind !== "block")
+      throw new Difference(`the engine made a block, but the oracle returned ${JSON.stringify(expected)}`);
+    const { kind: _, live, remembered: __, ...rest } = expected;
+    const { liveAfter, ...actual } = plain(point);
     const { liveCounts, ...others } = rest;
-    if (this.shape.keepsS2 === true) {
-      const { stillDue: ___, liveCounts: ____, ...block } = got;
-      const { stillDue: _____, ...wanted } = others;
-      check("block", block, wanted);
+    if (this.shape.followsS2 === true) {
+      const { stillDue: ___, liveCounts: ____, ...block } = actual;
+      const { stillDue: _____, ...expectedBlock } = others;
+      check("block", block, expectedBlock);
     } else {
-      check("point", { ...got }, { ...others, liveCounts });
+      check("point", { ...actual }, { ...others, liveCounts });
       check(
         "liveAfter",
         liveAfter,
         live.map((it) => it.length),
       );
     }
-    this.note("block");
-    this.note("ordered", want.transactions.length);
-    if (want.full) this.note("full");
-    if (want.stillDue > 0) this.note("still due");
-    if (want.transactions.some((it) => it.expired)) this.note("expired");
-    if (want.transactions.length > 1) this.note("several");
+    this.count("block");
+    this.count("ordered", expected.transactions.length);
+    if (expected.full) this.count("full");
+    if (expected.stillDue > 0) this.count("still due");
+    if (expected.transactions.some((it) => it.expired)) this.count("expired");
+    if (expected.transactions.length > 1) this.count("several");
   }
 
   private settle(): void {
     const { root } = this;
     if (root.children.length === 0) return;
     const next = this.prng.pick(root.children);
-    this.book.settle(next.point);
+    this.engine.settle(next.point);
     for (const child of root.children) if (child !== next) this.releaseTree(child);
     this.release(next);
     this.root = { ...next, parent: undefined, batches: [] };
     for (const child of this.root.children) child.parent = this.root;
-    check("settled", this.book.settled === this.root.point, true);
-    this.note("settled");
-    if (this.prng.chance(0.3)) this.checkMemory(this.memory());
+    check("settled", this.engine.settled === this.root.point, true);
+    this.count("settled");
+    if (this.prng.chance(0.3)) this.checkState(this.memory());
   }
 
   private release(node: Omit<Node, "point">): void {
@@ -446,45 +449,46 @@ export class RandomWorld {
 
   private memory(): OrderState {
     const digest = toDigest(this.root.digest);
-    return this.book.exportState({ epoch: Epoch.of(1), digest, blockHash: digest });
+    return this.engine.exportState({ epoch: Epoch.of(1), digest, blockHash: digest });
   }
 
-  private checkMemory(memory: OrderState): void {
-    const answer = this.oracle(this.root.history);
-    if (answer.kind !== "block" || this.shape.keepsS2 === true) return;
-    const live = memory.lanes.map((lane) =>
+  private checkState(state: OrderState): void {
+    const result = this.oracle(this.root.history);
+    if (result.kind !== "block" || this.shape.followsS2 === true) return;
+    const live = state.lanes.map((lane) =>
       lane.live.map(({ txid, timestamp }) => ({ txid: bytesToHex(txid), timestamp })),
     );
-    // Y-1: a piece stays whole until the last of it is forgotten.
-    const remembered = memory.remembered
+    // Y-1: a chunk is retained whole until its last transaction is forgotten.
+    const remembered = state.remembered
       .flat()
-      .filter(({ validUntil }) => memory.horizon < validUntil + this.limits.ttl)
+      .filter(({ validUntil }) => state.horizon < validUntil + this.limits.ttl)
       .map(({ txid, validUntil }) => ({ txid: bytesToHex(txid), validUntil }));
-    check("memory: live", live, answer.live);
-    check("memory: remembered", remembered, answer.remembered);
-    check("memory: horizon", [memory.horizon, memory.lastTime], [answer.horizon, answer.lastTime]);
+    check("exported live sightings", live, result.live);
+    check("exported remembered transactions", remembered, result.remembered);
+    check("exported horizon", [state.horizon, state.lastTime], [result.horizon, result.lastTime]);
   }
 
-  /** Y-1: goes on from the memory alone, with another table; the open cuts are ordered again. */
-  private remember(): void {
-    const memory = this.memory();
-    this.checkMemory(memory);
+  /** Y-1: restarts from the exported state with a new table, and orders the open cuts again. */
+  private restart(): void {
+    const state = this.memory();
+    this.checkState(state);
     this.table = new TransactionTable();
-    this.book = OrderEngine.fromState(this.setting(), memory);
+    this.engine = OrderEngine.fromState(this.engineOptions(), state);
     for (const txid of this.known.keys()) this.learn(txid);
-    this.root.point = this.book.settled;
-    this.note("from memory");
-    this.again(this.root);
+    this.root.point = this.engine.settled;
+    this.count("from exported state");
+    this.reorder(this.root);
   }
 
-  private again(node: Node): void {
+  private reorder(node: Node): void {
     for (const child of node.children) {
       child.batches = this.toBatches(child.moves);
-      const got = this.book.extend(node.point, this.advanceOf(node, child));
-      if (isRejection(got) || "missing" in got) throw new Difference("a memory knows less than its book");
-      this.checkPoint(got, this.oracle(child.history));
-      child.point = got;
-      this.again(child);
+      const actual = this.engine.extend(node.point, this.advanceOf(node, child));
+      if (isRejection(actual) || "missing" in actual)
+        throw new Difference("a cut could not be ordered after a restart");
+      this.checkPoint(actual, this.oracle(child.history));
+      child.point = actual;
+      this.reorder(child);
     }
   }
 
@@ -492,35 +496,35 @@ export class RandomWorld {
     const node = this.prng.pick(this.openNodes());
     const { parent } = node;
     if (parent === undefined) return;
-    this.book.drop(node.point);
+    this.engine.drop(node.point);
     this.releaseTree(node);
     parent.children.splice(parent.children.indexOf(node), 1);
-    this.note("dropped");
+    this.count("dropped");
   }
 
-  /** C-3: what would be live of a batch, asked before it is in a cut. */
+  /** C-3: checks `countLive` against the count of a real cut. */
   private countSome(): void {
     const node = this.prng.pick(this.openNodes());
     const lane = must(node.lanes[0], "lane");
     const move = this.move(lane, (node.point.horizon as bigint) + 1n);
     const batches = must(this.toBatches([move])[0], "batches");
-    const count = this.book.countLive(node.point, batches);
+    const count = this.engine.countLive(node.point, batches);
     const moves = node.lanes.map((it) =>
       it === lane ? { ...move, head: 1n << 63n } : { ...it, head: 1n << 63n, parts: [] },
     );
     const before = node.point.liveAfter[0] ?? 0;
-    const made = this.extend(node, moves);
-    if (made !== undefined) {
-      check("countLive", count, (made.point.liveCounts[0] ?? 0) - before);
-      this.book.drop(made.point);
-      node.children.splice(node.children.indexOf(made), 1);
-      this.release(made);
+    const child = this.extend(node, moves);
+    if (child !== undefined) {
+      check("countLive", count, (child.point.liveCounts[0] ?? 0) - before);
+      this.engine.drop(child.point);
+      node.children.splice(node.children.indexOf(child), 1);
+      this.release(child);
     }
     for (const batch of batches) releaseBatch(this.table, batch);
-    this.note("counted");
+    this.count("counted");
   }
 
-  /** Once everything is ignored and forgotten, the book holds nothing. */
+  /** Checks that the engine holds no records once everything is ignored and forgotten. */
   private drain(): void {
     while (this.root.children.length > 0) this.settle();
     const { ttl } = this.shape;
@@ -529,7 +533,7 @@ export class RandomWorld {
       const moves = this.root.lanes.map((lane) => ({ ...lane, seq: lane.seq + 1, head, parts: [] }));
       while (this.extend(this.root, moves) === undefined);
       this.settle();
-      // A small block takes its time over what was due.
+      // Small blocks need extra heights to drain the due transactions.
       if (this.root.point.full) i--;
     }
     check("drained", this.table.size, 0);

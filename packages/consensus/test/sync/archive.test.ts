@@ -1,9 +1,8 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
-import { assertOneChain, hashesOf, MS, submitMany } from "../agreement/cluster-checks.ts";
-import { SmallCluster, T0 } from "../agreement/small-cluster.ts";
-import { CHAIN, type SmallNode } from "../agreement/small-node.ts";
+import { assertOneChain, hashesOf, MS, submitMany } from "../support/cluster-checks.ts";
+import { CHAIN, SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
 const ARCHIVE = 0;
 const COUNT = 40;
@@ -13,7 +12,7 @@ function clusterOf(params: Partial<consensus.Params> = {}): SmallCluster {
   return new SmallCluster(4, { params: small, archives: [ARCHIVE] });
 }
 
-/** The batches' transactions as the order takes them, with the content that an archive keeps. */
+/** Converts archived batches to the order engine's input, with their bodies. */
 function sighted(
   cluster: SmallCluster,
   table: consensus.TransactionTable,
@@ -23,24 +22,24 @@ function sighted(
     timestamps: BigUint64Array.from(sightings, ({ timestamp }) => timestamp),
     records: sightings.map(({ txid }) => {
       const record = table.use(txid);
-      const facts = core.must(cluster.contents.get(core.bytesToKey(txid)), "archived content");
-      if (record.metadata === undefined) table.hold(record, facts, cluster.config.genesis.time);
+      const metadata = core.must(cluster.bodies.get(core.bytesToKey(txid)), "archived body");
+      if (record.metadata === undefined) table.hold(record, metadata, cluster.config.genesis.time);
       return record;
     }),
   }));
 }
 
-/** The whole order again, from nothing but what the archive holds: each block's hash. */
+/** Recomputes every block hash from the archive alone. */
 function recomputed(cluster: SmallCluster, archive: SmallNode): readonly string[] {
   const { genesis, params } = cluster.config;
   const table = new consensus.TransactionTable();
-  const setting = { limits: params, table, hasher: CHAIN.hasher };
-  const book = consensus.OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
+  const options = { limits: params, table, hasher: CHAIN.hasher };
+  const engine = consensus.OrderEngine.atGenesis(options, genesis.time, genesis.validators);
   const heads = new Map(genesis.validators.map((key) => [core.bytesToKey(key), genesis.time]));
   const hashes: string[] = [];
   let [digest, blockHash] = [genesis.digest, genesis.digest];
   for (let height = 1; ; height++) {
-    const block = archive.shelf.block(core.Height.of(height));
+    const block = archive.archive.block(core.Height.of(height));
     if (block === undefined) return hashes;
     const { cut, batches } = block;
     const epoch = core.Epoch.of(Math.floor((height - 1) / params.epochHeights));
@@ -57,10 +56,10 @@ function recomputed(cluster: SmallCluster, archive: SmallNode): readonly string[
       };
     });
     const advance = { height: cut.height, parentDigest: digest, f: 1, lanes };
-    const point = book.extend(book.settled, advance);
+    const point = engine.extend(engine.settled, advance);
     if (core.isRejection(point) || "missing" in point) throw new Error(`height ${height}: ${String(point)}`);
     expect(point.horizon).toBe(cut.horizon);
-    book.settle(point);
+    engine.settle(point);
     expect(cut.parent).toEqual(digest);
     digest = consensus.cutDigest(CHAIN, epoch, cut);
     blockHash = consensus.blockHash(CHAIN, epoch, digest, blockHash, point.transactions);
@@ -69,7 +68,7 @@ function recomputed(cluster: SmallCluster, archive: SmallNode): readonly string[
 }
 
 describe("an archive node", () => {
-  test("Y-1 holds all from which anybody can compute the whole order again, across epochs and restarts", () => {
+  test("Y-1 stores enough to recompute the whole order, across epochs and restarts", () => {
     const cluster = clusterOf();
     const archive = cluster.at(ARCHIVE);
     submitMany(cluster, COUNT, T0 + 10n * MS, 20n * MS);
@@ -84,22 +83,22 @@ describe("an archive node", () => {
     expect(recomputed(cluster, archive)).toEqual(all);
   });
 
-  test("Y-1 brings back who is too far behind for everybody else, block by block", () => {
+  test("Y-1 serves blocks that all other nodes have pruned", () => {
     const cluster = clusterOf({ snapshotEvery: 1_000 });
-    const away = cluster.at(3);
+    const offline = cluster.at(3);
     submitMany(cluster, COUNT, T0 + 10n * MS, 20n * MS);
     cluster.run(T0 + 100n * MS);
-    cluster.crash(away);
+    cluster.crash(offline);
     cluster.run(T0 + 900n * MS);
-    expect(cluster.at(1).blocks.size - away.blocks.size).toBeGreaterThan(8);
-    cluster.restart(away);
+    expect(cluster.at(1).blocks.size - offline.blocks.size).toBeGreaterThan(8);
+    cluster.restart(offline);
     cluster.run(T0 + 20_000n * MS);
     assertOneChain(cluster);
-    expect(away.adopted).toEqual([]);
-    expect(hashesOf(away)).toEqual(hashesOf(cluster.at(1)));
+    expect(offline.adopted).toEqual([]);
+    expect(hashesOf(offline)).toEqual(hashesOf(cluster.at(1)));
   });
 
-  test("Y-1 takes no snapshot, for it would leave blocks out", () => {
+  test("Y-1 never requests a snapshot, because that would skip blocks", () => {
     const cluster = clusterOf();
     const archive = cluster.at(ARCHIVE);
     submitMany(cluster, COUNT, T0 + 10n * MS, 20n * MS);

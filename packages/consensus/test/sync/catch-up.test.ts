@@ -8,11 +8,11 @@ import { CHAIN, keyOf, signerOf, T0 } from "../lanes/lane-world.ts";
 
 const MIB = 1_024 * 1_024;
 
-/** A replica that has delivered height 10, and what it asks for: "12?" where that may not be there yet. */
+/** A replica that has delivered height 10. Speculative requests are recorded with a "?" suffix. */
 class Rig {
   readonly state: ReplicaState;
   readonly catchUp: CatchUp;
-  private asked: string[] = [];
+  private requested: string[] = [];
 
   constructor() {
     const [genesisDigest, signer] = [core.ZERO_DIGEST, signerOf(1)];
@@ -24,14 +24,18 @@ class Rig {
     };
     this.state = new ReplicaState({ chain: CHAIN, params: defaultParams(1), genesis, signer });
     this.deliver(10);
-    this.catchUp = new CatchUp(this.state, { block: (height, isFinal) => this.asked.push(`${height}${isFinal ? "" : "?"}`) }, () => false);
+    this.catchUp = new CatchUp(
+      this.state,
+      { block: (height, isFinal) => this.requested.push(`${height}${isFinal ? "" : "?"}`) },
+      () => false,
+    );
   }
 
   deliver(height: number): void {
     this.state.delivered = { ...this.state.delivered, height: core.Height.of(height) };
   }
 
-  know(height: number): void {
+  learnFinal(height: number): void {
     const finality: FinalityCertificate = {
       epoch: core.Epoch.of(0),
       height: core.Height.of(height),
@@ -45,53 +49,53 @@ class Rig {
     this.state.highestFinality = finality;
   }
 
-  /** What one tick asks for. */
-  get asks(): readonly string[] {
-    this.asked = [];
+  /** The requests made by one tick. */
+  get requests(): readonly string[] {
+    this.requested = [];
     this.catchUp.tick();
-    return this.asked;
+    return this.requested;
   }
 }
 
-test("Y-1 who hears of each height and is given it asks for nothing that may not be there", () => {
+test("Y-1 a replica that is one height behind makes no speculative requests", () => {
   const rig = new Rig();
-  rig.know(11);
-  expect(rig.asks).toEqual(["11"]);
+  rig.learnFinal(11);
+  expect(rig.requests).toEqual(["11"]);
   rig.catchUp.onBlock(core.Height.of(11), 1_000);
   rig.deliver(11);
-  expect(rig.asks).toEqual([]);
+  expect(rig.requests).toEqual([]);
 });
 
-test("Y-1 who has got all that it knew of asks for what may have come after it, as long as something does", () => {
+test("Y-1 after catching up, a replica requests further blocks for as long as they arrive", () => {
   const rig = new Rig();
-  rig.know(12);
-  expect(rig.asks).toEqual(["11", "12"]);
+  rig.learnFinal(12);
+  expect(rig.requests).toEqual(["11", "12"]);
   rig.deliver(12);
-  expect(rig.asks).toEqual(Array.from({ length: BLOCKS_AHEAD }, (_, i) => `${13 + i}?`));
-  expect(rig.asks).toEqual([]);
+  expect(rig.requests).toEqual(Array.from({ length: BLOCKS_AHEAD }, (_, i) => `${13 + i}?`));
+  expect(rig.requests).toEqual([]);
   rig.catchUp.onBlock(core.Height.of(13), 1_000);
-  rig.know(13);
+  rig.learnFinal(13);
   rig.deliver(13);
-  expect(rig.asks[0]).toBe("14?");
+  expect(rig.requests[0]).toBe("14?");
 });
 
-test("E-1 nothing is asked for behind the end of the epoch, before the next one has begun", () => {
+test("E-1 no block beyond the epoch's end is requested before the next epoch starts", () => {
   const rig = new Rig();
-  rig.know(12);
+  rig.learnFinal(12);
   rig.state.epochEnd = core.Height.of(12);
-  expect(rig.asks).toEqual(["11", "12"]);
+  expect(rig.requests).toEqual(["11", "12"]);
   rig.deliver(12);
-  expect(rig.asks).toEqual([]);
+  expect(rig.requests).toEqual([]);
   rig.state.epochEnd = core.Height.of(14);
-  expect(rig.asks).toEqual(["13?", "14?"]);
+  expect(rig.requests).toEqual(["13?", "14?"]);
 });
 
-test("Y-1 of large blocks fewer are on their way, and never less than eight", () => {
+test("Y-1 fewer requests are in flight for large blocks, but at least eight", () => {
   const rig = new Rig();
-  rig.know(100);
-  expect(rig.asks.length).toBe(BLOCKS_AHEAD);
+  rig.learnFinal(100);
+  expect(rig.requests.length).toBe(BLOCKS_AHEAD);
   for (let i = 0; i < 40; i++) rig.catchUp.onBlock(core.Height.of(11), MIB / 2);
-  expect(rig.asks.length).toBe(16);
+  expect(rig.requests.length).toBe(16);
   for (let i = 0; i < 40; i++) rig.catchUp.onBlock(core.Height.of(11), 16 * MIB);
-  expect(rig.asks.length).toBe(8);
+  expect(rig.requests.length).toBe(8);
 });

@@ -1,9 +1,8 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { WalRecord } from "../../src/index.ts";
-import { assertOneChain, MS, orderOf, signedTwice, submitMany } from "../agreement/cluster-checks.ts";
-import { SmallCluster, T0 } from "../agreement/small-cluster.ts";
-import type { SmallNode } from "../agreement/small-node.ts";
+import { assertOneChain, MS, orderOf, signedTwice, submitMany } from "../support/cluster-checks.ts";
+import { SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
 const PARAMS = { snapshotEvery: 3, retainedHeights: 40 };
 const COUNT = 14;
@@ -15,7 +14,7 @@ function clusterOf(params: { readonly epochHeights?: number } = {}): SmallCluste
   return cluster;
 }
 
-/** Y-1: what the shell may delete is deleted. */
+/** Y-1: deletes the records before the newest checkpoint, as a host may. */
 function truncate(node: SmallNode): void {
   const newest = node.records.findLastIndex((it) => it.kind === "checkpoint");
   if (newest > 0) node.records.splice(0, newest);
@@ -25,15 +24,15 @@ function kindsOf(records: readonly WalRecord[]): ReadonlySet<string> {
   return new Set(records.map((it) => (it.kind === "sent" ? it.message.kind : it.kind)));
 }
 
-/** The log of a run without faults, as long as the crashes below are tried. */
+/** A node's WAL after a run without faults. */
 function recordsOf(index: number): readonly WalRecord[] {
   const cluster = clusterOf();
   cluster.run(SUBMITTED_BY + 100n * MS);
   return cluster.at(index).records;
 }
 
-describe("a start behind a checkpoint", () => {
-  test("Y-1 every height that is divisible makes one, and it keeps the log short", () => {
+describe("restart from a checkpoint", () => {
+  test("Y-1 every snapshot height writes a checkpoint that retains few records", () => {
     const records = recordsOf(0);
     const heights = records.flatMap((it) =>
       it.kind === "checkpoint" ? [it.checkpoint.finality.height] : [],
@@ -41,22 +40,22 @@ describe("a start behind a checkpoint", () => {
     expect(heights.length).toBeGreaterThan(2);
     expect(heights).toEqual(heights.map((_, i) => core.Height.of(3 * (i + 1))));
     const [, second] = records.filter((it) => it.kind === "checkpoint");
-    const kept = second?.kind === "checkpoint" ? second.checkpoint.retained : [];
+    const retained = second?.kind === "checkpoint" ? second.checkpoint.retained : [];
     const before = records.indexOf(core.must(second, "checkpoint"));
-    expect(kept.length).toBeGreaterThan(0);
-    expect(kept.length).toBeLessThan(before / 2);
+    expect(retained.length).toBeGreaterThan(0);
+    expect(retained.length).toBeLessThan(before / 2);
   });
 
   test.each([
     ["the leader", 0],
-    ["a follower", 1],
+    ["another validator", 1],
   ])(
-    "P-7, S-3 after a crash of %s between any two records signs nothing twice and comes to the same chain",
+    "P-7, S-3 %s recovers the same chain without equivocating after a crash between any two records",
     (_, index) => {
       const records = recordsOf(index);
       const from = records.findIndex((it) => it.kind === "checkpoint");
       const tried = new Set<string>();
-      // All boundaries of two periods: each kind of record is once the last that is durable.
+      // Cover two snapshot intervals, so that each kind of record is the last durable one at least once.
       for (let last = from + 1; last < Math.min(records.length, from + 30); last++) {
         const cluster = clusterOf();
         const node = cluster.at(index);
@@ -76,23 +75,14 @@ describe("a start behind a checkpoint", () => {
         expect(Math.max(...node.blocks.keys())).toBe(Math.max(...others.blocks.keys()));
         expect(node.adopted).toEqual([Math.min(...node.blocks.keys()) - 1]);
       }
-      for (const kind of [
-        "batch",
-        "body",
-        "prepare",
-        "commit",
-        "final",
-        "cut",
-        "certificate",
-        "finality",
-      ]) {
+      for (const kind of ["batch", "body", "prepare", "commit", "final", "cut", "certificate", "finality"]) {
         expect(tried).toContain(kind);
       }
     },
     60_000,
   );
 
-  test("Y-1 a checkpoint whose state was lost is passed over, and the one before it serves", () => {
+  test("Y-1 a checkpoint whose state was lost is skipped in favour of the previous one", () => {
     const cluster = clusterOf();
     const node = cluster.at(2);
     cluster.run(SUBMITTED_BY);
@@ -110,7 +100,7 @@ describe("a start behind a checkpoint", () => {
     expect(Math.max(...node.blocks.keys())).toBe(Math.max(...cluster.at(0).blocks.keys()));
   });
 
-  test("Y-1, E-1 all of them restart with short logs in one epoch after another", () => {
+  test("Y-1, E-1 all nodes restart from truncated WALs across several epochs", () => {
     const cluster = clusterOf({ epochHeights: 6 });
     for (let turn = 1; turn <= 8; turn++) {
       cluster.run(T0 + BigInt(turn) * 23n * MS);
@@ -137,11 +127,11 @@ describe("a start behind a checkpoint", () => {
     }
   });
 
-  test("P-7, S-3 the newest own batch goes out again, though it had left nobody before the crash", () => {
+  test("P-7, S-3 the newest own batch is resent after a crash that prevented its delivery", () => {
     const cluster = clusterOf();
     const node = cluster.at(1);
     cluster.run(T0 + 45n * MS);
-    // The next own batch is the last thing in the log.
+    // Make the next own batch the last record in the WAL.
     let own = node.records.length;
     cluster.drops = (from) => from === node;
     cluster.run(T0 + 52n * MS);
@@ -156,9 +146,9 @@ describe("a start behind a checkpoint", () => {
     const sent = node.sent.length;
     cluster.restart(node);
     cluster.run(T0 + 53n * MS);
-    const again = node.sent
+    const resent = node.sent
       .slice(sent)
       .flatMap(({ message }) => (message.kind === "batch" ? [message.batch] : []));
-    expect(record.kind === "batch" && again.includes(record.batch)).toBe(true);
+    expect(record.kind === "batch" && resent.includes(record.batch)).toBe(true);
   });
 });

@@ -14,48 +14,48 @@ const { CHAIN, KEYS } = world;
 
 function keyOf(number: number): consensus.ValidatorKey {
   const key: Uint8Array = CHAIN.hasher.sha256(core.utf8ToBytes(`key ${number}`));
-  if (!consensus.isValidatorKey(key)) throw new Error("a key has 32 bytes");
+  if (!consensus.isValidatorKey(key)) throw new Error("a key must be 32 bytes");
   return key;
 }
 
-test("Y-1, E-1 lanes that left are remembered, the last 4,096 of them, and a start knows the same ones", () => {
+test("Y-1, E-1 a snapshot retains the last 4,096 former lanes, and a restart restores the same ones", () => {
   const params = { ...consensus.defaultParams(4), snapshotEvery: 1 };
   const digest = world.digestOf("genesis");
   const genesis = { digest, time: world.at(0), stateRoot: digest, validators: KEYS };
   const state = new ReplicaState({ chain: CHAIN, params, genesis, signer: world.signerAt(0) });
   const listener = { held: () => undefined, forked: () => undefined };
   const lanes = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
-  const book = initializeFrom(undefined, state, lanes);
+  const engine = initializeFrom(undefined, state, lanes);
   const checkpoints = new Checkpoints({ state, lanes, clocks: new PeerClocks(params) });
   const keys = Array.from({ length: consensus.PAST_LANES_MAX + 2 }, (_, number) => keyOf(number));
   for (const [number, key] of keys.entries()) {
-    const place = {
+    const position = {
       seq: core.Seq.of(number + 1),
       digest,
       key: core.bytesToKey(digest),
       head: world.at(number),
     };
-    lanes.admit(key, place).dead = number % 2 === 0;
+    lanes.admit(key, position).dead = number % 2 === 0;
   }
-  // One that never said anything is what any start takes it for.
+  // An empty lane is omitted, because unknown lanes start empty anyway.
   lanes.admit(keyOf(-1), { seq: core.Seq.of(0), digest, key: "", head: genesis.time });
   state.delivered = { ...state.delivered, height: core.Height.of(1) };
-  checkpoints.delivered(state.delivered, book);
+  checkpoints.delivered(state.delivered, engine);
   checkpoints.executed(1);
   const finality = { ...world.finality(1), height: core.Height.of(1) };
-  const [made] = checkpoints.final(1, finality);
-  const { past } = core.must(made, "snapshot").data;
+  const [finalSnapshot] = checkpoints.final(1, finality);
+  const { past } = core.must(finalSnapshot, "snapshot").data;
   expect(past.length).toBe(consensus.PAST_LANES_MAX);
   expect(past.map(({ key }) => core.bytesToHex(key))).toEqual(keys.slice(2).map(core.bytesToHex).sort());
   expect(keys.slice(0, 3).map((key) => lanes.get(key)?.settled.seq)).toEqual([undefined, undefined, 3]);
   const other = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
   const fresh = new ReplicaState({ chain: CHAIN, params, genesis, signer: world.signerAt(0) });
-  const { data: whole } = core.must(made, "snapshot");
-  const memory = { ...whole, order: { ...whole.order, height: core.Height.of(1) } };
-  const snapshot = new SnapshotMaker(CHAIN).make(memory);
+  const { data: original } = core.must(finalSnapshot, "snapshot");
+  const data = { ...original, order: { ...original.order, height: core.Height.of(1) } };
+  const snapshot = new SnapshotMaker(CHAIN).make(data);
   initializeFrom({ ...snapshot, finality, epochEnds: [], retained: [] }, fresh, other);
   for (const key of keys) {
-    const [known, begun] = [lanes.get(key), other.get(key)];
-    expect([begun?.settled.seq, begun?.dead]).toEqual([known?.settled.seq, known?.dead]);
+    const [known, restored] = [lanes.get(key), other.get(key)];
+    expect([restored?.settled.seq, restored?.dead]).toEqual([known?.settled.seq, known?.dead]);
   }
 });

@@ -9,15 +9,15 @@ import { defaultParams } from "../../src/protocol/params.ts";
 import type { Effect } from "../../src/state/io.ts";
 import { ReplicaState } from "../../src/state/replica-state.ts";
 import { Requests } from "../../src/sync/requests.ts";
-import { at, CHAIN, chainOf, EPOCH, keyOf, placeOf, signerOf, T0 } from "../lanes/lane-world.ts";
+import { at, CHAIN, chainOf, EPOCH, keyOf, signerOf, T0, tipOf } from "../lanes/lane-world.ts";
 
 const MS = core.MILLISECOND;
 const SIGNERS = [1, 2, 3, 4].map(signerOf).sort((a, b) => core.compareBytes(a.publicKey, b.publicKey));
 const KEYS = SIGNERS.map(keyOf);
-const placeIn = (to: Uint8Array) => KEYS.findIndex((it) => core.equalBytes(it, to));
+const indexOfPeer = (to: Uint8Array) => KEYS.findIndex((it) => core.equalBytes(it, to));
 const key = (i: number) => core.must(KEYS[i], "key");
 
-/** Replica 0, which leads, and holds nothing of lane 3. */
+/** Replica 0, the leader, which holds no batches of lane 3. */
 class Rig {
   readonly state: ReplicaState;
   readonly lanes: LaneSet;
@@ -42,13 +42,13 @@ class Rig {
     this.requests = new Requests({ state: this.state, lanes: this.lanes, clocks: new PeerClocks(params) });
   }
 
-  get name(): BatchId {
-    return { lane: key(3), ...placeOf(core.must(this.chain[0], "batch")) };
+  get id(): BatchId {
+    return { lane: key(3), ...tipOf(core.must(this.chain[0], "batch")) };
   }
 
-  /** Which of these contents it asks for by then, each as often as it does. */
-  fetched(until: bigint, of: readonly TransactionRecord[]): number {
-    const keys = new Set(of.map((it) => it.key));
+  /** Advances time and counts the requests for these bodies. */
+  fetched(until: bigint, records: readonly TransactionRecord[]): number {
+    const keys = new Set(records.map((it) => it.key));
     let count = 0;
     for (const effect of this.effects(until)) {
       if (effect.kind !== "fetch") continue;
@@ -57,28 +57,28 @@ class Rig {
     return count;
   }
 
-  /** Whom it asks for which numbers of lane 3 by then. */
-  asks(until: bigint): readonly string[] {
-    const asked: string[] = [];
+  /** Advances time and returns the batch requests as "peer: seq". */
+  batchRequests(until: bigint): readonly string[] {
+    const requested: string[] = [];
     for (const effect of this.effects(until)) {
       if (effect.kind !== "send" || effect.message.kind !== "getBatches") continue;
-      for (const { id: name } of effect.message.batches) asked.push(`${placeIn(effect.to)}: ${name.seq}`);
+      for (const { id } of effect.message.batches) requested.push(`${indexOfPeer(effect.to)}: ${id.seq}`);
     }
-    return asked;
+    return requested;
   }
 
-  /** Which blocks it says by then that nobody gives. */
+  /** Advances time and returns the heights reported as unavailable. */
   blockUnavailable(until: bigint): readonly number[] {
     return [...this.effects(until)].flatMap((it) =>
       it.kind === "observe" && it.event.kind === "blockUnavailable" ? [it.event.height] : [],
     );
   }
 
-  /** Whom it asks for which blocks by then. */
-  blocksAsked(until: bigint): readonly string[] {
+  /** Advances time and returns the block requests as "peer: height". */
+  blockRequests(until: bigint): readonly string[] {
     return [...this.effects(until)].flatMap((effect) =>
       effect.kind === "send" && effect.message.kind === "getBlock"
-        ? [`${placeIn(effect.to)}: ${effect.message.height}`]
+        ? [`${indexOfPeer(effect.to)}: ${effect.message.height}`]
         : [],
     );
   }
@@ -92,16 +92,16 @@ class Rig {
   }
 }
 
-/** Records of ids that nobody has content for, or not yet. */
+/** Transaction records without bodies. */
 function recordsOf(rig: Rig, count: number, salt: number): TransactionRecord[] {
   return Array.from({ length: count }, (_, i) =>
     rig.state.table.use(
-      core.toTxid(Uint8Array.from({ length: 32 }, (__, place) => [salt, i >> 8, i][place] ?? 0)),
+      core.toTxid(Uint8Array.from({ length: 32 }, (__, offset) => [salt, i >> 8, i][offset] ?? 0)),
     ),
   );
 }
 
-/** Names of batches that don't exist. */
+/** Ids of batches that do not exist. */
 function junk(from: number): BatchId[] {
   return Array.from({ length: BATCH_IDS_MAX }, (_, i) => ({
     lane: key(3),
@@ -110,80 +110,80 @@ function junk(from: number): BatchId[] {
   }));
 }
 
-describe("what is offered", () => {
-  test("V-2 whoever offers a batch first and doesn't give it keeps nobody from asking the next who offers it", () => {
+describe("offered batches", () => {
+  test("V-2 if the first validator withholds a batch it offered, the other offerers are tried", () => {
     const rig = new Rig();
-    rig.requests.offered([rig.name], key(3));
-    rig.requests.offered([rig.name], key(1));
-    rig.requests.offered([rig.name], key(2));
-    expect(rig.asks(100n * MS)).toEqual(["3: 1", "1: 1", "2: 1"]);
+    rig.requests.offered([rig.id], key(3));
+    rig.requests.offered([rig.id], key(1));
+    rig.requests.offered([rig.id], key(2));
+    expect(rig.batchRequests(100n * MS)).toEqual(["3: 1", "1: 1", "2: 1"]);
   });
 
-  test("V-2 one who gives what it offers is the only one who is asked", () => {
+  test("V-2 if the first offerer serves the batch, no other peer is tried", () => {
     const rig = new Rig();
-    rig.requests.offered([rig.name], key(1));
-    rig.requests.offered([rig.name], key(2));
-    expect(rig.asks(20n * MS)).toEqual(["1: 1"]);
+    rig.requests.offered([rig.id], key(1));
+    rig.requests.offered([rig.id], key(2));
+    expect(rig.batchRequests(20n * MS)).toEqual(["1: 1"]);
     rig.lanes.add(core.must(rig.chain[0], "batch"), EPOCH, rig.state.now);
-    expect(rig.asks(1_000n * MS)).toEqual([]);
+    expect(rig.batchRequests(1_000n * MS)).toEqual([]);
   });
 
-  test("V-2 a flood of offers crowds out nobody else's", () => {
+  test("V-2 one validator's flood of offers does not crowd out another's", () => {
     const rig = new Rig();
     for (let from = 0; from < 8 * BATCH_IDS_MAX; from += BATCH_IDS_MAX)
       rig.requests.offered(junk(from), key(3));
-    rig.requests.offered([rig.name], key(1));
-    expect(rig.asks(0n)).toContain("1: 1");
+    rig.requests.offered([rig.id], key(1));
+    expect(rig.batchRequests(0n)).toContain("1: 1");
   });
 
-  test("V-2, V-1 a name that puts the digest into another lane doesn't hide the batch", () => {
+  test("V-2, V-1 an id with the right digest but the wrong lane does not mask the real batch", () => {
     const rig = new Rig();
-    rig.requests.offered([{ ...rig.name, lane: key(2), seq: core.Seq.of(9) }], key(3));
-    rig.requests.batches([{ ...rig.name, lane: key(2), seq: core.Seq.of(9) }], [key(3)]);
-    expect(rig.asks(0n)).toEqual(["3: 9", "3: 9"]);
-    rig.requests.offered([rig.name], key(1));
-    rig.requests.batches([rig.name], [key(1)]);
-    expect(rig.asks(10n * MS)).toEqual(["1: 1", "1: 1"]);
+    rig.requests.offered([{ ...rig.id, lane: key(2), seq: core.Seq.of(9) }], key(3));
+    rig.requests.batches([{ ...rig.id, lane: key(2), seq: core.Seq.of(9) }], [key(3)]);
+    expect(rig.batchRequests(0n)).toEqual(["3: 9", "3: 9"]);
+    rig.requests.offered([rig.id], key(1));
+    rig.requests.batches([rig.id], [key(1)]);
+    expect(rig.batchRequests(10n * MS)).toEqual(["1: 1", "1: 1"]);
   });
 });
 
-describe("what a cut hangs on", () => {
-  test("V-1 a batch is asked for of the leader, 50 ms later of f + 1 others, and of none twice before all were asked", () => {
+describe("batches that a cut needs", () => {
+  test("V-1 a batch is requested from the leader, then from f + 1 others after 50 ms, each once per round", () => {
     const rig = new Rig();
-    rig.requests.batches([rig.name], [key(2)]);
-    expect(rig.asks(40n * MS)).toEqual(["2: 1"]);
-    expect(rig.asks(60n * MS)).toEqual(["3: 1", "1: 1"]);
-    expect(rig.asks(260n * MS)).toEqual([]);
-    expect(rig.asks(270n * MS)).toEqual(["2: 1", "3: 1"]);
+    rig.requests.batches([rig.id], [key(2)]);
+    expect(rig.batchRequests(40n * MS)).toEqual(["2: 1"]);
+    expect(rig.batchRequests(60n * MS)).toEqual(["3: 1", "1: 1"]);
+    expect(rig.batchRequests(260n * MS)).toEqual([]);
+    expect(rig.batchRequests(270n * MS)).toEqual(["2: 1", "3: 1"]);
   });
 
-  test("V-1 a leader that owns the lane is asked once, like everybody", () => {
+  test("V-1 a leader that also owns the lane is tried only once per round", () => {
     const rig = new Rig();
-    rig.requests.batches([rig.name], [key(3)]);
-    expect(rig.asks(60n * MS)).toEqual(["3: 1", "1: 1", "2: 1"]);
+    rig.requests.batches([rig.id], [key(3)]);
+    expect(rig.batchRequests(60n * MS)).toEqual(["3: 1", "1: 1", "2: 1"]);
   });
 });
 
-describe("content", () => {
-  test("V-1, S-2 what a lane alone names crowds out neither what a cut hangs on nor what another lane names", () => {
+describe("transaction bodies", () => {
+  test("V-1, S-2 one lane's junk sightings crowd out neither a cut's bodies nor another lane's", () => {
     const rig = new Rig();
     const junked = recordsOf(rig, 8_192, 1);
     for (const record of junked) rig.requests.sightedBody(record, key(3));
-    const [needed, named] = [recordsOf(rig, 3, 2), recordsOf(rig, 2, 3)];
+    const [needed, sighted] = [recordsOf(rig, 3, 2), recordsOf(rig, 2, 3)];
     for (const record of needed) rig.requests.body(record, [key(1)], 0n);
-    for (const record of named) rig.requests.sightedBody(record, key(2));
-    expect(rig.fetched(150n * MS, [...needed, ...named])).toBe(5);
+    for (const record of sighted) rig.requests.sightedBody(record, key(2));
+    expect(rig.fetched(150n * MS, [...needed, ...sighted])).toBe(5);
     expect(rig.fetched(160n * MS, junked)).toBeLessThanOrEqual(1_024);
   });
 
-  test("S-2 all that a lane names is asked for, also where it is more than one request takes", () => {
+  test("S-2 all sighted bodies are requested, even if they exceed one message", () => {
     const rig = new Rig();
-    const named = recordsOf(rig, 1_000, 1);
-    for (const record of named) rig.requests.sightedBody(record, key(3));
-    expect(rig.fetched(150n * MS, named)).toBe(1_000);
+    const sighted = recordsOf(rig, 1_000, 1);
+    for (const record of sighted) rig.requests.sightedBody(record, key(3));
+    expect(rig.fetched(150n * MS, sighted)).toBe(1_000);
   });
 
-  test("V-1 what was long asked for in vain is asked for at once when a cut hangs on it", () => {
+  test("V-1 a request that has backed off is sent immediately once a cut needs the body", () => {
     const rig = new Rig();
     const [record] = recordsOf(rig, 1, 1);
     const wanted = core.must(record, "record");
@@ -194,7 +194,7 @@ describe("content", () => {
   });
 });
 
-test("S-3 a gap isn't asked for while the lane holds more than half of what it may", () => {
+test("S-3 a gap is not requested while the lane is over half its capacity", () => {
   const rig = new Rig();
   const { batches } = laneCapacity(rig.state.params);
   const chain = chainOf(core.must(SIGNERS[3], "signer"), batches / 2 + 4);
@@ -205,21 +205,21 @@ test("S-3 a gap isn't asked for while the lane holds more than half of what it m
   add(0, batches / 2 + 1);
   add(batches / 2 + 2, batches / 2 + 3);
   rig.requests.gap(lane, []);
-  expect(rig.asks(1_000n * MS)).toEqual([]);
-  // One was delivered.
-  rig.lanes.settle(key(3), placeOf(core.must(chain[0], "batch")));
-  expect(rig.asks(1_250n * MS)).toEqual([`3: ${batches / 2 + 2}`]);
+  expect(rig.batchRequests(1_000n * MS)).toEqual([]);
+  // Settling one batch frees enough capacity.
+  rig.lanes.settle(key(3), tipOf(core.must(chain[0], "batch")));
+  expect(rig.batchRequests(1_250n * MS)).toEqual([`3: ${batches / 2 + 2}`]);
 });
 
-test("Y-1 who let a request for one block run out is asked for the others after everyone else, and once for each", () => {
+test("Y-1 a peer that timed out on one block is tried last for the next", () => {
   const rig = new Rig();
-  const asked = (until: bigint) => rig.blocksAsked(until);
+  const requested = (until: bigint) => rig.blockRequests(until);
   rig.requests.block(core.Height.of(1), true);
-  expect(asked(250n * MS)).toEqual(["1: 1", "2: 1"]);
+  expect(requested(250n * MS)).toEqual(["1: 1", "2: 1"]);
   rig.requests.block(core.Height.of(2), true);
-  expect(asked(260n * MS)).toEqual(["2: 2"]);
-  // Nobody gives anything: each is asked for each height once, before anyone is asked again.
-  const later = asked(700n * MS);
+  expect(requested(260n * MS)).toEqual(["2: 2"]);
+  // No peer responds. Each is tried once per height before any is retried.
+  const later = requested(700n * MS);
   for (const height of [1, 2]) {
     const of = later.filter((line) => line.endsWith(`: ${height}`)).map((line) => line[0]);
     expect(new Set(of).size).toBe(of.length);
@@ -227,34 +227,34 @@ test("Y-1 who let a request for one block run out is asked for the others after 
   expect(later.filter((line) => line.startsWith("3")).length).toBe(2);
 });
 
-test("Y-1 a block that may not be there yet is asked for anew as soon as it is final, and nobody is blamed for the silence", () => {
+test("Y-1 a speculative block request restarts when the height becomes final, without penalising the peer", () => {
   const rig = new Rig();
   rig.requests.block(core.Height.of(1), false);
-  expect(rig.blocksAsked(10n * MS)).toEqual(["1: 1"]);
+  expect(rig.blockRequests(10n * MS)).toEqual(["1: 1"]);
   rig.requests.block(core.Height.of(1), true);
-  expect(rig.blocksAsked(20n * MS)).toEqual(["1: 1"]);
+  expect(rig.blockRequests(20n * MS)).toEqual(["1: 1"]);
   rig.requests.block(core.Height.of(2), true);
-  expect(rig.blocksAsked(30n * MS)).toEqual(["1: 2"]);
+  expect(rig.blockRequests(30n * MS)).toEqual(["1: 2"]);
 });
 
-test("Y-1 who gives blocks and keeps back what is in them is asked last, too", () => {
+test("Y-1 a peer that withholds a final block's bodies is also tried last", () => {
   const rig = new Rig();
   const [record] = recordsOf(rig, 1, 7);
   rig.requests.bodies([core.must(record, "a record")], () => [], 0n, true);
   rig.fetched(250n * MS, []);
   rig.requests.block(core.Height.of(1), true);
-  expect(rig.blocksAsked(260n * MS)).toEqual(["2: 1"]);
+  expect(rig.blockRequests(260n * MS)).toEqual(["2: 1"]);
 });
 
-test("P-6 where there is nobody to ask, nothing is waited for", () => {
+test("P-6 a request is dropped if there are no peers", () => {
   const rig = new Rig();
   rig.state.startEpoch([key(0)]);
   rig.requests.block(core.Height.of(1), false);
-  expect(rig.blocksAsked(10n * MS)).toEqual([]);
+  expect(rig.blockRequests(10n * MS)).toEqual([]);
   expect(rig.requests.next).toBe(undefined);
 });
 
-test("Y-1 that nobody gives the next final block is told once, and of none behind it", () => {
+test("Y-1 only the next final block is reported as unavailable, and only once", () => {
   const rig = new Rig();
   for (const height of [1, 2]) rig.requests.block(core.Height.of(height), true);
   expect(rig.blockUnavailable(5_000n * MS)).toEqual([]);

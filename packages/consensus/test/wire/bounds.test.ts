@@ -16,14 +16,14 @@ import {
   viewChange,
 } from "./signed-world.ts";
 
-const refusal = (message: unknown): string => {
+const validate = (message: unknown): string => {
   const value = core.validate(consensus.message, message);
   return core.isRejection(value) ? value.code : "accepted";
 };
 const many = <T>(count: number, item: T): T[] => new Array<T>(count).fill(item);
 
-/** The most bytes of each kind, from the bounds of its parts: headers of 5, numbers of 9, digests of 37. */
-function mostBytes(): Readonly<Record<string, number>> {
+/** The maximum size of each message kind, assuming 5-byte headers, 9-byte integers and 37-byte digests. */
+function maxBytesByKind(): Readonly<Record<string, number>> {
   const [header, number, small, digest, signature] = [5, 9, 1, 37, 69];
   const tip = header + number + digest;
   const cut = header + number + digest + number + header + 41 * tip;
@@ -64,17 +64,17 @@ function mostBytes(): Readonly<Record<string, number>> {
 }
 
 describe("sizes", () => {
-  test("W-1 every kind of message is bounded, the largest below 64 MiB", () => {
-    const sizes = Object.entries(mostBytes()).map(([kind, bytes]) => [kind, bytes + 6] as const);
-    process.stdout.write(`wire: most bytes ${sizes.map((it) => it.join(" ")).join(", ")}\n`);
+  test("W-1 every message kind has a size bound below 64 MiB", () => {
+    const sizes = Object.entries(maxBytesByKind()).map(([kind, bytes]) => [kind, bytes + 6] as const);
+    process.stdout.write(`wire: maximum bytes ${sizes.map((it) => it.join(" ")).join(", ")}\n`);
     for (const [, bytes] of sizes) expect(bytes).toBeLessThan(64 * 1024 * 1024);
     const largest = Math.max(...sizes.map(([, bytes]) => bytes));
-    // Headers of the list and the kind's number are the message's own.
+    // The 6 extra bytes are the message's own list header and kind number.
     expect(consensus.message.maxBytes).toBe(largest);
     expect(core.ENCODED_BYTES_MAX).toBe(64 * 1024 * 1024);
   });
 
-  test("S-4 a full batch of the default parameters fits its format", () => {
+  test("S-4 a full batch with the default parameters fits the wire format", () => {
     const params = consensus.defaultParams(4);
     expect(params.batchSightingsMax).toBeLessThanOrEqual(consensus.BATCH_SIGHTINGS_FORMAT_MAX);
     expect(consensus.laneBatch.maxBytes).toBeLessThan(64 * 1024);
@@ -82,14 +82,14 @@ describe("sizes", () => {
 });
 
 describe("bounds", () => {
-  test("W-3 lists are as long as the formats say, and no longer", () => {
+  test("W-3 lists are accepted up to their format limits and rejected beyond them", () => {
     const { sightings } = batch();
     const sighting = core.must(sightings[0], "sighting");
     const withSightings = (count: number) => ({
       kind: "batch",
       batch: { ...batch(), sightings: many(count, sighting) },
     });
-    expect([0, 1_024, 1_025].map((count) => refusal(withSightings(count)))).toEqual([
+    expect([0, 1_024, 1_025].map((count) => validate(withSightings(count)))).toEqual([
       "accepted",
       "accepted",
       "CODEC_LENGTH",
@@ -100,7 +100,7 @@ describe("bounds", () => {
       ...SAMPLES["cut"],
       cut: { ...cutAt(12), tips: many(count, tip) },
     });
-    expect([0, 1, 41, 42].map((count) => refusal(withTips(count)))).toEqual([
+    expect([0, 1, 41, 42].map((count) => validate(withTips(count)))).toEqual([
       "CODEC_LENGTH",
       "accepted",
       "accepted",
@@ -118,13 +118,13 @@ describe("bounds", () => {
       [withSets, 128],
       [withChunks, 65_536],
     ] as const;
-    for (const [made, most] of limits) expect(refusal(made(most))).toBe("accepted");
-    for (const [made, most] of limits.slice(0, 3)) expect(refusal(made(most + 1))).toBe("CODEC_LENGTH");
-    expect([0].map((count) => refusal(withEntries(count)))).toEqual(["CODEC_LENGTH"]);
+    for (const [build, max] of limits) expect(validate(build(max))).toBe("accepted");
+    for (const [build, max] of limits.slice(0, 3)) expect(validate(build(max + 1))).toBe("CODEC_LENGTH");
+    expect([0].map((count) => validate(withEntries(count)))).toEqual(["CODEC_LENGTH"]);
 
     const name = { lane: batch().lane, seq: core.Seq.of(1), digest: digestOf("x") };
-    const withNames = (count: number) => ({ ...SAMPLES["offer"], batches: many(count, name) });
-    expect([0, 1, 1_024, 1_025].map((count) => refusal(withNames(count)))).toEqual([
+    const withIds = (count: number) => ({ ...SAMPLES["offer"], batches: many(count, name) });
+    expect([0, 1, 1_024, 1_025].map((count) => validate(withIds(count)))).toEqual([
       "CODEC_LENGTH",
       "accepted",
       "accepted",
@@ -137,14 +137,14 @@ describe("bounds", () => {
       ...viewChange(0),
       prepared: many(count, prepared),
     });
-    expect([0, 16, 17].map((count) => refusal(withPrepared(count)))).toEqual([
+    expect([0, 16, 17].map((count) => validate(withPrepared(count)))).toEqual([
       "accepted",
       "accepted",
       "CODEC_LENGTH",
     ]);
 
     const withChanges = (count: number) => ({ ...newView(), viewChanges: many(count, viewChange(0)) });
-    expect([0, 31, 32].map((count) => refusal(withChanges(count)))).toEqual([
+    expect([0, 31, 32].map((count) => validate(withChanges(count)))).toEqual([
       "CODEC_LENGTH",
       "accepted",
       "CODEC_LENGTH",
@@ -156,21 +156,21 @@ describe("bounds", () => {
       kind: "finality",
       finality: { ...finality, signers: many(count, signer) },
     });
-    expect([0, 31, 32].map((count) => refusal(withSigners(count)))).toEqual([
+    expect([0, 31, 32].map((count) => validate(withSigners(count)))).toEqual([
       "CODEC_LENGTH",
       "accepted",
       "CODEC_LENGTH",
     ]);
 
     const withBatches = (count: number) => ({ ...SAMPLES["block"], batches: many(count, batch()) });
-    expect([0, 512, 513].map((count) => refusal(withBatches(count)))).toEqual([
+    expect([0, 512, 513].map((count) => validate(withBatches(count)))).toEqual([
       "accepted",
       "accepted",
       "CODEC_LENGTH",
     ]);
   });
 
-  test("W-2, W-4 numbers, digests, keys and signatures have their ranges and lengths", () => {
+  test("W-2, W-4 integers, digests, keys and signatures are checked for range and length", () => {
     const prepare = { ...core.must(SAMPLES["prepare"], "sample") };
     const wrong: readonly (readonly [change: object, code: string])[] = [
       [{ view: -1 }, "CODEC_RANGE"],
@@ -185,9 +185,9 @@ describe("bounds", () => {
       [{ more: 1 }, "CODEC_UNKNOWN_FIELD"],
     ];
     for (const [change, code] of wrong)
-      expect([change, refusal({ ...prepare, ...change })]).toEqual([change, code]);
-    expect(refusal({ ...prepare, validator: 30, height: height(Number.MAX_SAFE_INTEGER) })).toBe("accepted");
-    expect(refusal({ ...SAMPLES["ping"], nonce: 1n << 64n })).toBe("CODEC_RANGE");
-    expect(refusal({ kind: "batch", batch: { ...batch(), lane: new Uint8Array(33) } })).toBe("CODEC_LENGTH");
+      expect([change, validate({ ...prepare, ...change })]).toEqual([change, code]);
+    expect(validate({ ...prepare, validator: 30, height: height(Number.MAX_SAFE_INTEGER) })).toBe("accepted");
+    expect(validate({ ...SAMPLES["ping"], nonce: 1n << 64n })).toBe("CODEC_RANGE");
+    expect(validate({ kind: "batch", batch: { ...batch(), lane: new Uint8Array(33) } })).toBe("CODEC_LENGTH");
   });
 });

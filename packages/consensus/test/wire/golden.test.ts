@@ -16,7 +16,7 @@ const hexes = (values: Readonly<Record<string, Uint8Array>>): Readonly<Record<st
   Object.fromEntries(Object.entries(values).map(([name, bytes]) => [name, core.bytesToHex(bytes)]));
 
 describe("golden vectors", () => {
-  test("W-1 the bytes of every kind of message are what they were", () => {
+  test("W-1 the encoding of every message kind matches its vector", () => {
     const kinds = new Set(Object.values(SAMPLES).map((it) => it.kind));
     expect(kinds.size).toBe(23);
     const encodings = Object.entries(SAMPLES).map(
@@ -25,11 +25,11 @@ describe("golden vectors", () => {
     expect(hexes(Object.fromEntries(encodings))).toEqual(GOLDEN.encodings);
   });
 
-  test("M-1 what each signature covers is what it was", () => {
+  test("M-1 every signed digest matches its vector", () => {
     expect(hexes(digests())).toEqual(GOLDEN.digests);
   });
 
-  test("M-1 no two of them are alike", () => {
+  test("M-1 all signed digests are distinct", () => {
     const all = Object.values(hexes(digests()));
     expect(new Set(all).size).toBe(all.length);
   });
@@ -46,13 +46,13 @@ const domain = (type: string): Buffer =>
   Buffer.concat([prefixed(`touchmark/v1/${type}`), prefixed("golden-chain"), u64(3)]);
 const sha256 = (...parts: readonly Uint8Array[]): string => hash("sha256", Buffer.concat(parts), "hex");
 
-describe("written out by hand", () => {
-  test("M-1 a PREPARE signs tag, chain, epoch, view, height and digest", () => {
+describe("digests computed independently", () => {
+  test("M-1 a PREPARE signs the tag, chain, epoch, view, height and digest", () => {
     const byHand = sha256(domain("prepare"), u64(1), u64(12), digestOf("cut"));
     expect(byHand).toBe(GOLDEN.digests["prepare"]);
   });
 
-  test("M-1 a batch's digest is over plain MessagePack of all but its signature", () => {
+  test("M-1 a batch's digest covers the MessagePack encoding of every field but the signature", () => {
     const { lane, prev, sightings } = batch();
     const binary32 = (bytes: Uint8Array) => Buffer.concat([Buffer.from([0xc4, 32]), bytes]);
     const nanos = (value: bigint) => Buffer.concat([Buffer.from([0xcf]), u64(value)]);
@@ -71,7 +71,7 @@ describe("written out by hand", () => {
     expect(sha256(domain("batch"), body)).toBe(GOLDEN.digests["batch"]);
   });
 
-  test("M-1 a VIEW-CHANGE signs its view, its FC and the certificates that it carries", () => {
+  test("M-1 a VIEW-CHANGE signs its view, its finality certificate and its prepare certificates", () => {
     const { finality, prepared } = viewChange(1);
     const certificates = prepared.flatMap(({ certificate: it }) => [u64(it.height), it.digest, u64(it.view)]);
     const fc = core.must(finality, "FC");
@@ -89,13 +89,13 @@ describe("written out by hand", () => {
     );
   });
 
-  test("M-1 a block's hash is over its cut, its parent and its order, and over no state", () => {
+  test("M-1 a block hash covers the cut, the parent and the transactions, but not the state", () => {
     const order = sha256(domain("order"), u64(1), digestOf("tx a"), u64(1_780_000_000_000_000_070n));
     const byHand = sha256(domain("block"), digestOf("cut"), digestOf("parent"), Buffer.from(order, "hex"));
     expect(byHand).toBe(GOLDEN.digests["block"]);
   });
 
-  test("M-1 every field moves the digest, and so do chain and epoch", () => {
+  test("M-1 changing any field, the chain or the epoch changes the digest", () => {
     const of = (chain: consensus.Chain, point: consensus.VotePoint) =>
       core.bytesToHex(consensus.voteDigest(chain, "commit", point));
     const variants = [

@@ -2,7 +2,7 @@ import * as core from "@touchmark/core";
 import type * as consensus from "../../src/index.ts";
 import { COMMITTEE, KEYS } from "./signed-world.ts";
 
-/** Messages of any content that the formats allow: what is signed in them is noise. */
+/** Generates random messages that satisfy the wire schemas. Signatures and digests are random bytes. */
 const EDGES = [0, 1, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];
 
 const KINDS = [
@@ -38,7 +38,7 @@ export class RandomMessages {
     this.prng = prng;
   }
 
-  private whole(): number {
+  private integer(): number {
     const { prng } = this;
     return prng.chance(0.5) ? prng.pick(EDGES) : prng.u32();
   }
@@ -48,21 +48,21 @@ export class RandomMessages {
     return core.Nanos.of(prng.chance(0.3) ? BigInt(prng.pick(EDGES)) : prng.u64());
   }
 
-  private some<T>(least: number, most: number, draw: () => T): T[] {
+  private some<T>(min: number, max: number, draw: () => T): T[] {
     const { prng } = this;
     const length = prng.chance(0.9)
-      ? Math.min(most, least + prng.below(4))
-      : prng.between(least, Math.min(most, 40));
+      ? Math.min(max, min + prng.below(4))
+      : prng.between(min, Math.min(max, 40));
     return Array.from({ length }, draw);
   }
 
   private readonly digest = () => core.toDigest(this.prng.bytes(32));
   private readonly signature = () => this.prng.bytes(64);
   private readonly validator = () => this.prng.pick(COMMITTEE.indexes);
-  private readonly view = () => core.View.of(this.whole());
-  private readonly height = () => core.Height.of(this.whole());
-  private readonly epoch = () => core.Epoch.of(this.whole());
-  private readonly seq = () => core.Seq.of(this.whole());
+  private readonly view = () => core.View.of(this.integer());
+  private readonly height = () => core.Height.of(this.integer());
+  private readonly epoch = () => core.Epoch.of(this.integer());
+  private readonly seq = () => core.Seq.of(this.integer());
   private readonly key = () => this.prng.pick(KEYS);
   private readonly signers = () =>
     this.some(1, 31, () => ({ validator: this.validator(), signature: this.signature() }));
@@ -140,11 +140,11 @@ export class RandomMessages {
     const joiners = this.some(0, 17, () => ({ from: this.height(), keys: this.some(0, 10, this.key) }));
     const lanes = this.some(1, 41, () => ({ ...end(), chunks: this.some(0, 16, digest) }));
     const [past, remembered] = [this.some(0, 4_096, end), this.some(0, 65_536, digest)];
-    const names = { epoch, height, digest: digest(), blockHash: digest() };
-    return { ...names, ...times, validators: this.keys(), joiners, lanes, past, remembered };
+    const batchIds = { epoch, height, digest: digest(), blockHash: digest() };
+    return { ...batchIds, ...times, validators: this.keys(), joiners, lanes, past, remembered };
   }
 
-  private readonly names = () =>
+  private readonly batchIds = () =>
     this.some(1, 1_024, () => ({ lane: this.key(), seq: this.seq(), digest: this.digest() }));
 
   draw(): consensus.Message {
@@ -180,9 +180,9 @@ export class RandomMessages {
       case "evidence":
         return { kind, first: this.batch(), second: this.maybe(this.batch) };
       case "offer":
-        return { kind, epoch, view, batches: this.names() };
+        return { kind, epoch, view, batches: this.batchIds() };
       case "getBatches":
-        return { kind, batches: this.names().map((id) => ({ above: this.seq(), id })) };
+        return { kind, batches: this.batchIds().map((id) => ({ above: this.seq(), id })) };
       case "getCut":
         return { kind, height, digest };
       case "cut":

@@ -9,12 +9,12 @@ import { SAMPLES } from "./signed-world.ts";
 const KIND_NUMBERS = [
   "batch preprepare prepare commit final viewChange newView complaint evidence",
   "offer getBatches getCut cut getBlock block finality ping pong",
-  "getSnapshot snapshot askPieces piece committed",
+  "getSnapshot snapshot getChunks chunk committed",
 ]
   .join(" ")
   .split(" ");
 
-/** What any reader of MessagePack should see: lists of values, and the number of the kind for its name. */
+/** The value that a generic MessagePack reader should see: nested lists, with kinds as numbers. */
 function plain(value: unknown): unknown {
   if (value === undefined) return null;
   if (typeof value === "number" || typeof value === "bigint") return `${value}`;
@@ -26,8 +26,8 @@ function plain(value: unknown): unknown {
   );
 }
 
-describe("any message", () => {
-  test("W-1 comes back from its bytes as it was", () => {
+describe("random messages", () => {
+  test("W-1 round-trip through their encoding", () => {
     const messages = new RandomMessages(new core.Prng(1));
     const kinds = new Set<string>();
     for (let i = 0; i < 3_000; i++) {
@@ -35,21 +35,21 @@ describe("any message", () => {
       kinds.add(message.kind);
       const bytes = core.encode(consensus.message, message);
       expect(bytes.length).toBeLessThanOrEqual(consensus.message.maxBytes);
-      const back = core.decode(consensus.message, bytes);
-      if (!isDeepStrictEqual(back, message))
-        throw new Error(`message ${i}, ${message.kind}: ${String(back)}`);
+      const decoded = core.decode(consensus.message, bytes);
+      if (!isDeepStrictEqual(decoded, message))
+        throw new Error(`message ${i}, ${message.kind}: ${String(decoded)}`);
     }
     expect(kinds.size).toBe(KIND_NUMBERS.length);
   });
 
-  test("W-8 is plain MessagePack, which a reader of that alone sees as the same lists", () => {
+  test("W-8 are readable by a generic MessagePack reader", () => {
     const messages = new RandomMessages(new core.Prng(2));
     for (let i = 0; i < 500; i++) {
       const message = messages.draw();
       const read = readPlain(core.encode(consensus.message, message));
-      // Decoding puts the fields in the order of the format.
-      const want = plain(core.decode(consensus.message, core.encode(consensus.message, message)));
-      if (!isDeepStrictEqual(read, want)) throw new Error(`message ${i}, ${message.kind}`);
+      // Decoding puts the fields in schema order.
+      const expected = plain(core.decode(consensus.message, core.encode(consensus.message, message)));
+      if (!isDeepStrictEqual(read, expected)) throw new Error(`message ${i}, ${message.kind}`);
     }
   });
 });
@@ -71,18 +71,18 @@ function mutate(prng: core.Prng, original: Uint8Array, other: Uint8Array): Uint8
     case 4:
       return core.concatBytes(bytes.subarray(0, at), other.subarray(prng.below(other.length)));
     case 5:
-      // A leading byte of MessagePack in place of whatever stood there.
+      // Overwrite a byte with a MessagePack marker.
       bytes[at] = prng.between(0xc0, 0xdf);
       return bytes;
     default:
-      // The kind and the length before it: what the rest is read as.
+      // Overwrite the list header or the kind.
       bytes[prng.below(2)] = prng.below(256);
       return bytes;
   }
 }
 
 describe("mutated bytes", () => {
-  test("W-1 50,000 of them never throw: each is refused, or is the one form of what it says", () => {
+  test("W-1 50,000 mutations never throw: each is rejected or is a canonical encoding", () => {
     const prng = new core.Prng(3);
     const messages = new RandomMessages(prng);
     const random = Array.from({ length: 100 }, () => messages.draw());

@@ -19,7 +19,7 @@ import {
 
 export const POINT = { epoch: EPOCH, view: view(1), height: height(12), digest: digestOf("cut") };
 
-/** What signatures cover, for fixed inputs. */
+/** The signed digest of each message type, for fixed inputs. */
 export function digests(): Readonly<Record<string, core.Digest>> {
   const transactions = [{ txid: digestOf("tx a"), time: at(70) }];
   return {

@@ -2,7 +2,7 @@ import * as core from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import * as consensus from "../../src/index.ts";
 
-/** Four validators with fixed keys, and everything that they could truly have signed. */
+/** Fixtures: four validators with fixed keys, and builders for validly signed messages. */
 export const CHAIN: consensus.Chain = { chainId: "golden-chain", hasher: nativeHasher };
 export const EPOCH = core.Epoch.of(3);
 const SEEDS = [1, 2, 3, 4].map((seed) => new Uint8Array(32).fill(seed));
@@ -141,7 +141,7 @@ export function preprepare(
   return { kind: "preprepare", epoch: EPOCH, view: view(1), cut, parentCertificate, signature };
 }
 
-const namedBatch = { lane: core.must(KEYS[2], "key"), seq: core.Seq.of(300), digest: digestOf("named") };
+const batchId = { lane: core.must(KEYS[2], "key"), seq: core.Seq.of(300), digest: digestOf("named") };
 
 function final(liveHash: core.Digest | undefined): consensus.MessageOf<"final"> {
   const body = finalBody(10, liveHash);
@@ -165,7 +165,7 @@ export const CHUNK: consensus.Chunk = [
   { txid: core.toTxid(digestOf("tx b")), at: at(41) },
 ];
 
-/** Each lane with a piece, one lane that has left, one joiner to come. */
+/** A manifest with one chunk per lane, one former lane and one upcoming joiner. */
 export function manifest(changed: Partial<consensus.Manifest> = {}): consensus.Manifest {
   const { epoch, height: h, digest, blockHash } = finalBody();
   const chunk = consensus.chunkDigest(CHAIN, CHUNK);
@@ -179,24 +179,34 @@ export function manifest(changed: Partial<consensus.Manifest> = {}): consensus.M
     return consensus.isValidatorKey(key) ? [key] : [];
   };
   const joiners = [{ from: height(13), keys: keyOf(8) }];
-  const place = { epoch, height: h, digest, blockHash, horizon: at(60), lastTime: at(55) };
+  const position = { epoch, height: h, digest, blockHash, horizon: at(60), lastTime: at(55) };
   const sets = { epochEnd: height(10_000), validators: KEYS, joiners };
   const ends = keyOf(7).map((key): consensus.LaneEnd => ({ key, tip, head: at(30), dead: false }));
-  return { ...place, ...sets, lanes, past: ends, remembered: [chunk, digestOf("another piece")], ...changed };
+  return {
+    ...position,
+    ...sets,
+    lanes,
+    past: ends,
+    remembered: [chunk, digestOf("another piece")],
+    ...changed,
+  };
 }
 
 export function snapshot(
   changed: Partial<consensus.Manifest> = {},
   by: readonly number[] = [0, 2, 3],
 ): consensus.MessageOf<"snapshot"> {
-  const contents = manifest(changed);
-  const body = { ...finalBody(10, consensus.manifestDigest(CHAIN, contents)), epoch: contents.epoch };
+  const signedManifest = manifest(changed);
+  const body = {
+    ...finalBody(10, consensus.manifestDigest(CHAIN, signedManifest)),
+    epoch: signedManifest.epoch,
+  };
   const signers = signersOf(consensus.finalDigest(CHAIN, body), by);
-  const rest = { knownEpoch: EPOCH, changes: [], manifest: contents };
+  const rest = { knownEpoch: EPOCH, changes: [], manifest: signedManifest };
   return { kind: "snapshot", finality: { ...body, signers }, ...rest };
 }
 
-/** A certificate that names these as the validators of the next height. */
+/** A certificate that signs these keys as the next validator set. */
 export function changeTo(validators: readonly consensus.ValidatorKey[], epoch = EPOCH): consensus.SetChange {
   const nextValidatorsHash = consensus.validatorsHash(CHAIN, epoch, validators);
   const body = { ...finalBody(9), epoch, nextValidatorsHash };
@@ -204,13 +214,13 @@ export function changeTo(validators: readonly consensus.ValidatorKey[], epoch = 
   return { finality: { ...body, signers }, validators };
 }
 
-/** The last of the four has left, and two of three are a quorum. */
+/** A snapshot after the fourth validator has left, when two of three are a quorum. */
 export function snapshotOverChange(): consensus.MessageOf<"snapshot"> {
   const changes = [changeTo(KEYS.slice(0, 3))];
   return { ...snapshot({ epoch: core.Epoch.of(EPOCH + 1) }, [0, 2]), changes };
 }
 
-/** One good message of each kind, and of each form that matters; the keys are the names of the vectors. */
+/** One valid message of each kind and variant, keyed by golden vector name. */
 export const SAMPLES: Readonly<Record<string, consensus.Message>> = {
   batch: { kind: "batch", batch: batch() },
   preprepare: preprepare(),
@@ -225,8 +235,8 @@ export const SAMPLES: Readonly<Record<string, consensus.Message>> = {
   complaint: complaint(),
   evidence: { kind: "evidence", first: batch(), second: batch(0, 7, 901) },
   "evidence by itself": { kind: "evidence", first: batch(0, 7, 750), second: undefined },
-  offer: { kind: "offer", epoch: EPOCH, view: view(1), batches: [namedBatch] },
-  getBatches: { kind: "getBatches", batches: [{ above: core.Seq.of(298), id: namedBatch }] },
+  offer: { kind: "offer", epoch: EPOCH, view: view(1), batches: [batchId] },
+  getBatches: { kind: "getBatches", batches: [{ above: core.Seq.of(298), id: batchId }] },
   getCut: { kind: "getCut", height: height(12), digest: digestOf("cut") },
   cut: { kind: "cut", epoch: EPOCH, cut: cutAt(12) },
   getBlock: { kind: "getBlock", height: height(12) },

@@ -34,37 +34,37 @@ const code = (message: consensus.Message): string => {
   return core.isRejection(result) ? result.code : "verified";
 };
 
-describe("one validator's signature", () => {
-  test("M-2 an index outside of the set is refused before any signature is looked at", () => {
+describe("individual signatures", () => {
+  test("M-2 an index outside the committee is rejected before signatures are checked", () => {
     const outside = consensus.VALIDATORS_MAX - 1;
     const message = { ...vote("prepare"), validator: outside } as consensus.Message;
     expect(COMMITTEE.isIndex(outside)).toBe(false);
     expect(code(message)).toBe("UNKNOWN_VALIDATOR");
   });
 
-  test("M-2 another validator's index, another's signature: both are refused", () => {
+  test("M-2 a vote with another validator's index or signature is rejected", () => {
     for (const kind of ["prepare", "commit"] as const) {
       expect(code({ ...vote(kind), validator: indexAt(1) })).toBe("BAD_SIGNATURE");
       expect(code({ ...vote(kind), signature: vote(kind, 1).signature })).toBe("BAD_SIGNATURE");
     }
   });
 
-  test("P-5 a PRE-PREPARE and a NEW-VIEW are their view's leader's alone", () => {
+  test("P-5 PRE-PREPARE and NEW-VIEW must be signed by the view's leader", () => {
     expect(COMMITTEE.leaderOf(view(1))).toBe(1);
     expect(code(preprepare())).toBe("verified");
     expect(code(preprepare(undefined, 2))).toBe("BAD_SIGNATURE");
     expect(code(newView(undefined, 1))).toBe("BAD_SIGNATURE");
   });
 
-  test("S-3 a batch is its lane's owner's; whether the lane counts is judged elsewhere", () => {
-    const theirs = batch(1);
-    expect(code({ kind: "batch", batch: { ...theirs, lane: batch(2).lane } })).toBe("BAD_SIGNATURE");
-    const stranger = { ...batch(1), epoch: core.Epoch.of(99) };
-    const signature = signerAt(1).sign(consensus.batchDigest(CHAIN, stranger));
-    expect(code({ kind: "batch", batch: { ...stranger, signature } })).toBe("verified");
+  test("S-3 a batch must be signed by its lane's owner, in any epoch", () => {
+    const original = batch(1);
+    expect(code({ kind: "batch", batch: { ...original, lane: batch(2).lane } })).toBe("BAD_SIGNATURE");
+    const laterEpoch = { ...batch(1), epoch: core.Epoch.of(99) };
+    const signature = signerAt(1).sign(consensus.batchDigest(CHAIN, laterEpoch));
+    expect(code({ kind: "batch", batch: { ...laterEpoch, signature } })).toBe("verified");
   });
 
-  test("S-5 evidence is refused where either batch isn't signed", () => {
+  test("S-5 evidence is rejected if either batch has an invalid signature", () => {
     const good = batch();
     const bad = { ...batch(0, 7, 901), head: at(902) };
     expect(code({ kind: "evidence", first: good, second: batch(0, 7, 901) })).toBe("verified");
@@ -74,33 +74,33 @@ describe("one validator's signature", () => {
   });
 });
 
-/** Every place that a certificate's signers stand in, as a message around them. */
-function around(signers: readonly consensus.Signer[]): readonly consensus.Message[] {
+/** Wraps signers in the messages that carry a prepare certificate. */
+function messagesWith(signers: readonly consensus.Signer[]): readonly consensus.Message[] {
   const pc = { ...certificate(digestOf("parent"), 11), signers };
   return [preprepare(pc)];
 }
 
 describe("certificates", () => {
   const digest = consensus.voteDigest(CHAIN, "prepare", certificate(digestOf("parent"), 11));
-  const cases: readonly (readonly [what: string, by: readonly number[], code: string])[] = [
-    ["q signers", [0, 1, 2], "verified"],
-    ["all of them", [0, 1, 2, 3], "verified"],
-    ["one too few", [0, 1], "SHORT_QUORUM"],
+  const cases: readonly (readonly [label: string, by: readonly number[], code: string])[] = [
+    ["a quorum of signers", [0, 1, 2], "verified"],
+    ["all signers", [0, 1, 2, 3], "verified"],
+    ["one signer too few", [0, 1], "SHORT_QUORUM"],
     ["one signer twice", [0, 1, 1], "SIGNERS_NOT_ASCENDING"],
     ["one signer three times", [2, 2, 2], "SIGNERS_NOT_ASCENDING"],
     ["signers out of order", [1, 0, 2], "SIGNERS_NOT_ASCENDING"],
   ];
-  test.each(cases)("M-2 %s in a PC", (_, by, want) => {
-    for (const message of around(signersOf(digest, by))) expect(code(message)).toBe(want);
+  test.each(cases)("M-2 %s in a prepare certificate", (_, by, expected) => {
+    for (const message of messagesWith(signersOf(digest, by))) expect(code(message)).toBe(expected);
   });
 
-  test.each(cases)("M-2 %s in an FC", (_, by, want) => {
-    expect(code({ kind: "finality", finality: finality(10, by) })).toBe(want);
-    expect(code({ kind: "block", cut: cutAt(10), finality: finality(10, by), batches: [] })).toBe(want);
-    expect(code({ kind: "viewChange", ...viewChange(1, 2, { finality: finality(10, by) }) })).toBe(want);
+  test.each(cases)("M-2 %s in a finality certificate", (_, by, expected) => {
+    expect(code({ kind: "finality", finality: finality(10, by) })).toBe(expected);
+    expect(code({ kind: "block", cut: cutAt(10), finality: finality(10, by), batches: [] })).toBe(expected);
+    expect(code({ kind: "viewChange", ...viewChange(1, 2, { finality: finality(10, by) }) })).toBe(expected);
   });
 
-  test("M-2 a signer outside of the set, and one whose signature is another's", () => {
+  test("M-2 a signer outside the committee or with a copied signature is rejected", () => {
     const good = signersOf(digest, [0, 1]);
     const outside = { validator: 7, signature: core.must(good[0], "signer").signature } as consensus.Signer;
     expect(code(preprepare({ ...certificate(digestOf("parent"), 11), signers: [...good, outside] }))).toBe(
@@ -112,13 +112,13 @@ describe("certificates", () => {
     );
   });
 
-  test("M-2 the signatures of COMMITs make no PC", () => {
+  test("M-2 COMMIT signatures do not form a prepare certificate", () => {
     const point = certificate(digestOf("parent"), 11);
     const signers = signersOf(consensus.voteDigest(CHAIN, "commit", point), [0, 1, 2]);
     expect(code(preprepare({ ...point, signers }))).toBe("BAD_SIGNATURE");
   });
 
-  test("P-1 the parent's certificate is of this view, of the height below, and of this very parent", () => {
+  test("P-1 the parent certificate must match the view, the parent height and the parent digest", () => {
     const parent = digestOf("parent");
     expect(code(preprepare(certificate(parent, 11, 0)))).toBe("CERTIFICATE_MISMATCH");
     expect(code(preprepare(certificate(parent, 11, 2)))).toBe("CERTIFICATE_MISMATCH");
@@ -127,7 +127,7 @@ describe("certificates", () => {
     expect(code(preprepare(certificate(digestOf("another"), 11)))).toBe("CERTIFICATE_MISMATCH");
   });
 
-  test("Y-1 a block's certificate is of its very cut", () => {
+  test("Y-1 a block's certificate must match its cut, and its batches must be validly signed", () => {
     const wrong = [
       { cut: cutAt(11), finality: finality(10) },
       { cut: cutAt(10, digestOf("other")), finality: finality(10) },
@@ -140,14 +140,14 @@ describe("certificates", () => {
     );
   });
 
-  test("P-3 FINALs that differ in anything make no certificate", () => {
+  test("P-3 FINAL votes for different states do not form a certificate", () => {
     const [a, b] = [finalBody(), { ...finalBody(), stateRoot: digestOf("wrong state") }];
     const two = signersOf(consensus.finalDigest(CHAIN, a), [0, 1]);
     const third = signersOf(consensus.finalDigest(CHAIN, b), [2]);
     expect(code({ kind: "finality", finality: { ...a, signers: [...two, ...third] } })).toBe("BAD_SIGNATURE");
   });
 
-  test("P-6 only COMMITs, and q of them, show that a cut is committed", () => {
+  test("P-6 a commit certificate needs a quorum of COMMIT signatures", () => {
     const { kind, signers, ...point } = committed();
     expect(code({ kind, signers, ...point })).toBe("verified");
     expect(code(committed([0, 1]))).toBe("SHORT_QUORUM");
@@ -163,14 +163,14 @@ const changeWith = (carried: readonly consensus.Prepared[]): consensus.Message =
 });
 
 describe("VIEW-CHANGE", () => {
-  test("P-4 carries certificates of lower views alone", () => {
+  test("P-4 may carry only certificates of lower views", () => {
     const parent = finality().digest;
     expect(code(changeWith([prepared(11, parent, 1)]))).toBe("verified");
     expect(code(changeWith([prepared(11, parent, 2)]))).toBe("CERTIFICATE_MISMATCH");
     expect(code(changeWith([prepared(11, parent, 3)]))).toBe("CERTIFICATE_MISMATCH");
   });
 
-  test("P-4 each with the very cut that it certifies, at its height, of this epoch", () => {
+  test("P-4 each certificate must match its cut, height and epoch", () => {
     const good = prepared(11, finality().digest);
     const wrong: readonly consensus.Prepared[] = [
       { ...good, cut: cutAt(11, digestOf("other parent")) },
@@ -182,7 +182,7 @@ describe("VIEW-CHANGE", () => {
     for (const it of wrong) expect(code(changeWith([it]))).toBe("CERTIFICATE_MISMATCH");
   });
 
-  test("P-4 with a quorum behind each", () => {
+  test("P-4 each certificate needs a quorum of valid signatures", () => {
     const good = prepared(11, finality().digest);
     const short = { ...good, certificate: certificate(cutDigestOf(good.cut), 11, 1, [0, 1]) };
     expect(code(changeWith([short]))).toBe("SHORT_QUORUM");
@@ -194,23 +194,23 @@ describe("VIEW-CHANGE", () => {
     expect(code(changeWith([core.must(first, "first"), forged]))).toBe("BAD_SIGNATURE");
   });
 
-  test("P-4 what it carries can't be left out, added or taken from another's", () => {
-    const whole = viewChange(1);
-    expect(code({ kind: "viewChange", ...whole, prepared: whole.prepared.slice(0, 1) })).toBe(
+  test("P-4 certificates cannot be removed or added after signing", () => {
+    const complete = viewChange(1);
+    expect(code({ kind: "viewChange", ...complete, prepared: complete.prepared.slice(0, 1) })).toBe(
       "BAD_SIGNATURE",
     );
-    expect(code({ kind: "viewChange", ...whole, finality: undefined })).toBe("BAD_SIGNATURE");
+    expect(code({ kind: "viewChange", ...complete, finality: undefined })).toBe("BAD_SIGNATURE");
     expect(
-      code({ kind: "viewChange", ...viewChange(1, 2, { prepared: [] }), prepared: whole.prepared }),
+      code({ kind: "viewChange", ...viewChange(1, 2, { prepared: [] }), prepared: complete.prepared }),
     ).toBe("BAD_SIGNATURE");
-    // Its certificates are named by what they certify: other signers of the same are the same.
-    expect(code({ kind: "viewChange", ...whole, finality: finality(10, [0, 1, 2]) })).toBe("verified");
+    // The signature covers what is certified, so a different quorum for the same value is valid.
+    expect(code({ kind: "viewChange", ...complete, finality: finality(10, [0, 1, 2]) })).toBe("verified");
   });
 });
 
 describe("NEW-VIEW", () => {
   const empty = (by: number, v = 2) => viewChange(by, v, { prepared: [] });
-  test("P-4 shows q VIEW-CHANGEs of this very view, by ascending validators", () => {
+  test("P-4 needs a quorum of VIEW-CHANGEs for its view, sorted by validator", () => {
     expect(code(newView([empty(0), empty(1), empty(3)]))).toBe("verified");
     expect(code(newView([empty(0), empty(1), empty(2), empty(3)]))).toBe("verified");
     expect(code(newView([empty(0), empty(1)]))).toBe("SHORT_QUORUM");
@@ -222,7 +222,7 @@ describe("NEW-VIEW", () => {
     expect(code(newView([empty(0), empty(1), otherEpoch]))).toBe("CERTIFICATE_MISMATCH");
   });
 
-  test("P-4 every one of them is judged as if it had come alone", () => {
+  test("P-4 each embedded VIEW-CHANGE is fully verified", () => {
     const forged = { ...empty(3), finality: finality(11) };
     expect(code(newView([empty(0), empty(1), forged]))).toBe("BAD_SIGNATURE");
     const higher = viewChange(3, 2, { prepared: [prepared(11, finality().digest, 2)] });
@@ -231,9 +231,9 @@ describe("NEW-VIEW", () => {
     expect(code(newView([empty(0), empty(1), short]))).toBe("SHORT_QUORUM");
   });
 
-  test("P-4 what the leader chose is signed with it", () => {
-    const whole = newView();
-    expect(code({ ...whole, chosen: whole.chosen.slice(0, 1) })).toBe("BAD_SIGNATURE");
-    expect(code({ ...whole, chosen: [] })).toBe("BAD_SIGNATURE");
+  test("P-4 the chosen cuts are covered by the leader's signature", () => {
+    const complete = newView();
+    expect(code({ ...complete, chosen: complete.chosen.slice(0, 1) })).toBe("BAD_SIGNATURE");
+    expect(code({ ...complete, chosen: [] })).toBe("BAD_SIGNATURE");
   });
 });

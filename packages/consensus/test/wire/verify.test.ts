@@ -5,59 +5,56 @@ import * as consensus from "../../src/index.ts";
 import { CHAIN, committeeOf, digestOf, EPOCH, SAMPLES, signerAt, verifierOf } from "./signed-world.ts";
 
 const VERIFIER = verifierOf();
-const verdict = (message: consensus.Message, verifier = VERIFIER): string => {
+const verifyCode = (message: consensus.Message, verifier = VERIFIER): string => {
   const result = verifier.verify(message);
   return core.isRejection(result) ? result.code : "verified";
 };
 
-/** Whether anybody has to sign a message of this kind at all. */
-const UNSIGNED = new Set("offer getBatches getCut cut getBlock ping getSnapshot askPieces piece".split(" "));
+/** The message kinds that carry no signature. */
+const UNSIGNED = new Set("offer getBatches getCut cut getBlock ping getSnapshot getChunks chunk".split(" "));
 const SIGNED = Object.entries(SAMPLES).filter(([, message]) => !UNSIGNED.has(message.kind));
 
-describe("a good message", () => {
-  test.each(Object.entries(SAMPLES))("M-2 %s is verified, and is the same object", (_, message) => {
+describe("valid messages", () => {
+  test.each(Object.entries(SAMPLES))("M-2 %s is verified and returned unchanged", (_, message) => {
     expect(VERIFIER.verify(message)).toBe(message);
   });
 
-  test("M-2 of a few kinds is verified by the portable implementation too", () => {
+  test("M-2 the portable verifier accepts them too", () => {
     const portable = verifierOf(CHAIN, core.portableVerifier);
     for (const name of ["batch", "prepare", "finality"])
-      expect(verdict(core.must(SAMPLES[name], "sample"), portable)).toBe("verified");
+      expect(verifyCode(core.must(SAMPLES[name], "sample"), portable)).toBe("verified");
   });
 });
 
-describe("another chain, another epoch", () => {
-  test.each(SIGNED)("M-1 %s of another chain has no good signature here", (_, message) => {
+describe("replay across chains and epochs", () => {
+  test.each(SIGNED)("M-1 %s is rejected on another chain", (_, message) => {
     const other = verifierOf({ ...CHAIN, chainId: "golden-chaim" });
-    // Where a certificate names a cut by its digest, that is seen first.
-    expect(["BAD_SIGNATURE", "CERTIFICATE_MISMATCH"]).toContain(verdict(message, other));
+    // A certificate's cut digest is checked before its signatures.
+    expect(["BAD_SIGNATURE", "CERTIFICATE_MISMATCH"]).toContain(verifyCode(message, other));
   });
 
   test.each(SIGNED)(
-    "M-2 %s of an epoch whose set is unknown can't be judged, but for a lane's own batches",
+    "M-2 %s from an unknown epoch is rejected, unless it contains only batches",
     (_, message) => {
       const none = new consensus.MessageVerifier(CHAIN, () => undefined, {
         verify: () => true,
         verifyBatch: (items) => new Uint8Array(items.length).fill(1),
       });
-      const byItself = message.kind === "batch" || message.kind === "evidence";
-      expect(verdict(message, none)).toBe(byItself ? "verified" : "UNKNOWN_EPOCH");
+      const onlyBatches = message.kind === "batch" || message.kind === "evidence";
+      expect(verifyCode(message, none)).toBe(onlyBatches ? "verified" : "UNKNOWN_EPOCH");
     },
   );
 
-  test.each(SIGNED)(
-    "M-1 %s under another epoch, even of the same set, has no good signature",
-    (_, message) => {
-      const sameSet = new consensus.MessageVerifier(
-        CHAIN,
-        (epoch) =>
-          epoch <= EPOCH + 1 ? new consensus.Committee(epoch, committeeOf(EPOCH)?.keys ?? []) : undefined,
-        nativeVerifier,
-      );
-      const bumped = bumpEpochs(message) as consensus.Message;
-      expect(["BAD_SIGNATURE", "CERTIFICATE_MISMATCH"]).toContain(verdict(bumped, sameSet));
-    },
-  );
+  test.each(SIGNED)("M-1 %s is rejected under another epoch, even with the same validators", (_, message) => {
+    const sameSet = new consensus.MessageVerifier(
+      CHAIN,
+      (epoch) =>
+        epoch <= EPOCH + 1 ? new consensus.Committee(epoch, committeeOf(EPOCH)?.keys ?? []) : undefined,
+      nativeVerifier,
+    );
+    const bumped = bumpEpochs(message) as consensus.Message;
+    expect(["BAD_SIGNATURE", "CERTIFICATE_MISMATCH"]).toContain(verifyCode(bumped, sameSet));
+  });
 });
 
 function bumpEpochs(value: unknown): unknown {
@@ -68,7 +65,7 @@ function bumpEpochs(value: unknown): unknown {
   );
 }
 
-/** The message with one leaf of it changed, for each leaf; with the leaf's path. */
+/** Yields one copy of the message per field, with that field changed, and the field's path. */
 function* tampered(value: unknown, path = ""): Generator<readonly [path: string, value: unknown]> {
   if (value instanceof Uint8Array) {
     for (const at of [0, value.length - 1]) {
@@ -83,7 +80,7 @@ function* tampered(value: unknown, path = ""): Generator<readonly [path: string,
       for (const [at, it] of tampered(item, `${path}[${i}]`)) yield [at, value.with(i, it)];
     if (value.length > 0) yield [`${path} shorter`, value.slice(0, -1)];
     if (value.length > 0) yield [`${path} longer`, [...value, value[value.length - 1]]];
-    if (value.length > 1) yield [`${path} turned`, value.toReversed()];
+    if (value.length > 1) yield [`${path} reversed`, value.toReversed()];
   } else if (typeof value === "object" && value !== null) {
     for (const [name, item] of Object.entries(value)) {
       if (name === "kind") continue;
@@ -93,21 +90,21 @@ function* tampered(value: unknown, path = ""): Generator<readonly [path: string,
 }
 
 describe("tampering", () => {
-  test.each(SIGNED)("M-1, M-2 any one field of %s that is changed makes it refused", (_, message) => {
+  test.each(SIGNED)("M-1, M-2 changing any field of %s makes it invalid", (_, message) => {
     let count = 0;
     for (const [path, value] of tampered(message)) {
       const changed = core.validate(consensus.message, value);
-      // Which batches come with a block is free: each is asked for by name, or held by its digest.
+      // A block may come with any subset of its batches, because each is checked by digest.
       if (core.isRejection(changed) || (message.kind === "block" && path.startsWith(".batches "))) continue;
       count++;
-      if (verdict(changed) === "verified") throw new Error(`${path} may be changed`);
+      if (verifyCode(changed) === "verified") throw new Error(`changing ${path} was not detected`);
     }
     expect(count).toBeGreaterThan(3);
   });
 
-  test("M-1, M-2 no flipped bit of a signed message's bytes leaves it verified", () => {
+  test("M-1, M-2 flipping a bit of a signed message makes it invalid", () => {
     const prng = new core.Prng(5);
-    let judged = 0;
+    let checked = 0;
     for (const [name, message] of SIGNED) {
       const bytes = core.encode(consensus.message, message);
       for (let i = 0; i < 400; i++) {
@@ -116,21 +113,21 @@ describe("tampering", () => {
         flipped[at] = core.byteAt(flipped, at) ^ (1 << prng.below(8));
         const value = core.decode(consensus.message, flipped);
         if (core.isRejection(value) || UNSIGNED.has(value.kind)) continue;
-        judged++;
-        if (verdict(value) === "verified") throw new Error(`${name}: byte ${at}`);
+        checked++;
+        if (verifyCode(value) === "verified") throw new Error(`${name}: byte ${at}`);
       }
     }
-    expect(judged).toBeGreaterThan(3_000);
+    expect(checked).toBeGreaterThan(3_000);
   });
 
-  test("M-1 a signature made for one purpose serves no other", () => {
+  test("M-1 a PREPARE signature is not valid for COMMIT", () => {
     const prepare = core.must(SAMPLES["prepare"], "sample");
-    expect(verdict({ ...prepare, kind: "commit" } as consensus.Message)).toBe("BAD_SIGNATURE");
+    expect(verifyCode({ ...prepare, kind: "commit" } as consensus.Message)).toBe("BAD_SIGNATURE");
   });
 
-  test("M-1 what signs no digest of ours verifies nowhere", () => {
+  test("M-1 a signature over an untagged digest is rejected", () => {
     const raw = signerAt(2).sign(digestOf("anything"));
     const prepare = core.must(SAMPLES["prepare"], "sample");
-    expect(verdict({ ...prepare, signature: raw } as consensus.Message)).toBe("BAD_SIGNATURE");
+    expect(verifyCode({ ...prepare, signature: raw } as consensus.Message)).toBe("BAD_SIGNATURE");
   });
 });

@@ -5,32 +5,34 @@ import { JOINERS_MAX } from "../../src/protocol/messages.ts";
 import { VALIDATORS_MAX } from "../../src/protocol/params.ts";
 import { Replica } from "../../src/replica/replica.ts";
 import { keyOf, signerOf } from "../lanes/lane-world.ts";
-import { MS, submitMany } from "./cluster-checks.ts";
-import { SmallCluster, T0 } from "./small-cluster.ts";
+import { MS, submitMany } from "../support/cluster-checks.ts";
+import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
 const KEYS = Array.from({ length: VALIDATORS_MAX + 1 }, (_, i) => keyOf(signerOf(i + 1))).sort(
   core.compareBytes,
 );
 
-function answer(change: Partial<ExecutionResult>): () => void {
-  const nothing = { nextTimerDue: undefined, nextValidators: undefined, suspends: false };
-  const executed = { height: core.Height.of(1), stateRoot: core.ZERO_DIGEST, ...nothing };
+function checking(change: Partial<ExecutionResult>): () => void {
+  const defaults = { nextTimerDue: undefined, nextValidators: undefined, suspends: false };
+  const executed = { height: core.Height.of(1), stateRoot: core.ZERO_DIGEST, ...defaults };
   const admission = { accepts: () => true };
   return () => checkExecutionResult({ ...executed, joiners: [], suspended: [], admission, ...change });
 }
 
-test("E-1 what no format takes of a state machine is an assertion where it comes in, and says what is wrong", () => {
-  expect(answer({})).not.toThrow();
-  expect(answer({ joiners: KEYS.slice(0, JOINERS_MAX), nextValidators: KEYS.slice(1) })).not.toThrow();
-  expect(answer({ joiners: KEYS.slice(0, JOINERS_MAX + 1) })).toThrow("at most 10 joiners");
-  expect(answer({ joiners: [...KEYS.slice(0, 2), ...KEYS.slice(0, 1)] })).toThrow("stands once");
-  expect(answer({ nextValidators: KEYS })).toThrow("1 to 31 validators");
-  expect(answer({ nextValidators: [] })).toThrow("1 to 31 validators");
-  expect(answer({ nextValidators: KEYS.slice(0, 3).reverse() })).toThrow("ascend");
-  expect(answer({ suspended: KEYS })).toThrow("at most 31 validators are suspended");
+test("E-1 an execution result that exceeds the format limits fails with a specific assertion", () => {
+  expect(checking({})).not.toThrow();
+  expect(checking({ joiners: KEYS.slice(0, JOINERS_MAX), nextValidators: KEYS.slice(1) })).not.toThrow();
+  expect(checking({ joiners: KEYS.slice(0, JOINERS_MAX + 1) })).toThrow("at most 10 joiners");
+  expect(checking({ joiners: [...KEYS.slice(0, 2), ...KEYS.slice(0, 1)] })).toThrow(
+    "joiners must be distinct",
+  );
+  expect(checking({ nextValidators: KEYS })).toThrow("1 to 31 keys");
+  expect(checking({ nextValidators: [] })).toThrow("1 to 31 keys");
+  expect(checking({ nextValidators: KEYS.slice(0, 3).reverse() })).toThrow("ascend");
+  expect(checking({ suspended: KEYS })).toThrow("at most 31 validators can be suspended");
 });
 
-test("S-2 who may be sighted is said by the newest state: an answer that comes again, or too late, changes nothing", () => {
+test("S-2 a duplicate or stale execution result does not replace the sender check", () => {
   const cluster = new SmallCluster(1);
   const node = cluster.at(0);
   submitMany(cluster, 5, T0 + 10n * MS, 10n * MS);
@@ -38,15 +40,15 @@ test("S-2 who may be sighted is said by the newest state: an answer that comes a
   const [first] = [...node.executed.values()];
   const height = node.executed.size;
   expect(height).toBeGreaterThan(1);
-  const refuse = { accepts: () => false };
-  const stale = { ...core.must(first, "the first answer"), admission: refuse };
+  const rejectAll = { accepts: () => false };
+  const stale = { ...core.must(first, "first execution result"), admission: rejectAll };
   node.replica.step({ now: core.Nanos.of(cluster.now), kind: "executed", executed: stale });
   cluster.submit(cluster.now + MS, "later");
   cluster.run(cluster.now + 300n * MS);
   expect(node.executed.size).toBeGreaterThan(height);
 });
 
-test("S-2 a start sights what its log holds only if the state that it finds accepts the sender", () => {
+test("S-2 recovery sights a body from the WAL only if the state accepts its sender", () => {
   const { config } = new SmallCluster(1).at(0);
   const txid = core.toTxid(new Uint8Array(32).fill(7));
   const validUntil = core.Nanos.of(T0 + core.MINUTE);

@@ -33,16 +33,16 @@ const order = {
   lanes: [{ ...lane, live: LIVE }],
   remembered: [[{ txid: TXID, validUntil: at(9_000) }]],
 };
-const memory = { order, validators: [lane.key], epochEnd: core.Height.of(99), joiners: [], past: [] };
-const snapshot = new consensus.SnapshotMaker(CHAIN).make(memory);
-const content = {
+const data = { order, validators: [lane.key], epochEnd: core.Height.of(99), joiners: [], past: [] };
+const snapshot = new consensus.SnapshotMaker(CHAIN).make(data);
+const body = {
   kind: "body",
   transaction: { txid: TXID, sender: lane.key, validUntil: at(9_000), bytes: 300 },
   arrived: at(5),
 } as const;
 
 const RECORDS: Readonly<Record<string, consensus.WalRecord>> = {
-  content,
+  body,
   batch: { kind: "batch", batch: batch() },
   evidence: { kind: "evidence", evidence: sample("evidence") },
   cut: { kind: "cut", epoch: EPOCH, cut: cutAt(12) },
@@ -52,18 +52,18 @@ const RECORDS: Readonly<Record<string, consensus.WalRecord>> = {
   acceptedView: { kind: "acceptedView", newView: sample("newView") },
   checkpoint: {
     kind: "checkpoint",
-    checkpoint: { ...snapshot, finality, epochEnds: [], retained: [content] },
+    checkpoint: { ...snapshot, finality, epochEnds: [], retained: [body] },
   },
 };
 
-const format = new consensus.WalCodec(CHAIN);
+const codec = new consensus.WalCodec(CHAIN);
 
-/** Stores like a log does: pieces by their digests. */
+/** Stores chunks by digest, as a host's WAL does. */
 class Stored {
   readonly chunks = new Map<string, Uint8Array>();
 
   encode(record: consensus.WalRecord): readonly Uint8Array[] {
-    const { records, chunks } = format.encode(record);
+    const { records, chunks } = codec.encode(record);
     for (const chunk of chunks) this.chunks.set(core.bytesToKey(chunk.digest), chunk.bytes());
     return records;
   }
@@ -71,12 +71,12 @@ class Stored {
   decode(
     ...entries: readonly Uint8Array[]
   ): core.Result<readonly consensus.WalRecord[], consensus.WalErrorCode> {
-    return format.decode(entries, (digest) => this.chunks.get(core.bytesToKey(digest)));
+    return codec.decode(entries, (digest) => this.chunks.get(core.bytesToKey(digest)));
   }
 }
 
-describe("the log's records", () => {
-  test("P-7 have the bytes that they had, and come back as they were", () => {
+describe("WAL records", () => {
+  test("P-7 every record matches its golden vector and round-trips", () => {
     const stored = new Stored();
     const encoded = Object.entries(RECORDS).map(([name, it]) => [name, stored.encode(it)] as const);
     const hexes = encoded.map(([name, it]) => [name, it.map((bytes) => core.bytesToHex(bytes))]);
@@ -85,11 +85,11 @@ describe("the log's records", () => {
     expect(stored.decode(...encoded.flatMap(([, bytes]) => bytes))).toEqual(Object.values(RECORDS));
   });
 
-  test("Y-1 a checkpoint's pieces are named by what they are, and none may be missing or another", () => {
+  test("Y-1 a checkpoint with a missing or altered chunk is rejected", () => {
     const stored = new Stored();
     const records = stored.encode(core.must(RECORDS["checkpoint"], "checkpoint"));
     const [header = new Uint8Array()] = records;
-    expect(format.chunksOf(header).map(core.bytesToKey)).toEqual([...stored.chunks.keys()]);
+    expect(codec.chunksOf(header).map(core.bytesToKey)).toEqual([...stored.chunks.keys()]);
     const [[key, chunk] = ["", header]] = stored.chunks;
     stored.chunks.set(key, header);
     expect(stored.decode(...records)).toMatchObject({ code: "WAL_CHUNK_INVALID" });
@@ -97,15 +97,15 @@ describe("the log's records", () => {
     expect(stored.decode(...records)).toMatchObject({ code: "WAL_CHUNK_MISSING" });
     stored.chunks.set(key, chunk);
     expect(core.isRejection(stored.decode(...records))).toBe(false);
-    expect(stored.encode(content).flatMap((it) => format.chunksOf(it))).toEqual([]);
+    expect(stored.encode(body).flatMap((it) => codec.chunksOf(it))).toEqual([]);
   });
 
-  test("P-7 a checkpoint without all that it takes over is cut off", () => {
+  test("P-7 a checkpoint without all its retained records is rejected as truncated", () => {
     const stored = new Stored();
-    const [header = new Uint8Array(), ...kept] = stored.encode(
+    const [header = new Uint8Array(), ...retained] = stored.encode(
       core.must(RECORDS["checkpoint"], "checkpoint"),
     );
-    expect(kept.length).toBe(1);
+    expect(retained.length).toBe(1);
     expect(stored.decode(header)).toMatchObject({
       code: "WAL_RECORD_INVALID",
       data: { code: "CHECKPOINT_TRUNCATED" },
@@ -113,9 +113,9 @@ describe("the log's records", () => {
     expect(stored.decode(header, header)).toMatchObject({ code: "WAL_RECORD_INVALID" });
   });
 
-  test("P-7 bytes of anything else are refused", () => {
+  test("P-7 malformed records are rejected", () => {
     const stored = new Stored();
-    const [bytes = new Uint8Array()] = stored.encode(content);
+    const [bytes = new Uint8Array()] = stored.encode(body);
     for (const bad of [
       bytes.slice(1),
       bytes.slice(0, -1),
@@ -133,21 +133,21 @@ describe("the log's records", () => {
     });
   });
 
-  test("P-7, Y-1 all that a cluster's machines put into their logs comes back, checkpoints too", () => {
+  test("P-7, Y-1 the complete WALs of a simulated cluster round-trip, including checkpoints", () => {
     const quiet = quietPlan({ seed: 3, validators: 4, transactions: 120 });
     const plan = { ...quiet, params: { ...quiet.params, snapshotEvery: 5 } };
     const cluster = new Cluster({ plan, createReplica: (config, rules) => new Replica(config, rules) });
     cluster.runToEnd();
-    const ours = new consensus.WalCodec(cluster.world.chain);
+    const clusterCodec = new consensus.WalCodec(cluster.world.chain);
     for (const host of cluster.hosts) {
       const log = host.disk.read();
-      const logged = log.map((record) => ours.encode(record));
-      const chunks = logged
+      const encodedRecords = log.map((record) => clusterCodec.encode(record));
+      const chunks = encodedRecords
         .flatMap((it) => it.chunks)
         .map((it) => [core.bytesToKey(it.digest), it.bytes()] as const);
       const byDigest = new Map(chunks);
-      const entries = logged.flatMap((it) => it.records);
-      expect(ours.decode(entries, (digest) => byDigest.get(core.bytesToKey(digest)))).toEqual(log);
+      const entries = encodedRecords.flatMap((it) => it.records);
+      expect(clusterCodec.decode(entries, (digest) => byDigest.get(core.bytesToKey(digest)))).toEqual(log);
       const kinds = new Set(log.map(({ kind }) => kind));
       for (const kind of ["body", "batch", "cut", "sent", "checkpoint"] as const)
         expect(kinds).toContain(kind);

@@ -14,17 +14,17 @@ import type { LaneAdvance, OrderPoint, SightedBatch } from "../../src/order/poin
 import type { TransactionRecord, TransactionTable } from "../../src/order/transaction-table.ts";
 import { isValidatorKey, type ValidatorKey } from "../../src/protocol/committee.ts";
 
-/** What the tests of the order need to make cuts by hand: keys, ids, batches, facts. */
+/** Helpers for building cuts by hand in the order tests. */
 export const hasher: Hasher = portableHasher;
 
-/** A readable name as a key or an id: the same name gives the same bytes. */
-export function named(name: string): Uint8Array {
+/** Derives 32 deterministic bytes from a name. */
+export function hashName(name: string): Uint8Array {
   return hasher.sha256(Uint8Array.from(name, (character) => character.charCodeAt(0)));
 }
 
 export function keyOf(name: string): ValidatorKey {
-  const bytes = named(name);
-  if (!isValidatorKey(bytes)) throw new Error("a key has 32 bytes");
+  const bytes = hashName(name);
+  if (!isValidatorKey(bytes)) throw new Error("a key must be 32 bytes");
   return bytes;
 }
 
@@ -37,7 +37,7 @@ export interface PlainSighting {
   readonly timestamp: bigint;
 }
 
-/** A batch as the order sees it; its records have one more use each. */
+/** Builds a batch and adds one reference to each of its records. */
 export function toBatch(table: TransactionTable, sightings: readonly PlainSighting[]): SightedBatch {
   return {
     records: sightings.map(({ txid }) => table.use(txidOf(txid))),
@@ -49,7 +49,7 @@ export function releaseBatch(table: TransactionTable, batch: SightedBatch): void
   for (const record of batch.records) table.release(record);
 }
 
-export function giveContent(record: TransactionRecord, validUntil: bigint, bytes: number): void {
+export function setMetadata(record: TransactionRecord, validUntil: bigint, bytes: number): void {
   record.metadata = { txid: record.txid, sender: record.txid, validUntil: Nanos.of(validUntil), bytes };
 }
 
@@ -60,16 +60,16 @@ export function toAdvance(
   batches: readonly SightedBatch[],
   counts = true,
 ): LaneAdvance {
-  const told = batches.map(
+  const summary = batches.map(
     ({ records, timestamps }) => `${records.map((it) => bytesToHex(it.txid))} ${timestamps}`,
   );
-  const tip = { seq: Seq.of(seq), digest: toDigest(named(`${name}/${seq}/${head}/${told}`)) };
+  const tip = { seq: Seq.of(seq), digest: toDigest(hashName(`${name}/${seq}/${head}/${summary}`)) };
   return { key: keyOf(name), tip, head: Nanos.of(head), batches, counts };
 }
 
 export const heightOf = (height: number): Height => Height.of(height);
 
-/** All of a point that the rules speak of, as plain values. */
+/** The fields of a point that the spec defines, as plain values. */
 export function plain(point: OrderPoint) {
   return {
     horizon: point.horizon as bigint,

@@ -1,47 +1,164 @@
 import * as core from "@touchmark/core";
+import { must } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
-import { executedOf } from "@touchmark/simulator";
+import { executedOf, MemoryArchive } from "@touchmark/simulator";
 import * as consensus from "../../src/index.ts";
-import { EventQueue } from "./event-queue.ts";
-import { CHAIN, createNode, type SmallNode } from "./small-node.ts";
+
+interface QueuedEvent<T> {
+  readonly at: bigint;
+  readonly order: number;
+  readonly value: T;
+}
+
+function isEarlier<T>(a: QueuedEvent<T>, b: QueuedEvent<T>): boolean {
+  return a.at < b.at || (a.at === b.at && a.order < b.order);
+}
+
+/** A min-heap of events by time. Events with equal times come out in insertion order. */
+export class EventQueue<T> {
+  private readonly heap: QueuedEvent<T>[] = [];
+  private order = 0;
+
+  put(at: bigint, value: T): void {
+    const { heap } = this;
+    const event = { at, order: this.order++, value };
+    let index = heap.length;
+    heap.push(event);
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
+      const above = must(heap[parent], "event");
+      if (isEarlier(above, event)) break;
+      heap[index] = above;
+      index = parent;
+    }
+    heap[index] = event;
+  }
+
+  get nextAt(): bigint | undefined {
+    return this.heap[0]?.at;
+  }
+
+  take(): T {
+    const { heap } = this;
+    const first = must(heap[0], "event");
+    const last = must(heap.pop(), "event");
+    if (heap.length > 0) this.sink(last);
+    return first.value;
+  }
+
+  private sink(event: QueuedEvent<T>): void {
+    const { heap } = this;
+    let index = 0;
+    for (;;) {
+      const left = heap[2 * index + 1];
+      const right = heap[2 * index + 2];
+      if (left === undefined) break;
+      const isRight = right !== undefined && isEarlier(right, left);
+      const child = isRight ? right : left;
+      if (isEarlier(event, child)) break;
+      heap[index] = child;
+      index = 2 * index + (isRight ? 2 : 1);
+    }
+    heap[index] = event;
+  }
+}
+
+export const CHAIN: consensus.Chain = { chainId: "small-cluster", hasher: nativeHasher };
+
+export interface SmallNode {
+  readonly index: number;
+  readonly signer: core.Signer;
+  readonly config: consensus.ReplicaConfig;
+  readonly archive: MemoryArchive;
+  readonly key: consensus.ValidatorKey;
+  replica: consensus.Replica;
+  /** Incremented on each crash. Events addressed to an earlier incarnation are dropped. */
+  incarnation: number;
+  isDown: boolean;
+  wakeAt: bigint | undefined;
+  steps: number;
+  halted: string | undefined;
+  records: consensus.WalRecord[];
+  /** The node crashes as soon as its WAL has this many records. Later effects are discarded. */
+  crashAt: number | undefined;
+  /** Execution cannot start before this time, because an adopted state is being installed. */
+  installsUntil: bigint;
+  readonly blocks: Map<number, consensus.Block>;
+  /** Execution results by height. They survive crashes. */
+  readonly executed: Map<number, consensus.ExecutionResult>;
+  /** Y-1: the heights of the checkpoints that the replica started from. */
+  readonly adopted: number[];
+  readonly deliveredAt: Map<number, bigint>;
+  readonly finalAt: Map<number, bigint>;
+  readonly events: { readonly at: bigint; readonly event: consensus.ReplicaEvent }[];
+  readonly sent: { readonly at: bigint; readonly message: consensus.Message }[];
+}
+
+export function createNode(
+  index: number,
+  key: consensus.ValidatorKey,
+  config: consensus.ReplicaConfig,
+): SmallNode {
+  const { signer } = config;
+  const archive = new MemoryArchive(config.chain);
+  const replica = new consensus.Replica(config);
+  const history = { records: [], blocks: new Map(), deliveredAt: new Map(), finalAt: new Map() };
+  const execution = { executed: new Map<number, consensus.ExecutionResult>(), adopted: [] };
+  const state = { incarnation: 0, isDown: false, wakeAt: undefined, steps: 0, halted: undefined };
+  const faults = { crashAt: undefined, installsUntil: 0n };
+  return {
+    index,
+    signer,
+    config,
+    archive,
+    key,
+    replica,
+    ...state,
+    ...faults,
+    ...history,
+    ...execution,
+    events: [],
+    sent: [],
+  };
+}
 
 export const T0 = core.Nanos.of(1_780_000_000_000_000_000n);
-type Body = consensus.Input extends infer I ? (I extends unknown ? Omit<I, "now"> : never) : never;
-type Event = { readonly to: SmallNode; readonly life: number | undefined } & (
-  | { readonly input: Body; readonly wakeFor?: bigint }
+type UntimedInput = consensus.Input extends infer I ? (I extends unknown ? Omit<I, "now"> : never) : never;
+type Event = { readonly to: SmallNode; readonly incarnation: number | undefined } & (
+  | { readonly input: UntimedInput; readonly wakeFor?: bigint }
   | { readonly message: consensus.Message; readonly from: consensus.ValidatorKey }
 );
 
 export interface Options {
   readonly params?: Partial<consensus.Params>;
-  /** One message delay, and how long a block takes to execute. */
+  /** The message delay, and the time to execute a block. */
   readonly delay?: bigint;
   readonly execution?: bigint;
-  /** P-9: ticks come this much later than they were asked for. */
-  readonly late?: bigint;
-  /** P-9: every message, also one's own, waits for so long until it is read. */
-  readonly waits?: bigint;
-  /** Y-1: these keep all blocks. */
+  /** P-9: how late every tick arrives. */
+  readonly wakeDelay?: bigint;
+  /** P-9: how long every message, including the replica's own, waits in a queue before it is read. */
+  readonly queueDelay?: bigint;
+  /** Y-1: the indexes of the archive nodes. */
   readonly archives?: readonly number[];
 }
 
-/** Real replicas on a perfect network in virtual time: no loss, no chance, one delay. */
+/** A deterministic cluster of real replicas in virtual time, on a network with one fixed delay. */
 export class SmallCluster {
   readonly nodes: readonly SmallNode[];
   readonly config: Omit<consensus.ReplicaConfig, "signer">;
   now: bigint = T0;
-  /** What a test takes out of the network's hands. */
+  /** Messages for which this returns true are dropped. */
   drops: (from: SmallNode, to: SmallNode, message: consensus.Message) => boolean = () => false;
-  /** A block's execution takes this long on that node; never, if undefined. */
+  /** The execution time of a block on a node. Undefined means that execution never finishes. */
   execution: (node: SmallNode, height: number) => bigint | undefined;
   private readonly queue = new EventQueue<Event>();
   private readonly verifier: consensus.MessageVerifier;
-  /** A message is one object wherever it goes, and is judged once. */
+  /** All recipients share one message object, so it is verified once. */
   private readonly verified = new WeakMap<consensus.Message, consensus.Verified>();
-  readonly contents = new Map<string, consensus.TransactionMetadata>();
+  readonly bodies = new Map<string, consensus.TransactionMetadata>();
   private readonly delay: bigint;
-  private readonly late: bigint;
-  private readonly waits: bigint;
+  private readonly wakeDelay: bigint;
+  private readonly queueDelay: bigint;
   private refs = 0;
 
   constructor(n: number, options: Options = {}) {
@@ -54,8 +171,8 @@ export class SmallCluster {
     const params = { ...consensus.defaultParams(n), ...options.params };
     this.config = { chain: CHAIN, params, genesis };
     this.delay = options.delay ?? core.MILLISECOND;
-    this.late = options.late ?? 0n;
-    this.waits = options.waits ?? 0n;
+    this.wakeDelay = options.wakeDelay ?? 0n;
+    this.queueDelay = options.queueDelay ?? 0n;
     this.execution = () => options.execution ?? 0n;
     const committeeOf = (epoch: core.Epoch) => new consensus.Committee(epoch, keys);
     this.verifier = new consensus.MessageVerifier(CHAIN, committeeOf, nativeVerifier);
@@ -70,7 +187,7 @@ export class SmallCluster {
   }
 
   private start(node: SmallNode, observeOnly = false): void {
-    // Its state machine forgets nothing.
+    // Executed state survives crashes.
     const stateHeight = core.Height.of(Math.max(0, ...node.executed.keys()));
     const admission = { accepts: () => true };
     const recovered = { records: [...node.records], stateHeight, admission, observeOnly };
@@ -83,10 +200,10 @@ export class SmallCluster {
 
   crash(node: SmallNode): void {
     node.isDown = true;
-    node.life++;
+    node.incarnation++;
   }
 
-  /** From the log alone, as after a crash: `blocks` is what the new life delivers. */
+  /** Restarts a node from its WAL. `blocks` then lists only value the new incarnation delivers. */
   restart(node: SmallNode, observeOnly = false): void {
     this.crash(node);
     node.isDown = false;
@@ -95,41 +212,41 @@ export class SmallCluster {
     this.start(node, observeOnly);
   }
 
-  private put(at: bigint, to: SmallNode, input: Body): void {
-    this.queue.put(at, { to, life: to.life, input });
+  private put(at: bigint, to: SmallNode, input: UntimedInput): void {
+    this.queue.put(at, { to, incarnation: to.incarnation, input });
   }
 
-  /** A client gives a node a transaction; the others get its content one delay later. */
+  /** Submits a transaction to the `entry` node. The others receive its body one delay later. */
   submit(at: bigint, name: string, entry = 0, validFor: bigint = core.MINUTE): core.Txid {
     const txid = core.toTxid(CHAIN.hasher.sha256(core.utf8ToBytes(name)));
     const validUntil = core.Nanos.of(at + validFor);
-    this.contents.set(core.bytesToKey(txid), { txid, sender: new Uint8Array(32), validUntil, bytes: 200 });
+    this.bodies.set(core.bytesToKey(txid), { txid, sender: new Uint8Array(32), validUntil, bytes: 200 });
     for (const node of this.nodes) this.arrive(node.index === entry ? at : at + this.delay, node, txid);
     return txid;
   }
 
   private arrive(at: bigint, node: SmallNode, txid: core.Txid): void {
-    const transaction = core.must(this.contents.get(core.bytesToKey(txid)), "content");
+    const transaction = core.must(this.bodies.get(core.bytesToKey(txid)), "body");
     const ref = this.refs++;
-    // Clients and their bundles know nothing of a restart: what comes later comes to the later life.
+    // Bodies are not tied to an incarnation, so they still arrive after a restart.
     this.queue.put(at, {
       to: node,
-      life: undefined,
+      incarnation: undefined,
       input: { kind: "arrived", refs: [ref] },
     });
     this.queue.put(at, {
       to: node,
-      life: undefined,
+      incarnation: undefined,
       input: { kind: "checked", bodies: [{ ref, transaction }] },
     });
   }
 
-  /** Something that no correct replica would send. */
+  /** Delivers a message made by the test. */
   inject(from: SmallNode, to: SmallNode, message: consensus.Message): void {
-    this.queue.put(this.now, { to, life: to.life, message, from: from.key });
+    this.queue.put(this.now, { to, incarnation: to.incarnation, message, from: from.key });
   }
 
-  /** Runs everything up to and with this moment. */
+  /** Processes all events up to and including this time. */
   run(until: bigint): void {
     for (let at = this.queue.nextAt; at !== undefined && at <= until; at = this.queue.nextAt) {
       this.now = at;
@@ -140,10 +257,10 @@ export class SmallCluster {
 
   private handle(event: Event): void {
     const { to } = event;
-    if (to.isDown || (event.life ?? to.life) !== to.life) return;
+    if (to.isDown || (event.incarnation ?? to.incarnation) !== to.incarnation) return;
     const now = core.Nanos.of(this.now);
     if ("message" in event) {
-      const message = this.judge(event.message);
+      const message = this.verify(event.message);
       this.perform(to, to.replica.step({ now, kind: "message", from: event.from, message }));
     } else if (event.wakeFor === undefined || event.wakeFor === to.wakeAt) {
       this.perform(to, to.replica.step({ now, ...event.input } as consensus.Input));
@@ -151,9 +268,9 @@ export class SmallCluster {
     to.steps++;
   }
 
-  private judge(message: consensus.Message): consensus.Verified {
+  private verify(message: consensus.Message): consensus.Verified {
     const known = this.verified.get(message) ?? this.verifier.verify(message);
-    if (core.isRejection(known)) throw new Error(`a correct ${message.kind} is refused: ${String(known)}`);
+    if (core.isRejection(known)) throw new Error(`a valid ${message.kind} was rejected: ${String(known)}`);
     this.verified.set(message, known);
     return known;
   }
@@ -161,7 +278,7 @@ export class SmallCluster {
   private post(from: SmallNode, to: SmallNode, message: consensus.Message): void {
     if (this.drops(from, to, message)) return;
     const at = this.now + (from === to ? 0n : this.delay);
-    this.queue.put(at + this.waits, { to, life: to.life, message, from: from.key });
+    this.queue.put(at + this.queueDelay, { to, incarnation: to.incarnation, message, from: from.key });
   }
 
   private reply(from: SmallNode, key: consensus.ValidatorKey, message: consensus.Message): void {
@@ -189,9 +306,9 @@ export class SmallCluster {
         break;
       case "wake":
         node.wakeAt = effect.at;
-        this.queue.put(effect.at + this.late, {
+        this.queue.put(effect.at + this.wakeDelay, {
           to: node,
-          life: node.life,
+          incarnation: node.incarnation,
           input: { kind: "tick" },
           wakeFor: effect.at,
         });
@@ -212,13 +329,13 @@ export class SmallCluster {
         node.halted = effect.diagnosis;
         break;
       case "observe":
-        node.facts.push({ at, fact: effect.event });
+        node.events.push({ at, event: effect.event });
         break;
       case "archive":
-        node.shelf.keep(effect.block);
+        node.archive.keep(effect.block);
         break;
       case "serve":
-        for (const message of consensus.serveFromArchive(node.shelf, effect.request))
+        for (const message of consensus.serveFromArchive(node.archive, effect.request))
           this.reply(node, effect.to, message);
         break;
       case "release":
@@ -228,10 +345,10 @@ export class SmallCluster {
     }
   }
 
-  /** A state that isn't there is taken from whoever has executed the height. */
+  /** A node that lacks the state copies it from any node that has executed the height. */
   private adopt(node: SmallNode, height: number): void {
     const known = this.nodes.map((it) => it.executed.get(height)).find((it) => it !== undefined);
-    const executed = node.executed.get(height) ?? core.must(known, "the state of a final height");
+    const executed = node.executed.get(height) ?? core.must(known, "state of a final height");
     node.adopted.push(height);
     node.executed.set(height, executed);
     node.installsUntil = this.now + this.delay;
@@ -242,11 +359,11 @@ export class SmallCluster {
     const { height } = block;
     node.blocks.set(height, block);
     if (!node.deliveredAt.has(height)) node.deliveredAt.set(height, this.now);
-    const takes = this.execution(node, height);
-    if (takes === undefined) return;
+    const duration = this.execution(node, height);
+    if (duration === undefined) return;
     const executed = executedOf(block);
     node.executed.set(height, executed);
-    const at = this.now + takes;
+    const at = this.now + duration;
     this.put(at > node.installsUntil ? at : node.installsUntil, node, { kind: "executed", executed });
   }
 }

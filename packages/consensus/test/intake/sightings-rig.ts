@@ -8,20 +8,31 @@ import type { LaneBatch } from "../../src/protocol/messages.ts";
 import { defaultParams, type Params } from "../../src/protocol/params.ts";
 import type { Effect, ReplicaEvent } from "../../src/state/io.ts";
 import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
-import { at, BEGINNING, batchOf, CHAIN, EPOCH, keyOf, placeOf, signerOf, T0, txidOf } from "./lane-world.ts";
+import {
+  at,
+  batchOf,
+  CHAIN,
+  EPOCH,
+  keyOf,
+  LANE_START,
+  signerOf,
+  T0,
+  tipOf,
+  txidOf,
+} from "../lanes/lane-world.ts";
 
 export const MS = core.MILLISECOND;
 const SIGNERS = [1, 2, 3, 4].map(signerOf).sort((a, b) => core.compareBytes(a.publicKey, b.publicKey));
 export const signer = (i: number) => core.must(SIGNERS[i], "signer");
 
-/** The own lane's part of a replica of four, without the rest of it. The own lane is number 0. */
+/** The `Sightings` component of validator 0 in a committee of four, without the rest of the replica. */
 export class Rig {
-  readonly shared: ReplicaContext;
+  readonly context: ReplicaContext;
   readonly sightings: Sightings;
   readonly params: Params;
   readonly batches: LaneBatch[] = [];
   readonly effects: Effect[] = [];
-  pulse: HeartbeatMode = "forTransactions";
+  mode: HeartbeatMode = "forTransactions";
   private readonly tips = new Map<number, LaneBatch>();
   private refs = 0;
 
@@ -35,20 +46,20 @@ export class Rig {
       forked: () => undefined,
     });
     for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
-    this.shared = { state, lanes, clocks: new PeerClocks(this.params) };
-    this.sightings = new Sightings(this.shared);
+    this.context = { state, lanes, clocks: new PeerClocks(this.params) };
+    this.sightings = new Sightings(this.context);
     this.sightings.setAdmission({ accepts: () => true });
   }
 
-  /** Everything that is due up to and with this moment; batches come back at once, as from the network. */
+  /** Advances time to `now`, sealing every batch that becomes due. Batches loop back immediately. */
   to(now: bigint): this {
-    const { state } = this.shared;
+    const { state } = this.context;
     for (;;) {
       this.seal();
-      const next = this.sightings.nextBatch(this.pulse);
+      const next = this.sightings.nextBatch(this.mode);
       if (next === undefined || next > at(now)) break;
-      // A wake that is not in the future would be one after the other, for ever.
-      if (next <= state.now) throw new Error("the replica asks to be woken at once");
+      // A wake that is not in the future would loop forever.
+      if (next <= state.now) throw new Error("the replica requested an immediate wake");
       state.now = next;
     }
     state.now = at(now);
@@ -57,8 +68,8 @@ export class Rig {
   }
 
   private seal(): void {
-    const { state, lanes } = this.shared;
-    const batch = this.sightings.batchDue(EPOCH, this.pulse);
+    const { state, lanes } = this.context;
+    const batch = this.sightings.batchDue(EPOCH, this.mode);
     this.effects.push(...state.out.take());
     if (batch === undefined) return;
     this.batches.push(batch);
@@ -68,28 +79,28 @@ export class Rig {
   arrive(name: string, validFor: bigint = core.MINUTE, sender = 1): void {
     const ref = this.refs++;
     this.sightings.arrived([ref]);
-    this.sightings.checked({ ref, transaction: this.facts(name, validFor, sender) });
+    this.sightings.checked({ ref, transaction: this.metadata(name, validFor, sender) });
   }
 
-  facts(name: string, validFor: bigint = core.MINUTE, sender = 1): TransactionMetadata {
-    const validUntil = core.Nanos.of(this.shared.state.now + validFor);
+  metadata(name: string, validFor: bigint = core.MINUTE, sender = 1): TransactionMetadata {
+    const validUntil = core.Nanos.of(this.context.state.now + validFor);
     return { txid: txidOf(name), sender: new Uint8Array(32).fill(sender), validUntil, bytes: 100 };
   }
 
-  /** Another validator's lane names these. */
+  /** Adds a batch to another validator's lane that sights these transactions. */
   carried(lane: number, ...names: string[]): void {
     const prev = this.tips.get(lane);
     const head = Number((prev?.head ?? T0) - T0) + 1_000;
     const sightings = names.map((name, i) => [name, head - names.length + i] as const);
-    const batch = batchOf(signer(lane), prev === undefined ? BEGINNING : placeOf(prev), head, sightings);
+    const batch = batchOf(signer(lane), prev === undefined ? LANE_START : tipOf(prev), head, sightings);
     this.tips.set(lane, batch);
-    const added = this.shared.lanes.add(batch, EPOCH, this.shared.state.now);
-    core.assert(added.kind === "held", "what another lane carries is held");
+    const added = this.context.lanes.add(batch, EPOCH, this.context.state.now);
+    core.assert(added.kind === "held", "the other lane's batch must be accepted");
   }
 
   order(...names: string[]): void {
     for (const name of names) {
-      const record = this.shared.state.table.find(txidOf(name));
+      const record = this.context.state.table.find(txidOf(name));
       if (record !== undefined) record.orderedAt = core.Height.of(1);
     }
     this.sightings.onDelivered();
@@ -105,8 +116,8 @@ export class Rig {
   }
 
   declined(name: string): readonly string[] {
-    const facts: ReplicaEvent[] = this.effects.flatMap((it) => (it.kind === "observe" ? [it.event] : []));
-    return facts.flatMap((it) =>
+    const events: ReplicaEvent[] = this.effects.flatMap((it) => (it.kind === "observe" ? [it.event] : []));
+    return events.flatMap((it) =>
       it.kind === "declined" && core.equalBytes(it.txid, txidOf(name)) ? [it.reason] : [],
     );
   }

@@ -9,7 +9,7 @@ const OWN = core.must(KEYS[0], "key");
 const H = 10;
 
 const tip = { seq: core.Seq.of(5), digest: world.digestOf("tip") };
-const memory: SnapshotData = {
+const data: SnapshotData = {
   order: {
     epoch: EPOCH,
     height: core.Height.of(H),
@@ -26,7 +26,7 @@ const memory: SnapshotData = {
   past: [{ key: core.must(KEYS[3], "key"), tip, head: world.at(50), dead: false }],
 };
 
-function content(name: string): WalEntry {
+function body(name: string): WalEntry {
   const txid = core.toTxid(world.digestOf(name));
   const transaction = { txid, sender: new Uint8Array(32), validUntil: world.at(99), bytes: 1 };
   return { kind: "body", transaction, arrived: world.at(1) };
@@ -48,35 +48,35 @@ const final = (h: number): WalEntry => {
   return sent({ kind: "final", ...world.finalBody(h), validator: world.indexAt(0), signature });
 };
 
-function keptOf(
+function retainedOf(
   records: readonly WalEntry[],
   needed: readonly string[] = [],
-  of: SnapshotData = memory,
+  snapshotData: SnapshotData = data,
 ): readonly WalEntry[] {
   const journal = new Journal();
   for (const record of records) journal.append(record);
   const wanted = new Set(needed.map((name) => core.bytesToHex(world.digestOf(name))));
-  const keeper = {
+  const context = {
     needsBody: (txid: core.Txid) => wanted.has(core.bytesToHex(txid)),
     isSelf: (key: Uint8Array) => core.equalBytes(key, OWN),
   };
-  const at = { epoch: EPOCH, height: H, lanes: [...of.order.lanes, ...of.past] };
-  const kept = journal.compact(at, keeper);
-  // What is kept is what the next checkpoint chooses from.
-  expect(journal.compact(at, keeper)).toEqual(kept);
-  return kept;
+  const at = { epoch: EPOCH, height: H, lanes: [...snapshotData.order.lanes, ...snapshotData.past] };
+  const retained = journal.compact(at, context);
+  // Compaction is idempotent.
+  expect(journal.compact(at, context)).toEqual(retained);
+  return retained;
 }
 
-describe("what a checkpoint takes over", () => {
-  test("S-5 evidence, until the lane that it is against is dead", () => {
+describe("records that a checkpoint retains", () => {
+  test("S-5 retains evidence until its lane is dead", () => {
     const against = (owner: number): WalEntry => {
       const [first, second] = [world.batch(owner), world.batch(owner, 7, 901)];
       return { kind: "evidence", evidence: { kind: "evidence", first, second } };
     };
     const records = [against(1), against(2)];
-    expect(keptOf(records)).toEqual(records);
-    const lanes = memory.order.lanes.map((lane, i) => ({ ...lane, dead: i === 1 }));
-    expect(keptOf(records, [], { ...memory, order: { ...memory.order, lanes } })).toEqual([against(2)]);
+    expect(retainedOf(records)).toEqual(records);
+    const lanes = data.order.lanes.map((lane, i) => ({ ...lane, dead: i === 1 }));
+    expect(retainedOf(records, [], { ...data, order: { ...data.order, lanes } })).toEqual([against(2)]);
   });
 
   test.each<readonly [string, (h: number) => WalEntry]>([
@@ -87,20 +87,20 @@ describe("what a checkpoint takes over", () => {
     ["cuts", (h) => ({ kind: "cut", epoch: EPOCH, cut: world.cutAt(h) })],
     ["PCs", (h) => ({ kind: "certificate", certificate: world.certificate(world.digestOf("c"), h) })],
     ["FCs", (h) => ({ kind: "finality", finality: world.finality(h) })],
-  ])("P-7 %s above its height, and none up to it", (_, made) => {
-    const [below, at, above, high] = [H - 1, H, H + 1, H + 7].map(made);
+  ])("P-7 retains only %s above the checkpoint's height", (_, recordAt) => {
+    const [below, at, above, high] = [H - 1, H, H + 1, H + 7].map(recordAt);
     const records = [below, at, above, high].map((it) => core.must(it, "record"));
-    expect(keptOf(records)).toEqual(records.slice(2));
+    expect(retainedOf(records)).toEqual(records.slice(2));
   });
 
-  test("P-7 every vote of a height, whatever the view, in its order", () => {
+  test("P-7 retains a height's votes from all views, in order", () => {
     const records = [0, 2, 1].map((v) =>
       sent({ ...world.vote("prepare"), kind: "prepare", view: world.view(v), height: core.Height.of(H + 1) }),
     );
-    expect(keptOf(records)).toEqual(records);
+    expect(retainedOf(records)).toEqual(records);
   });
 
-  test("P-7 the VIEW-CHANGE and the accepted view of the highest view, and none of an epoch that is over", () => {
+  test("P-7 retains only the latest VIEW-CHANGE and accepted NEW-VIEW, and none from past epochs", () => {
     const before = core.Epoch.of(EPOCH - 1);
     const next = core.Epoch.of(EPOCH + 1);
     const records = [
@@ -111,44 +111,44 @@ describe("what a checkpoint takes over", () => {
       accepted(2),
       viewChange(3),
     ];
-    expect(keptOf(records)).toEqual([accepted(2), viewChange(3)]);
-    expect(keptOf([...records, viewChange(1, next)])).toEqual([accepted(2), viewChange(1, next)]);
+    expect(retainedOf(records)).toEqual([accepted(2), viewChange(3)]);
+    expect(retainedOf([...records, viewChange(1, next)])).toEqual([accepted(2), viewChange(1, next)]);
   });
 
-  test("S-3 batches beyond the lanes' tips, also of lanes that have left or are to come", () => {
+  test("S-3 retains batches beyond the lane tips, including those of former lanes", () => {
     const records = [batch(1, 5), batch(1, 6), batch(3, 5), batch(3, 6)];
-    expect(keptOf(records)).toEqual([batch(1, 6), batch(3, 6)]);
-    const stranger: WalEntry = {
+    expect(retainedOf(records)).toEqual([batch(1, 6), batch(3, 6)]);
+    const formerLaneBatch: WalEntry = {
       kind: "batch",
-      batch: { ...world.batch(1, 1), lane: core.must(memory.past[0], "lane").key, seq: core.Seq.of(6) },
+      batch: { ...world.batch(1, 1), lane: core.must(data.past[0], "lane").key, seq: core.Seq.of(6) },
     };
-    expect(keptOf([stranger])).toEqual([stranger]);
+    expect(retainedOf([formerLaneBatch])).toEqual([formerLaneBatch]);
   });
 
-  test("S-3 the newest own batch, though every cut covers it: no number is signed twice", () => {
+  test("S-3 retains the newest own batch even if it is settled, so that no sequence number is reused", () => {
     const records = [batch(0, 3), batch(0, 4), batch(1, 4)];
-    expect(keptOf(records)).toEqual([batch(0, 4)]);
+    expect(retainedOf(records)).toEqual([batch(0, 4)]);
   });
 
-  test("O-2, S-2 content that some later height may need, once", () => {
-    const records = [content("old"), content("live"), content("live"), content("other")];
-    expect(keptOf(records, ["live"])).toEqual([content("live")]);
+  test("O-2, S-2 retains one copy of each body that may still be needed", () => {
+    const records = [body("old"), body("live"), body("live"), body("other")];
+    expect(retainedOf(records, ["live"])).toEqual([body("live")]);
   });
 });
 
-describe("a journal that grows", () => {
-  const nobody = { needsBody: () => false, isSelf: () => false };
+describe("journal compaction", () => {
+  const needsNothing = { needsBody: () => false, isSelf: () => false };
 
-  test("P-7 is long once most of it can't matter any more", () => {
+  test("P-7 is needed once the journal has grown, and not again immediately", () => {
     const journal = new Journal();
     for (let h = 1; !journal.needsCompaction; h++) journal.append(vote("commit", h));
-    const lanes = [...memory.order.lanes];
-    const kept = journal.compact({ epoch: EPOCH, height: 50, lanes }, nobody);
-    expect(kept.length).toBeGreaterThan(100);
+    const lanes = [...data.order.lanes];
+    const retained = journal.compact({ epoch: EPOCH, height: 50, lanes }, needsNothing);
+    expect(retained.length).toBeGreaterThan(100);
     expect(journal.needsCompaction).toBe(false);
   });
 
-  test("P-7 has the same for a checkpoint, however often it was looked through on the way there", () => {
+  test("P-7 intermediate compactions do not change what a checkpoint retains", () => {
     const records = Array.from({ length: 3 * H }, (_, i) => [
       vote("prepare", i),
       proposal(i),
@@ -156,20 +156,20 @@ describe("a journal that grows", () => {
       batch(0, i + 1),
       viewChange(i),
     ]).flat();
-    const keeper = { ...nobody, isSelf: (key: Uint8Array) => core.equalBytes(key, OWN) };
-    const behind = (height: number) => {
+    const context = { ...needsNothing, isSelf: (key: Uint8Array) => core.equalBytes(key, OWN) };
+    const pointAt = (height: number) => {
       const seq = core.Seq.of(height);
-      const lanes = memory.order.lanes.map((lane) => ({ ...lane, tip: { ...lane.tip, seq } }));
+      const lanes = data.order.lanes.map((lane) => ({ ...lane, tip: { ...lane.tip, seq } }));
       return { epoch: EPOCH, height, lanes };
     };
     const [once, often] = [new Journal(), new Journal()];
     for (const [i, record] of records.entries()) {
       once.append(record);
       often.append(record);
-      if (i % 7 === 0) often.compact(behind(Math.floor(i / 10)), keeper);
+      if (i % 7 === 0) often.compact(pointAt(Math.floor(i / 10)), context);
     }
-    const kept = once.compact(behind(2 * H), keeper);
-    expect(kept.length).toBeGreaterThan(3 * H);
-    expect(often.compact(behind(2 * H), keeper)).toEqual(kept);
+    const retained = once.compact(pointAt(2 * H), context);
+    expect(retained.length).toBeGreaterThan(3 * H);
+    expect(often.compact(pointAt(2 * H), context)).toEqual(retained);
   });
 });

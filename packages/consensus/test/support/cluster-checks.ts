@@ -1,11 +1,10 @@
 import * as core from "@touchmark/core";
 import type * as consensus from "../../src/index.ts";
-import type { SmallCluster } from "./small-cluster.ts";
-import type { SmallNode } from "./small-node.ts";
+import type { SmallCluster, SmallNode } from "./small-cluster.ts";
 
 export const MS: bigint = core.MILLISECOND;
 
-/** The order that a node delivered, as text, height by height. */
+/** The txids that a node delivered, in order, as hex. */
 export function orderOf(node: SmallNode): readonly string[] {
   const blocks = [...node.blocks.values()].sort((a, b) => a.height - b.height);
   return blocks.flatMap((block) => block.transactions.map((it) => core.bytesToHex(it.txid)));
@@ -16,7 +15,7 @@ export function hashesOf(node: SmallNode): readonly string[] {
   return blocks.map((block) => core.bytesToHex(block.blockHash));
 }
 
-/** Throws where two nodes delivered different blocks at a height, or a time does not rise. */
+/** Throws if two nodes delivered different blocks at one height, or if transaction times do not increase. */
 export function assertOneChain(cluster: SmallCluster): void {
   const hashes = new Map<number, string>();
   for (const node of cluster.nodes) {
@@ -25,17 +24,18 @@ export function assertOneChain(cluster: SmallCluster): void {
       const block = core.must(node.blocks.get(height), "block");
       const hash = core.bytesToHex(block.blockHash);
       const known = hashes.get(height) ?? hash;
-      if (known !== hash) throw new Error(`node ${node.index} has another block at height ${height}`);
+      if (known !== hash)
+        throw new Error(`node ${node.index} delivered a different block at height ${height}`);
       hashes.set(height, known);
       for (const { time } of block.transactions) {
-        if (time <= last) throw new Error(`time does not rise at height ${height}`);
+        if (time <= last) throw new Error(`transaction time does not increase at height ${height}`);
         last = time;
       }
     }
   }
 }
 
-/** What may be signed once only, as a key; and what was signed. */
+/** For a message that may be signed only once, returns its slot and its signature. */
 function slotOf(message: consensus.Message): readonly [slot: string, signature: Uint8Array] | undefined {
   switch (message.kind) {
     case "batch":
@@ -56,7 +56,10 @@ function slotOf(message: consensus.Message): readonly [slot: string, signature: 
   }
 }
 
-/** Ed25519 leaves nothing to choose: two signatures of one node in one slot are two things that it signed. */
+/**
+ * Returns the slots in which a node equivocated. Ed25519 is deterministic, so different signatures imply
+ * different messages.
+ */
 export function signedTwice(node: SmallNode): readonly string[] {
   const bySlot = new Map<string, string>();
   const twice: string[] = [];
@@ -71,12 +74,12 @@ export function signedTwice(node: SmallNode): readonly string[] {
   return twice;
 }
 
-export function factsOf<K extends consensus.ReplicaEvent["kind"]>(
+export function eventsOf<K extends consensus.ReplicaEvent["kind"]>(
   node: SmallNode,
   kind: K,
-): readonly { readonly at: bigint; readonly fact: Extract<consensus.ReplicaEvent, { kind: K }> }[] {
-  return node.facts.filter(
-    (it): it is { at: bigint; fact: Extract<consensus.ReplicaEvent, { kind: K }> } => it.fact.kind === kind,
+): readonly { readonly at: bigint; readonly event: Extract<consensus.ReplicaEvent, { kind: K }> }[] {
+  return node.events.filter(
+    (it): it is { at: bigint; event: Extract<consensus.ReplicaEvent, { kind: K }> } => it.event.kind === kind,
   );
 }
 
@@ -84,7 +87,7 @@ export function sentKinds(node: SmallNode, from: bigint, to: bigint): ReadonlySe
   return new Set(node.sent.filter((it) => it.at >= from && it.at < to).map((it) => it.message.kind));
 }
 
-/** Submits this many transactions, one each `gap`, entered at one node after the other. */
+/** Submits `count` transactions, `gap` apart, to the nodes in turn. */
 export function submitMany(
   cluster: SmallCluster,
   count: number,

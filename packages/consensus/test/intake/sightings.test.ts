@@ -1,11 +1,11 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { Lane } from "../../src/lanes/lane.ts";
-import { at, BEGINNING, batchOf, EPOCH, keyOf, signerOf, T0, txidOf } from "./lane-world.ts";
+import { at, batchOf, EPOCH, keyOf, LANE_START, signerOf, T0, txidOf } from "../lanes/lane-world.ts";
 import { MS, Rig, signer } from "./sightings-rig.ts";
 
-describe("what is sighted", () => {
-  test("S-2 a transaction enters the lane once, however often and by whatever path it comes", () => {
+describe("eligibility", () => {
+  test("S-2 a transaction enters the lane once, however often it arrives", () => {
     const rig = new Rig().to(MS);
     rig.arrive("a");
     rig.arrive("a");
@@ -18,7 +18,7 @@ describe("what is sighted", () => {
     expect(rig.to(60n * MS).sighted.length).toBe(1);
   });
 
-  test("S-2 its stamp is that of its arrival; its content is durable before the batch", () => {
+  test("S-2 a sighting has its arrival timestamp, and its body is persisted", () => {
     const rig = new Rig().to(3n * MS);
     rig.arrive("a");
     rig.to(4n * MS);
@@ -26,11 +26,11 @@ describe("what is sighted", () => {
     expect(rig.effects.map((it) => it.kind)).toContain("persist");
   });
 
-  test("S-2 only if stamp < validUntil ≤ stamp + TTL", () => {
+  test("S-2 a transaction is sighted only if timestamp < validUntil ≤ timestamp + TTL", () => {
     const rig = new Rig().to(MS);
     const { ttl } = rig.params;
     rig.arrive("over", 0n);
-    // Each stamp is one past the one before.
+    // Each timestamp is 1 ns after the previous one.
     rig.arrive("longest", ttl + 1n);
     rig.arrive("too long", ttl + 3n);
     rig.to(20n * MS);
@@ -38,10 +38,10 @@ describe("what is sighted", () => {
     expect([rig.declined("over"), rig.declined("too long")]).toEqual([["WINDOW"], ["WINDOW"]]);
   });
 
-  test("S-2 the fewer lanes carry it, the longer it must stay valid, and what f + 1 carry need only be valid", () => {
+  test("S-2 the required validity falls with each carrier, to zero at f + 1", () => {
     const rig = new Rig().to(MS);
     const { minValidity } = rig.params;
-    // n = 4, so f + 1 = 2. Each stamp is one past the one before.
+    // n = 4, so f + 1 = 2. Each timestamp is 1 ns after the previous one.
     rig.arrive("too short", minValidity);
     rig.arrive("shortest", minValidity + 2n);
     for (const name of ["half", "less than half", "two carry"]) rig.carried(1, name);
@@ -55,7 +55,7 @@ describe("what is sighted", () => {
     expect([rig.declined("too short"), rig.declined("less than half")]).toEqual([["WINDOW"], ["WINDOW"]]);
   });
 
-  test("S-2 what came before the batch that carries it is taken up with that batch, and isn't fetched again", () => {
+  test("S-2 a body with too little validity is sighted once another lane's batch carries it", () => {
     const rig = new Rig().to(MS);
     rig.arrive("first", rig.params.minValidity - 10n * MS);
     expect(rig.to(10n * MS).has("first")).toBe(false);
@@ -63,7 +63,7 @@ describe("what is sighted", () => {
     expect(rig.to(20n * MS).has("first")).toBe(true);
   });
 
-  test("S-2 what its final state refuses it takes up once f + 1 lanes carry it, with a new stamp", () => {
+  test("S-2 a transaction from a rejected sender is sighted with a new timestamp once f + 1 lanes carry it", () => {
     const rig = new Rig().to(MS);
     rig.sightings.setAdmission({ accepts: (sender) => sender[0] !== 9 });
     rig.arrive("poor", core.MINUTE, 9);
@@ -78,7 +78,7 @@ describe("what is sighted", () => {
     expect(timestamp).toBeGreaterThanOrEqual(at(20n * MS));
   });
 
-  test("S-2 and once its final state accepts the sender", () => {
+  test("S-2 a waiting transaction is sighted once the state accepts its sender", () => {
     const rig = new Rig().to(MS);
     rig.sightings.setAdmission({ accepts: () => false });
     rig.arrive("poor");
@@ -88,7 +88,7 @@ describe("what is sighted", () => {
     expect(rig.to(30n * MS).has("poor")).toBe(true);
   });
 
-  test("S-2 what waited past its validUntil is never sighted, and its record goes", () => {
+  test("S-2 a transaction that expires while waiting is released and never sighted", () => {
     const rig = new Rig().to(MS);
     rig.sightings.setAdmission({ accepts: () => false });
     const { minValidity } = rig.params;
@@ -98,16 +98,16 @@ describe("what is sighted", () => {
     rig.sightings.onDelivered();
     rig.to(minValidity + 40n * MS);
     expect(rig.has("poor")).toBe(false);
-    expect(rig.shared.state.table.find(txidOf("poor"))).toBe(undefined);
+    expect(rig.context.state.table.find(txidOf("poor"))).toBe(undefined);
   });
 });
 
-describe("what expires unshared", () => {
-  test("S-6 takes room in the lane until it is ignored, as the order counts it, and not only until it expires", () => {
+describe("transactions that expire unshared", () => {
+  test("S-6 use lane capacity until the order ignores them, not just until they expire", () => {
     const rig = new Rig({ liveMax: 8, batchSightingsMax: 8 }).to(MS);
     for (const name of ["a", "b", "c", "d"]) rig.arrive(name, rig.params.minValidity + 10n * MS);
     const horizon = (time: bigint): void => {
-      const { state } = rig.shared;
+      const { state } = rig.context;
       state.delivered = { ...state.delivered, horizon: at(time) };
       rig.sightings.onDelivered();
     };
@@ -118,14 +118,14 @@ describe("what expires unshared", () => {
     expect([rig.to(over + 10n * MS).has("e"), rig.declined("e")]).toEqual([false, ["ROOM"]]);
     rig.carried(1, "e");
     expect(rig.to(over + 20n * MS).has("e")).toBe(true);
-    // All four stamps are ignored now; what waited has expired.
+    // All four timestamps are now ignored.
     rig.to(rig.params.ttl + 30n * MS);
     horizon(rig.params.ttl + 20n * MS);
     rig.arrive("f");
     expect(rig.to(rig.params.ttl + 60n * MS).has("f")).toBe(true);
   });
 
-  test("S-6 what the delivered cuts cover counts as the order counts it", () => {
+  test("S-6 live sightings covered by delivered cuts count towards capacity", () => {
     const rig = new Rig({ liveMax: 8, batchSightingsMax: 8 }).to(MS);
     rig.sightings.coveredLive = 4;
     rig.arrive("a");
@@ -136,8 +136,8 @@ describe("what expires unshared", () => {
   });
 });
 
-describe("pace", () => {
-  test("S-4 the first sighting goes out at once; under load a batch goes every δ", () => {
+describe("batch timing", () => {
+  test("S-4 the first sighting is sent immediately, then one batch every δ under load", () => {
     const rig = new Rig().to(MS);
     const delta = rig.params.batchInterval;
     for (let i = 0; i < 100; i++) {
@@ -154,32 +154,32 @@ describe("pace", () => {
     expect(rig.sighted.length).toBeGreaterThan(85);
   });
 
-  test("S-4, P-9 from a busy machine batches go out less often", () => {
+  test("S-4, P-9 a lagging host sends batches less often", () => {
     const rig = new Rig().to(MS);
-    const { lag: lateness, now } = rig.shared.state;
+    const { lag, now } = rig.context.state;
     rig.arrive("a");
     rig.to(2n * MS).arrive("b");
-    lateness.onWake(core.Nanos.of(now + 40n * MS), now);
+    lag.onWake(core.Nanos.of(now + 40n * MS), now);
     rig.to(MS + rig.params.batchInterval + 15n * MS - 1n);
     expect(rig.batches.length).toBe(1);
     rig.to(MS + rig.params.batchInterval + 15n * MS);
     expect(rig.batches.length).toBe(2);
   });
 
-  test("S-4 a full batch does not wait", () => {
+  test("S-4 a full batch is sent immediately", () => {
     const rig = new Rig({ batchSightingsMax: 4 }).to(MS);
     for (let i = 0; i < 9; i++) rig.arrive(`t${i}`);
     rig.to(MS + 2n);
     expect(rig.batches.map((it) => it.sightings.length).slice(0, 2)).toEqual([4, 4]);
   });
 
-  test("S-4 nothing goes out while nothing is open", () => {
+  test("S-4 no batch is sent while no transaction is pending", () => {
     const rig = new Rig().to(10_000n * MS);
     expect(rig.batches).toEqual([]);
     expect(rig.sightings.nextBatch("forTransactions")).toBe(undefined);
   });
 
-  test("S-4 heartbeats go out while a sighted transaction is not ordered; after ten their gap doubles up to 1 s", () => {
+  test("S-4 heartbeats continue while a transaction is unordered, backing off to 1 s after ten", () => {
     const rig = new Rig().to(MS);
     rig.arrive("a");
     rig.to(20_000n * MS);
@@ -194,25 +194,25 @@ describe("pace", () => {
     expect(rig.to(30_000n * MS).batches.length).toBe(count);
   });
 
-  test("S-4 while a height is under way sightings go out, and no heartbeat before δ after it", () => {
+  test("S-4 while heartbeats are suppressed, sightings are still sent, and heartbeats resume δ later", () => {
     const rig = new Rig().to(MS);
-    rig.pulse = "never";
+    rig.mode = "never";
     rig.arrive("a");
     rig.to(500n * MS);
     expect(rig.batches.length).toBe(1);
     rig.arrive("b");
     rig.to(600n * MS);
     expect(rig.batches.map((it) => it.sightings.length)).toEqual([1, 1]);
-    // The height has ended, and has taken only one of them along.
+    // The height is delivered with only one of the two transactions.
     rig.order("a");
-    rig.pulse = "forTransactions";
+    rig.mode = "forTransactions";
     rig.to(600n * MS + rig.params.batchInterval - 1n);
     expect(rig.batches.length).toBe(2);
     rig.to(600n * MS + rig.params.batchInterval);
     expect(rig.batches.length).toBe(3);
   });
 
-  test("S-4 the count of ten begins again with every such transaction, and with one that f + 1 lanes carry", () => {
+  test("S-4 the backoff resets on a new local sighting, and when f + 1 lanes carry a transaction", () => {
     const rig = new Rig().to(MS);
     rig.arrive("a");
     rig.to(10_000n * MS);
@@ -230,9 +230,10 @@ describe("pace", () => {
     expect(rig.batches.length - count).toBeGreaterThanOrEqual(10);
   });
 
-  test("S-4 a lane that can promise nothing yet does not ask to be woken at once, for ever", () => {
+  test("S-4 a lane whose head cannot advance does not busy-loop", () => {
     const rig = new Rig().to(MS);
-    // The others' promises are ahead of the own clock, so the next stamp is one past the own promise.
+    // The other lanes' heads are ahead of the local clock, so the next timestamp is just above the local
+    // head.
     for (const lane of [1, 2, 3]) for (let i = 0; i < 8_000; i += 1_000) rig.carried(lane, `x${i}`);
     rig.arrive("a");
     rig.to(MS + 1n);
@@ -242,9 +243,9 @@ describe("pace", () => {
 });
 
 describe("clocks", () => {
-  test("S-7 a clock ahead of the others stops its lane, says so once, and does not spin", () => {
+  test("S-7 a clock too far ahead pauses the lane, reports once and does not busy-loop", () => {
     const rig = new Rig().to(MS);
-    const { clocks, state } = rig.shared;
+    const { clocks, state } = rig.context;
     rig.arrive("before");
     rig.to(2n * MS);
     expect(rig.batches.length).toBe(1);
@@ -256,12 +257,12 @@ describe("clocks", () => {
     expect(rig.batches.length).toBe(1);
     const ahead = rig.effects.filter((it) => it.kind === "observe" && it.event.kind === "clockAhead");
     expect(ahead.length).toBe(1);
-    // After ten seconds what was measured is fresh no more.
+    // The clock samples expire after ten seconds.
     rig.to(11_000n * MS);
     expect(rig.has("a")).toBe(true);
   });
 
-  test("S-7 a new head is at least the (f+1)-th highest foreign head held", () => {
+  test("S-7 a new head is at least the (f + 1)-th highest foreign head", () => {
     const rig = new Rig().to(10n);
     rig.carried(1, "x");
     for (let i = 0; i < 4; i++) rig.carried(2, `y${i}`);
@@ -272,8 +273,8 @@ describe("clocks", () => {
   });
 });
 
-describe("room", () => {
-  test("S-6 beyond half of its room the lane takes only what another carries; the rest waits, bounded", () => {
+describe("capacity", () => {
+  test("S-6 above half capacity, only carried transactions are sighted, and a bounded number wait", () => {
     const rig = new Rig({ liveMax: 8 }).to(MS);
     for (let i = 0; i < 16; i++) rig.arrive(`t${i}`);
     rig.to(30n * MS);
@@ -285,12 +286,12 @@ describe("room", () => {
     expect([rig.has("t5"), rig.has("t6"), rig.has("t7")]).toEqual([true, true, false]);
     rig.carried(2, "t8", "t9", "t10", "t11");
     expect(rig.to(90n * MS).sighted.length).toBe(8);
-    // Room comes back with what is ordered.
+    // Ordering frees capacity.
     rig.order("t0", "t1", "t2", "t3", "t5", "t6", "t8", "t9");
     expect(rig.to(120n * MS).has("t7")).toBe(true);
   });
 
-  test("S-6 what waits is taken up by its lowest known stamp, as far as there is room", () => {
+  test("S-6 waiting transactions are sighted by lowest known timestamp, as capacity allows", () => {
     const rig = new Rig({ liveMax: 8 }).to(MS);
     for (let i = 0; i < 8; i++) rig.arrive(`t${i}`);
     rig.carried(1, "t4", "t5", "t6", "t7");
@@ -301,7 +302,7 @@ describe("room", () => {
     const taken = () => [0, 1, 2, 3].map((i) => `u${i}`).filter((name) => rig.has(name));
     expect(rig.to(30n * MS).sighted.length).toBe(8);
     expect(taken()).toEqual([]);
-    // One lane gave u2 a lower stamp than another gave u0; the rest nobody else carries.
+    // u2 has a lower timestamp than u0 in other lanes. No other lane carries the rest.
     rig.order("t0");
     rig.to(60n * MS);
     expect(taken()).toEqual(["u2"]);
@@ -313,35 +314,35 @@ describe("room", () => {
     expect(taken()).toEqual(["u0", "u1", "u2"]);
   });
 
-  test("S-2 after everything is ordered and settled no record is left", () => {
+  test("S-2 no record remains once all transactions are ordered and settled", () => {
     const rig = new Rig().to(MS);
     for (let i = 0; i < 20; i++) rig.arrive(`t${i}`);
     rig.to(50n * MS);
     for (let i = 0; i < 20; i++) rig.order(`t${i}`);
-    const { lanes, state } = rig.shared;
+    const { lanes, state } = rig.context;
     lanes.settle(keyOf(signer(0)), core.must(lanes.get(keyOf(signer(0))), "lane").newest);
     expect(state.table.size).toBe(0);
     expect(state.table.takeForgotten().length).toBe(20);
   });
 });
 
-describe("who makes up the f + 1", () => {
+describe("lanes that count towards f + 1", () => {
   const dueSoon = (rig: Rig) => [...rig.sightings.dueSoon].map((it) => core.bytesToHex(it.txid));
 
-  test("P-8, S-2, E-1 a joiner's lane does not, until it is in the set", () => {
+  test("P-8, S-2, E-1 a joiner's lane counts only once it is in the committee", () => {
     const rig = new Rig().to(MS);
     const joiner = signerOf(9);
-    const { lanes, state } = rig.shared;
+    const { lanes, state } = rig.context;
     lanes.admit(keyOf(joiner), Lane.genesisPosition(T0));
-    lanes.add(batchOf(joiner, BEGINNING, 1_000, [["a", 999]]), EPOCH, state.now);
+    lanes.add(batchOf(joiner, LANE_START, 1_000, [["a", 999]]), EPOCH, state.now);
     rig.carried(1, "a");
     expect(dueSoon(rig)).toEqual([]);
-    // S-6: nor does what it alone carries get the room for what is shared.
+    // S-6: a joiner's sighting does not unlock the reserved capacity either.
     const full = new Rig({ liveMax: 2 }).to(MS);
     full.arrive("t");
     full.arrive("a");
-    full.shared.lanes.admit(keyOf(joiner), Lane.genesisPosition(T0));
-    full.shared.lanes.add(batchOf(joiner, BEGINNING, 1_000, [["a", 999]]), EPOCH, state.now);
+    full.context.lanes.admit(keyOf(joiner), Lane.genesisPosition(T0));
+    full.context.lanes.add(batchOf(joiner, LANE_START, 1_000, [["a", 999]]), EPOCH, state.now);
     expect(full.to(30n * MS).has("a")).toBe(false);
     const keys = [...state.committee.keys.slice(0, 3), keyOf(joiner)].sort(core.compareBytes);
     state.startEpoch(keys);
@@ -349,12 +350,12 @@ describe("who makes up the f + 1", () => {
     expect(dueSoon(rig)).toEqual([core.bytesToHex(txidOf("a"))]);
   });
 
-  test("P-8, S-2, E-1 a dead lane does so no more", () => {
+  test("P-8, S-2, E-1 a dead lane no longer counts", () => {
     const rig = new Rig().to(MS);
     rig.carried(1, "a");
     rig.carried(2, "a");
     expect(dueSoon(rig)).toEqual([core.bytesToHex(txidOf("a"))]);
-    core.must(rig.shared.lanes.get(keyOf(signer(1))), "lane").dead = true;
+    core.must(rig.context.lanes.get(keyOf(signer(1))), "lane").dead = true;
     rig.sightings.epochStarted();
     expect(dueSoon(rig)).toEqual([]);
     rig.carried(3, "a");

@@ -8,7 +8,7 @@ import {
 } from "../../src/agreement/view-change.ts";
 import type { FinalityCertificate, Prepared, ViewChange } from "../../src/protocol/messages.ts";
 
-/** Here the digest of a cut is its name, so that a world of cuts can be written down. */
+/** Uses a cut's name as its digest, to keep the test cases readable. */
 const named = (name: string): core.Digest => {
   const bytes = new Uint8Array(32);
   bytes.set(core.utf8ToBytes(name).subarray(0, 32));
@@ -48,8 +48,8 @@ const chosen = (...changes: ViewChange[]): string =>
     .chosen.map((it) => `${it.cut.height}${nameOf(it.certificate.digest)}/${it.certificate.view}`)
     .join(" ");
 
-describe("what a new view starts from", () => {
-  test("P-4 with nothing prepared it is the genesis, or the highest FC", () => {
+describe("chooseForView", () => {
+  test("P-4 with nothing prepared, the base is genesis or the highest finality certificate", () => {
     expect(chooseForView([change(undefined), change(undefined)], GENESIS)).toEqual({
       base: undefined,
       chosen: [],
@@ -59,53 +59,53 @@ describe("what a new view starts from", () => {
     expect(highestFinality(changes)?.height).toBe(5);
   });
 
-  test("P-4 the PC of the highest view wins at each height, whoever sent it", () => {
+  test("P-4 the certificate of the highest view wins, regardless of the sender", () => {
     const [a, b] = [pc(1, "a", "genesis", 2), pc(1, "b", "genesis", 4)];
     expect(chosen(change(undefined, a), change(undefined, b), change(undefined, a))).toBe("1b/4");
     expect(chosen(change(undefined, b), change(undefined, a))).toBe("1b/4");
   });
 
-  test("P-4 only a PC whose parent is the one chosen below counts, be its view ever so high", () => {
+  test("P-4 a cut is chosen only if it extends the cut chosen below, whatever its view", () => {
     const low = [pc(1, "a", "genesis", 0), pc(2, "aa", "a", 1)];
     const high = [pc(1, "b", "genesis", 3)];
     expect(chosen(change(undefined, ...low), change(undefined, ...high))).toBe("1b/3");
     expect(chosen(change(undefined, ...low), change(undefined, pc(2, "xx", "x", 8)))).toBe("1a/0 2aa/1");
   });
 
-  test("P-4 it stops at the first gap", () => {
+  test("P-4 the choice ends at the first gap", () => {
     expect(chosen(change(undefined, pc(1, "a", "genesis", 0), pc(3, "c", "b", 0)))).toBe("1a/0");
     expect(chosen(change(fc(4, "d"), pc(6, "f", "e", 0)))).toBe("");
   });
 
-  test("P-4 what the highest FC covers is chosen no more, and what another FC's branch held is gone", () => {
+  test("P-4 final heights and cuts on a conflicting branch are not chosen", () => {
     const behind = change(fc(1, "a"), pc(2, "b", "a", 1), pc(3, "c", "b", 1));
     expect(chosen(behind, change(fc(2, "b")))).toBe("3c/1");
     expect(chosen(behind, change(fc(2, "z")))).toBe("");
   });
 
-  test("P-1, P-4 trace (a): a PC of view 0 that stayed unseen does not come back under another view's cut", () => {
-    // View 0 certified a at height 1, unseen; view 1 certified a' there, and may not certify b on a.
+  test("P-1, P-4 trace (a): an unseen certificate of view 0 does not override that of a later view", () => {
+    // View 0 certified a at height 1, unseen. View 1 certified a' there, so it may not certify b on top of a.
     const unseen = change(undefined, pc(1, "a", "genesis", 0));
     const seen = change(undefined, pc(1, "a'", "genesis", 1));
     expect(chosen(unseen, seen, change(undefined))).toBe("1a'/1");
-    // Were there a b on a of view 1, against P-1, it would not be chosen over a'.
+    // Even if view 1 had certified b on a, violating P-1, a' would still be chosen.
     expect(chosen(change(undefined, pc(1, "a", "genesis", 0), pc(2, "b", "a", 1)), seen)).toBe("1a'/1");
   });
 
-  test("P-1, P-4 trace (b): any quorum has one that holds the whole chain below a committed height", () => {
-    // h and h + 1 were committed by 0, 1, 2: each holds both PCs (P-1). Any three of four name both.
+  test("P-1, P-4 trace (b): every quorum includes the whole chain below a committed height", () => {
+    // Validators 0, 1 and 2 committed h and h + 1, so each holds both certificates (P-1).
     const both = () => change(undefined, pc(1, "h", "genesis", 0), pc(2, "i", "h", 0));
     const fourth = change(undefined);
     const three = [both(), both(), both()];
     for (let missing = 0; missing < 3; missing++)
       expect(chosen(...three.filter((_, i) => i !== missing), fourth)).toBe("1h/0 2i/0");
-    // Without P-1 one holds h + 1 alone, and the quorum that has it loses both.
+    // Without P-1, a validator could hold only h + 1, and a quorum could lose both heights.
     expect(chosen(change(undefined, pc(2, "i", "h", 0)), fourth, change(undefined))).toBe("");
   });
 });
 
-/** P-4 by the book: every chain that can be built, the best PC at each height, by plain search. */
-function slowChoice(changes: readonly ViewChange[]): readonly string[] {
+/** A naive reference implementation of P-4. */
+function referenceChoice(changes: readonly ViewChange[]): readonly string[] {
   const finals = changes.flatMap((it) => (it.finality === undefined ? [] : [it.finality]));
   const top = Math.max(0, ...finals.map((it) => it.height));
   const base = finals.find((it) => it.height === top);
@@ -122,7 +122,7 @@ function slowChoice(changes: readonly ViewChange[]): readonly string[] {
   }
 }
 
-/** A world in which one view certifies one cut at a height; who holds what is drawn. */
+/** Random VIEW-CHANGE messages from a history in which each view certifies at most one cut per height. */
 function drawChanges(prng: core.Prng): ViewChange[] {
   const world: Prepared[] = [];
   const byHeight: string[][] = [["genesis"]];
@@ -130,10 +130,10 @@ function drawChanges(prng: core.Prng): ViewChange[] {
     const names: string[] = [];
     for (let view = 0; view < 4; view++) {
       if (prng.chance(0.4)) continue;
-      // Often a cut of an earlier view again, sometimes a new one, on any cut below.
-      const again = world.find((it) => it.cut.height === height);
-      if (again !== undefined && prng.chance(0.4)) {
-        world.push(pc(height, nameOf(again.certificate.digest), nameOf(again.cut.parent), view));
+      // Either re-certify an earlier view's cut, or certify a new one on any cut below.
+      const earlier = world.find((it) => it.cut.height === height);
+      if (earlier !== undefined && prng.chance(0.4)) {
+        world.push(pc(height, nameOf(earlier.certificate.digest), nameOf(earlier.cut.parent), view));
         continue;
       }
       const name = `${String.fromCharCode(96 + height)}${view}`;
@@ -150,28 +150,30 @@ function drawChanges(prng: core.Prng): ViewChange[] {
   });
 }
 
-describe("any set of view changes", () => {
-  test("P-4 the choice is that of a plain search, and does not hang on the order in which they stand", () => {
+describe("random VIEW-CHANGE messages", () => {
+  test("P-4 the choice matches the reference implementation and is independent of message order", () => {
     const prng = new core.Prng(4);
     const lengths = new Map<number, number>();
     for (let i = 0; i < 10_000; i++) {
       const changes = drawChanges(prng);
-      // FCs of one height are of one cut, or more than f are faulty.
+      // With at most f faults, finality certificates for one height agree.
       const finals = new Map(changes.map((it) => [it.finality?.height ?? 0, it.finality]));
       const agreed = changes.map((it) => ({ ...it, finality: finals.get(it.finality?.height ?? 0) }));
       const names = (order: readonly ViewChange[]) =>
         chooseForView(order, GENESIS).chosen.map((it) => `${it.cut.height}${nameOf(it.certificate.digest)}`);
-      const want = slowChoice(agreed);
-      if (names(agreed).join() !== want.join()) throw new Error(`run ${i}: ${names(agreed)}, not ${want}`);
-      if (names(prng.shuffle(agreed)).join() !== want.join()) throw new Error(`run ${i} hangs on the order`);
-      lengths.set(want.length, (lengths.get(want.length) ?? 0) + 1);
+      const expected = referenceChoice(agreed);
+      if (names(agreed).join() !== expected.join())
+        throw new Error(`run ${i}: got ${names(agreed)}, expected ${expected}`);
+      if (names(prng.shuffle(agreed)).join() !== expected.join())
+        throw new Error(`run ${i} depends on message order`);
+      lengths.set(expected.length, (lengths.get(expected.length) ?? 0) + 1);
     }
     for (const length of [0, 1, 2, 3, 4]) expect(lengths.get(length) ?? 0).toBeGreaterThan(50);
   });
 });
 
-describe("claims", () => {
-  test("P-5 the claim to follow is the highest that f + 1 make, or more", () => {
+describe("highestViewClaimedBy", () => {
+  test("P-5 returns the highest view that enough validators have requested or passed", () => {
     expect(highestViewClaimedBy([], 1)).toBe(undefined);
     expect(highestViewClaimedBy([7], 2)).toBe(undefined);
     expect(highestViewClaimedBy([7, 3], 2)).toBe(3);
@@ -181,8 +183,8 @@ describe("claims", () => {
   });
 });
 
-describe("a leader's choice", () => {
-  test("P-4 is the same only if heights and digests are", () => {
+describe("sameChoice", () => {
+  test("P-4 requires identical heights and digests", () => {
     const own = [pc(1, "a", "genesis", 0), pc(2, "b", "a", 0)];
     const listed = own.map((it) => ({ height: it.cut.height, digest: it.certificate.digest }));
     expect(sameChoice(listed, own)).toBe(true);

@@ -1,0 +1,93 @@
+import * as core from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { LagMonitor } from "../../src/state/lag-monitor.ts";
+import { eventsOf, submitMany } from "../support/cluster-checks.ts";
+import { SmallCluster, T0 } from "../support/small-cluster.ts";
+
+const MS = core.MILLISECOND;
+const at = (ms: number) => core.Nanos.of(T0 + BigInt(ms) * MS);
+
+function lateBy(ms: number): LagMonitor {
+  const lag = new LagMonitor();
+  lag.onWake(at(ms), at(0));
+  return lag;
+}
+
+describe("host lag", () => {
+  test("P-9 lag is the worst wake delay in the current and the previous second", () => {
+    const lag = lateBy(40);
+    lag.onWake(at(920), at(900));
+    expect(lag.at(at(920))).toBe(40n * MS);
+    lag.onWake(at(1_030), at(1_000));
+    expect([1_030, 1_999, 2_000, 2_999, 3_000].map((ms) => lag.at(at(ms)) / MS)).toEqual([
+      40n,
+      40n,
+      30n,
+      30n,
+      0n,
+    ]);
+    lag.onWake(at(5_020), at(5_000));
+    expect(lag.at(at(5_020))).toBe(20n * MS);
+  });
+
+  test("P-9 lag includes the loopback delay of the oldest outstanding own batch", () => {
+    const lag = new LagMonitor();
+    lag.onBatchSent(7, at(0));
+    lag.onBatchSent(8, at(20));
+    lag.onBatchReturned(6, at(30));
+    // A batch still in flight counts with its delay so far.
+    expect(lag.at(at(40))).toBe(40n * MS);
+    lag.onBatchReturned(7, at(60));
+    lag.onBatchReturned(8, at(200));
+    expect(lag.at(at(200))).toBe(60n * MS);
+    // Loopback delay alone does not cause pauses.
+    expect(lag.pause(core.Nanos.of(10n * MS), at(200))).toBe(0n);
+  });
+
+  test("P-9, P-8 no view change occurs when messages queue but wakes are on time", () => {
+    const cluster = new SmallCluster(4, { delay: 5n * MS, queueDelay: 180n * MS });
+    submitMany(cluster, 2_000, T0 + 1_000n * MS, 5n * MS);
+    cluster.run(T0 + 14_000n * MS);
+    const node = cluster.at(1);
+    expect(eventsOf(node, "viewChange")).toEqual([]);
+    expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(2_000);
+  });
+
+  test("P-9, P-5 a height slower than the base timeout causes no view change, but a crashed leader does", () => {
+    const cluster = new SmallCluster(4, { delay: 5n * MS, queueDelay: 400n * MS });
+    submitMany(cluster, 200, T0 + 1_000n * MS, 50n * MS);
+    cluster.run(T0 + 6_000n * MS);
+    const node = cluster.at(1);
+    expect(eventsOf(node, "viewChange")).toEqual([]);
+    cluster.crash(cluster.at(0));
+    cluster.run(T0 + 10_000n * MS);
+    expect(eventsOf(node, "viewChange")).toHaveLength(1);
+    cluster.run(T0 + 20_000n * MS);
+    expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(200);
+  });
+
+  test("P-9 lag is capped at 250 ms", () => {
+    expect(lateBy(600_000).at(at(600_000))).toBe(250n * MS);
+    // The proposal interval for 31 validators is 62 ms.
+    expect(lateBy(600_000).pause(core.Nanos.of(62n * MS), at(600_000))).toBe(120n * MS);
+  });
+
+  test("P-9 send intervals grow with lag up to four times, and ignore normal jitter", () => {
+    const pauses = [0, 10, 30, 60, 200].map((ms) => lateBy(ms).pause(core.Nanos.of(10n * MS), at(ms)) / MS);
+    expect(pauses).toEqual([0n, 0n, 10n, 25n, 30n]);
+  });
+
+  test("P-9, O-5 a lagging cluster uses fewer heights for the same load, without a view change", () => {
+    const [normal, busy] = [0n, 60n * MS].map((late) => {
+      const cluster = new SmallCluster(4, { delay: 5n * MS, wakeDelay: late });
+      // Start late enough that the idle network has already measured some lag.
+      submitMany(cluster, 200, T0 + 5_000n * MS, 5n * MS);
+      cluster.run(T0 + 7_000n * MS);
+      const node = cluster.at(1);
+      expect(eventsOf(node, "viewChange")).toEqual([]);
+      expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(200);
+      return node.blocks.size;
+    });
+    expect(3 * core.must(busy, "heights")).toBeLessThan(2 * core.must(normal, "heights"));
+  });
+});
