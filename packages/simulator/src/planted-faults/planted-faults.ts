@@ -88,7 +88,7 @@ function withHighestCertificate(records: readonly WalRecord[]): readonly WalReco
 /** Violates Y-1, which requires a checkpoint to carry over the earlier WAL records that are still needed. */
 function withEmptyCheckpoints(records: readonly WalRecord[]): readonly WalRecord[] {
   return records.map((it) =>
-    it.kind === "checkpoint" ? { kind: "checkpoint", checkpoint: { ...it.checkpoint, kept: [] } } : it,
+    it.kind === "checkpoint" ? { kind: "checkpoint", checkpoint: { ...it.checkpoint, retained: [] } } : it,
   );
 }
 
