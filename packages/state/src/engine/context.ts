@@ -139,7 +139,7 @@ export class RunContext implements Context {
 
   require<K, V>(keyspace: Keyspace<K, V>, key: K): V {
     const value = this.get(keyspace, key);
-    return value === undefined ? refuse("NOT_FOUND", { what: keyspace.name }) : value;
+    return value === undefined ? refuse("NOT_FOUND", { record: keyspace.name }) : value;
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {

@@ -283,15 +283,19 @@ function participantOf({ roles, ...entry }: GenesisParticipant, memberSince: Nan
 function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest, overlay: Overlay): void {
   const ids = new Map<string, Id<"acct">>();
   const idOf = (key: Uint8Array) => must(ids.get(bytesToKey(key)), "a genesis participant");
-  const tied = [body.fund, ...body.arbiters, ...body.currencies.flatMap((it) => [it.issuer, it.attestor])];
+  const officeHolders = [
+    body.fund,
+    ...body.arbiters,
+    ...body.currencies.flatMap((it) => [it.issuer, it.attestor]),
+  ];
   for (const [i, entry] of body.participants.entries()) {
     // W-10: the genesis digest is the cause of these ids.
     const id = deriveId(hasher, "acct", digest, 0, i);
     ids.set(bytesToKey(entry.key), id);
     // I-12: the fund, currency issuers, attestors and arbiters cannot close their accounts.
-    const ties = tied.filter((key) => equalBytes(key, entry.key)).length;
+    const dependents = officeHolders.filter((key) => equalBytes(key, entry.key)).length;
     const status = equalBytes(entry.key, body.fund) ? "FUND" : "VERIFIED";
-    overlay.put(participants, id, { ...participantOf(entry, body.time), status, dependents: ties });
+    overlay.put(participants, id, { ...participantOf(entry, body.time), status, dependents });
     overlay.put(keys, entry.key, { kind: "participant", id });
     if (entry.recoveryKey !== undefined) overlay.put(keys, entry.recoveryKey, { kind: "participant", id });
   }

@@ -160,9 +160,9 @@ export class Runner {
     if (now > validUntil) return new Refusal("EXPIRED", { validUntil });
     const actor = resolveActor(overlay, now, sender, transaction.for);
     if (isRejection(actor)) return new Refusal(actor.code, {});
-    const most = context.parameter(charged === undefined ? "strangerOps" : "quotaOps");
+    const max = context.parameter(charged === undefined ? "unregisteredOps" : "quotaOps");
     const used = recent.spent(charged);
-    return used + this.baseCostOf(ops) > most ? new Refusal("QUOTA", { used, most }) : actor;
+    return used + this.baseCostOf(ops) > max ? new Refusal("QUOTA", { used, max }) : actor;
   }
 
   /** L-9: the cost that is known before the operations run. */

@@ -46,7 +46,7 @@ export const engineManifest = {
     NOT_FOUND: [
       23,
       "A referenced record does not exist",
-      "Check the ids. The detail `keyspace` names its kind.",
+      "Check the ids. The detail `record` names its kind.",
     ],
     NOT_YOURS: [24, "Sender is not the owner or a permitted party", "Send it as the permitted participant."],
     ROLE_MISSING: [25, "Participant does not have the required role", "Have the role granted first."],

@@ -72,7 +72,7 @@ export const PARAMETERS = {
   /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key of a participant. */
   quotaOps: count(4, 20_000, [100, 1_000_000], "params.set"),
   /** L-9: the operations allowed per QUOTA_PERIOD for all unregistered keys together. */
-  strangerOps: count(5, 1_000, [0, 100_000], "params.set"),
+  unregisteredOps: count(5, 1_000, [0, 100_000], "params.set"),
   /** 1 if any key may register itself as an unverified participant. */
   selfRegistration: count(6, 0, [0, 1], "params.set"),
   openObjectsMax: count(7, 10_000, [100, 1_000_000], "params.set"),
@@ -102,18 +102,18 @@ export const PARAMETERS = {
   contestBond: count(82, 1_000, [1, 1_000_000_000], "params.set"),
   // Orders and RFQs: 90 to 119.
   deadlineMax: duration(90, 730n * DAY, [DAY, 1_460n * DAY]),
-  windowLeast: duration(91, 48n * HOUR, [HOUR, 7n * DAY]),
-  windowMost: duration(92, 30n * DAY, [7n * DAY, 90n * DAY]),
+  windowMin: duration(91, 48n * HOUR, [HOUR, 7n * DAY]),
+  windowMax: duration(92, 30n * DAY, [7n * DAY, 90n * DAY]),
   rulingTerm: duration(93, 14n * DAY, [DAY, 60n * DAY]),
   settlementDelay: duration(94, 72n * HOUR, [HOUR, 14n * DAY]),
-  lateBpsMost: count(95, BPS_MAX, [0, BPS_MAX], "params.set"),
-  revealLeast: duration(96, 10n * MINUTE, [MINUTE, DAY]),
+  lateBpsMax: count(95, BPS_MAX, [0, BPS_MAX], "params.set"),
+  revealMin: duration(96, 10n * MINUTE, [MINUTE, DAY]),
   // Seals: 120 to 129.
   proofAge: duration(120, 5n * MINUTE, [MINUTE, 5n * MINUTE]),
   caseTerm: duration(121, 14n * DAY, [DAY, 60n * DAY]),
   reportBond: count(122, 1_000, [0, Number.MAX_SAFE_INTEGER], "params.set"),
   // Reputation: 130 to 139.
-  reputationLeastValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER], "params.set"),
+  reputationMinValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER], "params.set"),
   // Governance: 140 to 159.
   proposalTerm: duration(140, 14n * DAY, [HOUR, 90n * DAY]),
   parametersDelay: duration(141, 7n * DAY, [HOUR, 30n * DAY]),
@@ -194,11 +194,11 @@ interface Constraint {
 
 const CONSTRAINTS: readonly Constraint[] = [
   // L-4: a transaction that outlived its replay marker could run twice.
-  { name: "window + skew ≤ life of a stamp", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
-  { name: "windowLeast ≤ windowMost", holds: (get) => get("windowLeast") <= get("windowMost") },
+  { name: "window + skew ≤ timestamp TTL", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
+  { name: "windowMin ≤ windowMax", holds: (get) => get("windowMin") <= get("windowMax") },
   // Otherwise no order or RFQ could be placed.
-  { name: "windowMost ≤ deadlineMax", holds: (get) => get("windowMost") <= get("deadlineMax") },
-  { name: "revealLeast ≤ deadlineMax", holds: (get) => get("revealLeast") <= get("deadlineMax") },
+  { name: "windowMax ≤ deadlineMax", holds: (get) => get("windowMax") <= get("deadlineMax") },
+  { name: "revealMin ≤ deadlineMax", holds: (get) => get("revealMin") <= get("deadlineMax") },
   // The second stage of a recovery must be the slower one, because only the recovery key can stop it.
   {
     name: "recoveryDelay ≤ recoverySecondDelay",

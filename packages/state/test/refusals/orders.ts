@@ -79,7 +79,7 @@ const OFFERS = casesOf(setUp, {
     WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), it.code("Mia", it.offerOp())],
     PRICE_TOO_LOW: (it) => it.code("Mia", it.offerOp({ unitPrice: amount(435) })),
     BOND_TOO_LOW: (it) => it.code("Mia", it.offerOp({ agreement: { ...it.agreement(), bond: amount(599) } })),
-    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMost", 999), it.code("Mia", it.offerOp())],
+    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), it.code("Mia", it.offerOp())],
     TERMS_INCOMPLETE: (it) =>
       it.code("Mia", it.offerOp({ agreement: { ...it.agreement(), inspector: undefined } })),
     CURRENCY_MISMATCH: (it) => [it.plantKit({ currency: "USD" }), it.code("Mia", it.offerOp())],
@@ -120,7 +120,7 @@ const OFFERS = casesOf(setUp, {
     },
     PENALTY_TOO_HIGH: (it) => {
       const offer = it.offer();
-      setParameter(it, "lateBpsMost", 999);
+      setParameter(it, "lateBpsMax", 999);
       it.code("Cy", take(offer));
     },
     INSUFFICIENT_FUNDS: (it) => it.code("Cy", take(it.offer({ unitPrice: amount(40_000) }))),
@@ -148,7 +148,7 @@ const PLACEMENT = casesOf(setUp, {
     ok: (it) => place(it),
     PRICE_TOO_LOW: (it) => place(it, { unitPrice: amount(435) }),
     BOND_TOO_LOW: (it) => place(it, { bond: amount(599) }),
-    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMost", 999), place(it)],
+    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), place(it)],
     TERMS_INCOMPLETE: (it) => place(it, { releaseCertificates: true }),
     CURRENCY_MISMATCH: (it) => [it.plantKit({ currency: "USD" }), place(it)],
     KIT_MISMATCH: (it) => [it.plantKit({ version: toId("vers", NO_UNIT) }), place(it)],
@@ -326,7 +326,7 @@ const AGREEMENTS = casesOf(setUp, {
     },
     NOT_VERIFIED: (it) => amend(it, {}, () => unverify(it.ledger, "Cy")),
     PRICE_TOO_LOW: (it) => amend(it, { unitPrice: amount(435) }),
-    PENALTY_TOO_HIGH: (it) => amend(it, {}, () => setParameter(it, "lateBpsMost", 999)),
+    PENALTY_TOO_HIGH: (it) => amend(it, {}, () => setParameter(it, "lateBpsMax", 999)),
     TERMS_INCOMPLETE: (it) => {
       const none = { inspector: undefined, inspectionFee: amount(0), releaseInspection: false } as const;
       amend(it, { inspectionFee: amount(1) }, undefined, { ...none, activation: "buyer" });

@@ -48,7 +48,7 @@ function bidRefusals(bid: BidBuilder) {
     KIT_MISMATCH: after(bid, (it) => it.plantKit({ version: toId("vers", NO_RFQ) })),
     CURRENCY_MISMATCH: after(bid, (it) => it.plantKit({ currency: "USD" })),
     PRICE_TOO_LOW: after(bid, (it) => it.plantKit({ fee: amount(6_000) })),
-    PENALTY_TOO_HIGH: after(bid, (it) => setParameter(it, "lateBpsMost", 999)),
+    PENALTY_TOO_HIGH: after(bid, (it) => setParameter(it, "lateBpsMax", 999)),
     LICENCE_EXHAUSTED: (it: RfqFixture) => it.code("Mia", bid(it, { licence: it.plantLicence(2) })),
     LICENCE_MISMATCH: (it: RfqFixture) =>
       it.code("Mia", bid(it, { licence: it.plantLicence(3, { order: NO_ORDER }) })),
@@ -105,7 +105,7 @@ const BIDDING = casesOf(setUp, {
     ok: (it) => publish(it),
     PRICE_TOO_LOW: (it) => publish(it, { maxUnitPrice: amount(354) }),
     BOND_TOO_LOW: (it) => publish(it, { bond: amount(599) }),
-    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMost", 999), publish(it)],
+    PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), publish(it)],
     TERMS_INCOMPLETE: (it) => publish(it, { inspector: undefined }),
     CURRENCY_MISMATCH: (it) => publish(it, { currency: "USD" }),
     NOT_FOUND: (it) => publish(it, { version: toId("vers", NO_RFQ) }),

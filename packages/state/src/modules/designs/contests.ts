@@ -94,8 +94,8 @@ export const contest = operation({
     check(version.status !== "CONTESTED", "WRONG_STATUS");
     const { owner } = ctx.require(designs, version.design);
     requireIndependent(ctx, contester, owner);
-    const least = minContestBond(ctx.parameter("contestBond"), version);
-    check(amount >= least, "BOND_TOO_LOW", { least });
+    const min = minContestBond(ctx.parameter("contestBond"), version);
+    check(amount >= min, "BOND_TOO_LOW", { min });
     const arbiter = drawArbiter(ctx, [contester, owner], version);
     openObject(ctx, contester);
     const { currency } = version;

@@ -181,11 +181,11 @@ interface Parentage {
 
 function resolveParents(ctx: Context, { parents, currency }: VersionFields): Parentage {
   check(new Set(parents.map((it) => bytesToKey(it.version))).size === parents.length, "DUPLICATE");
-  const given = parents.reduce((sum, it) => sum + it.bps, 0);
-  check(given <= BPS, "INVALID_SHARES", { given });
+  const totalBps = parents.reduce((sum, it) => sum + it.bps, 0);
+  check(totalBps <= BPS, "INVALID_SHARES", { totalBps });
   const found = parents.map((it) => ({ ...it, parent: requireRemixable(ctx, it.version) }));
   for (const { parent, bps: share } of found) {
-    check(share >= parent.remixBps, "PARENT_TERMS_UNMET", { bps: share, least: parent.remixBps });
+    check(share >= parent.remixBps, "PARENT_TERMS_UNMET", { bps: share, min: parent.remixBps });
     // There is no currency conversion. A parent priced in another currency must have no share and no minimum.
     check(parent.currency === currency || (share === 0 && parent.minIn === 0), "CURRENCY_MISMATCH");
   }

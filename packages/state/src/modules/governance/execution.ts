@@ -86,7 +86,7 @@ function putParameter(ctx: Context, name: ParameterName, value: StoredParameter)
   if (value.value === standard) ctx.remove(parameters, number);
   else ctx.put(parameters, number, value);
   const conflict = findParameterConflict((it) => ctx.parameter(it));
-  if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { relation: conflict });
+  if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { constraint: conflict });
   ctx.emit(parameterSet, { parameter: number, value });
 }
 

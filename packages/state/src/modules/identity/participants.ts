@@ -460,11 +460,11 @@ export const closeParticipant = operation({
   since: 1,
   run(ctx) {
     const id = ctx.acting;
-    const { status, openObjects, balances, dependents: ties, recovery } = ctx.require(participants, id);
+    const { status, openObjects, balances, dependents, recovery } = ctx.require(participants, id);
     check(status !== "CLOSED", "CLOSED");
-    const isUnused = openObjects === 0 && balances === 0 && ties === 0 && recovery === undefined;
+    const isUnused = openObjects === 0 && balances === 0 && dependents === 0 && recovery === undefined;
     const isValidator = readMembers(ctx).some((it) => equalBytes(it.participant, id));
-    check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, ties });
+    check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, dependents });
     clearPreviousKey(ctx, id);
     dropPendingRecoveryKey(ctx, id);
     revokeDelegationsOf(ctx, id);

@@ -357,7 +357,7 @@ function optionalKey(id: Uint8Array | undefined): string {
 /** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
 function union<T extends Uint8Array>(lists: readonly (readonly T[])[], max: number): readonly T[] {
   const byKey = new Map(lists.flat().map((id) => [bytesToKey(id), id]));
-  if (byKey.size > max) refuse("LIST_FULL", { most: max });
+  if (byKey.size > max) refuse("LIST_FULL", { max });
   return [...byKey.values()].sort(compareBytes);
 }
 

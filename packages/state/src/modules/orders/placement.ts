@@ -80,13 +80,13 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
   escrowTotal(terms);
   // The bond must cover the arbiter's fee in case the ruling charges it to the maker.
   check(terms.bond >= terms.arbiterFee, "BOND_TOO_LOW");
-  const maxLateBps = ctx.parameter("lateBpsMost");
+  const maxLateBps = ctx.parameter("lateBpsMax");
   check(terms.lateCapBps <= maxLateBps && terms.lateBpsPerDay <= maxLateBps, "PENALTY_TOO_HIGH");
   const isInspected = terms.releaseInspection || terms.inspectionFee > 0 || terms.activation === "inspector";
   check(!isInspected || inspector !== undefined, "TERMS_INCOMPLETE", { missing: "inspector" });
   const hasStandards = lotStandards.length + unitStandards.length > 0;
   check(hasStandards === releaseCertificates, "TERMS_INCOMPLETE", { missing: "standards" });
-  const [minWindow, maxWindow] = [ctx.parameter("windowLeast"), ctx.parameter("windowMost")];
+  const [minWindow, maxWindow] = [ctx.parameter("windowMin"), ctx.parameter("windowMax")];
   check(minWindow <= terms.window && terms.window <= maxWindow, "DEADLINE_OUT_OF_BOUNDS");
   const deadline = finalDeadline(terms);
   if (ctx.now >= deadline) refuse("DEADLINE_PASSED");

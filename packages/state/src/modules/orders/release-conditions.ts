@@ -17,9 +17,9 @@ import { isHeldBy } from "../unit-lifecycle/guards.ts";
 import { hasReceiptProof, sealsOf, sealsReady } from "../unit-lifecycle/unit-seals.ts";
 
 /** A reason why units cannot ship. The first three are outside the maker's control. */
-export type Obstacle = "inspection" | "activation" | "doubt" | "quality" | "seal" | "certificates";
+export type Obstacle = "inspection" | "activation" | "suspectSeal" | "quality" | "seal" | "certificates";
 
-const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set(["inspection", "activation", "doubt"]);
+const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set(["inspection", "activation", "suspectSeal"]);
 
 export function shippingObstacles(ctx: Context, { terms, units: ids, status }: Order): ReadonlySet<Obstacle> {
   const found = new Set<Obstacle>();
@@ -47,7 +47,7 @@ function isWithInspector(ctx: Context, unit: Id<"unit">, { inspector, maker }: T
 function sealObstacle(ctx: Context, unit: Id<"unit">, terms: Terms): Obstacle | undefined {
   if (sealsReady(ctx, unit, terms)) return undefined;
   const seals = sealsOf(ctx, unit);
-  if (seals.some((seal) => isSuspectOrRecalled(ctx, seal, terms.maker))) return "doubt";
+  if (seals.some((seal) => isSuspectOrRecalled(ctx, seal, terms.maker))) return "suspectSeal";
   const awaitsInspector =
     terms.activation === "inspector" && seals.length > 0 && seals.every(({ status }) => isUsable(status));
   return awaitsInspector ? "activation" : "seal";

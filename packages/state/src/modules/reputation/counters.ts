@@ -56,7 +56,7 @@ export interface EndedOrder {
 /** Called once for each order that settles or that fails because the maker did not deliver. */
 export function recordOrderOutcome(ctx: Context, order: EndedOrder): void {
   const { maker, buyer, value } = order;
-  if (value < ctx.parameter("reputationLeastValue")) return;
+  if (value < ctx.parameter("reputationMinValue")) return;
   countOutcomes(ctx, { who: maker, side: "maker", other: buyer }, outcomesOf("maker", order));
   countOutcomes(ctx, { who: buyer, side: "buyer", other: maker }, outcomesOf("buyer", order));
 }

@@ -283,11 +283,11 @@ function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResour
   const { role, invited, standards } = criteria;
   if (role !== undefined) requireRole(ctx, ctx.acting, role);
   const isInvited = invited.length === 0 || invited.some((it) => equalBytes(it, ctx.acting));
-  check(isInvited, "NOT_ELIGIBLE", { what: "invitation" });
-  check(hasReputation(ctx, criteria), "NOT_ELIGIBLE", { what: "reputation" });
-  check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { what: "machine" });
+  check(isInvited, "NOT_ELIGIBLE", { criterion: "invitation" });
+  check(hasReputation(ctx, criteria), "NOT_ELIGIBLE", { criterion: "reputation" });
+  check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { criterion: "machine" });
   const isCertified = standards.every((standard) => meetsStandard(ctx, standard, resources));
-  check(isCertified, "NOT_ELIGIBLE", { what: "standards" });
+  check(isCertified, "NOT_ELIGIBLE", { criterion: "standards" });
 }
 
 function hasReputation(ctx: Context, { minCompleted, maxDisputedBps }: Eligibility): boolean {

@@ -19,7 +19,7 @@ type Deadlines = Pick<Rfq, "bidding" | "chooseBy" | "dueAt"> & { readonly closes
 function checkDeadlines(ctx: Context, { bidding, chooseBy, dueAt, closesAt }: Deadlines): Nanos {
   const isSealed = bidding.kind === "sealed";
   const pricesBy = isSealed ? bidding.revealsBy : (bidding.softClose?.closesBy ?? closesAt);
-  const earliest = isSealed ? addNanos(closesAt, ctx.parameter("revealLeast")) : closesAt;
+  const earliest = isSealed ? addNanos(closesAt, ctx.parameter("revealMin")) : closesAt;
   const decidedBy = chooseBy ?? pricesBy;
   const isInOrder =
     earliest <= pricesBy && (chooseBy === undefined || pricesBy < chooseBy) && decidedBy < dueAt;

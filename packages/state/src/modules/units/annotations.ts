@@ -167,7 +167,7 @@ export const fingerprint = operation({
     requireWitness(ctx, unit);
     check(!isEndOfLife(unit), "WRONG_STATUS");
     check(!unit.fingerprints.some((it) => equalBytes(it, added)), "DUPLICATE");
-    check(unit.fingerprints.length < FINGERPRINTS_MAX, "LIST_FULL", { most: FINGERPRINTS_MAX });
+    check(unit.fingerprints.length < FINGERPRINTS_MAX, "LIST_FULL", { max: FINGERPRINTS_MAX });
     changeUnit(ctx, id, { fingerprints: [...unit.fingerprints, added] });
     emitUnitEvent(ctx, fingerprinted, { unit: id, by: ctx.acting, fingerprint: added });
   },
@@ -186,7 +186,7 @@ export const note = operation({
   run(ctx, { unit: id, digest, corrects }) {
     const unit = ctx.require(units, id);
     requireWitness(ctx, unit);
-    check(corrects === undefined || corrects < unit.seq, "NOT_FOUND", { what: "event" });
+    check(corrects === undefined || corrects < unit.seq, "NOT_FOUND", { record: "event" });
     emitUnitEvent(ctx, noted, { unit: id, by: ctx.acting, digest, corrects });
   },
 });

@@ -63,8 +63,8 @@ export const install = operation({
     check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
     const { children } = assembly;
     check(!children.some((it) => it.slot === slot), "SLOT_TAKEN");
-    const most = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
-    check(children.length < most, "LIST_FULL", { most });
+    const max = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
+    check(children.length < max, "LIST_FULL", { max });
     const height = Math.max(assembly.height, part.height + 1);
     check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
     changeUnit(ctx, into, {

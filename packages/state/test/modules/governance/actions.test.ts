@@ -89,14 +89,14 @@ describe("params.set", () => {
   test("L-17 of two individually valid changes that conflict, the second fails", () => {
     const ledger = new Ledger();
     const shorter = pass(ledger, set("deadlineMax", nanos(40n * DAY)));
-    const longer = pass(ledger, set("windowMost", nanos(90n * DAY)));
+    const longer = pass(ledger, set("windowMax", nanos(90n * DAY)));
     ledger.wait(8n * DAY);
     expect([statusOf(ledger, shorter), statusOf(ledger, longer)]).toEqual(["EXECUTED", "FAILED"]);
     // The value is written before the conflict is detected, so the write and its event must be rolled back.
-    expect(ledger.view.get(parameters, PARAMETERS.windowMost.number)).toBeUndefined();
+    expect(ledger.view.get(parameters, PARAMETERS.windowMax.number)).toBeUndefined();
     const last = ledger.blocks.at(-1)?.receipts.flatMap(eventsOf);
     expect(last).toEqual(["parameter.set", "proposal.executed", "proposal.failed"]);
-    expect(openingCode(ledger, set("windowMost", nanos(41n * DAY)))).toBe("PARAMETERS_CONFLICT");
+    expect(openingCode(ledger, set("windowMax", nanos(41n * DAY)))).toBe("PARAMETERS_CONFLICT");
     expect(openingCode(ledger, set("deadlineMax", nanos(29n * DAY)))).toBe("PARAMETERS_CONFLICT");
   });
 
@@ -108,10 +108,10 @@ describe("params.set", () => {
     }
     expect(findParameterConflict(lookup({}))).toBeUndefined();
     // L-4: the parameter bounds already rule this out. The relation is a second line of defence.
-    expect(findParameterConflict(lookup({ window: 5n * MINUTE }))).toBe("window + skew ≤ life of a stamp");
-    expect(findParameterConflict(lookup({ windowLeast: 31n * DAY }))).toBe("windowLeast ≤ windowMost");
-    expect(findParameterConflict(lookup({ deadlineMax: 30n * DAY - 1n }))).toBe("windowMost ≤ deadlineMax");
-    expect(findParameterConflict(lookup({ revealLeast: 731n * DAY }))).toBe("revealLeast ≤ deadlineMax");
+    expect(findParameterConflict(lookup({ window: 5n * MINUTE }))).toBe("window + skew ≤ timestamp TTL");
+    expect(findParameterConflict(lookup({ windowMin: 31n * DAY }))).toBe("windowMin ≤ windowMax");
+    expect(findParameterConflict(lookup({ deadlineMax: 30n * DAY - 1n }))).toBe("windowMax ≤ deadlineMax");
+    expect(findParameterConflict(lookup({ revealMin: 731n * DAY }))).toBe("revealMin ≤ deadlineMax");
     expect(findParameterConflict(lookup({ recoveryDelay: 15n * DAY }))).toBe(
       "recoveryDelay ≤ recoverySecondDelay",
     );
