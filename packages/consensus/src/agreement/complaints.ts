@@ -69,12 +69,12 @@ export class Complaints {
    */
   onDelivered(isFull: boolean, completedAt: Nanos | undefined, inclusionDelay: Nanos): void {
     const { state } = this.context;
-    const { countsAgainstLeader, resetsAfterFastHeight: forgivesAfterQuick } = state.rules.agreement;
+    const { countsAgainstLeader, resetsAfterFastHeight } = state.rules.agreement;
     const oldest = this.oldest();
     const isLate = oldest !== undefined && state.now - oldest > 2n * inclusionDelay;
     if (isLate && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
       this.slowAt = [...this.slowAt, state.now].slice(-SLOW_HEIGHTS);
-    else if (!isLate && forgivesAfterQuick) this.slowAt = [];
+    else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
     for (const record of this.dueSince.keys()) if (this.isResolved(record)) this.dueSince.delete(record);
     this.lastDelivery = state.now;
     // Only time clears slow heights. Otherwise a leader could alternate slow and fast heights forever.

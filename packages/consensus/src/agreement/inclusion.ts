@@ -60,8 +60,8 @@ export class Inclusion {
 
   /** P-9: Λ plus an allowance for local lag. */
   get inclusionDelay(): Nanos {
-    const { lag: lateness, now } = this.context.state;
-    return Nanos.of(this.delay + lateness.grace(now));
+    const { lag, now } = this.context.state;
+    return Nanos.of(this.delay + lag.grace(now));
   }
 
   enterView(): void {

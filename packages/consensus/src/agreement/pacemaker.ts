@@ -79,8 +79,8 @@ export class Pacemaker {
 
   /** P-9: the timeout is extended by an allowance for local lag. */
   private newDeadline(): Nanos {
-    const { lag: lateness, now } = this.context.state;
-    return Nanos.of(now + this.timeout + lateness.grace(now));
+    const { lag, now } = this.context.state;
+    return Nanos.of(now + this.timeout + lag.grace(now));
   }
 
   viewLeft(): void {
@@ -96,11 +96,11 @@ export class Pacemaker {
 
   /** A doubled timeout is kept after progress resumes, and halves every `backoffDecayHeights` heights. */
   onDelivered(): void {
-    const { now, params, delivered: onDelivered } = this.context.state;
+    const { now, params, delivered } = this.context.state;
     this.restart();
     this.nextCheckAt = now + params.viewTimeout / CHECKS_PER_TIMEOUT;
-    if (onDelivered.height - this.lastTimeoutChangeHeight < params.backoffDecayHeights) return;
-    this.lastTimeoutChangeHeight = onDelivered.height;
+    if (delivered.height - this.lastTimeoutChangeHeight < params.backoffDecayHeights) return;
+    this.lastTimeoutChangeHeight = delivered.height;
     this.timeout = Nanos.of(maxTime(this.timeout / 2n, params.viewTimeout));
   }
 

@@ -105,8 +105,8 @@ export class Proposer {
 
   /** P-9: a lagging leader pauses between proposals. */
   private get pausedUntil(): bigint {
-    const { lag: lateness, now, params } = this.context.state;
-    return this.lastAt === undefined ? 0n : this.lastAt + lateness.pause(params.proposalInterval, now);
+    const { lag, now, params } = this.context.state;
+    return this.lastAt === undefined ? 0n : this.lastAt + lag.pause(params.proposalInterval, now);
   }
 
   /** O-5: the proposal interval applies only while a height is open and the block is not full. */

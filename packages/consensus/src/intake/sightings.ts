@@ -20,7 +20,7 @@ interface Waiting {
 /** S-4: when heartbeats are sent. */
 export type HeartbeatMode = "always" | "forTransactions" | "never";
 
-const WAITING_CODES = { sender: "SENDER", capacity: "ROOM", validity: "WINDOW" } as const;
+const WAITING_CODES = { sender: "SENDER", capacity: "CAPACITY", validity: "WINDOW" } as const;
 
 /** Decides what enters this replica's lane (S-2, S-6) and when its batches are sent (S-4). */
 export class Sightings {
@@ -344,8 +344,8 @@ export class Sightings {
 
   /** S-4: the batch interval δ, extended under lag (P-9). */
   private get interval(): bigint {
-    const { lag: lateness, now, params } = this.context.state;
-    return params.batchInterval + lateness.pause(params.batchInterval, now);
+    const { lag, now, params } = this.context.state;
+    return params.batchInterval + lag.pause(params.batchInterval, now);
   }
 
   private heartbeatAt(last: bigint): bigint {

@@ -259,7 +259,7 @@ function asNanos(value: bigint): Nanos {
   return Nanos.is(value) ? value : Nanos.max;
 }
 
-export interface BlockLimits {
+interface BlockLimits {
   readonly blockTransactionsMax: number;
   readonly blockBytesMax: number;
 }

@@ -84,11 +84,11 @@ export class Ranking {
   }
 
   private gather(entry: Entry): void {
-    const { timestamps, laneIds: lanes, older } = this.sightings;
+    const { timestamps, laneIds, older } = this.sightings;
     const pass = ++this.pass;
     this.present = 0;
     for (let at = entry.newest; at !== NONE; at = older[at] ?? NONE) {
-      const lane = lanes[at] ?? 0;
+      const lane = laneIds[at] ?? 0;
       const timestamp = timestamps[at] ?? NO_TIMESTAMP;
       if (this.counts[lane] === 0 || timestamp <= this.ignoredUpTo) continue;
       // O-1: of two sightings by one lane, the smaller timestamp counts. It is visited last.

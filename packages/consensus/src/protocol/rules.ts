@@ -33,7 +33,7 @@ export function mayBeSighted(
   return timestamp + (minValidity * steps) / BigInt(f + 1) < validUntil;
 }
 
-export interface LaneRules {
+interface LaneRules {
   /** S-7: the local clock's excessive lead, if any, given its lead over peers' clocks and lane heads. */
   clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
   /** S-6: above this many live sightings, a lane accepts only transactions that another lane carries. */
@@ -93,7 +93,7 @@ export const FAIR_ORDER: OrderRules = {
 };
 
 /** The prepare certificates of one height. */
-export interface CertificatesByView {
+interface CertificatesByView {
   readonly highest: PrepareCertificate | undefined;
   forView(view: View): PrepareCertificate | undefined;
 }

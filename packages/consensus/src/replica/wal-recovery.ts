@@ -83,9 +83,9 @@ export class WalRecovery {
   /** Y-1: marks the checkpoint's transactions as ordered and has the host adopt its state. */
   private adoptCheckpoint(checkpoint: Checkpoint): void {
     const { state, epochs, checkpoints } = this.parts;
-    const { finality, data, epochEnds: ends } = checkpoint;
+    const { finality, data, epochEnds } = checkpoint;
     const { height, remembered } = data.order;
-    epochs.restore(ends);
+    epochs.restore(epochEnds);
     checkpoints.serveRestored(checkpoint);
     for (const { txid } of remembered.flat()) {
       const record = state.table.find(txid);

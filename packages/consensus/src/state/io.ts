@@ -63,7 +63,7 @@ export interface StateMachine<I, E> {
  *   (Y-1).
  * - `broadcast` goes to every validator and joiner, and also returns to this replica as a message. A
  *   replica's
- *   own vote therefore counts only once it is durable, through the same path as any other vote.
+ *   own vote therefore counts only once it is durable, through the same path as all other votes.
  * - `wake` schedules a `tick` input and replaces any earlier `wake`.
  */
 export type Effect =

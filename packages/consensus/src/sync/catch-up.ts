@@ -45,10 +45,10 @@ export class CatchUp {
   }
 
   tick(): void {
-    const { delivered, highestFinalHeight: heightKnown, epochEnd } = this.state;
+    const { delivered, highestFinalHeight, epochEnd } = this.state;
     const first = delivered.height + 1;
     const end = Math.min(delivered.height + this.blocksAhead, epochEnd);
-    if (heightKnown < first) {
+    if (highestFinalHeight < first) {
       // E-1: heights after the end of the epoch are requested in the next epoch.
       if (!this.isBehind || first > epochEnd) return;
       this.isBehind = false;
@@ -56,8 +56,8 @@ export class CatchUp {
       return;
     }
     // Being one height behind is normal just after a certificate arrives.
-    if (heightKnown > first) this.isBehind = true;
-    for (let height = first; height <= Math.min(heightKnown, end); height++) {
+    if (highestFinalHeight > first) this.isBehind = true;
+    for (let height = first; height <= Math.min(highestFinalHeight, end); height++) {
       if (!this.hasDecidedCut(height)) this.requests.block(Height.of(height), true);
     }
   }

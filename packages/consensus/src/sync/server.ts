@@ -93,7 +93,7 @@ export class SyncServer {
   }
 }
 
-export const PEERS_MAX = 1_024;
+const PEERS_MAX = 1_024;
 
 interface QuotaWindow {
   since: Nanos;

@@ -118,21 +118,15 @@ export class WalCodec {
 
   encode(record: WalRecord): EncodedWalRecord {
     if (record.kind !== "checkpoint") return { records: [encode(storedRecord, record)], chunks: [] };
-    const {
-      finality,
-      manifest: checkpointManifest,
-      epochEnds: ends,
-      retained,
-      chunks: entries,
-    } = record.checkpoint;
+    const { finality, epochEnds: ends, retained, chunks: entries } = record.checkpoint;
     const header: StoredRecord = {
       kind: "checkpoint",
       finality,
-      manifest: checkpointManifest,
+      manifest: record.checkpoint.manifest,
       ends,
       retained: retained.length,
     };
-    const digests = chunkDigests(checkpointManifest);
+    const digests = chunkDigests(header.manifest);
     const chunks = entries.map((it, i) => ({
       digest: must(digests[i], "chunk digest"),
       bytes: () => encode(chunk, it),

@@ -9,23 +9,23 @@ import {
 import type { FinalityCertificate, Prepared, ViewChange } from "../../src/protocol/messages.ts";
 
 /** Uses a cut's name as its digest, to keep the test cases readable. */
-const named = (name: string): core.Digest => {
+const digestFor = (name: string): core.Digest => {
   const bytes = new Uint8Array(32);
   bytes.set(core.utf8ToBytes(name).subarray(0, 32));
   return core.toDigest(bytes);
 };
 const nameOf = (digest: Uint8Array): string => core.bytesToUtf8(digest)?.replaceAll("\0", "") ?? "?";
 const EPOCH = core.Epoch.of(0);
-const GENESIS = named("genesis");
+const GENESIS = digestFor("genesis");
 
 function pc(height: number, name: string, parent: string, view: number): Prepared {
-  const [h, digest] = [core.Height.of(height), named(name)];
-  const cut = { height: h, parent: named(parent), horizon: core.Nanos.of(BigInt(height)), tips: [] };
+  const [h, digest] = [core.Height.of(height), digestFor(name)];
+  const cut = { height: h, parent: digestFor(parent), horizon: core.Nanos.of(BigInt(height)), tips: [] };
   return { cut, certificate: { epoch: EPOCH, view: core.View.of(view), height: h, digest, signers: [] } };
 }
 
 function fc(height: number, name: string): FinalityCertificate {
-  const digest = named(name);
+  const digest = digestFor(name);
   const rest = { blockHash: digest, stateRoot: digest, nextValidatorsHash: digest, liveHash: undefined };
   return { epoch: EPOCH, height: core.Height.of(height), digest, ...rest, signers: [] };
 }
@@ -191,8 +191,8 @@ describe("sameChoice", () => {
     expect(sameChoice(listed.slice(0, 1), own)).toBe(false);
     expect(sameChoice([], [])).toBe(true);
     expect(sameChoice(listed.toReversed(), own)).toBe(false);
-    expect(sameChoice([...listed.slice(0, 1), { height: core.Height.of(2), digest: named("x") }], own)).toBe(
-      false,
-    );
+    expect(
+      sameChoice([...listed.slice(0, 1), { height: core.Height.of(2), digest: digestFor("x") }], own),
+    ).toBe(false);
   });
 });

@@ -30,7 +30,7 @@ function takeAll(reader: FairReader<string>, now: Nanos): QueuedBody<string>[] {
 describe("fairness between introducers", () => {
   test("S-2 a flood delays only its own introducer, however many peers it uses", () => {
     const reader = new FairReader<string>(LIMITS);
-    for (let i = 0; i < 2_000; i++) reader.put(queued("hostile", KIB, { peer: `peer ${i % 50}` }));
+    for (let i = 0; i < 2_000; i++) reader.put(queued("flooder", KIB, { peer: `peer ${i % 50}` }));
     reader.put(queued("honest", KIB));
     const order = takeAll(reader, at(0)).map((it) => it.introducer);
     expect(order.length).toBe(2_001);

@@ -115,7 +115,7 @@ describe("transactions that expire unshared", () => {
     rig.to(over);
     horizon(over);
     rig.arrive("e");
-    expect([rig.to(over + 10n * MS).has("e"), rig.declined("e")]).toEqual([false, ["ROOM"]]);
+    expect([rig.to(over + 10n * MS).has("e"), rig.declined("e")]).toEqual([false, ["CAPACITY"]]);
     rig.carried(1, "e");
     expect(rig.to(over + 20n * MS).has("e")).toBe(true);
     // All four timestamps are now ignored.
@@ -279,7 +279,7 @@ describe("capacity", () => {
     for (let i = 0; i < 16; i++) rig.arrive(`t${i}`);
     rig.to(30n * MS);
     expect(rig.sighted.length).toBe(4);
-    expect(rig.declined("t5")).toEqual(["ROOM"]);
+    expect(rig.declined("t5")).toEqual(["CAPACITY"]);
     expect(rig.declined("t13")).toEqual(["BUSY"]);
     rig.carried(1, "t5", "t6");
     rig.to(60n * MS);

@@ -435,7 +435,7 @@ export class RandomWorld {
     for (const child of this.root.children) child.parent = this.root;
     check("settled", this.engine.settled === this.root.point, true);
     this.count("settled");
-    if (this.prng.chance(0.3)) this.checkState(this.memory());
+    if (this.prng.chance(0.3)) this.checkState(this.exportState());
   }
 
   private release(node: Omit<Node, "point">): void {
@@ -447,7 +447,7 @@ export class RandomWorld {
     for (const child of node.children) this.releaseTree(child);
   }
 
-  private memory(): OrderState {
+  private exportState(): OrderState {
     const digest = toDigest(this.root.digest);
     return this.engine.exportState({ epoch: Epoch.of(1), digest, blockHash: digest });
   }
@@ -470,7 +470,7 @@ export class RandomWorld {
 
   /** Y-1: restarts from the exported state with a new table, and orders the open cuts again. */
   private restart(): void {
-    const state = this.memory();
+    const state = this.exportState();
     this.checkState(state);
     this.table = new TransactionTable();
     this.engine = OrderEngine.fromState(this.engineOptions(), state);

@@ -15,7 +15,7 @@ function isEarlier<T>(a: QueuedEvent<T>, b: QueuedEvent<T>): boolean {
 }
 
 /** A min-heap of events by time. Events with equal times come out in insertion order. */
-export class EventQueue<T> {
+class EventQueue<T> {
   private readonly heap: QueuedEvent<T>[] = [];
   private order = 0;
 
@@ -94,11 +94,7 @@ export interface SmallNode {
   readonly sent: { readonly at: bigint; readonly message: consensus.Message }[];
 }
 
-export function createNode(
-  index: number,
-  key: consensus.ValidatorKey,
-  config: consensus.ReplicaConfig,
-): SmallNode {
+function createNode(index: number, key: consensus.ValidatorKey, config: consensus.ReplicaConfig): SmallNode {
   const { signer } = config;
   const archive = new MemoryArchive(config.chain);
   const replica = new consensus.Replica(config);

@@ -167,7 +167,7 @@ describe("chunks", () => {
     };
     advance(0n);
     snapshotFetch.onPeerHeight(40);
-    return { after: advance, answer: sendManifest, give: sendChunk, sent, done, state: context.state };
+    return { advance, sendManifest, sendChunk, sent, done, state: context.state };
   }
 
   const good = snapshot.chunks;
@@ -175,7 +175,7 @@ describe("chunks", () => {
     sent.filter(([, it]) => it.kind === "getChunks");
 
   test("Y-1 downloaded chunks rebuild the original snapshot data", () => {
-    const { after: advance, answer: sendManifest, give: sendChunk, sent, done } = setUp();
+    const { advance, sendManifest, sendChunk, sent, done } = setUp();
     sendManifest(honest);
     expect(sent).toEqual([]);
     advance(6n);
@@ -186,7 +186,7 @@ describe("chunks", () => {
   });
 
   test("Y-1 no chunks are requested for a proof that starts before the current epoch", () => {
-    const { after: advance, answer: sendManifest, sent, state } = setUp();
+    const { advance, sendManifest, sent, state } = setUp();
     state.startEpoch(KEYS);
     advance(6n);
     sendManifest(byzantine);
@@ -194,7 +194,7 @@ describe("chunks", () => {
   });
 
   test("Y-1 a forged chunk is discarded and the next peer is tried", () => {
-    const { after: advance, answer: sendManifest, give: sendChunk, sent, done } = setUp();
+    const { advance, sendManifest, sendChunk, sent, done } = setUp();
     advance(6n);
     sendManifest(byzantine);
     expect(chunkRequests(sent).map(([to]) => to)).toEqual([core.bytesToHex(byzantine)]);
@@ -214,7 +214,7 @@ describe("chunks", () => {
   });
 
   test("Y-1 missing chunks are requested from other peers, and finally a new snapshot is requested", () => {
-    const { after: advance, answer: sendManifest, give: sendChunk, sent, done } = setUp();
+    const { advance, sendManifest, sendChunk, sent, done } = setUp();
     advance(6n);
     sendManifest(honest);
     sendChunk(honest, 0, core.must(good[0], "chunk"));

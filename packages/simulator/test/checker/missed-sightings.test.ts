@@ -38,7 +38,7 @@ test("S-2, S-6 declining for lack of capacity is allowed, but declining a valid 
     carriedBy([0, 1, 2])
       .arrive(3, "A", ms(405))
       .replicaEvent(3, { kind: "declined", txid: txid("A"), reason }, ms(411));
-  expect(declined("ROOM").violated(END)).toEqual([]);
+  expect(declined("CAPACITY").violated(END)).toEqual([]);
   expect(declined("WINDOW").violated(END)).toEqual(["progress"]);
 });
 
