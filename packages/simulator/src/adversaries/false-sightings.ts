@@ -1,3 +1,4 @@
+/** Adversaries that sight transactions which do not exist or were already ordered. */
 import type { Effect, LaneBatch, Sighting } from "@touchmark/consensus";
 import { bytesToKey, Nanos, type Txid, toTxid } from "@touchmark/core";
 import type { Adversary, AdversaryContext } from "../world/adversary.ts";

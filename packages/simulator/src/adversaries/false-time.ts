@@ -1,3 +1,4 @@
+/** Adversaries that lie about time, in their lane's timestamps or in clock probes. */
 import { type Effect, type MessageOf, pongDigest, type ValidatorKey } from "@touchmark/consensus";
 import { addNanos, bytesToKey, DAY, MILLISECOND, MINUTE, Nanos, SECOND } from "@touchmark/core";
 import type { Adversary, AdversaryContext } from "../world/adversary.ts";

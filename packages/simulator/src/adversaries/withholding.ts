@@ -1,3 +1,4 @@
+/** Adversaries that drop or delay messages but never alter them. */
 import type { Effect, LaneBatch, ValidatorKey } from "@touchmark/consensus";
 import { equalBytes } from "@touchmark/core";
 import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";

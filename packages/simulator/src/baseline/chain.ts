@@ -1,3 +1,4 @@
+/** Block format, pending transactions and WAL recovery for the leader-ordered baseline. */
 import {
   BATCH_SIGHTINGS_FORMAT_MAX,
   type Block,
@@ -90,7 +91,7 @@ export function createRelay(
 }
 
 /** Whether the cut and its batch validly extend the tip. */
-export function follows(tip: ChainTip, cut: Cut, batch: LaneBatch): boolean {
+function follows(tip: ChainTip, cut: Cut, batch: LaneBatch): boolean {
   const keys = new Set(batch.sightings.map((it) => bytesToKey(it.txid)));
   return (
     cut.height === tip.height + 1 &&
@@ -107,7 +108,7 @@ export function follows(tip: ChainTip, cut: Cut, batch: LaneBatch): boolean {
  * Builds the block in the leader's order. The leader's timestamps are raised where needed to keep times
  * ascending.
  */
-export function orderBatch(
+function orderBatch(
   chain: Chain,
   tip: ChainTip,
   cut: Cut,

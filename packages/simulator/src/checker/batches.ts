@@ -139,7 +139,7 @@ function isOwn(seen: SeenBatch): seen is SeenBatch & { readonly own: OwnSend } {
 }
 
 /** Digests are reimplemented here so that the checker does not inherit a hashing bug from the replica. */
-export function digestOfBatch(chain: Chain, batch: LaneBatch): Digest {
+function digestOfBatch(chain: Chain, batch: LaneBatch): Digest {
   const { epoch, lane, seq, prev, head, sightings } = batch;
   const body = encode(laneBatchBody, { epoch, lane, seq, prev, head, sightings });
   return domainDigest(chain.hasher, { type: "batch", chainId: chain.chainId, epoch }, body);

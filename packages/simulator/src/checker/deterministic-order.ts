@@ -186,7 +186,7 @@ function describeOrdered(transaction: OrderedTransaction | undefined): string {
   return `${nameOfBytes(transaction.txid)} at ${transaction.time}${transaction.expired ? " (expired)" : ""}`;
 }
 
-export interface LanePosition {
+interface LanePosition {
   readonly tip: Tip;
   readonly head: bigint;
 }
@@ -197,9 +197,9 @@ interface LaneStep {
   readonly batches: readonly LaneBatch[];
 }
 
-export type CutCode = "CUT_BREAKS_RULES" | "BATCH_UNSEEN";
+type CutCode = "CUT_BREAKS_RULES" | "BATCH_UNSEEN";
 
-export function invalidCut(reason: string): Result<never, CutCode> {
+function invalidCut(reason: string): Result<never, CutCode> {
   return reject("CUT_BREAKS_RULES", { reason });
 }
 
@@ -234,7 +234,7 @@ function walkLane(
  * Each lane's position along a chain of cuts. A lane starts at sequence number 0 with its head at the genesis
  * time.
  */
-export class LanePositions {
+class LanePositions {
   private readonly sent: Batches;
   private readonly batchesMax: number;
   private readonly genesis: LanePosition;

@@ -182,7 +182,7 @@ interface SightingTimes {
  * - a host that runs until the end has sent a sighting of it, and therefore stores its body (S-3); or
  * - it has reached all running hosts, and at least one neither declined (S-2 b, S-6) nor dropped it (S-1).
  */
-export class GuaranteedTransactions {
+class GuaranteedTransactions {
   private readonly stable: readonly HostIncarnation[];
   /** The stable hosts that still have their WAL and can therefore sign. */
   private readonly signers: readonly HostIncarnation[];
@@ -264,7 +264,7 @@ interface DeliveryGap {
  * marked expired (O-4). The per-transaction liveness check skips transactions that may have expired. Without
  * this check, a permanent stall would go unnoticed when all transactions are short-lived.
  */
-export function findStalls(
+function findStalls(
   log: RunLog,
   guaranteed: GuaranteedTransactions,
   heights: ReadonlyMap<string, number>,

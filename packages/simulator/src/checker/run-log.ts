@@ -22,7 +22,7 @@ export interface HostIncarnation {
 }
 
 /** The current incarnation of each host, and which keys have lost their WAL. */
-export class HostTable {
+class HostTable {
   private readonly byNumber = new Map<number, HostIncarnation>();
   private readonly wiped = new Map<string, number>();
 

@@ -26,11 +26,7 @@ export function correctTimestamps(sent: Batches): TimestampOf {
 }
 
 /** The timestamps that the set's correct members gave a transaction, sorted. */
-export function timestampsIn(
-  set: ValidatorSet,
-  timestampOf: TimestampOf,
-  transaction: string,
-): readonly bigint[] {
+function timestampsIn(set: ValidatorSet, timestampOf: TimestampOf, transaction: string): readonly bigint[] {
   const timestamps: bigint[] = [];
   for (const lane of set.correct) {
     const timestamp = timestampOf(lane, transaction);

@@ -1,3 +1,4 @@
+/** Byzantine replicas that try to reverse the order of concurrent transactions. */
 import {
   type Effect,
   type Input,
@@ -80,7 +81,7 @@ function isReady(
  * arrives. Its head is then still old, so S-1 lets it backdate the second below every correct timestamp. The
  * new head is current, so the lane does not hold back the horizon (C-2).
  */
-export function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewriter {
+function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewriter {
   return new LaneRewriter(owner, ({ head, sightings }: LaneBatch, prevHead) => {
     const favoured = sightings.filter((it) => pairTracker.isSecond(bytesToKey(it.txid)));
     if (favoured.length === 0) return "swallow";
@@ -122,7 +123,7 @@ function isBatch(input: Input): input is BatchInput {
  * b. If at most f such lanes remain, the first is ordered after b and the attack succeeds. It fails exactly
  * when all 2f + 1 correct lanes sighted the first by b, which is the fairness guarantee.
  */
-export class UnfairLeader implements StateMachine<Input, Effect> {
+class UnfairLeader implements StateMachine<Input, Effect> {
   private readonly inner: StateMachine<Input, Effect>;
   private readonly self: string;
   private readonly colluders: ReadonlySet<string>;

@@ -1,3 +1,4 @@
+/** Runs a plan and measures reordering, latency or bandwidth. */
 import { type Message, message as messageSchema } from "@touchmark/consensus";
 import { bytesToKey, encode } from "@touchmark/core";
 import { arrivalTimestamps, findInversions } from "../checker/ordering-linearizability.ts";

@@ -1,3 +1,7 @@
+/**
+ * Derives a plan from a seed. Changing a fork label or the order of random draws changes the run of every
+ * seed.
+ */
 import { checkParams, defaultParams, type Params } from "@touchmark/consensus";
 import { assert, must, type Nanos, Prng } from "@touchmark/core";
 import { ADVERSARIES, LANE_POISON, TWINS } from "../adversaries/registry.ts";
@@ -139,14 +143,14 @@ export function randomPlan(seed: number, options: PlanOptions): Plan {
 }
 
 /** The key that a host runs, and its adversary if it has one. */
-export interface Role {
+interface Role {
   readonly key: number;
   readonly twinIndex: number;
   readonly adversary: string | undefined;
 }
 
 /** Hosts are similar within a run and vary between runs. */
-export function planHosts(prng: Prng, roles: readonly Role[]): readonly HostTraits[] {
+function planHosts(prng: Prng, roles: readonly Role[]): readonly HostTraits[] {
   const offsetMax = prng.pick([1, 20, 20, 200]) * MILLIS;
   const diskMin = prng.pick([50 * MICROS, 200 * MICROS, MILLIS, 4 * MILLIS]);
   const diskSpread = prng.pick([MILLIS, 5 * MILLIS, 40 * MILLIS]);
@@ -172,7 +176,7 @@ const DISTANCES: readonly (readonly [min: SimTime, max: SimTime])[] = [
 ];
 
 /** Each direction of each link gets its own latency. */
-export function planLinks(prng: Prng, hosts: number): LinkQuality {
+function planLinks(prng: Prng, hosts: number): LinkQuality {
   const [shortest, longest] = prng.pick(DISTANCES);
   const minDelay = Array.from({ length: hosts }, () =>
     Array.from({ length: hosts }, () => prng.between(shortest, longest)),
@@ -234,7 +238,7 @@ function withShortEpochs(prng: Prng, params: Params): Params {
 }
 
 /** S-6: shrinks lane capacity so that an adversary can fill a lane within one run. */
-export function withShortLanes(prng: Prng, params: Params): Params {
+function withShortLanes(prng: Prng, params: Params): Params {
   if (!prng.chance(SHORT_LANES_SHARE)) return params;
   const liveMax = prng.between(SHORT_LANE_SIZE_MIN, SHORT_LANE_SIZE_MAX);
   const shortened = {
@@ -246,7 +250,7 @@ export function withShortLanes(prng: Prng, params: Params): Params {
   return shortened;
 }
 
-export function planParams(prng: Prng, n: number, window: number | undefined, hasEpochs: boolean): Params {
+function planParams(prng: Prng, n: number, window: number | undefined, hasEpochs: boolean): Params {
   const defaults = defaultParams(n);
   const windowed = window === undefined ? defaults : { ...defaults, window };
   const limited = prng.chance(DEFAULT_SHARE) ? windowed : tightened(prng, windowed);

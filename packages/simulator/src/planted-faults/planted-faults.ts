@@ -35,19 +35,19 @@ export const TIME_BEFORE_TIMER: OrderRules = {
 export const JOINER_LANE_RESET: OrderRules = { ...FAIR_ORDER, keepsUncounted: false };
 
 /** O-2: does not remember ordered transactions, so late sightings order them again. */
-export const NO_DEDUPLICATION: OrderRules = { ...FAIR_ORDER, rememberedUntil: () => 0n };
+const NO_DEDUPLICATION: OrderRules = { ...FAIR_ORDER, rememberedUntil: () => 0n };
 
 /** C-2: if the due transactions do not all fit at the lowest horizon, the block takes none. */
-export const NO_PARTIAL_BLOCKS: OrderRules = { ...FAIR_ORDER, takesPrefix: false };
+const NO_PARTIAL_BLOCKS: OrderRules = { ...FAIR_ORDER, takesPrefix: false };
 
 /** C-2: only 2f lanes must reach the horizon. The f Byzantine ones among them can then hide a transaction. */
-export const SHORT_HORIZON_QUORUM: OrderRules = {
+const SHORT_HORIZON_QUORUM: OrderRules = {
   ...FAIR_ORDER,
   lanesBehind: (lanes, f) => Math.min(lanes - 1, lanes - 2 * f),
 };
 
 /** C-2: every cut must advance the horizon, so a lane that is more than one cut behind never catches up. */
-export const NO_CATCH_UP_CUTS: OrderRules = { ...FAIR_ORDER, catchesUp: false };
+const NO_CATCH_UP_CUTS: OrderRules = { ...FAIR_ORDER, catchesUp: false };
 
 /** The parts of a host's behaviour that a planted fault can override. */
 export interface HostBehaviour {

@@ -124,7 +124,6 @@ class Drawing {
   axis(height: number): string {
     const minStep = this.last / TICKS;
     let step = 0.001;
-    // 1, 2, 5, 10, 20, 50 …
     for (let round = 0; step < minStep; round++) step *= round % 3 === 1 ? 2.5 : 2;
     const ticks: string[] = [];
     for (let tick = 0; tick * step <= this.last; tick++) {

@@ -1,3 +1,4 @@
+/** Parser for the scenario language, which docs/spec/scenarios.md defines. */
 import {
   checkParams,
   defaultParams,
@@ -123,7 +124,7 @@ class ScenarioParser {
   private beginRepeat(tokens: Tokens): void {
     if (this.repeat !== undefined) throw tokens.error('"repeat" blocks cannot be nested');
     const times = tokens.number("a repeat count", REPEATS_MAX);
-    tokens.require("times");
+    tokens.expect("times");
     this.repeat = { times, from: this.steps.length, line: tokens.line };
   }
 
@@ -147,7 +148,7 @@ class ScenarioParser {
 function parseExpectedFailure(tokens: Tokens): ExpectedFailure {
   const plantedFault = tokens.word("a planted fault name");
   if (!PLANTED_FAULTS.has(plantedFault)) throw tokens.error(`unknown planted fault "${plantedFault}"`);
-  tokens.require("by");
+  tokens.expect("by");
   const name = tokens.word("a violation name");
   const violation = VIOLATION_NAMES.find((it) => it === name);
   if (violation === undefined)
@@ -187,7 +188,7 @@ const COUNT_MAX = 10_000;
 const FACTOR_MAX = 1_000_000;
 
 /** Parses any step except `expect`. */
-export function parseStep(tokens: Tokens, maxHost: number): BareStep {
+function parseStep(tokens: Tokens, maxHost: number): BareStep {
   if (tokens.hasNumber) return parseHostAction(tokens, maxHost);
   if (tokens.accept("run")) return { kind: "run", length: tokens.duration() };
   if (tokens.accept("submit")) return parseSubmit(tokens, maxHost);
@@ -200,7 +201,7 @@ export function parseStep(tokens: Tokens, maxHost: number): BareStep {
   }
   if (tokens.accept("slow execution")) {
     const factor = tokens.number("a slowdown factor", FACTOR_MAX);
-    tokens.require("times at");
+    tokens.expect("times at");
     return { kind: "execution", hosts: tokens.numbers("a host number", maxHost), factor };
   }
   if (tokens.accept("clock of")) return parseClock(tokens, maxHost);
@@ -213,20 +214,20 @@ function parseHostAction(tokens: Tokens, maxHost: number): BareStep {
   if (tokens.accept("declares ready to")) {
     return { kind: "ready", host, to: tokens.numbers("a host number", maxHost) };
   }
-  tokens.require("proposes in view");
+  tokens.expect("proposes in view");
   const view = tokens.number("a view");
-  tokens.require("the cut of height");
+  tokens.expect("the cut of height");
   const height = tokens.number("a height");
-  tokens.require("of view");
+  tokens.expect("of view");
   const ofView = tokens.number("a view");
-  tokens.require("to");
+  tokens.expect("to");
   return { kind: "propose", host, view, height, ofView, to: tokens.numbers("a host number", maxHost) };
 }
 
 function parseSubmit(tokens: Tokens, maxHost: number): BareStep {
   const count = tokens.hasNumber ? tokens.number("a transaction count", COUNT_MAX) : 1;
   const names = parseNames(tokens);
-  tokens.require("to");
+  tokens.expect("to");
   const to = tokens.numbers("a host number", maxHost);
   const every = tokens.accept("every") ? tokens.duration() : 0;
   const validFor = tokens.accept("valid") ? tokens.duration() : undefined;
@@ -236,7 +237,7 @@ function parseSubmit(tokens: Tokens, maxHost: number): BareStep {
 function parseClock(tokens: Tokens, maxHost: number): BareStep {
   const host = tokens.number("a host number", maxHost);
   const isForward = tokens.accept("forward");
-  if (!isForward) tokens.require("back");
+  if (!isForward) tokens.expect("back");
   const by = tokens.duration();
   return { kind: "clock", host, by: isForward ? by : -by };
 }
@@ -247,7 +248,7 @@ function parseTraffic(tokens: Tokens, maxHost: number): TrafficRule {
   }
   if (tokens.accept("delay")) {
     const filter = parseFilter(tokens, maxHost);
-    tokens.require("by");
+    tokens.expect("by");
     return { action: { delay: tokens.duration() }, filter };
   }
   for (const [name, action] of [
@@ -262,7 +263,7 @@ function parseTraffic(tokens: Tokens, maxHost: number): TrafficRule {
 /** Matches one direction only. */
 function parseLinks(tokens: Tokens, maxHost: number): TrafficFilter {
   const from = new Set(tokens.numbers("a host number", maxHost));
-  tokens.require("->");
+  tokens.expect("->");
   const to = new Set(tokens.numbers("a host number", maxHost));
   return { ...MATCH_ALL, from, to };
 }
@@ -284,7 +285,7 @@ function parseFilter(tokens: Tokens, maxHost: number): TrafficFilter {
 /** Keywords that end a list of transaction names. */
 const AFTER_NAMES: readonly string[] = ["at", "within", "to", "every", "valid"];
 
-export function parseNames(tokens: Tokens): readonly string[] {
+function parseNames(tokens: Tokens): readonly string[] {
   const names = [tokens.word("a transaction name")];
   while (tokens.next !== undefined && !AFTER_NAMES.includes(tokens.next))
     names.push(tokens.word("a transaction name"));
@@ -304,7 +305,7 @@ function parseAt(tokens: Tokens, maxHost: number): readonly number[] | undefined
 }
 
 /** Parses the text between `expect` and `within`. */
-export function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
+function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
   for (const label of ["no fork", "no view change", "no complaint"] as const) {
     if (tokens.accept(label)) return { of: label, at: parseAt(tokens, maxHost) };
   }
@@ -315,7 +316,7 @@ export function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
   for (const label of ["delivered", "undelivered", "order"] as const) {
     if (tokens.accept(label)) return { of: label, names: parseNames(tokens), at: parseAt(tokens, maxHost) };
   }
-  tokens.require("evidence against");
+  tokens.expect("evidence against");
   return {
     of: "evidence",
     against: tokens.number("a validator index", maxHost),
@@ -324,7 +325,7 @@ export function parseExpectation(tokens: Tokens, maxHost: number): Expectation {
 }
 
 /** Parses the name of a consensus parameter and its value, which is a duration or a number. */
-export function parseParam(tokens: Tokens): { readonly name: string; readonly value: bigint | number } {
+function parseParam(tokens: Tokens): { readonly name: string; readonly value: bigint | number } {
   const name = tokens.word("a parameter name");
   const known = new Map<string, unknown>(Object.entries(defaultParams(1)));
   if (!known.has(name)) throw tokens.error(`unknown parameter "${name}"`);

@@ -29,12 +29,12 @@ import type { Scenario, Step } from "./scenario.ts";
 import { ScriptedGate } from "./traffic-rules.ts";
 
 /** The adversary name under which a scripted host is registered with the cluster. */
-export function scriptedAdversaryName(host: number): string {
+function scriptedAdversaryName(host: number): string {
   return `scenario ${host}`;
 }
 
 /** Builds a scenario's plan: identical hosts and links, with no jitter. */
-export function planOfScenario(scenario: Scenario): Plan {
+function planOfScenario(scenario: Scenario): Plan {
   const { seed, validators, joiners, twins, links, execution, disk, setChanges } = scenario;
   const quiet = quietPlan({ seed, validators, params: paramsOf(scenario), transactions: 0 });
   const keys = [...Array.from({ length: validators + joiners }, (_, key) => key), ...twins];
@@ -61,7 +61,7 @@ export function planOfScenario(scenario: Scenario): Plan {
 }
 
 /** A Byzantine host that follows the protocol, and also sends the proposals that the scenario scripts. */
-export class ScriptedAdversary implements Adversary {
+class ScriptedAdversary implements Adversary {
   private readonly world: AdversaryContext;
 
   constructor(world: AdversaryContext) {

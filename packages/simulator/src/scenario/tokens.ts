@@ -60,7 +60,7 @@ export class Tokens {
     return true;
   }
 
-  require(phrase: string): void {
+  expect(phrase: string): void {
     if (!this.accept(phrase))
       throw this.error(`expected "${phrase}", got "${this.next ?? "end of statement"}"`);
   }

@@ -1,3 +1,4 @@
+/** Fast, insecure replacements for SHA-256 and Ed25519. For simulation only. */
 import {
   type DigestSigner,
   isValidatorKey,

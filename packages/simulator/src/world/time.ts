@@ -1,3 +1,4 @@
+/** Simulated time: its units, the event scheduler, and each host's imperfect clock and timer. */
 import { assert, must, Nanos } from "@touchmark/core";
 
 /**

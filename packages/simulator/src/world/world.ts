@@ -35,7 +35,7 @@ import { type LinkQuality, Network } from "./network.ts";
 import { RUN_EPOCH, Scheduler } from "./time.ts";
 import { accusedKey, readyJoiner, type SimTransaction, TransactionRegistry } from "./transactions.ts";
 
-export type KnownCommittees = ReadonlyMap<number, Committee>;
+type KnownCommittees = ReadonlyMap<number, Committee>;
 
 interface CachedVerification {
   readonly result: Result<Verified, VerifyCode>;
@@ -49,7 +49,7 @@ interface CachedVerification {
  * Verifies each message once instead of once per recipient. Hosts share the message object and committees are
  * interned, so the result depends only on the committees that were looked up.
  */
-export class VerificationCache {
+class VerificationCache {
   private readonly cache = new WeakMap<Message, CachedVerification>();
   private readonly verifier: MessageVerifier;
   private known: KnownCommittees = new Map();

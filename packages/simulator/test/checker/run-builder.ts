@@ -58,17 +58,17 @@ export function txid(name: string): Txid {
   return toTxid(digest(`transaction ${name}`));
 }
 
-export function keyOf(host: number): ValidatorKey {
+function keyOf(host: number): ValidatorKey {
   const key = new Uint8Array(32).fill(host + 1);
   return must(isValidatorKey(key) ? key : undefined, "key");
 }
 
 /** A fake signature: the public key followed by the message. */
-export function sign(publicKey: Uint8Array, message: Uint8Array): Uint8Array {
+function sign(publicKey: Uint8Array, message: Uint8Array): Uint8Array {
   return new Uint8Array([...toDigest(publicKey), ...toDigest(message)]);
 }
 
-export function laterOf(a: Nanos, b: Nanos): Nanos {
+function laterOf(a: Nanos, b: Nanos): Nanos {
   return a > b ? a : b;
 }
 
