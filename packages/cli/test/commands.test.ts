@@ -204,7 +204,7 @@ describe("N-90 queries", () => {
     expect(JSON.parse(status.out)).toMatchObject({ peers: 3, validators: 4 });
     const [first = "", ban = ""] = peer.out.split("\n");
     expect(JSON.parse(first)).toMatchObject({ framesIn: 3, score: 60 });
-    expect(JSON.parse(ban)).toMatchObject({ actorFlags: "192.0.2.7", why: "GREETING" });
+    expect(JSON.parse(ban)).toMatchObject({ target: "192.0.2.7", reason: "HANDSHAKE" });
   });
 
   test("N-90 control characters from a node never reach the terminal", async () => {

@@ -66,7 +66,7 @@ test("N-128 a stalled network does not prolong the run, and unsent requests coun
 test("N-128 rejections are counted by code, and Retry-After is honoured without --rate", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
   const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
-  await run.run((turn) => (turn === 0 ? Promise.reject(new ApiError(busy, 200)) : Promise.resolve("ok")));
+  await run.run((seq) => (seq === 0 ? Promise.reject(new ApiError(busy, 200)) : Promise.resolve("ok")));
   expect(run.results).toEqual(new Map([["NODE_BUSY", 1]]));
   // Rejections are excluded from the latencies.
   expect([run.completed, run.latencies.size]).toEqual([1, 0]);
@@ -134,7 +134,7 @@ test("N-128 an interrupted run prints a partial report and does not pass", async
   const hangs = new Promise<never>((_, reject) => {
     stop.signal.addEventListener("abort", () => reject(new ClientError("ABORTED", "a node")));
   });
-  const running = run.run((turn) => (turn < 5 ? Promise.resolve("ok") : hangs));
+  const running = run.run((seq) => (seq < 5 ? Promise.resolve("ok") : hangs));
   setTimeout(() => stop.abort(), 200);
   await running;
   expect([run.results, run.isInterrupted]).toEqual([new Map([["ok", 5]]), true]);
@@ -168,8 +168,8 @@ test("N-128 the mix is interleaved, and every key performs every action through 
     for (const keys of [2, 3, 4, 8]) {
       for (const nodes of [1, 2, 4]) {
         const combinations = new Set<string>();
-        for (let turn = 0; turn < 30 * actions * keys * nodes; turn++)
-          combinations.add([turn % actions, ...chooseKeyAndNode(turn, keys, nodes)].join());
+        for (let seq = 0; seq < 30 * actions * keys * nodes; seq++)
+          combinations.add([seq % actions, ...chooseKeyAndNode(seq, keys, nodes)].join());
         expect(combinations.size, `${actions} actions, ${keys} keys, ${nodes} nodes`).toBe(
           actions * keys * nodes,
         );

@@ -51,7 +51,8 @@ function isChipRecord(value: unknown): value is ChipRecord {
 
 function parseSecret(path: string, { algorithm, secret }: ChipRecord): SecretKey {
   const bytes = hexToBytes(secret);
-  if (bytes === undefined || !isSecretKey(algorithm, bytes)) throw new KeyFileError("CHIP_FILE_FORMAT", path);
+  if (bytes === undefined || !isSecretKey(algorithm, bytes))
+    throw new KeyFileError("CHIP_FILE_FORMAT", { path });
   return toSecretKey(algorithm, bytes);
 }
 
@@ -60,15 +61,15 @@ async function readRecord(path: string): Promise<ChipRecord> {
   try {
     text = await readFile(path, "utf8");
   } catch (cause) {
-    throw new KeyFileError("CHIP_FILE_IO", path, { cause });
+    throw new KeyFileError("CHIP_FILE_IO", { path, cause });
   }
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
   } catch (cause) {
-    throw new KeyFileError("CHIP_FILE_FORMAT", path, { cause });
+    throw new KeyFileError("CHIP_FILE_FORMAT", { path, cause });
   }
-  if (!isChipRecord(parsed)) throw new KeyFileError("CHIP_FILE_FORMAT", path);
+  if (!isChipRecord(parsed)) throw new KeyFileError("CHIP_FILE_FORMAT", { path });
   return parsed;
 }
 
@@ -79,7 +80,7 @@ function toChipFileError(
   existsCode: "CHIP_FILE_EXISTS" | "CHIP_FILE_BUSY",
 ): KeyFileError {
   if (cause instanceof KeyFileError) return cause;
-  return new KeyFileError(errnoOf(cause) === "EEXIST" ? existsCode : "CHIP_FILE_IO", path, { cause });
+  return new KeyFileError(errnoOf(cause) === "EEXIST" ? existsCode : "CHIP_FILE_IO", { path, cause });
 }
 
 /** Implements `SealChip`. */

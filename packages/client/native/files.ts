@@ -28,8 +28,8 @@ export class KeyFileError extends Error {
   /** What to do next. */
   readonly advice: string;
 
-  constructor(code: KeyFileCode, path: string, options?: ErrorOptions) {
-    super(`${MESSAGES[code][0]}: ${path}`, options);
+  constructor(code: KeyFileCode, { path, cause }: { readonly path: string; readonly cause?: unknown }) {
+    super(`${MESSAGES[code][0]}: ${path}`, { cause });
     this.code = code;
     this.path = path;
     this.advice = MESSAGES[code][1];

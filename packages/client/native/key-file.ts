@@ -89,7 +89,7 @@ async function decrypt(path: string, file: KeyFile, passphrase: string): Promise
   if (secret.scheme === PLAIN) return parseHex(path, secret.box);
   const [salt, nonce, box] = [secret.salt, secret.nonce, secret.box].map((it) => parseHex(path, it));
   if (salt === undefined || nonce?.length !== NONCE_BYTES || box === undefined || box.length <= TAG_BYTES)
-    throw new KeyFileError("KEY_FILE_FORMAT", path);
+    throw new KeyFileError("KEY_FILE_FORMAT", { path });
   const key = await deriveKey(passphrase, salt, secret.cost);
   const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
   decipher.setAAD(associatedData(publicKey, secret.cost, secret.salt));
@@ -97,13 +97,13 @@ async function decrypt(path: string, file: KeyFile, passphrase: string): Promise
   try {
     return Buffer.concat([decipher.update(box.subarray(0, box.length - TAG_BYTES)), decipher.final()]);
   } catch (cause) {
-    throw new KeyFileError("KEY_PASSPHRASE", path, { cause });
+    throw new KeyFileError("KEY_PASSPHRASE", { path, cause });
   }
 }
 
 function parseHex(path: string, hex: string): Uint8Array {
   const bytes = hexToBytes(hex);
-  if (bytes === undefined) throw new KeyFileError("KEY_FILE_FORMAT", path);
+  if (bytes === undefined) throw new KeyFileError("KEY_FILE_FORMAT", { path });
   return bytes;
 }
 
@@ -127,9 +127,9 @@ function isKeyFile(value: unknown): value is KeyFile {
 
 function ioError(path: string, error: unknown): KeyFileError {
   const code = errnoOf(error);
-  if (code === "ENOENT") return new KeyFileError("KEY_FILE_MISSING", path, { cause: error });
-  if (code === "EEXIST") return new KeyFileError("KEY_FILE_EXISTS", path, { cause: error });
-  return new KeyFileError("KEY_FILE_IO", path, { cause: error });
+  if (code === "ENOENT") return new KeyFileError("KEY_FILE_MISSING", { path, cause: error });
+  if (code === "EEXIST") return new KeyFileError("KEY_FILE_EXISTS", { path, cause: error });
+  return new KeyFileError("KEY_FILE_IO", { path, cause: error });
 }
 
 async function readFile(path: string): Promise<KeyFile> {
@@ -138,8 +138,8 @@ async function readFile(path: string): Promise<KeyFile> {
   try {
     handle = await open(path, "r");
     const { size, mode } = await handle.stat();
-    if ((mode & GROUP_AND_OTHER_BITS) !== 0) throw new KeyFileError("KEY_FILE_PERMISSIONS", path);
-    if (size > FILE_BYTES_MAX) throw new KeyFileError("KEY_FILE_FORMAT", path);
+    if ((mode & GROUP_AND_OTHER_BITS) !== 0) throw new KeyFileError("KEY_FILE_PERMISSIONS", { path });
+    if (size > FILE_BYTES_MAX) throw new KeyFileError("KEY_FILE_FORMAT", { path });
     text = await handle.readFile("utf8");
   } catch (error) {
     throw error instanceof KeyFileError ? error : ioError(path, error);
@@ -150,9 +150,9 @@ async function readFile(path: string): Promise<KeyFile> {
   try {
     parsed = JSON.parse(text);
   } catch (cause) {
-    throw new KeyFileError("KEY_FILE_FORMAT", path, { cause });
+    throw new KeyFileError("KEY_FILE_FORMAT", { path, cause });
   }
-  if (!isKeyFile(parsed)) throw new KeyFileError("KEY_FILE_FORMAT", path);
+  if (!isKeyFile(parsed)) throw new KeyFileError("KEY_FILE_FORMAT", { path });
   return parsed;
 }
 
@@ -190,11 +190,11 @@ export async function readPublicKey(path: string): Promise<Uint8Array> {
 export async function readKeyFile(path: string, passphrase: () => Promise<string>): Promise<SecretKey> {
   const file = await readFile(path);
   const bytes = await decrypt(path, file, file.secret.scheme === PLAIN ? "" : await passphrase());
-  if (!isSecretKey("ed25519", bytes)) throw new KeyFileError("KEY_FILE_FORMAT", path);
+  if (!isSecretKey("ed25519", bytes)) throw new KeyFileError("KEY_FILE_FORMAT", { path });
   const secret = toSecretKey("ed25519", bytes);
   // Detect a file whose public key does not belong to its secret.
   if (!equalBytes(nativeSigner(secret).publicKey, parseHex(path, file.publicKey))) {
-    throw new KeyFileError("KEY_FILE_FORMAT", path);
+    throw new KeyFileError("KEY_FILE_FORMAT", { path });
   }
   return secret;
 }

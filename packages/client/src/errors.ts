@@ -37,7 +37,7 @@ export class ClientError extends Error {
 
 /** N-81: an error response from a node, parsed from RFC 9457 problem details. */
 export class ApiError extends Error {
-  override readonly name = "ApiProblem";
+  override readonly name = "ApiError";
   /** A stable error code. If the ledger refused a transaction, this is the ledger's code. */
   readonly code: string;
   /** The HTTP status. */

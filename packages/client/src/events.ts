@@ -48,7 +48,11 @@ function isAfter(a: CursorPosition, b: CursorPosition): boolean {
 const AHEAD = "CURSOR_AHEAD";
 
 class GapError extends Error {
-  override readonly name = "GapFault";
+  override readonly name = "GapError";
+
+  toClientError({ url }: Api): ClientError {
+    return new ClientError("FEED_GAP", url, this.message, { cause: this });
+  }
 }
 
 /** Tracks a reader's position and detects gaps and duplicates. */
@@ -143,8 +147,7 @@ export async function* readEvents({
       if (signal.aborted) return;
       if (error instanceof ApiError && !error.isRetryable && !(feed.hasMoved && error.code === AHEAD))
         throw error;
-      if (error instanceof GapError && ++gaps >= GAPS_MAX)
-        throw new ClientError("FEED_GAP", api.url, error.message, { cause: error });
+      if (error instanceof GapError && ++gaps >= GAPS_MAX) throw error.toClientError(api);
       retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;
       onDisconnect(error);
     }

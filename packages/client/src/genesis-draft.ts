@@ -84,7 +84,7 @@ const draftSchema = tuple({
 type DraftBody = ValueOf<typeof draftSchema>["body"];
 
 const UNSIGNED = new Uint8Array(SIGNATURE_BYTES);
-const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
+const CRYPTO = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
 
 /** A signature that the genesis requires, from a participant's key, its recovery key or a validator's key. */
 export interface DraftSignature {
@@ -191,9 +191,9 @@ export class GenesisDraft {
 
   /** Signs every entry that needs this key and returns how many there were. */
   sign(signer: Signer): number {
-    const own = this.requiredSignatures().filter((it) => equalBytes(it.key, signer.publicKey));
-    for (const { digest } of own) this.proofs.set(bytesToKey(signer.publicKey), signer.sign(digest));
-    return own.length;
+    const required = this.requiredSignatures().filter((it) => equalBytes(it.key, signer.publicKey));
+    for (const { digest } of required) this.proofs.set(bytesToKey(signer.publicKey), signer.sign(digest));
+    return required.length;
   }
 
   get signatures(): readonly DraftSignature[] {
@@ -214,8 +214,8 @@ export class GenesisDraft {
   /** The chain id, or the reason why the draft is not yet a valid genesis. */
   get chainId(): Result<string, GenesisCode> {
     const genesis = fromJson(genesisSchema, this.json);
-    if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { what: `${genesis}` });
-    const state = initialStateOf(ports, encode(genesisSchema, genesis));
+    if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { detail: `${genesis}` });
+    const state = initialStateOf(CRYPTO, encode(genesisSchema, genesis));
     return isRejection<GenesisCode>(state) ? state : state.chainId;
   }
 
@@ -223,7 +223,7 @@ export class GenesisDraft {
   private requiredSignatures(): readonly RequiredSignature[] {
     const { name, participants, validators } = this.body;
     const entries = participants.map((value) => {
-      const digest = genesisEntryDigest(ports, name, { kind: "participant", value });
+      const digest = genesisEntryDigest(CRYPTO, name, { kind: "participant", value });
       return { participant: value.key, recoveryKey: value.recoveryKey, digest };
     });
     return [
@@ -236,7 +236,7 @@ export class GenesisDraft {
           : [{ kind: "recovery key" as const, key: recoveryKey, participant, digest }],
       ),
       ...validators.map((value) => {
-        const digest = genesisEntryDigest(ports, name, { kind: "validator", value });
+        const digest = genesisEntryDigest(CRYPTO, name, { kind: "validator", value });
         return { kind: "validator" as const, key: value.key, participant: value.participant, digest };
       }),
     ];

@@ -120,7 +120,7 @@ function describeShape(shape: Shape): string {
     case "text":
       return "string";
     case "id":
-      return `id (${shape.of}1…)`;
+      return `id starting with ${shape.of}1`;
     case "choice":
       return shape.names.join("|");
     case "list":
@@ -193,8 +193,8 @@ function textToJson(shape: Shape, text: string, nowMs: number): unknown {
 }
 
 function suggest(word: string, known: readonly string[]): Readonly<Record<string, string>> {
-  const near = closestMatch(word, known);
-  return near === undefined ? {} : { near };
+  const suggestion = closestMatch(word, known);
+  return suggestion === undefined ? {} : { suggestion };
 }
 
 /** Parses an operation from its name and one string per field. */

@@ -10,7 +10,7 @@ export interface SseEvent {
 
 /** The stream is malformed. */
 export class SseError extends Error {
-  override readonly name = "SseFault";
+  override readonly name = "SseError";
 }
 
 const EVENT_CHARACTERS_MAX = 256 * 1024;

@@ -167,7 +167,7 @@ async function sendTo(api: Api, { transaction, wait, signal }: Submission): Prom
     const { txid, status, failure } = await api.submit(transaction, { wait, signal });
     return { kind: "outcome", outcome: { kind: status, txid, code: failure?.code, title: failure?.title } };
   } catch (error) {
-    // OUTCOME_GONE means that the node no longer remembers the transaction, which may have executed.
+    // OUTCOME_PRUNED means that the node no longer remembers the transaction, which may have executed.
     if (error instanceof ApiError && !error.isRetryable && error.code !== "OUTCOME_PRUNED")
       return { kind: "rejected", error };
     const retryAfterMs = error instanceof ApiError ? error.retryAfterMs : undefined;

@@ -14,14 +14,14 @@ import { readTransaction, type SubmitResponse, submitResponse } from "../src/ind
 
 /** Faults that a fake node can inject into a request. */
 const FAULTS = [
-  "cut",
-  "takeAndCut",
-  "takeAndHalf",
+  "disconnect",
+  "acceptAndDisconnect",
+  "acceptAndTruncate",
   "busy",
-  "takeAndBusy",
-  "page",
+  "acceptAndBusy",
+  "htmlPage",
   "otherTxid",
-  "takeAndSilence",
+  "acceptAndHang",
   "extraField",
 ] as const;
 type Fault = (typeof FAULTS)[number];
@@ -122,7 +122,7 @@ export class FakeNode {
     if (isRejection(transaction)) return this.respondError(response, 422, "NO_TRANSACTION");
     const { txid, validUntil } = transaction;
     const isAccepted =
-      fault === undefined || fault.startsWith("takeAnd") || fault === "extraField" || fault === "otherTxid";
+      fault === undefined || fault.startsWith("acceptAnd") || fault === "extraField" || fault === "otherTxid";
     const name = bytesToHex(txid);
     const isExpired =
       this.ledger.horizon + this.ahead > validUntil && !this.ledger.hasExecuted(name, this.horizon);
@@ -174,20 +174,20 @@ export class FakeNode {
     const type = status < 400 ? "application/json" : "application/problem+json";
     const text = JSON.stringify(json);
     switch (fault) {
-      case "cut":
-      case "takeAndCut":
+      case "disconnect":
+      case "acceptAndDisconnect":
         response.destroy();
         return;
-      case "takeAndHalf":
+      case "acceptAndTruncate":
         response.writeHead(status, { "content-type": type, "content-length": text.length });
         response.write(text.slice(0, text.length / 2), () => response.destroy());
         return;
       case "busy":
-      case "takeAndBusy":
+      case "acceptAndBusy":
         response.writeHead(503, { "content-type": "application/problem+json", "retry-after": "0" });
         response.end(JSON.stringify({ code: "NODE_BUSY", title: "busy" }));
         return;
-      case "page":
+      case "htmlPage":
         response
           .writeHead(200, { "content-type": "text/html" })
           .end("<h1>Welcome to the hotel's network</h1>");
@@ -198,7 +198,7 @@ export class FakeNode {
           JSON.stringify({ txid: bytesToHex(portableHasher.sha256(new Uint8Array(1))), status: "ok" }),
         );
         return;
-      case "takeAndSilence":
+      case "acceptAndHang":
         this.silent.add(response);
         return;
       case "extraField":

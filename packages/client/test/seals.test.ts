@@ -27,9 +27,9 @@ test.each(["p256", "ed25519"] as const)(
   "N-88 a %s chip's signatures cover its placement and the prover",
   async (algorithm) => {
     const chip = await ChipFile.create(path(), { profile: "counter", algorithm });
-    const verify = (digest: Uint8Array, answer: Awaited<ReturnType<ChipFile["respond"]>>) => {
-      const message = answer.kind === "counter" ? counterDigest(chain, digest, answer) : digest;
-      const item = { algorithm, publicKey: chip.chip.key, message, signature: answer.signature };
+    const verify = (digest: Uint8Array, response: Awaited<ReturnType<ChipFile["respond"]>>) => {
+      const message = response.kind === "counter" ? counterDigest(chain, digest, response) : digest;
+      const item = { algorithm, publicKey: chip.chip.key, message, signature: response.signature };
       return portableVerifier.verify(item);
     };
     const provisioned = await provisionSeal(CHAIN, chip, by);

@@ -104,7 +104,7 @@ test.each([1, 2, 3])(
         outcome = await runUntilKilled(name, Number.MAX_SAFE_INTEGER);
       ledger.tick(1_000);
       const after = [...ledger.executed.values()].reduce((sum, it) => sum + it, 0);
-      expect({ steps, end: outcome, paid: after - before }).toEqual({ steps, outcome: "ok", paid: 1 });
+      expect({ steps, outcome, paid: after - before }).toEqual({ steps, outcome: "ok", paid: 1 });
     }
   },
 );

@@ -31,8 +31,8 @@ const pay = op("pay.transfer", { to: ACCOUNT, currency: "EUR", amount: Amount.of
 function atOf(bytes: Uint8Array): bigint {
   const described = describeTransaction(bytes);
   if (isRejection(described)) throw new Error(`${described}`);
-  const { body: content } = described;
-  const at = typeof content === "object" && content !== null && "at" in content ? content["at"] : undefined;
+  const { body } = described;
+  const at = typeof body === "object" && body !== null && "at" in body ? body["at"] : undefined;
   return BigInt(String(at));
 }
 
@@ -74,11 +74,11 @@ test("N-92 every field has a described format, and operations parse from strings
   expect(opFromTexts("pay.transfer", texts, 0)).toMatchObject({ code: "FIELD_INVALID" });
   expect(opFromTexts("pay.trasfer", {}, 0)).toMatchObject({
     code: "OPERATION_UNKNOWN",
-    data: { near: "pay.transfer" },
+    data: { suggestion: "pay.transfer" },
   });
   expect(opFromTexts("pay.transfer", { amont: "5" }, 0)).toMatchObject({
     code: "FIELD_UNKNOWN",
-    data: { near: "amount" },
+    data: { suggestion: "amount" },
   });
   const attested = { currency: "EUR", amount: "7", until: "+1m", digest: "00".repeat(32) };
   expect(opFromTexts("currency.attest", attested, 1_000)).toMatchObject({

@@ -51,7 +51,7 @@ describe("W-11 id strings", () => {
     ["mm1crxm3i", "TEXT_CHARACTER"],
     ["au1s5cgom", "TEXT_CHARACTER"],
     ["16plkw9", "TEXT_PREFIX"],
-    ["A1LQFN3A", "TEXT_CASE"],
+    ["a1lqfn3a".toUpperCase(), "TEXT_CASE"],
     ["a1lqfn3q", "TEXT_CHECKSUM"],
   ])("W-11 %s is rejected with %s", (text, expected) => {
     expect(code(core.fromBech32m(text))).toBe(expected);

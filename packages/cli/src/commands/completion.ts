@@ -111,15 +111,15 @@ end
 function __touchmark_at
   set -l at ""
   set -l paths ${paths.join(" ")}
-  set -l said (commandline -opc)
-  for word in $said[2..]
+  set -l typed (commandline -opc)
+  for word in $typed[2..]
     contains -- "$at $word" $paths; and set at "$at $word"
   end
   echo $at
 end
 function __touchmark_chosen
-  set -l said (commandline -opc)
-  __touchmark_words (__touchmark_at)" $said[-1]"
+  set -l typed (commandline -opc)
+  __touchmark_words (__touchmark_at)" $typed[-1]"
 end
 function __touchmark
   __touchmark_chosen; and return

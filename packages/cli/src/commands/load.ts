@@ -178,12 +178,12 @@ export function addLoadCommand(
       const run = new LoadRun({
         ...timing,
         limits: [limits.p50, limits.p99],
-        actionOf: (turn) => workload.actionOf(turn),
+        actionOf: (seq) => workload.actionOf(seq),
         stopped,
       });
       const timer = setInterval(() => io.err(progressOf(run)), PROGRESS_MS);
       try {
-        await run.run((turn) => workload.request(turn));
+        await run.run((seq) => workload.request(seq));
       } finally {
         clearInterval(timer);
       }

@@ -126,11 +126,11 @@ export async function signAndSubmit(
 function parseOperation(name: string, texts: Readonly<Record<string, string>>): Op {
   const op = opFromTexts(name, texts, Date.now());
   if (!isRejection(op)) return op;
-  const { near, path, want, ...rest } = op.data;
-  const hint = near === undefined ? "" : ` (did you mean ${near}?)`;
+  const { suggestion, path, want, ...rest } = op.data;
+  const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
   if (op.code === "FIELD_INVALID") {
     throw usageError(
-      `invalid field ${String(path ?? "").replace(/^\./, "")} of ${name}: ${want === undefined ? rest["cause"] : `expected ${want}`}`,
+      `invalid field "${String(path ?? "").replace(/^\./, "")}" in ${name}: ${want === undefined ? rest["cause"] : `expected ${want}`}`,
       `Run \`touchmark ${name.replace(".", " ")} --help\` to see its fields.`,
     );
   }

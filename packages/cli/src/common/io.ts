@@ -41,15 +41,15 @@ export function promptHidden(
   const lines = createInterface({ input, output: silent, terminal: true });
   output.write(question);
   return new Promise((resolve) => {
-    let answer: string | undefined;
+    let entered: string | undefined;
     lines.once("line", (line) => {
-      answer = line;
+      entered = line;
       lines.close();
     });
     lines.once("SIGINT", () => lines.close());
     lines.once("close", () => {
       output.write("\n");
-      resolve(answer);
+      resolve(entered);
     });
   });
 }

@@ -37,7 +37,7 @@ export class KeyStore {
       return files.map((it) => it.slice(0, -EXTENSION.length)).sort((a, b) => (a < b ? -1 : 1));
     } catch (error) {
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
-      throw new KeyFileError("KEY_FILE_IO", this.directory, { cause: error });
+      throw new KeyFileError("KEY_FILE_IO", { path: this.directory, cause: error });
     }
   }
 
@@ -57,7 +57,7 @@ export class KeyStore {
   /** Stores a new key, encrypted unless `isPlain` is set. Never overwrites one. */
   async write(name: string, secret: SecretKey, { isPlain }: { readonly isPlain: boolean }): Promise<void> {
     const path = this.path(name);
-    if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", path);
+    if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { path });
     const passphrase = isPlain ? undefined : await this.newPassphrase(name);
     mkdirSync(this.directory, { recursive: true, mode: 0o700 });
     await writeKeyFile(path, secret, passphrase);

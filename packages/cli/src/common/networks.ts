@@ -43,8 +43,8 @@ export class Networks {
       const urls = Array.isArray(nodes) ? nodes.filter((it) => typeof it === "string") : [];
       return { nodes: urls, genesis: isObject(genesis) ? genesis : undefined };
     }
-    const near = closestMatch(name, Object.keys(saved));
-    const hint = near === undefined ? "" : ` (did you mean ${near}?)`;
+    const suggestion = closestMatch(name, Object.keys(saved));
+    const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
     throw usageError(`unknown network ${name}${hint}`, "Run `touchmark network list` to see them.");
   }
 

@@ -55,17 +55,17 @@ function itemAt<T>(items: readonly T[], at: number): T {
   return item;
 }
 
-function strideIndex(turn: number, step: number, count: number): number {
-  return Math.floor(((turn * step) % 1) * count);
+function strideIndex(seq: number, step: number, count: number): number {
+  return Math.floor(((seq * step) % 1) * count);
 }
 
 /** Chooses the key and the node for a request. */
 export function chooseKeyAndNode(
-  turn: number,
+  seq: number,
   keys: number,
   nodes: number,
 ): readonly [keyIndex: number, nodeIndex: number] {
-  return [strideIndex(turn, KEY_STEP, keys), strideIndex(turn, NODE_STEP, nodes)];
+  return [strideIndex(seq, KEY_STEP, keys), strideIndex(seq, NODE_STEP, nodes)];
 }
 
 export interface Party {
@@ -104,14 +104,14 @@ export class LoadMix {
     this.builders = parties.map(({ key }) => new TransactionBuilder({ chainId, signer: nativeSigner(key) }));
   }
 
-  actionOf(turn: number): Action {
-    return itemAt(this.options.mix, turn);
+  actionOf(seq: number): Action {
+    return itemAt(this.options.mix, seq);
   }
 
-  request(turn: number): Promise<RequestResult> {
+  request(seq: number): Promise<RequestResult> {
     const { apis, parties } = this.options;
-    const [keyIndex, nodeIndex] = chooseKeyAndNode(turn, parties.length, apis.length);
-    return this.send(itemAt(apis, nodeIndex), this.actionOf(turn), keyIndex);
+    const [keyIndex, nodeIndex] = chooseKeyAndNode(seq, parties.length, apis.length);
+    return this.send(itemAt(apis, nodeIndex), this.actionOf(seq), keyIndex);
   }
 
   /**

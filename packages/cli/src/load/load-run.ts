@@ -9,7 +9,7 @@ const NOT_SENT = "NOT_SENT";
 /** Timeouts count towards latency. Leaving them out would hide the slowest requests. */
 const TIMEOUTS: ReadonlySet<RequestResult> = new Set(["RECEIVED", "NODE_TIMEOUT"]);
 
-type Request = (turn: number) => Promise<RequestResult>;
+type Request = (seq: number) => Promise<RequestResult>;
 
 export interface LoadPlan {
   /** Requests per second. Without it, each sender sends as soon as it has a response. */
@@ -20,7 +20,7 @@ export interface LoadPlan {
   /** Latency targets in milliseconds. */
   readonly limits: readonly number[];
   /** Latency is tracked per action, so that fast reads do not mask slow payments. */
-  readonly actionOf: (turn: number) => string;
+  readonly actionOf: (seq: number) => string;
   readonly stopped: AbortSignal;
 }
 
@@ -135,8 +135,8 @@ export class LoadRun {
     const inFlight = new Set<Promise<unknown>>();
     const errors: unknown[] = [];
     const until = ms + Math.min(GRACE_MS, GRACE_FACTOR * ms);
-    for (let turn = 0; !stopped.aborted && errors.length === 0; turn++) {
-      const dueAt = (turn * 1_000) / rate;
+    for (let seq = 0; !stopped.aborted && errors.length === 0; seq++) {
+      const dueAt = (seq * 1_000) / rate;
       if (dueAt >= ms) break;
       await pause(dueAt - this.now, stopped);
       if (inFlight.size >= concurrency) {
@@ -148,10 +148,10 @@ export class LoadRun {
       // An interruption also aborts the requests in flight.
       if (stopped.aborted) break;
       if (this.now >= until) {
-        this.results.set(NOT_SENT, Math.ceil((ms * rate) / 1_000) - turn);
+        this.results.set(NOT_SENT, Math.ceil((ms * rate) / 1_000) - seq);
         break;
       }
-      const sent = this.send(request, turn, dueAt)
+      const sent = this.send(request, seq, dueAt)
         .catch((error: unknown) => errors.push(error))
         .finally(() => {
           inFlight.delete(sent);
@@ -173,10 +173,10 @@ export class LoadRun {
   }
 
   /** Sends one request, records its result and returns the retry delay. */
-  private async send(request: Request, turn: number, dueAt: number): Promise<number> {
+  private async send(request: Request, seq: number, dueAt: number): Promise<number> {
     // Timers can fire a fraction of a millisecond early.
     const from = Math.min(dueAt, this.now);
-    const result = await request(turn).catch(resultOfError);
+    const result = await request(seq).catch(resultOfError);
     const { code, retryMs } = typeof result === "string" ? { code: result, retryMs: 0 } : result;
     // An aborted request has no result to count.
     if (code === "ABORTED") return 0;
@@ -184,7 +184,7 @@ export class LoadRun {
     this.completed++;
     const { now } = this;
     if (code === "ok" && now >= WARM_UP * this.plan.ms && now <= this.plan.ms) this.steadySuccesses++;
-    if (code === "ok" || TIMEOUTS.has(code)) this.recordLatency(this.plan.actionOf(turn), now - from);
+    if (code === "ok" || TIMEOUTS.has(code)) this.recordLatency(this.plan.actionOf(seq), now - from);
     return retryMs;
   }
 

@@ -172,7 +172,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
       return { epoch: 0, items: [{ key: ZERO, isInSet: true, record }] };
     }
     case "peers":
-      return { items: [PEER], bans: [{ target: "192.0.2.7", reason: "GREETING", until: HORIZON }] };
+      return { items: [PEER], bans: [{ target: "192.0.2.7", reason: "HANDSHAKE", until: HORIZON }] };
     case "clocks":
       return { uncertainty: 900, items: [{ key: ZERO, offset: -42, measuredAt: HORIZON }] };
     case "events":

@@ -50,11 +50,8 @@ export async function runTender(demo: Demo, product: Product): Promise<Id<"ordr"
   const bids = new Map<Bidder, SealedBid>();
   // Mia bids first, then the other two concurrently.
   for (const group of [["mia"], ["max", "moe"]] as const) {
-    const unitIds = await Promise.all(group.map((name) => commitBid(demo, { rfq, name, product })));
-    group.forEach((name, i) => {
-      const bid = unitIds[i];
-      if (bid !== undefined) bids.set(name, bid);
-    });
+    const placeBid = async (name: Bidder) => bids.set(name, await commitBid(demo, { rfq, name, product }));
+    await Promise.all(group.map(placeBid));
   }
   while (inSeconds(0) <= closesAt) await new Promise((resolve) => setTimeout(resolve, 50));
   let last: Events | undefined;
@@ -187,7 +184,7 @@ const SLOT = "body";
 
 interface SealedUnit {
   readonly unit: Id<"unit">;
-  readonly sealUnits: Id<"seal">;
+  readonly seal: Id<"seal">;
   readonly chip: ChipFile;
 }
 
@@ -206,9 +203,9 @@ export async function sealUnits(demo: Demo, units: readonly Id<"unit">[]): Promi
   const seals = idsFromEvents(provisioned, "seal", "seal.provisioned", "seal");
   const sealed = units.flatMap((unit, i): SealedUnit[] => {
     const [id, chip] = [seals[i], chips[i]];
-    return id === undefined || chip === undefined ? [] : [{ unit, sealUnits: id, chip }];
+    return id === undefined || chip === undefined ? [] : [{ unit, seal: id, chip }];
   });
-  const bindings = sealed.map(({ unit, sealUnits: id, chip }) =>
+  const bindings = sealed.map(({ unit, seal: id, chip }) =>
     bindSeal(chainId, chip, { seal: id, unit, slot: SLOT }),
   );
   await demo.execute("mia", ...(await Promise.all(bindings)));
@@ -229,7 +226,7 @@ async function proveSeals(
   if (latest === undefined) throw new Error("no final block found");
   const { height, blockHash: block } = latest;
   const by = demo.account(prover);
-  const proofs = sealed.map(({ sealUnits: id, chip }) =>
+  const proofs = sealed.map(({ seal: id, chip }) =>
     proveSeal(demo.devnet.chainId, chip, { seal: id, height, block, by, purpose }),
   );
   await demo.execute(prover, ...(await Promise.all(proofs)));

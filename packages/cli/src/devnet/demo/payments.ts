@@ -145,7 +145,16 @@ async function compareNodes(demo: Demo, height: Height): Promise<void> {
 }
 
 /** N-77: the pipeline stages, in order. */
-const STAGES = ["arrive", "verify", "sight", "cut", "agree", "execute", "durable", "announce"] as const;
+const STAGES = {
+  arrive: "timestamp it",
+  verify: "verify its signature",
+  sight: "store and broadcast the timestamp",
+  cut: "get it into a proposal",
+  agree: "commit the block",
+  execute: "execute the block",
+  durable: "write the results to disk",
+  announce: "sign the new state and notify the sender",
+};
 
 const LINE = /^touchmark_stage_seconds_(sum|count)\{stage="([a-z]+)"\} (\S+)$/gm;
 
@@ -166,13 +175,13 @@ function readStageTimes(devnet: Devnet): Promise<readonly StageMetrics[]> {
 
 /** The mean time per transaction in each stage between two scrapes, in milliseconds. */
 function stageRows(before: readonly StageMetrics[], after: readonly StageMetrics[]) {
-  return STAGES.map((stage) => {
+  return Object.entries(STAGES).map(([stage, task]) => {
     const nodes = after.map((metrics, at): readonly [string, string] => {
       const delta = (series: string): number =>
         (metrics.get(`${stage} ${series}`) ?? 0) - (before[at]?.get(`${stage} ${series}`) ?? 0);
       const count = delta("count");
       return [`node ${at}`, count === 0 ? "" : ((delta("sum") / count) * 1_000).toFixed(2)];
     });
-    return { stage, ...Object.fromEntries(nodes) };
+    return { stage, ...Object.fromEntries(nodes), "time to": task };
   });
 }
