@@ -1,10 +1,10 @@
-Accepted and taken back in one nanosecond: the order of the two decides, and nobody pays for nothing
+When an offer is accepted and rescinded in the same nanosecond, the first transaction wins
 rules: B-3, L-5
-cast: Mia maker and supplier, Cy no role, Otto maker
-money: Cy 100
-moments: due = @1 d
+participants: Mia maker and supplier, Cy no role, Otto maker
+balances: Cy 100
+times: due = @1 d
 
-when       | who    | does                                                             | comes out
+when       | who    | action                                                           | result
 @1 h       | Mia    | lot.register class=PA12 unit=mg quantity=10 producedAt=@1 h digest=digest(a) -> lot one | ok
 =          | Mia    | lot.register class=PA12 unit=mg quantity=10 producedAt=@1 h digest=digest(a) -> lot two | ok
 +1 s       | Mia    | lot.offer lot=one to=Cy price={currency=EUR amount=60} until=due |
@@ -13,7 +13,7 @@ due - 1 ns | Cy     | lot.accept lot=one quantity=10 price={currency=EUR amount=
 =          | Mia    | lot.rescind lot=one                                              | WRONG_STATUS
 =          | Mia    | lot.rescind lot=two                                              | ok; lot.rescinded by=Mia
 =          | Cy     | lot.accept lot=two quantity=10 price={currency=EUR amount=60}    | WRONG_STATUS
-# Neither offer has left a timer.
+# Neither offer left a timer behind.
 due        | clock  | waits                                                            | nothing
            | expect | balance Cy EUR free=40                                           |
            | expect | lot one owner=Cy status=OPEN                                     |

@@ -1,23 +1,23 @@
-An accreditation ends by its timer or is revoked; a suspended one doesn't come clean by waiting
+An accreditation expires or is revoked, and expiry does not clear a suspension
 rules: Q-2, Q-4
 after: certified-supplier.story
-moments: end = @100 d
+times: end = @100 d
 
-when  | who    | does                                                                              | comes out
+when  | who    | action                                                                               | result
 first | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end -> accr short       | ok
 =     | Std    | accreditation.grant standard=iso holder=Ivo office=auditor until=end -> accr doubted | ok
 +1 s  | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=powder producedAt=first digest=digest(a) -> lot drum | ok
 +1 s  | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert dry | ok
 +1 s  | Std    | accreditation.grant standard=iso holder=Mia office=lab until=end                     | DUPLICATE
-+1 s  | Std    | accreditation.suspend accreditation=doubted reason=digest(late)                   | ok
-# Two timers of one nanosecond run by their ids.
++1 s  | Std    | accreditation.suspend accreditation=doubted reason=digest(late)                      | ok
+# Timers due in the same nanosecond run in id order.
 end   | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) -> cert again
                  ... | ok; runs accreditation.expires accreditation=doubted; runs accreditation.expires accreditation=short
-      | expect | accreditation short status=EXPIRED                                                |
-      | expect | accreditation doubted status=EXPIRED suspendedAt=@1 d 4 s                         |
+      | expect | accreditation short status=EXPIRED                                                   |
+      | expect | accreditation doubted status=EXPIRED suspendedAt=@1 d 4 s                            |
 +1 ns | Mia    | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r) | NOT_ACCREDITED
-# What was said in time stays said, until the body revokes what has ended.
-      | expect | certificate dry reads=VALID                                                       |
-+1 s  | Std    | accreditation.revoke accreditation=short reason=digest(forged)                    | ok; accreditation.revoked
-      | expect | certificate dry reads=FLAGGED                                                     |
-+1 s  | Std    | accreditation.revoke accreditation=short reason=digest(forged)                    | WRONG_STATUS
+# Certificates issued before the expiry stay valid, unless the accreditation is later revoked.
+      | expect | certificate dry effectiveStatus=VALID                                                |
++1 s  | Std    | accreditation.revoke accreditation=short reason=digest(forged)                       | ok; accreditation.revoked
+      | expect | certificate dry effectiveStatus=FLAGGED                                              |
++1 s  | Std    | accreditation.revoke accreditation=short reason=digest(forged)                       | WRONG_STATUS

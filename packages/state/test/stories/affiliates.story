@@ -1,8 +1,8 @@
-Who belongs together audits nobody of its own, and only a registrar takes them apart
+An auditor cannot audit an affiliate, and only a registrar can end the affiliation
 rules: I-4, Q-3
 after: certified-supplier.story
 
-when | who    | does                                                              | comes out
+when | who    | action                                                            | result
 @1 d | Aud    | participant.affiliate participant=Aud other=Sue                   | CONSENT_UNPROVEN
 +1 s | Aud    | participant.affiliate participant=Aud other=Sue consent={until=@9 d signature=consent(Aud, Sue, @9 d)}
                 ... | DEADLINE_OUT_OF_BOUNDS

@@ -1,8 +1,8 @@
-An application that nobody decides on lapses after ninety days, with the audit that it had
+An undecided programme application lapses after ninety days, even with a passed audit
 rules: Q-3
 after: certified-supplier.story
 
-when  | who    | does                                                                           | comes out
+when  | who    | action                                                                         | result
 @2 d  | Mia    | programme.apply standard=iso class=steel unit=mg capacity=50 from=@2 d to=@400 d -> prog steel
                  ... | ok; programme.applied lapsesAt=@92 d
 +1 s  | Aud    | audit.record programme=steel verdict=PASS digest=digest(findings) -> audt seen | ok

@@ -1,11 +1,11 @@
-A maker that delivers nothing loses its bond, and the buyer has everything back
+A maker that delivers nothing forfeits its bond, and the buyer is refunded in full
 rules: A-10
 after: bracket-ordered.story
-moments: over = @40 d
+times: over = @40 d
 
-when              | who    | does                             | comes out
-over - 1 ns        | clock  | waits                            | nothing
-+1 ns             | clock  | waits                            | runs order.productionEnds order=three; order.statusChanged status=CANCELLED
-                  | expect | balance Cy EUR free=31000 held=0 |
-                  | expect | balance Mia EUR free=1000 held=0 |
-                  | expect | licence ten reserved=0 used=0    |
+when        | who    | action                           | result
+over - 1 ns | clock  | waits                            | nothing
++1 ns       | clock  | waits                            | runs order.productionEnds order=three; order.statusChanged status=CANCELLED
+            | expect | balance Cy EUR free=31000 held=0 |
+            | expect | balance Mia EUR free=1000 held=0 |
+            | expect | licence ten reserved=0 used=0    |

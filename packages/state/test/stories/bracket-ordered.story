@@ -1,16 +1,16 @@
-A buyer orders three brackets from a maker, by terms that name everybody who will have a part in them
+A buyer orders three brackets under terms that name the inspector, carrier and arbiters
 rules: A-2, A-3
 after: bracket-designed.story
 
-when | who            | does                                                                    | comes out
-# 3 · 4,999 + 1,200 is 16,197; 600 more wait for an arbiter.
-+1 s | Cy             | order.place maker=Mia kit=quick unitPrice=4999 acceptBy=@9 d dueAt=due
-                        ... agreement={version=d2 currency=EUR qty=3 inspectionFee=1200 inspector=Ivo carrier=Moe lines=[] lateMax=10 d
-                        ... lateBpsPerDay=100 lateCapBps=1000 window=3 d releaseSeal=no releaseInspection=yes releaseCertificates=no
-                        ... lotStandards=[] unitStandards=[] activation=inspector bond=1000 arbiter=Arb backupArbiter=Backup
-                        ... arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU} -> ordr three
-                        ... | ok; order.placed buyer=Cy maker=Mia escrow=16197
-+1 s | Mia            | order.accept order=three licence=ten                                    | ok; order.statusChanged status=ACCEPTED
-     | expect         | balance Cy EUR free=13203 held=16797                                    |
-     | expect         | balance Mia EUR free=1000 held=1000                                     |
-     | expect         | licence ten reserved=3 used=0                                           |
+when | who    | action                               | result
+# Escrow: 3 x 4,999 + 1,200 = 16,197. Another 600 is held for the arbiter.
++1 s | Cy     | order.place maker=Mia kit=quick unitPrice=4999 acceptBy=@9 d dueAt=due
+                ... agreement={version=d2 currency=EUR qty=3 inspectionFee=1200 inspector=Ivo carrier=Moe lines=[] lateMax=10 d
+                ... lateBpsPerDay=100 lateCapBps=1000 window=3 d releaseSeal=no releaseInspection=yes releaseCertificates=no
+                ... lotStandards=[] unitStandards=[] activation=inspector bond=1000 arbiter=Arb backupArbiter=Backup
+                ... arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU} -> ordr three
+                ... | ok; order.placed buyer=Cy maker=Mia escrow=16197
++1 s | Mia    | order.accept order=three licence=ten | ok; order.statusChanged status=ACCEPTED
+     | expect | balance Cy EUR free=13203 held=16797 |
+     | expect | balance Mia EUR free=1000 held=1000  |
+     | expect | licence ten reserved=3 used=0        |

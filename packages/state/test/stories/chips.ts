@@ -1,4 +1,7 @@
-/** What chips say in a story, by their names: a row can't write a signature down. */
+/**
+ * Story functions that produce chip responses, such as `proof(lid, seal, Cy, check)`. Chips are identified by
+ * name.
+ */
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
 import { blocks } from "../../src/engine/block-ring.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
@@ -8,10 +11,10 @@ import { TestChip } from "../modules/seals/chips.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 
-/** All questions of stories have one salt: their blocks differ. */
+/** Every challenge in a story uses this salt. Challenges still differ by block. */
 const SALT = new Uint8Array(16);
 
-/** Whoever a word names. */
+/** Resolves a name in the story to its id. */
 type IdOf = (name: string) => Uint8Array;
 
 export class Chips {
@@ -34,14 +37,14 @@ export class Chips {
     return toId(kind, this.idOf(name));
   }
 
-  private answer(name: string, digest: Digest | Uint8Array) {
+  private respond(name: string, digest: Digest | Uint8Array) {
     return this.chip(name).respond(this.ledger.chain, digest);
   }
 
-  /** What such a word says of a chip; nothing where there is no such word. */
-  say(word: string, name: string, given: readonly string[]): unknown {
+  /** Evaluates a chip function. Returns undefined if `word` is not one. */
+  evaluate(word: string, name: string, args: readonly string[]): unknown {
     const { chain, engine } = this.ledger;
-    const [first = "", second = "", third = "", fourth = ""] = given;
+    const [first = "", second = "", third = "", fourth = ""] = args;
     switch (word) {
       case "chip":
         return this.chip(name).chip;
@@ -49,21 +52,21 @@ export class Chips {
         return this.chip(name).uid;
       case "salt":
         return SALT;
-      case "newest":
+      case "latestHeight":
         return engine.height;
-      case "birth": {
+      case "attestation": {
         const { publicKey, uid } = this.chip(name);
-        const serves = deviceAttestationContext(this.id("acct", first), uid);
-        return this.answer(name, possessionDigest(chain, "seal", publicKey, serves));
+        const context = deviceAttestationContext(this.id("acct", first), uid);
+        return this.respond(name, possessionDigest(chain, "seal", publicKey, context));
       }
-      case "bound": {
-        const place = { seal: this.id("seal", first), unit: this.id("unit", second), slot: third };
-        return this.answer(name, bindingDigest(chain, place));
+      case "binding": {
+        const binding = { seal: this.id("seal", first), unit: this.id("unit", second), slot: third };
+        return this.respond(name, bindingDigest(chain, binding));
       }
       case "proof":
         return this.proof(name, { seal: first, by: second, purpose: third, order: fourth });
-      case "said": {
-        // By a copy that counts from the beginning: two of these have one number.
+      case "cloneResponse": {
+        // A fresh clone starts its counter from the beginning, so two such responses have the same counter.
         const digest = digestOf(first);
         return { digest, response: new TestChip(name).respond(chain, digest) };
       }
@@ -74,16 +77,16 @@ export class Chips {
 
   private proof(
     name: string,
-    { seal, by, purpose: what, order }: Readonly<Record<"seal" | "by" | "purpose" | "order", string>>,
+    { seal, by, purpose: purposeKind, order }: Readonly<Record<"seal" | "by" | "purpose" | "order", string>>,
   ) {
     const { chain, engine, view } = this.ledger;
     const height = Height.of(engine.height);
-    const block = must(view.get(blocks, height), "the newest block").hash;
+    const block = must(view.get(blocks, height), "the latest block").hash;
     const purpose: ProofPurpose =
-      what === "receive"
+      purposeKind === "receive"
         ? { kind: "receive", order: this.id("ordr", order) }
-        : { kind: what === "activate" ? "activate" : "check" };
-    const question = {
+        : { kind: purposeKind === "activate" ? "activate" : "check" };
+    const challenge = {
       seal: this.id("seal", seal),
       height,
       salt: SALT,
@@ -91,6 +94,6 @@ export class Chips {
       block,
       by: this.id("acct", by),
     };
-    return this.answer(name, challengeDigest(chain, question));
+    return this.respond(name, challengeDigest(chain, challenge));
   }
 }

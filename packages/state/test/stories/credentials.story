@@ -1,9 +1,9 @@
-An auditor says something of another, takes it back, and can't once it has ended
+An auditor issues credentials and can revoke them until they expire
 rules: I-11
-cast: Aud auditor, Mia maker, Cy no role
-moments: end = @9 d
+participants: Aud auditor, Mia maker, Cy no role
+times: end = @9 d
 
-when  | who    | does                                                                              | comes out
+when  | who    | action                                                                            | result
 +1 s  | Mia    | credential.issue subject=Cy type=skill digest=digest(d)                           | ROLE_MISSING
 +1 s  | Aud    | credential.issue subject=Aud type=skill digest=digest(d)                          | SAME_PARTY
 +1 s  | Aud    | credential.issue subject=Mia type=skill digest=digest(d) until=end -> cred first  | ok;

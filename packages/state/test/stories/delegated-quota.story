@@ -1,13 +1,13 @@
-Who acts for another pays with its own quota; and no longer acts for anybody once it is suspended
+A delegate uses its own quota and cannot act once it is suspended
 rules: L-9, L-7, I-9
-cast: Reg registrar, Mia maker, Otto maker, Nova new
-money: Mia 1000
+participants: Reg registrar, Mia maker, Otto maker, Nova new
+balances: Mia 1000
 parameters: quotaOps 100
 
-when   | who          | does                                                           | comes out
+when   | who          | action                                                         | result
 @1 h   | Reg          | participant.register key=key(Nova)
-                       ... proof=possession(participant, Nova, digest(Nova GmbH), Reg) legalDigest=digest(Nova GmbH) country=DE
-                       ... -> acct Nova | ok
+                        ... proof=possession(participant, Nova, digest(Nova GmbH), Reg) legalDigest=digest(Nova GmbH) country=DE
+                        ... -> acct Nova | ok
 =      | Mia          | delegation.offer to=Nova ops=[pay.transfer] limits=[{currency=EUR left=500}] until=@9 d -> dlgt paper | ok
 =      | Nova         | delegation.accept from=Mia delegation=paper                    | ok
 +1 min | Nova for Mia | 60 x pay.transfer to=Otto currency=EUR amount=1                | ok

@@ -1,10 +1,10 @@
-A carrier may act for a maker: with these operations, on this lot, and until then
+A delegation is limited to the listed operations and entities, and ends at its deadline
 rules: I-9, L-7, L-8
-cast: Reg registrar, Mia maker and supplier, Cy no role, Otto maker
-money: Mia 1000
-moments: end = @20 d
+participants: Reg registrar, Mia maker and supplier, Cy no role, Otto maker
+balances: Mia 1000
+times: end = @20 d
 
-when  | who          | does                                                        | comes out
+when  | who          | action                                                      | result
 +1 s  | Reg          | participant.grant participant=Cy role=carrier               | ok
 +1 s  | Mia          | lot.register class=PA12 unit=mg quantity=100 producedAt=@1 s digest=digest(analysis) -> lot barrel | ok
 +1 s  | Mia          | lot.register class=PA12 unit=mg quantity=100 producedAt=@1 s digest=digest(analysis) -> lot other | ok
@@ -17,9 +17,9 @@ when  | who          | does                                                     
 +1 s  | Cy for Mia   | lot.lose lot=other quantity=1                               | OUT_OF_SCOPE
 +1 s  | Cy for Mia   | lot.split lot=barrel quantities=[1]                         | OUT_OF_SCOPE
 +1 s  | Cy for Mia   | delegation.offer to=Otto ops=[lot.lose] limits=[] until=end | NOT_PERMITTED
-# What is delegated is the carrier's own doing: another carrier's key doesn't have it.
+# Only the named delegate can use the delegation.
 +1 s  | Otto for Mia | lot.lose lot=barrel quantity=1                              | NOT_DELEGATED
 end   | Cy for Mia   | lot.lose lot=barrel quantity=1                              | ok; runs delegation.expires from=Mia to=Cy
 +1 ns | Cy for Mia   | lot.lose lot=barrel quantity=1                              | NOT_DELEGATED
       | expect       | lot barrel left=98 lost=2                                   |
-      | expect       | delegation {from=Mia to=Cy} gone                            |
+      | expect       | delegation {from=Mia to=Cy} absent                          |

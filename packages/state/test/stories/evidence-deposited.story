@@ -1,12 +1,12 @@
-Two batches too large for one transaction: the first is deposited for an hour, the second brought against it
+When two conflicting batches do not fit in one transaction, the first is deposited for an hour and the second submitted
 rules: G-6
-cast: Cert certifier, Cy no role, Mia maker
+participants: Cert certifier, Cy no role, Mia maker
 
-when     | who   | does                                                              | comes out
+when     | who   | action                                                            | result
 @1 d     | Cy    | evidence.deposit batch=batch(validator of Cert, one)              | ok;
                    ... evidence.deposited lane=key(validator of Cert) until=@1 d 1 h
 +1 s     | Cy    | evidence.submit proof={batch batch=batch(validator of Cert, one)} | EVIDENCE_INVALID
-# Deposits are each submitter's own.
+# A deposit can only be used by the participant that made it.
 +1 s     | Mia   | evidence.submit proof={batch batch=batch(validator of Cert, two)} | EVIDENCE_INVALID
 +1 s     | Mia   | evidence.deposit batch=batch(validator of Cert, two)              | ok
 @1 d 1 h | Cy    | evidence.submit proof={batch batch=batch(validator of Cert, two)} | ok;

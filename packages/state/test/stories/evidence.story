@@ -1,8 +1,8 @@
-Whoever has two votes of one validator that differ has it suspended; it votes no more
+Evidence of a double vote suspends the validator and removes its voting rights
 rules: G-6, G-2
-cast: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Cy no role
+participants: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Cy no role
 
-when  | who    | does                                                                                   | comes out
+when  | who    | action                                                                                 | result
 @1 d  | Reg    | proposal.open action={kind.withdraw operation=pay.transfer} closesAt=@2 d -> prop stop | ok
 =     | Cert   | proposal.vote proposal=stop approves=yes                                               | ok
 +1 s  | Cy     | evidence.submit proof={votes votes=doubleVote(validator of Cert)}                      | ok;
@@ -10,7 +10,7 @@ when  | who    | does                                                           
 +1 s  | Cy     | evidence.submit proof={votes votes=doubleVote(validator of Cert)}                      | DUPLICATE
       | expect | validator key(validator of Cert) status=SUSPENDED                                      |
 +1 s  | Cert   | proposal.vote proposal=stop approves=no                                                | NOT_A_VALIDATOR
-# The vote that it has given counts no more.
+# Cert's earlier vote no longer counts.
 +1 s  | Reg2   | proposal.vote proposal=stop approves=yes                                               | ok
       | expect | proposal stop status=OPEN                                                              |
 +1 s  | Cert2  | proposal.vote proposal=stop approves=yes                                               | ok; proposal.passed

@@ -1,9 +1,9 @@
-A frozen account pays nothing, but is paid, and what it has held runs on
+A frozen account cannot pay, but it can receive money and its holds still work
 rules: L-22
-cast: Iss issuer, Mia maker, Cy no role
-money: Mia 100, Cy 100
+participants: Iss issuer, Mia maker, Cy no role
+balances: Mia 100, Cy 100
 
-when | who    | does                                                                             | comes out
+when | who    | action                                                                           | result
 +1 s | Mia    | pay.hold currency=EUR amount=50 releaser=Mia payee=Cy until=@9 d -> hold deposit | ok
 +1 s | Cy     | pay.freeze currency=EUR account=Mia order=digest(court)                          | NOT_YOURS
 +1 s | Iss    | pay.freeze currency=EUR account=Mia order=digest(court)                          | ok; pay.frozen account=Mia

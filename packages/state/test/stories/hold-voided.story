@@ -1,10 +1,10 @@
-Releaser and payee give money back at any time; the payer only after the hold's end, by itself
+The releaser or payee can void a hold at any time, but the payer must wait until it expires
 rules: L-22
-cast: Mia maker, Cy no role, Otto maker
-money: Mia 100
-moments: due = @1 d
+participants: Mia maker, Cy no role, Otto maker
+balances: Mia 100
+times: due = @1 d
 
-when  | who    | does                                                                             | comes out
+when  | who    | action                                                                           | result
 +1 s  | Mia    | pay.hold currency=EUR amount=60 releaser=Cy payee=Otto until=due -> hold deposit | ok
 =     | Mia    | pay.hold currency=EUR amount=41 releaser=Cy payee=Otto until=due                 | INSUFFICIENT_FUNDS
 =     | Mia    | pay.hold currency=EUR amount=40 releaser=Cy payee=Otto until=due -> hold second  | ok

@@ -1,8 +1,8 @@
-A kit's author asks another fee; who has ordered before pays what it agreed to
+Only a kit's author can change its fee, and existing orders are not affected
 rules: D-9, A-2
 after: bracket-ordered.story
 
-when | who    | does                          | comes out
+when | who    | action                        | result
 +1 s | Mia    | kit.reprice kit=quick fee=900 | NOT_YOURS
 +1 s | Otto   | kit.reprice kit=quick fee=900 | ok; kit.repriced fee=900 feeSeq=2
      | expect | order three status=ACCEPTED   |

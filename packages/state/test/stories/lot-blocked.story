@@ -1,8 +1,8 @@
-The programme's certifier blocks a lot, whoever has it; it can be lost, and nothing else
+A programme's certifier blocks a lot, after which its owner can only record losses
 rules: B-2, B-3
 after: certified-supplier.story
 
-when  | who    | does                                      | comes out
+when  | who    | action                                    | result
 first | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder producedAt=first digest=digest(a) -> lot barrel
                  ... | ok
 +1 s  | Sue    | lot.offer lot=barrel to=Mia until=+9 d    | ok
@@ -15,5 +15,5 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder p
 +1 s  | Sue    | lot.unblock lot=barrel                    | NOT_YOURS
 +1 s  | Std    | lot.unblock lot=barrel                    | ok; lot.unblocked by=Std
       | expect | lot barrel status=OPEN left=60 lost=40    |
-# The offer's timer went with the offer.
+# Blocking removed the offer and its timer.
 @30 d | clock  | waits                                     | nothing

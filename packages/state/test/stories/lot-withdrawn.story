@@ -1,8 +1,8 @@
-A lot that was registered by mistake is withdrawn within a day, if nobody touched it
+A lot registered by mistake can be withdrawn within a day if it is unused
 rules: B-2, B-1
 after: certified-supplier.story
 
-when        | who    | does                                          | comes out
+when        | who    | action                                        | result
 first       | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder producedAt=first digest=digest(a)
                        ... -> lot wrong | ok
 =           | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder producedAt=first digest=digest(a) -> lot cut

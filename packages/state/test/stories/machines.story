@@ -1,8 +1,8 @@
-A machine is calibrated, sold, and gets a new key with its new owner, in one transaction
+A machine is calibrated and offered, and its new owner accepts it and rotates its key in one transaction
 rules: I-10, L-7, L-5
 after: certified-supplier.story
 
-when | who                  | does                                                                             | comes out
+when | who                  | action                                                                           | result
 @1 d | Mia                  | machine.register type=instrument model="CMM 7" serial=A1 site="Hall 2" region=DE-BY tags=[steel] key=key(cmm)
                               ... proof=possession(machine, cmm, Mia) -> mach cmm | ok; machine.registered owner=Mia serial=A1
 +1 s | Mia                  | machine.register type=instrument model="CMM 7" serial=A1 site="" region="" tags=[] key=key(copy)

@@ -1,8 +1,8 @@
-A lot is split, merged and lost of, and every milligram is accounted for
+The mass balance holds when a lot is split, merged and partly lost
 rules: B-1, B-2
 after: certified-supplier.story
 
-when  | who    | does                                                                     | comes out
+when  | who    | action                                                                   | result
 first | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder producedAt=first digest=digest(a) -> lot barrel
                  ... | ok
 +1 s  | Otto   | certificate.issue subject={lot id=barrel} standard=iso verdict=FAIL values=[] digest=digest(r) -> cert wet | ok
@@ -19,5 +19,5 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder p
 +1 s  | Sue    | lot.merge lots=[small, large] digest=digest(m) -> lot whole              | ok; lot.merged lot=whole quantity=75
       | expect | lot whole left=75 findings=[wet]                                         |
       | expect | lot small left=0 moved=30 status=EXHAUSTED                               |
-# What is lost gives no capacity back.
+# Losses do not restore the programme's capacity.
       | expect | programme powder used=100                                                |

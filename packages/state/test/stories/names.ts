@@ -1,4 +1,4 @@
-/** What the words of a story stand for: ids, moments, numbers, keys, signatures. */
+/** Resolves the words of a story to values: ids, times, numbers, keys and signatures. */
 import {
   Amount,
   addNanos,
@@ -26,7 +26,7 @@ import { doubleVote, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { Chips } from "./chips.ts";
-import { type Complain, partsOf } from "./written.ts";
+import { type Fail, splitTopLevel } from "./literals.ts";
 
 const UNITS: Readonly<Record<string, bigint>> = {
   ns: 1n,
@@ -39,10 +39,10 @@ const UNITS: Readonly<Record<string, bigint>> = {
 const PART = `\\d+ (?:${Object.keys(UNITS).join("|")})`;
 const LENGTH = `${PART}(?: ${PART})*`;
 const DURATION = new RegExp(`^${LENGTH}$`);
-/** `@8 d` after the genesis, `+8 d` after the row's time. */
-const MOMENT = new RegExp(`^([@+])(${LENGTH})$`);
-const BESIDE = new RegExp(`^([@+]${LENGTH}|[a-z]\\w*) ([+-]) (${LENGTH})$`);
-const POSSESSIONS = ["participant", "machine", "session", "validator"] as const;
+/** `@8 d` is relative to genesis and `+8 d` to the current row. */
+const RELATIVE_TIME = new RegExp(`^([@+])(${LENGTH})$`);
+const OFFSET_TIME = new RegExp(`^([@+]${LENGTH}|[a-z]\\w*) ([+-]) (${LENGTH})$`);
+const KEY_TYPES = ["participant", "machine", "session", "validator"] as const;
 
 function durationOf(text: string): Nanos {
   const parts = [...text.matchAll(/(\d+) (\w+)/g)];
@@ -53,8 +53,8 @@ function durationOf(text: string): Nanos {
 
 export class Names {
   readonly ids = new Map<string, Uint8Array>();
-  readonly moments = new Map<string, Nanos>();
-  /** When the row at hand happens. */
+  readonly times = new Map<string, Nanos>();
+  /** The time of the current row. */
   now: Nanos;
   private readonly ledger: Ledger;
   private readonly start: Nanos;
@@ -64,105 +64,109 @@ export class Names {
     this.ledger = ledger;
     this.start = ledger.now;
     this.now = ledger.now;
-    this.chips = new Chips(ledger, (name) => this.ids.get(name) ?? new Uint8Array(ID_BYTES));
+    this.chips = new Chips(ledger, (define) => this.ids.get(define) ?? new Uint8Array(ID_BYTES));
   }
 
-  name(what: string, id: Uint8Array, complain: Complain): void {
-    if (this.ids.has(what)) complain(`"${what}" has a meaning already`);
-    this.ids.set(what, id);
+  define(label: string, id: Uint8Array, fail: Fail): void {
+    if (this.ids.has(label)) fail(`the name "${label}" is already in use`);
+    this.ids.set(label, id);
   }
 
-  participant(name: string, complain: Complain): Id<"acct"> {
-    const id = this.ids.get(name);
-    return id === undefined ? complain(`"${name}" is nobody here`) : toId("acct", id);
+  participant(define: string, fail: Fail): Id<"acct"> {
+    const id = this.ids.get(define);
+    return id === undefined ? fail(`unknown participant "${define}"`) : toId("acct", id);
   }
 
-  moment(text: string, complain: Complain): Nanos {
-    return this.momentIn(text) ?? complain(`"${text}" is no time`);
+  time(text: string, fail: Fail): Nanos {
+    return this.tryTime(text) ?? fail(`invalid time "${text}"`);
   }
 
-  private momentIn(text: string): Nanos | undefined {
-    const [, base = text, sign, by = ""] = BESIDE.exec(text) ?? [];
-    const [, from, length = ""] = MOMENT.exec(base) ?? [];
+  private tryTime(text: string): Nanos | undefined {
+    const [, base = text, sign, by = ""] = OFFSET_TIME.exec(text) ?? [];
+    const [, from, length = ""] = RELATIVE_TIME.exec(base) ?? [];
     const start = from === "@" ? this.start : this.now;
-    const moment = from === undefined ? this.moments.get(base) : addNanos(start, durationOf(length));
-    if (moment === undefined || sign === undefined) return moment;
-    return sign === "+" ? addNanos(moment, durationOf(by)) : subtractNanos(moment, durationOf(by));
+    const time = from === undefined ? this.times.get(base) : addNanos(start, durationOf(length));
+    if (time === undefined || sign === undefined) return time;
+    return sign === "+" ? addNanos(time, durationOf(by)) : subtractNanos(time, durationOf(by));
   }
 
-  readonly readings = (text: string, complain: Complain): readonly unknown[] => {
+  readonly readings = (text: string, fail: Fail): readonly unknown[] => {
     if (/^".*"$/.test(text)) return [text.slice(1, -1)];
-    const [, called, given = ""] = /^([a-z]\w*)\((.*)\)$/i.exec(text) ?? [];
-    if (called !== undefined) return [this.call(called, partsOf(given, ",", complain), complain)];
+    const [, functionName, args = ""] = /^([a-z]\w*)\((.*)\)$/i.exec(text) ?? [];
+    if (functionName !== undefined) return [this.call(functionName, splitTopLevel(args, ",", fail), fail)];
     if (text === "none") return [undefined, text];
     if (text === "yes" || text === "no") return [text === "yes", text];
     if (/^-?\d[\d_]*$/.test(text)) return [Number(text.replaceAll("_", "")), text];
     if (DURATION.test(text)) return [durationOf(text), text];
     const operation = this.ledger.registry.operations.find((it) => it.name === text)?.number;
     const parameter = isParameterName(text) ? parameterOf(text).number : undefined;
-    const others = [this.ids.get(text), this.momentIn(text), operation, parameter];
+    const others = [this.ids.get(text), this.tryTime(text), operation, parameter];
     return [text, ...others.filter((it) => it !== undefined)];
   };
 
-  /** What can't be written down: keys, digests, and what somebody signs. */
-  private call(name: string, given: readonly string[], complain: Complain): unknown {
-    const [first = "", second = "", ...more] = given;
-    switch (name) {
+  /** Evaluates a function that computes a key, digest or signature. */
+  private call(define: string, args: readonly string[], fail: Fail): unknown {
+    const [first = "", second = "", ...more] = args;
+    switch (define) {
       case "key":
         return keyOf(first);
       case "digest":
         return digestOf(first);
       case "possession":
-        return this.possession(first, second, more, complain);
+        return this.possession(first, second, more, fail);
       case "consent": {
-        const [asking, consenting] = [first, second].map((it) => this.participant(it, complain));
-        if (asking === undefined || consenting === undefined) return undefined;
-        const until = this.moment(more[0] ?? "", complain);
-        return signerOf(second).sign(consentDigest(this.ledger.chain, asking, consenting, until));
+        const [requester, consenting] = [first, second].map((it) => this.participant(it, fail));
+        if (requester === undefined || consenting === undefined) return undefined;
+        const until = this.time(more[0] ?? "", fail);
+        return signerOf(second).sign(consentDigest(this.ledger.chain, requester, consenting, until));
       }
       case "claim": {
         const content = { contentDigest: digestOf(second), salt: digestOf(more[0] ?? "") };
-        return claimDigest(this.ledger.chain, this.participant(first, complain), content);
+        return claimDigest(this.ledger.chain, this.participant(first, fail), content);
       }
       case "doubleVote":
         return doubleVote(this.ledger, first);
       case "batch":
         return signedBatch(this.ledger, first, { prev: digestOf(second), head: this.start });
       case "quote":
-        return this.quote(first, second, more, complain);
+        return this.quote(first, second, more, fail);
       default:
-        return this.chips.say(name, first, given.slice(1)) ?? complain(`there is no ${name}(…)`);
+        return this.chips.evaluate(define, first, args.slice(1)) ?? fail(`unknown function ${define}()`);
     }
   }
 
-  /** R-3: quote(who, the request, price, day), with the digest of the bidder's name as the salt. */
+  /** R-3: `quote(bidder, request, price, due date)`. The salt is the digest of the bidder's name. */
   private quote(
-    who: string,
-    of: string,
+    bidderName: string,
+    request: string,
     [price = "", day = ""]: readonly string[],
-    complain: Complain,
+    fail: Fail,
   ): Digest {
-    const rfq = toId("rfq", this.ids.get(of) ?? complain(`"${of}" is no request here`));
-    const bidder = this.participant(who, complain);
-    const hidden = { unitPrice: Amount.of(Number(price)), dueAt: this.moment(day, complain) };
-    return bidCommitment(this.ledger.chain, { rfq, bidder, ...hidden, salt: digestOf(who) });
+    const rfq = toId("rfq", this.ids.get(request) ?? fail(`unknown request "${request}"`));
+    const bidder = this.participant(bidderName, fail);
+    const hidden = { unitPrice: Amount.of(Number(price)), dueAt: this.time(day, fail) };
+    return bidCommitment(this.ledger.chain, { rfq, bidder, ...hidden, salt: digestOf(bidderName) });
   }
 
-  /** I-2: possession(session, the new key's name, whom or what it will serve …). */
-  private possession(owner: string, key: string, serves: readonly string[], complain: Complain): Uint8Array {
-    const of = POSSESSIONS.find((it) => it === owner);
-    if (of === undefined) return complain(`"${owner}" is none of ${POSSESSIONS.join(", ")}`);
-    const parts = serves.map((it) => this.served(it, complain));
-    return signerOf(key).sign(possessionDigest(this.ledger.chain, of, keyOf(key), concatBytes(...parts)));
+  /** I-2: `possession(key type, key name, parts of the binding...)`. */
+  private possession(owner: string, key: string, binding: readonly string[], fail: Fail): Uint8Array {
+    const keyType = KEY_TYPES.find((it) => it === owner);
+    if (keyType === undefined)
+      return fail(`unknown key type "${owner}", expected one of ${KEY_TYPES.join(", ")}`);
+    const parts = binding.map((it) => this.bindingPart(it, fail));
+    return signerOf(key).sign(
+      possessionDigest(this.ledger.chain, keyType, keyOf(key), concatBytes(...parts)),
+    );
   }
 
-  private served(text: string, complain: Complain): Uint8Array {
-    if (text === "cold") return utf8ToBytes(text);
-    const found = this.readings(text, complain).find((it) => it instanceof Uint8Array);
-    return found instanceof Uint8Array ? found : complain(`"${text}" is nobody here`);
+  private bindingPart(text: string, fail: Fail): Uint8Array {
+    // "cold" is the wire tag that marks a recovery key in a proof of possession.
+    if (text === "recovery") return utf8ToBytes("cold");
+    const found = this.readings(text, fail).find((it) => it instanceof Uint8Array);
+    return found instanceof Uint8Array ? found : fail(`unknown name "${text}"`);
   }
 
-  /** What is there, as a story would write it. */
+  /** Formats a value in story syntax. */
   show(value: unknown): string {
     if (typeof value === "bigint") return this.showTime(value);
     if (value instanceof Uint8Array) {
@@ -172,18 +176,18 @@ export class Names {
     if (Array.isArray(value)) return `[${value.map((it) => this.show(it)).join(", ")}]`;
     if (typeof value === "boolean") return value ? "yes" : "no";
     if (typeof value !== "object" || value === null) return value === undefined ? "none" : String(value);
-    const fields = Object.entries(value).filter(([name]) => name !== "kind");
+    const fields = Object.entries(value).filter(([define]) => define !== "kind");
     const kind = "kind" in value ? [String(value.kind)] : [];
-    return `{${[...kind, ...fields.map(([name, it]) => `${name}=${this.show(it)}`)].join(" ")}}`;
+    return `{${[...kind, ...fields.map(([define, it]) => `${define}=${this.show(it)}`)].join(" ")}}`;
   }
 
   private showTime(time: bigint): string {
-    const [name] = [...this.moments].find(([, it]) => it === time) ?? [];
-    return name ?? (time < this.start ? textOf(time) : `@${textOf(time - this.start)}`);
+    const [define] = [...this.times].find(([, it]) => it === time) ?? [];
+    return define ?? (time < this.start ? formatDuration(time) : `@${formatDuration(time - this.start)}`);
   }
 }
 
-function textOf(duration: bigint): string {
+function formatDuration(duration: bigint): string {
   const parts: string[] = [];
   let rest = duration;
   for (const [unit, length] of Object.entries(UNITS).toReversed()) {

@@ -1,8 +1,8 @@
-A parameter is changed by a quorum, after seven days, and holds from then on
+A parameter change needs a quorum and takes effect after seven days
 rules: G-1, G-2, G-5, L-17
-cast: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
+participants: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
 
-when  | who    | does                                        | comes out
+when  | who    | action                                      | result
 +1 s  | Mia    | proposal.open action={params.set parameter=recoveryDelay value={nanos value=2 d}} closesAt=+9 d | NOT_A_VALIDATOR
 +1 s  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={nanos value=1 h}} closesAt=+9 d
                  ... | PARAMETER_OUT_OF_BOUNDS

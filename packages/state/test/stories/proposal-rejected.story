@@ -1,8 +1,8 @@
-A proposal that too few want is rejected when it closes, or as soon as it can't pass any more
+A proposal without enough votes is rejected when it closes, or as soon as it cannot pass
 rules: G-1, G-2
-cast: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
+participants: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
 
-when  | who   | does                                      | comes out
+when  | who   | action                                    | result
 @1 d  | Reg   | proposal.open action={role.grant participant=Mia role=standards} closesAt=@2 d -> prop quiet | ok
 =     | Reg2  | proposal.vote proposal=quiet approves=yes | ok
 @2 d  | clock | waits                                     | runs proposal.closes proposal=quiet; proposal.rejected

@@ -1,10 +1,10 @@
-Within twenty seconds a participant has so many operations of its own key, failed ones too, and as many of its sessions
+A participant's key and its sessions have separate 20-second quotas, which count refused operations too
 rules: L-9
-cast: Mia maker, Cy no role
-money: Mia 1000
+participants: Mia maker, Cy no role
+balances: Mia 1000
 parameters: quotaOps 100
 
-when        | who                   | does                                             | comes out
+when        | who                   | action                                           | result
 @1 min      | Mia                   | session.grant key=key(till) ops=[pay.transfer] limits=[{currency=EUR left=900}] until=@9 d
                                       ... proof=possession(session, till, Mia) -> sess till | ok
 +1 s        | Mia                   | 59 x pay.transfer to=Cy currency=EUR amount=1    | ok
@@ -13,7 +13,7 @@ when        | who                   | does                                      
 =           | Mia with session till | 60 x pay.transfer to=Cy currency=EUR amount=1    | ok
 =           | Mia with session till | 41 x pay.transfer to=Cy currency=EUR amount=1    | QUOTA
 =           | Cy                    | pay.transfer to=Mia currency=EUR amount=1        | ok
-# Twenty seconds after its first operation that one is forgotten.
+# The first operation leaves the quota window after twenty seconds.
 @1 min 20 s | Mia                   | pay.transfer to=Cy currency=EUR amount=1         | QUOTA
 +1 ns       | Mia                   | pay.transfer to=Cy currency=EUR amount=1         | ok
 =           | Mia                   | pay.transfer to=Cy currency=EUR amount=1         | QUOTA

@@ -1,9 +1,9 @@
-A lost key is recovered after a week in which nobody objects
+A lost key is replaced after a week without objection
 rules: I-7
-cast: Reg registrar, Reg2 registrar, Mia maker, Cy no role
-money: Mia 100
+participants: Reg registrar, Reg2 registrar, Mia maker, Cy no role
+balances: Mia 100
 
-when  | who                | does                                         | comes out
+when  | who                | action                                       | result
 @1 d  | Reg                | participant.recover participant=Mia key=key(newer) proof=possession(participant, newer, Mia)
                              ... | ok; participant.recoveryStarted participant=Mia by=Reg due=@8 d
 +1 s  | Reg2               | participant.recover participant=Mia key=key(third) proof=possession(participant, third, Mia)

@@ -1,14 +1,14 @@
-Money is redeemed within five days, or it is the issuer's default and the money comes back
+An issuer must honour a redemption within five days, or it defaults and the money is returned
 rules: L-22, L-10
-cast: Iss issuer, Att attestor, Mia maker
-money: Mia 100
+participants: Iss issuer, Att attestor, Mia maker
+balances: Mia 100
 
-when  | who    | does                                                                    | comes out
+when  | who    | action                                                                  | result
 @1 d  | Mia    | pay.redeem currency=EUR amount=30 payout=digest(account) -> hold first  | ok; pay.redeeming holder=Mia amount=30 until=@6 d
 +1 ns | Mia    | pay.redeem currency=EUR amount=20 payout=digest(account) -> hold second | ok
       | expect | balance Mia EUR free=50 held=50                                         |
 +1 s  | Mia    | pay.void hold=first                                                     | HOLD_OWNED
-# The first is honoured on its last nanosecond, and its timer finds nothing to do.
+# The first redemption is honoured in its last nanosecond, so its timer never runs.
 @6 d  | Iss    | currency.honour hold=first                                              | ok; currency.honoured amount=30 holder=Mia
       | expect | currency EUR supply=70                                                  |
 +1 ns | clock  | waits                                                                   | runs pay.redemptionExpires hold=second;

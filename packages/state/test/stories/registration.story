@@ -1,13 +1,13 @@
-A registrar brings a new maker in; nobody else does, and no key comes twice
+Only a registrar can register a participant, and a key cannot be registered twice
 rules: I-1, I-2
-cast: Reg registrar, Mia maker, Nova new
+participants: Reg registrar, Mia maker, Nova new
 
-when | who    | does                                                    | comes out
+when | who    | action                                                  | result
 +1 s | Mia    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Mia)
                 ... legalDigest=digest(Nova GmbH) name="Nova GmbH" country=DE | ROLE_MISSING
 +1 s | Nova   | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH))
                 ... legalDigest=digest(Nova GmbH) name="Nova GmbH" country=DE | REGISTRATION_CLOSED
-# The proof is meant for another registrar.
+# This proof of possession names a different registrar.
 +1 s | Reg    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Mia)
                 ... legalDigest=digest(Nova GmbH) name="Nova GmbH" country=DE | POSSESSION_UNPROVEN
 +1 s | Reg    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Reg)

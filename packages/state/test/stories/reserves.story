@@ -1,9 +1,9 @@
-No money is minted beyond what the attestor has seen, nor after its word has run out
+Minting is limited to the attested reserves and stops when the attestation expires
 rules: L-22
-cast: Iss issuer, Att attestor, Mia maker
-moments: stale = @10 d
+participants: Iss issuer, Att attestor, Mia maker
+times: stale = @10 d
 
-when  | who    | does                                                                    | comes out
+when  | who    | action                                                                  | result
 +1 s  | Iss    | currency.mint currency=EUR to=Mia amount=1                              | ATTESTATION_EXPIRED
 +1 s  | Iss    | currency.attest currency=EUR amount=100 until=stale digest=digest(bank) | NOT_YOURS
 +1 s  | Att    | currency.attest currency=EUR amount=100 until=stale digest=digest(bank) | ok; currency.attested amount=100 until=stale

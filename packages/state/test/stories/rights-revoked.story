@@ -1,9 +1,9 @@
-Sessions and delegations end when either side says so, and no timer comes after them
+Either party can revoke a session or delegation, which also cancels its timer
 rules: I-8, I-9
-cast: Mia maker, Otto maker, Cy no role
-money: Mia 100
+participants: Mia maker, Otto maker, Cy no role
+balances: Mia 100
 
-when  | who                   | does                                                                    | comes out
+when  | who                   | action                                                                  | result
 +1 s  | Mia                   | session.grant key=key(till) ops=[pay.transfer] limits=[{currency=EUR left=100}] until=@9 d
                                 ... proof=possession(session, till, Mia) -> sess till | ok
 =     | Mia                   | session.grant key=key(desk) ops=[pay.transfer] limits=[{currency=EUR left=100}] until=@9 d

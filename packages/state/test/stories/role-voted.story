@@ -1,12 +1,12 @@
-A standards body comes by vote of more than half, a day later; and a vote may still be taken back
+A majority grants a role after one day, and votes can be changed until then
 rules: G-1, G-2, G-5, I-3
-cast: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
+participants: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
 
-when  | who    | does                                                                 | comes out
+when  | who    | action                                                               | result
 @1 d  | Reg    | proposal.open action={role.grant participant=Mia role=standards} closesAt=@2 d -> prop one | ok
 =     | Reg2   | proposal.vote proposal=one approves=yes                              | ok
 =     | Cert   | proposal.vote proposal=one approves=yes                              | ok; proposal.passed executesAt=@2 d
-# On its last nanosecond one of the three changes its mind.
+# One of the three voters changes its vote in the last nanosecond.
 @2 d  | Cert   | proposal.vote proposal=one approves=no                               | ok; runs proposal.executes proposal=one;
                  ... proposal.failed code=NOT_ENOUGH_VOTES
       | expect | participant Mia roles=[{role=maker}]                                 |

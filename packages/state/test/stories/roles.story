@@ -1,13 +1,13 @@
-A registrar gives a role for a time; it ends with its last nanosecond, without anybody's doing
+A registrar grants a role for a limited time, and it expires automatically
 rules: I-3, B-1
-cast: Reg registrar, Reg2 registrar, Cy no role, Std standards
-moments: end = @30 d
+participants: Reg registrar, Reg2 registrar, Cy no role, Std standards
+times: end = @30 d
 
-when  | who    | does                                                                               | comes out
+when  | who    | action                                                                             | result
 +1 s  | Reg    | participant.grant participant=Cy role=certifier                                    | ROLE_NOT_GRANTABLE
 +1 s  | Reg    | participant.grant participant=Cy role=supplier until=end                           | ok;
                  ... participant.granted role=supplier until=end
-# Of genesis no registrar is Cy's own, so only the one that gave it takes it back.
+# Cy is a genesis participant without a registrar, so only the granting registrar can withdraw the role.
 +1 s  | Reg2   | participant.withdraw participant=Cy role=supplier                                  | NOT_YOURS
 end   | Cy     | lot.register class=PA12 unit=mg quantity=5 producedAt=@1 d digest=digest(analysis) -> lot last
                  ...      | ok; lot.registered lot=last owner=Cy

@@ -1,4 +1,6 @@
-/** Lets a story happen on a ledger in memory, and says the first row that comes out otherwise than told. */
+/**
+ * Runs a story on an in-memory ledger and reports the first row whose result differs from the expected one.
+ */
 import { deriveId, must, Nanos, subtractNanos, toTxid, tuple } from "@touchmark/core";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
@@ -15,18 +17,18 @@ import { unitViolations } from "../invariants/units.ts";
 import type { Ledger, LedgerOptions, Sent } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 import type { Coverage } from "../support/transition-table.ts";
-import { judgeBlock } from "./judge.ts";
-import { whatIsAmiss } from "./looks.ts";
-import type { Act, Deed, Scene, Story } from "./parse.ts";
-import { type Stage, setStage } from "./stage.ts";
-import { type Complain, readAs, StoryError } from "./written.ts";
+import { checkBlock } from "./check-block.ts";
+import { checkExpectation } from "./check-state.ts";
+import { type Fail, readAs, StoryError } from "./literals.ts";
+import type { Row, Step, Story, StoryOperation } from "./parse.ts";
+import { type Setup, setUpStory } from "./setup.ts";
 
-type Block = Extract<Scene, { readonly is: "block" }>;
+type Block = Extract<Step, { readonly is: "block" }>;
 
 const NAME = "[A-Za-z][\\w-]*";
 const WHO = new RegExp(
   `^(${NAME})(?: for (${NAME}))?(?: with (?:session|key|machine) (${NAME}))?` +
-    `(?: stamped (.+?))?(?: valid until (.+?))?(?: on chain (${NAME}))?$`,
+    `(?: timestamp (.+?))?(?: valid until (.+?))?(?: on chain (${NAME}))?$`,
 );
 
 const INVARIANTS = [
@@ -42,149 +44,164 @@ const INVARIANTS = [
 
 class Run {
   private readonly story: Story;
-  private readonly stage: Stage;
-  private sent: number;
+  private readonly setup: Setup;
+  private transactionCount: number;
 
-  constructor(story: Story, stage: Stage) {
+  constructor(story: Story, setup: Setup) {
     this.story = story;
-    this.stage = stage;
-    const { blocks } = stage.ledger;
-    this.sent = blocks.flatMap((it) => it.receipts).filter((it) => it.kind === "transaction").length;
+    this.setup = setup;
+    const { blocks } = setup.ledger;
+    this.transactionCount = blocks
+      .flatMap((it) => it.receipts)
+      .filter((it) => it.kind === "transaction").length;
     this.assertKnown();
   }
 
-  private complainAt(line: number): Complain {
+  private failAt(line: number): Fail {
     return (message) => {
       throw new StoryError(this.story.file, line, message);
     };
   }
 
-  /** Names of events, timers, codes and operations, before anything happens. */
+  /** Checks all operation, event, timer, code and field names before the story runs. */
   private assertKnown(): void {
-    const { operations, events, timers } = this.stage.ledger.registry;
+    const { operations, events, timers } = this.setup.ledger.registry;
     const kinds = new Map(operations.map((it) => [it.name, it.fields]));
-    const facts = {
+    const knownFields = {
       event: new Map(events.map((it) => [it.name, it.fields])),
       runs: new Map(timers.map((it) => [it.name, it.fields])),
     };
-    for (const act of this.story.scenes.flatMap((it) => (it.is === "block" ? it.acts : []))) {
-      for (const { line, kind, fields, times } of act.deeds) {
-        const known = kinds.get(kind) ?? this.complainAt(line)(`there is no operation ${kind}`);
+    for (const row of this.story.steps.flatMap((it) => (it.is === "block" ? it.rows : []))) {
+      for (const { line, kind, fields, times } of row.operations) {
+        const known = kinds.get(kind) ?? this.failAt(line)(`unknown operation ${kind}`);
         this.assertFields(line, kind, fields.keys(), known);
-        if (times < 1 || times > OPS_MAX) this.complainAt(line)(`at most ${OPS_MAX} times`);
+        if (times < 1 || times > OPS_MAX) this.failAt(line)(`the repeat count must be from 1 to ${OPS_MAX}`);
       }
-      for (const { line, outcome } of act.outcomes) {
+      for (const { line, outcome } of row.outcomes) {
         const { is } = outcome;
         if (is === "refused" && !isRefusalCode(outcome.name))
-          this.complainAt(line)(`there is no code ${outcome.name}`);
+          this.failAt(line)(`unknown refusal code ${outcome.name}`);
         if (is !== "event" && is !== "runs") continue;
-        const what = is === "event" ? "event" : "timer";
+        const label = is === "event" ? "event" : "timer";
         const known =
-          facts[is].get(outcome.name) ?? this.complainAt(line)(`there is no ${what} ${outcome.name}`);
-        this.assertFields(line, outcome.name, outcome.facts.keys(), known);
+          knownFields[is].get(outcome.name) ?? this.failAt(line)(`unknown ${label} ${outcome.name}`);
+        this.assertFields(line, outcome.name, outcome.fields.keys(), known);
       }
     }
   }
 
-  private assertFields(line: number, of: string, names: Iterable<string>, known: object): void {
+  private assertFields(line: number, owner: string, names: Iterable<string>, known: object): void {
     for (const name of names) {
       if (Object.hasOwn(known, name)) continue;
-      this.complainAt(line)(`${of} has no field "${name}", but ${Object.keys(known).join(", ") || "none"}`);
+      this.failAt(line)(
+        `${owner} has no field "${name}". Fields: ${Object.keys(known).join(", ") || "none"}`,
+      );
     }
   }
 
-  /** What comes out otherwise, with the row; nothing where all is as told. */
+  /** Returns the first mismatch with its file and line, or undefined if the story passes. */
   run(): string | undefined {
-    for (const scene of this.story.scenes) {
-      const amiss = this.play(scene);
-      if (amiss !== undefined) return amiss;
+    for (const step of this.story.steps) {
+      const mismatch = this.runStep(step);
+      if (mismatch !== undefined) return mismatch;
     }
-    const { ledger } = this.stage;
-    const broken = INVARIANTS.flatMap((violations) => violations(ledger.store));
-    return broken.length === 0 ? undefined : `${this.story.file}: at the end ${broken.join("; ")}`;
+    const { ledger } = this.setup;
+    const violated = INVARIANTS.flatMap((violations) => violations(ledger.store));
+    return violated.length === 0
+      ? undefined
+      : `${this.story.file}: invariants violated after the last row: ${violated.join("; ")}`;
   }
 
-  private play(scene: Scene): string | undefined {
-    const { ledger, names } = this.stage;
-    if (scene.is === "epoch") {
+  private runStep(step: Step): string | undefined {
+    const { ledger, names } = this.setup;
+    if (step.is === "epoch") {
       ledger.newEpoch();
       return undefined;
     }
-    if (scene.is === "block") return this.playBlock(scene);
-    const amiss = whatIsAmiss(scene.text, ledger, names, this.complainAt(scene.line));
-    return amiss === undefined ? undefined : `${this.story.file}:${scene.line}: ${scene.text}: ${amiss}`;
+    if (step.is === "block") return this.runBlock(step);
+    const mismatch = checkExpectation(step.text, ledger, names, this.failAt(step.line));
+    return mismatch === undefined ? undefined : `${this.story.file}:${step.line}: ${step.text}: ${mismatch}`;
   }
 
-  private playBlock({ line, when, acts }: Block): string | undefined {
-    const { ledger, names } = this.stage;
-    const time = names.moment(when, this.complainAt(line));
-    if (time < ledger.now) this.complainAt(line)(`"${when}" is before the row above it`);
+  private runBlock({ line, when, rows }: Block): string | undefined {
+    const { ledger, names } = this.setup;
+    const time = names.time(when, this.failAt(line));
+    if (time < ledger.now) this.failAt(line)(`"${when}" is earlier than the previous row`);
     names.now = time;
-    const sent = acts.filter((it) => it.deeds.length > 0).map((act) => this.toSent(act, time));
-    const { receipts } = ledger.block(sent, time);
-    const judged = { acts, receipts, names, complainAt: (at: number) => this.complainAt(at) };
-    const amiss = judgeBlock(judged) ?? this.unmade(acts, receipts);
-    return amiss === undefined ? undefined : `${this.story.file}:${amiss.line}: ${amiss.why}`;
+    const transactionCount = rows
+      .filter((it) => it.operations.length > 0)
+      .map((row) => this.toSent(row, time));
+    const { receipts } = ledger.block(transactionCount, time);
+    const block = { rows, receipts, names, failAt: (at: number) => this.failAt(at) };
+    const mismatch = checkBlock(block) ?? this.checkCreated(rows, receipts);
+    return mismatch === undefined ? undefined : `${this.story.file}:${mismatch.line}: ${mismatch.message}`;
   }
 
-  private toSent(act: Act, time: Nanos): Sent {
-    const { names, cast } = this.stage;
-    const complain = this.complainAt(act.line);
-    const [, who = "", actsFor, key, at, validUntil, chainId] = WHO.exec(act.who) ?? [];
-    if (!cast.has(who)) complain(`"${act.who}" begins with nobody of the cast`);
-    this.sent++;
+  private toSent(row: Row, time: Nanos): Sent {
+    const { names, declared } = this.setup;
+    const fail = this.failAt(row.line);
+    const [, who = "", actsFor, key, at, validUntil, chainId] = WHO.exec(row.who) ?? [];
+    if (!declared.has(who)) fail(`"${row.who}" does not start with a declared participant`);
+    this.transactionCount++;
     return {
       by: key ?? who,
-      ops: this.toOps(act),
+      ops: this.toOps(row),
       time,
-      for: actsFor === undefined ? undefined : names.participant(actsFor, complain),
-      at: at === undefined ? this.freeTimestamp(key ?? who, time) : names.moment(at, complain),
-      ...(validUntil === undefined ? {} : { validUntil: names.moment(validUntil, complain) }),
+      for: actsFor === undefined ? undefined : names.participant(actsFor, fail),
+      at: at === undefined ? this.freeTimestamp(key ?? who, time) : names.time(at, fail),
+      ...(validUntil === undefined ? {} : { validUntil: names.time(validUntil, fail) }),
       ...(chainId === undefined ? {} : { chainId }),
     };
   }
 
-  /** L-4: sender and stamp name a transaction, so a second one of the same nanosecond is stamped a little earlier. */
+  /**
+   * L-4: sender and timestamp must be unique, so a second transaction in the same nanosecond gets an earlier
+   * timestamp.
+   */
   private freeTimestamp(by: string, time: Nanos): Nanos {
-    const { timestamped } = this.stage;
+    const { usedTimestamps: timestamped } = this.setup;
     let at = time;
     while (timestamped.has(`${by} ${at}`)) at = subtractNanos(at, Nanos.of(1n));
     timestamped.add(`${by} ${at}`);
     return at;
   }
 
-  /** What is made has its name from here on, so that the same block can go on with it (W-10). */
-  private toOps({ deeds }: Act): readonly Named[] {
-    const { ledger, names } = this.stage;
-    const cause = txidOf(this.sent);
+  /**
+   * W-10: derives the ids of created entities in advance, so that later rows of the same block can use them.
+   */
+  private toOps({ operations }: Row): readonly Named[] {
+    const { ledger, names } = this.setup;
+    const cause = txidOf(this.transactionCount);
     const ops: Named[] = [];
-    for (const { line, kind, times, fields, makes } of deeds) {
-      const complain = this.complainAt(line);
-      if (times > 1 && makes.length > 0) complain("what is done often makes nothing that has a name");
+    for (const { line, kind, times, fields, creates } of operations) {
+      const fail = this.failAt(line);
+      if (times > 1 && creates.length > 0) fail("a repeated operation cannot name created entities");
       const schema = tuple(ledger.registry.operation(kind).fields);
-      const value = readAs(schema, { is: "fields", kind: undefined, fields }, names.readings, complain);
-      for (const [item, made] of makes.entries()) {
-        const id = deriveId(ledger.chain.hasher, made.kind, cause, ops.length, item);
-        names.name(made.name, id, complain);
+      const value = readAs(schema, { is: "fields", kind: undefined, fields }, names.readings, fail);
+      for (const [item, created] of creates.entries()) {
+        const id = deriveId(ledger.chain.hasher, created.kind, cause, ops.length, item);
+        names.define(created.name, id, fail);
       }
       for (let i = 0; i < times; i++) ops.push({ ...value, kind });
     }
     return ops;
   }
 
-  /** Ids are foreseen, so the events must name them. */
-  private unmade(acts: readonly Act[], receipts: readonly Receipt[]): ReturnType<typeof judgeBlock> {
-    const told = new Set(receipts.flatMap((it) => it.events).flatMap(idsIn));
-    for (const { line, makes } of acts.flatMap((it): readonly Deed[] => it.deeds)) {
-      const lost = makes.find(({ name }) => !told.has(hexOf(must(this.stage.names.ids.get(name), name))));
-      if (lost !== undefined)
-        return { line, why: `no event names a ${lost.kind} that would be ${lost.name}` };
+  /** Confirms that each id derived in advance appears in an event. */
+  private checkCreated(rows: readonly Row[], receipts: readonly Receipt[]): ReturnType<typeof checkBlock> {
+    const mentioned = new Set(receipts.flatMap((it) => it.events).flatMap(idsIn));
+    for (const { line, creates } of rows.flatMap((it): readonly StoryOperation[] => it.operations)) {
+      const missing = creates.find(
+        ({ name }) => !mentioned.has(hexOf(must(this.setup.names.ids.get(name), name))),
+      );
+      if (missing !== undefined)
+        return { line, message: `no event mentions the new ${missing.kind} ${missing.name}` };
     }
     return undefined;
   }
 }
 
-/** As the ledger of the tests numbers its transactions. */
+/** Must match how the test ledger derives transaction ids. */
 function txidOf(number: number) {
   return toTxid(digestOf(`transaction ${number}`));
 }
@@ -197,14 +214,14 @@ function idsIn(event: Named): readonly string[] {
   return Object.values(event).flatMap((it) => (it instanceof Uint8Array ? [hexOf(it)] : []));
 }
 
-/** A story by the name of its file. */
+/** Loads a story by file name. */
 export type Load = (file: string) => Story;
 
 function chainOf(story: Story, load: Load): readonly Story[] {
   return story.after === undefined ? [story] : [...chainOf(load(story.after), load), story];
 }
 
-/** What comes out otherwise than told, first of what is before the story; nothing where all is as told. */
+/** Runs the stories that this one continues, then the story itself. Returns the first mismatch, if any. */
 export function runStory(
   story: Story,
   load: Load,
@@ -212,10 +229,10 @@ export function runStory(
   create?: (options: LedgerOptions) => Ledger,
 ): string | undefined {
   const stories = chainOf(story, load);
-  const stage = setStage(stories, coverage, create);
+  const setup = setUpStory(stories, coverage, create);
   for (const it of stories) {
-    const amiss = new Run(it, stage).run();
-    if (amiss !== undefined) return amiss;
+    const mismatch = new Run(it, setup).run();
+    if (mismatch !== undefined) return mismatch;
   }
   return undefined;
 }

@@ -1,9 +1,9 @@
-Where it is allowed, a key registers itself, and is nobody until a registrar has looked
+With self-registration enabled, a new participant stays unverified until a registrar verifies it
 rules: I-1, I-3
-cast: Reg registrar, Reg2 registrar, Nova new
+participants: Reg registrar, Reg2 registrar, Nova new
 parameters: selfRegistration 1
 
-when | who    | does                                                                        | comes out
+when | who    | action                                                                      | result
 +1 s | Nova   | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH))
                 ... legalDigest=digest(Nova GmbH) name=none country=DE -> acct Nova | ok; participant.registered participant=Nova by=none
      | expect | participant Nova status=UNVERIFIED registrar=none                           |

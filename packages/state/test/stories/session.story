@@ -1,10 +1,10 @@
-A session pays for its maker, within its limit and its time, and for nothing else
+A session key can only use its listed operations, within its spending limit and lifetime
 rules: I-8, L-8
-cast: Mia maker, Cy no role
-money: Mia 1000
-moments: end = @10 d
+participants: Mia maker, Cy no role
+balances: Mia 1000
+times: end = @10 d
 
-when  | who                   | does                                                    | comes out
+when  | who                   | action                                                  | result
 +1 s  | Mia                   | session.grant key=key(till) ops=[pay.transfer] limits=[{currency=EUR left=100}] until=end
                                 ... proof=possession(session, till, Mia) -> sess till | ok; session.granted session=till until=end
 +1 s  | Mia with session till | pay.transfer to=Cy currency=EUR amount=60               | ok; pay.transferred from=Mia to=Cy

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { registry } from "../../src/modules/all.ts";
-import { load, STORIES, textOf } from "./files.ts";
-import { type Act, type Outcome, parseStory, type Scene, type Story } from "./parse.ts";
+import { load, readStoryText, STORIES } from "./files.ts";
+import { headAndFields } from "./literals.ts";
+import { type Outcome, parseStory, type Row, type Step, type Story } from "./parse.ts";
 import { runStory } from "./run.ts";
-import { headAndFields } from "./written.ts";
 
 const SPEC_DIRECTORY = join(import.meta.dirname, "../../../../docs/spec");
 const SPEC = readdirSync(SPEC_DIRECTORY, { recursive: true, encoding: "utf8" })
@@ -13,104 +13,108 @@ const SPEC = readdirSync(SPEC_DIRECTORY, { recursive: true, encoding: "utf8" })
   .map((file) => readFileSync(join(SPEC_DIRECTORY, file), "utf8"))
   .join("\n");
 
-/** The same story, told otherwise in one place, and the line of that place. */
-interface Mistold {
+/** A story with one wrong expectation, and the line of that expectation. */
+interface Mutant {
   readonly line: number;
   readonly story: Story;
 }
 
-/** What comes out of no row that tells of something else. */
-function otherwise(outcome: Outcome): Outcome {
-  const facts = new Map();
-  if (outcome.is === "ok") return { is: "refused", name: "WRONG_CHAIN", facts };
+/** A different outcome, which the row cannot produce. */
+function differentOutcome(outcome: Outcome): Outcome {
+  const fields = new Map();
+  if (outcome.is === "ok") return { is: "refused", name: "WRONG_CHAIN", fields };
   if (outcome.is === "refused") return { is: "ok" };
   const [one, another] =
     outcome.is === "event" ? ["lot.unblocked", "arbiter.removed"] : [TIMER, "lot.offerExpires"];
-  return { is: outcome.is, name: outcome.name === one ? another : one, facts };
+  return { is: outcome.is, name: outcome.name === one ? another : one, fields };
 }
 
 const TIMER = "evidence.depositEnds";
 
-/** Each of its outcomes told otherwise, one at a time; where nothing comes out, something does. */
-function mistoldActs(act: Act): readonly (readonly [line: number, act: Act])[] {
-  const { line, outcomes } = act;
-  const runs = { is: "runs", name: TIMER, facts: new Map() } as const;
-  if (outcomes.length === 0) return [[line, { ...act, outcomes: [{ line, deed: 0, outcome: runs }] }]];
+/** Changes each outcome of a row in turn. A row that expects nothing gets a timer. */
+function mutateRow(row: Row): readonly (readonly [line: number, row: Row])[] {
+  const { line, outcomes } = row;
+  const runs = { is: "runs", name: TIMER, fields: new Map() } as const;
+  if (outcomes.length === 0)
+    return [[line, { ...row, outcomes: [{ line, operationIndex: 0, outcome: runs }] }]];
   return outcomes.map((it, i) => {
-    return [it.line, { ...act, outcomes: outcomes.with(i, { ...it, outcome: otherwise(it.outcome) }) }];
+    return [
+      it.line,
+      { ...row, outcomes: outcomes.with(i, { ...it, outcome: differentOutcome(it.outcome) }) },
+    ];
   });
 }
 
-function mistoldLook(text: string): string {
+function mutateExpectation(text: string): string {
   const { head, fields } = headAndFields(text, expect.fail);
   const [field] = fields.keys();
-  return field === undefined ? text.replace(/ gone$/, " status=OPEN") : `${head} ${field}=never`;
+  return field === undefined ? text.replace(/ absent$/, " status=OPEN") : `${head} ${field}=never`;
 }
 
-function mistoldScenes(scene: Scene): readonly (readonly [line: number, scene: Scene])[] {
-  if (scene.is === "epoch") return [];
-  if (scene.is === "look") return [[scene.line, { ...scene, text: mistoldLook(scene.text) }]];
-  return scene.acts.flatMap((act, i) =>
-    mistoldActs(act).map(([line, it]) => [line, { ...scene, acts: scene.acts.with(i, it) }] as const),
+function mutateStep(step: Step): readonly (readonly [line: number, step: Step])[] {
+  if (step.is === "epoch") return [];
+  if (step.is === "expect") return [[step.line, { ...step, text: mutateExpectation(step.text) }]];
+  return step.rows.flatMap((row, i) =>
+    mutateRow(row).map(([line, it]) => [line, { ...step, rows: step.rows.with(i, it) }] as const),
   );
 }
 
-function mistoldOf(story: Story): readonly Mistold[] {
-  return story.scenes.flatMap((scene, i) =>
-    mistoldScenes(scene).map(([line, it]) => ({
+function mutantsOf(story: Story): readonly Mutant[] {
+  return story.steps.flatMap((step, i) =>
+    mutateStep(step).map(([line, it]) => ({
       line,
-      story: { ...story, scenes: story.scenes.with(i, it) },
+      story: { ...story, steps: story.steps.with(i, it) },
     })),
   );
 }
 
 describe.each(STORIES)("%s", (file) => {
-  test("comes out as it is told", () => {
+  test("passes", () => {
     expect(runStory(load(file), load)).toBeUndefined();
   });
 
-  test("fails at the very row that is told otherwise, whichever that is", () => {
-    for (const { line, story } of mistoldOf(load(file))) {
+  test("fails at the right row when any one expectation is changed", () => {
+    for (const { line, story } of mutantsOf(load(file))) {
       const at = `${file}:${line}: `;
       expect(runStory(story, load)?.slice(0, at.length)).toBe(at);
     }
   });
 
-  test("cites rules of docs/spec/state.md", () => {
+  test("cites only rules that exist in docs/spec", () => {
     for (const rule of load(file).rules) expect(SPEC).toContain(`**${rule} `);
   });
 });
 
-test("every operation of the ledger succeeds in a story, and every timer runs in one", () => {
-  const acts = STORIES.flatMap((it) => load(it).scenes).flatMap((it) => (it.is === "block" ? it.acts : []));
-  const good = acts.filter((it) => it.outcomes.every(({ outcome }) => outcome.is !== "refused"));
-  const done = new Set(good.flatMap((it) => it.deeds).map((it) => it.kind));
+test("every operation succeeds in some story, and every timer runs in some story", () => {
+  const rows = STORIES.flatMap((it) => load(it).steps).flatMap((it) => (it.is === "block" ? it.rows : []));
+  const successful = rows.filter((it) => it.outcomes.every(({ outcome }) => outcome.is !== "refused"));
+  const done = new Set(successful.flatMap((it) => it.operations).map((it) => it.kind));
   expect(registry.operations.map((it) => it.name).filter((it) => !done.has(it))).toEqual([]);
-  const outcomes = acts.flatMap((it) => it.outcomes).map((it) => it.outcome);
+  const outcomes = rows.flatMap((it) => it.outcomes).map((it) => it.outcome);
   const run = new Set(outcomes.flatMap((it) => (it.is === "runs" ? [it.name] : [])));
   expect(registry.timers.map((it) => it.name).filter((it) => !run.has(it))).toEqual([]);
 });
 
-test("the example of docs/guide/story-tests.md is a story, and comes out as it is told", () => {
+test("the example in docs/guide/story-tests.md passes", () => {
   const guide = readFileSync(join(import.meta.dirname, "../../../../docs/guide/story-tests.md"), "utf8");
   const [, example = ""] = guide.split("```\n");
-  expect(example).toContain("comes out");
+  expect(example).toContain("| result");
   expect(runStory(parseStory("story-tests.md", example), load)).toBeUndefined();
 });
 
-/** What the runner reports of a story in which this text is replaced. */
-function report(file: string, was: string, is: string): string | undefined {
-  const text = textOf(file);
-  expect(text.split(was)).toHaveLength(2);
-  return runStory(parseStory(file, text.replace(was, is)), load);
+/** Runs a story with one piece of text replaced, and returns the failure. */
+function report(file: string, original: string, replacement: string): string | undefined {
+  const text = readStoryText(file);
+  expect(text.split(original)).toHaveLength(2);
+  return runStory(parseStory(file, text.replace(original, replacement)), load);
 }
 
-describe("a report names the row and what came out instead", () => {
+describe("a failure names the row and the actual result", () => {
   test.each([
     ["mass-balance.story", "left=25 moved=75", "left=26 moved=75", "left is 25"],
     ["all-or-nothing.story", "INSUFFICIENT_FUNDS free=60", "INSUFFICIENT_FUNDS free=61", "free is 60"],
-    ["offer-in-time.story", "| TERMS_CHANGED", "| ok", "the transaction: TERMS_CHANGED"],
-    ["redemption.story", "| HOLD_OWNED", "| NOT_YOURS", "NOT_YOURS is told, but the transaction: HOLD_OWNED"],
+    ["lot-offer-deadline.story", "| TERMS_CHANGED", "| ok", "transaction: TERMS_CHANGED"],
+    ["redemption.story", "| HOLD_OWNED", "| NOT_YOURS", "expected NOT_YOURS, got transaction: HOLD_OWNED"],
     [
       "role-voted.story",
       "code=NOT_ENOUGH_VOTES",
@@ -121,20 +125,20 @@ describe("a report names the row and what came out instead", () => {
       "delegation.story",
       "; runs delegation.expires from=Mia to=Cy",
       "",
-      "to=Cy} runs: ok delegation.expired, and no row",
+      "unexpected timer {delegation.expires from=Mia to=Cy}: ok delegation.expired",
     ],
     ["recovery.story", "due=@8 d", "due=@8 d 1 ns", "due=@8 d}"],
     [
-      "seats.story",
-      "key(validator of Cert2) gone",
+      "validator-joins.story",
+      "key(validator of Cert2) absent",
       "key(validator of Cert2) status=LEAVING",
-      "there is none",
+      "the entry does not exist",
     ],
-  ])("%s with %j as %j: %s", (file, was, is, expected) => {
-    const line = textOf(file).slice(0, textOf(file).indexOf(was)).split("\n").length;
-    const told = report(file, was, is);
-    expect(told).toContain(expected);
-    // A row that goes on in the next line has the number of its first.
-    expect([line, line - 1].some((it) => told?.startsWith(`${file}:${it}: `))).toBe(true);
+  ])("%s with %j replaced by %j: %s", (file, original, replacement, expected) => {
+    const line = readStoryText(file).slice(0, readStoryText(file).indexOf(original)).split("\n").length;
+    const failure = report(file, original, replacement);
+    expect(failure).toContain(expected);
+    // A row with continuation lines is reported at its first line.
+    expect([line, line - 1].some((it) => failure?.startsWith(`${file}:${it}: `))).toBe(true);
   });
 });

@@ -1,8 +1,8 @@
-A certifier suspends; the body takes over, and then only the body reinstates; revoked is for good
+Once the standards body takes over a suspension only it can reinstate the programme, and revocation is final
 rules: Q-3
 after: certified-supplier.story
 
-when   | who    | does                                                              | comes out
+when   | who    | action                                                            | result
 first  | Cert   | programme.suspend programme=powder reason=digest(dust)            | ok; programme.suspended by=Cert
 +1 s   | Sue    | lot.register class=PA12 unit=mg quantity=1 programme=powder producedAt=first digest=digest(a) | WRONG_STATUS
 +1 s   | Std    | programme.suspend programme=powder reason=digest(dust everywhere) | ok; programme.suspended by=Std

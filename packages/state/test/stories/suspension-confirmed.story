@@ -1,8 +1,8 @@
-A vote confirms a registrar's suspension: its timer is gone, and only a vote ends it
+A vote makes a registrar's suspension indefinite, and only another vote can end it
 rules: I-5, G-5
-cast: Reg registrar, Reg2 registrar, Cert certifier, Nova new
+participants: Reg registrar, Reg2 registrar, Cert certifier, Nova new
 
-when  | who    | does                                                                                     | comes out
+when  | who    | action                                                                                   | result
 +1 s  | Reg    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Reg)
                  ... legalDigest=digest(Nova GmbH) country=DE -> acct Nova | ok
 @1 d  | Reg    | participant.suspend participant=Nova                                                     | ok

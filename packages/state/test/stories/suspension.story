@@ -1,10 +1,10 @@
-A registrar suspends its own participant for thirty days; money on its way still arrives, and the timer ends it
+A registrar suspends its participant for thirty days, during which it can still receive and redeem money
 rules: I-5, L-7
-cast: Reg registrar, Reg2 registrar, Cy no role, Iss issuer, Nova new
-money: Cy 100
-moments: over = @1 d 30 d, free = @1 d 60 d
+participants: Reg registrar, Reg2 registrar, Cy no role, Iss issuer, Nova new
+balances: Cy 100
+times: over = @1 d 30 d, free = @1 d 60 d
 
-when  | who                    | does                                                                 | comes out
+when  | who                    | action                                                               | result
 +1 s  | Reg                    | participant.register key=key(Nova) proof=possession(participant, Nova, digest(Nova GmbH), Reg)
                                  ... legalDigest=digest(Nova GmbH) country=DE -> acct Nova | ok
 +1 s  | Cy                     | pay.transfer to=Nova currency=EUR amount=50                          | ok
@@ -22,7 +22,7 @@ over  | Nova                   | pay.transfer to=Cy currency=EUR amount=1       
                                  ... runs participant.suspensionEnds participant=Nova; participant.reinstated by=none
       | expect                 | participant Nova status=VERIFIED suspendedUntil=none                 |
 +1 ns | Nova                   | pay.transfer to=Cy currency=EUR amount=1                             | INSUFFICIENT_FUNDS
-# Else suspensions in a row would last for ever.
+# The cool-down stops a registrar from chaining suspensions indefinitely.
 free  | Reg                    | participant.suspend participant=Nova                                 | COOLDOWN
 +1 ns | Reg                    | participant.suspend participant=Nova                                 | ok
 +29 d | Reg                    | participant.reinstate participant=Nova                               | ok; participant.reinstated by=Reg

@@ -1,8 +1,8 @@
-A validator changes its key without a vote; the new one lapses after a day if it isn't declared ready
+A validator rotates its key without a vote, and the new key is dropped unless it is ready within a day
 rules: G-4, L-19
-cast: Reg registrar, Reg2 registrar, Cert certifier
+participants: Reg registrar, Reg2 registrar, Cert certifier
 
-when     | who    | does                                          | comes out
+when     | who    | action                                        | result
 @1 d     | Reg    | validator.rotate key=key(validator of Cert) newKey=key(node2) proof=possession(validator, node2, Reg)
                     ... | NOT_YOURS
 +1 s     | Reg    | validator.rotate key=key(validator of Reg) newKey=key(node2) proof=possession(validator, node2, Reg)
@@ -11,7 +11,7 @@ when     | who    | does                                          | comes out
                     ... | ALREADY_VALIDATOR
 @2 d 1 s | clock  | waits                                         | runs validator.joiningEnds key=key(node2);
                     ... validator.dropped key=key(node2)
-         | expect | validator key(node2) gone                     |
+         | expect | validator key(node2) absent                   |
          | expect | validator key(validator of Reg) status=ACTIVE |
 +1 s     | Reg    | validator.rotate key=key(validator of Reg) newKey=key(node2) proof=possession(validator, node2, Reg)
                     ... | KEY_USED
@@ -20,4 +20,4 @@ when     | who    | does                                          | comes out
          | clock  | epoch                                         |
 +1 s     | clock  | waits                                         | nothing
          | expect | validator key(node4) status=ACTIVE            |
-         | expect | validator key(validator of Reg) gone          |
+         | expect | validator key(validator of Reg) absent        |

@@ -1,8 +1,8 @@
-A version of the state machines comes at a height that nobody has reached when its vote takes effect
+A vote activates a new ledger version at a future height
 rules: G-5, L-18
-cast: Reg registrar, Reg2 registrar, Cert certifier
+participants: Reg registrar, Reg2 registrar, Cert certifier
 
-when | who    | does                                                                                   | comes out
+when | who    | action                                                                                 | result
 +1 s | Reg    | proposal.open action={version.activate version=2 height=1} closesAt=+1 d               | HEIGHT_PASSED
 @1 d | Reg    | proposal.open action={version.activate version=2 height=40} closesAt=+1 d -> prop next | ok
 =    | Reg2   | proposal.vote proposal=next approves=yes                                               | ok

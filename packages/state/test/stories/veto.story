@@ -1,9 +1,9 @@
-The members stop a payment out of the fund that the validators have passed
+Members veto a fund payment that the validators have passed
 rules: G-3
-cast: Reg registrar, Reg2 registrar, Cert certifier, Mia maker, Otto maker, Cy no role, Fund no role
-money: Fund 1000
+participants: Reg registrar, Reg2 registrar, Cert certifier, Mia maker, Otto maker, Cy no role, Fund no role
+balances: Fund 1000
 
-when  | who    | does                                                      | comes out
+when  | who    | action                                                    | result
 @1 d  | Reg    | proposal.open action={fund.spend currency=EUR to=Cy amount=400 digest=digest(why)} closesAt=+1 d -> prop gift
                  ... | ok
 =     | Reg2   | proposal.vote proposal=gift approves=yes                  | ok
@@ -18,7 +18,7 @@ when  | who    | does                                                      | com
                  ... | ok
 =     | Reg2   | proposal.vote proposal=less approves=yes                  | ok
 =     | Cert   | proposal.vote proposal=less approves=yes                  | ok
-# As many against as for it don't stop it.
+# A tie does not veto the proposal.
 +1 s  | Mia    | proposal.memberVote proposal=less approves=yes            | ok
 =     | Otto   | proposal.memberVote proposal=less approves=no             | ok
 +3 d  | clock  | waits                                                     | runs proposal.executes proposal=less;

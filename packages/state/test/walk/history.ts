@@ -1,29 +1,29 @@
 import { bytesToHex, type Nanos } from "@touchmark/core";
 import type { BlockInput } from "../../src/engine/engine.ts";
 import type { Chain } from "../../src/engine/module.ts";
-import { initialOf, PORTS } from "./ledger.ts";
+import { cachedInitialState, PORTS } from "./ledger.ts";
 import { record, SELF_REGISTRATION, SMALL_QUOTAS } from "./walk.ts";
 
 const GENESIS = { parameters: [SELF_REGISTRATION, ...SMALL_QUOTAS] };
-/** What every history begins with. */
-export const START = initialOf(GENESIS);
+/** The genesis state of every history. */
+export const START = cachedInitialState(GENESIS);
 export const CHAIN: Chain = { ...PORTS, chainId: START.chainId };
 
 export interface History {
   readonly blocks: readonly BlockInput[];
-  /** The root after each of them, from memory. */
+  /** The state root after each block, computed on an in-memory store. */
   readonly roots: readonly string[];
-  /** What became of all its transactions and timers: "ok" or the code. */
+  /** The kind and result ("ok" or a refusal code) of every receipt. */
   readonly outcomes: readonly string[];
-  /** The names of all events that came of it. */
+  /** The kinds of all emitted events. */
   readonly events: ReadonlySet<string>;
 }
 
 /**
- * What a walk of this seed does in so many blocks: everybody whatever the state allows, and much of what it doesn't. At
- * the walk's pace days go by; with steps of its own it can be made to stay within minutes.
+ * Records `length` blocks of a random walk, for other tests to replay. A walk normally spans days of ledger
+ * time. Set `maxStep` to limit the gap between transactions.
  */
-export function makeHistory(seed: number, length: number, longestStep?: Nanos): History {
+export function makeHistory(seed: number, length: number, maxStep?: Nanos): History {
   const blocks: BlockInput[] = [];
   const roots: string[] = [];
   const outcomes: string[] = [];
@@ -31,8 +31,8 @@ export function makeHistory(seed: number, length: number, longestStep?: Nanos): 
   record(seed, {
     genesis: GENESIS,
     blocks: length,
-    longestStep,
-    note(block, { receipts, stateRoot }) {
+    maxStep,
+    onBlock(block, { receipts, stateRoot }) {
       blocks.push(block);
       roots.push(bytesToHex(stateRoot));
       outcomes.push(...receipts.map((it) => `${it.kind} ${it.refusal?.code ?? "ok"}`));

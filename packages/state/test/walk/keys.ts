@@ -11,7 +11,10 @@ import {
 import { nativeSigner } from "@touchmark/core/native";
 import { genesisBodyOf } from "../support/genesis.ts";
 
-/** Keys by name, the same in every walk and the same as in the other tests; and back from a key to its signer. */
+/**
+ * Deterministic test signers, derived from names as in the other tests, and indexed by name and by public
+ * key.
+ */
 const byName = new Map<string, Signer>();
 const byKey = new Map<string, Signer>();
 
@@ -19,33 +22,33 @@ export function signerOf(name: string): Signer {
   const known = byName.get(name);
   if (known !== undefined) return known;
   const seed = portableHasher.sha256(utf8ToBytes(`key of ${name}`));
-  const made = nativeSigner(secretKeyFromSeed("ed25519", seed));
-  byName.set(name, made);
-  byKey.set(bytesToKey(made.publicKey), made);
-  return made;
+  const signer = nativeSigner(secretKeyFromSeed("ed25519", seed));
+  byName.set(name, signer);
+  byKey.set(bytesToKey(signer.publicKey), signer);
+  return signer;
 }
 
-/** A chip's key, of either algorithm: its seal's record leads back to the signer. */
+/** The signer of a named chip. */
 export function chipSignerOf(name: string, algorithm: SignatureAlgorithm): Signer {
   const full = `${algorithm} chip ${name}`;
   const known = byName.get(full);
   if (known !== undefined) return known;
   const seed = portableHasher.sha256(utf8ToBytes(`key of ${full}`));
   const secret = secretKeyFromSeed(algorithm, seed);
-  // OpenSSL draws a number for each P-256 signature; a walk follows from its seed alone.
-  const made = algorithm === "p256" ? portableSigner(secret) : nativeSigner(secret);
-  byName.set(full, made);
-  byKey.set(bytesToKey(made.publicKey), made);
-  return made;
+  // OpenSSL randomises P-256 signatures, and a walk must be deterministic.
+  const signer = algorithm === "p256" ? portableSigner(secret) : nativeSigner(secret);
+  byName.set(full, signer);
+  byKey.set(bytesToKey(signer.publicKey), signer);
+  return signer;
 }
 
-// Genesis has keys that no walk makes.
+// Index the genesis keys, which walks do not generate.
 for (const { name } of genesisBodyOf().participants) {
   signerOf(must(name, "a name"));
   signerOf(`validator of ${name}`);
 }
 
-/** Of a key that some walk has made: which ones are in the state depends on the walk, what they sign doesn't. */
+/** The signer for a public key that was created by this module. */
 export function signerOfKey(key: Uint8Array): Signer {
-  return must(byKey.get(bytesToKey(key)), "a key that a walk has made");
+  return must(byKey.get(bytesToKey(key)), "a signer for this key");
 }

@@ -22,8 +22,8 @@ export interface LedgerSettings {
   readonly blockTimersMax: number | undefined;
 }
 
-/** A transaction as it was ordered. */
-export interface Ordered {
+/** A transaction with its consensus timestamp. */
+export interface OrderedTransaction {
   readonly txid: Txid;
   readonly time: Nanos;
   readonly bytes: Uint8Array;
@@ -35,20 +35,20 @@ export const PORTS = {
   isRegistrableKey: nativeIsRegistrableKey,
 };
 
-const initial = new Map<string, InitialState>();
+const initialStates = new Map<string, InitialState>();
 
-/** Genesis costs forty signatures by portable code, so equal ones are made once. */
-export function initialOf(genesis: Partial<GenesisBody>): InitialState {
+/** Cached, because building a genesis takes forty signatures in slow portable code. */
+export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState {
   const name = JSON.stringify(genesis, (_, value) => (typeof value === "bigint" ? `${value}` : value));
-  const made = initial.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
-  if (isRejection(made)) throw new Error(`genesis: ${made.code}`);
-  initial.set(name, made);
-  return made;
+  const state = initialStates.get(name) ?? initialStateOf(PORTS, genesisBytesOf(genesis));
+  if (isRejection(state)) throw new Error(`invalid genesis: ${state.code}`);
+  initialStates.set(name, state);
+  return state;
 }
 
 /**
- * A ledger as a node has it: transactions come as bytes, the root is the tree's, and what a node keeps between blocks
- * is kept. A restart makes a new engine of what is stored, and nothing else.
+ * Runs the engine as a node does: transactions arrive as bytes and the state root comes from a real Merkle
+ * tree. A restart creates a new engine from the stored data alone.
  */
 export class WalkLedger {
   readonly store = new WalkStore();
@@ -56,12 +56,12 @@ export class WalkLedger {
   readonly envelope: ReturnType<typeof envelopeSchema>;
   now: Nanos;
   private readonly settings: LedgerSettings;
-  private readonly lists = new Map<number, Uint8Array>();
+  private readonly recentLists = new Map<number, Uint8Array>();
   private readonly commitment = new TreeCommitment(nativeHasher);
   private engine: Engine;
 
   constructor(settings: LedgerSettings) {
-    const { chainId, writes, time } = initialOf(settings.genesis);
+    const { chainId, writes, time } = cachedInitialState(settings.genesis);
     this.settings = settings;
     this.chain = { ...PORTS, chainId };
     this.envelope = envelopeSchema(settings.registry);
@@ -78,8 +78,8 @@ export class WalkLedger {
       chain: this.chain,
       reader: this.store,
       commitment: this.commitment,
-      recentList: (height) => this.lists.get(height),
-      // L-24: as a node does, so that every walk shows that it changes nothing.
+      recentList: (height) => this.recentLists.get(height),
+      // L-24: enable preverification as a node does, so that walks check that it does not affect results.
       preverify: () => undefined,
       ...(cacheSize === undefined ? {} : { cacheSize }),
       ...(blockTimersMax === undefined ? {} : { blockTimersMax }),
@@ -100,7 +100,7 @@ export class WalkLedger {
 
   block(
     epoch: Epoch,
-    ordered: readonly Ordered[],
+    ordered: readonly OrderedTransaction[],
     timersUntil: Nanos,
   ): {
     readonly block: BlockInput;
@@ -118,16 +118,16 @@ export class WalkLedger {
     const applied = this.engine.applyBlock(block);
     const changes = applied.writes.map((write) => ({ write, before: this.store.get(write.key) }));
     this.store.write(applied.writes);
-    if (applied.recentList !== undefined) this.lists.set(height, applied.recentList);
-    for (const over of applied.expiredRecent) this.lists.delete(over);
+    if (applied.recentList !== undefined) this.recentLists.set(height, applied.recentList);
+    for (const expired of applied.expiredRecent) this.recentLists.delete(expired);
     this.now = timersUntil;
     return { block, applied, changes };
   }
 
-  /** T-3: the root of all leaves as they are stored, by a tree that is built anew. */
+  /** T-3: the state root, computed by building a new tree from all stored entries. */
   freshRoot(): StateRoot {
     const changes = new ChangeList();
-    for (const { key, value } of this.store.leaves())
+    for (const { key, value } of this.store.allEntries())
       changes.put(keyHashOf(nativeHasher, key), valueHashOf(nativeHasher, value));
     return StateTree.fromLeaves(nativeHasher, changes).root;
   }

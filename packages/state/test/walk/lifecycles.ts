@@ -1,3 +1,7 @@
+/**
+ * Checks that every change to a state entry follows the state machine of its entity and leaves immutable
+ * fields alone.
+ */
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
 import { accreditations, certificates, programmes, standards } from "../../src/records/certification.ts";
@@ -15,47 +19,53 @@ import { units } from "../../src/records/units.ts";
 import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";
 import type { Write } from "../../src/store/store.ts";
 
-/** A leaf's value before and after a block, as bytes; none where it wasn't or isn't there. */
+/** A write and the value that it replaced, if any. */
 export interface Change {
   readonly write: Write;
   readonly before: Uint8Array | undefined;
 }
 
-/** What may become of one kind of thing. */
+/** The allowed changes for one keyspace. */
 interface Lifecycle {
   readonly number: number;
-  /** What is wrong with a change from one to the other; `after` is undefined where the leaf is gone. */
-  faultOf(before: Uint8Array, after: Uint8Array | undefined): string | undefined;
+  /** Describes an illegal change. `after` is undefined if the entry was deleted. */
+  violationOf(before: Uint8Array, after: Uint8Array | undefined): string | undefined;
 }
 
-type Moves<Status extends string> = Readonly<Record<Status, readonly Status[]>>;
+type Transitions<Status extends string> = Readonly<Record<Status, readonly Status[]>>;
 
-/** Within one block a thing may go several steps of its way. */
-function isReachable<Status extends string>(moves: Moves<Status>, from: Status, to: Status): boolean {
+/** An entity can make several transitions within one block. */
+function isReachable<Status extends string>(
+  transitions: Transitions<Status>,
+  from: Status,
+  to: Status,
+): boolean {
   const seen = new Set<Status>([from]);
-  for (const status of seen) for (const next of moves[status]) seen.add(next);
+  for (const status of seen) for (const next of transitions[status]) seen.add(next);
   return seen.has(to);
 }
 
 interface Rule<V, Status extends string> {
   readonly statusOf: (value: V) => Status;
-  readonly moves: Moves<Status>;
-  readonly mayGo?: boolean;
-  /** What never changes, or only rises, and didn't keep to that. */
-  readonly changed?: (before: V, after: V) => string | undefined;
+  readonly transitions: Transitions<Status>;
+  readonly isDeletable?: boolean;
+  /** Describes an illegal change to an immutable or monotonic field. */
+  readonly fieldViolation?: (before: V, after: V) => string | undefined;
 }
 
 function lifecycle<K, V, Status extends string>(space: Keyspace<K, V>, rule: Rule<V, Status>): Lifecycle {
   const read = (bytes: Uint8Array) => decodeStored(space.value, bytes, space.name);
   return {
     number: space.number,
-    faultOf(before, after) {
-      if (after === undefined) return rule.mayGo === true ? undefined : `${space.name}: a leaf is gone`;
-      const [was, is] = [read(before), read(after)];
-      const [from, to] = [rule.statusOf(was), rule.statusOf(is)];
-      if (!isReachable(rule.moves, from, to)) return `${space.name}: ${from} became ${to}`;
-      const changed = rule.changed?.(was, is);
-      return changed === undefined ? undefined : `${space.name}: ${changed} changed`;
+    violationOf(before, after) {
+      if (after === undefined)
+        return rule.isDeletable === true ? undefined : `${space.name}: entry was deleted`;
+      const [previous, current] = [read(before), read(after)];
+      const [from, to] = [rule.statusOf(previous), rule.statusOf(current)];
+      if (!isReachable(rule.transitions, from, to))
+        return `${space.name}: illegal transition from ${from} to ${to}`;
+      const fieldViolation = rule.fieldViolation?.(previous, current);
+      return fieldViolation === undefined ? undefined : `${space.name}: ${fieldViolation}`;
     },
   };
 }
@@ -67,62 +77,73 @@ function isSame(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
 const LIFECYCLES: readonly Lifecycle[] = [
   lifecycle(participants, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       UNVERIFIED: ["VERIFIED", "SUSPENDED", "CLOSED"],
       VERIFIED: ["SUSPENDED", "CLOSED"],
       SUSPENDED: ["UNVERIFIED", "VERIFIED"],
       CLOSED: [],
       FUND: [],
     },
-    changed: (was, is) => {
-      if (!equalBytes(was.legalDigest, is.legalDigest)) return "a legal person";
-      if (is.sessionGeneration < was.sessionGeneration) return "a generation, to an older one,";
-      // L-8: with a new key, and with a suspension, all sessions are over.
-      const endsAll =
-        !equalBytes(was.key, is.key) || (was.status !== "SUSPENDED" && is.status === "SUSPENDED");
-      return endsAll && is.sessionGeneration === was.sessionGeneration
-        ? "a key, and no session's end,"
+    fieldViolation: (previous, current) => {
+      if (!equalBytes(previous.legalDigest, current.legalDigest)) return "legal entity changed";
+      if (current.sessionGeneration < previous.sessionGeneration) return "session generation decreased";
+      // L-8: a key change or a suspension ends all sessions.
+      const endsSessions =
+        !equalBytes(previous.key, current.key) ||
+        (previous.status !== "SUSPENDED" && current.status === "SUSPENDED");
+      return endsSessions && current.sessionGeneration === previous.sessionGeneration
+        ? "sessions survived a key change or suspension"
         : undefined;
     },
   }),
-  // L-7: a key is one holder's, for ever.
+  // L-7: a key never changes its holder.
   lifecycle(keys, {
     statusOf: (it) => it.kind,
-    moves: { participant: [], machine: [], session: [], seal: [], validator: [] },
-    changed: (was, is) => (equalBytes(was.id, is.id) ? undefined : "a key's holder"),
+    transitions: { participant: [], machine: [], session: [], seal: [], validator: [] },
+    fieldViolation: (previous, current) =>
+      equalBytes(previous.id, current.id) ? undefined : "key holder changed",
   }),
   lifecycle(machines, {
     statusOf: (it) => it.status,
-    moves: { ACTIVE: ["SUSPENDED", "RETIRED"], SUSPENDED: ["ACTIVE", "RETIRED"], RETIRED: [] },
-    changed: (was, is) => (was.model === is.model && was.serial === is.serial ? undefined : "a serial"),
+    transitions: { ACTIVE: ["SUSPENDED", "RETIRED"], SUSPENDED: ["ACTIVE", "RETIRED"], RETIRED: [] },
+    fieldViolation: (previous, current) =>
+      previous.model === current.model && previous.serial === current.serial
+        ? undefined
+        : "model or serial changed",
   }),
   lifecycle(sessions, {
-    statusOf: (it) => (it.revoked ? "over" : "open"),
-    moves: { open: ["over"], over: [] },
-    changed: (was, is) =>
-      equalBytes(was.key, is.key) && was.until === is.until ? undefined : "a key or end",
+    statusOf: (it) => (it.revoked ? "revoked" : "open"),
+    transitions: { open: ["revoked"], revoked: [] },
+    fieldViolation: (previous, current) =>
+      equalBytes(previous.key, current.key) && previous.until === current.until
+        ? undefined
+        : "key or expiry changed",
   }),
-  lifecycle(credentials, { statusOf: (it) => it.status, moves: { VALID: ["REVOKED"], REVOKED: [] } }),
+  lifecycle(credentials, { statusOf: (it) => it.status, transitions: { VALID: ["REVOKED"], REVOKED: [] } }),
   lifecycle(standards, {
     statusOf: (it) => it.status,
-    moves: { CURRENT: ["SUPERSEDED", "WITHDRAWN"], SUPERSEDED: ["WITHDRAWN"], WITHDRAWN: [] },
-    changed: (was, is) =>
-      isSame(was.body, is.body) && was.version === is.version ? undefined : "a body or version",
+    transitions: { CURRENT: ["SUPERSEDED", "WITHDRAWN"], SUPERSEDED: ["WITHDRAWN"], WITHDRAWN: [] },
+    fieldViolation: (previous, current) =>
+      isSame(previous.body, current.body) && previous.version === current.version
+        ? undefined
+        : "standards body or version changed",
   }),
   lifecycle(accreditations, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       ACTIVE: ["SUSPENDED", "EXPIRED", "REVOKED"],
       SUSPENDED: ["ACTIVE", "EXPIRED", "REVOKED"],
       EXPIRED: ["REVOKED"],
       REVOKED: [],
     },
-    changed: (was, is) =>
-      isSame(was.holder, is.holder) && was.until === is.until ? undefined : "a holder or end",
+    fieldViolation: (previous, current) =>
+      isSame(previous.holder, current.holder) && previous.until === current.until
+        ? undefined
+        : "holder or expiry changed",
   }),
   lifecycle(programmes, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       APPLIED: ["ACTIVE", "LAPSED"],
       ACTIVE: ["SUSPENDED", "ENDED", "REVOKED"],
       SUSPENDED: ["ACTIVE", "ENDED", "REVOKED"],
@@ -130,51 +151,64 @@ const LIFECYCLES: readonly Lifecycle[] = [
       LAPSED: [],
       REVOKED: [],
     },
-    changed: (was, is) =>
-      isSame(was.producer, is.producer) && was.to === is.to ? undefined : "a producer or end",
+    fieldViolation: (previous, current) =>
+      isSame(previous.producer, current.producer) && previous.to === current.to
+        ? undefined
+        : "producer or end date changed",
   }),
   lifecycle(certificates, {
     statusOf: (it) => (it.revokedBy === undefined ? "issued" : "REVOKED"),
-    moves: { issued: ["REVOKED"], REVOKED: [] },
-    changed: (was, is) =>
-      was.verdict === is.verdict && isSame(was.digest, is.digest) ? undefined : "a verdict",
+    transitions: { issued: ["REVOKED"], REVOKED: [] },
+    fieldViolation: (previous, current) =>
+      previous.verdict === current.verdict && isSame(previous.digest, current.digest)
+        ? undefined
+        : "verdict or digest changed",
   }),
   lifecycle(lots, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       OPEN: ["OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"],
       OFFERED: ["OPEN", "BLOCKED"],
       BLOCKED: ["OPEN", "EXHAUSTED"],
       EXHAUSTED: [],
       WITHDRAWN: [],
     },
-    changed: (was, is) => {
-      const isIts =
-        was.registered === is.registered && was.class === is.class && isSame(was.programme, is.programme);
-      if (!isIts) return "what it is";
-      if (was.transferred && !is.transferred) return "that it had another owner";
-      const isBack =
-        is.left > was.left || is.moved < was.moved || is.lost < was.lost || is.consumed < was.consumed;
-      return isBack ? "what is left of it, upwards," : undefined;
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        previous.registered === current.registered &&
+        previous.class === current.class &&
+        isSame(previous.programme, current.programme);
+      if (!isUnchanged) return "an immutable field changed";
+      if (previous.transferred && !current.transferred) return "transferred flag was cleared";
+      const isReversed =
+        current.left > previous.left ||
+        current.moved < previous.moved ||
+        current.lost < previous.lost ||
+        current.consumed < previous.consumed;
+      return isReversed ? "remaining quantity increased or a running total decreased" : undefined;
     },
   }),
-  // D-9: settings are a kit's for ever, and its fee's number rises.
+  // D-9: a kit's fee sequence number and use count never decrease.
   lifecycle(kits, {
     statusOf: (it) => it.status,
-    moves: { LIVE: ["RETIRED"], RETIRED: [] },
-    changed: (was, is) =>
-      is.feeSeq >= was.feeSeq && is.used >= was.used ? undefined : "a count, downwards,",
+    transitions: { LIVE: ["RETIRED"], RETIRED: [] },
+    fieldViolation: (previous, current) =>
+      current.feeSeq >= previous.feeSeq && current.used >= previous.used
+        ? undefined
+        : "feeSeq or used decreased",
   }),
-  // A-1: nothing of an offer changes but how much is left.
+  // A-1: an offer's price is fixed and its remaining quantity only decreases.
   lifecycle(offers, {
     statusOf: (it) => it.status,
-    moves: { OPEN: ["CLOSED"], CLOSED: [] },
-    changed: (was, is) =>
-      is.qtyLeft <= was.qtyLeft && was.unitPrice === is.unitPrice ? undefined : "an offer",
+    transitions: { OPEN: ["CLOSED"], CLOSED: [] },
+    fieldViolation: (previous, current) =>
+      current.qtyLeft <= previous.qtyLeft && previous.unitPrice === current.unitPrice
+        ? undefined
+        : "price changed or remaining quantity increased",
   }),
   lifecycle(orders, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       PLACED: ["ACCEPTED", "CANCELLED"],
       ACCEPTED: ["MAKING", "CANCELLED"],
       MAKING: ["READY", "CANCELLED"],
@@ -186,16 +220,18 @@ const LIFECYCLES: readonly Lifecycle[] = [
       SETTLED: [],
       CANCELLED: [],
     },
-    changed: ({ terms: was, ruling }, { terms: is, ruling: now }) => {
-      const isTheirs = equalBytes(was.buyer, is.buyer) && equalBytes(was.maker, is.maker);
-      if (!isTheirs || was.priceSeq !== is.priceSeq || was.fee !== is.fee) return "what both had agreed on";
-      return ruling !== undefined && now?.at !== ruling.at ? "a ruling" : undefined;
+    fieldViolation: ({ terms: previous, ruling }, { terms: current, ruling: latest }) => {
+      const isUnchanged =
+        equalBytes(previous.buyer, current.buyer) && equalBytes(previous.maker, current.maker);
+      if (!isUnchanged || previous.priceSeq !== current.priceSeq || previous.fee !== current.fee)
+        return "parties or pinned prices changed";
+      return ruling !== undefined && latest?.at !== ruling.at ? "ruling changed" : undefined;
     },
   }),
-  // R-1: nobody changes a word of a request, nor of what a bidder has said.
+  // R-1: a request's terms are fixed and its bids are never removed.
   lifecycle(rfqs, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       OPEN: ["REVEALING", "CHOOSING", "AWARDED", "CANCELLED", "FAILED"],
       REVEALING: ["CHOOSING", "AWARDED", "CANCELLED", "FAILED"],
       CHOOSING: ["AWARDED", "CANCELLED", "FAILED"],
@@ -203,30 +239,34 @@ const LIFECYCLES: readonly Lifecycle[] = [
       CANCELLED: [],
       FAILED: [],
     },
-    changed: (was, is) => {
-      const isTheirs = equalBytes(was.buyer, is.buyer) && was.maxUnitPrice === is.maxUnitPrice;
-      const isLess = is.bids.length < was.bids.length;
-      return isTheirs && was.dueAt === is.dueAt && !isLess ? undefined : "a request";
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        equalBytes(previous.buyer, current.buyer) && previous.maxUnitPrice === current.maxUnitPrice;
+      const lostBids = current.bids.length < previous.bids.length;
+      return isUnchanged && previous.dueAt === current.dueAt && !lostBids
+        ? undefined
+        : "terms changed or a bid was removed";
     },
   }),
   lifecycle(bids, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       SEALED: ["STANDING", "AWARDED", "RETURNED", "FORFEITED"],
       STANDING: ["AWARDED", "RETURNED", "FORFEITED"],
       AWARDED: [],
       RETURNED: [],
       FORFEITED: [],
     },
-    changed: ({ quote: was, commitment }, { quote: is, commitment: now }) => {
-      if (was !== undefined && is !== undefined && is.unitPrice > was.unitPrice) return "a price, upwards,";
-      return isSame(commitment, now) ? undefined : "a commitment";
+    fieldViolation: ({ quote: previous, commitment }, { quote: current, commitment: latest }) => {
+      if (previous !== undefined && current !== undefined && current.unitPrice > previous.unitPrice)
+        return "price increased";
+      return isSame(commitment, latest) ? undefined : "commitment changed";
     },
   }),
-  // SE-1: TAMPERED and RETIRED are for good.
+  // SE-1: a TAMPERED or RETIRED seal never becomes active again.
   lifecycle(seals, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       PROVISIONED: ["BOUND", "RETIRED"],
       BOUND: ["ACTIVE", "SUSPECT", "TAMPERED", "RETIRED"],
       ACTIVE: ["SUSPENDED", "SUSPECT", "TAMPERED", "RETIRED"],
@@ -235,64 +275,81 @@ const LIFECYCLES: readonly Lifecycle[] = [
       TAMPERED: ["RETIRED"],
       RETIRED: [],
     },
-    changed: (was, is) => (is.counter < was.counter ? "a counter, downwards," : undefined),
+    fieldViolation: (previous, current) =>
+      current.counter < previous.counter ? "counter decreased" : undefined,
   }),
   lifecycle(designs, {
-    statusOf: () => "there",
-    moves: { there: [] },
-    changed: (was, is) => (is.seq < was.seq ? "a number of versions, downwards," : undefined),
+    statusOf: () => "exists",
+    transitions: { exists: [] },
+    fieldViolation: (previous, current) =>
+      current.seq < previous.seq ? "version count decreased" : undefined,
   }),
   lifecycle(designVersions, {
     statusOf: (it) => it.status,
-    moves: { LIVE: ["CONTESTED", "RETIRED"], CONTESTED: ["LIVE", "RETIRED"], RETIRED: ["CONTESTED"] },
-    changed: (was, is) => {
-      const isIts = isSame(was.contentDigest, is.contentDigest) && isSame(was.design, is.design);
-      if (!isIts || was.minIn !== is.minIn || was.depth !== is.depth) return "what it is";
-      if (was.wrongful && (!is.wrongful || is.status === "LIVE")) return "what an upheld contest ended";
-      return is.priceSeq < was.priceSeq ? "a price's number, downwards," : undefined;
+    transitions: { LIVE: ["CONTESTED", "RETIRED"], CONTESTED: ["LIVE", "RETIRED"], RETIRED: ["CONTESTED"] },
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        isSame(previous.contentDigest, current.contentDigest) && isSame(previous.design, current.design);
+      if (!isUnchanged || previous.minIn !== current.minIn || previous.depth !== current.depth)
+        return "an immutable field changed";
+      if (previous.wrongful && (!current.wrongful || current.status === "LIVE"))
+        return "an upheld contest was reversed";
+      return current.priceSeq < previous.priceSeq ? "priceSeq decreased" : undefined;
     },
   }),
   lifecycle(licences, {
     statusOf: (it) => it.status,
-    moves: { ACTIVE: ["REVOKED", "EXPIRED"], REVOKED: [], EXPIRED: [] },
-    changed: (was, is) => {
-      const isIts =
-        isSame(was.grantee, is.grantee) && isSame(was.version, is.version) && was.quota === is.quota;
-      return isIts && was.used <= is.used ? undefined : "what it allows";
+    transitions: { ACTIVE: ["REVOKED", "EXPIRED"], REVOKED: [], EXPIRED: [] },
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        isSame(previous.grantee, current.grantee) &&
+        isSame(previous.version, current.version) &&
+        previous.quota === current.quota;
+      return isUnchanged && previous.used <= current.used ? undefined : "terms changed or used decreased";
     },
   }),
   lifecycle(jobs, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       OPEN: ["RUNNING", "ABORTED"],
       RUNNING: ["COMPLETED", "ABORTED"],
       COMPLETED: [],
       ABORTED: [],
     },
-    changed: (was, is) => {
-      const isIts = isSame(was.maker, is.maker) && isSame(was.version, is.version) && was.qty === is.qty;
-      return isIts && was.made <= is.made && was.seq <= is.seq ? undefined : "what it is, or has made,";
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        isSame(previous.maker, current.maker) &&
+        isSame(previous.version, current.version) &&
+        previous.qty === current.qty;
+      return isUnchanged && previous.made <= current.made && previous.seq <= current.seq
+        ? undefined
+        : "an immutable field changed or a count decreased";
     },
   }),
   lifecycle(units, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       MADE: ["LIVE", "SCRAPPED"],
       LIVE: ["INSTALLED", "RETIRED", "SCRAPPED"],
       INSTALLED: ["LIVE"],
       RETIRED: [],
       SCRAPPED: [],
     },
-    changed: (was, is) => {
-      const isIts = isSame(was.maker, is.maker) && was.serial === is.serial && isSame(was.job, is.job);
-      if (!isIts || was.seq > is.seq) return "what it is, or what happened to it,";
-      // U-5: a unit pays once, or never.
-      return was.royalty === "DUE" || was.royalty === is.royalty ? undefined : "what it has paid";
+    fieldViolation: (previous, current) => {
+      const isUnchanged =
+        isSame(previous.maker, current.maker) &&
+        previous.serial === current.serial &&
+        isSame(previous.job, current.job);
+      if (!isUnchanged || previous.seq > current.seq) return "an immutable field changed or seq decreased";
+      // U-5: the royalty status can only change from DUE.
+      return previous.royalty === "DUE" || previous.royalty === current.royalty
+        ? undefined
+        : "royalty status changed";
     },
   }),
   lifecycle(proposals, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       OPEN: ["PASSED", "REJECTED"],
       PASSED: ["EXECUTED", "VETOED", "FAILED"],
       EXECUTED: [],
@@ -303,7 +360,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
   }),
   lifecycle(validators, {
     statusOf: (it) => it.status,
-    moves: {
+    transitions: {
       WAITING: ["JOINING"],
       JOINING: ["READY", "WAITING"],
       READY: ["ACTIVE", "WAITING"],
@@ -311,16 +368,15 @@ const LIFECYCLES: readonly Lifecycle[] = [
       LEAVING: [],
       SUSPENDED: ["LEAVING"],
     },
-    mayGo: true,
+    isDeletable: true,
   }),
 ];
 
-/** Design 2, section 4: no transition outside the drawn lifecycle. */
 export function lifecycleViolations(changes: readonly Change[]): readonly string[] {
   return changes.flatMap(({ write: { key, value }, before }) => {
     const number = numberOfKey(key);
     const rule = before === undefined ? undefined : LIFECYCLES.find((it) => it.number === number);
-    const fault = before === undefined ? undefined : rule?.faultOf(before, value);
-    return fault === undefined ? [] : [`${bytesToHex(key)}: ${fault}`];
+    const violation = before === undefined ? undefined : rule?.violationOf(before, value);
+    return violation === undefined ? [] : [`${bytesToHex(key)}: ${violation}`];
   });
 }

@@ -4,22 +4,19 @@ import { HELP, type Options, parseOptions } from "./options.ts";
 import { walkOnAllCores } from "./pool.ts";
 import { Summary, summaryJson, summaryTable, violationLines } from "./report.ts";
 
-/**
- * `pnpm walk`. It stands here and not among the scripts since a walk is made of test code: the cast, the deeds, the
- * oracle. What ships doesn't import tests, and neither do scripts.
- */
+/** Entry point of `pnpm walk`. It lives with the tests because scripts may not import test code. */
 const EXIT_OK = 0;
 const EXIT_VIOLATION = 1;
 const EXIT_USAGE = 2;
 const PROGRESS_EVERY_MS = 500;
-/** After so many failing walks more of them tell nothing new. */
+/** Stop after this many failed walks. */
 const FAILURES_MAX = 20;
 
-/** One line that is written over and over, and only where somebody watches. */
+/** A progress line, shown only when stderr is a terminal. */
 class Progress {
   private readonly startedAt = performance.now();
   private readonly total: number;
-  private counterHeight = 0;
+  private lastShownAt = 0;
 
   constructor(total: number) {
     this.total = total;
@@ -30,10 +27,10 @@ class Progress {
   }
 
   show({ walks, failed }: Summary): void {
-    if (!process.stderr.isTTY || performance.now() - this.counterHeight < PROGRESS_EVERY_MS) return;
-    this.counterHeight = performance.now();
+    if (!process.stderr.isTTY || performance.now() - this.lastShownAt < PROGRESS_EVERY_MS) return;
+    this.lastShownAt = performance.now();
     const rate = ((walks * 60) / this.seconds).toFixed(0);
-    process.stderr.write(`\r${walks}/${this.total} walks, ${rate} per minute, ${failed.length} violated `);
+    process.stderr.write(`\r${walks}/${this.total} walks, ${rate} per minute, ${failed.length} failed `);
   }
 
   clear(): void {
@@ -51,12 +48,12 @@ function report(summary: Summary, seconds: number, { json, coverage }: Options):
 }
 
 async function run(options: Options): Promise<number> {
-  const { ops, broken, seed, walks, jobs } = options;
+  const { ops, faultName, seed, walks, jobs } = options;
   const summary = new Summary();
   const progress = new Progress(walks);
-  const failuresMax = broken === undefined ? FAILURES_MAX : 1;
+  const failuresMax = faultName === undefined ? FAILURES_MAX : 1;
   await walkOnAllCores({
-    spec: { ops, broken },
+    spec: { ops, faultName },
     seed,
     walks,
     jobs,
@@ -77,8 +74,8 @@ async function run(options: Options): Promise<number> {
 
 async function main(args: readonly string[]): Promise<number> {
   const options = parseOptions(args);
-  if ("problem" in options) {
-    console.error(`${options.problem}\npnpm walk --help lists what there is.`);
+  if ("error" in options) {
+    console.error(`${options.error}\nRun pnpm walk --help for usage.`);
     return EXIT_USAGE;
   }
   if (options.help) {

@@ -10,72 +10,72 @@ import {
 } from "@touchmark/core";
 import { decodeTransaction, type Envelope } from "../../src/engine/transaction.ts";
 
-/** Bytes that nobody's encoder makes, and whether they could by chance be somebody's transaction all the same. */
+/** Corrupted bytes, and whether they could still be a valid transaction. */
 interface Mangled {
   readonly bytes: Uint8Array;
-  readonly mayBeGood: boolean;
+  readonly mayBeValid: boolean;
 }
 
-/** MessagePack writes numbers up to 127 in one byte; this one in two is the same number, and not canonical. */
+/** MessagePack encodes integers up to 127 in one byte. The two-byte uint8 form is not canonical. */
 const UINT8 = 0xcc;
 const SMALL_MAX = 0x7f;
 
-function flipped(prng: Prng, bytes: Uint8Array): Mangled {
+function flipBit(prng: Prng, bytes: Uint8Array): Mangled {
   const copy = bytes.slice();
   const at = prng.below(copy.length);
   copy[at] = (copy[at] ?? 0) ^ (1 << prng.below(8));
-  return { bytes: copy, mayBeGood: true };
+  return { bytes: copy, mayBeValid: true };
 }
 
-/** Some small number in two bytes instead of one. */
+/** Encodes a small integer in two bytes. */
 function longInteger(prng: Prng, bytes: Uint8Array): Mangled {
-  const small = [...bytes.keys()].filter((place) => (bytes[place] ?? UINT8) <= SMALL_MAX);
+  const small = [...bytes.keys()].filter((index) => (bytes[index] ?? UINT8) <= SMALL_MAX);
   const at = prng.pick(small);
   const longer = concatBytes(bytes.subarray(0, at), Uint8Array.of(UINT8), bytes.subarray(at));
-  // Inside of a key or digest the byte is no number: then a length is wrong further on.
-  return { bytes: longer, mayBeGood: false };
+  // If the byte was part of a key or digest, the insertion breaks a length instead.
+  return { bytes: longer, mayBeValid: false };
 }
 
 function mangle(prng: Prng, bytes: Uint8Array): Mangled {
   switch (prng.below(5)) {
     case 0:
-      return { bytes: bytes.slice(0, prng.below(bytes.length)), mayBeGood: false };
+      return { bytes: bytes.slice(0, prng.below(bytes.length)), mayBeValid: false };
     case 1:
-      return { bytes: concatBytes(bytes, prng.bytes(prng.between(1, 4))), mayBeGood: false };
+      return { bytes: concatBytes(bytes, prng.bytes(prng.between(1, 4))), mayBeValid: false };
     case 2:
       return longInteger(prng, bytes);
     case 3:
-      return { bytes: prng.bytes(prng.between(1, 200)), mayBeGood: false };
+      return { bytes: prng.bytes(prng.between(1, 200)), mayBeValid: false };
     default:
-      return flipped(prng, bytes);
+      return flipBit(prng, bytes);
   }
 }
 
 export interface MalformedOutcome {
-  /** The code of the refusal; none where the bytes are a transaction after all, and then these are they. */
+  /** The rejection code, or undefined if `bytes` decoded as a transaction. */
   readonly code: string | undefined;
   readonly bytes: Uint8Array;
   readonly violation: string | undefined;
 }
 
 /**
- * L-2: what isn't the one encoding of a transaction is refused before anything is ordered, so it can change nothing.
- * Where a flipped bit makes another transaction, that has one encoding too.
+ * L-2: corrupts a transaction and checks that the decoder rejects it. A flipped bit may produce another valid
+ * transaction, whose encoding must then be canonical.
  */
 export function tryMalformed(
   prng: Prng,
   schema: Schema<Envelope>,
   hasher: Hasher,
-  good: Uint8Array,
+  valid: Uint8Array,
 ): MalformedOutcome {
-  const { bytes, mayBeGood } = mangle(prng, good);
+  const { bytes, mayBeValid } = mangle(prng, valid);
   const decoded = decodeTransaction(schema, hasher, bytes);
   if (isRejection(decoded)) return { code: decoded.code, bytes, violation: undefined };
   const isCanonical = equalBytes(encode(schema, decoded), bytes);
-  const isFair = mayBeGood && isCanonical;
+  const isAcceptable = mayBeValid && isCanonical;
   return {
     code: undefined,
     bytes,
-    violation: isFair ? undefined : `these bytes decode: ${bytesToHex(bytes)}`,
+    violation: isAcceptable ? undefined : `malformed bytes were decoded: ${bytesToHex(bytes)}`,
   };
 }

@@ -2,11 +2,11 @@ import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import type { WalkResult } from "./walk.ts";
 
-/** What every worker must know: it is copied to them. */
+/** Settings passed to every worker. */
 export interface WalkSpec {
   readonly ops: number;
-  /** The name of a flaw. */
-  readonly broken: string | undefined;
+  /** The name of a planted fault. */
+  readonly faultName: string | undefined;
 }
 
 export interface PoolRequest {
@@ -14,29 +14,29 @@ export interface PoolRequest {
   readonly seed: number;
   readonly walks: number;
   readonly jobs: number | undefined;
-  /** False ends the work early. */
+  /** Return false to stop early. */
   readonly onResult: (result: WalkResult) => boolean;
 }
 
-/** Walks on every core. Results come in any order; each walk depends on its seed and on nothing else. */
+/** Runs walks on worker threads. Results arrive in any order. */
 export function walkOnAllCores({ spec, seed, walks, jobs, onResult }: PoolRequest): Promise<unknown> {
   const end = seed + walks;
   let next = seed;
-  let isOver = false;
-  const serve = () =>
+  let isStopped = false;
+  const runWorker = () =>
     new Promise<void>((resolve, reject) => {
       const worker = new Worker(new URL("./worker.ts", import.meta.url), { workerData: spec });
       const feed = () => {
-        if (!isOver && next < end) worker.postMessage(next++);
+        if (!isStopped && next < end) worker.postMessage(next++);
         else void worker.terminate().then(() => resolve());
       };
       worker.on("message", (result: WalkResult) => {
-        if (!isOver && !onResult(result)) isOver = true;
+        if (!isStopped && !onResult(result)) isStopped = true;
         feed();
       });
       worker.on("error", reject);
       feed();
     });
   const workers = Math.min(jobs ?? availableParallelism(), walks);
-  return Promise.all(Array.from({ length: workers }, serve));
+  return Promise.all(Array.from({ length: workers }, runWorker));
 }

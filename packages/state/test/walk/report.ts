@@ -2,7 +2,7 @@ import { MODULES } from "../../src/modules/all.ts";
 import { addCoverage, type Coverage, ENVELOPE, timesOf } from "../support/transition-table.ts";
 import { MALFORMED, type WalkResult } from "./walk.ts";
 
-/** All walks of one call together. */
+/** Totals over all walks of one run. */
 export class Summary {
   walks = 0;
   ops = 0;
@@ -23,14 +23,14 @@ export class Summary {
   }
 }
 
-/** Every operation and timer of the ledger, by machine. */
+/** Every operation and timer, by module. */
 const TRANSITIONS = MODULES.map(({ name, operations, timers }) => ({
-  machine: name,
+  moduleName: name,
   names: [...Object.keys(operations), ...timers.map((it) => it.name)],
 }));
 
-/** L-10: what no walk has done: a generator that never does something finds nothing there. */
-export function untaken(coverage: Coverage): readonly string[] {
+/** L-10: the operations and timers that never succeeded, and so were not tested. */
+export function uncoveredTransitions(coverage: Coverage): readonly string[] {
   const names = TRANSITIONS.flatMap((it) => it.names);
   return names.filter((name) => timesOf(coverage, name, "ok") === 0);
 }
@@ -49,10 +49,10 @@ function table(rows: readonly (readonly [string, ...(string | number)[]])[]): st
   return rows.map((row) => row.map(cellOf).join("  ").trimEnd()).join("\n");
 }
 
-function machineRows({ coverage }: Summary): readonly (readonly [string, number, number])[] {
-  return TRANSITIONS.map(({ machine, names }) => {
+function moduleRows({ coverage }: Summary): readonly (readonly [string, number, number])[] {
+  return TRANSITIONS.map(({ moduleName, names }) => {
     const taken = names.reduce((sum, name) => sum + timesOf(coverage, name, "ok"), 0);
-    return [machine, taken, names.reduce((sum, name) => sum + refusals(coverage, name), 0)];
+    return [moduleName, taken, names.reduce((sum, name) => sum + refusals(coverage, name), 0)];
   });
 }
 
@@ -60,17 +60,17 @@ export function summaryTable(summary: Summary, seconds: number): string {
   const { walks, ops, blocks, transactions, timers, coverage, failed } = summary;
   const totals = table([
     ["walks", walks],
-    ["violated", failed.length],
+    ["failed", failed.length],
     ["operations", ops],
     ["transactions", transactions],
     ["refused before any operation ran", refusals(coverage, ENVELOPE)],
-    ["bytes refused", refusals(coverage, MALFORMED)],
+    ["rejected as malformed", refusals(coverage, MALFORMED)],
     ["blocks", blocks],
     ["timers", timers],
     ["walks per minute", ((walks * 60) / Math.max(seconds, 1e-9)).toFixed(0)],
   ]);
-  const machines = table([["machine", "taken", "refused"], ...machineRows(summary)]);
-  return `${totals}\n\n${machines}`;
+  const modules = table([["module", "succeeded", "refused"], ...moduleRows(summary)]);
+  return `${totals}\n\n${modules}`;
 }
 
 export function summaryJson(summary: Summary, seconds: number): string {

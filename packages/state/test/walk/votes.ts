@@ -4,7 +4,7 @@ import type { Named } from "../../src/engine/registry.ts";
 import { validators } from "../../src/engine/validators.ts";
 import type { WalkStore } from "./store.ts";
 
-/** G-5: kinds that need a quorum of the set; the others need more than half. */
+/** G-5: proposal kinds that need a quorum of validators. The others need a simple majority. */
 const BY_QUORUM: ReadonlySet<string> = new Set([
   "validator.add",
   "validator.remove",
@@ -20,7 +20,7 @@ interface Ballot {
   readonly votes: Map<string, boolean>;
 }
 
-function nameIn(event: Named, field: string): string {
+function hexField(event: Named, field: string): string {
   const value = event[field];
   return value instanceof Uint8Array ? bytesToHex(value) : "";
 }
@@ -29,44 +29,47 @@ function kindOf(action: unknown): string {
   return typeof action === "object" && action !== null && "kind" in action ? String(action.kind) : "";
 }
 
-/** G-2: votes once more, from the events alone and with none of the machine's code: what passes has enough of them. */
-export class VoteCount {
+/**
+ * G-2: recounts votes from events, independently of the governance module, and checks that passed proposals
+ * had enough.
+ */
+export class VoteChecker {
   private readonly ballots = new Map<string, Ballot>();
-  /** By key of a validator: whose seat it is. */
+  /** Maps each validator key to its participant. */
   private readonly holders = new Map<string, string>();
   private readonly suspended = new Set<string>();
-  private faults: string[] = [];
+  private violations: string[] = [];
 
   constructor(genesis: WalkStore) {
     for (const [key, { participant }] of genesis.all(validators))
       this.holders.set(bytesToHex(key), bytesToHex(participant));
   }
 
-  /** What a block under this set shows that can't be. */
-  note(receipts: readonly Receipt[], set: readonly Uint8Array[]): readonly string[] {
-    this.faults = [];
+  /** Returns the violations in one block, given its validator set. */
+  observe(receipts: readonly Receipt[], set: readonly Uint8Array[]): readonly string[] {
+    this.violations = [];
     const names = set.map(bytesToHex);
-    for (const { events } of receipts) for (const event of events) this.noteEvent(event, names);
-    return this.faults;
+    for (const { events } of receipts) for (const event of events) this.observeEvent(event, names);
+    return this.violations;
   }
 
-  private noteEvent(event: Named, set: readonly string[]): void {
+  private observeEvent(event: Named, set: readonly string[]): void {
     switch (event.kind) {
       case "validator.admitted":
-        this.holders.set(nameIn(event, "key"), nameIn(event, "participant"));
+        this.holders.set(hexField(event, "key"), hexField(event, "participant"));
         return;
       case "validator.suspended":
-        this.suspended.add(nameIn(event, "key"));
+        this.suspended.add(hexField(event, "key"));
         return;
       case "proposal.opened":
-        this.ballots.set(nameIn(event, "proposal"), { kind: kindOf(event["action"]), votes: new Map() });
+        this.ballots.set(hexField(event, "proposal"), { kind: kindOf(event["action"]), votes: new Map() });
         return;
       case "proposal.voted":
-        this.noteVote(event, this.votersOf(set));
+        this.observeVote(event, this.votersOf(set));
         return;
       case "proposal.passed":
       case "proposal.executed":
-        this.judge(event, set);
+        this.checkThreshold(event, set);
         return;
       default:
     }
@@ -74,26 +77,27 @@ export class VoteCount {
 
   private votersOf(set: readonly string[]): ReadonlySet<string> {
     const keys = set.filter((key) => !this.suspended.has(key));
-    return new Set(keys.map((key) => must(this.holders.get(key), "whose seat it is")));
+    return new Set(keys.map((key) => must(this.holders.get(key), "the participant of a validator")));
   }
 
-  private noteVote(event: Named, voters: ReadonlySet<string>): void {
-    const { votes } = must(this.ballots.get(nameIn(event, "proposal")), "a proposal");
-    const by = nameIn(event, "by");
-    // Who has lost the seat has lost the vote, also if it comes back.
+  private observeVote(event: Named, voters: ReadonlySet<string>): void {
+    const { votes } = must(this.ballots.get(hexField(event, "proposal")), "a proposal");
+    const by = hexField(event, "by");
+    // Removing a validator discards its vote, even if it rejoins later.
     for (const other of votes.keys()) if (!voters.has(other)) votes.delete(other);
-    if (!voters.has(by)) this.faults.push(`${by} votes without a seat`);
+    if (!voters.has(by)) this.violations.push(`${by} voted but is not a validator`);
     votes.set(by, event["approves"] === true);
   }
 
-  private judge(event: Named, set: readonly string[]): void {
-    const name = nameIn(event, "proposal");
+  private checkThreshold(event: Named, set: readonly string[]): void {
+    const name = hexField(event, "proposal");
     const { kind, votes } = must(this.ballots.get(name), "a proposal");
     const voters = this.votersOf(set);
     const approving = [...votes].filter(([by, approves]) => approves && voters.has(by)).length;
     const n = set.length;
     const faulty = Math.floor((n - 1) / 3);
     const isEnough = BY_QUORUM.has(kind) ? 2 * approving >= n + faulty + 1 : 2 * approving > n;
-    if (!isEnough) this.faults.push(`${event.kind} ${name}, ${kind}, with ${approving} of ${n}`);
+    if (!isEnough)
+      this.violations.push(`${event.kind} ${name} (${kind}) with only ${approving} of ${n} votes`);
   }
 }

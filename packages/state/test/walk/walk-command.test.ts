@@ -9,7 +9,7 @@ function walk(...args: readonly string[]): { status: number | null; stdout: stri
   return { status, stdout, stderr };
 }
 
-test("a walk without violation says nothing but its numbers, twice the same", () => {
+test("a passing walk prints only its statistics, and a replay prints the same ones", () => {
   const args = ["--replay", "7", "--ops", "60", "--jobs", "1", "--json"];
   const [once, again] = [walk(...args), walk(...args)];
   expect(once.stderr).toBe("");
@@ -19,29 +19,29 @@ test("a walk without violation says nothing but its numbers, twice the same", ()
   expect(numbers(again.stdout)).toEqual(numbers(once.stdout));
 });
 
-test("what doesn't hold is named with its seed, and that seed shows it again", () => {
-  const broken = ["--broken", "payments-mint", "--jobs", "1"];
-  const run = walk(...broken, "--walks", "3");
+test("a violation is reported with a seed that reproduces it", () => {
+  const faultArgs = ["--planted-fault", "payments-mint", "--jobs", "1"];
+  const run = walk(...faultArgs, "--walks", "3");
   expect(run.status).toBe(1);
   const found = /^violation: (?<invariant>[a-z]+) seed (?<seed>\d+)$/m.exec(run.stderr);
   const { invariant = "", seed = "" } = found?.groups ?? {};
   expect(invariant).not.toBe("");
-  const again = walk(...broken, "--replay", seed);
+  const again = walk(...faultArgs, "--replay", seed);
   expect(again.stderr).toBe(run.stderr);
   expect(again.status).toBe(1);
 });
 
-test("an argument that makes no sense is named, and nothing runs", () => {
-  const wrong: readonly (readonly [args: readonly string[], problem: string])[] = [
-    [["--wlaks", "3"], "--wlaks is not a flag of walk"],
-    [["--ops", "many"], "--ops takes a whole number"],
-    [["--replay", "3", "--walks", "2"], "--replay is one walk"],
-    [["--broken", "nothing"], "--broken takes one of: identity-close"],
+test("invalid arguments exit with code 2 and run no walk", () => {
+  const cases: readonly (readonly [args: readonly string[], message: string])[] = [
+    [["--wlaks", "3"], "Unknown flag --wlaks"],
+    [["--ops", "many"], "--ops must be an integer"],
+    [["--replay", "3", "--walks", "2"], "--replay cannot be combined"],
+    [["--planted-fault", "nothing"], "--planted-fault must be one of: identity-close"],
     [["7"], "walk takes flags only"],
   ];
-  for (const [args, problem] of wrong) {
+  for (const [args, message] of cases) {
     const { status, stdout, stderr } = walk(...args);
-    expect(stderr).toContain(problem);
+    expect(stderr).toContain(message);
     expect(stdout).toBe("");
     expect(status).toBe(2);
   }

@@ -1,9 +1,9 @@
 /**
- * A random walk over all machines: everybody does whatever the state allows, and much of what it doesn't, through the
- * engine as a node runs it. Behind every block all that must hold is looked at, and the oracle is asked.
+ * A random walk sends valid and invalid transactions to all modules through the real engine. After every
+ * block it checks the invariants and compares the results with an independent oracle.
  *
- * Everything follows from the seed: what is drawn, when, by whom, which blocks it is in, when the engine is restarted,
- * how much it caches and how many timers a block may run.
+ * The seed determines everything: operations, senders, times, block boundaries, engine restarts, the cache
+ * size and the timer limit per block.
  */
 import {
   AssertionFailed,
@@ -30,34 +30,33 @@ import { proposals } from "../../src/records/governance.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
 import { type Coverage, noteBlock, noteRefused, noteTaken } from "../support/transition-table.ts";
-import { drawTransaction, PRELUDE, repeated } from "./draw.ts";
-import { type Flaw, NO_FLAW } from "./flaws/flaw.ts";
-import { type LedgerSettings, type Ordered, WalkLedger } from "./ledger.ts";
+import { DigitalThreadChecker } from "./digital-threads.ts";
+import { drawTransaction, PRELUDE, repeatFlood } from "./generator.ts";
+import { type Violation, violationsNamed, violationsOf } from "./invariants.ts";
+import { type LedgerSettings, type OrderedTransaction, WalkLedger } from "./ledger.ts";
 import { lifecycleViolations } from "./lifecycles.ts";
 import { tryMalformed } from "./malformed.ts";
 import { Oracle } from "./oracle/oracle.ts";
-import { Threads } from "./threads.ts";
-import { type Violation, violationsNamed, violationsOf } from "./violations.ts";
-import { VoteCount } from "./votes.ts";
+import { NO_PLANTED_FAULT, type PlantedFault } from "./planted-faults/faults.ts";
+import { VoteChecker } from "./votes.ts";
 import { isSame, World } from "./world.ts";
 
 export interface WalkOptions {
   readonly ops: number;
-  /** A negative control: the ledger with a guard left out. */
-  readonly flaw?: Flaw | undefined;
-  /** L-12: how much the engine caches, where the seed doesn't say it. */
+  readonly plantedFault?: PlantedFault | undefined;
+  /** L-12: overrides the cache size drawn from the seed. */
   readonly cacheSize?: number;
-  /** Takes the blocks down instead of judging them. */
+  /** Records the blocks instead of checking them. */
   readonly recorder?: Recorder;
 }
 
-/** For a history that others run again: on one ledger, whatever the seed. */
+/** Collects blocks for other tests to replay. The genesis is fixed and does not depend on the seed. */
 export interface Recorder {
   readonly genesis: Partial<GenesisBody>;
   readonly blocks: number;
-  /** The longest from one transaction or block to the next, where it isn't the walk's own pace. */
-  readonly longestStep: Nanos | undefined;
-  note(block: BlockInput, applied: AppliedBlock): void;
+  /** The maximum gap between transactions or blocks. Undefined uses the walk's normal gaps. */
+  readonly maxStep: Nanos | undefined;
+  onBlock(block: BlockInput, applied: AppliedBlock): void;
 }
 
 export interface WalkResult {
@@ -67,23 +66,23 @@ export interface WalkResult {
   readonly transactions: number;
   readonly timers: number;
   readonly coverage: Coverage;
-  /** What was wrong behind the first block behind which something was. */
+  /** The violations after the first block that had any. */
   readonly violations: readonly Violation[];
-  /** The state's root behind the last block: two runs of one seed have the same. */
+  /** The state root after the last block. */
   readonly root: string;
 }
 
-/** Bytes that are no transaction, in the table of transitions. */
+/** The coverage table's row for corrupted transaction bytes. */
 export const MALFORMED = "(malformed)";
 
-/** The root of all leaves is built anew every so many blocks. */
+/** Blocks between full recomputations of the state root. */
 const FRESH_ROOT_EVERY = 20;
-const REMEMBERED = 40;
+const REPLAY_CANDIDATES = 40;
 
-/** Between blocks: much happens within hours, and then for days little does. */
+/** Gaps between blocks. A walk alternates between busy and idle periods. */
 const BUSY_STEPS: readonly bigint[] = [1n, SECOND, SECOND, MINUTE, 10n * MINUTE, HOUR, 2n * HOUR];
 const IDLE_STEPS: readonly bigint[] = [HOUR, 6n * HOUR, DAY, DAY, 3n * DAY, 10n * DAY];
-const PACE_CHANGES = 0.08;
+const PERIOD_CHANGE_CHANCE = 0.08;
 
 export const SELF_REGISTRATION = { number: 6, value: { kind: "number", value: 1 } } as const;
 export const SMALL_QUOTAS = [
@@ -92,31 +91,31 @@ export const SMALL_QUOTAS = [
   { number: 7, value: { kind: "number", value: 100 } },
 ] as const;
 
-/** Small money in walks: else nobody could afford to report a seal. */
+/** Lowered so that participants can afford to report a seal. */
 const REPORT_BOND = { number: 122, value: { kind: "number", value: 3 } } as const;
 
-/** Roles that nobody has in the stories' genesis, and without which some machines would stand still. */
-const MORE_ROLES: Readonly<Record<string, readonly Role[]>> = {
+/** Roles added to the standard test genesis so that every module can be exercised. */
+const EXTRA_ROLES: Readonly<Record<string, readonly Role[]>> = {
   Aud: ["sealVerifier"],
   Ivo: ["sealVerifier"],
   Moe: ["carrier"],
   Cy: ["financier"],
-  // Orders are placed on, when some of the arbiters are suspended or voted out.
+  // Spare arbiters, so that orders can still be placed after some are suspended or removed.
   Std: ["arbiter"],
   Sue: ["arbiter"],
   Max: ["arbiter"],
 };
 
-function people(): Pick<GenesisBody, "participants" | "arbiters"> {
+function genesisParticipants(): Pick<GenesisBody, "participants" | "arbiters"> {
   const participants = genesisBodyOf().participants.map((it) => ({
     ...it,
-    roles: [...it.roles, ...(MORE_ROLES[it.name ?? ""] ?? [])],
+    roles: [...it.roles, ...(EXTRA_ROLES[it.name ?? ""] ?? [])],
   }));
   const arbiters = participants.filter((it) => it.roles.includes("arbiter")).map((it) => it.key);
   return { participants, arbiters };
 }
 
-function settingsOf(seed: number, { registry, createEngine }: Flaw): LedgerSettings {
+function settingsOf(seed: number, { registry, createEngine }: PlantedFault): LedgerSettings {
   const prng = new Prng(seed).fork("settings");
   const parameters = [
     REPORT_BOND,
@@ -124,7 +123,7 @@ function settingsOf(seed: number, { registry, createEngine }: Flaw): LedgerSetti
     ...(prng.chance(0.6) ? SMALL_QUOTAS : []),
   ];
   return {
-    genesis: { ...people(), parameters },
+    genesis: { ...genesisParticipants(), parameters },
     registry,
     createEngine,
     cacheSize: prng.pick([undefined, undefined, 0, 10, 200]),
@@ -132,8 +131,8 @@ function settingsOf(seed: number, { registry, createEngine }: Flaw): LedgerSetti
   };
 }
 
-/** An assertion that doesn't hold stops a node: here it is a violation like others. */
-function attempt(run: () => readonly Violation[]): readonly Violation[] {
+/** Reports a failed engine assertion, which would halt a node, as a violation. */
+function catchAssertion(run: () => readonly Violation[]): readonly Violation[] {
   try {
     return run();
   } catch (error) {
@@ -150,26 +149,26 @@ class Walk {
   private readonly ledger: WalkLedger;
   private readonly world: World;
   private readonly oracle: Oracle;
-  private readonly votes: VoteCount;
-  private readonly threads: Threads;
+  private readonly votes: VoteChecker;
+  private readonly threads: DigitalThreadChecker;
   private epoch = 0;
   private ops = 0;
   private transactions = 0;
   private timers = 0;
   private prelude = 0;
   private isBusy = true;
-  /** The last transaction, if it was not a repetition. */
+  /** The last transaction, unless it was itself a repeated flood. */
   private flood: Envelope | undefined;
-  /** The last transactions, to be sent again. */
-  private readonly sent: Ordered[] = [];
-  /** L-4: sender and stamp of everything that was taken. */
-  private readonly taken = new Set<string>();
-  private readonly faults: Violation[] = [];
+  /** Recent transactions, for replay attempts. */
+  private readonly sent: OrderedTransaction[] = [];
+  /** L-4: the sender and timestamp of every successful transaction. */
+  private readonly succeeded = new Set<string>();
+  private readonly pendingViolations: Violation[] = [];
 
-  constructor(seed: number, { flaw = NO_FLAW, cacheSize, recorder }: WalkOptions) {
-    this.registry = flaw.registry;
+  constructor(seed: number, { plantedFault = NO_PLANTED_FAULT, cacheSize, recorder }: WalkOptions) {
+    this.registry = plantedFault.registry;
     this.recorder = recorder;
-    const drawn = settingsOf(seed, flaw);
+    const drawn = settingsOf(seed, plantedFault);
     const settings = {
       ...drawn,
       ...(cacheSize === undefined ? {} : { cacheSize }),
@@ -181,14 +180,14 @@ class Walk {
     this.world = new World(this.prng, store, chain, now);
     this.world.theme = seed;
     const blockTimersMax = settings.blockTimersMax ?? BLOCK_TIMERS_MAX;
-    this.votes = new VoteCount(store);
-    this.threads = new Threads(this.registry, chain.chainId);
+    this.votes = new VoteChecker(store);
+    this.threads = new DigitalThreadChecker(this.registry, chain.chainId);
     this.oracle = new Oracle({ chainId: chain.chainId, genesis: store, blockTimersMax });
   }
 
   run(seed: number, ops: number): WalkResult {
     let violations: readonly Violation[] = [];
-    while (this.ops < ops && violations.length === 0) violations = attempt(() => this.block(ops));
+    while (this.ops < ops && violations.length === 0) violations = catchAssertion(() => this.block(ops));
     if (violations.length === 0) violations = this.rootViolations();
     const { coverage, ledger, transactions, timers } = this;
     const root = bytesToHex(ledger.root);
@@ -199,25 +198,25 @@ class Walk {
     while (this.ledger.height < blocks) this.block(Number.POSITIVE_INFINITY);
   }
 
-  /** One block, and what is wrong behind it. */
-  private block(most: number): readonly Violation[] {
+  /** Generates and executes one block, and returns its violations. */
+  private block(maxOps: number): readonly Violation[] {
     const { ledger, prng, world } = this;
     if (prng.chance(0.03)) ledger.restart();
     if (prng.chance(0.15)) this.epoch++;
     world.height = ledger.height + 1;
     world.epoch = this.epoch;
-    const ordered: { readonly ordered: Ordered; readonly transaction: Transaction }[] = [];
+    const ordered: { readonly ordered: OrderedTransaction; readonly transaction: Transaction }[] = [];
     const count = prng.between(0, 8);
-    let time = this.begin();
-    for (let i = 0; i < count && this.ops < most; i++) {
+    let time = this.firstTime();
+    for (let i = 0; i < count && this.ops < maxOps; i++) {
       world.now = time;
-      const drawn = this.draw(time, most - this.ops);
+      const drawn = this.draw(time, maxOps - this.ops);
       if (drawn === undefined) continue;
       ordered.push(drawn);
-      time = this.next(time);
+      time = this.nextTime(time);
     }
     const last = ordered.at(-1)?.ordered.time ?? time;
-    const horizon = addNanos(last, Nanos.of(prng.pick([0n, 1n, this.recorder?.longestStep ?? MINUTE])));
+    const horizon = addNanos(last, Nanos.of(prng.pick([0n, 1n, this.recorder?.maxStep ?? MINUTE])));
     return this.execute(ordered, horizon);
   }
 
@@ -225,91 +224,95 @@ class Walk {
     return this.ledger.store.all(this.registry.timerSpace).find(([{ due }]) => due > after)?.[0].due;
   }
 
-  /** The time of the block's first transaction: soon, or much later, or just where a timer is due. */
-  private begin(): Nanos {
+  /** Draws the time of the block's first transaction: soon, much later, or right at a timer's due time. */
+  private firstTime(): Nanos {
     const { prng, ledger } = this;
     const soonest = addNanos(ledger.now, Nanos.of(1n));
-    if (this.recorder?.longestStep !== undefined) return this.soon(soonest, this.recorder.longestStep);
-    // What a walk begins with comes before it is due again.
+    if (this.recorder?.maxStep !== undefined) return this.soon(soonest, this.recorder.maxStep);
+    // Run the prelude quickly, before anything it creates expires.
     if (this.prelude < PRELUDE.length) return addNanos(soonest, SECOND);
-    if (prng.chance(PACE_CHANGES)) this.isBusy = prng.chance(0.6);
+    if (prng.chance(PERIOD_CHANGE_CHANCE)) this.isBusy = prng.chance(0.6);
     const due = this.nextDue(soonest);
     if (due !== undefined && (due - soonest < DAY || !this.isBusy) && prng.chance(0.25))
-      return this.beside(due, soonest);
+      return this.around(due, soonest);
     return addNanos(soonest, Nanos.of(prng.pick(this.isBusy ? BUSY_STEPS : IDLE_STEPS)));
   }
 
-  private soon(time: Nanos, longest: Nanos): Nanos {
-    return addNanos(time, Nanos.of(BigInt(this.prng.below(Number(longest)))));
+  private soon(time: Nanos, maxStep: Nanos): Nanos {
+    return addNanos(time, Nanos.of(BigInt(this.prng.below(Number(maxStep)))));
   }
 
-  /** A timer's time, or a nanosecond before or behind it. */
-  private beside(due: Nanos, soonest: Nanos): Nanos {
+  /** The due time, or one nanosecond before or after it. */
+  private around(due: Nanos, soonest: Nanos): Nanos {
     const time = Nanos.of(due + BigInt(this.prng.between(-1, 1)));
     return time < soonest ? soonest : time;
   }
 
   /** The time of the next transaction in the block. */
-  private next(time: Nanos): Nanos {
+  private nextTime(time: Nanos): Nanos {
     const { prng } = this;
     if (prng.chance(0.3)) return time;
-    if (this.recorder?.longestStep !== undefined) return this.soon(time, this.recorder.longestStep);
+    if (this.recorder?.maxStep !== undefined) return this.soon(time, this.recorder.maxStep);
     const due = this.nextDue(time);
-    if (due !== undefined && due - time < HOUR && prng.chance(0.5)) return this.beside(due, time);
+    if (due !== undefined && due - time < HOUR && prng.chance(0.5)) return this.around(due, time);
     return addNanos(time, Nanos.of(prng.pick([1n, 1n, BigInt(prng.below(1_000_000_000)), 20n * SECOND])));
   }
 
-  private draw(time: Nanos, left: number): { ordered: Ordered; transaction: Transaction } | undefined {
+  private draw(
+    time: Nanos,
+    left: number,
+  ): { ordered: OrderedTransaction; transaction: Transaction } | undefined {
     const { prng, world, registry } = this;
-    if (this.sent.length > 0 && prng.chance(0.012)) return this.again(time);
+    if (this.sent.length > 0 && prng.chance(0.012)) return this.replay(time);
     const kind = PRELUDE[this.prelude];
     this.prelude++;
-    const more = this.flood === undefined ? undefined : repeated(world, this.flood);
-    const envelope = more ?? drawTransaction(world, registry, left, kind);
-    this.flood = more === undefined ? envelope : undefined;
+    const repetition = this.flood === undefined ? undefined : repeatFlood(world, this.flood);
+    const envelope = repetition ?? drawTransaction(world, registry, left, kind);
+    this.flood = repetition === undefined ? envelope : undefined;
     this.ops += envelope.ops.length;
     const bytes = encode(this.ledger.envelope, envelope);
     return prng.chance(0.03) ? this.malformed(time, bytes) : this.decoded(time, bytes);
   }
 
-  /** L-4: the very same bytes once more. */
-  private again(time: Nanos): { ordered: Ordered; transaction: Transaction } {
+  /** L-4: resends the exact bytes of a recent transaction. */
+  private replay(time: Nanos): { ordered: OrderedTransaction; transaction: Transaction } {
     const { bytes } = this.prng.pick(this.sent);
     this.ops++;
     return this.decoded(time, bytes);
   }
 
-  private malformed(time: Nanos, good: Uint8Array) {
+  private malformed(time: Nanos, valid: Uint8Array) {
     const { prng, ledger, coverage } = this;
-    const { code, bytes, violation } = tryMalformed(prng, ledger.envelope, ledger.chain.hasher, good);
-    if (violation !== undefined) this.faults.push(...violationsNamed("decoding", [violation]));
+    const { code, bytes, violation } = tryMalformed(prng, ledger.envelope, ledger.chain.hasher, valid);
+    if (violation !== undefined) this.pendingViolations.push(...violationsNamed("decoding", [violation]));
     if (code !== undefined) noteRefused(coverage, MALFORMED, code);
     else noteTaken(coverage, MALFORMED);
     return code === undefined && violation === undefined ? this.decoded(time, bytes) : undefined;
   }
 
-  private decoded(time: Nanos, bytes: Uint8Array): { ordered: Ordered; transaction: Transaction } {
+  private decoded(time: Nanos, bytes: Uint8Array): { ordered: OrderedTransaction; transaction: Transaction } {
     const { envelope, chain } = this.ledger;
     const transaction = decodeTransaction(envelope, chain.hasher, bytes);
-    if (isRejection(transaction)) throw new Error(`a drawn transaction doesn't decode: ${transaction.code}`);
+    if (isRejection(transaction))
+      throw new Error(`a generated transaction failed to decode: ${transaction.code}`);
     const ordered = { txid: transaction.txid, time, bytes };
     this.sent.push(ordered);
-    if (this.sent.length > REMEMBERED) this.sent.shift();
+    if (this.sent.length > REPLAY_CANDIDATES) this.sent.shift();
     return { ordered, transaction };
   }
 
   private execute(
-    drawn: readonly { readonly ordered: Ordered; readonly transaction: Transaction }[],
+    drawn: readonly { readonly ordered: OrderedTransaction; readonly transaction: Transaction }[],
     horizon: Nanos,
   ): readonly Violation[] {
-    const { ledger, oracle, registry, faults } = this;
+    const { ledger, oracle, registry, pendingViolations } = this;
     const { block, applied, changes } = ledger.block(
       Epoch.of(this.epoch),
       drawn.map((it) => it.ordered),
       horizon,
     );
     if (this.recorder !== undefined) {
-      this.recorder.note(block, applied);
+      this.recorder.onBlock(block, applied);
       return [];
     }
     const { receipts, height } = applied;
@@ -320,22 +323,22 @@ class Walk {
       ...oracle.compare(ledger.store),
     ];
     return [
-      ...faults.splice(0),
+      ...pendingViolations.splice(0),
       ...violationsOf(ledger.store, registry),
       ...violationsNamed("lifecycle", lifecycleViolations(changes)),
       ...violationsNamed("oracle", disagreements),
-      ...violationsNamed("votes", this.votes.note(receipts, readValidatorSet(ledger.store.view).current)),
-      ...violationsNamed("threads", this.threads.note(receipts, ledger.store)),
+      ...violationsNamed("votes", this.votes.observe(receipts, readValidatorSet(ledger.store.view).current)),
+      ...violationsNamed("threads", this.threads.observe(receipts, ledger.store)),
       ...(height % FRESH_ROOT_EVERY === 0 ? this.rootViolations() : []),
     ];
   }
 
-  /** T-3: the tree that was changed block by block is the tree of the leaves. */
+  /** T-3: the incrementally updated tree has the same root as one built from scratch. */
   private rootViolations(): readonly Violation[] {
     const [root, fresh] = [this.ledger.root, this.ledger.freshRoot()];
     return isSame(root, fresh)
       ? []
-      : violationsNamed("root", [`${bytesToHex(root)} is ${bytesToHex(fresh)}`]);
+      : violationsNamed("root", [`state root is ${bytesToHex(root)}, expected ${bytesToHex(fresh)}`]);
   }
 
   private noteReceipts(
@@ -354,32 +357,33 @@ class Walk {
       for (const event of receipt.events) this.noteEvent(event);
     }
     if (left.next().done !== true)
-      this.faults.push(...violationsNamed("receipts", ["a transaction has none"]));
+      this.pendingViolations.push(...violationsNamed("receipts", ["a transaction has no receipt"]));
   }
 
   private noteTransaction({ sender, at }: Transaction, { refusal }: Receipt): void {
     this.transactions++;
     if (refusal !== undefined) return;
-    // L-4: whatever became of the replay mark meanwhile.
+    // L-4: a sender and timestamp never succeed twice, even after the engine drops the replay mark.
     const mark = `${bytesToHex(sender)} ${at}`;
-    if (this.taken.has(mark)) this.faults.push(...violationsNamed("replay", [`${mark} was taken twice`]));
-    this.taken.add(mark);
+    if (this.succeeded.has(mark))
+      this.pendingViolations.push(...violationsNamed("replay", [`${mark} succeeded twice`]));
+    this.succeeded.add(mark);
   }
 
   private noteTimer({ timer, refusal }: Extract<Receipt, { kind: "timer" }>): void {
     this.timers++;
     if (refusal === undefined) return;
-    // L-10: a timer never refuses.
-    this.faults.push(...violationsNamed("timers", [`${timer.kind} was refused: ${refusal.code}`]));
+    // L-10: a timer is never refused.
+    this.pendingViolations.push(...violationsNamed("timers", [`${timer.kind} was refused: ${refusal.code}`]));
   }
 
-  /** What proposals came to, by their kind. */
+  /** Adds the result of each finished proposal to the coverage table, by action kind. */
   private noteEvent(event: Named): void {
-    const isOver =
+    const isFinished =
       event.kind === "proposal.executed" ||
       event.kind === "proposal.failed" ||
       event.kind === "proposal.vetoed";
-    if (!isOver) return;
+    if (!isFinished) return;
     const id = event["proposal"];
     const found = this.ledger.store.all(proposals).find(([it]) => id instanceof Uint8Array && isSame(it, id));
     const name = `proposal: ${must(found, "a proposal")[1].action.kind}`;
@@ -389,12 +393,11 @@ class Walk {
   }
 }
 
-/** The walk of this seed. */
 export function walk(seed: number, options: WalkOptions): WalkResult {
   return new Walk(seed, options).run(seed, options.ops);
 }
 
-/** L-1: the blocks of this seed, for others to run. */
+/** L-1: generates the blocks for this seed and passes them to the recorder. */
 export function record(seed: number, recorder: Recorder): void {
   new Walk(seed, { ops: 0, recorder }).record(recorder);
 }

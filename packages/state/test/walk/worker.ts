@@ -1,13 +1,12 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { FLAWS } from "./flaws/flaws.ts";
+import { PLANTED_FAULTS } from "./planted-faults/faults.ts";
 import type { WalkSpec } from "./pool.ts";
 import { walk } from "./walk.ts";
 
-// pool.ts is the only one that starts it, with a WalkSpec.
-const { ops, broken }: WalkSpec = workerData;
-const flaw = broken === undefined ? undefined : FLAWS.get(broken);
+// Started by pool.ts with a WalkSpec. Receives seeds and replies with results.
+const { ops, faultName }: WalkSpec = workerData;
+const plantedFault = faultName === undefined ? undefined : PLANTED_FAULTS.get(faultName);
 
-/** Seeds come in, results go out. */
 parentPort?.on("message", (seed: number) => {
-  parentPort?.postMessage(walk(seed, { ops, flaw }));
+  parentPort?.postMessage(walk(seed, { ops, plantedFault }));
 });

@@ -36,14 +36,14 @@ import type { WalkStore } from "./store.ts";
 type Acct = Id<"acct">;
 export type Entry<K, V> = readonly [key: K, value: V];
 
-/** An operation, and the key that sends it. */
-export interface Deed {
+/** An operation and the key that sends it. */
+export interface WalkAction {
   readonly sender: Uint8Array;
   readonly op: Op;
 }
 
-/** Draws a deed that mostly goes through; nothing where the world has nothing to do it to. */
-type Draw = (world: World) => Deed | undefined;
+/** Draws an action that usually succeeds. Returns undefined if the state has nothing to apply it to. */
+type Draw = (world: World) => WalkAction | undefined;
 
 export interface SealedQuote {
   readonly unitPrice: Amount;
@@ -51,29 +51,31 @@ export interface SealedQuote {
   readonly salt: Uint8Array;
 }
 
-/** How often a machine's operations are drawn, and how: every operation has its line. */
-export type Deeds<Kind extends Op["kind"]> = Readonly<Record<Kind, readonly [weight: number, draw: Draw]>>;
+/** The relative weight and the generator of each operation. */
+export type ActionTable<Kind extends Op["kind"]> = Readonly<
+  Record<Kind, readonly [weight: number, draw: Draw]>
+>;
 
-/** A point of small order: no key is that (W-26). */
-const UNFIT_KEY = Uint8Array.of(1, ...new Uint8Array(31));
+/** A small-order point, which must be refused as a key (W-26). */
+const INVALID_KEY = Uint8Array.of(1, ...new Uint8Array(31));
 
 /**
- * What a walk knows of its ledger while it draws: the state as of the last block, everybody's keys, and the time of
- * the transaction that is being made. All chance comes from here.
+ * What action generators work with: the state after the last block, the signing keys, the time of the
+ * transaction being generated, and the source of randomness.
  */
 export class World {
   readonly prng: Prng;
   readonly store: WalkStore;
   readonly chain: Chain;
   now: Nanos;
-  /** The height of the block that is being made, and its epoch. */
+  /** The height and epoch of the block being generated. */
   height = 1;
   epoch = 0;
-  /** What the walk is mostly about. */
+  /** Selects the modules that the walk concentrates on. */
   theme = 0;
-  /** What only bidders know, by the digest that everybody sees. */
+  /** Sealed quotes by commitment, saved for the reveal. */
   readonly sealedQuotes = new Map<string, SealedQuote>();
-  private made = 0;
+  private keyCount = 0;
 
   constructor(prng: Prng, store: WalkStore, chain: Chain, now: Nanos) {
     this.prng = prng;
@@ -98,92 +100,95 @@ export class World {
     return this.prng.pick(items);
   }
 
-  /** Some leaf of which this holds, if there is one. */
-  some<K, V>(space: Keyspace<K, V>, holds: (value: V, key: K) => boolean): Entry<K, V> | undefined {
-    const found = this.all(space).filter(([key, value]) => holds(value, key));
+  /** Picks a random matching entry, if there is one. */
+  pickMatching<K, V>(space: Keyspace<K, V>, matches: (value: V, key: K) => boolean): Entry<K, V> | undefined {
+    const found = this.all(space).filter(([key, value]) => matches(value, key));
     return found.length === 0 ? undefined : this.pick(found);
   }
 
-  /** Mostly one of which this holds; now and then any. */
-  mostly<K, V>(space: Keyspace<K, V>, holds: (value: V, key: K) => boolean): Entry<K, V> | undefined {
+  /** Like `pickMatching`, but one time in ten ignores the predicate, to provoke refusals. */
+  pickLikely<K, V>(space: Keyspace<K, V>, matches: (value: V, key: K) => boolean): Entry<K, V> | undefined {
     const all = this.all(space);
-    const found = this.chance(0.1) ? all : all.filter(([key, value]) => holds(value, key));
+    const found = this.chance(0.1) ? all : all.filter(([key, value]) => matches(value, key));
     return found.length === 0 ? undefined : this.pick(found);
   }
 
-  // Who there is.
+  // Participants
 
   participant(id: Acct): Participant {
     return must(this.find(participants, id), "a participant");
   }
 
-  /** The present key. */
+  /** The participant's current signing key. */
   keyOf(id: Acct): Uint8Array {
     return this.participant(id).key;
   }
 
-  /** Anybody; mostly one that may act. */
-  anybody(): Acct {
+  /** Picks a participant, usually a verified one. */
+  anyParticipant(): Acct {
     return must(
-      this.mostly(participants, ({ status }) => status === "VERIFIED"),
+      this.pickLikely(participants, ({ status }) => status === "VERIFIED"),
       "a participant",
     )[0];
   }
 
   otherThan(id: Acct): Acct {
-    const other = this.anybody();
+    const other = this.anyParticipant();
     return equalBytes(other, id) && this.chance(0.95) ? this.otherThan(id) : other;
   }
 
-  /** Mostly one with this role. */
+  /** Picks a participant, usually a verified one with this role. */
   withRole(role: Role): Acct {
-    const found = this.mostly(participants, (it) => it.status === "VERIFIED" && hasRole(it, role, this.now));
-    return found === undefined ? this.anybody() : found[0];
+    const found = this.pickLikely(
+      participants,
+      (it) => it.status === "VERIFIED" && hasRole(it, role, this.now),
+    );
+    return found === undefined ? this.anyParticipant() : found[0];
   }
 
-  /** By the present key of this participant. */
-  by(id: Acct, op: Op): Deed {
+  /** Sends the operation with the participant's current key. */
+  by(id: Acct, op: Op): WalkAction {
     return { sender: this.keyOf(id), op };
   }
 
-  // Values.
+  // Values
 
-  /** Mostly new; now and then one that was used before, or one that nobody may have. */
+  /** Usually a new key. Sometimes a used or invalid one. */
   newKey(): Signer {
-    if (this.chance(0.03) && this.made > 0) return signerOf(`walk ${this.prng.below(this.made)}`);
-    this.made++;
-    const signer = signerOf(`walk ${this.made - 1}`);
-    return this.chance(0.01) ? { ...signer, publicKey: UNFIT_KEY } : signer;
+    if (this.chance(0.03) && this.keyCount > 0) return signerOf(`walk ${this.prng.below(this.keyCount)}`);
+    this.keyCount++;
+    const signer = signerOf(`walk ${this.keyCount - 1}`);
+    return this.chance(0.01) ? { ...signer, publicKey: INVALID_KEY } : signer;
   }
 
-  /** I-2: a key and the proof that it is held, to serve this. */
+  /** I-2: a new key and its proof of possession for this binding. */
   newKeyFor(
     owner: "participant" | "machine" | "session" | "validator",
-    serves: Uint8Array,
+    binding: Uint8Array,
   ): { readonly key: Uint8Array; readonly proof: Uint8Array } {
     const signer = this.newKey();
-    return this.proven(signer, owner, serves);
+    return this.provePossession(signer, owner, binding);
   }
 
-  proven(
+  provePossession(
     signer: Signer,
     owner: "participant" | "machine" | "session" | "validator",
-    serves: Uint8Array,
+    binding: Uint8Array,
   ): { readonly key: Uint8Array; readonly proof: Uint8Array } {
     const key = signer.publicKey;
-    return { key, proof: signer.sign(possessionDigest(this.chain, owner, key, serves)) };
+    return { key, proof: signer.sign(possessionDigest(this.chain, owner, key, binding)) };
   }
 
   digest(): Digest {
     return toDigest(this.prng.bytes(32));
   }
 
-  /** An id that nothing has. */
-  noId<Kind extends IdKind>(kind: Kind): Id<Kind> {
+  /** A random id that no entity has. */
+  unknownId<Kind extends IdKind>(kind: Kind): Id<Kind> {
     return toId(kind, this.prng.bytes(ID_BYTES));
   }
 
-  /** A number beside one at which something ends, or some part of it. */
+  /** Usually the limit `value` or a fraction of it. Sometimes 0, off by one, or the largest safe integer. */
   near(value: number): number {
     const near = [value, value, Math.ceil(value / 2), Math.ceil(value / 3), 1];
     const far = [0, value + 1, value - 1, Number.MAX_SAFE_INTEGER];
@@ -199,9 +204,9 @@ export class World {
     return Quantity.of(this.near(value));
   }
 
-  /** Of so many minor units at most. */
-  amountTo(most: number): Amount {
-    return Amount.of(this.prng.between(1, most));
+  /** An amount from 1 to `max`. */
+  amountUpTo(max: number): Amount {
+    return Amount.of(this.prng.between(1, max));
   }
 
   currency(): string {
@@ -209,8 +214,8 @@ export class World {
   }
 
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name> {
-    const { number, defaultValue: standard } = parameterOf(name);
-    const stored = this.find(parameters, number)?.value ?? standard;
+    const { number, defaultValue } = parameterOf(name);
+    const stored = this.find(parameters, number)?.value ?? defaultValue;
     return stored as ParameterValue<Name>;
   }
 
@@ -219,15 +224,15 @@ export class World {
     return Nanos.of(time < 0n ? 0n : time);
   }
 
-  /** A deadline from a nanosecond to so long ahead; now and then just at a bound, or past it. */
-  deadline(longest: bigint): Nanos {
-    if (this.chance(0.1)) return this.after(this.pick([0n, 1n, -1n, longest, longest + 1n]));
+  /** A deadline up to `maxTerm` from now. Sometimes at a limit or just past it. */
+  deadline(maxTerm: bigint): Nanos {
+    if (this.chance(0.1)) return this.after(this.pick([0n, 1n, -1n, maxTerm, maxTerm + 1n]));
     const scales = [SECOND, MINUTE, HOUR, DAY, 10n * DAY, 10n * DAY, 100n * DAY, 100n * DAY].filter(
-      (it) => it < longest,
+      (it) => it < maxTerm,
     );
-    const scale = scales.length === 0 ? longest : this.pick(scales);
+    const scale = scales.length === 0 ? maxTerm : this.pick(scales);
     const drawn = (scale * BigInt(this.prng.between(1, 999))) / 100n;
-    return this.after(drawn > longest ? longest : drawn);
+    return this.after(drawn > maxTerm ? maxTerm : drawn);
   }
 }
 

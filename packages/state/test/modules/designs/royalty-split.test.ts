@@ -4,7 +4,7 @@ import { splitAmongAuthors } from "../../../src/modules/designs/royalty-split.ts
 import { DEPTH_MAX, designVersions } from "../../../src/records/designs.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
-import { type Forebear, payoutsOf } from "../../walk/oracle/payouts.ts";
+import { type Ancestor, payoutsOf } from "../../walk/oracle/payouts.ts";
 import { idIn } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
 
@@ -86,7 +86,7 @@ describe("D-4 payout tables compared with the reference model", () => {
   test.each([1, 2, 3, 4])("D-4 tables match for random lineages, prices and floors, seed %i", (seed) => {
     const prng = new Prng(seed);
     const fixture = new DesignFixture();
-    const family = new Map<string, readonly Forebear[]>();
+    const family = new Map<string, readonly Ancestor[]>();
     let refused = 0;
     for (let i = 0; i < 40; i++) {
       const parents = drawParents(prng, fixture);
@@ -94,7 +94,7 @@ describe("D-4 payout tables compared with the reference model", () => {
       const remixFloor = prng.pick([0, 0, 0, 1, 5, 50]);
       const forebears = parents.map(({ version, bps }) => {
         const { minIn } = fixture.version(version);
-        return { name: bytesToHex(version), bps: BigInt(bps), least: BigInt(minIn) };
+        return { name: bytesToHex(version), bps: BigInt(bps), minimum: BigInt(minIn) };
       });
       const expected = payoutsOf((name) => family.get(name) ?? forebears, NEW, BigInt(price));
       const registration = fixture.registerOp("Ada", { price, remixFloor, parents });

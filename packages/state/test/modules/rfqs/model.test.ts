@@ -7,8 +7,7 @@ import { reveal } from "../../../src/modules/rfqs/bids.ts";
 import { cancel } from "../../../src/modules/rfqs/module.ts";
 import { bids, rfqs } from "../../../src/records/rfqs.ts";
 import { free, held } from "../../support/money.ts";
-import type { Flaw } from "../../walk/flaws/flaw.ts";
-import { withOperation, withTimer } from "../../walk/flaws/flaws.ts";
+import { type PlantedFault, withOperation, withTimer } from "../../walk/planted-faults/faults.ts";
 import { plantParticipant } from "../certification/world.ts";
 import { type BuyerAction, type ModelBid, type Outcome, outcomeOf } from "./model.ts";
 import { RfqFixture } from "./rfq-fixture.ts";
@@ -94,7 +93,7 @@ test.each(SEEDS)("R-1 R-5 final balances match the reference model, seed %i", (s
   expect(actual).toEqual(expected);
 });
 
-const PLANTED_FAULTS: Readonly<Record<string, Flaw>> = {
+const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   "ranks bids by reveal time instead of commitment time": withOperation(reveal, (ctx, fields) => {
     ctx.put(bids, fields.bid, { ...ctx.require(bids, fields.bid), priorityAt: ctx.now });
     reveal.run(ctx, fields);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
 import { prove } from "../../../src/modules/seals/proofs.ts";
 import { seals } from "../../../src/records/seals.ts";
-import { machinesWith } from "../../walk/flaws/flaws.ts";
+import { modulesWith } from "../../walk/planted-faults/faults.ts";
 import { orderStubRegistry, orderStubs } from "../orders/stubs.ts";
 import { TestChip } from "./chips.ts";
 import { SealFixture } from "./seal-fixture.ts";
@@ -59,7 +59,7 @@ test("SE-4 a clone is detected when both chips are used", () => {
 });
 
 test("SE-4 the random walks detect a ledger that treats every late response as a clone", () => {
-  const modules = machinesWith(prove, (ctx, fields) => {
+  const modules = modulesWith(prove, (ctx, fields) => {
     const seal = ctx.get(seals, fields.seal);
     // Makes every challenge look newer than the last accepted response.
     if (seal !== undefined) ctx.put(seals, fields.seal, { ...seal, counterHeight: Height.of(0) });

@@ -14,34 +14,34 @@ import {
   standards,
 } from "../../../src/records/certification.ts";
 import { machines } from "../../../src/records/identity.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
 
 type ProgrammeEntry = Entry<Id<"prog">, Programme>;
 
 function standardWith(world: World, ...statuses: readonly Standard["status"][]) {
-  return world.mostly(standards, (it) => statuses.includes(it.status));
+  return world.pickLikely(standards, (it) => statuses.includes(it.status));
 }
 
-/** Whoever may act in this office under the standard now, if there is anybody. */
-export function holderOf(
+/** Picks a participant with an active accreditation for one of these offices under the standard. */
+export function accreditedHolder(
   world: World,
   standard: Id<"stnd">,
   ...offices: readonly Office[]
 ): Id<"acct"> | undefined {
-  const holds = (it: Accreditation) =>
+  const matches = (it: Accreditation) =>
     isSame(it.standard, standard) &&
     offices.includes(it.office) &&
     it.status === "ACTIVE" &&
     world.now <= it.until;
-  return world.some(accreditations, holds)?.[1].holder;
+  return world.pickMatching(accreditations, matches)?.[1].holder;
 }
 
 function bodyOf(world: World, standard: Id<"stnd">): Id<"acct"> {
-  return world.find(standards, standard)?.body ?? world.anybody();
+  return world.find(standards, standard)?.body ?? world.anyParticipant();
 }
 
-function publication(world: World): Deed {
+function publishStandard(world: World): WalkAction {
   const code = `ISO ${9_000 + world.prng.below(12)}`;
   const auditMaxAge = Nanos.of(BigInt(world.prng.between(1, 200)) * DAY);
   return world.by(world.withRole("standards"), {
@@ -53,43 +53,44 @@ function publication(world: World): Deed {
   });
 }
 
-function isFit(world: World, who: Id<"acct">, office: Office): boolean {
-  return office === "lab" || hasRole(world.participant(who), office, world.now);
+function canHoldOffice(world: World, holder: Id<"acct">, office: Office): boolean {
+  return office === "lab" || hasRole(world.participant(holder), office, world.now);
 }
 
-function accreditation(world: World): Deed | undefined {
+function accreditation(world: World): WalkAction | undefined {
   const found = standardWith(world, "CURRENT", "SUPERSEDED");
   if (found === undefined) return undefined;
   const [standard, { body }] = found;
-  const offices = OFFICES.filter((it) => holderOf(world, standard, it) === undefined);
+  const offices = OFFICES.filter((it) => accreditedHolder(world, standard, it) === undefined);
   const office = world.pick(offices.length > 0 && world.chance(0.7) ? offices : OFFICES);
-  const likely = office === "lab" ? world.anybody() : world.withRole(office);
-  const who = isFit(world, likely, office) || world.chance(0.2) ? likely : world.anybody();
+  const candidate = office === "lab" ? world.anyParticipant() : world.withRole(office);
+  const holder =
+    canHoldOffice(world, candidate, office) || world.chance(0.2) ? candidate : world.anyParticipant();
   const until = world.chance(0.7)
     ? world.after(BigInt(world.prng.between(100, 1_000)) * DAY)
     : world.deadline(world.parameter("accreditationMax"));
-  return world.by(body, { kind: "accreditation.grant", standard, holder: who, office, until });
+  return world.by(body, { kind: "accreditation.grant", standard, holder, office, until });
 }
 
-function ofAccreditation(
+function byStandardsBody(
   world: World,
-  holds: (it: Accreditation) => boolean,
-  op: (id: Id<"accr">) => Deed["op"],
-): Deed | undefined {
-  const found = world.mostly(accreditations, holds);
+  matches: (it: Accreditation) => boolean,
+  op: (id: Id<"accr">) => WalkAction["op"],
+): WalkAction | undefined {
+  const found = world.pickLikely(accreditations, matches);
   return found && world.by(bodyOf(world, found[1].standard), op(found[0]));
 }
 
-function application(world: World): Deed | undefined {
+function applyForProgramme(world: World): WalkAction | undefined {
   const isReady = ({ status }: Standard, id: Id<"stnd">) =>
-    status === "CURRENT" && holderOf(world, id, "auditor") !== undefined;
-  const found = world.mostly(standards, isReady);
+    status === "CURRENT" && accreditedHolder(world, id, "auditor") !== undefined;
+  const found = world.pickLikely(standards, isReady);
   if (found === undefined) return undefined;
-  const longest = world.parameter("programmeMax");
-  const from = world.chance(0.7) ? world.now : world.deadline(longest);
+  const maxTerm = world.parameter("programmeMax");
+  const from = world.chance(0.7) ? world.now : world.deadline(maxTerm);
   const to = world.chance(0.9)
     ? Nanos.of(from + BigInt(world.prng.between(1, 400)) * DAY)
-    : world.deadline(longest);
+    : world.deadline(maxTerm);
   return world.by(world.withRole("supplier"), {
     kind: "programme.apply",
     standard: found[0],
@@ -101,23 +102,24 @@ function application(world: World): Deed | undefined {
   });
 }
 
-/** Programmes that may still be decided on. */
+/** Whether the application can still be certified. */
 function isUndecided(world: World, { status, lapsesAt, to }: Programme): boolean {
   return status === "APPLIED" && world.now <= lapsesAt && world.now < to;
 }
 
-function audited(world: World): Deed | undefined {
+function recordAudit(world: World): WalkAction | undefined {
   const isLive = (it: Programme) =>
     it.status === "ACTIVE" || it.status === "SUSPENDED" || isUndecided(world, it);
-  const isReady = (it: Programme) => isLive(it) && holderOf(world, it.standard, "auditor") !== undefined;
-  const found = world.mostly(programmes, isReady);
+  const isReady = (it: Programme) =>
+    isLive(it) && accreditedHolder(world, it.standard, "auditor") !== undefined;
+  const found = world.pickLikely(programmes, isReady);
   if (found === undefined) return undefined;
-  const auditor = holderOf(world, found[1].standard, "auditor") ?? world.withRole("auditor");
+  const auditor = accreditedHolder(world, found[1].standard, "auditor") ?? world.withRole("auditor");
   const verdict = world.chance(0.75) ? "PASS" : "FAIL";
   return world.by(auditor, { kind: "audit.record", programme: found[0], verdict, digest: world.digest() });
 }
 
-/** The newest audit of it, mostly one that passed; now and then another one's. */
+/** The programme's newest passed audit. Sometimes a failed audit, or an audit of any programme. */
 function auditFor(world: World, id: Id<"prog">): Id<"audt"> | undefined {
   const all = world.all(audits);
   const own = all.filter(([, it]) => isSame(it.programme, id)).sort(([, a], [, b]) => (a.at < b.at ? 1 : -1));
@@ -127,46 +129,48 @@ function auditFor(world: World, id: Id<"prog">): Id<"audt"> | undefined {
   return (world.chance(0.75) || failed.length === 0 ? passed : failed)[0]?.[0];
 }
 
-function certified(world: World): Deed | undefined {
+function certifyProgramme(world: World): WalkAction | undefined {
   const isReady = (it: Programme, id: Id<"prog">) =>
     isUndecided(world, it) &&
     auditFor(world, id) !== undefined &&
     world.find(standards, it.standard)?.status === "CURRENT" &&
-    holderOf(world, it.standard, "certifier") !== undefined;
-  const found = world.mostly(programmes, isReady);
+    accreditedHolder(world, it.standard, "certifier") !== undefined;
+  const found = world.pickLikely(programmes, isReady);
   const audit = found && auditFor(world, found[0]);
   if (found === undefined || audit === undefined) return undefined;
-  const certifier = holderOf(world, found[1].standard, "certifier") ?? world.withRole("certifier");
+  const certifier = accreditedHolder(world, found[1].standard, "certifier") ?? world.withRole("certifier");
   return world.by(certifier, { kind: "programme.certify", programme: found[0], audit });
 }
 
-/** Its certifier, or the standard's body. */
+/** Picks the programme's certifier or its standards body. */
 function overseer(world: World, [, { certifier, standard }]: ProgrammeEntry): Id<"acct"> {
   const body = bodyOf(world, standard);
   return certifier !== undefined && world.chance(0.7) ? certifier : body;
 }
 
-function amendment(world: World): Deed | undefined {
-  const found = world.mostly(programmes, (it) => it.status === "ACTIVE" || it.status === "SUSPENDED");
+function amendProgramme(world: World): WalkAction | undefined {
+  const found = world.pickLikely(programmes, (it) => it.status === "ACTIVE" || it.status === "SUSPENDED");
   if (found === undefined) return undefined;
   const [programme, { capacity, used }] = found;
   const audit = auditFor(world, programme);
-  const isMore = audit !== undefined && world.chance(0.6);
-  const next = isMore ? capacity + world.prng.between(1, 1_000) : world.near(world.pick([used, capacity]));
+  const isIncrease = audit !== undefined && world.chance(0.6);
+  const next = isIncrease
+    ? capacity + world.prng.between(1, 1_000)
+    : world.near(world.pick([used, capacity]));
   return world.by(overseer(world, found), {
     kind: "programme.amend",
     programme,
     capacity: Quantity.of(Math.min(next, Quantity.max)),
-    audit: isMore || world.chance(0.3) ? audit : undefined,
+    audit: isIncrease || world.chance(0.3) ? audit : undefined,
   });
 }
 
-function ofProgramme(
+function byOverseer(
   world: World,
   status: Programme["status"],
-  op: (id: Id<"prog">) => Deed["op"],
-): Deed | undefined {
-  const found = world.mostly(programmes, (it) => it.status === status);
+  op: (id: Id<"prog">) => WalkAction["op"],
+): WalkAction | undefined {
+  const found = world.pickLikely(programmes, (it) => it.status === status);
   if (found === undefined) return undefined;
   const { suspendedBy } = found[1];
   const by =
@@ -176,20 +180,20 @@ function ofProgramme(
   return world.by(by, op(found[0]));
 }
 
-function certificate(world: World): Deed | undefined {
+function certificate(world: World): WalkAction | undefined {
   const isReady = ({ status }: Standard, id: Id<"stnd">) =>
-    status !== "WITHDRAWN" && holderOf(world, id, "lab", "certifier") !== undefined;
-  const found = world.mostly(standards, isReady);
+    status !== "WITHDRAWN" && accreditedHolder(world, id, "lab", "certifier") !== undefined;
+  const found = world.pickLikely(standards, isReady);
   if (found === undefined) return undefined;
   const lot = lotWith(world, world.pick(["OPEN", "OPEN", "OFFERED"]));
-  const machine = world.mostly(machines, (it) => it.status === "ACTIVE");
+  const machine = world.pickLikely(machines, (it) => it.status === "ACTIVE");
   const subjects = [
     ...(lot === undefined ? [] : [{ kind: "lot", id: lot[0] } as const]),
     ...(machine === undefined || world.chance(0.6) ? [] : [{ kind: "machine", id: machine[0] } as const]),
-    ...(world.chance(0.05) ? [{ kind: "unit", id: world.noId("unit") } as const] : []),
+    ...(world.chance(0.05) ? [{ kind: "unit", id: world.unknownId("unit") } as const] : []),
   ];
   if (subjects.length === 0) return undefined;
-  const issuer = holderOf(world, found[0], "lab", "certifier") ?? world.anybody();
+  const issuer = accreditedHolder(world, found[0], "lab", "certifier") ?? world.anyParticipant();
   const value = { code: "melt", value: world.prng.between(-500, 500), unit: "C" };
   return world.by(issuer, {
     kind: "certificate.issue",
@@ -202,9 +206,8 @@ function certificate(world: World): Deed | undefined {
   });
 }
 
-/** Standards, accreditations, programmes, audits, certificates. */
-export const certificationDeeds: Deeds<keyof (typeof certificationModule)["operations"]> = {
-  "standard.publish": [0.5, publication],
+export const certificationActions: ActionTable<keyof (typeof certificationModule)["operations"]> = {
+  "standard.publish": [0.5, publishStandard],
   "standard.supersede": [
     0.5,
     (world) => {
@@ -233,7 +236,7 @@ export const certificationDeeds: Deeds<keyof (typeof certificationModule)["opera
   "accreditation.suspend": [
     1,
     (world) =>
-      ofAccreditation(
+      byStandardsBody(
         world,
         (it) => it.status === "ACTIVE",
         (id) => ({
@@ -246,7 +249,7 @@ export const certificationDeeds: Deeds<keyof (typeof certificationModule)["opera
   "accreditation.reinstate": [
     2,
     (world) =>
-      ofAccreditation(
+      byStandardsBody(
         world,
         (it) => it.suspendedAt !== undefined && it.status !== "REVOKED",
         (id) => ({
@@ -258,7 +261,7 @@ export const certificationDeeds: Deeds<keyof (typeof certificationModule)["opera
   "accreditation.revoke": [
     0.7,
     (world) =>
-      ofAccreditation(
+      byStandardsBody(
         world,
         (it) => it.status !== "REVOKED",
         (id) => ({
@@ -268,15 +271,15 @@ export const certificationDeeds: Deeds<keyof (typeof certificationModule)["opera
         }),
       ),
   ],
-  "programme.apply": [3, application],
-  "audit.record": [4, audited],
-  "programme.certify": [5, certified],
-  "programme.amend": [2, amendment],
+  "programme.apply": [3, applyForProgramme],
+  "audit.record": [4, recordAudit],
+  "programme.certify": [5, certifyProgramme],
+  "programme.amend": [2, amendProgramme],
   "programme.suspend": [
     1,
     (world) => {
       const status = world.chance(0.8) ? "ACTIVE" : "SUSPENDED";
-      return ofProgramme(world, status, (programme) => ({
+      return byOverseer(world, status, (programme) => ({
         kind: "programme.suspend",
         programme,
         reason: world.digest(),
@@ -285,12 +288,12 @@ export const certificationDeeds: Deeds<keyof (typeof certificationModule)["opera
   ],
   "programme.reinstate": [
     2,
-    (world) => ofProgramme(world, "SUSPENDED", (programme) => ({ kind: "programme.reinstate", programme })),
+    (world) => byOverseer(world, "SUSPENDED", (programme) => ({ kind: "programme.reinstate", programme })),
   ],
   "programme.revoke": [
     0.5,
     (world) =>
-      ofProgramme(world, "ACTIVE", (programme) => ({
+      byOverseer(world, "ACTIVE", (programme) => ({
         kind: "programme.revoke",
         programme,
         reason: world.digest(),
@@ -300,7 +303,7 @@ export const certificationDeeds: Deeds<keyof (typeof certificationModule)["opera
   "certificate.revoke": [
     1,
     (world) => {
-      const found = world.mostly(certificates, (it) => it.revokedBy === undefined);
+      const found = world.pickLikely(certificates, (it) => it.revokedBy === undefined);
       if (found === undefined) return undefined;
       const [id, { issuer, standard }] = found;
       const by = world.chance(0.7) ? issuer : bodyOf(world, standard);

@@ -13,7 +13,7 @@ import {
   type Version,
 } from "../../../src/records/designs.ts";
 import { balances } from "../../../src/records/payments.ts";
-import { type Deed, type Deeds, isSame, type World } from "../world.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, UNIT } from "./materials.ts";
 
 interface Content {
@@ -21,7 +21,7 @@ interface Content {
   readonly salt: Digest;
 }
 
-/** What stands behind the claims of a walk: only whoever made them knows it. */
+/** The content and salt behind each claim. The ledger stores only the claim digest. */
 const contents = new WeakMap<World, Map<string, Content>>();
 
 function contentsOf(world: World): Map<string, Content> {
@@ -30,10 +30,10 @@ function contentsOf(world: World): Map<string, Content> {
   return known;
 }
 
-function claim(world: World): Deed {
+function claim(world: World): WalkAction {
   const designer = world.withRole("designer");
   const known = [...contentsOf(world).values()];
-  // Now and then what somebody else has claimed or registered.
+  // Sometimes reuse content that is already claimed or registered.
   const isCopied = known.length > 0 && world.chance(0.1);
   const contentDigest = isCopied ? world.pick(known).contentDigest : world.digest();
   const content = { contentDigest, salt: world.digest() };
@@ -42,20 +42,23 @@ function claim(world: World): Deed {
   return world.by(designer, { kind: "design.claim", claim: digest });
 }
 
-/** A claim that is old enough, mostly, and what it is of. */
-function claimed(
+/** Picks a claim, usually one that is old enough to register, and returns its content. */
+function pickClaim(
   world: World,
   by?: Id<"acct">,
 ): { readonly by: Id<"acct">; readonly content: Content } | undefined {
-  const isRipe = ({ at }: { readonly at: bigint }) => world.now > at + CLAIM_AGE_MIN;
-  const found = world.mostly(claims, (it, key) => isRipe(it) && (by === undefined || isSame(key.by, by)));
+  const isOldEnough = ({ at }: { readonly at: bigint }) => world.now > at + CLAIM_AGE_MIN;
+  const found = world.pickLikely(
+    claims,
+    (it, key) => isOldEnough(it) && (by === undefined || isSame(key.by, by)),
+  );
   const content = found && contentsOf(world).get(bytesToHex(found[0].claim));
   return found && content && { by: found[0].by, content };
 }
 
 type Registration = Omit<Extract<Op, { kind: "design.register" }>, "kind">;
 
-function authorsOf(world: World, by: Id<"acct">): Registration["authors"] {
+function drawAuthors(world: World, by: Id<"acct">): Registration["authors"] {
   const other = world.otherThan(by);
   const bps = world.pick([5_000, 3_333, 1]);
   const shared = [
@@ -65,13 +68,13 @@ function authorsOf(world: World, by: Id<"acct">): Registration["authors"] {
   return world.chance(0.5) ? [{ payee: by, bps: 10_000 }] : shared;
 }
 
-/** Up to three that may mostly be derived from, with about what they ask for. */
-function parentsOf(world: World): Registration["parents"] {
-  const drawn = Array.from({ length: world.pick([0, 0, 1, 2, 3]) }, () =>
-    world.mostly(designVersions, (it) => it.status === "LIVE" && it.remix !== "none"),
+/** Up to three parent versions, usually remixable, each with roughly its minimum share. */
+function drawParents(world: World): Registration["parents"] {
+  const candidates = Array.from({ length: world.pick([0, 0, 1, 2, 3]) }, () =>
+    world.pickLikely(designVersions, (it) => it.status === "LIVE" && it.remix !== "none"),
   );
   const parents = new Map(
-    drawn.flatMap((it) => (it === undefined ? [] : [[bytesToHex(it[0]), it] as const])),
+    candidates.flatMap((it) => (it === undefined ? [] : [[bytesToHex(it[0]), it] as const])),
   );
   return [...parents.values()].map(([version, { remixBps }]) => ({
     version,
@@ -81,13 +84,13 @@ function parentsOf(world: World): Registration["parents"] {
 
 const SIZE = { code: "D1", nominal: 100, lower: 95, upper: 105, unit: "um" };
 
-function materialOf(world: World): Registration["materials"][number] {
+function drawMaterial(world: World): Registration["materials"][number] {
   const min = world.prng.between(1, 5);
   return { class: world.pick(CLASSES), unit: UNIT, min: Quantity.of(min), max: Quantity.of(min + 2) };
 }
 
-function versionOf(world: World, by: Id<"acct">, content: Content): Registration {
-  const parents = parentsOf(world);
+function drawVersion(world: World, by: Id<"acct">, content: Content): Registration {
+  const parents = drawParents(world);
   const [first] = parents;
   const parent = first && world.find(designVersions, first.version);
   return {
@@ -99,79 +102,82 @@ function versionOf(world: World, by: Id<"acct">, content: Content): Registration
     policy: world.pick(["open", "licensed", "licensed", "private"]),
     termsCode: "TM-1",
     termsDigest: world.digest(),
-    authors: authorsOf(world, by),
+    authors: drawAuthors(world, by),
     parents,
     remix: world.pick(["open", "open", "approval", "none"]),
     remixBps: world.pick([0, 1, 1_000, 2_500]),
-    remixFloor: world.amountTo(world.pick([1, 5])),
+    remixFloor: world.amountUpTo(world.pick([1, 5])),
     currency: parent?.currency ?? world.currency(),
-    price: world.amountTo(world.pick([10, 500, 500, 99_991])),
-    materials: world.chance(0.5) ? [] : [materialOf(world)],
+    price: world.amountUpTo(world.pick([10, 500, 500, 99_991])),
+    materials: world.chance(0.5) ? [] : [drawMaterial(world)],
     characteristics: world.chance(0.4) ? [] : [SIZE],
   };
 }
 
-function register(world: World): Deed | undefined {
-  const found = claimed(world);
+function register(world: World): WalkAction | undefined {
+  const found = pickClaim(world);
   return (
-    found && world.by(found.by, { kind: "design.register", ...versionOf(world, found.by, found.content) })
+    found && world.by(found.by, { kind: "design.register", ...drawVersion(world, found.by, found.content) })
   );
 }
 
-function revise(world: World): Deed | undefined {
-  const found = claimed(world);
+function revise(world: World): WalkAction | undefined {
+  const found = pickClaim(world);
   if (found === undefined) return undefined;
-  const design = world.mostly(designs, (it) => isSame(it.owner, found.by) && it.offer === undefined);
-  const said = versionOf(world, found.by, found.content);
-  return design && world.by(found.by, { kind: "design.revise", design: design[0], ...said });
+  const design = world.pickLikely(designs, (it) => isSame(it.owner, found.by) && it.offer === undefined);
+  const fields = drawVersion(world, found.by, found.content);
+  return design && world.by(found.by, { kind: "design.revise", design: design[0], ...fields });
 }
 
-/** Something that an owner does with a version. */
+/** Builds an operation on a live version, sent by the design's owner. */
 function byOwner(
   world: World,
-  holds: (it: Version) => boolean,
+  matches: (it: Version) => boolean,
   op: (id: Id<"vers">, it: Version) => Op,
-): Deed | undefined {
-  const found = world.mostly(designVersions, (it) => it.status === "LIVE" && holds(it));
+): WalkAction | undefined {
+  const found = world.pickLikely(designVersions, (it) => it.status === "LIVE" && matches(it));
   const design = found && world.find(designs, found[1].design);
   return found && design && world.by(design.owner, op(...found));
 }
 
-function represent(world: World): Deed | undefined {
-  const found = world.mostly(designVersions, (it) => it.status === "LIVE");
+function addRepresentation(world: World): WalkAction | undefined {
+  const found = world.pickLikely(designVersions, (it) => it.status === "LIVE");
   const owner = found && world.find(designs, found[1].design)?.owner;
-  const other = owner && claimed(world, owner);
+  const other = owner && pickClaim(world, owner);
   if (found === undefined || other === undefined) return undefined;
   const { contentDigest: digest, salt } = other.content;
   return world.by(other.by, { kind: "design.addRepresentation", version: found[0], digest, salt });
 }
 
 function offeredDesign(world: World): readonly [Id<"dsgn">, Design] | undefined {
-  return world.mostly(designs, (it) => it.offer !== undefined);
+  return world.pickLikely(designs, (it) => it.offer !== undefined);
 }
 
-function accept(world: World): Deed | undefined {
+function accept(world: World): WalkAction | undefined {
   const found = offeredDesign(world);
   if (found === undefined) return undefined;
   const [design, { head, current, offer }] = found;
-  const to = offer === undefined || world.chance(0.1) ? world.anybody() : offer.to;
+  const to = offer === undefined || world.chance(0.1) ? world.anyParticipant() : offer.to;
   return world.by(to, { kind: "design.accept", design, head, current, price: offer?.price });
 }
 
-function contest(world: World): Deed | undefined {
-  const found = world.mostly(designVersions, (it) => it.status !== "CONTESTED");
+function contest(world: World): WalkAction | undefined {
+  const found = world.pickLikely(designVersions, (it) => it.status !== "CONTESTED");
   if (found === undefined) return undefined;
   const [version, record] = found;
-  const least = minContestBond(world.parameter("contestBond"), record);
-  const rich = world.mostly(balances, (it, key) => it.free >= least && key.currency === record.currency);
-  const contester = rich?.[0].account ?? world.anybody();
-  const bond = world.amountNear(least);
+  const minBond = minContestBond(world.parameter("contestBond"), record);
+  const funded = world.pickLikely(
+    balances,
+    (it, key) => it.free >= minBond && key.currency === record.currency,
+  );
+  const contester = funded?.[0].account ?? world.anyParticipant();
+  const bond = world.amountNear(minBond);
   return world.by(contester, { kind: "design.contest", version, bond, reason: world.digest() });
 }
 
 type DesignOperation = keyof (typeof designsModule)["operations"];
 
-export const designDeeds: Deeds<DesignOperation> = {
+export const designActions: ActionTable<DesignOperation> = {
   "design.claim": [4, claim],
   "design.register": [5, register],
   "design.revise": [1.5, revise],
@@ -182,12 +188,12 @@ export const designDeeds: Deeds<DesignOperation> = {
         world,
         () => true,
         (version, { minIn }) => {
-          const price = world.chance(0.5) ? world.amountNear(minIn) : world.amountTo(500);
+          const price = world.chance(0.5) ? world.amountNear(minIn) : world.amountUpTo(500);
           return { kind: "design.reprice", version, price };
         },
       ),
   ],
-  "design.addRepresentation": [1, represent],
+  "design.addRepresentation": [1, addRepresentation],
   "design.approveRemix": [
     1,
     (world) =>
@@ -200,7 +206,7 @@ export const designDeeds: Deeds<DesignOperation> = {
   "design.assign": [
     1,
     (world) => {
-      const found = world.some(designVersions, () => true);
+      const found = world.pickMatching(designVersions, () => true);
       if (found === undefined) return undefined;
       const from = world.pick(found[1].authors).payee;
       return world.by(from, { kind: "design.assign", version: found[0], to: world.otherThan(from) });
@@ -209,12 +215,12 @@ export const designDeeds: Deeds<DesignOperation> = {
   "design.offer": [
     1.5,
     (world) => {
-      const found = world.mostly(designs, (it) => it.offer === undefined);
+      const found = world.pickLikely(designs, (it) => it.offer === undefined);
       if (found === undefined) return undefined;
       const [design, { owner }] = found;
       const price = world.chance(0.5)
         ? undefined
-        : { currency: world.currency(), amount: world.amountTo(20) };
+        : { currency: world.currency(), amount: world.amountUpTo(20) };
       const until = world.deadline(world.parameter("deadlineMax"));
       return world.by(owner, { kind: "design.offer", design, to: world.otherThan(owner), price, until });
     },
@@ -242,7 +248,7 @@ export const designDeeds: Deeds<DesignOperation> = {
   "design.resolve": [
     1.5,
     (world) => {
-      const found = world.mostly(contests, () => true);
+      const found = world.pickLikely(contests, () => true);
       if (found === undefined) return undefined;
       const [version, { arbiter }] = found;
       const upheld = world.chance(0.5);

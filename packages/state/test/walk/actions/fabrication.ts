@@ -9,10 +9,10 @@ import { type Licence, licences } from "../../../src/records/licences.ts";
 import { type Lot, lots } from "../../../src/records/materials.ts";
 import { type Order, orders } from "../../../src/records/orders.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
-import { holderOf } from "./certification.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { accreditedHolder } from "./certification.ts";
 
-type JobOpen = Extract<Deed["op"], { kind: "job.open" }>;
+type JobOpen = Extract<WalkAction["op"], { kind: "job.open" }>;
 type Purpose = JobOpen["purpose"];
 
 const SETTINGS: readonly Digest[] = [1, 2, 3].map((it) => toDigest(new Uint8Array(32).fill(it)));
@@ -22,12 +22,12 @@ export function ownMachine(
   owner: Id<"acct">,
   kind: Equipment["kind"],
 ): Entry<Id<"mach">, Equipment> | undefined {
-  const isFit = (it: Equipment) => it.kind === kind && it.status === "ACTIVE" && isSame(it.owner, owner);
-  return world.some(machines, isFit);
+  const isUsable = (it: Equipment) => it.kind === kind && it.status === "ACTIVE" && isSame(it.owner, owner);
+  return world.pickMatching(machines, isUsable);
 }
 
-/** Registers a machine for whoever lacks one. */
-export function equip(world: World, owner: Id<"acct">, type: Equipment["kind"]): Deed {
+/** Registers a machine of this kind for the owner. */
+export function registerMachine(world: World, owner: Id<"acct">, type: Equipment["kind"]): WalkAction {
   return world.by(owner, {
     kind: "machine.register",
     type,
@@ -46,16 +46,16 @@ function stockLots(
   owner: Id<"acct">,
   { materials }: Version,
 ): readonly Entry<Id<"lot">, Lot>[] {
-  const isOfIt = (lot: Lot) => materials.some((it) => it.class === lot.class && it.unit === lot.unit);
+  const isRequired = (lot: Lot) => materials.some((it) => it.class === lot.class && it.unit === lot.unit);
   const isFree = (it: Lot) => it.status === "OPEN" && it.left > it.reserved && isSame(it.owner, owner);
-  return world.all(lots).filter(([, it]) => isFree(it) && isOfIt(it));
+  return world.all(lots).filter(([, it]) => isFree(it) && isRequired(it));
 }
 
-/** A gift of what the maker lacks. */
-function supply(world: World, to: Id<"acct">, { materials }: Version): Deed | undefined {
+/** Offers the maker a free lot of a material that the version needs. */
+function offerMaterial(world: World, to: Id<"acct">, { materials }: Version): WalkAction | undefined {
   const wanted = new Set(materials.map((it) => it.class));
   const isSpare = (it: Lot) => it.status === "OPEN" && it.reserved === 0 && !isSame(it.owner, to);
-  const found = world.some(lots, (it) => isSpare(it) && wanted.has(it.class));
+  const found = world.pickMatching(lots, (it) => isSpare(it) && wanted.has(it.class));
   if (found === undefined) return undefined;
   const until = world.after(5n * DAY);
   return world.by(found[1].owner, { kind: "lot.offer", lot: found[0], to, price: undefined, until });
@@ -68,20 +68,20 @@ function reservations(
   qty: number,
 ): JobOpen["lots"] | undefined {
   const stock = world.prng.shuffle([...stockLots(world, owner, version)]);
-  const drawn = version.materials.map(({ class: name, max }) => {
+  const candidates = version.materials.map(({ class: name, max }) => {
     const found = stock.find(([, it]) => it.class === name);
     if (found === undefined) return undefined;
     const [lot, { left, reserved }] = found;
     const wanted = Math.min(left - reserved, max * qty);
     return { lot, quantity: Quantity.of(world.chance(0.95) ? wanted : world.near(left)) };
   });
-  const found = drawn.filter((it) => it !== undefined);
-  return found.length < drawn.length && world.chance(0.9) ? undefined : found;
+  const found = candidates.filter((it) => it !== undefined);
+  return found.length < candidates.length && world.chance(0.9) ? undefined : found;
 }
 
 function licenceOf(world: World, maker: Id<"acct">, id: Id<"vers">, { policy }: Version, test: boolean) {
   if (policy === "open" && world.chance(0.95)) return undefined;
-  const found = world.some(licences, (it) => {
+  const found = world.pickMatching(licences, (it) => {
     const left = test ? it.testLeft : it.quota - it.used - it.reserved;
     return it.status === "ACTIVE" && left > 0 && isSame(it.grantee, maker) && isSame(it.version, id);
   });
@@ -96,34 +96,34 @@ interface Plan {
   readonly settings: Digest;
 }
 
-function isHungry(world: World, it: Order): boolean {
-  return (it.status === "ACCEPTED" || it.status === "MAKING") && missingOf(world, it) > 0;
+function needsUnits(world: World, it: Order): boolean {
+  return (it.status === "ACCEPTED" || it.status === "MAKING") && missingUnits(world, it) > 0;
 }
 
-function missingOf(world: World, order: Order): number {
-  const need = <V>(value: V | undefined) => must(value, "a job of an order");
-  const open = order.jobs.map((id) => need(world.find(jobs, id)));
+function missingUnits(world: World, order: Order): number {
+  const requireJob = <V>(value: V | undefined) => must(value, "a job of an order");
+  const open = order.jobs.map((id) => requireJob(world.find(jobs, id)));
   return order.terms.qty - order.units.length - open.reduce((sum, it) => sum + it.qty - it.made, 0);
 }
 
 function orderPlan(world: World): Plan | undefined {
-  const found = world.mostly(orders, (it) => isHungry(world, it));
+  const found = world.pickLikely(orders, (it) => needsUnits(world, it));
   if (found === undefined) return undefined;
   const [order, { terms }] = found;
   const version = must(world.find(designVersions, terms.version), "an order's version");
-  const missing = missingOf(world, found[1]);
+  const missing = missingUnits(world, found[1]);
   const qty = Math.min(Math.max(world.chance(0.7) ? missing : world.near(missing), 1), 256);
   const kit = terms.kit && world.find(kits, terms.kit);
   const settings = kit?.settingsDigest ?? world.pick(SETTINGS);
   return { maker: terms.maker, purpose: { kind: "order", order }, version, qty, settings };
 }
 
-/** A maker with a version that it may make: by a licence that is there, or because anybody may. */
+/** Picks a maker and a version that it may make, either under a licence or because the version is open. */
 function workFor(world: World): readonly [maker: Id<"acct">, version: Id<"vers">] | undefined {
   const isUsable = (it: Licence) => it.status === "ACTIVE" && it.quota + it.testLeft > it.used + it.reserved;
-  const licensed = world.chance(0.5) ? world.some(licences, isUsable)?.[1] : undefined;
+  const licensed = world.chance(0.5) ? world.pickMatching(licences, isUsable)?.[1] : undefined;
   if (licensed !== undefined) return [licensed.grantee, licensed.version];
-  const found = world.mostly(designVersions, (it) => it.status === "LIVE" && it.policy === "open");
+  const found = world.pickLikely(designVersions, (it) => it.status === "LIVE" && it.policy === "open");
   return found && [world.withRole("maker"), found[0]];
 }
 
@@ -135,7 +135,7 @@ function ownPlan(world: World): Plan | undefined {
   const version = versionOf(world, id);
   const settings = world.pick(SETTINGS);
   const licence = licenceOf(world, maker, id, version, test);
-  const kit = world.some(
+  const kit = world.pickMatching(
     kits,
     (it) => it.status === "LIVE" && isSame(it.version, id) && isSame(it.settingsDigest, settings),
   )?.[0];
@@ -145,40 +145,40 @@ function ownPlan(world: World): Plan | undefined {
   return { maker, purpose, version, qty: world.prng.between(1, 3), settings };
 }
 
-function opening(world: World): Deed | undefined {
+function openJob(world: World): WalkAction | undefined {
   const plan = (world.chance(0.5) ? orderPlan(world) : undefined) ?? ownPlan(world);
   if (plan === undefined) return undefined;
   const { maker, purpose, version, qty, settings: settingsDigest } = plan;
   const machine = ownMachine(world, maker, "fabricator");
-  if (machine === undefined) return equip(world, maker, "fabricator");
-  const taken = reservations(world, maker, version, qty);
-  if (taken === undefined) return supply(world, maker, version);
+  if (machine === undefined) return registerMachine(world, maker, "fabricator");
+  const reserved = reservations(world, maker, version, qty);
+  if (reserved === undefined) return offerMaterial(world, maker, version);
   const op = {
     kind: "job.open",
     purpose,
     machine: machine[0],
-    lots: taken,
+    lots: reserved,
     qty: Math.min(Math.max(1, qty), 256),
   } as const;
-  // Mostly long enough that something comes of it.
+  // Usually leave enough time to finish the job.
   const dueBy = world.chance(0.8) ? world.after(60n * DAY) : world.deadline(60n * DAY);
   return world.by(maker, { ...op, settingsDigest, dueBy });
 }
 
-function jobWith(world: World, holds: (it: Job) => boolean): Entry<Id<"job">, Job> | undefined {
-  return world.mostly(jobs, (it) => world.now <= it.dueBy && holds(it));
+function jobWith(world: World, matches: (it: Job) => boolean): Entry<Id<"job">, Job> | undefined {
+  return world.pickLikely(jobs, (it) => world.now <= it.dueBy && matches(it));
 }
 
 function versionOf(world: World, id: Id<"vers">): Version {
   return must(world.find(designVersions, id), "a version");
 }
 
-/** By the key of the job's machine. */
+/** Builds an operation signed with the key of the job's machine. */
 function byMachine(
   world: World,
   found: Entry<Id<"job">, Job> | undefined,
-  op: (id: Id<"job">, it: Job) => Deed["op"],
-): Deed | undefined {
+  op: (id: Id<"job">, it: Job) => WalkAction["op"],
+): WalkAction | undefined {
   const machine = found && world.find(machines, found[1].machine);
   return found && machine && { sender: machine.key, op: op(...found) };
 }
@@ -188,21 +188,21 @@ function isReady(world: World, { status, made, qty, version, stepsDone }: Job): 
   return status === "RUNNING" && made < qty && requiredSteps.every((it) => stepsDone.includes(it));
 }
 
-/** Of each class, somewhere between what so many pieces take at least and at most. */
-function consumption(world: World, job: Job, pieces: number): JobOpen["lots"] {
+/** For each material, a quantity between the minimum and maximum for this many units. */
+function consumption(world: World, job: Job, unitCount: number): JobOpen["lots"] {
   const { materials } = versionOf(world, job.version);
   return materials.flatMap(({ class: name, min, max }) => {
     const from = job.lots.find(({ lot }) => world.find(lots, lot)?.class === name);
     if (from === undefined) return [];
-    const wanted = world.prng.between(min, max) * pieces;
+    const wanted = world.prng.between(min, max) * unitCount;
     const quantity = Quantity.of(
-      world.chance(0.9) ? Math.min(wanted, from.reserved) : world.near(min * pieces),
+      world.chance(0.9) ? Math.min(wanted, from.reserved) : world.near(min * unitCount),
     );
     return [{ lot: from.lot, quantity }];
   });
 }
 
-function production(world: World): Deed | undefined {
+function produce(world: World): WalkAction | undefined {
   const found = jobWith(world, (it) => isReady(world, it));
   if (found === undefined) return undefined;
   const [id, job] = found;
@@ -211,7 +211,7 @@ function production(world: World): Deed | undefined {
     ? world.prng.between(1 - scrap, Math.max(1, job.qty - job.made))
     : job.qty + 1;
   const made = Array.from({ length: count }, () => ({
-    // Few enough that one comes twice now and then.
+    // Sometimes draw from a small range, to produce duplicate serials.
     serial: `${world.prng.below(world.chance(0.05) ? 9 : 1_000_000_000)}`,
     fingerprints: [],
     bestBefore: undefined,
@@ -222,28 +222,31 @@ function production(world: World): Deed | undefined {
 }
 
 function inspectorOf(world: World, { order, maker }: Unit): Id<"acct"> {
-  const named = order && world.find(orders, order)?.terms.inspector;
-  return named ?? maker;
+  const inspector = order && world.find(orders, order)?.terms.inspector;
+  return inspector ?? maker;
 }
 
-function calibrate(world: World, machine: Id<"mach">): Deed | undefined {
-  const found = world.some(standards, (_, id) => holderOf(world, id, "auditor") !== undefined);
-  const auditor = found && holderOf(world, found[0], "auditor");
+function calibrate(world: World, machine: Id<"mach">): WalkAction | undefined {
+  const found = world.pickMatching(
+    standards,
+    (_, id) => accreditedHolder(world, id, "auditor") !== undefined,
+  );
+  const auditor = found && accreditedHolder(world, found[0], "auditor");
   if (found === undefined || auditor === undefined) return undefined;
   const until = world.after(300n * DAY);
   const op = { kind: "machine.calibrate", machine, standard: found[0], until } as const;
   return world.by(auditor, { ...op, digest: world.digest() });
 }
 
-function inspection(world: World): Deed | undefined {
-  const isHere = (it: Unit) => it.status === "MADE" || it.status === "LIVE";
-  const isNew = (it: Unit) => it.quality === "NONE" && isHere(it) && isSame(it.owner, it.maker);
-  const found = world.mostly(units, isNew);
+function inspect(world: World): WalkAction | undefined {
+  const isInspectable = (it: Unit) => it.status === "MADE" || it.status === "LIVE";
+  const isNew = (it: Unit) => it.quality === "NONE" && isInspectable(it) && isSame(it.owner, it.maker);
+  const found = world.pickLikely(units, isNew);
   if (found === undefined) return undefined;
   const [unit, record] = found;
   const inspector = inspectorOf(world, record);
   const instrument = ownMachine(world, inspector, "instrument");
-  if (instrument === undefined) return equip(world, inspector, "instrument");
+  if (instrument === undefined) return registerMachine(world, inspector, "instrument");
   const { calibratedUntil } = instrument[1];
   if (calibratedUntil === undefined || world.now > calibratedUntil) return calibrate(world, instrument[0]);
   const { characteristics } = versionOf(world, record.version);
@@ -255,9 +258,8 @@ function inspection(world: World): Deed | undefined {
   return world.by(inspector, { ...op, standard: undefined });
 }
 
-/** Jobs: from a maker's plan to units, and what is found of them. */
-export const fabricationDeeds: Deeds<keyof (typeof fabricationModule)["operations"]> = {
-  "job.open": [14, opening],
+export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["operations"]> = {
+  "job.open": [14, openJob],
   "job.start": [
     14,
     (world) =>
@@ -274,8 +276,8 @@ export const fabricationDeeds: Deeds<keyof (typeof fabricationModule)["operation
   "job.step": [
     5,
     (world) => {
-      const isUndone = (it: Job) => it.status === "RUNNING" && !isReady(world, it) && it.made === 0;
-      return byMachine(world, jobWith(world, isUndone), (job, { version, stepsDone }) => {
+      const hasStepsLeft = (it: Job) => it.status === "RUNNING" && !isReady(world, it) && it.made === 0;
+      return byMachine(world, jobWith(world, hasStepsLeft), (job, { version, stepsDone }) => {
         const next = versionOf(world, version).requiredSteps.find((it) => !stepsDone.includes(it));
         const digests = { paramsDigest: world.digest(), telemetryRoot: world.digest() };
         const [from, to] = [world.after(-1_000n), world.after(world.chance(0.95) ? 0n : 60_000_000_000n)];
@@ -283,8 +285,8 @@ export const fabricationDeeds: Deeds<keyof (typeof fabricationModule)["operation
       });
     },
   ],
-  "job.produce": [18, production],
-  "job.inspect": [10, inspection],
+  "job.produce": [18, produce],
+  "job.inspect": [10, inspect],
   "job.close": [
     2.5,
     (world) => {

@@ -25,22 +25,22 @@ import { deposits, memberVotes, type Proposal, proposals } from "../../../src/re
 import { ACTION_RULES } from "../../../src/records/governance-actions.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { signerOfKey } from "../keys.ts";
-import { type Deed, type Deeds, isSame, type World } from "../world.ts";
-import { drawAction, members } from "./proposal-actions.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+import { drawProposalAction, members } from "./proposal-actions.ts";
 
-/** Those whose votes count. */
+/** Participants whose votes count: current validators that are not suspended. */
 function voters(world: World): readonly Id<"acct">[] {
   const current = new Set(readValidatorSet(world.store.view).current.map(bytesToKey));
-  const seats = members(world).filter(
+  const active = members(world).filter(
     (it) => current.has(bytesToKey(it.key)) && it.suspendedAt === undefined,
   );
-  return seats.map((it) => it.participant);
+  return active.map((it) => it.participant);
 }
 
-function opened(world: World): Deed {
-  const able = voters(world).filter((id) => world.participant(id).status === "VERIFIED");
-  const proposer = able.length > 0 && world.chance(0.95) ? world.pick(able) : world.anybody();
-  const action = drawAction(world);
+function openProposal(world: World): WalkAction {
+  const eligible = voters(world).filter((id) => world.participant(id).status === "VERIFIED");
+  const proposer = eligible.length > 0 && world.chance(0.95) ? world.pick(eligible) : world.anyParticipant();
+  const action = drawProposalAction(world);
   const closesAt = world.chance(0.8)
     ? world.after(BigInt(world.prng.between(1, 14 * 24)) * HOUR)
     : world.deadline(world.parameter("proposalTerm"));
@@ -53,39 +53,47 @@ function isPending(world: World, { status, closesAt, executesAt }: Proposal): bo
   );
 }
 
-function voted(world: World): Deed | undefined {
-  const isAble = (id: Id<"acct">) => world.participant(id).status === "VERIFIED" || world.chance(0.1);
-  const able = voters(world).filter(isAble);
+function vote(world: World): WalkAction | undefined {
+  const isEligible = (id: Id<"acct">) => world.participant(id).status === "VERIFIED" || world.chance(0.1);
+  const eligible = voters(world).filter(isEligible);
   const isOpen = (it: Proposal) => (it.status === "OPEN" && isPending(world, it)) || world.chance(0.003);
-  const found = world.some(proposals, isOpen);
+  const found = world.pickMatching(proposals, isOpen);
   if (found === undefined) return undefined;
   const [proposal, { votes }] = found;
-  const silent = able.filter((id) => !votes.some((it) => equalBytes(it.participant, id)));
-  if (silent.length === 0 && !world.chance(0.05)) return undefined;
-  const by = silent.length > 0 && world.chance(0.95) ? world.pick(silent) : world.anybody();
+  const undecided = eligible.filter((id) => !votes.some((it) => equalBytes(it.participant, id)));
+  if (undecided.length === 0 && !world.chance(0.05)) return undefined;
+  const by = undecided.length > 0 && world.chance(0.95) ? world.pick(undecided) : world.anyParticipant();
   const before = votes.find((it) => equalBytes(it.participant, by))?.approves;
   const approves = before === undefined || world.chance(0.1) ? world.chance(0.9) : !before;
   return world.by(by, { kind: "proposal.vote", proposal, approves });
 }
 
-/** Those who change their minds before it takes effect. */
-function votedAgain(world: World): Deed | undefined {
-  const found = world.some(proposals, (it) => it.status === "PASSED" && isPending(world, it));
-  if (found === undefined || !world.chance(0.1)) return voted(world);
+/**
+ * Usually casts a normal vote. Sometimes reverses a vote on a proposal that has passed but not yet executed.
+ */
+function voteOrReverse(world: World): WalkAction | undefined {
+  const found = world.pickMatching(proposals, (it) => it.status === "PASSED" && isPending(world, it));
+  if (found === undefined || !world.chance(0.1)) return vote(world);
   const [proposal, { votes }] = found;
   const { participant, approves } = must(world.pick(votes), "a vote");
   return world.by(participant, { kind: "proposal.vote", proposal, approves: !approves });
 }
 
-function memberVoted(world: World): Deed | undefined {
-  const found = world.mostly(proposals, (it) => isPending(world, it) && ACTION_RULES[it.action.kind].veto);
-  // G-3: who has voted tries again.
-  const given = world.some(memberVotes, (_, key) => found !== undefined && isSame(key.proposal, found[0]));
-  const legal = world.chance(0.3) ? given?.[0].legalDigest : undefined;
-  const again = world.some(participants, ({ legalDigest }) => isSame(legalDigest, legal));
+function memberVote(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
+    proposals,
+    (it) => isPending(world, it) && ACTION_RULES[it.action.kind].veto,
+  );
+  // G-3: sometimes a legal entity that has already voted tries again.
+  const existingVote = world.pickMatching(
+    memberVotes,
+    (_, key) => found !== undefined && isSame(key.proposal, found[0]),
+  );
+  const legalEntity = world.chance(0.3) ? existingVote?.[0].legalDigest : undefined;
+  const repeatVoter = world.pickMatching(participants, ({ legalDigest }) => isSame(legalDigest, legalEntity));
   return (
     found &&
-    world.by(again?.[0] ?? world.anybody(), {
+    world.by(repeatVoter?.[0] ?? world.anyParticipant(), {
       kind: "proposal.memberVote",
       proposal: found[0],
       approves: world.chance(0.5),
@@ -93,7 +101,7 @@ function memberVoted(world: World): Deed | undefined {
   );
 }
 
-function ready(world: World): Deed | undefined {
+function declareReady(world: World): WalkAction | undefined {
   const all = members(world);
   const joining = all.filter((it) => it.status === "JOINING");
   if (joining.length === 0 && !world.chance(0.05)) return undefined;
@@ -101,15 +109,15 @@ function ready(world: World): Deed | undefined {
   return world.by(participant, { kind: "validator.ready", key });
 }
 
-function rotated(world: World): Deed {
+function rotateValidator(world: World): WalkAction {
   const { key, participant } = world.pick(members(world));
   const { key: newKey, proof } = world.newKeyFor("validator", participant);
   return world.by(participant, { kind: "validator.rotate", key, newKey, proof });
 }
 
-function signedBatch(world: World, lane: Uint8Array, seq: number, isBroken: boolean): SignedBatch {
+function signedBatch(world: World, lane: Uint8Array, seq: number, isInvalid: boolean): SignedBatch {
   const head = world.now;
-  const timestamps = isBroken ? [2n, 1n] : [1n, 2n];
+  const timestamps = isInvalid ? [2n, 1n] : [1n, 2n];
   const sightings = timestamps.map((timestamp) => ({
     txid: toTxid(world.digest()),
     timestamp: Nanos.of(timestamp),
@@ -141,27 +149,30 @@ function doubleVote(world: World, key: Uint8Array): DoubleVote {
   return { key, ...at, first: side(one), second: side(world.chance(0.1) ? one : world.digest()) };
 }
 
-/** With more than f faulty nobody could pass anything any more: that is tried too, but seldom. */
-function faulty(world: World): Uint8Array {
+/**
+ * Picks the validator to accuse. Rarely picks a second active one, because with more than f suspended no
+ * proposal can pass.
+ */
+function pickOffender(world: World): Uint8Array {
   const all = members(world);
-  const isBorne = all.every((it) => it.suspendedAt === undefined) && all.length > 3;
+  const toleratesFault = all.every((it) => it.suspendedAt === undefined) && all.length > 3;
   const joining = all.filter((it) => it.status === "JOINING" || it.status === "WAITING");
   const suspended = all.filter((it) => it.suspendedAt !== undefined);
-  if (isBorne || world.chance(0.02)) return world.pick(all).key;
+  if (toleratesFault || world.chance(0.02)) return world.pick(all).key;
   return world.pick([...joining, ...suspended, ...(joining.length + suspended.length === 0 ? all : [])]).key;
 }
 
-function deposited(world: World): Deed {
+function depositEvidence(world: World): WalkAction {
   const lane = world.pick(members(world)).key;
-  return world.by(world.anybody(), {
+  return world.by(world.anyParticipant(), {
     kind: "evidence.deposit",
     batch: signedBatch(world, lane, world.prng.between(1, 3), false),
   });
 }
 
-function submitted(world: World): Deed {
-  const key = faulty(world);
-  const known = world.some(deposits, (it, { lane }) => it.until >= world.now && isSame(lane, key));
+function submitEvidence(world: World): WalkAction {
+  const key = pickOffender(world);
+  const known = world.pickMatching(deposits, (it, { lane }) => it.until >= world.now && isSame(lane, key));
   if (known !== undefined && world.chance(0.6)) {
     const [{ lane, by }, { seq }] = known;
     return world.by(by, {
@@ -176,16 +187,15 @@ function submitted(world: World): Deed {
     { kind: "batches", first, second: world.chance(0.9) ? second : first } as const,
     { kind: "batch", batch: signedBatch(world, key, 9, world.chance(0.8)) } as const,
   ]);
-  return world.by(world.anybody(), { kind: "evidence.submit", proof });
+  return world.by(world.anyParticipant(), { kind: "evidence.submit", proof });
 }
 
-/** Proposals, votes, seats, evidence. */
-export const governanceDeeds: Deeds<keyof (typeof governanceModule)["operations"]> = {
-  "proposal.open": [4, opened],
-  "proposal.vote": [24, votedAgain],
-  "proposal.memberVote": [3.5, memberVoted],
-  "validator.ready": [5, ready],
-  "validator.rotate": [1, rotated],
-  "evidence.deposit": [1, deposited],
-  "evidence.submit": [0.7, submitted],
+export const governanceActions: ActionTable<keyof (typeof governanceModule)["operations"]> = {
+  "proposal.open": [4, openProposal],
+  "proposal.vote": [24, voteOrReverse],
+  "proposal.memberVote": [3.5, memberVote],
+  "validator.ready": [5, declareReady],
+  "validator.rotate": [1, rotateValidator],
+  "evidence.deposit": [1, depositEvidence],
+  "evidence.submit": [0.7, submitEvidence],
 };

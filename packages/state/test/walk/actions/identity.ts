@@ -15,10 +15,10 @@ import {
 } from "../../../src/records/identity.ts";
 import { balances, currencies } from "../../../src/records/payments.ts";
 import { signerOfKey } from "../keys.ts";
-import { type Deed, type Deeds, isSame, type World } from "../world.ts";
-import { machineDeeds } from "./machines.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
+import { machineActions } from "./machines.ts";
 
-const BY_REGISTRAR: readonly Role[] = [
+const REGISTRAR_GRANTED_ROLES: readonly Role[] = [
   "designer",
   "maker",
   "supplier",
@@ -28,18 +28,18 @@ const BY_REGISTRAR: readonly Role[] = [
   "auditor",
 ];
 
-/** More than so many, and most of them would be there for nothing. */
-const PEOPLE_MAX = 60;
+/** Above this many participants, only self-registration is attempted. */
+const PARTICIPANTS_MAX = 60;
 
-function registration(world: World): Deed {
-  const isByItself = world.chance(0.3) || world.all(participants).length > PEOPLE_MAX;
-  // Now and then one legal person has two names.
-  const twin = world.participant(world.anybody()).legalDigest;
-  const legalDigest = world.chance(0.1) ? twin : world.digest();
+function registration(world: World): WalkAction {
+  const isSelfRegistration = world.chance(0.3) || world.all(participants).length > PARTICIPANTS_MAX;
+  // Sometimes register a second participant for the same legal entity.
+  const existingDigest = world.participant(world.anyParticipant()).legalDigest;
+  const legalDigest = world.chance(0.1) ? existingDigest : world.digest();
   const registrar = world.withRole("registrar");
   const signer = world.newKey();
-  const serves = firstKeyBinding(legalDigest, isByItself ? undefined : registrar);
-  const { key, proof } = world.proven(signer, "participant", serves);
+  const binding = firstKeyBinding(legalDigest, isSelfRegistration ? undefined : registrar);
+  const { key, proof } = world.provePossession(signer, "participant", binding);
   const op = {
     kind: "participant.register",
     key,
@@ -48,75 +48,83 @@ function registration(world: World): Deed {
     name: undefined,
     country: "DE",
   } as const;
-  return isByItself ? { sender: key, op } : world.by(registrar, op);
+  return isSelfRegistration ? { sender: key, op } : world.by(registrar, op);
 }
 
-function some(world: World, holds: (it: Participant, id: Id<"acct">) => boolean): Id<"acct"> | undefined {
-  return world.mostly(participants, holds)?.[0];
+function pickParticipant(
+  world: World,
+  matches: (it: Participant, id: Id<"acct">) => boolean,
+): Id<"acct"> | undefined {
+  return world.pickLikely(participants, matches)?.[0];
 }
 
 function byRegistrar(
   world: World,
   id: Id<"acct"> | undefined,
-  op: (id: Id<"acct">) => Deed["op"],
-): Deed | undefined {
+  op: (id: Id<"acct">) => WalkAction["op"],
+): WalkAction | undefined {
   return id === undefined ? undefined : world.by(world.withRole("registrar"), op(id));
 }
 
-/** By the registrar of its own. */
+/** Builds an operation sent by the participant's own registrar. */
 function byItsRegistrar(
   world: World,
   id: Id<"acct"> | undefined,
-  op: (id: Id<"acct">) => Deed["op"],
-): Deed | undefined {
+  op: (id: Id<"acct">) => WalkAction["op"],
+): WalkAction | undefined {
   const registrar = id === undefined ? undefined : world.participant(id).registrar;
   return id === undefined || registrar === undefined ? undefined : world.by(registrar, op(id));
 }
 
-function withdrawal(world: World): Deed | undefined {
-  const given = world
+function withdrawal(world: World): WalkAction | undefined {
+  const grants = world
     .all(participants)
     .flatMap(([id, { roles }]) =>
       roles.flatMap((it) => (it.by === undefined ? [] : [{ participant: id, role: it.role, by: it.by }])),
     );
-  if (given.length === 0) return undefined;
-  const { participant, role, by } = world.pick(given);
+  if (grants.length === 0) return undefined;
+  const { participant, role, by } = world.pick(grants);
   return world.by(by, { kind: "participant.withdraw", participant, role });
 }
 
-function affiliation(world: World): Deed {
-  const participant = world.anybody();
+function affiliation(world: World): WalkAction {
+  const participant = world.anyParticipant();
   const other = world.otherThan(participant);
   const until = world.deadline(7n * DAY);
-  const asked = signerOfKey(world.keyOf(other));
-  const consent = { until, signature: asked.sign(consentDigest(world.chain, participant, other, until)) };
+  const otherSigner = signerOfKey(world.keyOf(other));
+  const consent = {
+    until,
+    signature: otherSigner.sign(consentDigest(world.chain, participant, other, until)),
+  };
   const op = { kind: "participant.affiliate", participant, other } as const;
   return world.chance(0.8)
     ? world.by(participant, { ...op, consent })
     : world.by(world.withRole("registrar"), { ...op, consent: undefined });
 }
 
-function separation(world: World): Deed | undefined {
-  const participant = some(world, (it) => it.affiliates.length > 0);
+function separation(world: World): WalkAction | undefined {
+  const participant = pickParticipant(world, (it) => it.affiliates.length > 0);
   const [other] = participant === undefined ? [] : world.participant(participant).affiliates;
   if (participant === undefined || other === undefined) return undefined;
   return world.by(world.withRole("registrar"), { kind: "participant.separate", participant, other });
 }
 
-function rotation(world: World): Deed {
-  const cold = world.chance(0.2) ? world.some(participants, (it) => it.recoveryKey !== undefined) : undefined;
-  const id = cold === undefined ? world.anybody() : cold[0];
-  const sender = cold?.[1].recoveryKey ?? world.keyOf(id);
+function rotation(world: World): WalkAction {
+  const withRecoveryKey = world.chance(0.2)
+    ? world.pickMatching(participants, (it) => it.recoveryKey !== undefined)
+    : undefined;
+  const id = withRecoveryKey === undefined ? world.anyParticipant() : withRecoveryKey[0];
+  const sender = withRecoveryKey?.[1].recoveryKey ?? world.keyOf(id);
   return { sender, op: { kind: "participant.rotate", ...world.newKeyFor("participant", id) } };
 }
 
-/** One of those that may have any: objections are by any key that this participant has. */
-function objection(world: World): Deed | undefined {
-  const id = some(world, (it) => it.recovery !== undefined || it.pendingRecoveryKey !== undefined);
+/** Objects to a pending recovery or recovery key, using any of the participant's keys. */
+function objection(world: World): WalkAction | undefined {
+  const id = pickParticipant(world, (it) => it.recovery !== undefined || it.pendingRecoveryKey !== undefined);
   if (id === undefined) return undefined;
   const { key, previousKey, recoveryKey, recovery } = world.participant(id);
   const keys = [key, previousKey, recoveryKey].filter((it) => it !== undefined);
-  // The cold key's objection ends a second stage, and nobody else's does.
+  // Only the recovery key can stop a recovery that a second registrar has confirmed.
   const sender =
     recovery?.second !== undefined && recoveryKey !== undefined && world.chance(0.7)
       ? recoveryKey
@@ -125,12 +133,12 @@ function objection(world: World): Deed | undefined {
   return { sender, op: { kind: "participant.object", to } };
 }
 
-function beginning(world: World): Deed {
+function startRecovery(world: World): WalkAction {
   const isFree = (it: Participant) =>
     it.recovery === undefined &&
     it.status !== "CLOSED" &&
     (it.recoveryBarredUntil === undefined || world.now > it.recoveryBarredUntil);
-  const participant = some(world, isFree) ?? world.anybody();
+  const participant = pickParticipant(world, isFree) ?? world.anyParticipant();
   const op = {
     kind: "participant.recover",
     participant,
@@ -139,39 +147,46 @@ function beginning(world: World): Deed {
   return world.by(world.withRole("registrar"), op);
 }
 
-function second(world: World): Deed | undefined {
-  const participant = some(world, (it) => it.recovery?.objected === true && it.recovery.second === undefined);
-  const its = participant === undefined ? undefined : world.participant(participant).recovery;
-  if (participant === undefined || its === undefined) return undefined;
-  const another = world.some(
+function confirmRecovery(world: World): WalkAction | undefined {
+  const participant = pickParticipant(
+    world,
+    (it) => it.recovery?.objected === true && it.recovery.second === undefined,
+  );
+  const recovery = participant === undefined ? undefined : world.participant(participant).recovery;
+  if (participant === undefined || recovery === undefined) return undefined;
+  const another = world.pickMatching(
     participants,
     (it, id) =>
-      it.status === "VERIFIED" && hasRole(it, "registrar", world.now) && !equalBytes(id, its.registrar),
+      it.status === "VERIFIED" && hasRole(it, "registrar", world.now) && !equalBytes(id, recovery.registrar),
   );
-  const key = world.chance(0.95) ? its.key : world.keyOf(participant);
-  return world.by(another?.[0] ?? its.registrar, { kind: "participant.recoverSecond", participant, key });
+  const key = world.chance(0.95) ? recovery.key : world.keyOf(participant);
+  return world.by(another?.[0] ?? recovery.registrar, {
+    kind: "participant.recoverSecond",
+    participant,
+    key,
+  });
 }
 
-function closing(world: World): Deed {
+function closeParticipant(world: World): WalkAction {
   const isFree = (it: Participant) =>
     it.status === "VERIFIED" &&
     it.openObjects === 0 &&
     it.balances === 0 &&
     it.dependents === 0 &&
     it.roles.length === 0;
-  const id = some(world, isFree) ?? world.anybody();
+  const id = pickParticipant(world, isFree) ?? world.anyParticipant();
   return world.by(id, { kind: "participant.close" });
 }
 
-/** Operations that whoever has a session or a delegation mostly has it for. */
-const DAILY = /^(?:pay|lot|programme|audit|certificate|machine|accreditation|standard)\./;
+/** Routine operations, which most generated scopes allow. */
+const ROUTINE_OPERATIONS = /^(?:pay|lot|programme|audit|certificate|machine|accreditation|standard)\./;
 
 function scope(world: World): Scope {
-  const daily = registry.operations.filter((it) => DAILY.test(it.name)).map((it) => it.number);
+  const routine = registry.operations.filter((it) => ROUTINE_OPERATIONS.test(it.name)).map((it) => it.number);
   const any = registry.operations.map((it) => it.number);
   const count = world.prng.between(1, 32);
   const ops = world.chance(0.97)
-    ? world.prng.shuffle(world.chance(0.9) ? daily : any).slice(0, count)
+    ? world.prng.shuffle(world.chance(0.9) ? routine : any).slice(0, count)
     : [520, 520];
   const limits = world
     .all(currencies)
@@ -179,7 +194,7 @@ function scope(world: World): Scope {
     .map(([currency]) => ({ currency, left: world.pick([0, 30, 100, 1_000]) }));
   const objects = world.chance(0.15)
     ? [
-        world.noId("lot"),
+        world.unknownId("lot"),
         ...world
           .all(sessions)
           .slice(0, 3)
@@ -189,42 +204,42 @@ function scope(world: World): Scope {
   return { ops, objects, limits: limits.slice(0, 16), until: world.deadline(world.parameter("sessionMax")) };
 }
 
-/** Mostly one that has something to spend. */
+/** Picks a participant to grant a session or delegation, usually one with money. */
 function grantor(world: World): Id<"acct"> {
-  const rich = world.some(balances, ({ free }) => free > 0);
-  return rich === undefined || world.chance(0.4) ? world.anybody() : rich[0].account;
+  const funded = world.pickMatching(balances, ({ free }) => free > 0);
+  return funded === undefined || world.chance(0.4) ? world.anyParticipant() : funded[0].account;
 }
 
-function sessionGrant(world: World): Deed {
-  const of = grantor(world);
-  return world.by(of, { kind: "session.grant", ...scope(world), ...world.newKeyFor("session", of) });
+function sessionGrant(world: World): WalkAction {
+  const owner = grantor(world);
+  return world.by(owner, { kind: "session.grant", ...scope(world), ...world.newKeyFor("session", owner) });
 }
 
-function sessionRevoked(world: World): Deed | undefined {
-  const found = world.mostly(sessions, (it) => !it.revoked);
+function sessionRevoke(world: World): WalkAction | undefined {
+  const found = world.pickLikely(sessions, (it) => !it.revoked);
   if (found === undefined) return undefined;
-  const [session, { grantor: of, key }] = found;
+  const [session, { grantor: owner, key }] = found;
   const op = { kind: "session.revoke", session } as const;
-  return world.chance(0.4) ? { sender: key, op } : world.by(of, op);
+  return world.chance(0.4) ? { sender: key, op } : world.by(owner, op);
 }
 
-function delegationOffer(world: World): Deed {
+function delegationOffer(world: World): WalkAction {
   const from = grantor(world);
   return world.by(from, { kind: "delegation.offer", to: world.otherThan(from), ...scope(world) });
 }
 
-function delegationAccept(world: World): Deed | undefined {
-  const found = world.mostly(delegations, (it) => !it.accepted && world.now <= it.until);
+function delegationAccept(world: World): WalkAction | undefined {
+  const found = world.pickLikely(delegations, (it) => !it.accepted && world.now <= it.until);
   if (found === undefined) return undefined;
   const [{ from, to }, { id }] = found;
   return world.by(to, {
     kind: "delegation.accept",
     from,
-    delegation: world.chance(0.97) ? id : world.noId("dlgt"),
+    delegation: world.chance(0.97) ? id : world.unknownId("dlgt"),
   });
 }
 
-function delegationRevoke(world: World): Deed | undefined {
+function delegationRevoke(world: World): WalkAction | undefined {
   const all = world.all(delegations);
   if (all.length === 0) return undefined;
   const [{ from, to }] = world.pick(all);
@@ -233,52 +248,51 @@ function delegationRevoke(world: World): Deed | undefined {
 
 const CREDENTIAL_ISSUERS: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
 
-function credentialIssue(world: World): Deed {
+function credentialIssue(world: World): WalkAction {
   const issuer = world.withRole(world.pick(CREDENTIAL_ISSUERS));
   const until: Nanos | undefined = world.chance(0.5) ? world.deadline(100n * DAY) : undefined;
-  const said = { subject: world.otherThan(issuer), type: "training", digest: world.digest(), until };
-  return world.by(issuer, { kind: "credential.issue", ...said });
+  const fields = { subject: world.otherThan(issuer), type: "training", digest: world.digest(), until };
+  return world.by(issuer, { kind: "credential.issue", ...fields });
 }
 
-function credentialRevoke(world: World): Deed | undefined {
-  const found = world.mostly(
+function credentialRevoke(world: World): WalkAction | undefined {
+  const found = world.pickLikely(
     credentials,
     (it) => it.status === "VALID" && (it.until === undefined || world.now <= it.until),
   );
   return found && world.by(found[1].issuer, { kind: "credential.revoke", credential: found[0] });
 }
 
-function reinstatement(world: World): Deed | undefined {
-  const id = some(world, (it) => it.suspendedUntil !== undefined);
+function reinstatement(world: World): WalkAction | undefined {
+  const id = pickParticipant(world, (it) => it.suspendedUntil !== undefined);
   return byItsRegistrar(world, id, (participant) => ({ kind: "participant.reinstate", participant }));
 }
 
-/** Nobody is suspended that a walk can't do without. */
+/** Excludes genesis participants, which the walk depends on. */
 function isSuspendable(world: World, it: Participant, id: Id<"acct">): boolean {
   const isBarred = it.suspensionBarredUntil !== undefined && world.now <= it.suspensionBarredUntil;
   return it.status === "VERIFIED" && it.registrar !== undefined && !isSame(it.registrar, id) && !isBarred;
 }
 
-/** Participants, their keys, sessions, delegations, credentials; machines are in a file of their own. */
-export const identityDeeds: Deeds<keyof (typeof identityModule)["operations"]> = {
-  ...machineDeeds,
+export const identityActions: ActionTable<keyof (typeof identityModule)["operations"]> = {
+  ...machineActions,
   "participant.register": [2, registration],
   "participant.verify": [
     2,
     (world) =>
       byRegistrar(
         world,
-        some(world, (it) => it.status === "UNVERIFIED"),
+        pickParticipant(world, (it) => it.status === "UNVERIFIED"),
         (participant) => ({ kind: "participant.verify", participant }),
       ),
   ],
   "participant.grant": [
     2,
     (world) =>
-      byRegistrar(world, world.anybody(), (participant) => ({
+      byRegistrar(world, world.anyParticipant(), (participant) => ({
         kind: "participant.grant",
         participant,
-        role: world.chance(0.97) ? world.pick(BY_REGISTRAR) : "issuer",
+        role: world.chance(0.97) ? world.pick(REGISTRAR_GRANTED_ROLES) : "issuer",
         until: world.chance(0.3) ? world.deadline(300n * DAY) : undefined,
       })),
   ],
@@ -290,7 +304,7 @@ export const identityDeeds: Deeds<keyof (typeof identityModule)["operations"]> =
     (world) =>
       byItsRegistrar(
         world,
-        some(world, (it, id) => isSuspendable(world, it, id)),
+        pickParticipant(world, (it, id) => isSuspendable(world, it, id)),
         (participant) => ({
           kind: "participant.suspend",
           participant,
@@ -303,8 +317,8 @@ export const identityDeeds: Deeds<keyof (typeof identityModule)["operations"]> =
     1,
     (world) => {
       const id = must(
-        some(world, (it) => it.pendingRecoveryKey === undefined && it.recovery === undefined) ??
-          world.anybody(),
+        pickParticipant(world, (it) => it.pendingRecoveryKey === undefined && it.recovery === undefined) ??
+          world.anyParticipant(),
         "one",
       );
       return world.by(id, {
@@ -313,12 +327,12 @@ export const identityDeeds: Deeds<keyof (typeof identityModule)["operations"]> =
       });
     },
   ],
-  "participant.recover": [1, beginning],
+  "participant.recover": [1, startRecovery],
   "participant.object": [1.5, objection],
-  "participant.recoverSecond": [1.5, second],
-  "participant.close": [0.5, closing],
+  "participant.recoverSecond": [1.5, confirmRecovery],
+  "participant.close": [0.5, closeParticipant],
   "session.grant": [2, sessionGrant],
-  "session.revoke": [1, sessionRevoked],
+  "session.revoke": [1, sessionRevoke],
   "delegation.offer": [1.5, delegationOffer],
   "delegation.accept": [2, delegationAccept],
   "delegation.revoke": [0.5, delegationRevoke],

@@ -2,27 +2,29 @@ import type { Id } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { type Equipment, MACHINE_KINDS, machines } from "../../../src/records/identity.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
-import { holderOf } from "./certification.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { accreditedHolder } from "./certification.ts";
 
 type MachineEntry = Entry<Id<"mach">, Equipment>;
 
-function machineWith(world: World, holds: (it: Equipment) => boolean): MachineEntry | undefined {
-  return world.mostly(machines, (it) => it.status !== "RETIRED" && holds(it));
+function machineWith(world: World, matches: (it: Equipment) => boolean): MachineEntry | undefined {
+  return world.pickLikely(machines, (it) => it.status !== "RETIRED" && matches(it));
 }
 
 function byOwner(
   world: World,
-  holds: (it: Equipment) => boolean,
+  matches: (it: Equipment) => boolean,
   op: (id: Id<"mach">, it: Equipment) => Op,
-): Deed | undefined {
-  const found = machineWith(world, holds);
+): WalkAction | undefined {
+  const found = machineWith(world, matches);
   return found && world.by(found[1].owner, op(...found));
 }
 
-function registration(world: World): Deed {
+function registration(world: World): WalkAction {
   const owner = world.withRole(world.pick(["maker", "supplier"]));
-  const parent = world.chance(0.3) ? world.some(machines, (it) => isSame(it.owner, owner)) : undefined;
+  const parent = world.chance(0.3)
+    ? world.pickMatching(machines, (it) => isSame(it.owner, owner))
+    : undefined;
   return world.by(owner, {
     kind: "machine.register",
     type: world.pick(MACHINE_KINDS),
@@ -36,11 +38,14 @@ function registration(world: World): Deed {
   });
 }
 
-function calibration(world: World): Deed | undefined {
+function calibration(world: World): WalkAction | undefined {
   const found = machineWith(world, () => true);
-  const standard = world.mostly(standards, (_, id) => holderOf(world, id, "auditor") !== undefined);
+  const standard = world.pickLikely(
+    standards,
+    (_, id) => accreditedHolder(world, id, "auditor") !== undefined,
+  );
   if (found === undefined || standard === undefined) return undefined;
-  const auditor = holderOf(world, standard[0], "auditor") ?? world.withRole("auditor");
+  const auditor = accreditedHolder(world, standard[0], "auditor") ?? world.withRole("auditor");
   const until = world.deadline(world.parameter("calibrationMax"));
   const op = { kind: "machine.calibrate", machine: found[0], standard: standard[0], until } as const;
   return world.by(auditor, { ...op, digest: world.digest() });
@@ -48,8 +53,7 @@ function calibration(world: World): Deed | undefined {
 
 type MachineOperation = Extract<Op["kind"], `machine.${string}`>;
 
-/** Machines that make, measure and read. */
-export const machineDeeds: Deeds<MachineOperation> = {
+export const machineActions: ActionTable<MachineOperation> = {
   "machine.register": [2, registration],
   "machine.update": [
     0.5,
@@ -116,7 +120,7 @@ export const machineDeeds: Deeds<MachineOperation> = {
     (world) => {
       const found = machineWith(world, (it) => it.offer !== undefined);
       const to = found?.[1].offer;
-      return found && world.by(to ?? world.anybody(), { kind: "machine.accept", machine: found[0] });
+      return found && world.by(to ?? world.anyParticipant(), { kind: "machine.accept", machine: found[0] });
     },
   ],
   "machine.rescind": [

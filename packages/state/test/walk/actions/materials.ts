@@ -3,11 +3,11 @@ import type { materialsModule } from "../../../src/modules/materials/module.ts";
 import { programmes, standards } from "../../../src/records/certification.ts";
 import { type Lot, lots, type Price } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 type LotEntry = Entry<Id<"lot">, Lot>;
 
-/** What programmes and lots are of. */
+/** The material classes used by generated programmes, lots and designs. */
 export const CLASSES = ["PA12", "316L"] as const;
 export const UNIT = "mg";
 
@@ -15,28 +15,33 @@ function isFresh(world: World, { registeredAt }: Lot): boolean {
   return world.now - registeredAt <= DAY;
 }
 
-/** Often a fresh one, so that much happens to some. */
+/** Picks a lot with this status. Prefers recent lots, so that some lots see many operations. */
 export function lotWith(
   world: World,
   status: Lot["status"],
-  suits: (lot: Lot) => boolean = () => true,
+  matches: (lot: Lot) => boolean = () => true,
 ): LotEntry | undefined {
-  const isFit = (it: Lot) => it.status === status && suits(it);
-  const fresh = world.chance(0.6) ? world.some(lots, (it) => isFit(it) && isFresh(world, it)) : undefined;
-  return fresh ?? world.mostly(lots, isFit);
+  const isCandidate = (it: Lot) => it.status === status && matches(it);
+  const fresh = world.chance(0.6)
+    ? world.pickMatching(lots, (it) => isCandidate(it) && isFresh(world, it))
+    : undefined;
+  return fresh ?? world.pickLikely(lots, isCandidate);
 }
 
-function owned(
+function byOwner(
   world: World,
   found: LotEntry | undefined,
-  deed: (entry: LotEntry) => Deed["op"],
-): Deed | undefined {
-  return found === undefined ? undefined : world.by(found[1].owner, deed(found));
+  buildOp: (entry: LotEntry) => WalkAction["op"],
+): WalkAction | undefined {
+  return found === undefined ? undefined : world.by(found[1].owner, buildOp(found));
 }
 
-function registration(world: World): Deed {
+function registration(world: World): WalkAction {
   const { now } = world;
-  const running = world.mostly(programmes, (it) => it.status === "ACTIVE" && it.from <= now && now <= it.to);
+  const running = world.pickLikely(
+    programmes,
+    (it) => it.status === "ACTIVE" && it.from <= now && now <= it.to,
+  );
   const [id, programme] = world.chance(0.75) ? (running ?? []) : [];
   const owner = programme?.producer ?? world.withRole("supplier");
   const left = programme === undefined ? 1_000_000 : programme.capacity - programme.used;
@@ -53,8 +58,8 @@ function registration(world: World): Deed {
   });
 }
 
-/** Others of the same owner, class, unit and programme. */
-function alike(world: World, lot: Lot): readonly LotEntry[] {
+/** Open lots with the same owner, class and programme. */
+function mergeableLots(world: World, lot: Lot): readonly LotEntry[] {
   const sameProgramme = (it: Lot) => it.programme === lot.programme || isSame(it.programme, lot.programme);
   return world
     .all(lots)
@@ -64,11 +69,13 @@ function alike(world: World, lot: Lot): readonly LotEntry[] {
     );
 }
 
-function merging(world: World): Deed | undefined {
-  const groups = world.all(lots).filter(([, it]) => it.status === "OPEN" && alike(world, it).length > 1);
+function merge(world: World): WalkAction | undefined {
+  const groups = world
+    .all(lots)
+    .filter(([, it]) => it.status === "OPEN" && mergeableLots(world, it).length > 1);
   if (groups.length === 0) return undefined;
   const [, first] = world.pick(groups);
-  const parts = world.prng.shuffle(alike(world, first)).slice(0, world.prng.between(2, 5));
+  const parts = world.prng.shuffle(mergeableLots(world, first)).slice(0, world.prng.between(2, 5));
   const ids = parts.map(([id]) => id);
   if (world.chance(0.05)) ids.push(world.pick(world.all(lots))[0]);
   return world.by(first.owner, { kind: "lot.merge", lots: ids, digest: world.digest() });
@@ -76,10 +83,10 @@ function merging(world: World): Deed | undefined {
 
 function price(world: World): Price {
   if (world.chance(0.4)) return undefined;
-  return { currency: world.currency(), amount: world.amountTo(world.chance(0.8) ? 40 : 100_000) };
+  return { currency: world.currency(), amount: world.amountUpTo(world.chance(0.8) ? 40 : 100_000) };
 }
 
-/** Where the receiver can pay, mostly. */
+/** Whether the lot has a current offer that the recipient can afford. */
 function isPayable(world: World, { offer }: Lot, now: Nanos): boolean {
   if (offer === undefined || now > offer.until) return false;
   if (offer.price === undefined) return true;
@@ -94,13 +101,12 @@ function certifierOf(world: World, { programme }: Lot): Id<"acct"> | undefined {
   return world.chance(0.75) ? record.certifier : body;
 }
 
-/** Lots: registered, split, merged, given away, sold, lost, blocked. */
-export const materialsDeeds: Deeds<keyof (typeof materialsModule)["operations"]> = {
+export const materialActions: ActionTable<keyof (typeof materialsModule)["operations"]> = {
   "lot.register": [5, registration],
   "lot.split": [
     3,
     (world) =>
-      owned(
+      byOwner(
         world,
         lotWith(world, "OPEN", (it) => it.left > 1),
         ([lot, { left }]) => {
@@ -112,11 +118,11 @@ export const materialsDeeds: Deeds<keyof (typeof materialsModule)["operations"]>
         },
       ),
   ],
-  "lot.merge": [3, merging],
+  "lot.merge": [3, merge],
   "lot.offer": [
     4,
     (world) =>
-      owned(world, lotWith(world, "OPEN"), ([lot, { owner }]) => ({
+      byOwner(world, lotWith(world, "OPEN"), ([lot, { owner }]) => ({
         kind: "lot.offer",
         lot,
         to: world.otherThan(owner),
@@ -131,8 +137,8 @@ export const materialsDeeds: Deeds<keyof (typeof materialsModule)["operations"]>
       if (found?.[1].offer === undefined) return undefined;
       const [lot, { left, offer }] = found;
       const quantity = world.chance(0.9) ? left : world.quantityNear(left);
-      // B-3: what is offered to one isn't to another.
-      const to = world.chance(0.8) ? offer.to : world.anybody();
+      // B-3: sometimes a participant other than the recipient tries to accept.
+      const to = world.chance(0.8) ? offer.to : world.anyParticipant();
       return world.by(to, { kind: "lot.accept", lot, quantity, price: offer.price });
     },
   ],
@@ -149,7 +155,7 @@ export const materialsDeeds: Deeds<keyof (typeof materialsModule)["operations"]>
     2,
     (world) => {
       const status = world.pick(["OPEN", "OPEN", "BLOCKED"] as const);
-      return owned(world, lotWith(world, status), ([lot, { left, reserved }]) => {
+      return byOwner(world, lotWith(world, status), ([lot, { left, reserved }]) => {
         return { kind: "lot.lose", lot, quantity: world.quantityNear(left - reserved) };
       });
     },
@@ -157,12 +163,12 @@ export const materialsDeeds: Deeds<keyof (typeof materialsModule)["operations"]>
   "lot.withdraw": [
     2,
     (world) => {
-      // What something has become of meanwhile is what somebody would withdraw.
+      // Often try to withdraw a lot that was transferred or has findings, which must be refused.
       const isTouched = (it: Lot) => it.transferred || it.findings.length > 0;
-      const isWhole = (it: Lot) => it.parents.length === 0 && isFresh(world, it);
-      const isWanted = (it: Lot) => it.status === "OPEN" && isWhole(it) && isTouched(it);
-      const touched = world.chance(0.5) ? world.some(lots, isWanted) : undefined;
-      return owned(world, touched ?? lotWith(world, "OPEN", isWhole), ([lot]) => ({
+      const isOriginal = (it: Lot) => it.parents.length === 0 && isFresh(world, it);
+      const isWanted = (it: Lot) => it.status === "OPEN" && isOriginal(it) && isTouched(it);
+      const touched = world.chance(0.5) ? world.pickMatching(lots, isWanted) : undefined;
+      return byOwner(world, touched ?? lotWith(world, "OPEN", isOriginal), ([lot]) => ({
         kind: "lot.withdraw",
         lot,
       }));

@@ -17,18 +17,18 @@ import {
 } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type Keyspace, SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 type Agreement = Offer["agreement"];
 type OrderEntry = Entry<Id<"ordr">, Order>;
 type Status = Order["status"];
 
-/** Of what somebody could pay for, mostly. */
-function workable(world: World, cash: number): Entry<Id<"vers">, Version> | undefined {
-  return world.mostly(designVersions, ({ status, price }) => status === "LIVE" && price * 2 < cash);
+/** Picks a live version, usually one that costs less than half of `cash`. */
+function affordableVersion(world: World, cash: number): Entry<Id<"vers">, Version> | undefined {
+  return world.pickLikely(designVersions, ({ status, price }) => status === "LIVE" && price * 2 < cash);
 }
 
-/** What a unit owes, and a little more; now and then just too little. */
+/** A price slightly above the royalties, kit fee and fund share. Sometimes too low. */
 function unitPrice(world: World, { price }: Version, fee: number): Amount {
   const owed = price + fee;
   const fund = Math.ceil((owed * world.parameter("fundBps")) / 9_000) + 1;
@@ -36,17 +36,17 @@ function unitPrice(world: World, { price }: Version, fee: number): Amount {
   return Amount.of(Math.min(Amount.max, drawn));
 }
 
-/** One with this role who has nothing to do with the others, mostly. */
-function another(world: World, others: Id<"acct">[], role?: Role): Id<"acct"> {
+/** Picks a participant with this role, usually independent of `others`, and appends it to `others`. */
+function pickIndependent(world: World, others: Id<"acct">[], role?: Role): Id<"acct"> {
   const state = { get: <K, V>(space: Keyspace<K, V>, key: K) => world.find(space, key) };
-  const found = world.mostly(participants, (it) => {
-    const isFit = it.status === "VERIFIED" && (role === undefined || hasRole(it, role, world.now));
-    const id = isFit ? world.find(keys, it.key)?.id : undefined;
+  const found = world.pickLikely(participants, (it) => {
+    const isEligible = it.status === "VERIFIED" && (role === undefined || hasRole(it, role, world.now));
+    const id = isEligible ? world.find(keys, it.key)?.id : undefined;
     return (
       id !== undefined && others.every((other) => isIndependent(state, toId("acct", id), other, world.now))
     );
   });
-  const [id] = found ?? [world.anybody()];
+  const [id] = found ?? [world.anyParticipant()];
   others.push(id);
   return id;
 }
@@ -55,29 +55,29 @@ function maybe<T>(world: World, draw: () => T): T | undefined {
   return world.chance(0.5) ? draw() : undefined;
 }
 
-/** Those of the roster that may still judge, if there are two. */
+/** The eligible arbiters on the roster, or the whole roster if fewer than two are eligible. */
 function arbiters(world: World): readonly Id<"acct">[] {
   const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [];
-  const fit = roster.filter((it) => {
+  const eligible = roster.filter((it) => {
     const arbiter = world.participant(it);
     return arbiter.status === "VERIFIED" && hasRole(arbiter, "arbiter", world.now);
   });
-  return fit.length > 1 ? fit : roster;
+  return eligible.length > 1 ? eligible : roster;
 }
 
-/** Terms that mostly hold together, for these parties. */
+/** Draws agreement terms for these parties. Most are valid. */
 function agreement(world: World, id: Id<"vers">, { currency }: Version, parties: Id<"acct">[]): Agreement {
   const roster = world.prng.shuffle([...arbiters(world)]);
   const others = [...parties, ...roster.slice(0, 2)];
-  const inspector = world.chance(0.6) ? another(world, others) : undefined;
+  const inspector = world.chance(0.6) ? pickIndependent(world, others) : undefined;
   const arbiterFee = world.chance(0.5) ? 0 : world.prng.below(6);
-  const [least, most] = [world.parameter("windowLeast"), world.parameter("windowMost")];
+  const [minWindow, maxWindow] = [world.parameter("windowMin"), world.parameter("windowMax")];
   const lines = world.chance(0.7)
     ? []
     : [
         {
-          payee: world.anybody(),
-          amount: world.amountTo(5),
+          payee: world.anyParticipant(),
+          amount: world.amountUpTo(5),
           when: world.pick(["shipped", "delivered"] as const),
         },
       ];
@@ -87,11 +87,11 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
     inspectionFee: Amount.of(inspector === undefined ? 0 : world.prng.below(9)),
     inspector,
     lines,
-    carrier: world.chance(0.3) ? another(world, others, "carrier") : undefined,
+    carrier: world.chance(0.3) ? pickIndependent(world, others, "carrier") : undefined,
     lateMax: Nanos.of(BigInt(world.prng.below(30)) * DAY),
     lateBpsPerDay: world.prng.below(400),
     lateCapBps: world.prng.below(3_000),
-    window: world.chance(0.03) ? Nanos.of(least - 1n) : world.pick([least, most]),
+    window: world.chance(0.03) ? Nanos.of(minWindow - 1n) : world.pick([minWindow, maxWindow]),
     releaseSeal: world.chance(0.2),
     releaseInspection: inspector !== undefined && world.chance(0.5),
     releaseCertificates: false,
@@ -99,8 +99,8 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
     unitStandards: [],
     activation: world.pick(inspector === undefined ? ["buyer", "maker"] : ["inspector", "buyer", "maker"]),
     bond: Amount.of(arbiterFee + (world.chance(0.5) ? 0 : world.prng.below(4))),
-    arbiter: roster[0] ?? world.anybody(),
-    backupArbiter: roster[1] ?? world.anybody(),
+    arbiter: roster[0] ?? world.anyParticipant(),
+    backupArbiter: roster[1] ?? world.anyParticipant(),
     arbiterFee: Amount.of(arbiterFee),
     termsDigest: world.digest(),
     jurisdiction: "DE",
@@ -108,13 +108,13 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
   };
 }
 
-/** A version, a kit for it or none, what a unit of it costs, and terms for these parties. */
-export function priced(world: World, parties: Id<"acct">[], cash: number) {
-  const found = workable(world, cash);
+/** Picks a version and possibly a kit, and draws a unit price and terms for these parties. */
+export function drawDeal(world: World, parties: Id<"acct">[], cash: number) {
+  const found = affordableVersion(world, cash);
   if (found === undefined) return undefined;
   const [id, version] = found;
   const [kit, { fee }] = maybe(world, () =>
-    world.some(kits, (it) => it.status === "LIVE" && equalBytes(it.version, id)),
+    world.pickMatching(kits, (it) => it.status === "LIVE" && equalBytes(it.version, id)),
   ) ?? [undefined, { fee: 0 }];
   return {
     agreement: agreement(world, id, version, parties),
@@ -123,44 +123,46 @@ export function priced(world: World, parties: Id<"acct">[], cash: number) {
   };
 }
 
-/** Who has money to spend, and how much. */
-export function buyer(world: World, currency?: string): readonly [Id<"acct">, number] {
-  const isIt = (code: string) => currency === undefined || code === currency;
-  const rich = world.mostly(
+/** Picks a participant with money to spend, and returns its free balance. */
+export function pickBuyer(world: World, currency?: string): readonly [Id<"acct">, number] {
+  const matchesCurrency = (code: string) => currency === undefined || code === currency;
+  const funded = world.pickLikely(
     balances,
-    ({ free, frozen }, at) => isIt(at.currency) && frozen === undefined && free > 60,
+    ({ free, frozen }, at) => matchesCurrency(at.currency) && frozen === undefined && free > 60,
   );
-  return rich === undefined ? [world.anybody(), 0] : [rich[0].account, rich[1].free];
+  return funded === undefined ? [world.anyParticipant(), 0] : [funded[0].account, funded[1].free];
 }
 
 export function licenceOf(world: World, maker: Id<"acct">, version: Id<"vers">): Id<"licn"> | undefined {
-  const isFit = (it: {
+  const isEligible = (it: {
     readonly grantee: Id<"acct">;
     readonly version: Id<"vers">;
     readonly status: string;
   }) => it.status === "ACTIVE" && isSame(it.grantee, maker) && isSame(it.version, version);
-  return world.chance(0.9) ? world.some(licences, isFit)?.[0] : world.some(licences, () => true)?.[0];
+  return world.chance(0.9)
+    ? world.pickMatching(licences, isEligible)?.[0]
+    : world.pickMatching(licences, () => true)?.[0];
 }
 
-/** Long enough ahead that something comes of it. */
-function ahead(world: World, days: number): Nanos {
+/** A deadline that usually leaves enough time to complete an order. */
+function farDeadline(world: World, days: number): Nanos {
   return world.chance(0.9)
     ? world.after(BigInt(world.prng.between(20, days)) * DAY)
     : world.deadline(100n * DAY);
 }
 
-function placing(world: World): Deed | undefined {
-  const [by, cash] = buyer(world);
+function placeOrder(world: World): WalkAction | undefined {
+  const [by, cash] = pickBuyer(world);
   const parties = [by];
-  const maker = another(world, parties, "maker");
-  const found = priced(world, parties, cash);
+  const maker = pickIndependent(world, parties, "maker");
+  const found = drawDeal(world, parties, cash);
   if (found === undefined) return undefined;
-  const { agreement: said, kit, unitPrice: price } = found;
-  const dueAt = ahead(world, 300);
+  const { agreement: terms, kit, unitPrice: price } = found;
+  const dueAt = farDeadline(world, 300);
   return world.by(by, {
     kind: "order.place",
     maker,
-    agreement: { ...said, qty: world.prng.between(1, 2), configDigest: undefined },
+    agreement: { ...terms, qty: world.prng.between(1, 2), configDigest: undefined },
     kit,
     unitPrice: price,
     acceptBy: world.chance(0.9) ? dueAt : world.deadline(10n * DAY),
@@ -168,9 +170,9 @@ function placing(world: World): Deed | undefined {
   });
 }
 
-function offering(world: World): Deed | undefined {
+function publishOffer(world: World): WalkAction | undefined {
   const maker = world.withRole("maker");
-  const found = priced(world, [maker], 400);
+  const found = drawDeal(world, [maker], 400);
   if (found === undefined) return undefined;
   return world.by(maker, {
     kind: "offer.publish",
@@ -181,16 +183,16 @@ function offering(world: World): Deed | undefined {
     leadTime: Nanos.of(BigInt(world.prng.between(10, 90)) * DAY),
     qty: world.prng.between(1, 5),
     firm: world.chance(0.7),
-    until: ahead(world, 600),
+    until: farDeadline(world, 600),
   });
 }
 
-function taking(world: World): Deed | undefined {
-  const found = world.mostly(offers, (it) => it.status === "OPEN");
+function takeOffer(world: World): WalkAction | undefined {
+  const found = world.pickLikely(offers, (it) => it.status === "OPEN");
   if (found === undefined) return undefined;
-  const [offer, { qtyLeft, agreement: said }] = found;
+  const [offer, { qtyLeft, agreement: terms }] = found;
   const qty = Math.min(Math.max(world.near(qtyLeft), 1), 256);
-  return world.by(buyer(world, said.currency)[0], {
+  return world.by(pickBuyer(world, terms.currency)[0], {
     kind: "offer.take",
     offer,
     qty,
@@ -199,25 +201,25 @@ function taking(world: World): Deed | undefined {
 }
 
 function orderIn(world: World, ...statuses: readonly Status[]): OrderEntry | undefined {
-  return world.mostly(orders, (it) => statuses.includes(it.status));
+  return world.pickLikely(orders, (it) => statuses.includes(it.status));
 }
 
-/** Something that is done to an order by one whom it names. */
-function ofOrder(
+/** Builds an action on an order in one of these statuses, sent by one of its parties. */
+function orderAction(
   statuses: readonly Status[],
-  who: (terms: Terms, order: Order) => Id<"acct"> | undefined,
-  op: (order: Id<"ordr">, record: Order, world: World) => Deed["op"],
-): (world: World) => Deed | undefined {
+  sender: (terms: Terms, order: Order) => Id<"acct"> | undefined,
+  op: (order: Id<"ordr">, record: Order, world: World) => WalkAction["op"],
+): (world: World) => WalkAction | undefined {
   return (world) => {
     const found = orderIn(world, ...statuses);
     if (found === undefined) return undefined;
     const [id, order] = found;
-    const by = who(order.terms, order);
+    const by = sender(order.terms, order);
     return by === undefined ? undefined : world.by(by, op(id, order, world));
   };
 }
 
-function rulingOf(world: World, { units }: Order): Ruling {
+function drawRuling(world: World, { units }: Order): Ruling {
   const bps = () => world.pick([0, 0, 3_333, 5_000, 10_000]);
   const voidUnits = world.chance(0.5) ? [] : units.slice(0, world.prng.between(0, units.length));
   return { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps() };
@@ -225,10 +227,13 @@ function rulingOf(world: World, { units }: Order): Ruling {
 
 const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
-/** What may be proposed of an order: few things, so that whoever approves finds the one that stands. */
+/**
+ * The proposals a walk can make for an order. The list is short so that an approver can find the open one by
+ * its digest.
+ */
 function proposals({ terms, units, ruling }: Order): readonly Proposal[] {
   const { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest } = terms;
-  const same = { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest };
+  const unchanged = { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest };
   const changes = [
     { qty: Math.min(qty + 1, 256) },
     { qty: Math.max(qty - 1, 1) },
@@ -243,7 +248,7 @@ function proposals({ terms, units, ruling }: Order): readonly Proposal[] {
   ];
   return [
     { kind: "cancel" },
-    ...changes.map((it) => ({ kind: "amend", terms: { ...same, ...it } }) as const),
+    ...changes.map((it) => ({ kind: "amend", terms: { ...unchanged, ...it } }) as const),
     ...settlements.map((it) => ({ kind: "settle", ruling: it }) as const),
   ];
 }
@@ -258,51 +263,50 @@ const RUNNING: readonly Status[] = [
   "RULED",
 ];
 
-function proposing(world: World): Deed | undefined {
+function propose(world: World): WalkAction | undefined {
   const found = orderIn(world, ...RUNNING);
   if (found === undefined) return undefined;
   const [id, order] = found;
   const { buyer: one, maker: other } = order.terms;
   const all = proposals(order);
   const isEarly = order.status === "ACCEPTED" || order.status === "MAKING";
-  const fit = all.filter((it) => (it.kind === "settle") !== isEarly);
-  const proposal = world.pick(world.chance(0.9) && fit.length > 0 ? fit : all);
+  const eligible = all.filter((it) => (it.kind === "settle") !== isEarly);
+  const proposal = world.pick(world.chance(0.9) && eligible.length > 0 ? eligible : all);
   return world.by(world.pick([one, other]), { kind: "order.propose", order: id, proposal });
 }
 
-function approving(world: World): Deed | undefined {
-  const found = world.mostly(orders, (it) => it.proposal !== undefined || it.status === "RULED");
+function approve(world: World): WalkAction | undefined {
+  const found = world.pickLikely(orders, (it) => it.proposal !== undefined || it.status === "RULED");
   if (found === undefined) return undefined;
   const [id, order] = found;
   const all = proposals(order);
   const { proposal: open, terms } = order;
-  const standing = all.find(
+  const openProposal = all.find(
     (it) => open !== undefined && equalBytes(proposalDigest(world.chain, id, it), open.digest),
   );
   const other = isSame(open?.by, terms.buyer) ? terms.maker : terms.buyer;
-  const proposal = standing ?? must(all.at(-1), "a proposal");
-  return world.by(world.chance(0.9) ? other : world.anybody(), {
+  const proposal = openProposal ?? must(all.at(-1), "a proposal");
+  return world.by(world.chance(0.9) ? other : world.anyParticipant(), {
     kind: "order.approve",
     order: id,
     proposal,
   });
 }
 
-/** Offers taken, orders placed, shipped, disputed, ruled and settled. */
-export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
-  "offer.publish": [2, offering],
+export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]> = {
+  "offer.publish": [2, publishOffer],
   "offer.withdraw": [
     0.3,
     (world) => {
-      const found = world.mostly(offers, (it) => it.status === "OPEN");
+      const found = world.pickLikely(offers, (it) => it.status === "OPEN");
       return found && world.by(found[1].maker, { kind: "offer.withdraw", offer: found[0] });
     },
   ],
-  "offer.take": [4, taking],
-  "order.place": [8, placing],
+  "offer.take": [4, takeOffer],
+  "order.place": [8, placeOrder],
   "order.accept": [
     9,
-    ofOrder(
+    orderAction(
       ["PLACED"],
       (it) => it.maker,
       (order, { terms }, world) => {
@@ -314,9 +318,9 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   "order.useLicence": [
     4,
     (world) => {
-      const isBare = (it: Order) =>
+      const needsLicence = (it: Order) =>
         it.licence === undefined && (it.status === "ACCEPTED" || it.status === "MAKING");
-      const found = world.mostly(orders, isBare);
+      const found = world.pickLikely(orders, needsLicence);
       if (found === undefined) return undefined;
       const [order, { terms }] = found;
       const licence = licenceOf(world, terms.maker, terms.version);
@@ -325,7 +329,7 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.decline": [
     0.3,
-    ofOrder(
+    orderAction(
       ["PLACED"],
       (it) => it.maker,
       (order) => ({ kind: "order.decline", order }),
@@ -333,7 +337,7 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.withdraw": [
     0.3,
-    ofOrder(
+    orderAction(
       ["PLACED"],
       (it) => it.buyer,
       (order) => ({ kind: "order.withdraw", order }),
@@ -341,7 +345,7 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.ship": [
     10,
-    ofOrder(
+    orderAction(
       ["READY"],
       (it) => it.maker,
       (order) => ({ kind: "order.ship", order }),
@@ -349,7 +353,7 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.deliver": [
     15,
-    ofOrder(
+    orderAction(
       ["SHIPPED"],
       (it) => it.carrier,
       (order) => ({ kind: "order.deliver", order }),
@@ -357,7 +361,7 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.confirm": [
     1,
-    ofOrder(
+    orderAction(
       ["DELIVERED"],
       (it) => it.buyer,
       (order) => ({ kind: "order.confirm", order }),
@@ -365,7 +369,7 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.dispute": [
     2,
-    ofOrder(
+    orderAction(
       ["DELIVERED"],
       (it) => it.buyer,
       (order, _, world) => ({ kind: "order.dispute", order, digest: world.digest() }),
@@ -373,19 +377,19 @@ export const orderDeeds: Deeds<keyof (typeof ordersModule)["operations"]> = {
   ],
   "order.rule": [
     2,
-    ofOrder(
+    orderAction(
       ["DISPUTED"],
       (terms, { dispute }) => (dispute?.isBackup === true ? terms.backupArbiter : terms.arbiter),
       (order, record, world) => {
-        return { kind: "order.rule", order, ruling: rulingOf(world, record), digest: world.digest() };
+        return { kind: "order.rule", order, ruling: drawRuling(world, record), digest: world.digest() };
       },
     ),
   ],
-  "order.propose": [2, proposing],
-  "order.approve": [3, approving],
+  "order.propose": [2, propose],
+  "order.approve": [3, approve],
   "order.note": [
     0.3,
-    ofOrder(
+    orderAction(
       ["PLACED", ...RUNNING],
       (it) => it.inspector ?? it.buyer,
       (order, _, world) => ({ kind: "order.note", order, digest: world.digest() }),

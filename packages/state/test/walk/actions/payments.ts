@@ -10,7 +10,7 @@ import {
   holds,
 } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 interface Money {
   readonly account: Id<"acct">;
@@ -18,16 +18,16 @@ interface Money {
   readonly amount: Amount;
 }
 
-function isRich({ free, frozen }: Balance): boolean {
+function canSpend({ free, frozen }: Balance): boolean {
   return free > 0 && frozen === undefined;
 }
 
-/** Some part of what somebody has: mostly little, so that money lasts. */
-function money(
+/** Picks an account and an amount from its balance. Most amounts are small, so that money lasts. */
+function drawMoney(
   world: World,
-  suits: (balance: Balance, account: Id<"acct">) => boolean = isRich,
+  matches: (balance: Balance, account: Id<"acct">) => boolean = canSpend,
 ): Money | undefined {
-  const found = world.mostly(balances, (balance, at) => suits(balance, at.account));
+  const found = world.pickLikely(balances, (balance, at) => matches(balance, at.account));
   if (found === undefined) return undefined;
   const [{ account, currency }, { free }] = found;
   const amount = world.chance(0.8)
@@ -36,43 +36,43 @@ function money(
   return { account, currency, amount };
 }
 
-function paid(
+function byPayer(
   world: World,
-  op: (money: Omit<Money, "account">, account: Id<"acct">) => Deed["op"],
-): Deed | undefined {
-  const found = money(world);
+  op: (drawMoney: Omit<Money, "account">, account: Id<"acct">) => WalkAction["op"],
+): WalkAction | undefined {
+  const found = drawMoney(world);
   if (found === undefined) return undefined;
   const { account, ...sum } = found;
   return world.by(account, op(sum, account));
 }
 
-/** Of a hold between two parties: the deed of one of them. */
-function ofHold(
+/** Builds an action on a two-party hold. */
+function holdAction(
   world: World,
-  holdsFor: (hold: Hold) => boolean,
-  deed: (id: Id<"hold">, hold: Hold, owner: Extract<Hold["owner"], { kind: "parties" }>) => Deed,
-): Deed | undefined {
-  const found = world.mostly(holds, (it) => it.owner.kind === "parties" && holdsFor(it));
+  matches: (hold: Hold) => boolean,
+  build: (id: Id<"hold">, hold: Hold, owner: Extract<Hold["owner"], { kind: "parties" }>) => WalkAction,
+): WalkAction | undefined {
+  const found = world.pickLikely(holds, (it) => it.owner.kind === "parties" && matches(it));
   if (found === undefined) return undefined;
   const [id, hold] = found;
-  // Whatever belongs to somebody else's rules is tried as well.
+  // Sometimes the pick is another kind of hold, and the operation must be refused.
   const owner =
     hold.owner.kind === "parties"
       ? hold.owner
       : ({ kind: "parties", releaser: hold.payer, payee: hold.payer } as const);
-  return deed(id, hold, owner);
+  return build(id, hold, owner);
 }
 
 function someCurrency(world: World): Entry<string, Currency> {
-  return world.mostly(currencies, () => true) ?? world.pick(world.all(currencies));
+  return world.pickLikely(currencies, () => true) ?? world.pick(world.all(currencies));
 }
 
-function attested(world: World): Deed {
+function attest(world: World): WalkAction {
   const [currency, { attestor, supply }] = someCurrency(world);
   const drawn = world.pick([supply + 1_000, supply + 1_000, supply + 50, supply, supply - 1]);
   const amount = world.chance(0.03) ? Amount.max : Math.min(Math.max(drawn, 0), Amount.max);
-  const longest = world.parameter("attestationMax");
-  const until = world.chance(0.6) ? world.after(longest) : world.deadline(longest);
+  const maxTerm = world.parameter("attestationMax");
+  const until = world.chance(0.6) ? world.after(maxTerm) : world.deadline(maxTerm);
   return world.by(attestor, {
     kind: "currency.attest",
     currency,
@@ -82,32 +82,31 @@ function attested(world: World): Deed {
   });
 }
 
-function minted(world: World): Deed | undefined {
+function mint(world: World): WalkAction | undefined {
   const isBacked = (it: Currency) => it.attestedUntil >= world.now && it.supply < it.attested;
-  const found = world.mostly(currencies, isBacked);
+  const found = world.pickLikely(currencies, isBacked);
   if (found === undefined) return undefined;
   const [currency, { issuer, supply, attested: reserves }] = found;
-  const amount = world.chance(0.6) ? world.amountTo(300) : world.amountNear(Math.max(0, reserves - supply));
-  // Whoever makes things must be able to give a bond.
-  const to = world.chance(0.4) ? world.withRole("maker") : world.anybody();
+  const amount = world.chance(0.6) ? world.amountUpTo(300) : world.amountNear(Math.max(0, reserves - supply));
+  // Makers need money for bonds.
+  const to = world.chance(0.4) ? world.withRole("maker") : world.anyParticipant();
   return world.by(issuer, { kind: "currency.mint", currency, to, amount });
 }
 
-/** Now and then the fund, which has what it spends from somewhere. */
+/** Sometimes pays the community fund, so that it has money to spend. */
 function receiver(world: World, from: Id<"acct">): Id<"acct"> {
   const fund = world.chance(0.15) ? world.find(chainSpace, SINGLETON_KEY)?.fund : undefined;
   return fund ?? world.otherThan(from);
 }
 
-/** Money: attested, minted, burned, moved, held, posted, redeemed, frozen. */
-export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> = {
-  "currency.attest": [2, attested],
-  "currency.mint": [4, minted],
+export const paymentActions: ActionTable<keyof (typeof paymentsModule)["operations"]> = {
+  "currency.attest": [2, attest],
+  "currency.mint": [4, mint],
   "currency.burn": [
     1,
     (world) => {
       const isIssuer = (id: Id<"acct">) => world.all(currencies).some(([, it]) => isSame(it.issuer, id));
-      const found = money(world, (balance, id) => isRich(balance) && isIssuer(id));
+      const found = drawMoney(world, (balance, id) => canSpend(balance) && isIssuer(id));
       if (found === undefined) return undefined;
       const { account, ...sum } = found;
       return world.by(account, { kind: "currency.burn", ...sum });
@@ -116,7 +115,7 @@ export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> =
   "currency.honour": [
     2,
     (world) => {
-      const found = world.mostly(holds, (it) => it.owner.kind === "redemption");
+      const found = world.pickLikely(holds, (it) => it.owner.kind === "redemption");
       if (found === undefined) return undefined;
       const [hold, { owner, payer }] = found;
       return world.by(owner.kind === "redemption" ? owner.issuer : payer, { kind: "currency.honour", hold });
@@ -124,15 +123,15 @@ export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> =
   ],
   "pay.transfer": [
     4,
-    (world) => paid(world, (sum, from) => ({ kind: "pay.transfer", to: receiver(world, from), ...sum })),
+    (world) => byPayer(world, (sum, from) => ({ kind: "pay.transfer", to: receiver(world, from), ...sum })),
   ],
   "pay.hold": [
     5,
     (world) =>
-      paid(world, (sum, payer) => ({
+      byPayer(world, (sum, payer) => ({
         kind: "pay.hold",
         ...sum,
-        releaser: world.chance(0.3) ? payer : world.anybody(),
+        releaser: world.chance(0.3) ? payer : world.anyParticipant(),
         payee: world.otherThan(payer),
         until: world.deadline(world.parameter("holdMax")),
       })),
@@ -140,11 +139,11 @@ export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> =
   "pay.post": [
     4,
     (world) => {
-      // One that is over, and whose timer has to wait, is tried too.
-      const isOver = world.chance(0.25);
-      return ofHold(
+      // Sometimes try an expired hold whose timer has not run yet.
+      const isExpired = world.chance(0.25);
+      return holdAction(
         world,
-        ({ until }) => until !== undefined && world.now > until === isOver,
+        ({ until }) => until !== undefined && world.now > until === isExpired,
         (hold, { left }, { releaser }) =>
           world.by(releaser, { kind: "pay.post", hold, amount: world.amountNear(left) }),
       );
@@ -153,7 +152,7 @@ export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> =
   "pay.void": [
     2,
     (world) =>
-      ofHold(
+      holdAction(
         world,
         () => true,
         (hold, { payer, until }, { releaser, payee }) => {
@@ -167,21 +166,22 @@ export const paymentsDeeds: Deeds<keyof (typeof paymentsModule)["operations"]> =
   ],
   "pay.redeem": [
     2,
-    (world) => paid(world, (sum) => ({ kind: "pay.redeem", ...sum, payout: world.digest() })),
+    (world) => byPayer(world, (sum) => ({ kind: "pay.redeem", ...sum, payout: world.digest() })),
   ],
   "pay.freeze": [
     1,
     (world) => {
       const [currency, { issuer }] = someCurrency(world);
-      const held = world.mostly(balances, (it) => it.frozen === undefined);
-      const account = held !== undefined && world.chance(0.8) ? held[0].account : world.anybody();
+      const unfrozen = world.pickLikely(balances, (it) => it.frozen === undefined);
+      const account =
+        unfrozen !== undefined && world.chance(0.8) ? unfrozen[0].account : world.anyParticipant();
       return world.by(issuer, { kind: "pay.freeze", currency, account, order: world.digest() });
     },
   ],
   "pay.unfreeze": [
     2,
     (world) => {
-      const found = world.mostly(balances, (it) => it.frozen !== undefined);
+      const found = world.pickLikely(balances, (it) => it.frozen !== undefined);
       if (found === undefined) return undefined;
       const [{ account, currency }] = found;
       const issuer = world.find(currencies, currency)?.issuer ?? account;

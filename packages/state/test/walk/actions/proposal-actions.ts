@@ -12,13 +12,13 @@ import { balances, currencies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import type { World } from "../world.ts";
 
-/** Validators, and who is to be one. */
+/** All validators, including those that are still joining. */
 export function members(world: World): readonly Member[] {
   return readMembers(world.store.view);
 }
 
-/** The roles that only a proposal gives. */
-const BY_PROPOSAL: readonly Role[] = [
+/** Roles that only a proposal can grant. */
+const VOTED_ROLES: readonly Role[] = [
   "registrar",
   "certifier",
   "standards",
@@ -31,13 +31,13 @@ const BY_PROPOSAL: readonly Role[] = [
 
 function parameterChange(world: World): Action {
   const name = world.pick(PARAMETER_NAMES);
-  const { number, unit, defaultValue: standard, min: least, max: most } = parameterOf(name);
-  // A walk on which nobody may do anything any more, or nothing is ever due, shows little.
-  const [low, high] = [BigInt(least), BigInt(most)];
-  const middle = (low + BigInt(standard)) / 2n;
+  const { number, unit, defaultValue, min, max } = parameterOf(name);
+  // Favour the default, because extreme values can stall the rest of the walk.
+  const [low, high] = [BigInt(min), BigInt(max)];
+  const middle = (low + BigInt(defaultValue)) / 2n;
   const drawn = world.pick([
-    BigInt(standard),
-    BigInt(standard),
+    BigInt(defaultValue),
+    BigInt(defaultValue),
     middle,
     low,
     world.chance(0.2) ? high + 1n : high,
@@ -56,68 +56,73 @@ function isSafe({ value }: StoredParameter): boolean {
 }
 
 function operationNumber(world: World): number {
-  const gone = world.find(withdrawn, SINGLETON_KEY) ?? [];
-  return world.pick([...registry.operations.map((it) => it.number), ...gone]);
+  const withdrawnOps = world.find(withdrawn, SINGLETON_KEY) ?? [];
+  return world.pick([...registry.operations.map((it) => it.number), ...withdrawnOps]);
 }
 
-function arbiter(world: World, isOn: boolean): Id<"acct"> {
+function arbiter(world: World, isOnRoster: boolean): Id<"acct"> {
   const roster = world.find(arbiterRoster, SINGLETON_KEY) ?? [];
   const isListed = (id: Id<"acct">) => roster.some((it) => equalBytes(it, id));
-  const found = world.mostly(participants, (it, id) =>
-    isOn ? isListed(id) : hasRole(it, "arbiter", world.now) && !isListed(id),
+  const found = world.pickLikely(participants, (it, id) =>
+    isOnRoster ? isListed(id) : hasRole(it, "arbiter", world.now) && !isListed(id),
   );
   return found === undefined ? world.withRole("arbiter") : found[0];
 }
 
-/** Mostly a registrar or certifier without a seat. */
+/**
+ * Picks a validator candidate: a suspended validator, or a registrar or certifier that is not a validator
+ * yet.
+ */
 function candidate(world: World): Id<"acct"> {
-  const seated = members(world);
-  const suspended = seated.filter((it) => it.suspendedAt !== undefined).map((it) => it.participant);
+  const current = members(world);
+  const suspended = current.filter((it) => it.suspendedAt !== undefined).map((it) => it.participant);
   if (suspended.length > 0 && world.chance(0.5)) return world.pick(suspended);
-  const mayValidate = world.mostly(
+  const mayValidate = world.pickLikely(
     participants,
     (it, id) =>
       it.status === "VERIFIED" &&
       (hasRole(it, "registrar", world.now) || hasRole(it, "certifier", world.now)) &&
-      !seated.some((seat) => equalBytes(seat.participant, id)),
+      !current.some((member) => equalBytes(member.participant, id)),
   );
-  return mayValidate === undefined ? world.anybody() : mayValidate[0];
+  return mayValidate === undefined ? world.anyParticipant() : mayValidate[0];
 }
 
-function someRole(world: World): Action {
-  const participant = world.anybody();
+function roleWithdrawal(world: World): Action {
+  const participant = world.anyParticipant();
   const own = world.participant(participant).roles.map((it) => it.role);
-  // Whole offices are not to die out by chance: mostly what stands is left.
+  // Usually pick a role that the participant has.
   const role = own.length > 0 && world.chance(0.8) ? world.pick(own) : world.pick(ROLES);
   return { kind: "role.withdraw", participant, role };
 }
 
-/** Mostly only where there is something to do. */
-function unlessIdle<T>(
+/** Returns the key of `found`. Without one, usually returns undefined and sometimes `fallback()`. */
+function keyOrFallback<T>(
   world: World,
   found: readonly [T, unknown] | undefined,
-  other: () => T,
+  fallback: () => T,
 ): T | undefined {
   if (found !== undefined) return found[0];
-  return world.chance(0.05) ? other() : undefined;
+  return world.chance(0.05) ? fallback() : undefined;
 }
 
 type DrawAction = (world: World) => Action | undefined;
 
-function ofCurrency(kind: "currency.pause" | "currency.resume", isPaused: boolean): DrawAction {
+function currencyAction(kind: "currency.pause" | "currency.resume", isPaused: boolean): DrawAction {
   return (world) => {
-    const found = world.some(currencies, (it) => it.paused === isPaused);
-    const currency = unlessIdle(world, found, () => "EUR");
+    const found = world.pickMatching(currencies, (it) => it.paused === isPaused);
+    const currency = keyOrFallback(world, found, () => "EUR");
     return currency === undefined ? undefined : { kind, currency };
   };
 }
 
-function ofParticipant(
+function participantAction(
   kind: "participant.suspend" | "participant.reinstate" | "recovery.stop",
-  holds: (it: Participant) => boolean,
+  matches: (it: Participant) => boolean,
 ): DrawAction {
   return (world) => {
-    const participant = unlessIdle(world, world.some(participants, holds), () => world.anybody());
+    const participant = keyOrFallback(world, world.pickMatching(participants, matches), () =>
+      world.anyParticipant(),
+    );
     return participant === undefined ? undefined : { kind, participant };
   };
 }
@@ -129,11 +134,11 @@ function activation(world: World): Action {
 }
 
 function spending(world: World): Action {
-  const fund = world.find(chainSpace, SINGLETON_KEY)?.fund ?? world.anybody();
-  const found = world.mostly(balances, (it, { account }) => it.free > 0 && equalBytes(account, fund));
+  const fund = world.find(chainSpace, SINGLETON_KEY)?.fund ?? world.anyParticipant();
+  const found = world.pickLikely(balances, (it, { account }) => it.free > 0 && equalBytes(account, fund));
   const [currency, free] = found === undefined ? [world.currency(), 10] : [found[0].currency, found[1].free];
   const amount = world.chance(0.5) ? Amount.of(Math.min(free, 5)) : world.amountNear(free);
-  return { kind: "fund.spend", to: world.anybody(), currency, amount, digest: world.digest() };
+  return { kind: "fund.spend", to: world.anyParticipant(), currency, amount, digest: world.digest() };
 }
 
 function licence(world: World): Action {
@@ -160,27 +165,27 @@ const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawA
   "role.grant": [
     3,
     (world) => {
-      const participant = world.anybody();
-      const role = world.pick(world.chance(0.95) ? BY_PROPOSAL : ROLES);
+      const participant = world.anyParticipant();
+      const role = world.pick(world.chance(0.95) ? VOTED_ROLES : ROLES);
       const until = world.chance(0.3) ? world.deadline(300n * DAY) : undefined;
       return { kind: "role.grant", participant, role, until };
     },
   ],
-  "role.withdraw": [0.5, someRole],
+  "role.withdraw": [0.5, roleWithdrawal],
   "currency.license": [1, licence],
-  "currency.pause": [0.5, ofCurrency("currency.pause", false)],
-  "currency.resume": [8, ofCurrency("currency.resume", true)],
-  "participant.suspend": [0.7, ofParticipant("participant.suspend", (it) => it.status !== "CLOSED")],
-  "participant.reinstate": [3, ofParticipant("participant.reinstate", (it) => it.status === "SUSPENDED")],
-  "recovery.stop": [1.5, ofParticipant("recovery.stop", (it) => it.recovery !== undefined)],
+  "currency.pause": [0.5, currencyAction("currency.pause", false)],
+  "currency.resume": [8, currencyAction("currency.resume", true)],
+  "participant.suspend": [0.7, participantAction("participant.suspend", (it) => it.status !== "CLOSED")],
+  "participant.reinstate": [3, participantAction("participant.reinstate", (it) => it.status === "SUSPENDED")],
+  "recovery.stop": [1.5, participantAction("recovery.stop", (it) => it.recovery !== undefined)],
   "version.activate": [0.7, activation],
   "kind.withdraw": [0.5, (world) => ({ kind: "kind.withdraw", operation: operationNumber(world) })],
   "kind.restore": [
     4,
     (world) => {
-      const gone = world.find(withdrawn, SINGLETON_KEY) ?? [];
-      const found = gone.length === 0 ? undefined : ([world.pick(gone), undefined] as const);
-      const operation = unlessIdle(world, found, () => operationNumber(world));
+      const withdrawnOps = world.find(withdrawn, SINGLETON_KEY) ?? [];
+      const found = withdrawnOps.length === 0 ? undefined : ([world.pick(withdrawnOps), undefined] as const);
+      const operation = keyOrFallback(world, found, () => operationNumber(world));
       return operation === undefined ? undefined : { kind: "kind.restore", operation };
     },
   ],
@@ -190,18 +195,18 @@ const ACTIONS: Readonly<Record<ActionKind, readonly [weight: number, draw: DrawA
   "arbiter.remove": [1, (world) => ({ kind: "arbiter.remove", participant: arbiter(world, true) })],
 };
 
-const WEIGHED = Object.values(ACTIONS);
-const WEIGHT = WEIGHED.reduce((sum, [weight]) => sum + weight, 0);
+const WEIGHTED_ACTIONS = Object.values(ACTIONS);
+const TOTAL_WEIGHT = WEIGHTED_ACTIONS.reduce((sum, [weight]) => sum + weight, 0);
 
-/** A proposal's payload that is mostly good now. */
-export function drawAction(world: World): Action {
-  let at = world.prng.fraction() * WEIGHT;
-  for (const [weight, draw] of WEIGHED) {
-    at -= weight;
-    if (at >= 0) continue;
+/** Draws the action of a proposal. Most are valid in the current state. */
+export function drawProposalAction(world: World): Action {
+  let remaining = world.prng.fraction() * TOTAL_WEIGHT;
+  for (const [weight, draw] of WEIGHTED_ACTIONS) {
+    remaining -= weight;
+    if (remaining >= 0) continue;
     const action = draw(world);
     if (action !== undefined) return action;
     break;
   }
-  return drawAction(world);
+  return drawProposalAction(world);
 }

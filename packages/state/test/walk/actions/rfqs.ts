@@ -4,32 +4,32 @@ import { bidCommitment } from "../../../src/modules/rfqs/bids.ts";
 import type { rfqsModule } from "../../../src/modules/rfqs/module.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { type Bid, type BidResources, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
-import { buyer, licenceOf, priced } from "./orders.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { drawDeal, licenceOf, pickBuyer } from "./orders.ts";
 
 type RfqEntry = Entry<Id<"rfq">, Rfq>;
 type Publish = Extract<Op, { kind: "rfq.publish" }>;
 
 function eligibility(world: World): Publish["eligibility"] {
-  const isPicky = world.chance(0.15);
+  const isRestricted = world.chance(0.15);
   return {
-    role: isPicky ? "maker" : undefined,
+    role: isRestricted ? "maker" : undefined,
     standards: [],
     tags: [],
     model: undefined,
     regions: [],
-    minCompleted: isPicky ? world.prng.below(2) : 0,
+    minCompleted: isRestricted ? world.prng.below(2) : 0,
     maxDisputedBps: 10_000,
     invited: world.chance(0.1) ? [world.withRole("maker"), world.withRole("maker")] : [],
   };
 }
 
-/** A few hours for bids: walks are short, and so is what their makers remember. */
+/** Draws sealed or open bidding rules. Periods are short so that they end within a walk. */
 function bidding(world: World, closesAt: Nanos): Publish["bidding"] {
   const after = (duration: bigint) => Nanos.of(closesAt + duration);
   if (world.chance(0.6)) {
-    const least = world.parameter("revealLeast");
-    return { kind: "sealed", revealsBy: after(world.pick([HOUR, DAY, 3n * DAY, 10n * DAY, least - 1n])) };
+    const min = world.parameter("revealMin");
+    return { kind: "sealed", revealsBy: after(world.pick([HOUR, DAY, 3n * DAY, 10n * DAY, min - 1n])) };
   }
   const softClose = { window: MINUTE, closesBy: after(world.pick([0n, 3n * MINUTE, DAY])) };
   return {
@@ -39,18 +39,18 @@ function bidding(world: World, closesAt: Nanos): Publish["bidding"] {
   };
 }
 
-function pricesBy({ bidding: how, closesAt }: Pick<Publish, "bidding" | "closesAt">): Nanos {
-  return how.kind === "sealed" ? how.revealsBy : (how.softClose?.closesBy ?? closesAt);
+function biddingDeadline({ bidding: rules, closesAt }: Pick<Publish, "bidding" | "closesAt">): Nanos {
+  return rules.kind === "sealed" ? rules.revealsBy : (rules.softClose?.closesBy ?? closesAt);
 }
 
-function publishing(world: World): Deed | undefined {
-  const [by, cash] = buyer(world);
-  const found = priced(world, [by], cash);
+function publish(world: World): WalkAction | undefined {
+  const [by, cash] = pickBuyer(world);
+  const found = drawDeal(world, [by], cash);
   if (found === undefined) return undefined;
   const { agreement, unitPrice } = found;
   const closesAt = world.after(world.pick([HOUR, DAY, 3n * DAY, 3n * DAY, 10n * DAY, 0n]));
-  const how = { bidding: bidding(world, closesAt), closesAt };
-  const last = pricesBy(how);
+  const rules = { bidding: bidding(world, closesAt), closesAt };
+  const last = biddingDeadline(rules);
   const chooseBy = world.chance(0.3)
     ? Nanos.of(last + world.pick([DAY, 20n * DAY, 20n * DAY, 0n]))
     : undefined;
@@ -60,7 +60,7 @@ function publishing(world: World): Deed | undefined {
     agreement: {
       ...agreement,
       carrier: world.chance(0.95) ? undefined : agreement.carrier,
-      window: world.chance(0.95) ? world.parameter("windowLeast") : agreement.window,
+      window: world.chance(0.95) ? world.parameter("windowMin") : agreement.window,
       bond: Amount.of(Math.max(agreement.bond, world.chance(0.95) ? 1 : 0)),
       qty: world.prng.between(1, 3),
       configDigest: undefined,
@@ -68,54 +68,61 @@ function publishing(world: World): Deed | undefined {
     maxUnitPrice,
     dueAt: Nanos.of((chooseBy ?? last) + BigInt(world.prng.between(1, 60)) * DAY),
     eligibility: eligibility(world),
-    ...how,
+    ...rules,
     chooseBy,
   });
 }
 
-/** Who bids: mostly a maker that hasn't yet. */
-function bidder(world: World, { bids: ids, buyer: one }: Rfq): Id<"acct"> {
+/** Picks a bidder, usually a maker that has not bid on this request yet. */
+function bidder(world: World, { bids: ids, buyer: buyerId }: Rfq): Id<"acct"> {
   const maker = world.withRole("maker");
   const hasBid = ids.some((id) => isSame(world.find(bids, id)?.bidder, maker));
-  return (hasBid && world.chance(0.8)) || isSame(maker, one) ? world.withRole("maker") : maker;
+  return (hasBid && world.chance(0.8)) || isSame(maker, buyerId) ? world.withRole("maker") : maker;
 }
 
-function meansOf(world: World, { agreement }: Rfq, by: Id<"acct">): BidResources {
-  const machine = world.chance(0.2) ? world.some(machines, (it) => isSame(it.owner, by))?.[0] : undefined;
+function drawResources(world: World, { agreement }: Rfq, by: Id<"acct">): BidResources {
+  const machine = world.chance(0.2)
+    ? world.pickMatching(machines, (it) => isSame(it.owner, by))?.[0]
+    : undefined;
   const licence = world.chance(0.3) ? licenceOf(world, by, agreement.version) : undefined;
   return { kit: undefined, licence, machine, qualifications: [] };
 }
 
-/** Mostly what the request allows and what covers a unit. */
-function quoteOf(world: World, { maxUnitPrice, dueAt, decidedBy }: Rfq) {
-  const least = Math.ceil(maxUnitPrice * 0.8);
-  const price = world.chance(0.93) ? world.prng.between(least, maxUnitPrice) : world.near(maxUnitPrice);
-  const day = world.chance(0.95) ? dueAt : world.pick([decidedBy, Nanos.of(dueAt + 1n)]);
-  return { unitPrice: Amount.of(price), dueAt: day };
+/** Draws a price and due date, usually within the request's limits. */
+function drawQuote(world: World, { maxUnitPrice, dueAt, decidedBy }: Rfq) {
+  const min = Math.ceil(maxUnitPrice * 0.8);
+  const price = world.chance(0.93) ? world.prng.between(min, maxUnitPrice) : world.near(maxUnitPrice);
+  const deliveryDate = world.chance(0.95) ? dueAt : world.pick([decidedBy, Nanos.of(dueAt + 1n)]);
+  return { unitPrice: Amount.of(price), dueAt: deliveryDate };
 }
 
 function openRfq(world: World, kind: Rfq["bidding"]["kind"]): RfqEntry | undefined {
   const isOpen = ({ status, until }: Rfq) => status === "OPEN" && until !== undefined && world.now <= until;
-  return world.mostly(rfqs, (it) => isOpen(it) && it.bidding.kind === kind);
+  return world.pickLikely(rfqs, (it) => isOpen(it) && it.bidding.kind === kind);
 }
 
-function bidOn(world: World): Deed | undefined {
+function bidOn(world: World): WalkAction | undefined {
   const found = openRfq(world, "open");
   if (found === undefined) return undefined;
   const [rfq, record] = found;
   const by = bidder(world, record);
-  return world.by(by, { kind: "rfq.bid", rfq, ...quoteOf(world, record), ...meansOf(world, record, by) });
+  return world.by(by, {
+    kind: "rfq.bid",
+    rfq,
+    ...drawQuote(world, record),
+    ...drawResources(world, record, by),
+  });
 }
 
-function commitTo(world: World): Deed | undefined {
+function commitTo(world: World): WalkAction | undefined {
   const found = openRfq(world, "sealed");
   if (found === undefined) return undefined;
   const [rfq, record] = found;
   const by = bidder(world, record);
-  const hidden = { ...quoteOf(world, record), salt: world.digest() };
+  const hidden = { ...drawQuote(world, record), salt: world.digest() };
   const commitment = bidCommitment(world.chain, { rfq, bidder: by, ...hidden });
   world.sealedQuotes.set(bytesToHex(commitment), hidden);
-  return world.by(by, { kind: "rfq.commit", rfq, commitment, ...meansOf(world, record, by) });
+  return world.by(by, { kind: "rfq.commit", rfq, commitment, ...drawResources(world, record, by) });
 }
 
 function isRevealing(world: World, { status, rfq }: Bid): boolean {
@@ -125,8 +132,8 @@ function isRevealing(world: World, { status, rfq }: Bid): boolean {
   return record.status === "REVEALING" || world.now > (record.until ?? world.now);
 }
 
-function revealing(world: World): Deed | undefined {
-  const found = world.mostly(bids, (it) => isRevealing(world, it));
+function reveal(world: World): WalkAction | undefined {
+  const found = world.pickLikely(bids, (it) => isRevealing(world, it));
   const commitment = found?.[1].commitment;
   const hidden = commitment === undefined ? undefined : world.sealedQuotes.get(bytesToHex(commitment));
   if (found === undefined || hidden === undefined) return undefined;
@@ -139,25 +146,24 @@ function isChoosable(world: World, { status, rfq }: Bid): boolean {
   return status === "STANDING" && record?.status === "CHOOSING" && world.now <= (record.until ?? world.now);
 }
 
-function choosing(world: World): Deed | undefined {
-  const found = world.mostly(bids, (it) => isChoosable(world, it));
+function choose(world: World): WalkAction | undefined {
+  const found = world.pickLikely(bids, (it) => isChoosable(world, it));
   if (found === undefined) return undefined;
   const [bid, { rfq }] = found;
-  const by = world.find(rfqs, rfq)?.buyer ?? world.anybody();
+  const by = world.find(rfqs, rfq)?.buyer ?? world.anyParticipant();
   return world.by(by, { kind: "rfq.choose", bid });
 }
 
-function cancelling(world: World): Deed | undefined {
-  const found = world.mostly(rfqs, (it) => it.status === "OPEN");
+function cancel(world: World): WalkAction | undefined {
+  const found = world.pickLikely(rfqs, (it) => it.status === "OPEN");
   return found === undefined ? undefined : world.by(found[1].buyer, { kind: "rfq.cancel", rfq: found[0] });
 }
 
-/** Requests for quotes: published, bid for in both ways, decided, or called off. */
-export const rfqDeeds: Deeds<keyof (typeof rfqsModule)["operations"]> = {
-  "rfq.publish": [7, publishing],
+export const rfqActions: ActionTable<keyof (typeof rfqsModule)["operations"]> = {
+  "rfq.publish": [7, publish],
   "rfq.bid": [9, bidOn],
   "rfq.commit": [9, commitTo],
-  "rfq.reveal": [8, revealing],
-  "rfq.choose": [1.2, choosing],
-  "rfq.cancel": [0.5, cancelling],
+  "rfq.reveal": [8, reveal],
+  "rfq.choose": [1.2, choose],
+  "rfq.cancel": [0.5, cancel],
 };

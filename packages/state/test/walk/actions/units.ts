@@ -6,16 +6,16 @@ import type { Price } from "../../../src/records/materials.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
-import { type Deed, type Deeds, type Entry, isSame, type World } from "../world.ts";
-import { equip, ownMachine } from "./fabrication.ts";
+import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
+import { ownMachine, registerMachine } from "./fabrication.ts";
 
 type UnitEntry = Entry<Id<"unit">, Unit>;
 
-function unitWith(world: World, holds: (it: Unit) => boolean): UnitEntry | undefined {
-  return world.mostly(units, holds);
+function unitWith(world: World, matches: (it: Unit) => boolean): UnitEntry | undefined {
+  return world.pickLikely(units, matches);
 }
 
-function isThere(it: Unit): boolean {
+function isInService(it: Unit): boolean {
   return it.status === "MADE" || it.status === "LIVE";
 }
 
@@ -23,13 +23,13 @@ function isFree(it: Unit): boolean {
   return it.status === "LIVE" && it.flag === "none" && it.lien === undefined && it.offer === undefined;
 }
 
-/** By whoever owns it, or has it. */
+/** Builds an operation sent by the unit's owner or custodian. */
 function byHolder(
   world: World,
   as: "owner" | "custodian",
   found: UnitEntry | undefined,
-  op: (id: Id<"unit">, it: Unit) => Deed["op"],
-): Deed | undefined {
+  op: (id: Id<"unit">, it: Unit) => WalkAction["op"],
+): WalkAction | undefined {
   if (found === undefined) return undefined;
   const view = { get: world.find.bind(world) };
   return world.by(holdersOf(view, found[1])[as], op(...found));
@@ -37,22 +37,25 @@ function byHolder(
 
 function price(world: World): Price {
   if (world.chance(0.5)) return undefined;
-  return { currency: world.currency(), amount: world.amountTo(world.chance(0.8) ? 40 : 100_000) };
+  return { currency: world.currency(), amount: world.amountUpTo(world.chance(0.8) ? 40 : 100_000) };
 }
 
-/** Custody of an order's unit goes to its carrier or buyer; anything else to anybody. */
+/**
+ * Custody of an order's unit usually goes to its carrier or buyer. Other offers go to a random participant.
+ */
 function receiverOf(world: World, { order, owner, custodian }: Unit, what: string): Id<"acct"> {
   const terms = order && world.find(orders, order)?.terms;
-  const giver = (what === "custody" ? custodian : owner) ?? world.anybody();
+  const sender = (what === "custody" ? custodian : owner) ?? world.anyParticipant();
   const wanted =
     terms && what === "custody" && world.chance(0.8) ? world.pick([terms.carrier, terms.buyer]) : undefined;
-  return wanted === undefined || isSame(wanted, giver) ? world.otherThan(giver) : wanted;
+  return wanted === undefined || isSame(wanted, sender) ? world.otherThan(sender) : wanted;
 }
 
-function offering(world: World): Deed | undefined {
+function offerUnit(world: World): WalkAction | undefined {
   const what = world.pick(["ownership", "custody", "both"] as const);
-  const isFit = (it: Unit) => (what === "custody" ? it.offer === undefined && isThere(it) : isFree(it));
-  const found = unitWith(world, isFit);
+  const isOfferable = (it: Unit) =>
+    what === "custody" ? it.offer === undefined && isInService(it) : isFree(it);
+  const found = unitWith(world, isOfferable);
   return byHolder(world, what === "custody" ? "custodian" : "owner", found, (unit, it) => ({
     kind: "unit.offer",
     unit,
@@ -70,30 +73,30 @@ function isPayable(world: World, { offer }: Unit): boolean {
   return balance !== undefined && balance.free >= offer.price.amount;
 }
 
-function accepting(world: World): Deed | undefined {
+function acceptUnit(world: World): WalkAction | undefined {
   const found = unitWith(world, (it) => isPayable(world, it));
   if (found?.[1].offer === undefined) return undefined;
   const [unit, { offer }] = found;
-  const to = world.chance(0.9) ? offer.to : world.anybody();
-  const asked = world.chance(0.95) ? offer.price : undefined;
-  return world.by(to, { kind: "unit.accept", unit, what: offer.what, price: asked });
+  const to = world.chance(0.9) ? offer.to : world.anyParticipant();
+  const expectedPrice = world.chance(0.95) ? offer.price : undefined;
+  return world.by(to, { kind: "unit.accept", unit, what: offer.what, price: expectedPrice });
 }
 
-/** Two that one owner has: what is built in, and what it is built into. */
+/** Finds two units with the same owner and custodian: a part and the assembly to install it in. */
 function pairOf(world: World): readonly [part: UnitEntry, whole: UnitEntry] | undefined {
   const open = world.prng.shuffle(
-    [...world.all(units)].filter(([, it]) => isThere(it) && it.offer === undefined),
+    [...world.all(units)].filter(([, it]) => isInService(it) && it.offer === undefined),
   );
   for (const part of open) {
-    const isNear = ([id, it]: UnitEntry) =>
+    const hasSameHolders = ([id, it]: UnitEntry) =>
       !isSame(id, part[0]) && isSame(it.owner, part[1].owner) && isSame(it.custodian, part[1].custodian);
-    const whole = isFree(part[1]) ? open.find(isNear) : undefined;
+    const whole = isFree(part[1]) ? open.find(hasSameHolders) : undefined;
     if (whole !== undefined) return [part, whole];
   }
   return undefined;
 }
 
-function installing(world: World): Deed | undefined {
+function install(world: World): WalkAction | undefined {
   const pair = pairOf(world);
   if (pair === undefined) return undefined;
   const [part, [into]] = pair;
@@ -101,8 +104,8 @@ function installing(world: World): Deed | undefined {
   return byHolder(world, "owner", part, (unit) => ({ kind: "unit.install", unit, into, slot }));
 }
 
-function conceding(world: World): Deed | undefined {
-  const found = unitWith(world, (it) => it.quality === "FAIL" && isThere(it));
+function concede(world: World): WalkAction | undefined {
+  const found = unitWith(world, (it) => it.quality === "FAIL" && isInService(it));
   if (found === undefined) return undefined;
   const [unit, { version, order, owner, concession }] = found;
   const design = world.find(designVersions, version)?.design;
@@ -110,27 +113,26 @@ function conceding(world: World): Deed | undefined {
   const buyer = (order && world.find(orders, order)?.terms.buyer) ?? owner;
   const by = concession?.by === "designer" ? buyer : designer;
   const digest = concession === undefined || world.chance(0.1) ? world.digest() : concession.digest;
-  return world.by(by ?? world.anybody(), { kind: "unit.concede", unit, digest });
+  return world.by(by ?? world.anyParticipant(), { kind: "unit.concede", unit, digest });
 }
 
-function reporting(world: World): Deed | undefined {
+function reportCondition(world: World): WalkAction | undefined {
   const found = unitWith(world, (it) => it.custodian !== undefined && it.status !== "SCRAPPED");
   const custodian = found?.[1].custodian;
   if (found === undefined || custodian === undefined) return undefined;
   const reader = ownMachine(world, custodian, "reader");
-  if (reader === undefined) return equip(world, custodian, "reader");
+  if (reader === undefined) return registerMachine(world, custodian, "reader");
   const range = { measured: "temperature", in: "mC", min: 2_000, max: world.chance(0.95) ? 8_000 : 0 };
   const when = { from: world.after(-1_000n), to: world.now };
   const op = { kind: "unit.condition", unit: found[0], ...range, ...when, digest: world.digest() } as const;
   return { sender: reader[1].key, op };
 }
 
-const HOWS = ["destroyed", "recycled", "core"] as const;
+const DISPOSAL_METHODS = ["destroyed", "recycled", "core"] as const;
 
-/** Units: sold, handed on, built in, mended, remarked upon, and ended. */
-export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
-  "unit.offer": [9, offering],
-  "unit.accept": [14, accepting],
+export const unitActions: ActionTable<keyof (typeof unitsModule)["operations"]> = {
+  "unit.offer": [9, offerUnit],
+  "unit.accept": [14, acceptUnit],
   "unit.rescind": [
     2,
     (world) => {
@@ -144,7 +146,7 @@ export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
         : byHolder(world, "custodian", found, () => op);
     },
   ],
-  "unit.install": [7, installing],
+  "unit.install": [7, install],
   "unit.remove": [
     3,
     (world) =>
@@ -161,11 +163,11 @@ export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
       byHolder(
         world,
         "owner",
-        unitWith(world, (it) => it.quality === "FAIL" && isThere(it)),
+        unitWith(world, (it) => it.quality === "FAIL" && isInService(it)),
         (unit) => ({ kind: "unit.rework", unit, digest: world.digest() }),
       ),
   ],
-  "unit.concede": [3, conceding],
+  "unit.concede": [3, concede],
   "unit.regularise": [
     4,
     (world) => {
@@ -176,10 +178,10 @@ export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
   "unit.scrap": [
     0.7,
     (world) =>
-      byHolder(world, "owner", unitWith(world, isThere), (unit) => ({
+      byHolder(world, "owner", unitWith(world, isInService), (unit) => ({
         kind: "unit.scrap",
         unit,
-        how: world.pick(HOWS),
+        how: world.pick(DISPOSAL_METHODS),
       })),
   ],
   "unit.retire": [
@@ -188,7 +190,7 @@ export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
       byHolder(world, "owner", unitWith(world, isFree), (unit) => ({
         kind: "unit.retire",
         unit,
-        how: world.pick(HOWS),
+        how: world.pick(DISPOSAL_METHODS),
       })),
   ],
   "unit.flag": [
@@ -223,11 +225,11 @@ export const unitDeeds: Deeds<keyof (typeof unitsModule)["operations"]> = {
       return found && lien && world.by(lien, { kind: "unit.release", unit: found[0] });
     },
   ],
-  "unit.condition": [2, reporting],
+  "unit.condition": [2, reportCondition],
   "unit.fingerprint": [
     0.7,
     (world) =>
-      byHolder(world, "custodian", unitWith(world, isThere), (unit) => ({
+      byHolder(world, "custodian", unitWith(world, isInService), (unit) => ({
         kind: "unit.fingerprint",
         unit,
         fingerprint: world.digest(),

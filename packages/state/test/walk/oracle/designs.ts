@@ -1,268 +1,276 @@
-/** D-4, D-6 to D-8 once more: who earns by a design, and where the money of a contest is. */
+/** D-4, D-6 to D-8: the oracle's model of design royalties, sales and contests. */
 import type { Op } from "../../../src/modules/all.ts";
-import type { Book, Deed, Work } from "./book.ts";
+import { show } from "./encoding.ts";
+import type { Model, ModelVersion, OracleContext } from "./model.ts";
 import {
   addFree,
-  draw,
+  checkCredit,
+  checkDebit,
+  checkHoldOverflow,
+  checkNotClosed,
+  createHold,
+  deductFromHold,
   type Effect,
-  giveBack,
-  needFree,
-  needHeldRoom,
-  needOpener,
-  needRoom,
   type OpOf,
+  refundHold,
   spend,
-  take,
-} from "./money.ts";
-import { show } from "./names.ts";
-import { payoutsOf, sharedOut } from "./payouts.ts";
+} from "./payments.ts";
+import { payoutsOf, splitByWeight } from "./payouts.ts";
 
-const DOUBLINGS_MOST = 16;
+const DOUBLINGS_MAX = 16;
 
-/** The table of a version that isn't in the book yet, or has another price there. */
+/** The payout table of a new version, or of an existing one at a new price. */
 function tableOf(
-  book: Book,
+  model: Model,
   id: string,
-  { parents, price }: Pick<Work, "parents" | "price">,
-): Work["table"] | undefined {
-  return payoutsOf((name) => (name === id ? parents : (book.works.get(name)?.parents ?? [])), id, price);
+  { parents, price }: Pick<ModelVersion, "parents" | "price">,
+): ModelVersion["table"] | undefined {
+  return payoutsOf((name) => (name === id ? parents : (model.versions.get(name)?.parents ?? [])), id, price);
 }
 
-function addWork(deed: Deed, op: OpOf<"design.register" | "design.revise">): Effect {
-  const { book, acting: owner = "" } = deed;
+function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.revise">): Effect {
+  const { model, acting: owner = "" } = ctx;
   const parents = op.parents.map(({ version, bps }) => ({ name: show(version), bps: BigInt(bps) }));
   const known = parents.flatMap(({ name, bps }) => {
-    const work = book.works.get(name);
-    return work === undefined ? [] : [{ name, bps, work }];
+    const versionRecord = model.versions.get(name);
+    return versionRecord === undefined ? [] : [{ name, bps, versionRecord }];
   });
-  // What isn't there, or gets more than there is, is refused for that.
+  // The ledger refuses unknown parents and shares above 100% with other codes.
   if (known.length < parents.length || known.reduce((sum, it) => sum + it.bps, 0n) > 10_000n)
     return undefined;
-  const forebears = known.map(({ name, bps, work }) => ({ name, bps, least: work.least }));
-  const asked = forebears.reduce((sum, it) => sum + it.least, 0n);
-  const [floor, price] = [BigInt(op.remixFloor), BigInt(op.price)];
-  const table = tableOf(book, "", { parents: forebears, price });
-  deed.need(table !== undefined && known.every((it) => it.bps >= it.work.remixBps), "PARENT_TERMS_UNMET");
+  const ancestors = known.map(({ name, bps, versionRecord }) => ({
+    name,
+    bps,
+    minimum: versionRecord.minimum,
+  }));
+  const parentMinimum = ancestors.reduce((sum, it) => sum + it.minimum, 0n);
+  const [ownMinimum, price] = [BigInt(op.remixFloor), BigInt(op.price)];
+  const table = tableOf(model, "", { parents: ancestors, price });
+  ctx.check(
+    table !== undefined && known.every((it) => it.bps >= it.versionRecord.remixBps),
+    "PARENT_TERMS_UNMET",
+  );
   return () => {
-    const design = op.kind === "design.revise" ? show(op.design) : deed.newId("dsgn");
-    const id = deed.newId("vers");
-    touch(deed, design);
-    if (op.kind === "design.register") book.designers.set(design, owner);
+    const design = op.kind === "design.revise" ? show(op.design) : ctx.newId("dsgn");
+    const id = ctx.newId("vers");
+    dropExpiredOffer(ctx, design);
+    if (op.kind === "design.register") model.designOwners.set(design, owner);
     const authors = op.authors.map((it) => ({ payee: show(it.payee), bps: BigInt(it.bps) }));
     const rows = [...(table ?? [])].map(([name, amount]) => [name === "" ? id : name, amount] as const);
-    book.works.set(id, {
-      ...{ design, currency: op.currency, price, parents: forebears, remixBps: BigInt(op.remixBps) },
-      least: asked > floor ? asked : floor,
-      authors: inOrder(authors),
+    model.versions.set(id, {
+      ...{ design, currency: op.currency, price, parents: ancestors, remixBps: BigInt(op.remixBps) },
+      minimum: parentMinimum > ownMinimum ? parentMinimum : ownMinimum,
+      authors: sortedByPayee(authors),
       table: new Map(rows),
       materials: op.materials.map((it) => ({ ...it, min: BigInt(it.min), max: BigInt(it.max) })),
     });
   };
 }
 
-function inOrder(authors: Work["authors"]): Work["authors"] {
+function sortedByPayee(authors: ModelVersion["authors"]): ModelVersion["authors"] {
   return [...authors].sort((a, b) => (a.payee < b.payee ? -1 : 1));
 }
 
-function reprice(deed: Deed, op: OpOf<"design.reprice">): Effect {
+function reprice(ctx: OracleContext, op: OpOf<"design.reprice">): Effect {
   const [id, price] = [show(op.version), BigInt(op.price)];
-  const work = deed.book.works.get(id);
-  if (work === undefined) return undefined;
-  const table = tableOf(deed.book, id, { parents: work.parents, price });
-  deed.need(table !== undefined, "PARENT_TERMS_UNMET");
+  const versionRecord = ctx.model.versions.get(id);
+  if (versionRecord === undefined) return undefined;
+  const table = tableOf(ctx.model, id, { parents: versionRecord.parents, price });
+  ctx.check(table !== undefined, "PARENT_TERMS_UNMET");
   return () => {
-    touch(deed, work.design);
-    deed.book.works.set(id, { ...work, price, table: table ?? new Map() });
+    dropExpiredOffer(ctx, versionRecord.design);
+    ctx.model.versions.set(id, { ...versionRecord, price, table: table ?? new Map() });
   };
 }
 
-function assign(deed: Deed, op: OpOf<"design.assign">): Effect {
-  const { book, acting: from = "" } = deed;
+function assign(ctx: OracleContext, op: OpOf<"design.assign">): Effect {
+  const { model, acting: from = "" } = ctx;
   const [id, to] = [show(op.version), show(op.to)];
-  const work = book.works.get(id);
-  const share = work?.authors.find((it) => it.payee === from);
-  deed.need(share !== undefined, "NOT_YOURS");
-  deed.need(from !== to, "SAME_PARTY");
-  if (work === undefined || share === undefined) return undefined;
+  const versionRecord = model.versions.get(id);
+  const share = versionRecord?.authors.find((it) => it.payee === from);
+  ctx.check(share !== undefined, "NOT_YOURS");
+  ctx.check(from !== to, "SAME_PARTY");
+  if (versionRecord === undefined || share === undefined) return undefined;
   return () => {
-    const had = work.authors.find((it) => it.payee === to)?.bps ?? 0n;
-    const others = work.authors.filter((it) => it.payee !== from && it.payee !== to);
-    book.works.set(id, { ...work, authors: inOrder([...others, { payee: to, bps: had + share.bps }]) });
+    const existingBps = versionRecord.authors.find((it) => it.payee === to)?.bps ?? 0n;
+    const others = versionRecord.authors.filter((it) => it.payee !== from && it.payee !== to);
+    model.versions.set(id, {
+      ...versionRecord,
+      authors: sortedByPayee([...others, { payee: to, bps: existingBps + share.bps }]),
+    });
   };
 }
 
-function endOffer(book: Book, design: string): void {
-  book.designOffers.delete(design);
-  book.stopAlarm("design.offerExpires", design);
+function endOffer(model: Model, design: string): void {
+  model.designOffers.delete(design);
+  model.cancelTimer("design.offerExpires", design);
 }
 
-/** L-11: whatever an owner does takes off an offer that is over, where its timer still waits. */
-function touch({ book, now }: Deed, design: string): void {
-  const found = book.designOffers.get(design);
-  if (found !== undefined && now > found.until) endOffer(book, design);
+/** L-11: any action by the owner removes an expired offer whose timer has not run yet. */
+function dropExpiredOffer({ model, now }: OracleContext, design: string): void {
+  const found = model.designOffers.get(design);
+  if (found !== undefined && now > found.until) endOffer(model, design);
 }
 
-type Upkeep = OpOf<"design.addRepresentation" | "design.approveRemix" | "design.retire">;
+type OwnerOperation = OpOf<"design.addRepresentation" | "design.approveRemix" | "design.retire">;
 
-function upkeep(deed: Deed, op: Upkeep): Effect {
-  return () => touch(deed, deed.book.works.get(show(op.version))?.design ?? "");
+function ownerOperation(ctx: OracleContext, op: OwnerOperation): Effect {
+  return () => dropExpiredOffer(ctx, ctx.model.versions.get(show(op.version))?.design ?? "");
 }
 
-function offer(deed: Deed, op: OpOf<"design.offer">): Effect {
-  const { book } = deed;
+function offer(ctx: OracleContext, op: OpOf<"design.offer">): Effect {
+  const { model } = ctx;
   const design = show(op.design);
   return () => {
-    touch(deed, design);
+    dropExpiredOffer(ctx, design);
     const price = op.price && { currency: op.price.currency, amount: BigInt(op.price.amount) };
-    book.designOffers.set(design, { to: show(op.to), price, until: op.until });
-    book.setAlarm("design.offerExpires", op.until, design);
+    model.designOffers.set(design, { to: show(op.to), price, until: op.until });
+    model.setTimer("design.offerExpires", op.until, design);
   };
 }
 
-/** D-7: up to and with its last nanosecond. */
-function offerOf({ book, now }: Deed, design: string) {
-  const found = book.designOffers.get(design);
+/** D-7: an offer is valid up to and including its deadline. */
+function currentOffer({ model, now }: OracleContext, design: string) {
+  const found = model.designOffers.get(design);
   return found !== undefined && now <= found.until ? found : undefined;
 }
 
-function accept(deed: Deed, op: OpOf<"design.accept">): Effect {
-  const { book, acting: to = "" } = deed;
+function accept(ctx: OracleContext, op: OpOf<"design.accept">): Effect {
+  const { model, acting: to = "" } = ctx;
   const design = show(op.design);
-  const [terms, from = ""] = [offerOf(deed, design), book.designers.get(design)];
-  needOpener(deed);
-  deed.need(terms !== undefined, "WRONG_STATUS");
+  const [terms, from = ""] = [currentOffer(ctx, design), model.designOwners.get(design)];
+  checkNotClosed(ctx);
+  ctx.check(terms !== undefined, "WRONG_STATUS");
   if (terms === undefined) return undefined;
-  deed.need(terms.to === to, "NOT_YOURS");
+  ctx.check(terms.to === to, "NOT_YOURS");
   const { price } = terms;
-  deed.need(show(op.price) === show(price), "TERMS_CHANGED");
+  ctx.check(show(op.price) === show(price), "TERMS_CHANGED");
   if (price !== undefined) {
-    needFree(deed, to, price.currency, price.amount);
-    needRoom(deed, from, price.currency, price.amount);
+    checkDebit(ctx, to, price.currency, price.amount);
+    checkCredit(ctx, from, price.currency, price.amount);
   }
   return () => {
     if (price !== undefined) {
-      spend(deed, price.currency, price.amount);
-      addFree(book, from, price.currency, price.amount);
-      deed.tell("pay.transferred", { ...price, from: to, to: from });
+      spend(ctx, price.currency, price.amount);
+      addFree(model, from, price.currency, price.amount);
+      ctx.emit("pay.transferred", { ...price, from: to, to: from });
     }
-    endOffer(book, design);
-    book.designers.set(design, to);
+    endOffer(model, design);
+    model.designOwners.set(design, to);
   };
 }
 
-function rescind(deed: Deed, op: OpOf<"design.rescind">): Effect {
-  const { book, acting = "" } = deed;
+function rescind(ctx: OracleContext, op: OpOf<"design.rescind">): Effect {
+  const { model, acting = "" } = ctx;
   const design = show(op.design);
-  const terms = offerOf(deed, design);
-  deed.need(terms !== undefined, "WRONG_STATUS");
-  deed.need(terms === undefined || [terms.to, book.designers.get(design)].includes(acting), "NOT_YOURS");
-  return () => endOffer(book, design);
+  const terms = currentOffer(ctx, design);
+  ctx.check(terms !== undefined, "WRONG_STATUS");
+  ctx.check(terms === undefined || [terms.to, model.designOwners.get(design)].includes(acting), "NOT_YOURS");
+  return () => endOffer(model, design);
 }
 
-function contest(deed: Deed, op: OpOf<"design.contest">): Effect {
-  const { book, acting: contester = "" } = deed;
+function contest(ctx: OracleContext, op: OpOf<"design.contest">): Effect {
+  const { model, acting: contester = "" } = ctx;
   const [id, amount] = [show(op.version), BigInt(op.bond)];
-  const work = book.works.get(id);
-  if (work === undefined) return undefined;
-  const { currency } = work;
-  const doublings = Math.min(book.dismissals.get(id) ?? 0, DOUBLINGS_MOST);
-  deed.need(amount >= deed.parameter("contestBond") * 2n ** BigInt(doublings), "BOND_TOO_LOW");
-  needOpener(deed);
-  needFree(deed, contester, currency, amount);
-  needHeldRoom(deed, contester, currency, amount);
+  const versionRecord = model.versions.get(id);
+  if (versionRecord === undefined) return undefined;
+  const { currency } = versionRecord;
+  const doublings = Math.min(model.dismissals.get(id) ?? 0, DOUBLINGS_MAX);
+  ctx.check(amount >= ctx.parameter("contestBond") * 2n ** BigInt(doublings), "BOND_TOO_LOW");
+  checkNotClosed(ctx);
+  checkDebit(ctx, contester, currency, amount);
+  checkHoldOverflow(ctx, contester, currency, amount);
   return () => {
-    const held = { payer: contester, currency, left: amount, until: undefined };
-    const bond = take(deed, { ...held, owner: { kind: "object", id } });
-    const until = deed.now + deed.parameter("contestTerm");
-    book.disputes.set(id, { contester, bond, royalties: undefined, until });
-    book.setAlarm("design.contestLapses", until, id);
+    const holdRecord = { payer: contester, currency, left: amount, until: undefined };
+    const bond = createHold(ctx, { ...holdRecord, owner: { kind: "object", id } });
+    const until = ctx.now + ctx.parameter("contestTerm");
+    model.contests.set(id, { contester, bond, royalties: undefined, until });
+    model.setTimer("design.contestLapses", until, id);
   };
 }
 
-function end(book: Book, id: string): void {
-  book.disputes.delete(id);
-  book.stopAlarm("design.contestLapses", id);
+function endContest(model: Model, id: string): void {
+  model.contests.delete(id);
+  model.cancelTimer("design.contestLapses", id);
 }
 
-function uphold(deed: Deed, id: string): void {
-  const { book } = deed;
-  const dispute = book.disputes.get(id);
-  const work = book.works.get(id);
-  if (dispute === undefined || work === undefined) return;
-  for (const hold of [dispute.bond, dispute.royalties]) {
-    const held = book.holds.get(hold ?? "");
-    if (hold !== undefined && held !== undefined) giveBack(deed, hold, held);
+function uphold(ctx: OracleContext, id: string): void {
+  const { model } = ctx;
+  const record = model.contests.get(id);
+  const versionRecord = model.versions.get(id);
+  if (record === undefined || versionRecord === undefined) return;
+  for (const hold of [record.bond, record.royalties]) {
+    const holdRecord = model.holds.get(hold ?? "");
+    if (hold !== undefined && holdRecord !== undefined) refundHold(ctx, hold, holdRecord);
   }
-  book.works.set(id, { ...work, authors: [{ payee: dispute.contester, bps: 10_000n }] });
-  end(book, id);
+  model.versions.set(id, { ...versionRecord, authors: [{ payee: record.contester, bps: 10_000n }] });
+  endContest(model, id);
 }
 
-/** The bond to the fund; what waited to the authors. */
-function dismiss({ book }: Deed, id: string): void {
-  const dispute = book.disputes.get(id);
-  const work = book.works.get(id);
-  if (dispute === undefined || work === undefined) return;
-  pay(book, dispute.bond, [{ payee: book.fund, bps: 10_000n }]);
-  if (dispute.royalties !== undefined) pay(book, dispute.royalties, work.authors);
-  book.dismissals.set(id, (book.dismissals.get(id) ?? 0) + 1);
-  end(book, id);
+/** Pays the bond to the fund and the withheld royalties to the authors. */
+function dismiss({ model }: OracleContext, id: string): void {
+  const record = model.contests.get(id);
+  const versionRecord = model.versions.get(id);
+  if (record === undefined || versionRecord === undefined) return;
+  distributeHold(model, record.bond, [{ payee: model.fund, bps: 10_000n }]);
+  if (record.royalties !== undefined) distributeHold(model, record.royalties, versionRecord.authors);
+  model.dismissals.set(id, (model.dismissals.get(id) ?? 0) + 1);
+  endContest(model, id);
 }
 
-/** All that is left of a hold, shared out. */
-function pay(book: Book, id: string, to: Work["authors"]): void {
-  const held = book.holds.get(id);
-  if (held === undefined) return;
-  const parts = sharedOut(
-    held.left,
+/** Splits the remainder of a hold between the payees. */
+function distributeHold(model: Model, id: string, to: ModelVersion["authors"]): void {
+  const holdRecord = model.holds.get(id);
+  if (holdRecord === undefined) return;
+  const parts = splitByWeight(
+    holdRecord.left,
     to.map((it) => it.bps),
   );
-  draw(book, id, held, held.left);
-  for (const [i, { payee }] of to.entries()) addFree(book, payee, held.currency, parts[i] ?? 0n);
+  deductFromHold(model, id, holdRecord, holdRecord.left);
+  for (const [i, { payee }] of to.entries()) addFree(model, payee, holdRecord.currency, parts[i] ?? 0n);
 }
 
-function resolve(deed: Deed, op: OpOf<"design.resolve">): Effect {
+function resolve(ctx: OracleContext, op: OpOf<"design.resolve">): Effect {
   const id = show(op.version);
-  deed.need(deed.book.disputes.has(id), "NOT_FOUND");
-  return () => (op.upheld ? uphold(deed, id) : dismiss(deed, id));
+  ctx.check(ctx.model.contests.has(id), "NOT_FOUND");
+  return () => (op.upheld ? uphold(ctx, id) : dismiss(ctx, id));
 }
 
-/** What an operation on designs asks of money and prices, and does to them. */
-export function designEffect(deed: Deed, op: Op): Effect | "other" {
+export function designEffect(ctx: OracleContext, op: Op): Effect | "other" {
   switch (op.kind) {
     case "design.register":
     case "design.revise":
-      return addWork(deed, op);
+      return addVersion(ctx, op);
     case "design.reprice":
-      return reprice(deed, op);
+      return reprice(ctx, op);
     case "design.addRepresentation":
     case "design.approveRemix":
     case "design.retire":
-      return upkeep(deed, op);
+      return ownerOperation(ctx, op);
     case "design.assign":
-      return assign(deed, op);
+      return assign(ctx, op);
     case "design.offer":
-      return offer(deed, op);
+      return offer(ctx, op);
     case "design.accept":
-      return accept(deed, op);
+      return accept(ctx, op);
     case "design.rescind":
-      return rescind(deed, op);
+      return rescind(ctx, op);
     case "design.contest":
-      return contest(deed, op);
+      return contest(ctx, op);
     case "design.resolve":
-      return resolve(deed, op);
+      return resolve(ctx, op);
     default:
       return "other";
   }
 }
 
-/** An offer's time is over. */
-export function ringDesignOffer(deed: Deed, design: string): void {
-  deed.need(deed.book.designOffers.has(design), "NOT_FOUND");
-  endOffer(deed.book, design);
+export function expireDesignOffer(ctx: OracleContext, design: string): void {
+  ctx.check(ctx.model.designOffers.has(design), "NOT_FOUND");
+  endOffer(ctx.model, design);
 }
 
-/** The arbiter let the time pass. */
-export function ringContest(deed: Deed, id: string): void {
-  deed.need(deed.book.disputes.has(id), "NOT_FOUND");
-  dismiss(deed, id);
+/** The arbiter did not decide in time. */
+export function lapseContest(ctx: OracleContext, id: string): void {
+  ctx.check(ctx.model.contests.has(id), "NOT_FOUND");
+  dismiss(ctx, id);
 }

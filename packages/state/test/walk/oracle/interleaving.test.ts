@@ -6,21 +6,21 @@ import { lots } from "../../../src/records/materials.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import type { Sent } from "../../support/ledger.ts";
-import { begin, PEOPLE, registration, WatchedLedger } from "./watched-ledger.ts";
+import { OracleLedger, PARTICIPANTS, registration, seedLedger } from "./oracle-ledger.ts";
 
 const KINDS = ["hold", "post", "void", "offer", "accept", "rescind", "lose", "pay", "register"] as const;
 
 interface PlannedOp {
   readonly kind: (typeof KINDS)[number];
-  readonly which: number;
-  /** Nanoseconds to its deadline. */
+  readonly index: number;
+  /** Nanoseconds until the deadline. */
   readonly ahead: number;
   readonly amount: number;
 }
 
 const op: fc.Arbitrary<PlannedOp> = fc.record({
   kind: fc.constantFrom(...KINDS, "hold", "offer", "post", "void"),
-  which: fc.nat(30),
+  index: fc.nat(30),
   ahead: fc.integer({ min: 0, max: 4 }),
   amount: fc.nat(3),
 });
@@ -28,7 +28,7 @@ const plan = fc.array(
   fc.record({
     transactions: fc.array(
       fc.record({
-        by: fc.constantFrom(...PEOPLE),
+        by: fc.constantFrom(...PARTICIPANTS),
         after: fc.nat(2),
         ops: fc.array(op, { minLength: 1, maxLength: 2 }),
       }),
@@ -40,19 +40,22 @@ const plan = fc.array(
 );
 type Plan = typeof plan extends fc.Arbitrary<infer T> ? T : never;
 
-function picked<T>(items: readonly T[], which: number): T | undefined {
-  return items[which % Math.max(items.length, 1)];
+function pickAt<T>(items: readonly T[], index: number): T | undefined {
+  return items[index % Math.max(items.length, 1)];
 }
 
-/** By the state behind the last block; what isn't there is named all the same. */
-function toOp(ledger: WatchedLedger, { kind, which, ahead, amount: drawn }: PlannedOp, time: bigint): Named {
+/**
+ * Builds the operation from the state after the last block. Uses an unknown id if there is no suitable
+ * entity.
+ */
+function toOp(ledger: OracleLedger, { kind, index, ahead, amount: drawn }: PlannedOp, time: bigint): Named {
   const [until, amount] = [Nanos.of(time + BigInt(ahead)), Amount.of(drawn)];
-  const to = ledger.id(must(picked(PEOPLE, which), "somebody"));
+  const to = ledger.id(must(pickAt(PARTICIPANTS, index), "a participant"));
   const price = drawn === 0 ? undefined : { currency: "EUR", amount };
-  const hold = picked([...readAll(ledger.store, holds)], which)?.[0] ?? new Uint8Array(20);
+  const hold = pickAt([...readAll(ledger.store, holds)], index)?.[0] ?? new Uint8Array(20);
   const open = [...readAll(ledger.store, lots)].filter(([, { status }]) => status !== "EXHAUSTED");
   const offered = open.filter(([, { offer }]) => offer !== undefined);
-  const [lot, record] = picked(kind === "accept" || kind === "rescind" ? offered : open, which) ?? [];
+  const [lot, record] = pickAt(kind === "accept" || kind === "rescind" ? offered : open, index) ?? [];
   const named = { lot: lot ?? new Uint8Array(20) };
   const quantity = Quantity.of(drawn);
   switch (kind) {
@@ -83,8 +86,8 @@ function toOp(ledger: WatchedLedger, { kind, which, ahead, amount: drawn }: Plan
 }
 
 function run(blocks: Plan, budget: number, codes: Set<string>): void {
-  const ledger = new WatchedLedger({ blockTimersMax: budget });
-  begin(ledger);
+  const ledger = new OracleLedger({ blockTimersMax: budget });
+  seedLedger(ledger);
   let now: bigint = ledger.now;
   let timestamp = 0n;
   for (const block of blocks) {
@@ -95,29 +98,36 @@ function run(blocks: Plan, budget: number, codes: Set<string>): void {
       return { by, time, at: Nanos.of(now + timestamp), ops: ops.map((it) => toOp(ledger, it, now)) };
     });
     now += BigInt(block.after);
-    expect(ledger.watch(sent, Nanos.of(now))).toEqual([]);
+    expect(ledger.executeAndCheck(sent, Nanos.of(now))).toEqual([]);
   }
   for (const it of ledger.codes) codes.add(it);
 }
 
-test("L-10 B-3 L-22 deadlines of holds and offers at equal and adjacent nanoseconds: the oracle says the same", () => {
+test("L-10 B-3 L-22 the ledger matches the oracle when hold and offer deadlines are equal or adjacent", () => {
   const codes = new Set<string>();
   fc.assert(
     fc.property(plan, (blocks) => run(blocks, 1_000, codes)),
     { numRuns: 120, seed: 3 },
   );
-  const wanted = ["ok", "DEADLINE_PASSED", "HOLD_NOT_DUE", "NOT_FOUND", "WRONG_STATUS", "INSUFFICIENT_FUNDS"];
+  const expected = [
+    "ok",
+    "DEADLINE_PASSED",
+    "HOLD_NOT_DUE",
+    "NOT_FOUND",
+    "WRONG_STATUS",
+    "INSUFFICIENT_FUNDS",
+  ];
   expect([...codes]).toEqual(
-    expect.arrayContaining(["timer ok", ...wanted.map((it) => `transaction ${it}`)]),
+    expect.arrayContaining(["timer ok", ...expected.map((it) => `transaction ${it}`)]),
   );
 });
 
-test("L-11 where timers wait for the next block, or for ever, what is over by the clock is over all the same", () => {
+test("L-11 deadlines apply even when the timer limit delays or prevents their timers", () => {
   const codes = new Set<string>();
   fc.assert(
     fc.property(plan, fc.nat(2), (blocks, budget) => run(blocks, budget, codes)),
     { numRuns: 120, seed: 4 },
   );
-  const wanted = ["ok", "DEADLINE_PASSED", "WRONG_STATUS", "HOLD_NOT_DUE", "NOT_YOURS"];
-  expect([...codes]).toEqual(expect.arrayContaining(wanted.map((it) => `transaction ${it}`)));
+  const expected = ["ok", "DEADLINE_PASSED", "WRONG_STATUS", "HOLD_NOT_DUE", "NOT_YOURS"];
+  expect([...codes]).toEqual(expect.arrayContaining(expected.map((it) => `transaction ${it}`)));
 });

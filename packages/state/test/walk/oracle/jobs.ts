@@ -1,267 +1,282 @@
 /**
- * J-1, J-4, J-6 once more: what jobs have of lots, what they make of it, and what that pays to whom. Which machine, kit and
- * licence a job may have is looked at by invariants.
+ * J-1, J-4, J-6: the oracle's model of material reservations, production and the resulting payments. The
+ * invariant checks cover machines, kits and licences.
  */
 import type { Op } from "../../../src/modules/all.ts";
-import type { Book, Deal, Deed, Goods, Task } from "./book.ts";
+import { show } from "./encoding.ts";
+import type { Model, ModelJob, ModelLot, OracleContext, UnitCharges } from "./model.ts";
 import {
   addFree,
-  draw,
+  checkCredit,
+  checkDebit,
+  checkNotClosed,
+  createHold,
+  deductFromHold,
   type Effect,
-  giveBack,
   moveHeld,
-  needFree,
-  needOpener,
-  needRoom,
   type OpOf,
+  refundHold,
   spend,
-  take,
-} from "./money.ts";
-import { show } from "./names.ts";
-import { sharedOut } from "./payouts.ts";
+} from "./payments.ts";
+import { splitByWeight } from "./payouts.ts";
 
-interface Taken {
+interface LotQuantity {
   readonly lot: string;
   readonly quantity: bigint;
 }
 
-function takenOf(lots: OpOf<"job.open">["lots"]): readonly Taken[] {
+function lotQuantities(lots: OpOf<"job.open">["lots"]): readonly LotQuantity[] {
   return lots.map(({ lot, quantity }) => ({ lot: show(lot), quantity: BigInt(quantity) }));
 }
 
-/** An offer past its time is taken off on the way (L-11). */
-function openLot(deed: Deed, id: string): Goods | undefined {
-  const lot = deed.book.lots.get(id);
-  const isOver = lot?.offer !== undefined && deed.now > lot.offer.until;
-  return lot !== undefined && isOver ? { ...lot, offer: undefined, status: "OPEN" } : lot;
+/** L-11: reads a lot, ignoring an expired offer. */
+function openLot(ctx: OracleContext, id: string): ModelLot | undefined {
+  const lot = ctx.model.lots.get(id);
+  const isExpired = lot?.offer !== undefined && ctx.now > lot.offer.until;
+  return lot !== undefined && isExpired ? { ...lot, offer: undefined, status: "OPEN" } : lot;
 }
 
-function reserve(deed: Deed, { lot: id, quantity }: Taken): void {
-  const { book, acting: owner } = deed;
-  const lot = openLot(deed, id);
+function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
+  const { model, acting: owner } = ctx;
+  const lot = openLot(ctx, id);
   if (lot === undefined) return;
-  if (book.lots.get(id)?.offer !== undefined) {
-    book.stopAlarm("lot.offerExpires", id);
-    deed.tell("lot.offerLapsed", { lot: id });
+  if (model.lots.get(id)?.offer !== undefined) {
+    model.cancelTimer("lot.offerExpires", id);
+    ctx.emit("lot.offerLapsed", { lot: id });
   }
-  book.lots.set(id, { ...lot, reserved: lot.reserved + quantity });
-  deed.tell("lot.reserved", { lot: id, owner, quantity });
+  model.lots.set(id, { ...lot, reserved: lot.reserved + quantity });
+  ctx.emit("lot.reserved", { lot: id, owner, quantity });
 }
 
-function open(deed: Deed, op: OpOf<"job.open">): Effect {
-  const { book, acting: maker = "" } = deed;
+function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
+  const { model, acting: maker = "" } = ctx;
   const { purpose } = op;
-  const lots = takenOf(op.lots);
+  const lots = lotQuantities(op.lots);
   const qty = BigInt(op.qty);
-  needOpener(deed);
+  checkNotClosed(ctx);
   for (const { lot: id, quantity } of lots) {
-    const lot = openLot(deed, id);
-    deed.need(quantity > 0n, "QUANTITY_ZERO");
-    deed.need(lot === undefined || quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
-    deed.need(lot === undefined || lot.owner === maker, "NOT_YOURS");
+    const lot = openLot(ctx, id);
+    ctx.check(quantity > 0n, "QUANTITY_ZERO");
+    ctx.check(lot === undefined || quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
+    ctx.check(lot === undefined || lot.owner === maker, "NOT_YOURS");
   }
-  const plan = planOf(book, purpose);
+  const charges = chargesFor(model, purpose);
   const isStock = purpose.kind === "stock";
-  const owed = isStock && plan !== undefined ? (sumOf(plan.table) + plan.fee) * qty : 0n;
-  if (owed > 0n && plan !== undefined) needFree(deed, maker, plan.currency, owed);
-  if (plan === undefined) return undefined;
+  const owed = isStock && charges !== undefined ? (sumOf(charges.table) + charges.fee) * qty : 0n;
+  if (owed > 0n && charges !== undefined) checkDebit(ctx, maker, charges.currency, owed);
+  if (charges === undefined) return undefined;
   return () => {
-    const job = deed.newId("job");
-    for (const it of lots) reserve(deed, it);
-    const held = { payer: maker, currency: plan.currency, left: owed, until: undefined };
-    const hold = owed === 0n ? undefined : take(deed, { ...held, owner: { kind: "object", id: job } });
+    const job = ctx.newId("job");
+    for (const it of lots) reserve(ctx, it);
+    const holdRecord = { payer: maker, currency: charges.currency, left: owed, until: undefined };
+    const hold =
+      owed === 0n ? undefined : createHold(ctx, { ...holdRecord, owner: { kind: "object", id: job } });
     const reserved = new Map(lots.map(({ lot, quantity }) => [lot, quantity]));
-    book.tasks.set(job, { ...plan, maker, type: purpose.kind, lots: reserved, qty, made: 0n, hold });
-    book.setAlarm("job.overdue", op.dueBy, job);
+    model.jobs.set(job, { ...charges, maker, type: purpose.kind, lots: reserved, qty, made: 0n, hold });
+    model.setTimer("job.overdue", op.dueBy, job);
   };
 }
 
-function sumOf(table: Deal["table"]): bigint {
+function sumOf(table: UnitCharges["table"]): bigint {
   return [...table.values()].reduce((sum, it) => sum + it, 0n);
 }
 
-/** An order's stands in the book since it was placed; everything else is as it is now. */
-function planOf(book: Book, purpose: OpOf<"job.open">["purpose"]): Deal | undefined {
-  if (purpose.kind === "order") return book.deals.get(show(purpose.order));
+/** An order job uses the charges fixed when the order was placed. Other jobs use the current ones. */
+function chargesFor(model: Model, purpose: OpOf<"job.open">["purpose"]): UnitCharges | undefined {
+  if (purpose.kind === "order") return model.orderCharges.get(show(purpose.order));
   const kit = purpose.kind === "stock" && purpose.kit !== undefined ? show(purpose.kit) : undefined;
-  return dealOf(book, show(purpose.version), kit);
+  return currentCharges(model, show(purpose.version), kit);
 }
 
-/** What a unit of a version pays now, to whom. */
-function dealOf(book: Book, version: string, kit: string | undefined): Deal | undefined {
-  const work = book.works.get(version);
-  const fee = kit === undefined ? 0n : (book.kits.get(kit)?.fee ?? 0n);
-  return work && { version, currency: work.currency, table: work.table, kit, fee };
+/** The current royalties and kit fee per unit. */
+function currentCharges(model: Model, version: string, kit: string | undefined): UnitCharges | undefined {
+  const versionRecord = model.versions.get(version);
+  const fee = kit === undefined ? 0n : (model.kits.get(kit)?.fee ?? 0n);
+  return versionRecord && { version, currency: versionRecord.currency, table: versionRecord.table, kit, fee };
 }
 
-/** D-3, D-8: to the authors of each version in the table; of a contested one it waits. */
-export function payRoyalties(deed: Deed, hold: string, table: Task["table"], units: bigint): void {
-  const { book } = deed;
-  for (const [version, each] of table) {
-    const [amount, held] = [each * units, book.holds.get(hold)];
-    const work = book.works.get(version);
-    if (amount === 0n || held === undefined || work === undefined) continue;
-    const dispute = book.disputes.get(version);
-    if (dispute !== undefined) {
-      const mine = { payer: dispute.contester, owner: { kind: "object", id: version } } as const;
-      const royalties = moveHeld(deed, hold, amount, dispute.royalties ?? mine);
-      book.disputes.set(version, { ...dispute, royalties });
+/**
+ * D-3, D-8: pays the authors of each version in the table. Royalties of a contested version are held instead.
+ */
+export function payRoyalties(
+  ctx: OracleContext,
+  hold: string,
+  table: ModelJob["table"],
+  units: bigint,
+): void {
+  const { model } = ctx;
+  for (const [version, perUnit] of table) {
+    const [amount, holdRecord] = [perUnit * units, model.holds.get(hold)];
+    const versionRecord = model.versions.get(version);
+    if (amount === 0n || holdRecord === undefined || versionRecord === undefined) continue;
+    const contest = model.contests.get(version);
+    if (contest !== undefined) {
+      const newHold = { payer: contest.contester, owner: { kind: "object", id: version } } as const;
+      const royalties = moveHeld(ctx, hold, amount, contest.royalties ?? newHold);
+      model.contests.set(version, { ...contest, royalties });
       continue;
     }
-    const shares = sharedOut(
+    const shares = splitByWeight(
       amount,
-      work.authors.map((it) => it.bps),
+      versionRecord.authors.map((it) => it.bps),
     );
-    draw(book, hold, held, amount);
-    for (const [i, { payee }] of work.authors.entries()) addFree(book, payee, held.currency, shares[i] ?? 0n);
+    deductFromHold(model, hold, holdRecord, amount);
+    for (const [i, { payee }] of versionRecord.authors.entries())
+      addFree(model, payee, holdRecord.currency, shares[i] ?? 0n);
   }
 }
 
 export function payFee(
-  book: Book,
+  model: Model,
   hold: string,
-  { kit, fee }: Pick<Task, "kit" | "fee">,
+  { kit, fee }: Pick<ModelJob, "kit" | "fee">,
   units: bigint,
 ): void {
-  const [held, author] = [book.holds.get(hold), book.kits.get(kit ?? "")?.author];
-  if (held === undefined || author === undefined || fee === 0n) return;
-  draw(book, hold, held, fee * units);
-  addFree(book, author, held.currency, fee * units);
+  const [holdRecord, author] = [model.holds.get(hold), model.kits.get(kit ?? "")?.author];
+  if (holdRecord === undefined || author === undefined || fee === 0n) return;
+  deductFromHold(model, hold, holdRecord, fee * units);
+  addFree(model, author, holdRecord.currency, fee * units);
 }
 
-/** J-4: of each class between the least and the most that so many pieces take. */
-function needMass(deed: Deed, version: string, consumed: readonly Taken[], pieces: bigint): void {
-  for (const it of deed.book.works.get(version)?.materials ?? []) {
+/** J-4: consumption of each material must be within the design's range for this many units. */
+function checkMass(
+  ctx: OracleContext,
+  version: string,
+  consumed: readonly LotQuantity[],
+  unitCount: bigint,
+): void {
+  for (const it of ctx.model.versions.get(version)?.materials ?? []) {
     const lots = consumed.filter(({ lot }) => {
-      const goods = deed.book.lots.get(lot);
-      return goods?.class === it.class && goods.unit === it.unit;
+      const record = ctx.model.lots.get(lot);
+      return record?.class === it.class && record.unit === it.unit;
     });
     const sum = lots.reduce((total, { quantity }) => total + quantity, 0n);
-    deed.need(sum >= it.min * pieces && sum <= it.max * pieces, "MASS_OUT_OF_BOUNDS");
+    ctx.check(sum >= it.min * unitCount && sum <= it.max * unitCount, "MASS_OUT_OF_BOUNDS");
   }
 }
 
-function produce(deed: Deed, op: OpOf<"job.produce">): Effect {
-  const { book } = deed;
+function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
+  const { model } = ctx;
   const id = show(op.job);
-  const task = book.tasks.get(id);
-  deed.need(task !== undefined, "NOT_FOUND");
-  if (task === undefined) return undefined;
-  const { maker, version, type } = task;
-  const consumed = takenOf(op.consumed);
+  const job = model.jobs.get(id);
+  ctx.check(job !== undefined, "NOT_FOUND");
+  if (job === undefined) return undefined;
+  const { maker, version, type } = job;
+  const consumed = lotQuantities(op.consumed);
   const [made, scrap] = [BigInt(op.units.length), BigInt(op.scrap)];
   const serials = op.units.map((it) => `${maker} ${it.serial}`);
-  deed.need(maker === deed.acting, "NOT_YOURS");
-  deed.need(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
-  deed.need(task.made + made <= task.qty, "QUANTITY_EXCEEDED");
-  const left = new Map(task.lots);
+  ctx.check(maker === ctx.acting, "NOT_YOURS");
+  ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
+  ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
+  const left = new Map(job.lots);
   for (const { lot, quantity } of consumed) {
-    deed.need(quantity <= (left.get(lot) ?? 0n), "QUANTITY_EXCEEDED");
+    ctx.check(quantity <= (left.get(lot) ?? 0n), "QUANTITY_EXCEEDED");
     left.set(lot, (left.get(lot) ?? 0n) - quantity);
   }
-  needMass(deed, version, consumed, made + scrap);
-  deed.need(
-    !serials.some((it) => book.serials.has(it)) && new Set(serials).size === serials.length,
+  checkMass(ctx, version, consumed, made + scrap);
+  ctx.check(
+    !serials.some((it) => model.serials.has(it)) && new Set(serials).size === serials.length,
     "DUPLICATE",
   );
   return () => {
     for (const { lot: name, quantity } of consumed) {
-      const lot = book.lots.get(name);
+      const lot = model.lots.get(name);
       if (lot === undefined) continue;
       const [rest, reserved, used] = [lot.left - quantity, lot.reserved - quantity, lot.consumed + quantity];
       const status = rest === 0n ? "EXHAUSTED" : lot.status;
-      book.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
-      deed.tell("lot.consumed", { lot: name, owner: lot.owner, quantity });
+      model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
+      ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity });
     }
-    book.tasks.set(id, { ...task, lots: left, made: task.made + made });
-    if (type === "stock" && task.hold !== undefined) {
-      payRoyalties(deed, task.hold, task.table, made);
-      payFee(book, task.hold, task, made);
+    model.jobs.set(id, { ...job, lots: left, made: job.made + made });
+    if (type === "stock" && job.hold !== undefined) {
+      payRoyalties(ctx, job.hold, job.table, made);
+      payFee(model, job.hold, job, made);
     }
     for (const serial of serials) {
-      book.serials.add(serial);
-      book.madeBy.set(deed.newId("unit"), id);
+      model.serials.add(serial);
+      model.unitJobs.set(ctx.newId("unit"), id);
     }
   };
 }
 
-/** J-6: what it had reserved, and didn't use. An order that is cancelled ends its jobs so, too. */
-export function endTask(deed: Deed, id: string): void {
-  const { book } = deed;
-  const task = book.tasks.get(id);
-  deed.need(task !== undefined, "NOT_FOUND");
-  if (task === undefined) return;
-  for (const [name, quantity] of task.lots) {
-    const lot = book.lots.get(name);
+/** J-6: releases the job's unused material and money. Also used when its order is cancelled. */
+export function endJob(ctx: OracleContext, id: string): void {
+  const { model } = ctx;
+  const job = model.jobs.get(id);
+  ctx.check(job !== undefined, "NOT_FOUND");
+  if (job === undefined) return;
+  for (const [name, quantity] of job.lots) {
+    const lot = model.lots.get(name);
     if (lot === undefined || quantity === 0n) continue;
-    book.lots.set(name, { ...lot, reserved: lot.reserved - quantity });
-    deed.tell("lot.released", { lot: name, owner: lot.owner, quantity });
+    model.lots.set(name, { ...lot, reserved: lot.reserved - quantity });
+    ctx.emit("lot.released", { lot: name, owner: lot.owner, quantity });
   }
-  const held = task.hold === undefined ? undefined : book.holds.get(task.hold);
-  if (task.hold !== undefined && held !== undefined) giveBack(deed, task.hold, held);
-  const none = new Map([...task.lots.keys()].map((lot) => [lot, 0n]));
-  book.tasks.set(id, { ...task, lots: none, hold: undefined });
-  book.stopAlarm("job.overdue", id);
+  const holdRecord = job.hold === undefined ? undefined : model.holds.get(job.hold);
+  if (job.hold !== undefined && holdRecord !== undefined) refundHold(ctx, job.hold, holdRecord);
+  const none = new Map([...job.lots.keys()].map((lot) => [lot, 0n]));
+  model.jobs.set(id, { ...job, lots: none, hold: undefined });
+  model.cancelTimer("job.overdue", id);
 }
 
-function end(deed: Deed, op: OpOf<"job.close" | "job.abort">): Effect {
+function end(ctx: OracleContext, op: OpOf<"job.close" | "job.abort">): Effect {
   const id = show(op.job);
-  const task = deed.book.tasks.get(id);
-  deed.need(task !== undefined, "NOT_FOUND");
-  deed.need(task === undefined || task.maker === deed.acting, "NOT_YOURS");
-  return () => endTask(deed, id);
+  const job = ctx.model.jobs.get(id);
+  ctx.check(job !== undefined, "NOT_FOUND");
+  ctx.check(job === undefined || job.maker === ctx.acting, "NOT_YOURS");
+  return () => endJob(ctx, id);
 }
 
-/** U-5: what an order was to pay, its maker pays: by the table as it was when the order was placed. */
-function regularise(deed: Deed, op: OpOf<"unit.regularise">): Effect {
-  const { book, acting: payer = "" } = deed;
-  const task = book.tasks.get(book.madeBy.get(show(op.unit)) ?? "");
-  if (task === undefined) return undefined;
-  const { currency, table, fee } = task;
+/**
+ * U-5: the maker pays the royalties of an unpaid order unit, at the rates fixed when the order was placed.
+ */
+function regularise(ctx: OracleContext, op: OpOf<"unit.regularise">): Effect {
+  const { model, acting: payer = "" } = ctx;
+  const job = model.jobs.get(model.unitJobs.get(show(op.unit)) ?? "");
+  if (job === undefined) return undefined;
+  const { currency, table, fee } = job;
   const owed = [...table.values()].reduce((sum, it) => sum + it, fee);
-  if (owed > 0n) needFree(deed, payer, currency, owed);
+  if (owed > 0n) checkDebit(ctx, payer, currency, owed);
   return () => {
     if (owed === 0n) return;
     const owner = { kind: "object", id: show(op.unit) } as const;
-    const hold = take(deed, { payer, currency, left: owed, owner, until: undefined });
-    payRoyalties(deed, hold, table, 1n);
-    payFee(book, hold, task, 1n);
+    const hold = createHold(ctx, { payer, currency, left: owed, owner, until: undefined });
+    payRoyalties(ctx, hold, table, 1n);
+    payFee(model, hold, job, 1n);
   };
 }
 
-/** U-2: only the one to whom a unit was offered last takes it, and pays whoever offered it. */
-function accept(deed: Deed, op: OpOf<"unit.accept">): Effect {
-  const { book, acting: to = "" } = deed;
-  const offer = book.unitOffers.get(show(op.unit));
-  deed.need(offer === undefined || offer.to === to, "NOT_YOURS");
+/** U-2: only the recipient of the latest offer can accept, and it pays the sender of that offer. */
+function accept(ctx: OracleContext, op: OpOf<"unit.accept">): Effect {
+  const { model, acting: to = "" } = ctx;
+  const offer = model.unitOffers.get(show(op.unit));
+  ctx.check(offer === undefined || offer.to === to, "NOT_YOURS");
   const from = offer?.by;
   const price = op.price && { currency: op.price.currency, amount: BigInt(op.price.amount) };
   if (price !== undefined && from !== undefined) {
-    needFree(deed, to, price.currency, price.amount);
-    needRoom(deed, from, price.currency, price.amount);
+    checkDebit(ctx, to, price.currency, price.amount);
+    checkCredit(ctx, from, price.currency, price.amount);
   }
   return () => {
     if (price === undefined || from === undefined) return;
-    spend(deed, price.currency, price.amount);
-    addFree(book, from, price.currency, price.amount);
-    deed.tell("pay.transferred", { ...price, from: to, to: from });
+    spend(ctx, price.currency, price.amount);
+    addFree(model, from, price.currency, price.amount);
+    ctx.emit("pay.transferred", { ...price, from: to, to: from });
   };
 }
 
-/** What an operation on jobs asks and does. */
-export function jobEffect(deed: Deed, op: Op): Effect | "other" {
+export function jobEffect(ctx: OracleContext, op: Op): Effect | "other" {
   switch (op.kind) {
     case "job.open":
-      return open(deed, op);
+      return open(ctx, op);
     case "job.produce":
-      return produce(deed, op);
+      return produce(ctx, op);
     case "job.close":
     case "job.abort":
-      return end(deed, op);
+      return end(ctx, op);
     case "unit.regularise":
-      return regularise(deed, op);
+      return regularise(ctx, op);
     case "unit.accept":
-      return accept(deed, op);
+      return accept(ctx, op);
     default:
       return "other";
   }

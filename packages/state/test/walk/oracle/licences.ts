@@ -1,46 +1,47 @@
 /**
- * D-10 once more: how much of each licence is used up. Scrap costs nothing up to what the licence says, and a unit like any
- * other beyond; what test jobs make is counted apart, and set aside when they begin. What jobs and orders have reserved is
- * looked at by invariants.
+ * D-10: the oracle's model of licence usage. Scrap is free up to the licence's allowance and counts as a unit
+ * beyond it. Test units are counted separately, when the job opens. The invariant checks cover reservations.
  */
 
 import type { Named } from "../../../src/engine/registry.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
-import type { Grant } from "./book.ts";
-import { show } from "./names.ts";
-import { type Followed, found } from "./stakes.ts";
+import { show } from "./encoding.ts";
+import type { ModelLicence } from "./model.ts";
+import { type Execution, findById } from "./stakes.ts";
 
-function number(value: unknown): bigint {
+function toBigInt(value: unknown): bigint {
   return BigInt(String(value));
 }
 
-/** Scrap and tests aren't told; nobody takes any by itself. */
-function grant({ deed, ops, faults }: Followed, event: Named): void {
+/**
+ * The event omits the scrap and test allowances, so they come from the operation. A taken licence has none.
+ */
+function grant({ ctx, ops, violations }: Execution, event: Named): void {
   const id = show(event["licence"]);
-  const at = ops.findIndex((_, i) => deed.idOf("licn", i) === id);
-  const op = ops[at];
+  const opIndex = ops.findIndex((_, i) => ctx.idOf("licn", i) === id);
+  const op = ops[opIndex];
   if (op?.kind !== "licence.grant" && op?.kind !== "licence.take")
-    faults.push(`licence ${id} comes of nothing`);
+    violations.push(`licence ${id} was not created by any operation`);
   const [scrapLeft, testLeft] =
     op?.kind === "licence.grant" ? [BigInt(op.scrap), BigInt(op.tests)] : [0n, 0n];
-  deed.book.grants.set(id, { quota: number(event["quota"]), used: 0n, scrapLeft, testLeft });
+  ctx.model.licences.set(id, { quota: toBigInt(event["quota"]), used: 0n, scrapLeft, testLeft });
 }
 
-/** What a job of this licence does to it. */
-function used({ kind, ...event }: Named, isTest: boolean, before: Grant): Grant {
+/** The licence after one event of a job that uses it. */
+function used({ kind, ...event }: Named, isTest: boolean, before: ModelLicence): ModelLicence {
   const testLeft = (change: bigint) => (isTest ? before.testLeft + change : before.testLeft);
   switch (kind) {
     case "job.opened":
-      return { ...before, testLeft: testLeft(-number(event["qty"])) };
+      return { ...before, testLeft: testLeft(-toBigInt(event["qty"])) };
     case "job.produced": {
-      const [made, scrap] = [number(event["units"]), number(event["scrap"])];
-      const beyond = scrap > before.scrapLeft ? scrap - before.scrapLeft : 0n;
-      const scrapLeft = before.scrapLeft - (scrap - beyond);
+      const [made, scrap] = [toBigInt(event["units"]), toBigInt(event["scrap"])];
+      const excessScrap = scrap > before.scrapLeft ? scrap - before.scrapLeft : 0n;
+      const scrapLeft = before.scrapLeft - (scrap - excessScrap);
       return {
         ...before,
         scrapLeft,
-        testLeft: testLeft(-beyond),
-        used: before.used + (isTest ? 0n : made + beyond),
+        testLeft: testLeft(-excessScrap),
+        used: before.used + (isTest ? 0n : made + excessScrap),
       };
     }
     default:
@@ -48,16 +49,16 @@ function used({ kind, ...event }: Named, isTest: boolean, before: Grant): Grant 
   }
 }
 
-export function followLicence(at: Followed, event: Named): void {
-  if (event.kind === "licence.granted") grant(at, event);
+export function followLicence(execution: Execution, event: Named): void {
+  if (event.kind === "licence.granted") grant(execution, event);
   if (!event.kind.startsWith("job.")) return;
-  const job = found(at.leaves.all(jobs), show(event["job"]));
+  const job = findById(execution.state.all(jobs), show(event["job"]));
   const id = job?.licence && show(job.licence);
-  const before = at.deed.book.grants.get(id ?? "");
+  const before = execution.ctx.model.licences.get(id ?? "");
   if (job === undefined || id === undefined || before === undefined) return;
   const isTest = job.type === "test";
-  const isOver = event.kind === "job.aborted" || event.kind === "job.completed";
-  const back = isOver && isTest ? BigInt(job.qty) - number(event["made"]) : 0n;
+  const isFinished = event.kind === "job.aborted" || event.kind === "job.completed";
+  const unusedTests = isFinished && isTest ? BigInt(job.qty) - toBigInt(event["made"]) : 0n;
   const after = used(event, isTest, before);
-  at.deed.book.grants.set(id, { ...after, testLeft: after.testLeft + back });
+  execution.ctx.model.licences.set(id, { ...after, testLeft: after.testLeft + unusedTests });
 }

@@ -7,35 +7,51 @@ import type { Action } from "../../../src/records/governance-actions.ts";
 import { keys, participants, type Scope } from "../../../src/records/identity.ts";
 import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
-import { actionEffect } from "./actions.ts";
-import { type Alarm, Book, Deed, isBefore, isTimerKind, TIMERS, type Told } from "./book.ts";
+import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
 import { differences } from "./compare.ts";
-import { designEffect, ringContest, ringDesignOffer } from "./designs.ts";
-import { follow, SURPRISING } from "./follow.ts";
-import { costOfEvents, Gate, leastCostOf } from "./gate.ts";
-import { goodsEffect, ringOffer } from "./goods.ts";
-import { endTask, jobEffect } from "./jobs.ts";
-import { type Effect, moneyEffect, ringHold } from "./money.ts";
-import { show } from "./names.ts";
-import type { Leaves, ObservedBlock } from "./observed-block.ts";
-import { People } from "./people.ts";
-import { programmeEffect, ringProgramme } from "./programmes.ts";
-import { Terms } from "./terms.ts";
-import { isJudged } from "./unknown.ts";
+import { designEffect, expireDesignOffer, lapseContest } from "./designs.ts";
+import { show } from "./encoding.ts";
+import { IdentityModel } from "./identity.ts";
+import { endJob, jobEffect } from "./jobs.ts";
+import { followLicence } from "./licences.ts";
+import { expireLotOffer, lotEffect } from "./lots.ts";
+import {
+  type ExpectedEvent,
+  isBefore,
+  isTimerKind,
+  Model,
+  type ModelTimer,
+  type ObservedBlock,
+  OracleContext,
+  ParameterModel,
+  type StateEntries,
+  TIMERS,
+} from "./model.ts";
+import { followJobAbort, followOrder } from "./orders.ts";
+import { type Effect, expireHold, paymentEffect } from "./payments.ts";
+import { expireProgramme, programmeEffect } from "./programmes.ts";
+import { proposalEffect } from "./proposals.ts";
+import { followRfq } from "./rfqs.ts";
+import { followSeal } from "./seals.ts";
+import type { Execution } from "./stakes.ts";
+import { isModelled } from "./unmodelled.ts";
 
 type TransactionReceipt = Extract<Receipt, { kind: "transaction" }>;
 type TimerReceipt = Extract<Receipt, { kind: "timer" }>;
 
-export interface OracleFacts {
+export interface OracleOptions {
   readonly chainId: string;
-  /** The state: behind genesis now, and behind each block when that is observed. */
-  readonly genesis: Leaves;
-  /** L-11 */
+  /**
+   * A live view of the state. It must be at genesis on construction, and up to date when each block is
+   * observed.
+   */
+  readonly genesis: StateEntries;
+  /** L-11: the timer limit per block. */
   readonly blockTimersMax: number;
 }
 
-/** L-18: what the suspended keep. */
-const EXIT_SET: ReadonlySet<string> = new Set([
+/** L-18: operations that a suspended participant may still send. */
+const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "participant.object",
   "pay.post",
   "pay.void",
@@ -60,324 +76,364 @@ const EXIT_SET: ReadonlySet<string> = new Set([
   "validator.rotate",
 ]);
 
-/** What isn't known any more behind an operation whose money follows from its events. */
-const SURE: ReadonlySet<string> = new Set();
-const UNSURE: ReadonlySet<string> = new Set([
+/** Codes that the oracle cannot predict after an event-driven operation in the same transaction. */
+const NO_CODES: ReadonlySet<string> = new Set();
+const UNPREDICTABLE_CODES: ReadonlySet<string> = new Set([
   "INSUFFICIENT_FUNDS",
   "SPENDING_LIMIT",
   "OVERFLOW",
   "NOT_FOUND",
 ]);
 
-/** Only followed: whether they are refused is no question here. */
-const BELIEVED: ReadonlySet<string> = new Set(["participant.close", "session.grant", "delegation.offer"]);
+/** The oracle applies the effects of these operations but does not check their refusals. */
+const TRUSTED_OPS: ReadonlySet<string> = new Set(["participant.close", "session.grant", "delegation.offer"]);
 
-/** L-8: what a scope says of money. */
-function limited(deed: Deed, scope: string, limits: Scope["limits"]): Effect {
+/** L-8: records the spending limits of a session or delegation. */
+function setLimits(ctx: OracleContext, scope: string, limits: Scope["limits"]): Effect {
   const left = new Map(limits.map((it) => [it.currency, BigInt(it.left)]));
-  return () => void deed.book.limits.set(scope, left);
+  return () => void ctx.model.limits.set(scope, left);
 }
 
-/** L-9: one, or one for each thing that it makes: of several only lots are made at once. */
+/** L-9: a split costs one unit per new lot. Other operations have a fixed cost. */
 function costOf(op: Op): bigint {
-  return op.kind === "lot.split" ? BigInt(op.quantities.length) : leastCostOf(op.kind);
+  return op.kind === "lot.split" ? BigInt(op.quantities.length) : minCostOf(op.kind);
 }
 
-/** Events of what is modelled here. */
-const MODELLED = /^(?:pay|currency|lot|programme|fund)\./;
+/** The events that the oracle predicts. */
+const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|fund)\./;
 
 /**
- * Money, lots, capacity, quotas and the order of timers once more, slowly: Maps that are searched from end to end, and
- * no code of the ledger's. It is shown what was ordered and what came of it. Of everything within its domain it says
- * whether that was right; of rights, roles and votes it believes the receipt.
+ * A slow, independent model of money, lots, capacity, quotas and timer order that shares no logic with the
+ * ledger. It checks each block's receipts and the resulting state against its own predictions. For
+ * permissions, roles and votes it trusts the receipts.
  */
 export class Oracle {
-  private book: Book;
-  private readonly people = new People();
-  private readonly terms = new Terms();
-  private readonly gate: Gate;
+  private model: Model;
+  private readonly identities = new IdentityModel();
+  private readonly parameters = new ParameterModel();
+  private readonly admission: AdmissionModel;
   private readonly actions = new Map<string, Action>();
-  private readonly leaves: Leaves;
+  private readonly state: StateEntries;
   private readonly timersMax: number;
-  private faults: string[] = [];
-  /** Whether the last block ended before all its timers had run. */
-  private isBehind = false;
+  private violations: string[] = [];
+  /** Whether the last block hit the timer limit. */
+  private hasDeferredTimers = false;
   private horizon = 0n;
 
-  constructor({ chainId, genesis, blockTimersMax }: OracleFacts) {
-    const term = (name: string) => this.terms.of(name);
+  constructor({ chainId, genesis, blockTimersMax }: OracleOptions) {
+    const term = (name: string) => this.parameters.get(name);
     const fund = [...genesis.all(chainSpace)].map(([, it]) => show(it.fund))[0] ?? "";
-    this.book = new Book(chainId, fund);
-    this.gate = new Gate(chainId, term);
+    this.model = new Model(chainId, fund);
+    this.admission = new AdmissionModel(chainId, term);
     this.timersMax = blockTimersMax;
-    this.leaves = genesis;
+    this.state = genesis;
     for (const [id, { key, recoveryKey }] of genesis.all(participants)) {
-      this.people.add(show(id), show(key), recoveryKey && show(recoveryKey));
-      this.book.participants.add(show(id));
+      this.identities.add(show(id), show(key), recoveryKey && show(recoveryKey));
+      this.model.participants.add(show(id));
     }
-    for (const [key, { kind }] of genesis.all(keys)) if (kind === "validator") this.people.addIdle(show(key));
+    for (const [key, { kind }] of genesis.all(keys))
+      if (kind === "validator") this.identities.addValidatorKey(show(key));
     for (const [code, it] of genesis.all(currencies)) {
       const none = { supply: 0n, attested: 0n, attestedUntil: 0n, paused: false };
       const [issuer, attestor, decimals] = [show(it.issuer), show(it.attestor), BigInt(it.decimals)];
-      this.book.coins.set(code, { issuer, attestor, decimals, ...none });
+      this.model.currencies.set(code, { issuer, attestor, decimals, ...none });
     }
-    for (const [number, { value }] of genesis.all(parameters)) this.terms.set(number, BigInt(value));
-    this.people.setFund(fund);
+    for (const [number, { value }] of genesis.all(parameters)) this.parameters.set(number, BigInt(value));
+    this.identities.setFund(fund);
   }
 
-  /** Where the state behind the last observed block isn't what it should be. */
-  compare(leaves: Leaves): readonly string[] {
-    return differences(this.book, leaves, this.isBehind ? undefined : this.horizon);
+  /** Lists the differences between the model and the state after the last observed block. */
+  compare(state: StateEntries): readonly string[] {
+    return differences(this.model, state, this.hasDeferredTimers ? undefined : this.horizon);
   }
 
-  /** What the block shows that can't be. Each block once, in order. */
+  /** Returns the violations in a block. Call once per block, in order. */
   observe({ height, horizon, transactions, receipts }: ObservedBlock): readonly string[] {
-    this.faults = [];
+    this.violations = [];
     let [clock, timers, count] = [0n, 0, 0];
-    let last: Pick<Alarm, "due" | "id"> | undefined;
+    let last: Pick<ModelTimer, "due" | "id"> | undefined;
     for (const receipt of receipts) {
       const next = transactions[count];
       if (receipt.kind === "timer") {
         const key = { due: receipt.due, id: show(receipt.id) };
-        // L-10: among themselves by due time, then by id; after what came up to then, before what came later.
-        this.need(last === undefined || isBefore(last, key), "L-10 timers out of order", receipt);
-        this.need(count === 0 || key.due >= clock, "L-10 a timer late", receipt);
-        this.need(
+        // L-10: timers run by due time, then by id, after transactions up to that time and before later ones.
+        this.check(last === undefined || isBefore(last, key), "L-10 timers out of order", receipt);
+        this.check(count === 0 || key.due >= clock, "L-10 timer ran late", receipt);
+        this.check(
           key.due <= horizon && (next === undefined || key.due < next.time),
-          "L-10 a timer early",
+          "L-10 timer ran early",
           receipt,
         );
         last = key;
-        this.need(timers < this.timersMax, "L-11 a timer too many", receipt);
+        this.check(timers < this.timersMax, "L-11 timer limit exceeded", receipt);
         timers += Math.max(1, Number(costOfEvents(receipt.events)));
         this.runTimer(receipt);
         continue;
       }
       if (next === undefined) {
-        this.fault("a receipt of nothing that was ordered");
+        this.report("receipt without a transaction");
         continue;
       }
-      if (timers < this.timersMax) this.needQuiet(next.time - 1n);
+      if (timers < this.timersMax) this.checkNoOverdueTimer(next.time - 1n);
       count++;
       clock = next.time;
-      this.need(show(receipt.txid) === show(next.transaction.txid), "a receipt out of order", receipt);
-      this.need(receipt.time === next.time, "a receipt of another time", receipt);
+      this.check(show(receipt.txid) === show(next.transaction.txid), "receipt out of order", receipt);
+      this.check(receipt.time === next.time, "receipt has the wrong time", receipt);
       this.runTransaction(next.transaction, receipt);
     }
-    if (count < transactions.length) this.fault("a transaction without receipt");
-    this.isBehind = timers >= this.timersMax;
+    if (count < transactions.length) this.report("transaction without a receipt");
+    this.hasDeferredTimers = timers >= this.timersMax;
     this.horizon = horizon > clock ? horizon : clock;
-    if (!this.isBehind) this.needQuiet(horizon);
-    this.gate.endBlock(transactions.at(-1)?.time, this.horizon);
-    return this.faults.map((it) => `height ${height}: ${it}`);
+    if (!this.hasDeferredTimers) this.checkNoOverdueTimer(horizon);
+    this.admission.endBlock(transactions.at(-1)?.time, this.horizon);
+    return this.violations.map((it) => `height ${height}: ${it}`);
   }
 
-  private fault(text: string): void {
-    this.faults.push(text);
+  private report(text: string): void {
+    this.violations.push(text);
   }
 
-  private need(holds: boolean, what: string, receipt: Receipt): void {
-    if (holds) return;
+  private check(condition: boolean, message: string, receipt: Receipt): void {
+    if (condition) return;
     const name = receipt.kind === "timer" ? `${receipt.timer.kind} due ${receipt.due}` : show(receipt.txid);
-    this.fault(`${what}: ${name}`);
+    this.report(`${message}: ${name}`);
   }
 
-  /** L-10: nothing that is known here waits up to this time. */
-  private needQuiet(until: bigint): void {
-    const next = this.book.nextAlarm();
+  /** L-10: no modelled timer due by `until` is still pending. */
+  private checkNoOverdueTimer(until: bigint): void {
+    const next = this.model.nextTimer();
     if (next !== undefined && next.due <= until)
-      this.fault(`L-10 ${next.kind} of ${next.entity}, due ${next.due}, hasn't run by ${until}`);
+      this.report(`L-10 ${next.kind} of ${next.entity}, due ${next.due}, did not run by ${until}`);
   }
 
-  private deedOf(at: {
+  private createContext(at: {
     acting: string | undefined;
     scope?: string | undefined;
     now: bigint;
     cause: string;
     opIndex: number;
-  }): Deed {
-    return new Deed(this.book, { scope: undefined, ...at, term: (name) => this.terms.of(name) });
+  }): OracleContext {
+    return new OracleContext(this.model, {
+      scope: undefined,
+      ...at,
+      getParameter: (name) => this.parameters.get(name),
+    });
   }
 
   private noteEvents(events: readonly Named[], now: bigint): void {
     for (const event of events) {
-      this.people.note(event, now, this.terms.of("rotationObjection"));
-      if (event.kind === "participant.registered") this.book.participants.add(show(event["participant"]));
+      this.identities.observe(event, now, this.parameters.get("rotationObjection"));
+      if (event.kind === "participant.registered") this.model.participants.add(show(event["participant"]));
       if (event.kind === "unit.offered")
-        this.book.unitOffers.set(show(event["unit"]), { by: show(event["by"]), to: show(event["to"]) });
+        this.model.unitOffers.set(show(event["unit"]), { by: show(event["by"]), to: show(event["to"]) });
       this.noteKit(event);
       if (event.kind === "proposal.opened")
         this.actions.set(show(event["proposal"]), event["action"] as Action);
       if (event.kind !== "parameter.set") continue;
       const { value } = event["value"] as { readonly value: number | bigint };
-      this.terms.set(Number(event["parameter"]), BigInt(value));
+      this.parameters.set(Number(event["parameter"]), BigInt(value));
     }
   }
 
-  /** D-9: whose it is, and what it costs now. */
+  /** D-9: tracks each kit's author and current fee. */
   private noteKit(event: Named): void {
     if (event.kind !== "kit.published" && event.kind !== "kit.repriced") return;
     const kit = show(event["kit"]);
-    const author = event.kind === "kit.published" ? show(event["author"]) : this.book.kits.get(kit)?.author;
-    if (author !== undefined) this.book.kits.set(kit, { author, fee: BigInt(show(event["fee"])) });
+    const author = event.kind === "kit.published" ? show(event["author"]) : this.model.kits.get(kit)?.author;
+    if (author !== undefined) this.model.kits.set(kit, { author, fee: BigInt(show(event["fee"])) });
   }
 
-  private needTold(name: string, told: readonly Told[], events: readonly Named[]): void {
-    const actual = events.filter((it) => MODELLED.test(it.kind)).map(show);
-    const wanted = told.map(show);
-    if (actual.join("\n") === wanted.join("\n")) return;
-    this.fault(`${name}: it says\n  ${actual.join("\n  ")}\nand should say\n  ${wanted.join("\n  ")}`);
+  private checkEvents(
+    name: string,
+    expectedEvents: readonly ExpectedEvent[],
+    events: readonly Named[],
+  ): void {
+    const actual = events.filter((it) => MODELLED_EVENTS.test(it.kind)).map(show);
+    const expected = expectedEvents.map(show);
+    if (actual.join("\n") === expected.join("\n")) return;
+    this.report(`${name}: got events\n  ${actual.join("\n  ")}\nexpected events\n  ${expected.join("\n  ")}`);
   }
 
   private runTransaction(transaction: Transaction, { refusal, events, time }: TransactionReceipt): void {
     const { sender, ops } = transaction;
-    const owner = this.people.ownerOf(show(sender));
-    const early = refusal?.opIndex === undefined ? refusal?.code : undefined;
+    const owner = this.identities.ownerOf(show(sender));
+    const admissionRefusal = refusal?.opIndex === undefined ? refusal?.code : undefined;
     const actsFor = transaction.for && show(transaction.for);
-    const barred = this.people.refusal(show(sender), actsFor, time);
-    const wanted = this.gate.judge(transaction, time, this.people.payerOf(show(sender)), barred);
+    const senderRefusal = this.identities.refusal(show(sender), actsFor, time);
+    const expected = this.admission.expectedRefusal(
+      transaction,
+      time,
+      this.identities.payerOf(show(sender)),
+      senderRefusal,
+    );
     const cause = show(transaction.txid);
-    const isAsWanted =
-      wanted === early || (early === "QUOTA" && wanted === undefined && this.gate.mayBeOver());
-    if (!isAsWanted) this.fault(`${cause}: ${early ?? "let in"} and should be ${wanted ?? "let in"}`);
-    if (early !== undefined) return;
-    // What has just come in may already be named by the operations behind it.
+    const isAsExpected =
+      expected === admissionRefusal ||
+      (admissionRefusal === "QUOTA" && expected === undefined && this.admission.mayExceedQuota());
+    if (!isAsExpected)
+      this.report(`${cause}: got ${admissionRefusal ?? "admission"}, expected ${expected ?? "admission"}`);
+    if (admissionRefusal !== undefined) return;
+    // Later operations in the same transaction may refer to a new participant or standard.
     for (const it of events)
       if (/^(?:participant.registered|standard.published)$/.test(it.kind)) this.noteEvents([it], time);
-    const before = this.book.copy();
+    const before = this.model.copy();
     const acting = actsFor ?? owner;
-    const scope = this.people.scopeOf(show(sender), actsFor);
+    const scope = this.identities.scopeOf(show(sender), actsFor);
     const isSuspended =
-      acting !== undefined && this.people.isSuspended(acting) && !this.people.isCold(show(sender));
-    const told: Told[] = [];
+      acting !== undefined &&
+      this.identities.isSuspended(acting) &&
+      !this.identities.isRecoveryKey(show(sender));
+    const expectedEvents: ExpectedEvent[] = [];
     for (const [opIndex, named] of ops.entries()) {
       const op = named as Op;
-      const deed = this.deedOf({ acting, scope, now: time, cause, opIndex });
-      deed.need(!isSuspended || EXIT_SET.has(op.kind), "SUSPENDED");
+      const ctx = this.createContext({ acting, scope, now: time, cause, opIndex });
+      ctx.check(!isSuspended || ALWAYS_ALLOWED.has(op.kind), "SUSPENDED");
       const code = refusal?.opIndex === opIndex ? refusal.code : undefined;
-      const isUnsure = ops.slice(0, opIndex).some((it) => SURPRISING.test(it.kind));
-      this.runOperation(deed, op, code, `${cause} ${opIndex} ${op.kind}`, isUnsure ? UNSURE : SURE);
-      told.push(...deed.told);
+      const followsEventDrivenOp = ops.slice(0, opIndex).some((it) => EVENT_DRIVEN_OPS.test(it.kind));
+      this.runOperation(
+        ctx,
+        op,
+        code,
+        `${cause} ${opIndex} ${op.kind}`,
+        followsEventDrivenOp ? UNPREDICTABLE_CODES : NO_CODES,
+      );
+      expectedEvents.push(...ctx.events);
       if (code !== undefined) break;
     }
     if (refusal !== undefined) {
-      this.gate.failed();
-      this.book = before;
+      this.admission.failed();
+      this.model = before;
       return;
     }
     const cost = ops.reduce((sum, it) => sum + costOf(it as Op), 0n);
-    const ofEvents = costOfEvents(events);
+    const eventCost = costOfEvents(events);
     const isPayment = ops.every((it) => it.kind.startsWith("pay."));
-    this.gate.succeeded(cost > ofEvents ? cost : ofEvents, isPayment);
-    const at = ops.findIndex((it) => SURPRISING.test(it.kind));
-    const follower = this.deedOf({ acting, scope, now: time, cause, opIndex: Math.max(at, 0) });
+    this.admission.succeeded(cost > eventCost ? cost : eventCost, isPayment);
+    const at = ops.findIndex((it) => EVENT_DRIVEN_OPS.test(it.kind));
+    const follower = this.createContext({ acting, scope, now: time, cause, opIndex: Math.max(at, 0) });
     this.follow(follower, events, ops as readonly Op[]);
-    this.needTold(cause, [...told, ...follower.told], events);
+    this.checkEvents(cause, [...expectedEvents, ...follower.events], events);
     this.noteEvents(events, time);
   }
 
-  private effectOf(deed: Deed, op: Op): Effect | "other" {
+  private effectOf(ctx: OracleContext, op: Op): Effect | "other" {
     if (op.kind === "proposal.open") {
-      const effect = actionEffect(deed, op.action);
+      const effect = proposalEffect(ctx, op.action);
       return effect === "other" ? "other" : () => undefined;
     }
-    if (op.kind === "participant.close") return () => void deed.book.closed.add(deed.acting ?? "");
-    if (op.kind === "session.grant") return limited(deed, deed.newId("sess"), op.limits);
-    if (op.kind === "delegation.offer") return limited(deed, `${deed.acting} ${show(op.to)}`, op.limits);
+    if (op.kind === "participant.close") return () => void ctx.model.closed.add(ctx.acting ?? "");
+    if (op.kind === "session.grant") return setLimits(ctx, ctx.newId("sess"), op.limits);
+    if (op.kind === "delegation.offer") return setLimits(ctx, `${ctx.acting} ${show(op.to)}`, op.limits);
     for (const effect of [
-      moneyEffect(deed, op),
-      goodsEffect(deed, op, this.people.bodies),
-      programmeEffect(deed, op, this.people.bodies),
-      designEffect(deed, op),
-      jobEffect(deed, op),
+      paymentEffect(ctx, op),
+      lotEffect(ctx, op, this.identities.bodies),
+      programmeEffect(ctx, op, this.identities.bodies),
+      designEffect(ctx, op),
+      jobEffect(ctx, op),
     ])
       if (effect !== "other") return effect;
     return "other";
   }
 
-  /** One operation that was refused with this code, or taken. */
+  /** Checks one operation. `code` is the ledger's refusal code, or undefined if it succeeded. */
   private runOperation(
-    deed: Deed,
+    ctx: OracleContext,
     op: Op,
     code: string | undefined,
     name: string,
-    unsure: ReadonlySet<string>,
+    unpredictable: ReadonlySet<string>,
   ): void {
-    const effect = this.effectOf(deed, op);
-    const isOther = effect === "other" || BELIEVED.has(op.kind);
+    const effect = this.effectOf(ctx, op);
+    const isOther = effect === "other" || TRUSTED_OPS.has(op.kind);
     if (code === undefined) {
-      // L-7: a key that the state doesn't know can only register.
-      deed.need(deed.acting !== undefined || op.kind === "participant.register", "NOT_PERMITTED");
-      if (deed.isGoodBut(unsure)) {
+      // L-7: an unregistered key can only register itself.
+      ctx.check(ctx.acting !== undefined || op.kind === "participant.register", "NOT_PERMITTED");
+      if (ctx.isValidExcept(unpredictable)) {
         if (effect !== "other") effect?.();
-      } else this.fault(`${name}: taken, and should be ${deed.shown}`);
+      } else this.report(`${name}: succeeded, expected ${ctx.expectedCodes}`);
       return;
     }
-    if (unsure.has(code)) return;
-    if ((code === "SUSPENDED" || (!isOther && isJudged(op.kind, code))) && !deed.has(code))
-      this.fault(`${name}: refused with ${code}, and should be ${deed.shown || "taken"}`);
+    if (unpredictable.has(code)) return;
+    if ((code === "SUSPENDED" || (!isOther && isModelled(op.kind, code))) && !ctx.expectsCode(code))
+      this.report(`${name}: refused with ${code}, expected ${ctx.expectedCodes || "success"}`);
   }
 
   private runTimer(receipt: TimerReceipt): void {
     const { timer, due, events, id } = receipt;
-    this.need(receipt.refusal === undefined, "L-10 a timer refused", receipt);
-    const deed = this.deedOf({ acting: undefined, now: due, cause: show(id), opIndex: 0 });
-    const next = this.book.nextAlarm();
+    this.check(receipt.refusal === undefined, "L-10 timer was refused", receipt);
+    const ctx = this.createContext({ acting: undefined, now: due, cause: show(id), opIndex: 0 });
+    const next = this.model.nextTimer();
     const isFirst = next === undefined || !isBefore(next, { due, id: show(id) });
     if (!isTimerKind(timer.kind)) {
-      this.need(isFirst, `L-10 ${next?.kind} of ${next?.entity} should come before`, receipt);
+      this.check(isFirst, `L-10 ${next?.kind} of ${next?.entity} should have run first`, receipt);
       if (timer.kind === "participant.previousKeyExpires")
-        this.people.previousKeyExpires(show(timer["participant"]));
-      if (timer.kind === "proposal.executes") this.runAction(deed, show(timer["proposal"]), events);
-      this.follow(deed, events, []);
-      this.needTold(`${timer.kind} due ${due}`, deed.told, events);
+        this.identities.previousKeyExpires(show(timer["participant"]));
+      if (timer.kind === "proposal.executes") this.runProposal(ctx, show(timer["proposal"]), events);
+      this.follow(ctx, events, []);
+      this.checkEvents(`${timer.kind} due ${due}`, ctx.events, events);
       this.noteEvents(events, due);
       return;
     }
     const entity = show(timer[TIMERS[timer.kind].field]);
-    const alarm = this.book.alarms.get(`${timer.kind} ${entity}`);
-    this.need(
-      alarm !== undefined && alarm.due === due && alarm.id === show(id),
-      "L-10 nobody set it",
+    const scheduled = this.model.timers.get(`${timer.kind} ${entity}`);
+    this.check(
+      scheduled !== undefined && scheduled.due === due && scheduled.id === show(id),
+      "L-10 timer was never scheduled",
       receipt,
     );
-    this.need(isFirst, `L-10 ${next?.kind} of ${next?.entity} should come before`, receipt);
-    this.book.stopAlarm(timer.kind, entity);
-    this.ring(deed, timer.kind, entity);
-    this.follow(deed, events, []);
-    this.need(deed.isGood(), `what it was for isn't there`, receipt);
-    this.needTold(`${timer.kind} due ${due}`, deed.told, events);
+    this.check(isFirst, `L-10 ${next?.kind} of ${next?.entity} should have run first`, receipt);
+    this.model.cancelTimer(timer.kind, entity);
+    this.fireTimer(ctx, timer.kind, entity);
+    this.follow(ctx, events, []);
+    this.check(ctx.isValid(), "the timer's entity does not exist", receipt);
+    this.checkEvents(`${timer.kind} due ${due}`, ctx.events, events);
   }
 
-  private follow(deed: Deed, events: readonly Named[], ops: readonly Op[]): void {
-    const faults: string[] = [];
-    follow({ deed, events, ops, leaves: this.leaves, fund: this.book.fund, faults });
-    for (const it of faults) this.fault(it);
+  private follow(ctx: OracleContext, events: readonly Named[], ops: readonly Op[]): void {
+    const violations: string[] = [];
+    followEvents({ ctx, events, ops, state: this.state, fund: this.model.fund, violations });
+    for (const it of violations) this.report(it);
   }
 
-  private ring(deed: Deed, kind: keyof typeof TIMERS, entity: string): void {
-    if (kind === "lot.offerExpires") ringOffer(deed, entity);
-    else if (kind === "design.offerExpires") ringDesignOffer(deed, entity);
-    else if (kind === "design.contestLapses") ringContest(deed, entity);
-    else if (kind === "job.overdue") endTask(deed, entity);
-    else if (kind === "programme.lapses" || kind === "programme.ends") ringProgramme(deed, kind, entity);
-    else ringHold(deed, kind, entity);
+  private fireTimer(ctx: OracleContext, kind: keyof typeof TIMERS, entity: string): void {
+    if (kind === "lot.offerExpires") expireLotOffer(ctx, entity);
+    else if (kind === "design.offerExpires") expireDesignOffer(ctx, entity);
+    else if (kind === "design.contestLapses") lapseContest(ctx, entity);
+    else if (kind === "job.overdue") endJob(ctx, entity);
+    else if (kind === "programme.lapses" || kind === "programme.ends") expireProgramme(ctx, kind, entity);
+    else expireHold(ctx, kind, entity);
   }
 
-  /** What was voted for takes effect, or doesn't. */
-  private runAction(deed: Deed, proposal: string, events: readonly Named[]): void {
+  /** Checks the execution of a passed proposal. */
+  private runProposal(ctx: OracleContext, proposal: string, events: readonly Named[]): void {
     const action = this.actions.get(proposal);
     const end = events.at(-1);
-    if (action === undefined || end === undefined) return this.fault(`proposal ${proposal} was never opened`);
-    const effect = actionEffect(deed, action);
+    if (action === undefined || end === undefined)
+      return this.report(`proposal ${proposal} was never opened`);
+    const effect = proposalEffect(ctx, action);
     const code = String(end["code"]);
     if (effect === "other" || end.kind === "proposal.vetoed") return;
     if (end.kind === "proposal.executed") {
-      if (deed.isGood()) effect?.();
-      else this.fault(`proposal ${proposal} (${action.kind}): executed, and should be ${deed.shown}`);
-    } else if (isJudged("proposal.executes", code) && !deed.has(code))
-      this.fault(
-        `proposal ${proposal} (${action.kind}): failed with ${code}, and should be ${deed.shown || "done"}`,
+      if (ctx.isValid()) effect?.();
+      else this.report(`proposal ${proposal} (${action.kind}): executed, expected ${ctx.expectedCodes}`);
+    } else if (isModelled("proposal.executes", code) && !ctx.expectsCode(code))
+      this.report(
+        `proposal ${proposal} (${action.kind}): failed with ${code}, expected ${ctx.expectedCodes || "success"}`,
       );
+  }
+}
+
+/** Operations whose effect on money is derived from their events, after the whole transaction has run. */
+const EVENT_DRIVEN_OPS =
+  /^(?:order|offer|rfq|seal)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap)$/;
+
+function followEvents(execution: Execution): void {
+  for (const event of execution.events) {
+    const [prefix] = event.kind.split(".");
+    if (prefix === "order") followOrder(execution, event);
+    if (prefix === "rfq") followRfq(execution, event);
+    if (prefix === "seal") followSeal(execution, event);
+    if (prefix === "licence" || prefix === "job") followLicence(execution, event);
+    if (prefix === "job") followJobAbort(execution, event);
   }
 }

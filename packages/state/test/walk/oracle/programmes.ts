@@ -1,145 +1,153 @@
 import type { Op } from "../../../src/modules/all.ts";
-import type { Deed, Scheme } from "./book.ts";
-import type { Bodies } from "./goods.ts";
-import { type Effect, needOpener, type OpOf } from "./money.ts";
-import { show } from "./names.ts";
+import { show } from "./encoding.ts";
+import type { StandardsBodies } from "./lots.ts";
+import type { ModelProgramme, OracleContext } from "./model.ts";
+import { checkNotClosed, type Effect, type OpOf } from "./payments.ts";
 
-/** what it is by the clock, whether or not a timer has said so. */
-function statusAt({ status, lapsesAt, to }: Scheme, now: bigint): Scheme["status"] {
+/** the status at this time, whether or not the timer has run. */
+function statusAt({ status, lapsesAt, to }: ModelProgramme, now: bigint): ModelProgramme["status"] {
   if (status === "APPLIED" && now > lapsesAt) return "LAPSED";
   return (status === "ACTIVE" || status === "SUSPENDED") && now > to ? "ENDED" : status;
 }
 
-/** so much of it, by its producer, for these goods, now. */
-export function needCapacity(
-  deed: Deed,
+/** checks that the acting producer can register this quantity under the programme now. */
+export function checkCapacity(
+  ctx: OracleContext,
   id: string,
-  goods: { readonly class: string; readonly unit: string },
+  material: { readonly class: string; readonly unit: string },
   quantity: bigint,
 ): Effect {
-  const programme = deed.book.programmes.get(id);
-  deed.need(programme !== undefined, "NOT_FOUND");
+  const programme = ctx.model.programmes.get(id);
+  ctx.check(programme !== undefined, "NOT_FOUND");
   if (programme === undefined) return undefined;
-  const status = statusAt(programme, deed.now);
-  deed.need(programme.producer === deed.acting, "NOT_YOURS");
-  deed.need(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
-  deed.need(deed.now >= programme.from && status !== "ENDED", "NOT_IN_PERIOD");
-  deed.need(status === "ACTIVE" || status === "ENDED", "WRONG_STATUS");
+  const status = statusAt(programme, ctx.now);
+  ctx.check(programme.producer === ctx.acting, "NOT_YOURS");
+  ctx.check(programme.class === material.class && programme.unit === material.unit, "PROGRAMME_MISMATCH");
+  ctx.check(ctx.now >= programme.from && status !== "ENDED", "NOT_IN_PERIOD");
+  ctx.check(status === "ACTIVE" || status === "ENDED", "WRONG_STATUS");
   const used = programme.used + quantity;
-  deed.need(used <= programme.capacity, "CAPACITY_EXCEEDED");
-  return () => void deed.book.programmes.set(id, { ...programme, used });
+  ctx.check(used <= programme.capacity, "CAPACITY_EXCEEDED");
+  return () => void ctx.model.programmes.set(id, { ...programme, used });
 }
 
-function apply(deed: Deed, op: OpOf<"programme.apply">): Effect {
-  const { acting: producer = "", now, book } = deed;
+function apply(ctx: OracleContext, op: OpOf<"programme.apply">): Effect {
+  const { acting: producer = "", now, model } = ctx;
   const { unit, from, to } = op;
   const [standard, capacity] = [show(op.standard), BigInt(op.capacity)];
-  const longest = deed.parameter("programmeMax");
-  const term = now + deed.parameter("applicationTerm");
-  const lapsesAt = term < to ? term : to;
-  needOpener(deed);
-  deed.need(capacity > 0n, "QUANTITY_ZERO");
-  deed.need(from < to && to <= from + longest && from <= now + longest, "DEADLINE_OUT_OF_BOUNDS");
-  deed.need(lapsesAt > now, "DEADLINE_PASSED");
+  const maxTerm = ctx.parameter("programmeMax");
+  const applicationDeadline = now + ctx.parameter("applicationTerm");
+  const lapsesAt = applicationDeadline < to ? applicationDeadline : to;
+  checkNotClosed(ctx);
+  ctx.check(capacity > 0n, "QUANTITY_ZERO");
+  ctx.check(from < to && to <= from + maxTerm && from <= now + maxTerm, "DEADLINE_OUT_OF_BOUNDS");
+  ctx.check(lapsesAt > now, "DEADLINE_PASSED");
   return () => {
-    const id = deed.newId("prog");
-    const asked = { producer, standard, class: op.class, unit, capacity, from, to, lapsesAt };
+    const id = ctx.newId("prog");
+    const application = { producer, standard, class: op.class, unit, capacity, from, to, lapsesAt };
     const rest = { used: 0n, certifier: undefined, suspendedBy: undefined, status: "APPLIED" } as const;
-    book.programmes.set(id, { ...asked, ...rest });
-    book.setAlarm("programme.lapses", lapsesAt, id);
-    deed.tell("programme.applied", { programme: id, ...asked });
+    model.programmes.set(id, { ...application, ...rest });
+    model.setTimer("programme.lapses", lapsesAt, id);
+    ctx.emit("programme.applied", { programme: id, ...application });
   };
 }
 
-function certify(deed: Deed, op: OpOf<"programme.certify">): Effect {
-  const { book, acting: certifier } = deed;
+function certify(ctx: OracleContext, op: OpOf<"programme.certify">): Effect {
+  const { model, acting: certifier } = ctx;
   const id = show(op.programme);
-  const programme = book.programmes.get(id);
-  deed.need(programme !== undefined, "NOT_FOUND");
+  const programme = model.programmes.get(id);
+  ctx.check(programme !== undefined, "NOT_FOUND");
   if (programme === undefined) return undefined;
-  deed.need(statusAt(programme, deed.now) === "APPLIED", "WRONG_STATUS");
-  deed.need(programme.to > deed.now, "DEADLINE_PASSED");
+  ctx.check(statusAt(programme, ctx.now) === "APPLIED", "WRONG_STATUS");
+  ctx.check(programme.to > ctx.now, "DEADLINE_PASSED");
   return () => {
-    book.programmes.set(id, { ...programme, certifier, status: "ACTIVE" });
-    book.stopAlarm("programme.lapses", id);
-    book.setAlarm("programme.ends", programme.to, id);
-    deed.tell("programme.certified", { programme: id, certifier, audit: op.audit });
+    model.programmes.set(id, { ...programme, certifier, status: "ACTIVE" });
+    model.cancelTimer("programme.lapses", id);
+    model.setTimer("programme.ends", programme.to, id);
+    ctx.emit("programme.certified", { programme: id, certifier, audit: op.audit });
   };
 }
 
 type Decision = OpOf<"programme.amend" | "programme.suspend" | "programme.reinstate" | "programme.revoke">;
 
-/** Steps of the one who certified it, or of the body above. */
-function decide(deed: Deed, op: Decision, bodies: Bodies): Effect {
-  const { acting: by, book } = deed;
+/** Operations by the programme's certifier or standards body. */
+function decide(ctx: OracleContext, op: Decision, bodies: StandardsBodies): Effect {
+  const { acting: by, model } = ctx;
   const id = show(op.programme);
-  const programme = book.programmes.get(id);
-  deed.need(programme !== undefined, "NOT_FOUND");
+  const programme = model.programmes.get(id);
+  ctx.check(programme !== undefined, "NOT_FOUND");
   if (programme === undefined) return undefined;
   const isCertifier = programme.certifier === by;
-  deed.need(isCertifier || bodies.get(programme.standard) === by, "NOT_YOURS");
-  const status = statusAt(programme, deed.now);
-  const put = (changes: Partial<Scheme>) => void book.programmes.set(id, { ...programme, ...changes });
+  ctx.check(isCertifier || bodies.get(programme.standard) === by, "NOT_YOURS");
+  const status = statusAt(programme, ctx.now);
+  const put = (changes: Partial<ModelProgramme>) =>
+    void model.programmes.set(id, { ...programme, ...changes });
   switch (op.kind) {
     case "programme.amend": {
       const capacity = BigInt(op.capacity);
-      const isMore = capacity > programme.capacity;
-      deed.need(status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS");
-      deed.need(capacity >= programme.used, "CAPACITY_BELOW_USED");
-      deed.need(!isMore || op.audit !== undefined, "AUDIT_MISSING");
+      const isIncrease = capacity > programme.capacity;
+      ctx.check(status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS");
+      ctx.check(capacity >= programme.used, "CAPACITY_BELOW_USED");
+      ctx.check(!isIncrease || op.audit !== undefined, "AUDIT_MISSING");
       return () => {
         put({ capacity });
-        deed.tell("programme.amended", { programme: id, by, capacity, audit: isMore ? op.audit : undefined });
+        ctx.emit("programme.amended", {
+          programme: id,
+          by,
+          capacity,
+          audit: isIncrease ? op.audit : undefined,
+        });
       };
     }
     case "programme.suspend": {
       const isTakeover = status === "SUSPENDED" && !isCertifier && programme.suspendedBy !== by;
-      deed.need(status === "ACTIVE" || isTakeover, "WRONG_STATUS");
+      ctx.check(status === "ACTIVE" || isTakeover, "WRONG_STATUS");
       return () => {
         put({ suspendedBy: by, status: "SUSPENDED" });
-        deed.tell("programme.suspended", { programme: id, by, reason: op.reason });
+        ctx.emit("programme.suspended", { programme: id, by, reason: op.reason });
       };
     }
     case "programme.reinstate":
-      deed.need(status === "SUSPENDED", "WRONG_STATUS");
-      deed.need(!isCertifier || programme.suspendedBy === by, "NOT_YOURS");
+      ctx.check(status === "SUSPENDED", "WRONG_STATUS");
+      ctx.check(!isCertifier || programme.suspendedBy === by, "NOT_YOURS");
       return () => {
         put({ suspendedBy: undefined, status: "ACTIVE" });
-        deed.tell("programme.reinstated", { programme: id, by });
+        ctx.emit("programme.reinstated", { programme: id, by });
       };
     case "programme.revoke":
-      deed.need(status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS");
+      ctx.check(status === "ACTIVE" || status === "SUSPENDED", "WRONG_STATUS");
       return () => {
         put({ status: "REVOKED" });
-        book.stopAlarm("programme.ends", id);
-        deed.tell("programme.revoked", { programme: id, by, reason: op.reason });
+        model.cancelTimer("programme.ends", id);
+        ctx.emit("programme.revoked", { programme: id, by, reason: op.reason });
       };
   }
 }
 
-/** What an operation on programmes asks of times, capacity and status, and does. */
-export function programmeEffect(deed: Deed, op: Op, bodies: Bodies): Effect | "other" {
+export function programmeEffect(ctx: OracleContext, op: Op, bodies: StandardsBodies): Effect | "other" {
   switch (op.kind) {
     case "programme.apply":
-      return apply(deed, op);
+      return apply(ctx, op);
     case "programme.certify":
-      return certify(deed, op);
+      return certify(ctx, op);
     case "programme.amend":
     case "programme.suspend":
     case "programme.reinstate":
     case "programme.revoke":
-      return decide(deed, op, bodies);
+      return decide(ctx, op, bodies);
     default:
       return "other";
   }
 }
 
-/** A programme's time is over, or that of the application for it. */
-export function ringProgramme(deed: Deed, kind: "programme.lapses" | "programme.ends", id: string): void {
-  const programme = deed.book.programmes.get(id);
-  deed.need(programme !== undefined, "NOT_FOUND");
+export function expireProgramme(
+  ctx: OracleContext,
+  kind: "programme.lapses" | "programme.ends",
+  id: string,
+): void {
+  const programme = ctx.model.programmes.get(id);
+  ctx.check(programme !== undefined, "NOT_FOUND");
   if (programme === undefined) return;
   const isLapse = kind === "programme.lapses";
-  deed.book.programmes.set(id, { ...programme, status: isLapse ? "LAPSED" : "ENDED" });
-  deed.tell(isLapse ? "programme.lapsed" : "programme.ended", { programme: id });
+  ctx.model.programmes.set(id, { ...programme, status: isLapse ? "LAPSED" : "ENDED" });
+  ctx.emit(isLapse ? "programme.lapsed" : "programme.ended", { programme: id });
 }

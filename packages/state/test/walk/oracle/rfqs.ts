@@ -1,15 +1,15 @@
 /**
- * R-1, R-3 … R-5 once more: what requests for quotes and their bids hold, who wins, and who gets what of the others'
- * deposits. How far a request is on its way is believed, as it is told.
+ * R-1, R-3 to R-5: the oracle's model of budgets, deposits and winners of requests for quotes. It takes
+ * status changes from the events.
  */
 
 import type { Named } from "../../../src/engine/registry.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
-import type { Offered } from "./book.ts";
-import { show } from "./names.ts";
-import { type Followed, found, leftIn, passOn, payOut, release, type Stake, stake } from "./stakes.ts";
+import { show } from "./encoding.ts";
+import type { ModelBid } from "./model.ts";
+import { type Execution, findById, leftIn, moveStake, payOut, release, type Stake, stake } from "./stakes.ts";
 
-/** An order that came of a bid: its money is that of the request and of the bid. */
+/** The holds that fund an order created from a winning bid. */
 export interface Award {
   readonly budget: Stake;
   readonly deposit: Stake;
@@ -28,125 +28,125 @@ function stakeOfBid(id: string, { bidder, deposit }: Bid, { agreement }: Rfq): S
   return { entity: id, part: "deposit", payer: show(bidder), currency: agreement.currency, hold: deposit };
 }
 
-function needRfq({ leaves, faults }: Followed, id: string): Rfq | undefined {
-  const rfq = found(leaves.all(rfqs), id);
-  if (rfq === undefined) faults.push(`request ${id} isn't there`);
+function requireRfq({ state, violations }: Execution, id: string): Rfq | undefined {
+  const rfq = findById(state.all(rfqs), id);
+  if (rfq === undefined) violations.push(`request ${id} does not exist`);
   return rfq;
 }
 
-function needBid({ leaves, faults }: Followed, id: string): Bid | undefined {
-  const bid = found(leaves.all(bids), id);
-  if (bid === undefined) faults.push(`bid ${id} isn't there`);
+function requireBid({ state, violations }: Execution, id: string): Bid | undefined {
+  const bid = findById(state.all(bids), id);
+  if (bid === undefined) violations.push(`bid ${id} does not exist`);
   return bid;
 }
 
-/** Which bid an order came of, if it came of one. */
-export function awardOf(at: Followed, order: string): Award | undefined {
-  const event = at.events.find((it) => it.kind === "rfq.bidEnded" && show(it["order"]) === order);
+/** The award behind an order, if the order came from a bid. */
+export function awardOf(execution: Execution, order: string): Award | undefined {
+  const event = execution.events.find((it) => it.kind === "rfq.bidEnded" && show(it["order"]) === order);
   if (event === undefined) return undefined;
-  const [rfqOf, id] = [show(event["rfq"]), show(event["bid"])];
-  const [rfq, bid] = [needRfq(at, rfqOf), needBid(at, id)];
+  const [rfqId, id] = [show(event["rfq"]), show(event["bid"])];
+  const [rfq, bid] = [requireRfq(execution, rfqId), requireBid(execution, id)];
   if (rfq === undefined || bid === undefined) return undefined;
-  return { budget: stakeOfRfq(rfqOf, rfq, "budget"), deposit: stakeOfBid(id, bid, rfq) };
+  return { budget: stakeOfRfq(rfqId, rfq, "budget"), deposit: stakeOfBid(id, bid, rfq) };
 }
 
-/** R-1: for the dearest order that may come of it. */
-function mostOf({ agreement, maxUnitPrice }: Rfq): bigint {
+/** R-1: the cost of the most expensive possible order. */
+function maxCost({ agreement, maxUnitPrice }: Rfq): bigint {
   const { qty, inspectionFee, lines, arbiterFee } = agreement;
   const fees = [inspectionFee, arbiterFee, ...lines.map((it) => it.amount)];
   return fees.reduce((sum, it) => sum + BigInt(it), BigInt(qty) * BigInt(maxUnitPrice));
 }
 
-/** R-3: the lower price, then the earlier nanosecond, then the id. */
-function isBetter(a: Offered, b: Offered): boolean {
+/** R-3: bids rank by price, then time, then id. */
+function isBetter(a: ModelBid, b: ModelBid): boolean {
   if (a.price === undefined || b.price === undefined) return a.price !== undefined;
   if (a.price !== b.price) return a.price < b.price;
   return a.at === b.at ? a.id < b.id : a.at < b.at;
 }
 
-function waitingFor(at: Followed, rfq: string): readonly Offered[] {
-  return [...at.deed.book.bids.values()]
+function liveBids(execution: Execution, rfq: string): readonly ModelBid[] {
+  return [...execution.ctx.model.bids.values()]
     .filter((it) => it.rfq === rfq)
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** A price, a better one, or the digest of one. What was sealed keeps the time of its digest. */
-function offer(at: Followed, event: Named, id: string, rfq: Rfq): void {
-  const { deed } = at;
-  const before = deed.book.bids.get(id);
+/** Records a quote or a commitment. A revealed bid keeps the time of its commitment. */
+function recordBid(execution: Execution, event: Named, id: string, rfq: Rfq): void {
+  const { ctx } = execution;
+  const before = ctx.model.bids.get(id);
   const price = event["unitPrice"] === undefined ? undefined : BigInt(String(event["unitPrice"]));
-  const bid = needBid(at, id);
+  const bid = requireBid(execution, id);
   if (bid === undefined) return;
-  if (before === undefined) stake(deed, stakeOfBid(id, bid, rfq), BigInt(rfq.agreement.bond));
-  const isOpened = before !== undefined && before.price === undefined;
-  deed.book.bids.set(id, { id, rfq: show(event["rfq"]), price, at: isOpened ? before.at : deed.now });
+  if (before === undefined) stake(ctx, stakeOfBid(id, bid, rfq), BigInt(rfq.agreement.bond));
+  const isReveal = before !== undefined && before.price === undefined;
+  ctx.model.bids.set(id, { id, rfq: show(event["rfq"]), price, at: isReveal ? before.at : ctx.now });
 }
 
-function endBid(at: Followed, event: Named, id: string, rfq: Rfq): void {
-  const { deed, faults, fund } = at;
-  const bid = needBid(at, id);
-  const offered = deed.book.bids.get(id);
-  if (bid === undefined || offered === undefined) return;
+function endBid(execution: Execution, event: Named, id: string, rfq: Rfq): void {
+  const { ctx, violations, fund } = execution;
+  const bid = requireBid(execution, id);
+  const modelBid = ctx.model.bids.get(id);
+  if (bid === undefined || modelBid === undefined) return;
   const deposit = stakeOfBid(id, bid, rfq);
-  if (event["status"] === "RETURNED") release(deed, deposit);
-  if (event["status"] === "FORFEITED") payOut(deed, deposit, fund, leftIn(deed, deposit));
-  deed.book.bids.delete(id);
+  if (event["status"] === "RETURNED") release(ctx, deposit);
+  if (event["status"] === "FORFEITED") payOut(ctx, deposit, fund, leftIn(ctx, deposit));
+  ctx.model.bids.delete(id);
   if (event["status"] !== "AWARDED" || rfq.chooseBy !== undefined) return;
-  for (const other of waitingFor(at, offered.rfq))
-    if (isBetter(other, offered)) faults.push(`R-3 bid ${id} won, and ${other.id} is better`);
+  for (const other of liveBids(execution, modelBid.rfq))
+    if (isBetter(other, modelBid)) violations.push(`R-3 bid ${id} won, but bid ${other.id} is better`);
 }
 
-/** R-5: the buyer's deposit in equal parts; what doesn't divide goes to those that stand first. */
-function compensate(at: Followed, event: Named, id: string, rfq: Rfq): void {
-  const { deed, faults } = at;
-  const waiting = waitingFor(at, id);
-  const [all, count] = [BigInt(rfq.agreement.bond), BigInt(waiting.length)];
-  const place = BigInt(waiting.findIndex((it) => it.id === show(event["bid"])));
-  const share = count === 0n ? 0n : all / count + (place < all % count ? 1n : 0n);
-  if (place < 0n || show(event["amount"]) !== String(share))
-    faults.push(
-      `R-5 request ${id}: ${show(event["amount"])} to ${show(event["bid"])}, and should be ${share}`,
+/** R-5: splits the buyer's deposit equally between bidders. The remainder goes to the lowest bid ids. */
+function compensate(execution: Execution, event: Named, id: string, rfq: Rfq): void {
+  const { ctx, violations } = execution;
+  const bidders = liveBids(execution, id);
+  const [all, count] = [BigInt(rfq.agreement.bond), BigInt(bidders.length)];
+  const index = BigInt(bidders.findIndex((it) => it.id === show(event["bid"])));
+  const share = count === 0n ? 0n : all / count + (index < all % count ? 1n : 0n);
+  if (index < 0n || show(event["amount"]) !== String(share))
+    violations.push(
+      `R-5 request ${id}: paid ${show(event["amount"])} to ${show(event["bid"])}, expected ${share}`,
     );
-  payOut(deed, stakeOfRfq(id, rfq, "deposit"), show(event["bidder"]), share);
+  payOut(ctx, stakeOfRfq(id, rfq, "deposit"), show(event["bidder"]), share);
 }
 
-export function followRfq(at: Followed, event: Named): void {
+export function followRfq(execution: Execution, event: Named): void {
   const id = show(event["rfq"]);
-  const rfq = needRfq(at, id);
+  const rfq = requireRfq(execution, id);
   if (rfq === undefined) return;
   const [budget, deposit] = [stakeOfRfq(id, rfq, "budget"), stakeOfRfq(id, rfq, "deposit")];
   switch (event.kind) {
     case "rfq.published":
-      stake(at.deed, budget, mostOf(rfq));
-      stake(at.deed, deposit, BigInt(rfq.agreement.bond));
+      stake(execution.ctx, budget, maxCost(rfq));
+      stake(execution.ctx, deposit, BigInt(rfq.agreement.bond));
       return;
     case "rfq.committed":
     case "rfq.quoted":
-      offer(at, event, show(event["bid"]), rfq);
+      recordBid(execution, event, show(event["bid"]), rfq);
       return;
     case "rfq.bidEnded":
-      endBid(at, event, show(event["bid"]), rfq);
+      endBid(execution, event, show(event["bid"]), rfq);
       return;
     case "rfq.compensated":
-      compensate(at, event, id, rfq);
+      compensate(execution, event, id, rfq);
       return;
     case "rfq.statusChanged":
       if (event["until"] !== undefined) return;
-      release(at.deed, budget);
-      release(at.deed, deposit);
+      release(execution.ctx, budget);
+      release(execution.ctx, deposit);
       return;
     default:
-      at.faults.push(`${event.kind} isn't known here`);
+      execution.violations.push(`unknown event ${event.kind}`);
   }
 }
 
-/** Money of a request and a bid becomes that of their order. */
+/** Moves the request's budget and the bid's deposit to the new order. */
 export function passToOrder(
-  { deed }: Followed,
+  { ctx }: Execution,
   { budget, deposit }: Award,
   order: Readonly<Record<"escrow" | "reserve" | "bond", readonly [Stake, bigint]>>,
 ): void {
-  passOn(deed, budget, ...order.escrow);
-  passOn(deed, budget, ...order.reserve);
-  passOn(deed, deposit, ...order.bond);
+  moveStake(ctx, budget, ...order.escrow);
+  moveStake(ctx, budget, ...order.reserve);
+  moveStake(ctx, deposit, ...order.bond);
 }

@@ -1,0 +1,104 @@
+/** Checks `expect` rows against the current state. */
+import { toId } from "@touchmark/core";
+import { validators } from "../../src/engine/validators.ts";
+import { certificateStatus } from "../../src/modules/certification/standing.ts";
+import { balanceOf } from "../../src/modules/payments/money.ts";
+import * as certification from "../../src/records/certification.ts";
+import * as designs from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import * as governance from "../../src/records/governance.ts";
+import * as identity from "../../src/records/identity.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { orders } from "../../src/records/orders.ts";
+import { parameters } from "../../src/records/parameters.ts";
+import * as payments from "../../src/records/payments.ts";
+import * as rfqs from "../../src/records/rfqs.ts";
+import { seals } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
+import type { Keyspace } from "../../src/store/keyspace.ts";
+import type { Ledger } from "../support/ledger.ts";
+import {
+  type Fail,
+  firstMismatch,
+  headAndFields,
+  type LiteralFields,
+  parseLiteral,
+  readAs,
+} from "./literals.ts";
+import type { Names } from "./names.ts";
+
+type StateRecord = Readonly<Record<string, unknown>>;
+type Lookup = (key: string, fail: Fail) => StateRecord | undefined;
+
+function lookupsOf(ledger: Ledger, names: Names): Readonly<Record<string, Lookup>> {
+  const { view } = ledger;
+  function byKey<K>(space: Keyspace<K, StateRecord>): Lookup {
+    return (key, fail) => view.get(space, readAs(space.key, parseLiteral(key, fail), names.readings, fail));
+  }
+  return {
+    participant: byKey(identity.participants),
+    machine: byKey(identity.machines),
+    session: byKey(identity.sessions),
+    delegation: byKey(identity.delegations),
+    credential: byKey(identity.credentials),
+    standard: byKey(certification.standards),
+    accreditation: byKey(certification.accreditations),
+    programme: byKey(certification.programmes),
+    audit: byKey(certification.audits),
+    /** Q-4: adds the computed `effectiveStatus`. */
+    certificate(key, fail) {
+      const id = names.ids.get(key) ?? fail(`unknown certificate "${key}"`);
+      const record = view.get(certification.certificates, toId("cert", id));
+      return record && { ...record, effectiveStatus: certificateStatus(view, toId("cert", id), names.now) };
+    },
+    lot: byKey(lots),
+    design: byKey(designs.designs),
+    version: byKey(designs.designVersions),
+    contest: byKey(designs.contests),
+    licence: byKey(licences),
+    job: byKey(jobs),
+    order: byKey(orders),
+    rfq: byKey(rfqs.rfqs),
+    bid: byKey(rfqs.bids),
+    seal: byKey(seals),
+    unit: byKey(units),
+    currency: byKey(payments.currencies),
+    hold: byKey(payments.holds),
+    /** The key is a participant and a currency, such as `Mia EUR`. A missing entry is a zero balance. */
+    balance(key, fail) {
+      const [who = "", currency = ""] = key.split(" ");
+      return balanceOf(view, names.participant(who, fail), currency);
+    },
+    proposal: byKey(governance.proposals),
+    deposit: byKey(governance.deposits),
+    parameter: byKey(parameters),
+    validator: byKey(validators),
+  };
+}
+
+/** Describes how the state differs from an `expect` row. Undefined if it matches. */
+export function checkExpectation(text: string, ledger: Ledger, names: Names, fail: Fail): string | undefined {
+  const { head, fields } = headAndFields(text, fail);
+  const [, entityType = "", key = ""] = /^(\w+) +(.*)$/.exec(head) ?? [];
+  const lookups = lookupsOf(ledger, names);
+  const lookup = Object.hasOwn(lookups, entityType) ? lookups[entityType] : undefined;
+  if (lookup === undefined)
+    return fail(`unknown entity type "${entityType}", expected one of ${Object.keys(lookups).join(", ")}`);
+  const [, absentKey] = /^(.*) absent$/.exec(key) ?? [];
+  if ((absentKey === undefined) === (fields.size === 0))
+    fail("an expect row needs either fields or the word absent");
+  const record = lookup(absentKey ?? key, fail);
+  if (record === undefined) return absentKey === undefined ? "the entry does not exist" : undefined;
+  return absentKey === undefined ? describeMismatch(record, fields, names, fail) : "the entry still exists";
+}
+
+function describeMismatch(
+  record: StateRecord,
+  fields: LiteralFields,
+  names: Names,
+  fail: Fail,
+): string | undefined {
+  const name = firstMismatch(fields, record, names.readings, fail);
+  return name === undefined ? undefined : `${name} is ${names.show(record[name])}`;
+}

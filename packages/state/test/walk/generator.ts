@@ -1,0 +1,238 @@
+/**
+ * Generates the transactions of a walk: picks operations by weight, groups them, and sometimes corrupts them.
+ */
+import { addNanos, type Id, must, Nanos } from "@touchmark/core";
+import type { Named, Registry } from "../../src/engine/registry.ts";
+import type { Envelope } from "../../src/engine/transaction.ts";
+import type { Op } from "../../src/modules/all.ts";
+import { type Order, orders } from "../../src/records/orders.ts";
+import { type Seal, seals } from "../../src/records/seals.ts";
+import { certificationActions } from "./actions/certification.ts";
+import { designActions } from "./actions/designs.ts";
+import { fabricationActions } from "./actions/fabrication.ts";
+import { governanceActions } from "./actions/governance.ts";
+import { identityActions } from "./actions/identity.ts";
+import { kitActions } from "./actions/kits.ts";
+import { licenceActions } from "./actions/licences.ts";
+import { materialActions } from "./actions/materials.ts";
+import { orderActions } from "./actions/orders.ts";
+import { paymentActions } from "./actions/payments.ts";
+import { rfqActions } from "./actions/rfqs.ts";
+import { sealActions } from "./actions/seals.ts";
+import { unitActions } from "./actions/units.ts";
+import { delegatedRoute, keyOwner, mutateOp, type Route, wrongRoute } from "./mutations.ts";
+import { type ActionTable, isSame, type WalkAction, type World } from "./world.ts";
+
+/** The type requires an entry for every operation of every module. */
+const ALL_ACTIONS: ActionTable<Op["kind"]> = {
+  ...identityActions,
+  ...certificationActions,
+  ...materialActions,
+  ...designActions,
+  ...licenceActions,
+  ...paymentActions,
+  ...orderActions,
+  ...kitActions,
+  ...rfqActions,
+  ...sealActions,
+  ...fabricationActions,
+  ...unitActions,
+  ...governanceActions,
+};
+
+type WeightedAction = (typeof ALL_ACTIONS)[Op["kind"]];
+
+/** Picks actions at random, by weight. */
+class ActionPicker {
+  private readonly actions: readonly WeightedAction[];
+  private readonly weight: number;
+
+  constructor(...candidates: readonly Partial<typeof ALL_ACTIONS>[]) {
+    this.actions = candidates.flatMap((it) => Object.values(it));
+    this.weight = this.actions.reduce((sum, [weight]) => sum + weight, 0);
+  }
+
+  draw(world: World): WeightedAction {
+    let at = world.prng.fraction() * this.weight;
+    for (const action of this.actions) {
+      at -= action[0];
+      if (at < 0) return action;
+    }
+    return must(this.actions[0], "an operation");
+  }
+}
+
+const ANY_ACTION = new ActionPicker(ALL_ACTIONS);
+
+/**
+ * Each walk concentrates on a few modules, selected by its seed. With equal weights, few workflows would
+ * finish.
+ */
+const THEMES: readonly ActionPicker[] = [
+  new ActionPicker(identityActions, certificationActions, governanceActions),
+  new ActionPicker(designActions, orderActions, fabricationActions),
+  new ActionPicker(materialActions, paymentActions, designActions, licenceActions),
+  new ActionPicker(designActions, rfqActions, rfqActions, paymentActions),
+  new ActionPicker(orderActions, kitActions, fabricationActions, unitActions, sealActions, sealActions),
+];
+const THEME_CHANCE = 0.7;
+
+/** The first operations of every walk. They create standards, accreditations, money and programmes. */
+export const PRELUDE: readonly Op["kind"][] = [
+  "standard.publish",
+  "currency.attest",
+  "accreditation.grant",
+  "accreditation.grant",
+  "accreditation.grant",
+  "accreditation.grant",
+  "currency.mint",
+  "currency.mint",
+  "currency.mint",
+  "currency.mint",
+  "programme.apply",
+  "programme.apply",
+  "audit.record",
+  "audit.record",
+  "programme.certify",
+  "programme.certify",
+];
+
+function pickAction(world: World): WeightedAction {
+  const theme = must(THEMES[world.theme % THEMES.length], "a theme");
+  return (world.chance(THEME_CHANCE) ? theme : ANY_ACTION).draw(world);
+}
+
+/** Operations that advance an order from each status. Without this bias, few orders would settle. */
+const NEXT_FOR_ORDER = {
+  PLACED: [],
+  ACCEPTED: ["order.useLicence", "job.open", "job.open"],
+  MAKING: ["job.open", "job.start", "job.step", "job.produce", "job.produce"],
+  READY: ["job.inspect", "order.ship", "order.ship"],
+  SHIPPED: ["unit.accept", "unit.accept", "unit.offer", "order.deliver"],
+  DELIVERED: ["order.confirm", "order.dispute"],
+  DISPUTED: ["order.rule"],
+  RULED: ["order.approve"],
+  SETTLED: [],
+  CANCELLED: [],
+} as const satisfies Readonly<Record<Order["status"], readonly Op["kind"][]>>;
+const LATE: ReadonlySet<Order["status"]> = new Set(["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"]);
+
+function advanceOrder(world: World): WalkAction | undefined {
+  const late = world.chance(0.6) ? world.pickMatching(orders, ({ status }) => LATE.has(status)) : undefined;
+  const found = late ?? world.pickMatching(orders, ({ status }) => NEXT_FOR_ORDER[status].length > 0);
+  const kinds: readonly Op["kind"][] = found === undefined ? [] : NEXT_FOR_ORDER[found[1].status];
+  return kinds.length === 0 ? undefined : ALL_ACTIONS[world.pick(kinds)][1](world);
+}
+
+/** Operations that advance a seal from each status. */
+const NEXT_FOR_SEAL = {
+  PROVISIONED: ["seal.bind"],
+  BOUND: ["seal.prove", "seal.prove", "seal.attest"],
+  ACTIVE: ["seal.prove", "seal.report", "seal.reportClone", "seal.suspend"],
+  SUSPENDED: ["seal.resume"],
+  SUSPECT: ["seal.clear"],
+  TAMPERED: ["seal.retire"],
+  RETIRED: [],
+} as const satisfies Readonly<Record<Seal["status"], readonly Op["kind"][]>>;
+
+function advanceSeal(world: World): WalkAction | undefined {
+  const wanted = world.pick([
+    "PROVISIONED",
+    "BOUND",
+    "BOUND",
+    "ACTIVE",
+    "ACTIVE",
+    "SUSPENDED",
+    "SUSPECT",
+  ] as const);
+  const found = world.pickMatching(seals, ({ status }) => status === wanted);
+  return found === undefined ? undefined : ALL_ACTIONS[world.pick(NEXT_FOR_SEAL[wanted])][1](world);
+}
+
+/**
+ * Draws an action of the given kind, if possible. Retries with random kinds until one applies to the current
+ * state.
+ */
+function drawAction(world: World, kind?: Op["kind"]): WalkAction {
+  const next = world.chance(0.45) ? advanceOrder(world) : world.chance(0.1) ? advanceSeal(world) : undefined;
+  const wanted = kind === undefined ? next : ALL_ACTIONS[kind][1](world);
+  for (let action = wanted; ; action = pickAction(world)[1](world)) if (action !== undefined) return action;
+}
+
+/** Operations in a flood transaction. Two floods exceed the smallest quota (L-9). */
+const FLOOD_OPS = 52;
+
+function drawLength(world: World, left: number): number {
+  const drawn = world.prng.below(1_000);
+  const max = drawn < 600 ? 1 : drawn < 940 ? 4 : drawn < 999 ? 12 : FLOOD_OPS;
+  return Math.min(left, max === FLOOD_OPS ? FLOOD_OPS : world.prng.between(1, max));
+}
+
+/** Draws up to `count` more operations from the same sender. Usually finds fewer. */
+function drawMoreOps(world: World, first: WalkAction, count: number): readonly Named[] {
+  const ops: Named[] = [];
+  while (ops.length < count) {
+    if (count >= FLOOD_OPS - 1 || world.chance(0.05)) {
+      ops.push(first.op);
+      continue;
+    }
+    const candidates = Array.from({ length: 8 }, () => drawAction(world));
+    const own = candidates.find((it) => isSame(it.sender, first.sender));
+    if (own !== undefined) ops.push(own.op);
+    // Sometimes add another sender's operation, whose refusal must revert the whole transaction.
+    else if (world.chance(0.1)) ops.push(must(candidates[0], "an action").op);
+    else break;
+  }
+  return ops;
+}
+
+/** Probabilities of a mutated operation, an unauthorised sender, and a session or delegate as sender. */
+const MUTATION_CHANCE = 0.1;
+const WRONG_ROUTE_CHANCE = 0.06;
+const DELEGATED_ROUTE_CHANCE = 0.35;
+
+function drawRoute(world: World, registry: Registry, { sender, op }: WalkAction): Route {
+  const direct = { sender, for: undefined };
+  if (world.chance(WRONG_ROUTE_CHANCE)) return wrongRoute(world, direct);
+  if (!world.chance(DELEGATED_ROUTE_CHANCE)) return direct;
+  const own: Id<"acct"> | undefined = keyOwner(world, sender);
+  return (own === undefined ? undefined : delegatedRoute(world, registry, own, op)) ?? direct;
+}
+
+type Times = Pick<Envelope, "at" | "validUntil">;
+
+/** Draws the sender timestamp and expiry. Most are valid; some are at a limit or just past it. */
+function drawTimes(world: World): Times {
+  const { now } = world;
+  const at = world.after(-BigInt(world.prng.below(1_000_000_000)));
+  const valid = (from: Nanos, duration: bigint) => addNanos(from, Nanos.of(duration));
+  if (world.chance(0.97)) return { at, validUntil: valid(at, 60_000_000_000n) };
+  const [skew, window] = [world.parameter("skew"), world.parameter("window")];
+  const early = world.after(skew + BigInt(world.prng.below(3)) - 1n);
+  return world.pick<Times>([
+    { at: early, validUntil: valid(early, window) },
+    { at, validUntil: valid(at, window + BigInt(world.prng.below(2))) },
+    { at, validUntil: Nanos.of(now - BigInt(world.prng.below(2))) },
+    { at: world.after(-window), validUntil: Nanos.of(now) },
+  ]);
+}
+
+/** L-9: repeats a flood transaction with new times, to exceed the sender's quota. */
+export function repeatFlood(world: World, envelope: Envelope): Envelope | undefined {
+  if (envelope.ops.length < FLOOD_OPS) return undefined;
+  return { ...envelope, ...drawTimes(world) };
+}
+
+/** Draws an unsigned transaction with at most `left` operations. */
+export function drawTransaction(world: World, registry: Registry, left: number, kind?: Op["kind"]): Envelope {
+  const first = drawAction(world, kind);
+  const length = kind === undefined ? drawLength(world, left) : 1;
+  const drawn = [first.op, ...drawMoreOps(world, first, length - 1)];
+  const isPrelude = kind !== undefined;
+  const ops = drawn.map((op) =>
+    !isPrelude && world.chance(MUTATION_CHANCE) ? mutateOp(world, registry, op) : op,
+  );
+  const route = isPrelude ? { sender: first.sender, for: undefined } : drawRoute(world, registry, first);
+  const chainId = isPrelude || world.chance(0.995) ? world.chain.chainId : "story-0123456789abcdef";
+  return { chainId, ...route, ...drawTimes(world), ops, signature: new Uint8Array(64) };
+}

@@ -1,0 +1,260 @@
+import { bytesToHex, must, type Nanos } from "@touchmark/core";
+import { chainSpace } from "../../src/engine/genesis.ts";
+import type { Registry } from "../../src/engine/registry.ts";
+import { validators } from "../../src/engine/validators.ts";
+import { accreditations, programmes, standards } from "../../src/records/certification.ts";
+import { claims, contests, designs, designVersions } from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { arbiterRoster, deposits, proposals } from "../../src/records/governance.ts";
+import { delegations, machines, participants, sessions } from "../../src/records/identity.ts";
+import { kits } from "../../src/records/kits.ts";
+import { licences } from "../../src/records/licences.ts";
+import { lots } from "../../src/records/materials.ts";
+import { type Order, offers, orders } from "../../src/records/orders.ts";
+import { currencies, holds } from "../../src/records/payments.ts";
+import { bids, type Rfq, rfqs } from "../../src/records/rfqs.ts";
+import { attestations, sealCases } from "../../src/records/seals.ts";
+import { units } from "../../src/records/units.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { certificationViolations } from "../invariants/certification.ts";
+import { designViolations } from "../invariants/designs.ts";
+import { fabricationViolations } from "../invariants/fabrication.ts";
+import { governanceViolations } from "../invariants/governance.ts";
+import { identityViolations } from "../invariants/identity.ts";
+import { materialViolations } from "../invariants/materials.ts";
+import { orderViolations } from "../invariants/orders.ts";
+import { moneyViolations } from "../invariants/payments.ts";
+import { rfqViolations } from "../invariants/rfqs.ts";
+import { sealViolations } from "../invariants/seals.ts";
+import { unitViolations } from "../invariants/units.ts";
+import type { WalkStore } from "./store.ts";
+
+export interface Violation {
+  /** A short name, such as `money` or `timers`. */
+  readonly invariant: string;
+  readonly detail: string;
+}
+
+export function violationsNamed(invariant: string, details: readonly string[]): readonly Violation[] {
+  return details.map((detail) => ({ invariant, detail }));
+}
+
+/** Checks all invariants that depend only on the current state. */
+export function violationsOf(store: WalkStore, registry: Registry): readonly Violation[] {
+  return [
+    ...violationsNamed("money", moneyViolations(store)),
+    ...violationsNamed("materials", materialViolations(store)),
+    ...violationsNamed("designs", designViolations(store)),
+    ...violationsNamed("certification", certificationViolations(store)),
+    ...violationsNamed("orders", orderViolations(store)),
+    ...violationsNamed("rfqs", rfqViolations(store)),
+    ...violationsNamed("seals", sealViolations(store)),
+    ...violationsNamed("identity", identityViolations(store, registry)),
+    ...violationsNamed("fabrication", fabricationViolations(store)),
+    ...violationsNamed("units", unitViolations(store)),
+    ...violationsNamed("governance", governanceViolations(store)),
+    ...violationsNamed("timers", timerViolations(store, registry)),
+    ...violationsNamed("counters", counterViolations(store)),
+  ];
+}
+
+class Tally {
+  private readonly counts = new Map<string, number>();
+
+  add(id: Uint8Array): void {
+    const name = bytesToHex(id);
+    this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+  }
+
+  of(id: Uint8Array): number {
+    return this.counts.get(bytesToHex(id)) ?? 0;
+  }
+}
+
+function isOpen({ status }: Order): boolean {
+  return status !== "SETTLED" && status !== "CANCELLED";
+}
+
+/** Counts each participant's open entities by scanning the state. */
+function countOpenEntities(store: WalkStore): Tally {
+  const open = new Tally();
+  for (const [, { owner, status }] of store.all(machines)) if (status !== "RETIRED") open.add(owner);
+  for (const [, { grantor: of, revoked }] of store.all(sessions)) if (!revoked) open.add(of);
+  for (const [, { standard, status }] of store.all(accreditations)) {
+    const { body } = must(store.find(standards, standard), "a standard");
+    if (status === "ACTIVE" || status === "SUSPENDED") open.add(body);
+  }
+  for (const [, { producer, status }] of store.all(programmes))
+    if (["APPLIED", "ACTIVE", "SUSPENDED"].includes(status)) open.add(producer);
+  for (const [, { owner, status }] of store.all(lots))
+    if (["OPEN", "OFFERED", "BLOCKED"].includes(status)) open.add(owner);
+  // A hold that belongs to an entity is counted through that entity.
+  for (const [, { payer, owner }] of store.all(holds)) if (owner.kind !== "object") open.add(payer);
+  for (const [, { author, status }] of store.all(kits)) if (status === "LIVE") open.add(author);
+  for (const [, { maker, status }] of store.all(offers)) if (status === "OPEN") open.add(maker);
+  for (const [, order] of store.all(orders)) if (isOpen(order)) open.add(order.terms.buyer);
+  for (const [, { buyer, until }] of store.all(rfqs)) if (until !== undefined) open.add(buyer);
+  for (const [, { bidder, deposit }] of store.all(bids)) if (deposit !== undefined) open.add(bidder);
+  for (const [, { by }] of store.all(sealCases)) open.add(by);
+  for (const [, { verifiers }] of store.all(attestations)) open.add(must(verifiers[0], "a verifier"));
+  for (const [{ by }] of store.all(claims)) open.add(by);
+  for (const [, { owner, current }] of store.all(designs)) if (current > 0) open.add(owner);
+  for (const [, { contester }] of store.all(contests)) open.add(contester);
+  for (const [, { taken, grantor, grantee, status }] of store.all(licences))
+    if (status === "ACTIVE") open.add(taken ? grantee : grantor);
+  for (const [, { maker, status }] of store.all(jobs))
+    if (status === "OPEN" || status === "RUNNING") open.add(maker);
+  for (const [, { proposer, status }] of store.all(proposals))
+    if (status === "OPEN" || status === "PASSED") open.add(proposer);
+  for (const [{ by }] of store.all(deposits)) open.add(by);
+  return open;
+}
+
+type Terms = Omit<Order["terms"], "maker"> & Partial<Pick<Order["terms"], "maker">>;
+
+function partiesOf(
+  terms: Pick<Terms, "maker" | "inspector" | "carrier" | "arbiter" | "backupArbiter" | "lines">,
+) {
+  const { maker, inspector, carrier, arbiter, backupArbiter, lines } = terms;
+  const parties = [maker, inspector, carrier, arbiter, backupArbiter, ...lines.map((it) => it.payee)];
+  return parties.filter((it) => it !== undefined);
+}
+
+/** I-12: counts the entities that pay a participant or depend on it. */
+function countDependents(store: WalkStore): Tally {
+  const dependents = new Tally();
+  for (const [, { owner }] of store.all(holds)) if (owner.kind === "parties") dependents.add(owner.payee);
+  for (const [, { issuer, attestor }] of store.all(currencies))
+    for (const id of [issuer, attestor]) dependents.add(id);
+  const openTerms = [
+    ...store.all(orders).flatMap(([, order]) => (isOpen(order) ? [order.terms] : [])),
+    ...store.all(rfqs).flatMap(([, { until, agreement }]) => (until === undefined ? [] : [agreement])),
+  ];
+  for (const terms of openTerms) for (const id of partiesOf(terms)) dependents.add(id);
+  for (const [, { authors }] of store.all(designVersions))
+    for (const { payee } of authors) dependents.add(payee);
+  for (const [, { owner, custodian, status }] of store.all(units)) {
+    const isDisposed = status === "RETIRED" || status === "SCRAPPED";
+    for (const id of [owner, custodian]) if (id !== undefined && !isDisposed) dependents.add(id);
+  }
+  for (const id of store.find(arbiterRoster, SINGLETON_KEY) ?? []) dependents.add(id);
+  dependents.add(must(store.find(chainSpace, SINGLETON_KEY), "the chain record").fund);
+  return dependents;
+}
+
+/** I-12: each participant's stored counters match a recount from the state. */
+function counterViolations(store: WalkStore): readonly string[] {
+  const [open, dependents] = [countOpenEntities(store), countDependents(store)];
+  return store.all(participants).flatMap(([id, { openObjects, dependents: counted }]) => {
+    const name = `participant ${bytesToHex(id)}`;
+    return [
+      ...(openObjects === open.of(id)
+        ? []
+        : [`${name} has openObjects=${openObjects}, expected ${open.of(id)}`]),
+      ...(counted === dependents.of(id)
+        ? []
+        : [`${name} has dependents=${counted}, expected ${dependents.of(id)}`]),
+    ];
+  });
+}
+
+const JOINING_ENDS = "validator.joiningEnds";
+
+/** A-3: the timer that ends each non-final order status. */
+const ORDER_TIMERS: Readonly<Partial<Record<Order["status"], string>>> = {
+  PLACED: "order.acceptanceEnds",
+  ACCEPTED: "order.productionEnds",
+  MAKING: "order.productionEnds",
+  READY: "order.productionEnds",
+  SHIPPED: "order.productionEnds",
+  DELIVERED: "order.windowEnds",
+  DISPUTED: "order.rulingTermEnds",
+  RULED: "order.rulingTakesEffect",
+};
+
+/** R-1: the timer that ends each non-final status of a request for quotes. */
+const RFQ_TIMERS: Readonly<Partial<Record<Rfq["status"], string>>> = {
+  OPEN: "rfq.biddingEnds",
+  REVEALING: "rfq.revealingEnds",
+  CHOOSING: "rfq.choosingEnds",
+};
+
+function timerName(kind: string, due: Nanos, ...ids: readonly Uint8Array[]): string {
+  return [kind, due, ...ids.map(bytesToHex)].join(" ");
+}
+
+/** L-10: the timers that must exist, derived from the entities that have deadlines. */
+function* expectedTimers(store: WalkStore): Iterable<string> {
+  for (const [id, it] of store.all(participants)) {
+    if (it.suspendedUntil !== undefined) yield timerName("participant.suspensionEnds", it.suspendedUntil, id);
+    if (it.previousKeyUntil !== undefined)
+      yield timerName("participant.previousKeyExpires", it.previousKeyUntil, id);
+    if (it.pendingRecoveryKey !== undefined)
+      yield timerName("participant.recoveryKeyActivates", it.pendingRecoveryKey.due, id);
+    if (it.recovery !== undefined) yield timerName("participant.recoveryDue", it.recovery.due, id);
+  }
+  for (const [id, it] of store.all(sessions))
+    if (!it.revoked) yield timerName("session.expires", it.until, id);
+  for (const [{ from, to }, it] of store.all(delegations))
+    yield timerName("delegation.expires", it.until, from, to);
+  for (const [id, { status, until }] of store.all(accreditations))
+    if (status === "ACTIVE" || status === "SUSPENDED") yield timerName("accreditation.expires", until, id);
+  for (const [id, { status, lapsesAt, to }] of store.all(programmes)) {
+    if (status === "APPLIED") yield timerName("programme.lapses", lapsesAt, id);
+    if (status === "ACTIVE" || status === "SUSPENDED") yield timerName("programme.ends", to, id);
+  }
+  for (const [id, { offer }] of store.all(lots))
+    if (offer !== undefined) yield timerName("lot.offerExpires", offer.until, id);
+  for (const [{ by, claim }, { until }] of store.all(claims))
+    yield timerName("design.claimLapses", until, by, claim);
+  for (const [id, { offer }] of store.all(designs))
+    if (offer !== undefined) yield timerName("design.offerExpires", offer.until, id);
+  for (const [id, { until }] of store.all(contests)) yield timerName("design.contestLapses", until, id);
+  for (const [id, { status, until }] of store.all(licences))
+    if (status === "ACTIVE") yield timerName("licence.expires", until, id);
+  for (const [id, { owner, until }] of store.all(holds)) {
+    const kind = owner.kind === "parties" ? "pay.holdExpires" : "pay.redemptionExpires";
+    if (until !== undefined) yield timerName(kind, until, id);
+  }
+  for (const [id, { status, until }] of store.all(offers))
+    if (status === "OPEN") yield timerName("offer.ends", until, id);
+  for (const [id, { status, until }] of store.all(orders))
+    if (until !== undefined) yield timerName(ORDER_TIMERS[status] ?? status, until, id);
+  for (const [id, { status, until }] of store.all(rfqs))
+    if (until !== undefined) yield timerName(RFQ_TIMERS[status] ?? status, until, id);
+  for (const [{ seal, statement }, { until }] of store.all(attestations))
+    yield timerName("seal.attestationEnds", until, seal, statement);
+  for (const [id, { until }] of store.all(sealCases)) yield timerName("seal.caseEnds", until, id);
+  for (const [id, { status, dueBy }] of store.all(jobs))
+    if (status === "OPEN" || status === "RUNNING") yield timerName("job.overdue", dueBy, id);
+  for (const [id, { offer }] of store.all(units))
+    if (offer !== undefined) yield timerName("unit.offerExpires", offer.until, id);
+  for (const [id, { status, closesAt, executesAt }] of store.all(proposals)) {
+    if (status === "OPEN") yield timerName("proposal.closes", closesAt, id);
+    if (status === "PASSED" && executesAt !== undefined) yield timerName("proposal.executes", executesAt, id);
+  }
+  for (const [{ lane, by }, { until }] of store.all(deposits))
+    yield timerName("evidence.depositEnds", until, lane, by);
+}
+
+/** Every deadline has a timer, and every timer has a deadline. */
+function timerViolations(store: WalkStore, { timerSpace }: Registry): readonly string[] {
+  const actual = new Set<string>();
+  const joining = new Set<string>();
+  for (const [{ due }, { kind, ...fields }] of store.all(timerSpace)) {
+    const ids = Object.values(fields).filter((it) => it instanceof Uint8Array);
+    // This timer is not cancelled when a validator finishes joining or is dropped.
+    if (kind === JOINING_ENDS) for (const id of ids) joining.add(bytesToHex(id));
+    else actual.add(timerName(kind, due, ...ids));
+  }
+  const expected = new Set(expectedTimers(store));
+  const missing = [...expected].filter((it) => !actual.has(it)).map((it) => `missing timer ${it}`);
+  const unexpected = [...actual].filter((it) => !expected.has(it)).map((it) => `unexpected timer ${it}`);
+  const withoutTimeout = store
+    .all(validators)
+    .filter(
+      ([key, { status }]) => (status === "WAITING" || status === "JOINING") && !joining.has(bytesToHex(key)),
+    )
+    .map(([key]) => `joining validator ${bytesToHex(key)} has no timeout`);
+  return [...missing, ...unexpected, ...withoutTimeout];
+}

@@ -1,0 +1,121 @@
+import type { Transaction } from "../../../src/engine/transaction.ts";
+import { show } from "./encoding.ts";
+
+const SECOND = 1_000_000_000n;
+const TIMESTAMP_LIFE = 300n * SECOND;
+const QUOTA_PERIOD = 20n * SECOND;
+
+interface Cost {
+  readonly quotaKey: string;
+  readonly cost: bigint;
+  readonly time: bigint;
+  /**
+   * The cost is a lower bound: the oracle cannot see state reads or the partial work of a refused
+   * transaction.
+   */
+  readonly isLowerBound?: boolean;
+}
+
+/** L-9: every eight events cost one unit. */
+export function costOfEvents({ length }: readonly unknown[]): bigint {
+  return BigInt(Math.floor(length / 8));
+}
+
+/** L-9: an operation that verifies a chip signature costs ten units. */
+export function minCostOf(kind: string): bigint {
+  return ["seal.prove", "seal.bind", "seal.reportClone"].includes(kind) ? 10n : 1n;
+}
+
+/** L-3: the checks that run before any operation: chain id, replay, validity window and quota. */
+export class AdmissionModel {
+  private readonly chainId: string;
+  private readonly getParameter: (name: string) => bigint;
+  /**
+   * L-4: maps each replay mark to the time of the last transaction in its latest block. Undefined during that
+   * block.
+   */
+  private readonly marks = new Map<string, bigint | undefined>();
+  private costs: readonly Cost[] = [];
+
+  constructor(chainId: string, getParameter: (name: string) => bigint) {
+    this.chainId = chainId;
+    this.getParameter = getParameter;
+  }
+
+  /**
+   * The refusal code expected before any operation runs, if any. `payer` identifies the quota to charge.
+   * `senderRefusal` is the result of the sender checks.
+   */
+  expectedRefusal(
+    transaction: Transaction,
+    now: bigint,
+    payer: string | undefined,
+    senderRefusal: string | undefined,
+  ): string | undefined {
+    if (transaction.chainId !== this.chainId) return "WRONG_CHAIN";
+    const mark = `${show(transaction.sender)} ${transaction.at}`;
+    const ops = transaction.ops.reduce((sum, { kind }) => sum + minCostOf(kind), 0n);
+    const quotaKey = payer ?? "unregistered";
+    const expected =
+      this.checkTimes(transaction, now, mark) ?? senderRefusal ?? this.checkQuota(quotaKey, ops, now);
+    this.marks.set(mark, undefined);
+    // L-9: a refused transaction is charged its declared cost, unless the quota itself refused it.
+    if (expected !== "QUOTA") this.costs = [...this.costs, { quotaKey, cost: ops, time: now }];
+    return expected;
+  }
+
+  /**
+   * L-9: sets the actual cost of the last admitted transaction. It is exact only for payments, which read few
+   * entries.
+   */
+  succeeded(cost: bigint, isPayment: boolean): void {
+    this.changeLast({ cost, isLowerBound: !isPayment });
+  }
+
+  /**
+   * L-9: the last admitted transaction was refused while running, and may have cost more than it declared.
+   */
+  failed(): void {
+    this.changeLast({ isLowerBound: true });
+  }
+
+  /**
+   * Whether a QUOTA refusal of the last transaction is plausible because some of the payer's costs are only
+   * lower bounds. If so, cancels its charge.
+   */
+  mayExceedQuota(): boolean {
+    const last = this.costs.at(-1);
+    const isUncertain = this.costs.some((it) => it.quotaKey === last?.quotaKey && it.isLowerBound === true);
+    if (isUncertain) this.changeLast({ cost: 0n });
+    return isUncertain;
+  }
+
+  private changeLast(change: Partial<Cost>): void {
+    const last = this.costs.at(-1);
+    if (last !== undefined) this.costs = [...this.costs.slice(0, -1), { ...last, ...change }];
+  }
+
+  private checkTimes({ at, validUntil }: Transaction, now: bigint, mark: string): string | undefined {
+    if (this.marks.has(mark)) return "REPLAYED";
+    if (now + this.getParameter("skew") < at) return "NOT_YET_VALID";
+    if (validUntil > at + this.getParameter("window")) return "VALID_TOO_LONG";
+    return now > validUntil ? "EXPIRED" : undefined;
+  }
+
+  /** L-9: the quota applies to a sliding 20-second window. */
+  private checkQuota(quotaKey: string, ops: bigint, now: bigint): "QUOTA" | undefined {
+    this.costs = this.costs.filter((it) => it.time + QUOTA_PERIOD >= now);
+    const spent = this.costs.filter((it) => it.quotaKey === quotaKey).reduce((sum, it) => sum + it.cost, 0n);
+    const limit = this.getParameter(quotaKey === "unregistered" ? "unregisteredOps" : "quotaOps");
+    return spent + ops > limit ? "QUOTA" : undefined;
+  }
+
+  /** L-4: replay marks expire one timestamp lifetime after their block's last transaction. */
+  endBlock(lastTime: bigint | undefined, clock: bigint): void {
+    for (const [mark, time] of this.marks) {
+      const last = time ?? lastTime ?? clock;
+      if (last + TIMESTAMP_LIFE < clock) this.marks.delete(mark);
+      else this.marks.set(mark, last);
+    }
+  }
+}

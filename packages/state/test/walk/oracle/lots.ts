@@ -1,0 +1,382 @@
+import type { Op } from "../../../src/modules/all.ts";
+import { show } from "./encoding.ts";
+import { type Model, type ModelLot, type OracleContext, SAFE_MAX } from "./model.ts";
+import {
+  addFree,
+  checkCredit,
+  checkDebit,
+  checkNotClosed,
+  type Effect,
+  type OpOf,
+  spend,
+} from "./payments.ts";
+import { checkCapacity } from "./programmes.ts";
+
+const LIST_MAX = 16;
+
+/**
+ * B-3: a lot with any expired offer ignored. If `lapses` is set, a successful operation also removes that
+ * offer.
+ */
+interface LotView {
+  readonly id: string;
+  readonly lot: ModelLot;
+  readonly lapses: boolean;
+}
+
+function readLot(ctx: OracleContext, id: string): LotView | undefined {
+  const lot = ctx.model.lots.get(id);
+  ctx.check(lot !== undefined, "NOT_FOUND");
+  if (lot === undefined) return undefined;
+  const lapses = lot.offer !== undefined && ctx.now > lot.offer.until;
+  return { id, lapses, lot: lapses ? { ...lot, offer: undefined, status: "OPEN" } : lot };
+}
+
+function dropExpiredOffer(ctx: OracleContext, { id, lot, lapses }: LotView): void {
+  if (!lapses) return;
+  ctx.model.cancelTimer("lot.offerExpires", id);
+  ctx.model.lots.set(id, lot);
+  ctx.emit("lot.offerLapsed", { lot: id });
+}
+
+function readOwnLot(ctx: OracleContext, id: string): LotView | undefined {
+  const view = readLot(ctx, id);
+  ctx.check(view === undefined || view.lot.owner === ctx.acting, "NOT_YOURS");
+  return view;
+}
+
+function readOpenLot(ctx: OracleContext, id: string): LotView | undefined {
+  const view = readOwnLot(ctx, id);
+  ctx.check(view === undefined || view.lot.status === "OPEN", "WRONG_STATUS");
+  return view;
+}
+
+/** B-1: a lot with nothing left becomes EXHAUSTED. */
+function putLot(model: Model, id: string, lot: ModelLot): void {
+  model.lots.set(id, lot.left === 0n ? { ...lot, status: "EXHAUSTED" } : lot);
+}
+
+type Provenance = Omit<
+  ModelLot,
+  | "registered"
+  | "left"
+  | "reserved"
+  | "consumed"
+  | "moved"
+  | "lost"
+  | "registeredAt"
+  | "transferred"
+  | "offer"
+  | "status"
+>;
+
+function addLot(ctx: OracleContext, quantity: bigint, provenance: Provenance): string {
+  const id = ctx.newId("lot");
+  ctx.model.lots.set(id, {
+    ...provenance,
+    registered: quantity,
+    left: quantity,
+    reserved: 0n,
+    consumed: 0n,
+    moved: 0n,
+    lost: 0n,
+    registeredAt: ctx.now,
+    transferred: false,
+    offer: undefined,
+    status: "OPEN",
+  });
+  return id;
+}
+
+function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
+  const { producers, unit, programme, certificates, findings, producedAt, bestBefore, digest } = lot;
+  return {
+    producers,
+    class: lot.class,
+    unit,
+    programme,
+    certificates,
+    findings,
+    producedAt,
+    bestBefore,
+    digest,
+  };
+}
+
+function register(ctx: OracleContext, op: OpOf<"lot.register">): Effect {
+  const { acting: owner = "", now } = ctx;
+  const { unit, producedAt, bestBefore } = op;
+  const quantity = BigInt(op.quantity);
+  const programme = op.programme === undefined ? undefined : show(op.programme);
+  checkNotClosed(ctx);
+  ctx.check(quantity > 0n, "QUANTITY_ZERO");
+  ctx.check(producedAt <= now, "DEADLINE_OUT_OF_BOUNDS");
+  ctx.check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS");
+  const useCapacity = programme === undefined ? undefined : checkCapacity(ctx, programme, op, quantity);
+  return () => {
+    useCapacity?.();
+    const fields = { class: op.class, unit, programme, producedAt, bestBefore, digest: show(op.digest) };
+    const provenance = { ...fields, owner, producers: [owner], parents: [], certificates: [], findings: [] };
+    const lot = addLot(ctx, quantity, provenance);
+    ctx.emit("lot.registered", { lot, owner, quantity, ...fields });
+  };
+}
+
+function split(ctx: OracleContext, op: OpOf<"lot.split">): Effect {
+  const view = readOpenLot(ctx, show(op.lot));
+  const parts = op.quantities.map(BigInt);
+  const sum = parts.reduce((total, it) => total + it, 0n);
+  checkNotClosed(ctx);
+  ctx.check(!parts.includes(0n), "QUANTITY_ZERO");
+  ctx.check(sum <= SAFE_MAX, "OVERFLOW");
+  if (view === undefined) return undefined;
+  const { id, lot } = view;
+  ctx.check(sum <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
+  return () => {
+    dropExpiredOffer(ctx, view);
+    putLot(ctx.model, id, { ...lot, left: lot.left - sum, moved: lot.moved + sum });
+    for (const quantity of parts) {
+      const part = addLot(ctx, quantity, { ...provenanceOf(lot), owner: lot.owner, parents: [id] });
+      ctx.emit("lot.split", { lot: id, owner: lot.owner, part, quantity });
+    }
+  };
+}
+
+function union(lists: readonly (readonly string[])[]): readonly string[] {
+  return [...new Set(lists.flat())].sort();
+}
+
+function earliest(times: readonly bigint[]): bigint | undefined {
+  return times.reduce<bigint | undefined>((a, b) => (a === undefined || b < a ? b : a), undefined);
+}
+
+function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
+  const { acting: owner = "" } = ctx;
+  const ids = op.lots.map(show);
+  checkNotClosed(ctx);
+  ctx.check(new Set(ids).size === ids.length, "DUPLICATE");
+  const view = ids.map((id) => readOpenLot(ctx, id)).filter((it) => it !== undefined);
+  const lots = view.map((it) => it.lot);
+  const [first, ...others] = lots;
+  if (first === undefined || lots.length < ids.length) return undefined;
+  const sum = lots.reduce((total, it) => total + it.left, 0n);
+  const kind = (it: ModelLot) => `${it.programme} ${it.unit} ${it.class}`;
+  const producers = union([[owner], ...lots.map((it) => it.producers)]);
+  const findings = union(lots.map((it) => it.findings));
+  const common = first.certificates.filter((id) => others.every((it) => it.certificates.includes(id)));
+  ctx.check(
+    others.every((it) => kind(it) === kind(first)),
+    "LOTS_MISMATCH",
+  );
+  ctx.check(
+    lots.every((it) => it.reserved === 0n),
+    "LOT_RESERVED",
+  );
+  ctx.check(producers.length <= LIST_MAX && findings.length <= LIST_MAX, "LIST_FULL");
+  ctx.check(sum <= SAFE_MAX, "OVERFLOW");
+  return () => {
+    for (const it of view) dropExpiredOffer(ctx, it);
+    for (const { id, lot } of view) putLot(ctx.model, id, { ...lot, left: 0n, moved: lot.moved + lot.left });
+    const lot = addLot(ctx, sum, {
+      ...provenanceOf(first),
+      owner,
+      producers,
+      findings,
+      certificates: union([common]),
+      parents: ids,
+      producedAt: earliest(lots.map((it) => it.producedAt)) ?? 0n,
+      bestBefore: earliest(lots.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]))),
+      digest: show(op.digest),
+    });
+    ctx.emit("lot.merged", { lot, owner, quantity: sum, digest: op.digest });
+    for (const it of view) ctx.emit("lot.movedInto", { lot: it.id, into: lot, quantity: it.lot.left });
+  };
+}
+
+function offer(ctx: OracleContext, op: OpOf<"lot.offer">): Effect {
+  const { model, now } = ctx;
+  const [to, until] = [show(op.to), op.until];
+  const price = op.price && { currency: op.price.currency, amount: BigInt(op.price.amount) };
+  const view = readOpenLot(ctx, show(op.lot));
+  ctx.check(to !== ctx.acting, "SAME_PARTY");
+  ctx.check(model.participants.has(to), "NOT_FOUND");
+  ctx.check(!model.closed.has(to), "CLOSED");
+  ctx.check(price === undefined || price.amount > 0n, "AMOUNT_ZERO");
+  ctx.check(price === undefined || model.currencies.has(price.currency), "NOT_FOUND");
+  ctx.check(until > now, "DEADLINE_PASSED");
+  ctx.check(until <= now + ctx.parameter("deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+  if (view === undefined) return undefined;
+  const { id, lot } = view;
+  ctx.check(lot.reserved === 0n, "LOT_RESERVED");
+  return () => {
+    dropExpiredOffer(ctx, view);
+    model.lots.set(id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
+    model.setTimer("lot.offerExpires", until, id);
+    ctx.emit("lot.offered", { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
+  };
+}
+
+function endOffer(ctx: OracleContext, id: string, lot: ModelLot, changes: Partial<ModelLot>): void {
+  ctx.model.cancelTimer("lot.offerExpires", id);
+  ctx.model.lots.set(id, { ...lot, offer: undefined, status: "OPEN", ...changes });
+}
+
+function accept(ctx: OracleContext, op: OpOf<"lot.accept">): Effect {
+  const { model, acting: to = "" } = ctx;
+  const view = readLot(ctx, show(op.lot));
+  checkNotClosed(ctx);
+  ctx.check(view?.lot.offer !== undefined, "WRONG_STATUS");
+  if (view?.lot.offer === undefined) return undefined;
+  const { id, lot } = view;
+  const { offer: terms, owner: from } = view.lot;
+  const { price } = terms;
+  ctx.check(terms.to === to, "NOT_YOURS");
+  const termsMatch = lot.left === BigInt(op.quantity) && show(op.price) === show(price);
+  ctx.check(termsMatch, "TERMS_CHANGED");
+  if (price !== undefined) {
+    checkDebit(ctx, to, price.currency, price.amount);
+    checkCredit(ctx, from, price.currency, price.amount);
+  }
+  return () => {
+    if (price !== undefined) {
+      spend(ctx, price.currency, price.amount);
+      addFree(model, from, price.currency, price.amount);
+      ctx.emit("pay.transferred", { ...price, from: to, to: from });
+    }
+    endOffer(ctx, id, lot, { owner: to, transferred: true });
+    ctx.emit("lot.accepted", { lot: id, from, to, quantity: lot.left, price });
+  };
+}
+
+function rescind(ctx: OracleContext, op: OpOf<"lot.rescind">): Effect {
+  const view = readLot(ctx, show(op.lot));
+  ctx.check(view?.lot.offer !== undefined, "WRONG_STATUS");
+  if (view?.lot.offer === undefined) return undefined;
+  const { id, lot } = view;
+  ctx.check(lot.owner === ctx.acting || view.lot.offer.to === ctx.acting, "NOT_YOURS");
+  return () => {
+    endOffer(ctx, id, lot, {});
+    ctx.emit("lot.rescinded", { lot: id, by: ctx.acting });
+  };
+}
+
+function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
+  const quantity = BigInt(op.quantity);
+  const view = readOwnLot(ctx, show(op.lot));
+  ctx.check(quantity > 0n, "QUANTITY_ZERO");
+  if (view === undefined) return undefined;
+  const { id, lot } = view;
+  ctx.check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS");
+  ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
+  return () => {
+    dropExpiredOffer(ctx, view);
+    putLot(ctx.model, id, { ...lot, left: lot.left - quantity, lost: lot.lost + quantity });
+    ctx.emit("lot.lost", { lot: id, owner: lot.owner, quantity });
+  };
+}
+
+function withdraw(ctx: OracleContext, op: OpOf<"lot.withdraw">): Effect {
+  const { model } = ctx;
+  const view = readOpenLot(ctx, show(op.lot));
+  if (view === undefined) return undefined;
+  const { id, lot } = view;
+  const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+  ctx.check(lot.reserved === 0n, "LOT_RESERVED");
+  ctx.check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
+  ctx.check(ctx.now - lot.registeredAt <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
+  return () => {
+    dropExpiredOffer(ctx, view);
+    model.lots.set(id, { ...lot, status: "WITHDRAWN" });
+    const programme = lot.programme === undefined ? undefined : model.programmes.get(lot.programme);
+    if (lot.programme !== undefined && programme !== undefined)
+      model.programmes.set(lot.programme, { ...programme, used: programme.used - lot.registered });
+    ctx.emit("lot.withdrawn", { lot: id, programme: lot.programme, quantity: lot.registered });
+  };
+}
+
+function block(ctx: OracleContext, op: OpOf<"lot.block" | "lot.unblock">, bodies: StandardsBodies): Effect {
+  const { model, acting: by = "" } = ctx;
+  const view = readLot(ctx, show(op.lot));
+  if (view === undefined) return undefined;
+  const { id, lot } = view;
+  const programme = model.programmes.get(lot.programme ?? "");
+  const isCertifier = programme?.certifier === by;
+  const isBody = programme !== undefined && bodies.get(programme.standard) === by;
+  const isBlock = op.kind === "lot.block";
+  ctx.check(isCertifier || (isBody && !isBlock), "NOT_YOURS");
+  const isAllowed = isBlock ? lot.status === "OPEN" || lot.status === "OFFERED" : lot.status === "BLOCKED";
+  ctx.check(isAllowed, "WRONG_STATUS");
+  return () => {
+    dropExpiredOffer(ctx, view);
+    if (lot.offer !== undefined) ctx.emit("lot.rescinded", { lot: id, by });
+    endOffer(ctx, id, lot, { status: isBlock ? "BLOCKED" : "OPEN" });
+    if (op.kind === "lot.block") ctx.emit("lot.blocked", { lot: id, by, reason: op.reason });
+    else ctx.emit("lot.unblocked", { lot: id, by });
+  };
+}
+
+/**
+ * Q-4: a lot holds up to 16 passed and 16 failed certificates. Revoked ones are dropped when the list is
+ * full.
+ */
+function certify(ctx: OracleContext, op: OpOf<"certificate.issue">): Effect {
+  const { model } = ctx;
+  const id = show(op.subject.id);
+  const lot = op.subject.kind === "lot" ? model.lots.get(id) : undefined;
+  ctx.check(op.until === undefined || op.until > ctx.now, "DEADLINE_PASSED");
+  if (op.subject.kind !== "lot") return () => undefined;
+  ctx.check(lot !== undefined, "NOT_FOUND");
+  if (lot === undefined) return undefined;
+  ctx.check(lot.status !== "WITHDRAWN", "WRONG_STATUS");
+  const list = op.verdict === "PASS" ? lot.certificates : lot.findings;
+  const retained = list.length < LIST_MAX ? list : list.filter((it) => !model.revokedCertificates.has(it));
+  ctx.check(retained.length < LIST_MAX, "LIST_FULL");
+  return () => {
+    const ids = [...retained, ctx.newId("cert")];
+    model.lots.set(id, {
+      ...lot,
+      ...(op.verdict === "PASS" ? { certificates: ids } : { findings: ids }),
+    });
+  };
+}
+
+/** Maps each standard to its standards body. */
+export type StandardsBodies = ReadonlyMap<string, string>;
+
+export function lotEffect(ctx: OracleContext, op: Op, bodies: StandardsBodies): Effect | "other" {
+  switch (op.kind) {
+    case "lot.register":
+      return register(ctx, op);
+    case "lot.split":
+      return split(ctx, op);
+    case "lot.merge":
+      return merge(ctx, op);
+    case "lot.offer":
+      return offer(ctx, op);
+    case "lot.accept":
+      return accept(ctx, op);
+    case "lot.rescind":
+      return rescind(ctx, op);
+    case "lot.lose":
+      return lose(ctx, op);
+    case "lot.withdraw":
+      return withdraw(ctx, op);
+    case "lot.block":
+    case "lot.unblock":
+      return block(ctx, op, bodies);
+    case "certificate.issue":
+      return certify(ctx, op);
+    case "certificate.revoke":
+      return () => void ctx.model.revokedCertificates.add(show(op.certificate));
+    default:
+      return "other";
+  }
+}
+
+export function expireLotOffer(ctx: OracleContext, id: string): void {
+  const lot = ctx.model.lots.get(id);
+  ctx.check(lot?.offer !== undefined, "NOT_FOUND");
+  if (lot === undefined) return;
+  endOffer(ctx, id, lot, {});
+  ctx.emit("lot.offerLapsed", { lot: id });
+}

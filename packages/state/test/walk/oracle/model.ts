@@ -1,0 +1,423 @@
+import type { Nanos } from "@touchmark/core";
+import type { Receipt } from "../../../src/engine/receipt.ts";
+import type { Transaction } from "../../../src/engine/transaction.ts";
+import type { Keyspace } from "../../../src/store/keyspace.ts";
+import { idOf, timerIdOf } from "./encoding.ts";
+import type { Ancestor } from "./payouts.ts";
+
+/**
+ * The oracle's model of the ledger state. Ids are hex strings and numbers are bigints. Records are immutable,
+ * and most use the ledger's field names so that they can be compared directly.
+ */
+export const SAFE_MAX = 2n ** 53n - 1n;
+
+export interface ModelBalance {
+  readonly free: bigint;
+  readonly held: bigint;
+  readonly frozen: string | undefined;
+}
+
+export interface ModelCurrency {
+  readonly issuer: string;
+  readonly attestor: string;
+  readonly decimals: bigint;
+  readonly supply: bigint;
+  readonly attested: bigint;
+  readonly attestedUntil: bigint;
+  readonly paused: boolean;
+}
+
+type HoldOwner =
+  | { readonly kind: "parties"; readonly releaser: string; readonly payee: string }
+  | { readonly kind: "redemption"; readonly issuer: string; readonly payout: string }
+  /** Controlled by the entity with this id. */
+  | { readonly kind: "object"; readonly id: string };
+
+export interface ModelHold {
+  readonly payer: string;
+  readonly currency: string;
+  readonly left: bigint;
+  readonly owner: HoldOwner;
+  readonly until: bigint | undefined;
+}
+
+interface Price {
+  readonly currency: string;
+  readonly amount: bigint;
+}
+
+export interface ModelLot {
+  readonly owner: string;
+  readonly producers: readonly string[];
+  readonly class: string;
+  readonly unit: string;
+  readonly registered: bigint;
+  readonly left: bigint;
+  readonly reserved: bigint;
+  readonly consumed: bigint;
+  readonly moved: bigint;
+  readonly lost: bigint;
+  readonly programme: string | undefined;
+  readonly parents: readonly string[];
+  readonly certificates: readonly string[];
+  readonly findings: readonly string[];
+  readonly producedAt: bigint;
+  readonly bestBefore: bigint | undefined;
+  readonly digest: string;
+  readonly registeredAt: bigint;
+  readonly transferred: boolean;
+  readonly offer:
+    | { readonly to: string; readonly price: Price | undefined; readonly until: bigint }
+    | undefined;
+  readonly status: "OPEN" | "OFFERED" | "BLOCKED" | "EXHAUSTED" | "WITHDRAWN";
+}
+
+export interface ModelProgramme {
+  readonly producer: string;
+  readonly standard: string;
+  readonly class: string;
+  readonly unit: string;
+  readonly capacity: bigint;
+  readonly used: bigint;
+  readonly from: bigint;
+  readonly to: bigint;
+  readonly lapsesAt: bigint;
+  readonly certifier: string | undefined;
+  readonly suspendedBy: string | undefined;
+  readonly status: "APPLIED" | "ACTIVE" | "SUSPENDED" | "ENDED" | "LAPSED" | "REVOKED";
+}
+
+/** A design version: its price and who receives it. */
+export interface ModelVersion {
+  readonly design: string;
+  readonly currency: string;
+  readonly price: bigint;
+  readonly parents: readonly Ancestor[];
+  readonly remixBps: bigint;
+  readonly minimum: bigint;
+  readonly authors: readonly { readonly payee: string; readonly bps: bigint }[];
+  readonly table: ReadonlyMap<string, bigint>;
+  readonly materials: readonly MaterialRange[];
+}
+
+/** The minimum and maximum quantity of a material per unit. */
+interface MaterialRange {
+  readonly class: string;
+  readonly unit: string;
+  readonly min: bigint;
+  readonly max: bigint;
+}
+
+/** The royalties and kit fee per unit, fixed when a job opens or an order is placed. */
+export interface UnitCharges {
+  readonly version: string;
+  readonly currency: string;
+  readonly table: ReadonlyMap<string, bigint>;
+  readonly kit: string | undefined;
+  readonly fee: bigint;
+}
+
+/** A job, with its reservations by lot id. */
+export interface ModelJob extends UnitCharges {
+  readonly maker: string;
+  readonly type: "order" | "stock" | "test";
+  readonly lots: ReadonlyMap<string, bigint>;
+  readonly qty: bigint;
+  readonly made: bigint;
+  readonly hold: string | undefined;
+}
+
+/** A licence's remaining allowances. */
+export interface ModelLicence {
+  readonly quota: bigint;
+  readonly used: bigint;
+  readonly scrapLeft: bigint;
+  readonly testLeft: bigint;
+}
+
+/** A live bid. The price is undefined while the bid is sealed. */
+export interface ModelBid {
+  readonly id: string;
+  readonly rfq: string;
+  readonly price: bigint | undefined;
+  readonly at: bigint;
+}
+
+export interface DesignOffer {
+  readonly to: string;
+  readonly price: Price | undefined;
+  readonly until: bigint;
+}
+
+export interface ModelContest {
+  readonly contester: string;
+  readonly bond: string;
+  readonly royalties: string | undefined;
+  readonly until: bigint;
+}
+
+/** The timers that the oracle models, with their wire numbers. An entity has at most one of each kind. */
+export const TIMERS = {
+  "pay.holdExpires": { number: 500, field: "hold" },
+  "pay.redemptionExpires": { number: 501, field: "hold" },
+  "lot.offerExpires": { number: 300, field: "lot" },
+  "design.offerExpires": { number: 401, field: "design" },
+  "design.contestLapses": { number: 402, field: "version" },
+  "job.overdue": { number: 700, field: "job" },
+  "programme.lapses": { number: 201, field: "programme" },
+  "programme.ends": { number: 202, field: "programme" },
+} as const;
+export type TimerKind = keyof typeof TIMERS;
+
+export function isTimerKind(kind: string): kind is TimerKind {
+  return Object.hasOwn(TIMERS, kind);
+}
+
+export interface ModelTimer {
+  readonly kind: TimerKind;
+  readonly entity: string;
+  readonly due: bigint;
+  readonly id: string;
+}
+
+export class Model {
+  readonly chainId: string;
+  /** The account of the community fund. */
+  readonly fund: string;
+  /** Keyed by account and currency. */
+  balances = new Map<string, ModelBalance>();
+  currencies = new Map<string, ModelCurrency>();
+  holds = new Map<string, ModelHold>();
+  lots = new Map<string, ModelLot>();
+  programmes = new Map<string, ModelProgramme>();
+  versions = new Map<string, ModelVersion>();
+  designOwners = new Map<string, string>();
+  designOffers = new Map<string, DesignOffer>();
+  contests = new Map<string, ModelContest>();
+  /** The number of dismissed contests per version. */
+  dismissals = new Map<string, number>();
+  jobs = new Map<string, ModelJob>();
+  /** Keyed by order id. */
+  orderCharges = new Map<string, UnitCharges>();
+  kits = new Map<string, { readonly author: string; readonly fee: bigint }>();
+  /** The maker and serial of every unit. */
+  serials = new Set<string>();
+  /** Maps each unit to the job that made it. */
+  unitJobs = new Map<string, string>();
+  unitOffers = new Map<string, { readonly by: string; readonly to: string }>();
+  licences = new Map<string, ModelLicence>();
+  bids = new Map<string, ModelBid>();
+  /** Hold ids, keyed by entity and purpose. */
+  stakes = new Map<string, string>();
+  escrowAmounts = new Map<string, bigint>();
+  /** Keyed by timer kind and entity. */
+  timers = new Map<string, ModelTimer>();
+  /** Ids of revoked certificates. */
+  revokedCertificates = new Set<string>();
+  /**
+   * L-8: remaining spending limits by currency, keyed by session id or by a delegation's grantor and
+   * delegate.
+   */
+  limits = new Map<string, ReadonlyMap<string, bigint>>();
+  participants = new Set<string>();
+  closed = new Set<string>();
+
+  constructor(chainId: string, fund: string) {
+    this.chainId = chainId;
+    this.fund = fund;
+  }
+
+  /** L-5: a snapshot to restore if a transaction is refused. */
+  copy(): Model {
+    const copy = new Model(this.chainId, this.fund);
+    copy.balances = new Map(this.balances);
+    copy.currencies = new Map(this.currencies);
+    copy.holds = new Map(this.holds);
+    copy.lots = new Map(this.lots);
+    copy.programmes = new Map(this.programmes);
+    copy.versions = new Map(this.versions);
+    copy.designOwners = new Map(this.designOwners);
+    copy.designOffers = new Map(this.designOffers);
+    copy.contests = new Map(this.contests);
+    copy.dismissals = new Map(this.dismissals);
+    copy.jobs = new Map(this.jobs);
+    copy.orderCharges = new Map(this.orderCharges);
+    copy.kits = new Map(this.kits);
+    copy.serials = new Set(this.serials);
+    copy.unitJobs = new Map(this.unitJobs);
+    copy.unitOffers = new Map(this.unitOffers);
+    copy.licences = new Map(this.licences);
+    copy.bids = new Map(this.bids);
+    copy.stakes = new Map(this.stakes);
+    copy.escrowAmounts = new Map(this.escrowAmounts);
+    copy.timers = new Map(this.timers);
+    copy.revokedCertificates = new Set(this.revokedCertificates);
+    copy.limits = new Map(this.limits);
+    copy.participants = new Set(this.participants);
+    copy.closed = new Set(this.closed);
+    return copy;
+  }
+
+  balance(account: string, currency: string): ModelBalance {
+    return this.balances.get(`${account} ${currency}`) ?? { free: 0n, held: 0n, frozen: undefined };
+  }
+
+  putBalance(account: string, currency: string, balance: ModelBalance): void {
+    const isEmpty = balance.free === 0n && balance.held === 0n && balance.frozen === undefined;
+    if (isEmpty) this.balances.delete(`${account} ${currency}`);
+    else this.balances.set(`${account} ${currency}`, balance);
+  }
+
+  setTimer(kind: TimerKind, due: bigint, entity: string): void {
+    const id = timerIdOf(this.chainId, TIMERS[kind].number, due, entity);
+    this.timers.set(`${kind} ${entity}`, { kind, entity, due, id });
+  }
+
+  cancelTimer(kind: TimerKind, entity: string): void {
+    this.timers.delete(`${kind} ${entity}`);
+  }
+
+  /** L-10: timers are ordered by due time, then by id. */
+  nextTimer(): ModelTimer | undefined {
+    let next: ModelTimer | undefined;
+    for (const it of this.timers.values()) {
+      if (next === undefined || isBefore(it, next)) next = it;
+    }
+    return next;
+  }
+}
+
+export function isBefore(a: Pick<ModelTimer, "due" | "id">, b: Pick<ModelTimer, "due" | "id">): boolean {
+  return a.due === b.due ? a.id < b.id : a.due < b.due;
+}
+
+export type ExpectedEvent = Readonly<Record<string, unknown>> & { readonly kind: string };
+
+/**
+ * The oracle's context for one operation or timer. Collects the expected events and all applicable refusal
+ * codes.
+ */
+export class OracleContext {
+  readonly model: Model;
+  /** Undefined for timers and unregistered keys. */
+  readonly acting: string | undefined;
+  /** The session or delegation in use. */
+  readonly scope: string | undefined;
+  readonly now: bigint;
+  readonly events: ExpectedEvent[] = [];
+  private readonly cause: string;
+  private readonly opIndex: number;
+  private readonly getParameter: (name: string) => bigint;
+  private items = 0;
+  private readonly refusalCodes = new Set<string>();
+
+  constructor(
+    model: Model,
+    at: {
+      readonly acting: string | undefined;
+      readonly scope: string | undefined;
+      readonly now: bigint;
+      readonly cause: string;
+      readonly opIndex: number;
+      readonly getParameter: (name: string) => bigint;
+    },
+  ) {
+    this.model = model;
+    this.acting = at.acting;
+    this.scope = at.scope;
+    this.now = at.now;
+    this.cause = at.cause;
+    this.opIndex = at.opIndex;
+    this.getParameter = at.getParameter;
+  }
+
+  parameter(name: string): bigint {
+    return this.getParameter(name);
+  }
+
+  newId(kind: string): string {
+    return idOf(kind, this.cause, this.opIndex, this.items++);
+  }
+
+  /** The first id of this kind that operation `opIndex` of the same transaction creates. */
+  idOf(kind: string, opIndex: number): string {
+    return idOf(kind, this.cause, opIndex, 0);
+  }
+
+  /** Records `code` if the condition is false. Does not throw, so every applicable code is collected. */
+  check(condition: boolean, code: string): void {
+    if (!condition) this.refusalCodes.add(code);
+  }
+
+  isValid(): boolean {
+    return this.refusalCodes.size === 0;
+  }
+
+  expectsCode(code: string): boolean {
+    return this.refusalCodes.has(code);
+  }
+
+  /** Whether no check failed, apart from these codes. */
+  isValidExcept(codes: ReadonlySet<string>): boolean {
+    return [...this.refusalCodes].every((it) => codes.has(it));
+  }
+
+  get expectedCodes(): string {
+    return [...this.refusalCodes].join(", ");
+  }
+
+  emit(kind: string, fields: Readonly<Record<string, unknown>>): void {
+    this.events.push({ kind, ...fields });
+  }
+}
+
+/** The public data of a block: its transactions and receipts. */
+export interface ObservedBlock {
+  readonly height: number;
+  /** Timers due up to this time run in this block. */
+  readonly horizon: Nanos;
+  readonly transactions: readonly { readonly transaction: Transaction; readonly time: Nanos }[];
+  /** Transaction and timer receipts, in execution order. */
+  readonly receipts: readonly Receipt[];
+}
+
+/** Lists the decoded entries of a keyspace. */
+export interface StateEntries {
+  all<K, V>(space: Keyspace<K, V>): Iterable<readonly [key: K, value: V]>;
+}
+
+/** L-17: the number and default of each parameter that the oracle uses, copied from the specification. */
+const SECOND = 1_000_000_000n;
+const DAY = 86_400n * SECOND;
+
+const PARAMETER_DEFAULTS: Readonly<Record<string, readonly [number: number, defaultValue: bigint]>> = {
+  window: [1, 240n * SECOND],
+  skew: [2, 30n * SECOND],
+  quotaOps: [4, 20_000n],
+  unregisteredOps: [5, 1_000n],
+  rotationObjection: [20, 3n * DAY],
+  programmeMax: [40, 730n * DAY],
+  applicationTerm: [41, 90n * DAY],
+  lotWithdrawal: [50, DAY],
+  holdMax: [60, 730n * DAY],
+  redemptionTerm: [61, 5n * DAY],
+  attestationMax: [62, 90n * DAY],
+  contestTerm: [81, 30n * DAY],
+  contestBond: [82, 1_000n],
+  deadlineMax: [90, 730n * DAY],
+  reportBond: [122, 1_000n],
+};
+
+export class ParameterModel {
+  private readonly values = new Map<number, bigint>();
+
+  set(number: number, value: bigint): void {
+    this.values.set(number, value);
+  }
+
+  get(name: string): bigint {
+    const entry = PARAMETER_DEFAULTS[name];
+    if (entry === undefined) throw new Error(`parameter ${name} is missing from the oracle's table`);
+    return this.values.get(entry[0]) ?? entry[1];
+  }
+}

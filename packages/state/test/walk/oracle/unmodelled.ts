@@ -1,0 +1,92 @@
+/** L-6: refusal codes that depend on state the oracle does not model, such as permissions and roles. */
+const UNMODELLED_CODES: ReadonlySet<string> = new Set([
+  "NOT_PERMITTED",
+  "OUT_OF_SCOPE",
+  "KIND_NOT_ACTIVE",
+  "KIND_WITHDRAWN",
+  "SUSPENDED",
+  "ROLE_MISSING",
+  "NOT_VERIFIED",
+  "NOT_INDEPENDENT",
+  "TOO_MANY_OPEN",
+]);
+
+const AUDIT = [
+  "NOT_FOUND",
+  "NOT_ACCREDITED",
+  "AUDIT_PROGRAMME_MISMATCH",
+  "AUDIT_FAILED",
+  "AUDIT_TOO_OLD",
+  "AUDIT_NOT_NEW",
+] as const;
+
+/** The invariant checks cover claims, content and lineage. */
+const DESIGN = [
+  ...["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "CLOSED", "OVERFLOW", "SAME_PARTY"],
+  ...["CLAIM_TOO_RECENT", "INVALID_SHARES", "INVALID_BOUNDS", "REMIX_REFUSED", "CURRENCY_MISMATCH"],
+  ...["LINEAGE_TOO_LARGE", "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS", "AMOUNT_ZERO"],
+] as const;
+
+/** The invariant checks cover machines and licences. */
+const JOB = [
+  ...["NOT_FOUND", "WRONG_STATUS", "MACHINE_UNSUITABLE", "LICENCE_MISMATCH", "LICENCE_EXHAUSTED", "OVERFLOW"],
+  ...["DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
+] as const;
+
+const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
+  "programme.apply": ["NOT_FOUND", "STANDARD_NOT_CURRENT"],
+  "programme.certify": [...AUDIT, "STANDARD_NOT_CURRENT"],
+  "programme.amend": AUDIT,
+  "programme.reinstate": ["NOT_ACCREDITED"],
+  "design.register": DESIGN,
+  "design.revise": DESIGN,
+  "design.reprice": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
+  "design.addRepresentation": [...DESIGN, "LIST_FULL"],
+  "design.approveRemix": DESIGN,
+  "design.retire": DESIGN,
+  "design.assign": ["NOT_FOUND", "CLOSED"],
+  "design.offer": DESIGN,
+  "design.accept": ["NOT_FOUND", "TERMS_CHANGED"],
+  "design.rescind": ["NOT_FOUND"],
+  "design.contest": ["NOT_FOUND", "WRONG_STATUS"],
+  "design.resolve": ["NOT_FOUND", "NOT_YOURS", "DEADLINE_PASSED"],
+  "job.open": [
+    ...JOB,
+    "NOT_YOURS",
+    "KIT_MISMATCH",
+    "MATERIAL_MISMATCH",
+    "DUPLICATE",
+    "CLOSED",
+    "QUANTITY_EXCEEDED",
+  ],
+  "job.produce": [...JOB, "STEPS_MISSING", "NOT_YOURS"],
+  "job.close": ["WRONG_STATUS"],
+  "job.abort": ["WRONG_STATUS"],
+  "unit.regularise": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
+  "programme.revoke": ["NOT_ACCREDITED"],
+  "unit.accept": [
+    "NOT_FOUND",
+    "DEADLINE_PASSED",
+    "WRONG_STATUS",
+    "TERMS_CHANGED",
+    "UNIT_FLAGGED",
+    "UNIT_PLEDGED",
+    "CLOSED",
+  ],
+  "certificate.issue": ["NOT_FOUND", "NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "DUPLICATE"],
+  "certificate.revoke": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS"],
+};
+
+/** The only codes that the oracle checks for proposal actions. */
+const PROPOSAL_CODES: ReadonlySet<string> = new Set([
+  "AMOUNT_ZERO",
+  "CURRENCY_PAUSED",
+  "FROZEN",
+  "INSUFFICIENT_FUNDS",
+]);
+
+/** Whether the oracle must have predicted this refusal. */
+export function isModelled(kind: string, code: string): boolean {
+  if (kind === "proposal.open" || kind === "proposal.executes") return PROPOSAL_CODES.has(code);
+  return !UNMODELLED_CODES.has(code) && UNMODELLED_BY_OPERATION[kind]?.includes(code) !== true;
+}

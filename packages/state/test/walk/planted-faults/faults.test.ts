@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { invariantsViolatedBy } from "./detect.ts";
+
+/**
+ * A sample of faults that are detected quickly, each with the first seed to try. The long test covers all
+ * faults.
+ */
+test.each([
+  ["identity-suspend", "I-8", 5],
+  ["certification-accreditation", "Q-2", 6],
+  ["materials-capacity", "Q-3", 5],
+  ["payments-mint", "L-22", 1],
+  ["orders-amend", "A-8", 1],
+  ["governance-open", "G-1", 5],
+  ["engine-revert", "L-5", 1],
+  ["engine-timers", "L-10", 2],
+])("random walks detect the planted fault %s, which violates %s", (name, _rule, from) => {
+  expect(invariantsViolatedBy(name, from)).not.toEqual([]);
+});

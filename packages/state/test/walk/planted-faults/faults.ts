@@ -1,0 +1,445 @@
+/** Planted faults: variants of the ledger with one check removed. The walks must detect every one. */
+import { Amount, assert, type Fields, Nanos, Quantity } from "@touchmark/core";
+import { Engine, type EngineOptions } from "../../../src/engine/engine.ts";
+import type { Context, Module, Operation, TimerDefinition } from "../../../src/engine/module.ts";
+import { RecentTransactions } from "../../../src/engine/recent-transactions.ts";
+import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
+import { registry as ledgerRegistry, MODULES } from "../../../src/modules/all.ts";
+import { grant as grantAccreditation } from "../../../src/modules/certification/accreditations.ts";
+import { amend, certify } from "../../../src/modules/certification/programmes.ts";
+import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
+import { produce } from "../../../src/modules/fabrication/production.ts";
+import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
+import { identityModule } from "../../../src/modules/identity/module.ts";
+import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
+import { closeParticipant, suspendParticipant } from "../../../src/modules/identity/participants.ts";
+import { register as registerLot, withdraw } from "../../../src/modules/materials/lots.ts";
+import { accept } from "../../../src/modules/materials/offers.ts";
+import { productionEnds } from "../../../src/modules/orders/disputes.ts";
+import { accept as acceptOrder } from "../../../src/modules/orders/placement.ts";
+import { approve } from "../../../src/modules/orders/proposals.ts";
+import { mint } from "../../../src/modules/payments/currency.ts";
+import { paymentsModule } from "../../../src/modules/payments/module.ts";
+import { releaseHold } from "../../../src/modules/payments/money.ts";
+import { post, transfer } from "../../../src/modules/payments/transfers.ts";
+import { commit } from "../../../src/modules/rfqs/bids.ts";
+import { bind } from "../../../src/modules/seals/lifecycle.ts";
+import { accept as acceptUnit } from "../../../src/modules/units/transfers.ts";
+import { accreditationHolders, audits, programmes } from "../../../src/records/certification.ts";
+import { contentDigests, designVersions } from "../../../src/records/designs.ts";
+import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
+import { keys, participants } from "../../../src/records/identity.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { orders } from "../../../src/records/orders.ts";
+import { balances, currencies, holds } from "../../../src/records/payments.ts";
+import { bids, rfqs } from "../../../src/records/rfqs.ts";
+import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
+import { unitSerials, units } from "../../../src/records/units.ts";
+import type { Keyspace } from "../../../src/store/keyspace.ts";
+import { Overlay } from "../../../src/store/overlay.ts";
+
+/** The registry and engine that a walk runs on, with one check deliberately removed. */
+export interface PlantedFault {
+  readonly registry: Registry;
+  readonly createEngine: (options: EngineOptions) => Engine;
+}
+
+export const NO_PLANTED_FAULT: PlantedFault = {
+  registry: ledgerRegistry,
+  createEngine: (options) => new Engine(options),
+};
+
+const MAX = Number.MAX_SAFE_INTEGER;
+
+/** Wraps the context, replacing some of its members. */
+function withOverrides(ctx: Context, members: Readonly<Record<string, unknown>>): Context {
+  return new Proxy(ctx, {
+    get(target, name) {
+      if (typeof name === "string" && Object.hasOwn(members, name)) return members[name];
+      const value: unknown = Reflect.get(target, name, target);
+      return typeof value === "function" ? value.bind(target) : value;
+    },
+  });
+}
+
+/** Wraps the context so that reads from one keyspace pass through `transform`. */
+function withAlteredReads<K, V>(
+  ctx: Context,
+  space: Keyspace<K, V>,
+  cleared: (value: V) => NoInfer<V> | undefined,
+): Context {
+  const get = (other: Keyspace<K, V>, key: K) => {
+    const value = ctx.get(other, key);
+    return other.number === space.number && value !== undefined ? cleared(value) : value;
+  };
+  const require = (other: Keyspace<K, V>, key: K) => get(other, key) ?? ctx.require(other, key);
+  return withOverrides(ctx, { get, require });
+}
+
+type Run<F extends Fields> = Operation<F>["run"];
+
+/** All modules, with the implementation of one operation replaced. */
+export function modulesWith<F extends Fields>(operation: Operation<F>, run: Run<F>): readonly Module[] {
+  const faulty = { ...operation, run };
+  const { name } = operation;
+  return MODULES.map((it) =>
+    Object.hasOwn(it.operations, name) ? { ...it, operations: { ...it.operations, [name]: faulty } } : it,
+  );
+}
+
+export function withOperation<F extends Fields>(operation: Operation<F>, run: Run<F>): PlantedFault {
+  return { ...NO_PLANTED_FAULT, registry: createRegistry(modulesWith(operation, run)) };
+}
+
+/** Runs every operation of one module with a wrapped context. */
+function withModule(target: Module, wrap: (ctx: Context) => Context): PlantedFault {
+  const operations = Object.entries(target.operations).map(([name, it]): [string, Operation] => [
+    name,
+    { ...it, run: (ctx, fields) => it.run(wrap(ctx), fields) },
+  ]);
+  const faulty = { ...target, operations: Object.fromEntries(operations) };
+  const modules = MODULES.map((it) => (it.name === target.name ? faulty : it));
+  return { ...NO_PLANTED_FAULT, registry: createRegistry(modules) };
+}
+
+export function withTimer<F extends Fields>(timer: TimerDefinition<F>, run: Run<F>): PlantedFault {
+  const faulty = { ...timer, run };
+  const modules = MODULES.map((it) => ({
+    ...it,
+    timers: it.timers.map((other) => (other.name === timer.name ? faulty : other)),
+  }));
+  return { ...NO_PLANTED_FAULT, registry: createRegistry(modules) };
+}
+
+function withEngine(createEngine: PlantedFault["createEngine"]): PlantedFault {
+  return { ...NO_PLANTED_FAULT, createEngine };
+}
+
+// The engine faults patch private members by name. The assertions fail if a member is renamed.
+
+function recentOf(engine: Engine): RecentTransactions {
+  const recent: unknown = Reflect.get(engine, "recent");
+  assert(recent instanceof RecentTransactions, "Engine has a private member named recent");
+  return recent;
+}
+
+function overlayOf(engine: Engine): Overlay {
+  const overlay: unknown = Reflect.get(engine, "overlay");
+  assert(overlay instanceof Overlay, "Engine has a private member named overlay");
+  return overlay;
+}
+
+/** L-9: quotas are not enforced. */
+function withoutQuota(options: EngineOptions): Engine {
+  const engine = new Engine(options);
+  recentOf(engine).spent = () => 0;
+  return engine;
+}
+
+/** L-4: replays are accepted. */
+function withoutReplayCheck(options: EngineOptions): Engine {
+  const engine = new Engine(options);
+  recentOf(engine).isReplay = () => false;
+  return engine;
+}
+
+/** L-5: a refused transaction keeps the writes of its earlier operations. */
+function withoutRevert(options: EngineOptions): Engine {
+  const engine = new Engine(options);
+  const overlay = overlayOf(engine);
+  const revert = overlay.revert.bind(overlay);
+  overlay.revert = (mark) => (mark === 0 ? overlay.commit() : revert(mark));
+  return engine;
+}
+
+/** L-10: a timer runs before the transactions of the same nanosecond. */
+function withTimersEarly(options: EngineOptions): Engine {
+  const engine = new Engine(options);
+  const run: unknown = Reflect.get(engine, "runTimers");
+  assert(typeof run === "function", "Engine has a private method named runTimers");
+  const early = (isDue: (due: Nanos) => boolean) =>
+    Reflect.apply(run, engine, [(due: Nanos) => isDue(due) || isDue(Nanos.of(due - 1n))]);
+  Reflect.set(engine, "runTimers", early);
+  return engine;
+}
+
+const TIME_ZERO = Nanos.of(0n);
+
+/** Keyed by the name that `--planted-fault` takes. */
+export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
+  // I-12: a participant can close with open entities.
+  [
+    "identity-close",
+    withOperation(closeParticipant, (ctx, fields) => {
+      const cleared = { openObjects: 0, balances: 0, dependents: 0, recovery: undefined };
+      closeParticipant.run(
+        withAlteredReads(ctx, participants, (it) => ({ ...it, ...cleared })),
+        fields,
+      );
+    }),
+  ],
+  // I-8: sessions survive a key rotation.
+  [
+    "identity-rotate",
+    withOperation(rotateKey, (ctx, fields) => {
+      const { sessionGeneration } = ctx.require(participants, ctx.acting);
+      rotateKey.run(ctx, fields);
+      ctx.put(participants, ctx.acting, { ...ctx.require(participants, ctx.acting), sessionGeneration });
+    }),
+  ],
+  [
+    "identity-suspend",
+    withOperation(suspendParticipant, (ctx, fields) => {
+      const { sessionGeneration } = ctx.require(participants, fields.participant);
+      suspendParticipant.run(ctx, fields);
+      const after = ctx.require(participants, fields.participant);
+      ctx.put(participants, fields.participant, { ...after, sessionGeneration });
+    }),
+  ],
+  // L-7: a key can be registered twice.
+  ["identity-keys", withModule(identityModule, (ctx) => withAlteredReads(ctx, keys, () => undefined))],
+  // Q-2: one holder can have duplicate accreditations.
+  [
+    "certification-accreditation",
+    withOperation(grantAccreditation, (ctx, fields) =>
+      grantAccreditation.run(
+        withAlteredReads(ctx, accreditationHolders, () => undefined),
+        fields,
+      ),
+    ),
+  ],
+  // Q-3: a failed audit counts as passed.
+  [
+    "certification-audit",
+    withOperation(certify, (ctx, fields) => {
+      const withoutFailure = withAlteredReads(ctx, programmes, (it) => ({ ...it, failedAt: undefined }));
+      certify.run(
+        withAlteredReads(withoutFailure, audits, (it) => ({ ...it, verdict: "PASS" as const })),
+        fields,
+      );
+    }),
+  ],
+  // Q-3: capacity can be set below the amount used.
+  [
+    "certification-capacity",
+    withOperation(amend, (ctx, fields) => {
+      const { used } = ctx.require(programmes, fields.programme);
+      amend.run(
+        withAlteredReads(ctx, programmes, (it) => ({ ...it, used: Quantity.of(0) })),
+        fields,
+      );
+      ctx.put(programmes, fields.programme, { ...ctx.require(programmes, fields.programme), used });
+    }),
+  ],
+  // Q-3: lots can exceed the programme's capacity.
+  [
+    "materials-capacity",
+    withOperation(registerLot, (ctx, fields) => {
+      const { programme } = fields;
+      const before = programme && ctx.get(programmes, programme);
+      registerLot.run(
+        withAlteredReads(ctx, programmes, (it) => ({ ...it, capacity: Quantity.of(MAX) })),
+        fields,
+      );
+      if (programme === undefined || before === undefined) return;
+      ctx.put(programmes, programme, { ...ctx.require(programmes, programme), capacity: before.capacity });
+    }),
+  ],
+  // B-3: any participant can accept a lot offer.
+  [
+    "materials-accept",
+    withOperation(accept, (ctx, fields) =>
+      accept.run(
+        withAlteredReads(ctx, lots, (it) => ({ ...it, offer: it.offer && { ...it.offer, to: ctx.acting } })),
+        fields,
+      ),
+    ),
+  ],
+  // B-2: a lot that was sold, split or has findings can be withdrawn.
+  [
+    "materials-withdraw",
+    withOperation(withdraw, (ctx, fields) =>
+      withdraw.run(
+        withAlteredReads(ctx, lots, (it) => ({
+          ...it,
+          transferred: false,
+          findings: [],
+          parents: [],
+          registered: it.left,
+        })),
+        fields,
+      ),
+    ),
+  ],
+  // D-1: the same content can be registered twice.
+  [
+    "designs-content",
+    withOperation(registerDesign, (ctx, fields) =>
+      registerDesign.run(
+        withAlteredReads(ctx, contentDigests, () => undefined),
+        fields,
+      ),
+    ),
+  ],
+  // D-3: a parent version's minimum royalty is ignored.
+  [
+    "designs-terms",
+    withOperation(registerDesign, (ctx, fields) =>
+      registerDesign.run(
+        withAlteredReads(ctx, designVersions, (it) => ({ ...it, minIn: Amount.of(0) })),
+        fields,
+      ),
+    ),
+  ],
+  [
+    "payments-mint",
+    withOperation(mint, (ctx, fields) => {
+      const { attested } = ctx.require(currencies, fields.currency);
+      mint.run(
+        withAlteredReads(ctx, currencies, (it) => ({ ...it, attested: Amount.of(MAX) })),
+        fields,
+      );
+      ctx.put(currencies, fields.currency, { ...ctx.require(currencies, fields.currency), attested });
+    }),
+  ],
+  // A hold can be posted after it expires.
+  [
+    "payments-post",
+    withOperation(post, (ctx, fields) => post.run(withOverrides(ctx, { now: TIME_ZERO }), fields)),
+  ],
+  // L-22: a frozen account can pay.
+  [
+    "payments-freeze",
+    withOperation(transfer, (ctx, fields) => {
+      const at = { account: ctx.acting, currency: fields.currency };
+      const frozen = ctx.get(balances, at)?.frozen;
+      transfer.run(
+        withAlteredReads(ctx, balances, (it) => ({ ...it, frozen: undefined })),
+        fields,
+      );
+      const left = ctx.get(balances, at);
+      if (left !== undefined) ctx.put(balances, at, { ...left, frozen });
+    }),
+  ],
+  // L-8: spending limits are not enforced.
+  ["payments-limit", withModule(paymentsModule, (ctx) => withOverrides(ctx, { spend: () => undefined }))],
+  // J-4: material consumption is not checked.
+  [
+    "fabrication-mass",
+    withOperation(produce, (ctx, fields) =>
+      produce.run(
+        withAlteredReads(ctx, designVersions, (it) => ({ ...it, materials: [] })),
+        fields,
+      ),
+    ),
+  ],
+  // J-4: two units can share a serial.
+  [
+    "fabrication-serial",
+    withOperation(produce, (ctx, fields) =>
+      produce.run(
+        withAlteredReads(ctx, unitSerials, () => undefined),
+        fields,
+      ),
+    ),
+  ],
+  // U-2: any participant can accept a unit offer.
+  [
+    "units-accept",
+    withOperation(acceptUnit, (ctx, fields) =>
+      acceptUnit.run(
+        withAlteredReads(ctx, units, (it) => ({ ...it, offer: it.offer && { ...it.offer, to: ctx.acting } })),
+        fields,
+      ),
+    ),
+  ],
+  // A-3: a maker can accept an order without posting the bond.
+  [
+    "orders-bond",
+    withOperation(acceptOrder, (ctx, fields) => {
+      const { terms } = ctx.require(orders, fields.order);
+      acceptOrder.run(
+        withAlteredReads(ctx, orders, (it) => ({ ...it, terms: { ...it.terms, bond: Amount.of(0) } })),
+        fields,
+      );
+      ctx.put(orders, fields.order, { ...ctx.require(orders, fields.order), terms });
+    }),
+  ],
+  // A-8: an amendment changes the price but not the escrow.
+  [
+    "orders-amend",
+    withOperation(approve, (ctx, fields) => {
+      const { escrow, terms } = ctx.require(orders, fields.order);
+      const at = { account: terms.buyer, currency: terms.currency };
+      const [hold, balance] = [escrow && ctx.get(holds, escrow), ctx.get(balances, at)];
+      approve.run(ctx, fields);
+      if (fields.proposal.kind !== "amend" || escrow === undefined || hold === undefined) return;
+      ctx.put(holds, escrow, hold);
+      if (balance !== undefined) ctx.put(balances, at, balance);
+    }),
+  ],
+  // A-10: a maker that fails to deliver gets its bond back.
+  [
+    "orders-fail",
+    withTimer(productionEnds, (ctx, fields) => {
+      const order = ctx.require(orders, fields.order);
+      if (order.bond !== undefined) releaseHold(ctx, order.bond);
+      ctx.put(orders, fields.order, { ...order, bond: undefined });
+      productionEnds.run(ctx, fields);
+    }),
+  ],
+  // G-1: two proposals on the same subject can be open.
+  [
+    "governance-open",
+    withOperation(openProposal, (ctx, fields) =>
+      openProposal.run(
+        withAlteredReads(ctx, openProposals, () => undefined),
+        fields,
+      ),
+    ),
+  ],
+  // G-3: a legal entity can vote once per participant.
+  [
+    "governance-member",
+    withOperation(memberVote, (ctx, fields) =>
+      memberVote.run(
+        withAlteredReads(ctx, memberVotes, () => undefined),
+        fields,
+      ),
+    ),
+  ],
+  // G-3: a vetoed proposal executes.
+  [
+    "governance-veto",
+    withTimer(proposalExecutes, (ctx, fields) => {
+      const { membersAgainst } = ctx.require(proposals, fields.proposal);
+      proposalExecutes.run(
+        withAlteredReads(ctx, proposals, (it) => ({ ...it, membersAgainst: 0 })),
+        fields,
+      );
+      ctx.put(proposals, fields.proposal, { ...ctx.require(proposals, fields.proposal), membersAgainst });
+    }),
+  ],
+  ["engine-quota", withEngine(withoutQuota)],
+  ["engine-replay", withEngine(withoutReplayCheck)],
+  ["engine-revert", withEngine(withoutRevert)],
+  ["engine-timers", withEngine(withTimersEarly)],
+  // R-2: a bid holds less than the required deposit.
+  [
+    "rfqs-deposit",
+    withOperation(commit, (ctx, fields) => {
+      commit.run(ctx, fields);
+      const last = ctx.require(rfqs, fields.rfq).bids.at(-1);
+      const deposit = last && ctx.require(bids, last).deposit;
+      if (deposit !== undefined) releaseHold(ctx, deposit, Amount.of(1));
+    }),
+  ],
+  // SE-3: two seals can be bound to the same slot.
+  [
+    "seals-slot",
+    withOperation(bind, (ctx, fields) => {
+      const free = (slots: SealSlots) => slots.map((it) => ({ ...it, slot: `${it.slot}*` }));
+      bind.run(withAlteredReads(ctx, sealSlots, free), fields);
+    }),
+  ],
+]);
