@@ -1,14 +1,20 @@
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 
 const LONG = "**/*.long.test.ts";
-const SIM = ["test/sim/**/*.test.ts", "packages/simulator/test/**/*.test.ts"];
+const SIM = ["packages/simulator/test/**/*.test.ts", "test/sim/**/*.test.ts"];
+const UNIT = ["packages/*/test/**/*.test.ts", "test/{compliance,gates,vectors}/**/*.test.ts"];
 
-function project(
-  name: string,
-  include: readonly string[],
-  options: { readonly exclude?: readonly string[]; readonly timeoutMs: number },
-): TestProjectInlineConfiguration {
-  const { exclude = [], timeoutMs } = options;
+interface ProjectOptions {
+  readonly include: readonly string[];
+  readonly exclude: readonly string[];
+  /** Timeouts only catch tests that hang, so they leave room for a slow host. */
+  readonly timeoutMs: number;
+  /** Without isolation, a worker loads each module once instead of once per test file. */
+  readonly isolate: boolean;
+}
+
+function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
+  const { include, exclude, timeoutMs, isolate } = options;
   return {
     extends: true,
     test: {
@@ -17,34 +23,36 @@ function project(
       exclude: ["**/node_modules/**", ...exclude],
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
+      isolate,
     },
   };
 }
 
 export default defineConfig({
   test: {
-    // Threads start faster than processes; two are what the smallest machine has.
+    // Threads start faster than processes. The smallest supported host has two cores.
     pool: "threads",
     maxWorkers: 2,
-    // Of hours that are measured by the clock, four fit into one.
     maxConcurrency: 4,
     passWithNoTests: true,
-    // A focused test would leave the others out and pass.
+    // A focused test would skip all others and still pass.
     allowOnly: false,
     reporters: ["default", "./scripts/summary-reporter.ts"],
     projects: [
-      // Long enough for a machine that has much else to do: a limit is there for what hangs.
-      project("unit", ["packages/*/test/**/*.test.ts", "test/gates/**/*.test.ts"], {
-        exclude: [...SIM, LONG],
-        timeoutMs: 120_000,
-      }),
-      project("vectors", ["test/vectors/**/*.test.ts", "test/compliance/**/*.test.ts"], {
+      project("unit", { include: UNIT, exclude: [...SIM, LONG], timeoutMs: 120_000, isolate: false }),
+      project("sim", { include: SIM, exclude: [LONG], timeoutMs: 120_000, isolate: false }),
+      project("integration", {
+        include: ["test/e2e/**/*.test.ts"],
         exclude: [LONG],
-        timeoutMs: 60_000,
+        timeoutMs: 900_000,
+        isolate: true,
       }),
-      project("sim", SIM, { exclude: [LONG], timeoutMs: 120_000 }),
-      project("e2e", ["test/e2e/**/*.test.ts"], { exclude: [LONG], timeoutMs: 900_000 }),
-      project("long", [`{packages,test}/${LONG}`], { timeoutMs: 3_600_000 }),
+      project("long", {
+        include: [`{packages,test}/${LONG}`],
+        exclude: [],
+        timeoutMs: 3_600_000,
+        isolate: true,
+      }),
     ],
   },
 });

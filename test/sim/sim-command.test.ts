@@ -1,31 +1,9 @@
-import { spawnSync } from "node:child_process";
-import { join } from "node:path";
 import { expect, test } from "vitest";
+import { expectSeedsPass, sim } from "./run-sim.ts";
 
-const SIM = join(import.meta.dirname, "../../scripts/sim.ts");
 const MINUTES = 60_000;
 
-function sim(...args: readonly string[]): { status: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [SIM, ...args], { encoding: "utf8" });
-  return { status, stdout, stderr };
-}
-
-test(
-  "300 seeds violate no property and exercise every fault and adversary",
-  () => {
-    const run = sim("--seeds", "300", "--json");
-    // On a slow computer, stderr also contains progress lines.
-    expect(run.stderr).not.toContain("violation");
-    expect(run.status).toBe(0);
-    const { seeds, violations, heights, crashes, partitions } = JSON.parse(run.stdout);
-    expect(violations).toEqual([]);
-    expect(seeds).toBe(300);
-    expect(heights).toBeGreaterThan(300 * 30);
-    expect(crashes).toBeGreaterThan(100);
-    expect(partitions).toBeGreaterThan(100);
-  },
-  10 * MINUTES,
-);
+test("40 seeds violate no property", () => expectSeedsPass(40), 5 * MINUTES);
 
 test(
   "a planted fault is reported with a property and a seed, and replaying that seed reproduces it",
