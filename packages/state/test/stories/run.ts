@@ -159,10 +159,10 @@ class Run {
    * timestamp.
    */
   private freeTimestamp(by: string, time: Nanos): Nanos {
-    const { usedTimestamps: timestamped } = this.setup;
+    const { usedTimestamps } = this.setup;
     let at = time;
-    while (timestamped.has(`${by} ${at}`)) at = subtractNanos(at, Nanos.of(1n));
-    timestamped.add(`${by} ${at}`);
+    while (usedTimestamps.has(`${by} ${at}`)) at = subtractNanos(at, Nanos.of(1n));
+    usedTimestamps.add(`${by} ${at}`);
     return at;
   }
 

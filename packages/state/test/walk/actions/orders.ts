@@ -267,12 +267,12 @@ function propose(world: World): WalkAction | undefined {
   const found = orderIn(world, ...RUNNING);
   if (found === undefined) return undefined;
   const [id, order] = found;
-  const { buyer: one, maker: other } = order.terms;
+  const { buyer, maker } = order.terms;
   const all = proposals(order);
   const isEarly = order.status === "ACCEPTED" || order.status === "MAKING";
   const eligible = all.filter((it) => (it.kind === "settle") !== isEarly);
   const proposal = world.pick(world.chance(0.9) && eligible.length > 0 ? eligible : all);
-  return world.by(world.pick([one, other]), { kind: "order.propose", order: id, proposal });
+  return world.by(world.pick([buyer, maker]), { kind: "order.propose", order: id, proposal });
 }
 
 function approve(world: World): WalkAction | undefined {
