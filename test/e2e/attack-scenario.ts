@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { sendAdminRequest } from "@touchmark/client/native";
 import { Committee } from "@touchmark/consensus";
 import { bytesToHex, compareBytes, Epoch, must } from "@touchmark/core";
 import { expect } from "vitest";
@@ -72,15 +71,9 @@ export class AttackScenario {
     return bans.map(({ target }) => target);
   }
 
-  /** Lifts the ban through the victim's operator interface. */
+  /** Lifts the ban through the victim's admin socket. */
   async unban(): Promise<void> {
-    const file = join(this.cluster.network.homeOf(VICTIM), "config/admin.json");
-    const { port, token } = JSON.parse(readFileSync(file, "utf8")) as { port: number; token: string };
-    await fetch(`http://127.0.0.1:${port}/`, {
-      method: "POST",
-      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
-      body: JSON.stringify({ kind: "unban", who: this.key }),
-    });
+    await sendAdminRequest(this.cluster.network.homeOf(VICTIM), { kind: "unban", target: this.key });
   }
 
   async memoryOfVictim(): Promise<number> {

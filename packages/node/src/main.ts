@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-import { runNodeMain } from "./app/run-main.ts";
+import { runNodeMain } from "./app/program.ts";
 
 await runNodeMain();

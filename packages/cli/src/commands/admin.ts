@@ -57,13 +57,13 @@ function addBanCommands(admin: Command, send: Send): void {
     .option("--for <seconds>", "duration in seconds", BAN_SECONDS)
     .action((target: string, options: { readonly for: string }, command: Command) => {
       const seconds = parseInteger("--for", options.for, 1, BAN_SECONDS_MAX);
-      return send(command, { kind: "ban", who: target, seconds });
+      return send(command, { kind: "ban", target, seconds });
     });
   withExample(ban, "admin ban 192.0.2.7 --for 600 --home net/node-0");
   const unban = admin
     .command("unban <target>")
     .description("Clear the ban and penalty score of a peer key or an IP address")
-    .action((target: string, _: object, command: Command) => send(command, { kind: "unban", who: target }));
+    .action((target: string, _: object, command: Command) => send(command, { kind: "unban", target }));
   withExample(unban, "admin unban 192.0.2.7 --home net/node-0");
 }
 

@@ -116,12 +116,17 @@ export class AdminServer {
   /** If the socket cannot be created, the node logs a warning and runs without it. */
   static async start(options: AdminServerOptions): Promise<AdminServer> {
     const server = new AdminServer(options);
-    try {
-      server.listener = await listenOnAdminSocket(options.paths.adminSocket, (it) => server.handle(it));
-    } catch (error) {
-      options.log.warn("admin socket unavailable", { error: `${error}` });
-    }
+    await server.listen();
     return server;
+  }
+
+  private async listen(): Promise<void> {
+    const { paths, log } = this.options;
+    try {
+      this.listener = await listenOnAdminSocket(paths.adminSocket, (it) => this.handle(it));
+    } catch (error) {
+      log.warn("admin socket unavailable", { error: `${error}` });
+    }
   }
 
   async close(): Promise<void> {

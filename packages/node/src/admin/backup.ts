@@ -120,9 +120,14 @@ export async function restoreHome({ backup, home, passphrase }: RestoreOptions):
     rmSync(tempPath, { recursive: true, force: true });
     const { settings, peers } = readOverrides(from.config);
     // N-102: Drop the signer setting, because that signer holds the old key.
-    const { "signer.socket": _, ...kept } = settings;
-    const plan = { genesisFile: from.genesis, validatorKeyFile: undefined, settings: kept, peers };
-    const created = await createHome({ home: tempPath, passphrase, ...plan });
+    const { "signer.socket": _, ...localSettings } = settings;
+    const options = {
+      genesisFile: from.genesis,
+      validatorKeyFile: undefined,
+      settings: localSettings,
+      peers,
+    };
+    const created = await createHome({ home: tempPath, passphrase, ...options });
     cpSync(from.data, homePaths(tempPath).data, { recursive: true });
     renameSync(tempPath, home);
     return { ...created, home };

@@ -84,8 +84,8 @@ export async function recoverHome(home: string, passphrase: string | undefined):
   const genesis = readGenesis(paths.genesis);
   const { chain } = readChainGenesis(genesis.bytes);
   if (readConfig({ path: paths.config, flags: {}, env: {} })["signer.socket"] !== "") {
-    const what = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
-    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail: what });
+    const detail = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
+    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail });
   }
   await requireStopped(paths.chain);
   const newKeyPath = join(home, "config", "validator_key.new.json");

@@ -79,8 +79,8 @@ async function checkTarget({ paths, start, source }: StoppedChain, to: Height): 
 }
 
 function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
-  const { block, bodies: contents } = storedBlock(source, Height.of(replay.height + 1));
-  const { stateRoot } = replay.apply(block, contents);
+  const { block, bodies } = storedBlock(source, Height.of(replay.height + 1));
+  const { stateRoot } = replay.apply(block, bodies);
   const stored = readRecord(source, tables.outcomes, block.height)?.stateRoot;
   if (stored !== undefined && equalBytes(stored, stateRoot)) return;
   const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
@@ -89,13 +89,13 @@ function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
 
 /** N-115: Deletes the history above `to`. If history started above `to`, it starts again from there. */
 function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
-  const { history: earlier, earliestState } = tables;
+  const { history, earliestState } = tables;
   const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
   const writes: Write[] = [];
   if (historyStart !== undefined && historyStart > to)
     writes.push({ key: tableKey(earliestState, SINGLETON_KEY), value: undefined });
-  for (const { key } of source.entries(earlier.number)) {
-    if (decodeTableKey(earlier, key, source.path).height > to) writes.push({ key, value: undefined });
+  for (const { key } of source.entries(history.number)) {
+    if (decodeTableKey(history, key, source.path).height > to) writes.push({ key, value: undefined });
   }
   return writes;
 }

@@ -5,9 +5,9 @@ import {
   type Checkpoint,
   type Chunk,
   Committee,
-  chunk,
   chunkDigest,
   chunkDigests,
+  chunk as consensusChunk,
   type Manifest,
   type Message,
   MessageVerifier,
@@ -105,7 +105,7 @@ class ListIndexStore extends MemoryStore {
 
 export interface SnapshotContents {
   /** Without the validator's own signed messages. */
-  readonly checkpoint: Omit<Checkpoint, "kept">;
+  readonly checkpoint: Omit<Checkpoint, "retained">;
   /** N-86: Every validator set change up to the checkpoint. */
   readonly changes: readonly SetChange[];
   readonly state: StateChunks;
@@ -134,7 +134,7 @@ export async function writeSnapshotFile(
     writeSync(file, bytes);
   };
   try {
-    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => encode(chunk, it))])
+    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => encode(consensusChunk, it))])
       writeEntry(bytes);
     await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
     fsyncSync(file);
@@ -201,7 +201,7 @@ export class SnapshotFile implements StateChunks {
 
   private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly Chunk[] {
     return chunkDigests(manifest).map((digest) => {
-      const found = decode(chunk, this.readEntry());
+      const found = decode(consensusChunk, this.readEntry());
       if (!isRejection(found) && equalBytes(chunkDigest(chain, found), digest)) return found;
       throw invalidSnapshot(this.path, "the consensus state does not match its signed digest");
     });

@@ -81,8 +81,9 @@ function parseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   } catch {
-    throw new Problem("BODY_MALFORMED", "The body is not valid UTF-8 JSON.");
+    // Reported below as a client error.
   }
+  throw new Problem("BODY_MALFORMED", "The body is not valid UTF-8 JSON.");
 }
 
 function collect(request: IncomingMessage, maxBytes: number, budget: BodyBudget): Promise<Uint8Array> {

@@ -113,7 +113,7 @@ const RECONNECT_MS = 1_000;
 
 interface EventFeedOptions {
   readonly chain: ChainReads;
-  readonly progress: FinalityTracker;
+  readonly finality: FinalityTracker;
   readonly limits: ApiLimits;
   /** Called when stored events cannot be read. */
   readonly onFailure: (error: unknown) => void;
@@ -126,18 +126,18 @@ interface EventFeedOptions {
  */
 export class EventFeed {
   private readonly pages: EventPageCache;
-  private readonly progress: FinalityTracker;
+  private readonly finality: FinalityTracker;
   private readonly limits: ApiLimits;
   private readonly subscribers = new Set<Subscriber>();
   private readonly heartbeat: NodeJS.Timeout;
   private readonly onFailure: (error: unknown) => void;
 
-  constructor({ chain, progress, limits, onFailure }: EventFeedOptions) {
+  constructor({ chain, finality, limits, onFailure }: EventFeedOptions) {
     this.pages = new EventPageCache(chain);
-    this.progress = progress;
+    this.finality = finality;
     this.limits = limits;
     this.onFailure = onFailure;
-    progress.onFinal(() => {
+    finality.onFinal(() => {
       for (const subscriber of this.subscribers) subscriber.pump();
     });
     this.heartbeat = setInterval(() => {
@@ -151,18 +151,18 @@ export class EventFeed {
   }
 
   /** The cursor after the last final event. */
-  get newest(): Cursor {
-    const { finalHeight } = this.progress;
+  get latest(): Cursor {
+    const { finalHeight } = this.finality;
     return { height: finalHeight, index: this.pages.countOf(finalHeight) ?? 0 };
   }
 
   /** Throws a problem if the subscription cannot be opened. Call this before sending response headers. */
   check({ height, index }: Cursor, address: string): void {
-    const { progress, limits, pages } = this;
-    if (height > progress.finalHeight) throw new Problem("CURSOR_AHEAD");
+    const { finality, limits, pages } = this;
+    if (height > finality.finalHeight) throw new Problem("CURSOR_AHEAD");
     const count = pages.countOf(height);
     const next = Height.of(height + 1);
-    const isNextPruned = next <= progress.finalHeight && pages.countOf(next) === undefined;
+    const isNextPruned = next <= finality.finalHeight && pages.countOf(next) === undefined;
     if (count === undefined || isNextPruned) throw new Problem("CURSOR_PRUNED");
     if (index > count) throw new Problem("CURSOR_AHEAD");
     const fromAddress = [...this.subscribers].filter((it) => it.address === address).length;
@@ -173,8 +173,8 @@ export class EventFeed {
   }
 
   open(response: FeedSink, cursor: Cursor, address: string): void {
-    const { pages, progress, limits, subscribers, onFailure } = this;
-    const subscriber = new Subscriber({ response, address, pages, progress, limits, onFailure }, cursor);
+    const { pages, finality, limits, subscribers, onFailure } = this;
+    const subscriber = new Subscriber({ response, address, pages, finality, limits, onFailure }, cursor);
     subscribers.add(subscriber);
     response.once("close", () => {
       subscribers.delete(subscriber);
@@ -193,7 +193,7 @@ interface SubscriberOptions {
   readonly response: FeedSink;
   readonly address: string;
   readonly pages: EventPageCache;
-  readonly progress: FinalityTracker;
+  readonly finality: FinalityTracker;
   readonly limits: ApiLimits;
   readonly onFailure: (error: unknown) => void;
 }
@@ -272,7 +272,7 @@ class Subscriber {
    * send. Ends the stream at a pruned height, because the feed must not have gaps.
    */
   private next(): string | undefined {
-    const { pages, progress } = this.options;
+    const { pages, finality } = this.options;
     for (let skipped = 0; skipped < EMPTY_HEIGHTS_MAX; skipped++) {
       const count = pages.countOf(this.height);
       if (count === undefined) {
@@ -284,7 +284,7 @@ class Subscriber {
         this.index += texts.length;
         return texts.join("");
       }
-      if (this.height >= progress.finalHeight) return undefined;
+      if (this.height >= finality.finalHeight) return undefined;
       this.height = Height.of(this.height + 1);
       this.index = 0;
     }

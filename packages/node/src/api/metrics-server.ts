@@ -30,19 +30,12 @@ function statusPage(isOk: boolean, text: string): Page {
 const LAG_MAX = 4;
 
 /** A node is not ready if it is an isolated validator, or if it lags and would serve stale data. */
-function readiness({
-  halted,
-  isValidator,
-  validators,
-  peers,
-  finalHeight,
-  networkHeight: toldHeight,
-}: NodeStatus): Page {
+function readiness({ halted, isValidator, validators, peers, finalHeight, networkHeight }: NodeStatus): Page {
   if (halted !== undefined) return statusPage(false, `halted: ${halted}`);
   if (isValidator && validators > 1 && peers === 0) return statusPage(false, "no validator is connected");
-  if (toldHeight === undefined) return statusPage(false, "too few validators have reported their height");
-  return finalHeight + LAG_MAX < toldHeight
-    ? statusPage(false, `behind: height ${finalHeight} of ${toldHeight}`)
+  if (networkHeight === undefined) return statusPage(false, "too few validators have reported their height");
+  return finalHeight + LAG_MAX < networkHeight
+    ? statusPage(false, `behind: height ${finalHeight} of ${networkHeight}`)
     : statusPage(true, "ready");
 }
 

@@ -38,14 +38,14 @@ const BODY_PROBLEMS = [
 ];
 
 function parametersOf(parameters: Parameters, location: "path" | "query"): readonly JsonSchema[] {
-  return Object.entries(parameters).map(([name, { description: about, schema, isRequired: isNeeded }]) => {
-    return { name, in: location, required: isNeeded, description: about, schema };
+  return Object.entries(parameters).map(([name, { description, schema, isRequired }]) => {
+    return { name, in: location, required: isRequired, description, schema };
   });
 }
 
-function bodyOf({ description: about, json }: BodyFormats<unknown>): JsonSchema {
+function bodyOf({ description, json }: BodyFormats<unknown>): JsonSchema {
   return {
-    description: about,
+    description,
     required: true,
     content: {
       "application/octet-stream": {},
@@ -54,9 +54,9 @@ function bodyOf({ description: about, json }: BodyFormats<unknown>): JsonSchema 
   };
 }
 
-function responseOf({ description: about, type, schema }: ResponseSpec): JsonSchema {
+function responseOf({ description, type, schema }: ResponseSpec): JsonSchema {
   const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, NAMES);
-  return { description: about, content: { [type]: { schema: jsonSchema } } };
+  return { description, content: { [type]: { schema: jsonSchema } } };
 }
 
 function problemResponses({ problems, body, method, path }: Route): Readonly<Record<string, JsonSchema>> {

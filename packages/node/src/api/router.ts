@@ -132,8 +132,9 @@ function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw new Problem("REQUEST_MALFORMED", "The path or query has invalid percent-encoding.");
+    // Reported below as a client error.
   }
+  throw new Problem("REQUEST_MALFORMED", "The path or query has invalid percent-encoding.");
 }
 
 function parameterName(part: string): string | undefined {
@@ -145,7 +146,7 @@ export class Router {
   private readonly patterns: readonly Pattern[];
 
   constructor(routes: readonly Route[]) {
-    this.patterns = routes.map((route) => ({ route, parts: route.path.split("/") }));
+    this.patterns = routes.map((it) => ({ route: it, parts: it.path.split("/") }));
   }
 
   find(method: string, target: string): RouteMatch {
@@ -153,9 +154,9 @@ export class Router {
     const parts = path.split("/");
     const candidates = this.patterns.filter((it) => matches(it, parts));
     if (candidates.length === 0) throw new Problem("ROUTE_NOT_FOUND", path);
-    const found = candidates.find(({ route }) => route.method === method);
+    const found = candidates.find((it) => it.route.method === method);
     if (found === undefined) {
-      const allow = candidates.map(({ route }) => route.method).join(", ");
+      const allow = candidates.map((it) => it.route.method).join(", ");
       throw new Problem("METHOD_NOT_ALLOWED", method, { allow });
     }
     return { route: found.route, path: pathParameters(found, parts), query: parseQuery(rest.join("?")) };

@@ -60,7 +60,7 @@ export class ApiServer {
     this.limits = limits;
     this.onFailure = onFailure;
     this.finality = new FinalityTracker(chain, finalHeight);
-    const feed = new EventFeed({ chain, progress: this.finality, limits, onFailure });
+    const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
     this.service = new Service({ chain, link, finality: this.finality, feed, hasher, limits });
     this.budget = new BodyBudget(limits.bodyBytes);
     this.addresses = new ClientAddressResolver(options.proxies ?? []);

@@ -63,9 +63,9 @@ export class SigningGuard implements WalPort {
     if (record.kind === "batch") {
       this.trackLane(record.batch.lane, record.batch.seq);
     } else if (record.kind === "checkpoint") {
-      const { data: memory, retained: kept } = record.checkpoint;
-      for (const { key, tip } of [...memory.order.lanes, ...memory.past]) this.trackLane(key, tip.seq);
-      for (const it of kept) this.track(it);
+      const { data, retained } = record.checkpoint;
+      for (const { key, tip } of [...data.order.lanes, ...data.past]) this.trackLane(key, tip.seq);
+      for (const it of retained) this.track(it);
     }
   }
 

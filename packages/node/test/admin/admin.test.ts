@@ -72,7 +72,7 @@ test("N-101 ban, unban and dial succeed or report why they failed", () => {
   expect(fixture.succeeds({ kind: "dial", key: peer, address: undefined })).toBe(false);
   expect(fixture.succeeds({ kind: "unban", target })).toBe(true);
   expect(fixture.succeeds({ kind: "unban", target })).toBe(false);
-  expect(fixture.succeeds({ kind: "ban", target: "everybody", seconds: 60 })).toBe(false);
+  expect(fixture.succeeds({ kind: "ban", target: "not-an-address", seconds: 60 })).toBe(false);
   const address = "/ip4/10.0.0.9/tcp/7701";
   expect(fixture.succeeds({ kind: "dial", key: peer, address })).toBe(true);
   expect(fixture.admitted.slice(-2)).toEqual([

@@ -111,7 +111,7 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
   await recover();
   const walRecords = await readWalRecords(paths.wal, readChainGenesis(genesis).chain);
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
-  expect(walRecords[0]).toMatchObject({ checkpoint: { walRecords: [] } });
+  expect(walRecords[0]).toMatchObject({ checkpoint: { retained: [] } });
   rmSync(paths.wal, { recursive: true });
   await recover();
   expect([existsSync(paths.wal), existsSync(paths.chain)]).toEqual([false, true]);
@@ -145,7 +145,7 @@ test("N-113 an exported snapshot initialises another home and serves as a verify
   expect([driver.thread.height, driver.thread.reader.first]).toEqual([height, height + 1]);
   expect(driver.thread.reader.withSnapshot(({ head }) => head.root)).toEqual(stateRoot);
   const [record] = await readWalRecords(homePaths(other).wal, start.chain);
-  expect(record).toMatchObject({ kind: "checkpoint", checkpoint: { finality: { height }, walRecords: [] } });
+  expect(record).toMatchObject({ kind: "checkpoint", checkpoint: { finality: { height }, retained: [] } });
   expect((await run("snapshot", "import", "--home", other, "--snapshot", file)).err).toMatch(
     /^DESTINATION_EXISTS/,
   );

@@ -48,7 +48,7 @@ test("N-111, N-115 after a rollback the database equals its earlier contents, an
   const home = await homeWith(GENESIS, path);
   const { chain } = homePaths(home);
   const { code, out } = await run("rollback", "--home", home, "--to", "12");
-  expect([code, JSON.parse(out)]).toEqual([0, { from: 30, to: 12, executeBlocks: 12 }]);
+  expect([code, JSON.parse(out)]).toEqual([0, { from: 30, to: 12, executed: 12 }]);
   const [rolledBack, earlier, latest] = [
     await entriesIn(chain),
     await entriesIn(early),

@@ -103,7 +103,7 @@ test("N-110 verify rejects correctly executed blocks that have no certificate", 
   expect(code).toBe(1);
   const { certifiedTo, difference } = JSON.parse(out) as VerifySummary;
   expect(certifiedTo).toBeLessThanOrEqual(last);
-  expect(difference).toEqual({ height: certifiedTo + 1, pattern: expect.stringMatching(/no certificate/) });
+  expect(difference).toEqual({ height: certifiedTo + 1, detail: expect.stringMatching(/no certificate/) });
 });
 
 test("N-110 --signatures finds a forged transaction that all validators certified", {
@@ -147,7 +147,7 @@ test("N-110 verify accepts an honest chain and reports each kind of corruption a
     const { code, out } = await run("verify", "--home", copy, "--json");
     expect([name, code], out).toEqual([name, 1]);
     const { difference } = JSON.parse(out) as typeof summary;
-    expect(difference, name).toEqual({ height, pattern: expect.stringMatching(pattern) });
+    expect(difference, name).toEqual({ height, detail: expect.stringMatching(pattern) });
   }
   // N-111: Rollback reaches the oldest WAL checkpoint, but no lower and never above the current height.
   const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));

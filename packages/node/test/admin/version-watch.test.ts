@@ -20,7 +20,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   store.write([{ key: storeKey(versions, SINGLETON_KEY), value: encode(versions.value, activations) }]);
   vi.advanceTimersByTime(2 * 3_600_000);
   expect(warnings).toEqual(
-    Array.from({ length: 2 }, () => ({ height, needs: required, has: SUPPORTED_VERSION })),
+    Array.from({ length: 2 }, () => ({ height, required, supported: SUPPORTED_VERSION })),
   );
   watch.close();
   expect(vi.getTimerCount()).toBe(0);

@@ -93,13 +93,13 @@ test("N-73 a stalled subscriber is disconnected without affecting the others", a
     },
   });
   const limits = { ...API_LIMITS, slowSubscriberMs: 100 };
-  const feed = new EventFeed({ chain, progress: server.finality, limits, onFailure: () => undefined });
+  const feed = new EventFeed({ chain, finality: server.finality, limits, onFailure: () => undefined });
   onTestFinished(() => feed.close());
   let chunks = 0;
   // Accepts one write and never completes it.
   const stuck = new Writable({ highWaterMark: 1, write: () => (chunks += 1) });
   const closed = new Promise<void>((resolve) => stuck.once("close", () => resolve()));
-  feed.open(stuck, { height: Height.of(0), index: 0 }, "somebody");
+  feed.open(stuck, { height: Height.of(0), index: 0 }, "192.0.2.7");
   expect(feed.size).toBe(1);
   const fastClient = new FeedClient(url, "2.0");
   await fastClient.read(() => fastClient.received.length === 10);
@@ -125,13 +125,13 @@ test("N-73 the feed ends at a missing or unreadable height instead of skipping i
     },
   };
   const onFailure = (error: unknown) => failures.push(`${error}`);
-  const feed = new EventFeed({ chain: withGaps, progress: server.finality, limits: API_LIMITS, onFailure });
+  const feed = new EventFeed({ chain: withGaps, finality: server.finality, limits: API_LIMITS, onFailure });
   onTestFinished(() => feed.close());
   const read = async (height: number): Promise<string> => {
     const sink = new PassThrough();
     const chunks: string[] = [];
     sink.on("data", (chunk) => chunks.push(`${chunk}`));
-    feed.open(sink, { height: Height.of(height), index: 0 }, "somebody");
+    feed.open(sink, { height: Height.of(height), index: 0 }, "192.0.2.7");
     await new Promise<void>((resolve) => sink.once("close", () => resolve()));
     return [...chunks.join("").matchAll(/"cursor":"([\d.]+)"/g)].map(([, cursor]) => cursor).join(" ");
   };
@@ -140,7 +140,7 @@ test("N-73 the feed ends at a missing or unreadable height instead of skipping i
   expect(failures).toEqual(["Error: damaged"]);
   for (const height of [3, 4]) {
     const cursor = { height: Height.of(height), index: 0 };
-    expect(() => feed.check(cursor, "somebody")).toThrow(expect.objectContaining({ code: "CURSOR_PRUNED" }));
+    expect(() => feed.check(cursor, "192.0.2.7")).toThrow(expect.objectContaining({ code: "CURSOR_PRUNED" }));
   }
   expect(feed.size).toBe(0);
 });

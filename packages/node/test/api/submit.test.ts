@@ -34,7 +34,7 @@ test("N-71 a refused transaction returns the same failure code on every request"
     status: 200,
     body: {
       status: "failed",
-      failure: { code: "INSUFFICIENT_FUNDS", title: "the free balance isn't enough" },
+      failure: { code: "INSUFFICIENT_FUNDS", title: "Insufficient free balance" },
     },
   };
   expect(await waiting).toMatchObject(failed);

@@ -81,13 +81,13 @@ export async function printUnit({ loop, chain }: TestNode, notes: number): Promi
   const dueBy = Nanos.of(builder.nextTime + DAY);
   const plan = { purpose, machine, lots: [], qty: 1, settingsDigest: digestOf("settings"), dueBy };
   const job = toId("job", idIn(await send("Ben", { kind: "job.open", ...plan }), "job"));
-  const units = [{ serial: "B-1", fingerprints: [], bestBefore: undefined }];
-  const events = await send(
+  const output = [{ serial: "B-1", fingerprints: [], bestBefore: undefined }];
+  const produced = await send(
     "printer",
     { kind: "job.start", job, content: contentDigest },
-    { kind: "job.produce", job, units, scrap: 0, consumed: [] },
+    { kind: "job.produce", job, units: output, scrap: 0, consumed: [] },
   );
-  const unit = toId("unit", idIn(events, "unit"));
+  const unit = toId("unit", idIn(produced, "unit"));
   for (let i = 0; i < notes; i++) {
     const digest = digestOf(`note ${i}`);
     await send("Ben", { kind: "unit.note", unit, digest, corrects: undefined });

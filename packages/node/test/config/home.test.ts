@@ -190,7 +190,7 @@ describe("N-66 recover", () => {
     writeFileSync(paths.signed, "{}");
     const { code, out } = await recover("--insecure-plain-keys");
     expect(code).toBe(0);
-    const { key, before: previousKey, home } = JSON.parse(out);
+    const { key, previousKey, home } = JSON.parse(out);
     expect([home, previousKey]).toEqual([at("home"), bytesToHex(signerOf(2).publicKey)]);
     expect([existsSync(paths.wal), existsSync(paths.signed)]).toEqual([false, false]);
     expect(JSON.parse(readFileSync(paths.validatorKey, "utf8")).publicKey).toBe(key);

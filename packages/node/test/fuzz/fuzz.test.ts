@@ -8,11 +8,11 @@ const CASES = 400;
 test.each(TARGETS.map((target) => [target.name, target] as const))(
   "N-104 %s accepts or rejects every input without throwing",
   (_, target) => {
-    const { cases, accepted: taken, finding } = fuzz(target, 1, (done) => done === CASES);
+    const { cases, accepted, finding } = fuzz(target, 1, (done) => done === CASES);
     expect(finding).toBe(undefined);
     // If every input is accepted, or none is, the mutations are too weak or too strong to find bugs.
-    expect(taken).toBeGreaterThan(0);
-    expect(taken).toBeLessThan(cases);
+    expect(accepted).toBeGreaterThan(0);
+    expect(accepted).toBeLessThan(cases);
   },
 );
 

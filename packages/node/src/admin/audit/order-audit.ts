@@ -185,28 +185,28 @@ export class OrderAudit {
   }
 
   private compute(height: Height): number | undefined {
-    const load = this.load(height);
-    if (load === undefined) return undefined;
-    const { cut } = load.archived;
+    const stored = this.load(height);
+    if (stored === undefined) return undefined;
+    const { cut } = stored.archived;
     const { epoch } = this.roster.committee;
     const digest = cutDigest(this.start.chain, epoch, cut);
     if (cut.height !== height || !equalBytes(cut.parent, this.last.digest))
       return this.abort("the cut does not extend the previous cut");
-    const { paths, errors: faults } = this.paths.follow(this.roster.lanesAt(height), load.archived);
-    this.checkSignatures(load);
-    for (const fault of faults) this.report(fault);
-    if (faults.length > 0) return undefined;
+    const { paths, errors } = this.paths.follow(this.roster.lanesAt(height), stored.archived);
+    this.checkSignatures(stored);
+    for (const error of errors) this.report(error);
+    if (errors.length > 0) return undefined;
     const point = this.extend(height, paths);
     if (isRejection(point)) return this.abort(`the cut does not define an order: ${point}`);
     if (point.horizon !== cut.horizon)
       return this.abort(`the cut's horizon is ${cut.horizon}, but the lanes give ${point.horizon}`);
-    this.compare(load, point, digest);
-    this.checkFinality(load, digest);
+    this.compare(stored, point, digest);
+    this.checkFinality(stored, digest);
     this.book.settle(point);
     this.paths.settle(paths);
     this.table.takeForgotten();
-    this.roster.executed(load.outcome);
-    this.last = { digest, blockHash: load.block.blockHash };
+    this.roster.executed(stored.outcome);
+    this.last = { digest, blockHash: stored.block.blockHash };
     return point.transactions.length;
   }
 

@@ -24,7 +24,7 @@ export const EVENT_ROUTES: readonly Route[] = [
     problems: ["CURSOR_AHEAD", "CURSOR_PRUNED", "TOO_MANY_SUBSCRIBERS"],
     handle({ feed }, { query, client: { address, lastEventId } }) {
       const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
-      const cursor = text === undefined ? feed.newest : cursorFromText(text);
+      const cursor = text === undefined ? feed.latest : cursorFromText(text);
       if (cursor === undefined)
         throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
       feed.check(cursor, address);

@@ -24,11 +24,11 @@ function nanosOf(ms: number): Nanos {
 }
 
 /** Returns undefined if the latest executed height does not get its own certificate in time. */
-async function certifiedProof({ link, finality: progress, limits }: Service, key: Uint8Array) {
+async function certifiedProof({ link, finality: tracker, limits }: Service, key: Uint8Array) {
   const proof = await link.prove(key);
   const { height } = proof;
-  if (!(await progress.waitForHeight(height, limits.linkMs))) return undefined;
-  const finality = await progress.certificate(height);
+  if (!(await tracker.waitForHeight(height, limits.linkMs))) return undefined;
+  const finality = await tracker.certificate(height);
   // The certificate of a later height signs a different state root, so it cannot anchor this proof.
   return finality?.height === height ? { ...proof, finality } : undefined;
 }
@@ -42,7 +42,7 @@ export const NODE_ROUTES: readonly Route[] = [
     query: {},
     responses: { 200: json("The node status.", statusResponse) },
     problems: ["NODE_UNRESPONSIVE"],
-    async handle({ link, finality: progress, chain }) {
+    async handle({ link, finality: tracker, chain }) {
       const status = await link.status();
       const { chainId, genesis, version, key, isValidator, epoch, peers } = status;
       return reply(statusResponse, {
@@ -52,14 +52,14 @@ export const NODE_ROUTES: readonly Route[] = [
         key,
         isValidator,
         epoch,
-        finalHeight: progress.finalHeight,
-        horizon: progress.horizon,
-        prunedUntil: progress.prunedUntil,
+        finalHeight: tracker.finalHeight,
+        horizon: tracker.horizon,
+        prunedUntil: tracker.prunedUntil,
         earliestStateHeight: chain.earliestState,
         executedHeight: chain.height,
         validators: status.validators,
         peers,
-        halted: progress.halted,
+        halted: tracker.halted,
       });
     },
   }),

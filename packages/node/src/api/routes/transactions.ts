@@ -123,8 +123,8 @@ function envelopeOf({ chainId, sender, for: actsFor, at, validUntil, ops, signat
 }
 
 function includedResponse(service: Service, txid: Txid, found: FoundTransaction): TransactionResponse {
-  const { height, index, time, body: content, receipt, timestamps } = found;
-  const transaction = service.decode(content);
+  const { height, index, time, body, receipt, timestamps } = found;
+  const transaction = service.decode(body);
   const common = {
     txid,
     height,

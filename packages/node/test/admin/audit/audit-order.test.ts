@@ -88,14 +88,14 @@ async function heightsOf(path: string) {
     if (batches.some(({ batch }) => (batch?.sightings.length ?? 0) > 0)) withSighting = height;
   }
   await reader.close();
-  return { withTransaction, withSighting, newest: latest, transactions };
+  return { withTransaction, withSighting, latest: latest, transactions };
 }
 
 test("N-45 the audit accepts an honest chain and detects each kind of tampering", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { path, genesis } = await archivedChain();
-  const { withTransaction, withSighting, newest: latest, transactions } = await heightsOf(path);
+  const { withTransaction, withSighting, latest, transactions } = await heightsOf(path);
   expect(transactions).toBeGreaterThanOrEqual(20);
   expect(await runAudit(path, genesis)).toEqual({
     from: 1,
