@@ -1,5 +1,8 @@
 export const PACKAGE = "@touchmark/node";
+export type { NodeOptions } from "./app/node.ts";
+export { runNodeMain } from "./app/program.ts";
 export { type ClockListener, NodeClock } from "./clock/clock.ts";
+export type { ReplicaFactory } from "./consensus/loop.ts";
 export type { ExecutorOptions } from "./execution/block-executor.ts";
 export { blockWrites } from "./execution/block-records.ts";
 export * from "./execution/chain-reader.ts";
@@ -7,7 +10,6 @@ export { ExecutorThread } from "./execution/executor-thread.ts";
 export type { BlockRecord, LaneTimestamp, OutcomeRecord } from "./execution/tables.ts";
 export { Libp2pTransport, type Libp2pTransportOptions } from "./p2p/libp2p-transport.ts";
 export * from "./p2p/transport.ts";
-export { DEFAULT_LIMITS, type TransportLimits } from "./p2p/transport.ts";
 export * from "./runtime/errors.ts";
 export { limitHeapGrowth } from "./runtime/heaps.ts";
 export { LevelStore, type LevelStoreOptions, openState } from "./storage/level-store.ts";

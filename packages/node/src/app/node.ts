@@ -88,9 +88,7 @@ export class TouchmarkNode {
   private readonly log: Log;
   private readonly metrics = new NodeMetrics();
   private readonly key: ValidatorKey;
-  /**
-   * True if the node stopped in order to restart in place: after state sync (N-47), or as a validator (N-64).
-   */
+  /** Set if the node stopped to restart in place: after state sync (N-47), or as a new member (N-64). */
   wantsRestart = false;
   private resolveEnded: (error: NodeError | undefined) => void = () => undefined;
   private stopping: Promise<void> | undefined;
@@ -267,9 +265,7 @@ export class TouchmarkNode {
     });
   }
 
-  /**
-   * N-64: starts the replica once peers confirm that the WAL contains everything this validator has signed.
-   */
+  /** N-64: starts the replica once peers confirm that the WAL has all that this validator signed. */
   private async startConsensus(members: Membership, start: LoopStart): Promise<void> {
     try {
       await members.maySign;
@@ -289,9 +285,7 @@ export class TouchmarkNode {
     void this.shutDown(undefined);
   }
 
-  /**
-   * N-47: runs state sync, then restarts from the new state, or from the old one if no peer had the snapshot.
-   */
+  /** N-47: runs state sync, then restarts from the new state, or from the old one if it failed. */
   private async syncState(executor: ExecutorThread, height: Height, needs: ImportNeeds): Promise<void> {
     const { log, metrics } = this;
     const transport = must(this.transport, "the transport");

@@ -50,33 +50,10 @@ export interface Protocol {
 
 /** N-3 */
 export function createProtocol(options: ProtocolOptions): Protocol {
-  const { replica, key, clock, wal, guardedWal, bodies, executor, pool, transport, listener, stages } =
-    options;
-  const { chain, params } = replica;
+  const { replica, key, clock, guardedWal, bodies, executor, pool, transport, listener } = options;
   const fallback = new FallbackPeers(transport);
   const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
-  const mempool: Mempool = new Mempool({
-    chainId: chain.chainId,
-    params,
-    hasher: chain.hasher,
-    clock,
-    wal,
-    verifier: pool,
-    stages,
-    blocks: { bodyOf: (txid) => executor.reader.body(txid) },
-    peers: {
-      get others(): readonly PeerKey[] {
-        return loop.committees.others;
-      },
-      send: (to, frame) => void transport.send(to, "content", frame),
-      request: (of, body) => transport.request(route(of), BODIES_REQUEST, body, BODIES_TIMEOUT_MS),
-      pause: (peer) => transport.pause(peer, "content"),
-      resume: (peer) => transport.resume(peer, "content"),
-      fault: (from, fault) => listener.fault(from, fault),
-    },
-    accepts: (sender) => executor.accepts(sender),
-    step: (input) => loop.step(input),
-  });
+  const mempool: Mempool = createMempool(options, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop(replica, key, {
     createReplica: options.createReplica,
     clock,
@@ -128,7 +105,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const forwarder = new Forwarder({
     validators: () =>
       transport.peers.map((it) => it.key).filter((it) => loop.committees.current.indexOf(it) !== undefined),
-    request: (of, name, body, timeoutMs) => transport.request(of, name, body, timeoutMs),
+    request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
   });
   const submit = (bytes: Uint8Array): Promise<SubmitResult> => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
@@ -136,6 +113,38 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     return loop.committees.hasLane ? mempool.submit(bytes) : forwarder.submit(bytes);
   };
   return { loop, mempool, rateLimiter, submit };
+}
+
+/** `loop` is a function because the mempool and the loop refer to each other. */
+function createMempool(
+  options: ProtocolOptions,
+  loop: () => ConsensusLoop,
+  route: (peer: PeerKey) => PeerKey,
+): Mempool {
+  const { replica, clock, wal, executor, pool, transport, listener, stages } = options;
+  const { chain, params } = replica;
+  return new Mempool({
+    chainId: chain.chainId,
+    params,
+    hasher: chain.hasher,
+    clock,
+    wal,
+    verifier: pool,
+    stages,
+    blocks: { bodyOf: (txid) => executor.reader.body(txid) },
+    peers: {
+      get others(): readonly PeerKey[] {
+        return loop().committees.others;
+      },
+      send: (to, frame) => void transport.send(to, "content", frame),
+      request: (to, body) => transport.request(route(to), BODIES_REQUEST, body, BODIES_TIMEOUT_MS),
+      pause: (peer) => transport.pause(peer, "content"),
+      resume: (peer) => transport.resume(peer, "content"),
+      fault: (from, fault) => listener.fault(from, fault),
+    },
+    accepts: (sender) => executor.accepts(sender),
+    step: (input) => loop().step(input),
+  });
 }
 
 /** The components that receive traffic from peers. */
@@ -159,8 +168,7 @@ export function createPeerHandlers(
       if (channel === "consensus") {
         rateLimiter.consume(from, bytes.length);
         loop.receive(from, bytes);
-        // Bodies are dropped while the replica is not running, because nothing would release them. It fetches
-        // what it needs later.
+        // A stopped replica would never release these bodies. It fetches what it needs later.
       } else if (loop.isRunning && !mempool.receiveBundle(from, bytes)) {
         rejected(from, "BUNDLE");
         fault(from, "MALFORMED");
@@ -168,8 +176,7 @@ export function createPeerHandlers(
     },
     request(from, name, body) {
       if (name === SUBMIT_REQUEST) {
-        // N-67: a follower does not forward a second time. The sender is not penalised, and tries the next
-        // validator.
+        // N-67: never forward twice. The sender is not penalised, and tries the next validator.
         if (!loop.isRunning || !loop.committees.hasLane)
           return Promise.reject(new Error("this node is not an active validator"));
         return serveSubmit(body, (bytes) => mempool.submit(bytes, from));

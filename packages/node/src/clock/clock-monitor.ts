@@ -61,9 +61,7 @@ const CHECK_INTERVAL_MS = 10_000;
 /** Querying chrony starts a process, so it is done only every three minutes. */
 const CHECKS_PER_CHRONY_QUERY = 18;
 const WARNING_INTERVAL_MS = 600_000;
-/**
- * 50 ms is significant compared with the limits of S-1 and S-7. Synchronised clocks differ by about 50 µs.
- */
+/** Significant compared with the limits of S-1 and S-7. Synchronised clocks differ by about 50 µs. */
 const SKEW_WARNING_NANOS = 50_000_000;
 const UNCERTAINTY_WARNING_SECONDS = 0.01;
 const NANOS_PER_SECOND = 1e9;

@@ -20,16 +20,12 @@ export interface TimeSources {
 export const NANOS_PER_MS = 1_000_000n;
 /** If no millisecond boundary occurs within this time, the wall clock is coarse or the process was paused. */
 const EDGE_TIMEOUT = 3n * NANOS_PER_MS;
-/**
- * If the readings around a boundary are further apart, the process was preempted and the sample is discarded.
- */
+/** Readings further apart mean that the process was preempted, so the sample is discarded. */
 const EDGE_WIDTH_MAX = 20_000n;
 const [STARTUP_SAMPLES, STARTUP_ATTEMPTS] = [7, 21];
 
-/**
- * N-20: wall time minus monotonic time, sampled at a millisecond boundary. Accurate to tens of nanoseconds.
- */
-export function preciseWallOffset({ monotonic, wall }: TimeSources): bigint | undefined {
+/** N-20: wall time minus monotonic time, to tens of nanoseconds, sampled at a millisecond boundary. */
+function preciseWallOffset({ monotonic, wall }: TimeSources): bigint | undefined {
   const first = wall();
   let before = monotonic();
   const end = before + EDGE_TIMEOUT;
@@ -46,12 +42,12 @@ export function preciseWallOffset({ monotonic, wall }: TimeSources): bigint | un
 }
 
 /** The same offset without waiting, accurate to a millisecond. */
-export function coarseWallOffset({ monotonic, wall }: TimeSources): bigint {
+function coarseWallOffset({ monotonic, wall }: TimeSources): bigint {
   return BigInt(wall()) * NANOS_PER_MS + NANOS_PER_MS / 2n - monotonic();
 }
 
 /** The median of several boundary samples. Falls back to millisecond accuracy if none succeeds. */
-export function initialWallOffset(sources: TimeSources): bigint {
+function initialWallOffset(sources: TimeSources): bigint {
   const edges: bigint[] = [];
   for (let tries = 0; edges.length < STARTUP_SAMPLES && tries < STARTUP_ATTEMPTS; tries++) {
     const edge = preciseWallOffset(sources);
@@ -63,10 +59,7 @@ export function initialWallOffset(sources: TimeSources): bigint {
 }
 
 export interface ClockListener {
-  /**
-   * The wall clock was stepped by this many nanoseconds. The node's clock ignores the step until the next
-   * restart.
-   */
+  /** The wall clock was stepped. The node's clock ignores the step until the next restart. */
   jumped(by: bigint): void;
   /** The process or the whole host was suspended for this long. */
   suspended(nanos: bigint): void;
@@ -124,10 +117,7 @@ export class NodeClock implements Clock {
     this.timer.unref();
   }
 
-  /**
-   * `notBefore` is a time that the chain has already reached. A clock behind it is wrong, and no timer would
-   * fire.
-   */
+  /** `notBefore` is a time that the chain has reached. On a clock behind it, no timer would fire. */
   static start(listener: ClockListener, notBefore = 0n, sources: TimeSources = SYSTEM_SOURCES): NodeClock {
     return new NodeClock(listener, sources, notBefore);
   }
@@ -176,10 +166,7 @@ export class NodeClock implements Clock {
     }
   }
 
-  /**
-   * N-21: returns how long the host slept. A paused process is reported too, but its monotonic clock kept
-   * running.
-   */
+  /** N-21: returns how long the host slept. A paused process is reported too, but has missed no time. */
   private detectSuspension(): bigint {
     const elapsed = this.sources.monotonic() - this.checkedAt;
     const up = this.sources.uptime();

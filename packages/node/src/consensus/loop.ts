@@ -111,8 +111,7 @@ export class ConsensusLoop {
     this.running = true;
     this.executedHeight = recovered.stateHeight;
     const missing = this.options.mempool.restore(startingPoint(recovered).records);
-    // S-2: the replica may sight and must serve every body it has a record of, so drop records whose body is
-    // gone.
+    // S-2: the replica must serve every body that it has a record of, so drop the records of missing bodies.
     const records = recovered.records.filter(
       (it) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid)),
     );
@@ -130,10 +129,7 @@ export class ConsensusLoop {
     for (const effect of this.effectsOf(input)) this.perform(effect);
   }
 
-  /**
-   * N-102: if the signer fails during a step, none of the step's effects happen. A restart replays it from
-   * the WAL.
-   */
+  /** N-102: if the signer fails, the step has no effects. A restart replays it from the WAL. */
   private effectsOf(input: InputBody): readonly Effect[] {
     try {
       return this.replica.step({ ...input, now: this.options.clock.now() });
@@ -279,9 +275,7 @@ export class ConsensusLoop {
     });
   }
 
-  /**
-   * Collects the bodies now, because they may be released later. Blocks executed before a restart need none.
-   */
+  /** Collects the bodies now, before they can be released. Blocks executed earlier need none. */
   private deliver(block: Block): void {
     const { wal, mempool, executor, listener } = this.options;
     const isNew = block.height > this.executedHeight;

@@ -1,6 +1,4 @@
-/**
- * The interfaces through which the consensus loop reaches the WAL, the executor, the mempool and the network.
- */
+/** The consensus loop's interfaces to the WAL, the executor, the mempool and the network. */
 import type {
   ArchivedBlock,
   ArchiveRequest,
@@ -24,9 +22,7 @@ import type { NodeError } from "../runtime/errors.ts";
 export interface WalPort {
   /** Returns the record's position. */
   append(record: WalRecord): number;
-  /**
-   * Calls `run` once everything appended so far is durable. Callbacks run in order, and never synchronously.
-   */
+  /** Calls `run` once all earlier records are durable. Callbacks run in order, never synchronously. */
   whenDurable(run: () => void): void;
   /** Y-1: discards the records before this position. */
   truncateBefore(position: number): void;

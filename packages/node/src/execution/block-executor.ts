@@ -131,10 +131,7 @@ export class BlockExecutor {
     return { head, value: store.get(key), proof };
   }
 
-  /**
-   * L-18: executing with an older version would produce a different state root, which this node would then
-   * sign.
-   */
+  /** L-18: an older version would compute a different state root, which this node would sign. */
   private requireVersion(height: Height): void {
     const version = versionAt(viewOf(this.store.state.store), height);
     if (version <= SUPPORTED_VERSION) return;

@@ -62,10 +62,7 @@ function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Wr
   );
 }
 
-/**
- * Indexes each lane's timestamp for each transaction. If a lane sights one twice, the earlier timestamp
- * counts (O-1).
- */
+/** Indexes each lane's timestamp per transaction. Of two sightings, the earlier counts (O-1). */
 export function timestampWrites(height: Height, batches: readonly LaneBatch[]): readonly Write[] {
   const byTxid = new Map<string, { readonly txid: Txid; readonly byLane: Map<string, LaneTimestamp> }>();
   for (const { lane, sightings } of batches) {

@@ -24,10 +24,9 @@ import {
   type StoredEntry,
   viewOf,
 } from "@touchmark/state";
-import { ClassicLevel } from "classic-level";
 import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "../storage/level-client.ts";
-import type { Database } from "../storage/open-level.ts";
+import { attachLevel, type Database, toPlainBytes } from "../storage/open-level.ts";
 import { receiptRecord } from "./block-records.ts";
 import type { Link } from "./links.ts";
 import {
@@ -117,8 +116,7 @@ export class ChainReader {
   /** Another thread of this process must already have the database open. */
   static async open(directory: string): Promise<ChainReader> {
     const path = resolve(directory);
-    const options = { keyEncoding: "view", valueEncoding: "view", createIfMissing: false } as const;
-    const db: Database = new ClassicLevel(path, { ...options, multithreading: true });
+    const db = attachLevel(path);
     try {
       await db.open();
       return new ChainReader(db, path);
@@ -243,10 +241,7 @@ export class ChainReader {
     );
   }
 
-  /**
-   * Each lane's timestamp for a transaction, ascending, even if it is in no block. Empty unless this node
-   * archives.
-   */
+  /** Each lane's timestamp, ascending, even for a transaction in no block. Archive nodes only. */
   async timestamps(txid: Txid): Promise<readonly LaneTimestamp[]> {
     const keyAt = (height: Height) => tableKey(tables.timestamps, { txid, height });
     const range = { gte: keyAt(Height.min), lte: keyAt(Height.max), limit: TIMESTAMP_RECORDS_MAX };
@@ -289,9 +284,7 @@ export class ChainReader {
     });
   }
 
-  /**
-   * N-48: up to `limit` ids of the given kind that are linked to an id, ascending, starting after `after`.
-   */
+  /** N-48: a page of the ids of one kind that are linked to an id, ascending. */
   async linked(
     { of, kind }: Pick<Link, "of" | "kind">,
     { after, limit }: PageRange,
@@ -371,11 +364,6 @@ function unlessPruned<T>(read: () => T): T | undefined {
     if (isBlocksPruned(error)) return undefined;
     throw error;
   }
-}
-
-/** LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies. */
-function toPlainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
-  return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
 /** A `Reader` for point lookups only. */

@@ -18,13 +18,14 @@ import { NodeError } from "../runtime/errors.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import { blockWrites, pruneWrites, timestampWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
-import { beginHistory, deleteEndedHistory, endHistory, historyWrites } from "./state-history.ts";
 import {
   type BlockRecord,
   firstStoredHeight,
   type OutcomeRecord,
+  type RecordSource,
   readRecord,
   recordWrite,
+  tableKey,
   tables,
 } from "./tables.ts";
 
@@ -54,10 +55,7 @@ export class ChainStore implements ArchiveStore {
   /** Writes that are deferred to the next batch. */
   private pending: Write[] = [];
   private firstHeight: Height | undefined;
-  /**
-   * N-115: written with the first block that keeps no history, so that an accidental start without history
-   * loses nothing.
-   */
+  /** N-115: deferred to the next block, so an accidental start without history loses nothing. */
   private endOfHistory: readonly Write[] = [];
 
   private constructor(store: LevelStore, start: ChainGenesis, keepsHistory: boolean) {
@@ -138,9 +136,7 @@ export class ChainStore implements ArchiveStore {
     return isSame ? [] : [recordWrite(tables.setChanges, last.epoch, { height: last.height, validators })];
   }
 
-  /**
-   * A certificate is stored under its own height. One that covers several heights may be written repeatedly.
-   */
+  /** Stored under its own height. One that covers several heights may be written repeatedly. */
   storeFinality(finality: FinalityCertificate): void {
     this.pending.push(recordWrite(tables.finalities, finality.height, finality));
   }
@@ -246,4 +242,52 @@ function openOrCreateState(
     if (!(error instanceof NodeError) || error.code !== "STORE_EMPTY") throw error;
     return StateStore.create(chain, store, writes);
   }
+}
+
+// N-115: records the previous value of each entry that a block changes. The value at an older height is the
+// one recorded at the first change above that height, or the current value if there is none. Only nodes with
+// `storage.history` pay for this, with one read and one write per changed entry.
+
+export function historyWrites(
+  source: RecordSource,
+  height: Height,
+  changes: readonly Write[],
+): readonly Write[] {
+  return changes.map(({ key }) => recordWrite(tables.history, { key, height }, source.get(key)));
+}
+
+function hasHistory(source: RecordSource): boolean {
+  return readRecord(source, tables.earliestState, SINGLETON_KEY) !== undefined;
+}
+
+/** Starts the history at this height, unless it has already started. */
+export function beginHistory(source: RecordSource, height: Height): readonly Write[] {
+  return hasHistory(source) ? [] : [recordWrite(tables.earliestState, SINGLETON_KEY, height)];
+}
+
+/** Ends the history. A single block without history would leave a gap. */
+export function endHistory(source: RecordSource): readonly Write[] {
+  return hasHistory(source) ? [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }] : [];
+}
+
+/** Deletions per write. */
+const DELETE_BATCH_SIZE = 10_000;
+
+/** Deletes a history that has ended, and reclaims its disk space. */
+export async function deleteEndedHistory(store: LevelStore): Promise<void> {
+  const { number } = tables.history;
+  if (hasHistory(store)) return;
+  let hasAny = false;
+  for (;;) {
+    const batch: Write[] = [];
+    for (const { key } of store.entries(number)) {
+      batch.push({ key, value: undefined });
+      if (batch.length === DELETE_BATCH_SIZE) break;
+    }
+    if (batch.length === 0) break;
+    hasAny = true;
+    store.write(batch);
+  }
+  const [from, before] = [number, number + 1].map((it) => Uint8Array.of(it >> 8, it & 255));
+  if (hasAny && from !== undefined && before !== undefined) await store.compact(from, before);
 }

@@ -119,17 +119,13 @@ export class Pruner {
     this.isStopped = true;
   }
 
-  /**
-   * Compacts what was deleted before the oldest pinned snapshot. Empty ranges are free, so each starts at the
-   * lowest key.
-   */
+  /** Compacts the heights that were deleted before the oldest pinned snapshot was taken. */
   async reclaimSpace(): Promise<void> {
     const { store, uncompacted, snapshots } = this;
     if (uncompacted === undefined || (snapshots.oldestPinned ?? store.height) < uncompacted.at) return;
     this.uncompacted = undefined;
     for (const keyAt of BY_HEIGHT) await this.compact(keyAt(Height.min), keyAt(uncompacted.below));
-    // Compacts ranges in proportion to the heights deleted, so each is compacted once per turnover of the
-    // retained heights.
+    // Each range is compacted once per turnover of the retained heights.
     const ranges = Math.min(
       HASH_RANGES,
       Math.floor((HASH_RANGES * this.removed) / (store.height - store.first + 1)),

@@ -77,9 +77,7 @@ export class StateImport {
     return isRejection<ImportCode>(result) ? result.code : undefined;
   }
 
-  /**
-   * Stores the outcome that consensus needs for the snapshot's height, and marks the directory as complete.
-   */
+  /** Stores the outcome of the snapshot's height, and marks the directory as complete. */
   async finish(): Promise<void> {
     const { store, finality, start } = this;
     const { height, epoch, blockHash, stateRoot } = finality;
@@ -87,10 +85,7 @@ export class StateImport {
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
     const block = must(viewOf(store).get(blocks, height), "L-16: the last block's record in its state");
-    assert(
-      equalBytes(block.hash, blockHash),
-      "the certificate's block hash must match the one in the imported state",
-    );
+    assert(equalBytes(block.hash, blockHash), "the imported block hash must match the certificate");
     const { validators, nextValidators, joiners, suspended, ...rest } = engine.consensusState();
     const outcome = {
       ...{ height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot },
@@ -130,10 +125,7 @@ export function interruptedImport(
   return found?.kind === "checkpoint" ? found.checkpoint.finality : undefined;
 }
 
-/**
- * N-47: replaces the chain database with a complete import. Call before opening it. A crash leaves one of the
- * two intact.
- */
+/** N-47: replaces the closed chain database with a complete import. Safe to repeat after a crash. */
 export function installImport(path: string): void {
   if (!existsSync(path + COMPLETE)) return;
   rmSync(path, { recursive: true, force: true });

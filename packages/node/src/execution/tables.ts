@@ -111,17 +111,14 @@ const locationRecord = tuple({
 /** The index of an event's receipt in the block, and of the event in that receipt. */
 const eventLocation = tuple({ receipt: integer(0, COUNT_MAX), at: integer(0, COUNT_MAX) });
 
-/**
- * Y-1: an archived height. Its batches are stored by digest, and its certificate under the certificate's own
- * height.
- */
+/** Y-1: an archived height. Refers to its batches by digest, and to its certificate by height. */
 const archivedRecord = tuple({
   cut,
   finality: Height.schema,
   batches: list(digestSchema, 0, BLOCK_BATCHES_MAX),
 });
 
-export const laneTimestamp = tuple({ lane: validatorKey, timestamp: Nanos.schema });
+const laneTimestamp = tuple({ lane: validatorKey, timestamp: Nanos.schema });
 export type LaneTimestamp = ValueOf<typeof laneTimestamp>;
 
 /**

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
-import { assert, bytesToKey, type Hasher, must, type Signer } from "@touchmark/core";
+import { assert, equalBytes, type Hasher, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
@@ -60,7 +60,7 @@ export class Membership {
       verifier: nativeVerifier,
       signer,
       path: join(home.paths.data, "addresses"),
-      isMember: (peer) => membersIn(view).some((it) => bytesToKey(it) === bytesToKey(peer)),
+      isMember: (peer) => membersIn(view).some((it) => equalBytes(it, peer)),
     });
     this.members = new PeerSet({
       ownKey: key,
@@ -78,12 +78,8 @@ export class Membership {
         if (isMember) options.onBecameMember();
       },
     });
-    const { epoch, current } = must(
-      view.get(validatorSet, SINGLETON_KEY),
-      "L-19: the validator set in the state",
-    );
-    const isUp = (peer: PeerKey): boolean =>
-      transport.peers.some((it) => bytesToKey(it.key) === bytesToKey(peer));
+    const { epoch, current } = must(view.get(validatorSet, SINGLETON_KEY), "L-19: the validator set");
+    const isUp = (peer: PeerKey): boolean => transport.peers.some((it) => equalBytes(it.key, peer));
     // A follower signs nothing. It restarts when it becomes a member.
     if (!this.members.isMember) return;
     this.check = new SigningCheck({

@@ -33,10 +33,7 @@ export function membersIn(view: StateView): readonly PeerKey[] {
   });
 }
 
-/**
- * N-55: computes the admitted peers: the chain's members, plus the configured peers that are not former
- * validators.
- */
+/** N-55: admits the chain's members, and the configured peers that are not former validators. */
 export class PeerSet {
   private readonly options: PeerSetOptions;
   private members: ReadonlyMap<string, PeerKey> = new Map();

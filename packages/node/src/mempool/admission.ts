@@ -22,10 +22,7 @@ const [LIGHT_SENDER_MAX, SMALL_BYTES] = [4, 4_096];
 /** All senders that the state does not know share one sub-queue, because new keys cost nothing. */
 export const UNKNOWN_SENDERS = "";
 
-/**
- * The admission queue of one node's clients, with a sub-queue per claimed sender. Signatures are not verified
- * yet.
- */
+/** The queue of one node's clients, with a sub-queue per claimed (still unverified) sender. */
 class AdmissionQueue {
   /** By txid, oldest first. */
   readonly entries = new Map<string, QueueEntry>();
@@ -34,10 +31,7 @@ class AdmissionQueue {
   /** Senders that have not had a turn, and senders that have. Both sets are in turn order. */
   private readonly fresh = new Set<string>();
   private readonly served = new Set<string>();
-  /**
-   * The fresh senders except those whose turn was refunded, so that forged transactions cannot block new
-   * senders.
-   */
+  /** Fresh senders, without those whose turn was refunded, so forgeries cannot block new senders. */
   private readonly untried = new Set<string>();
   /** Consecutive turns that went to fresh senders. */
   private freshInARow = 0;
@@ -208,9 +202,9 @@ export class InFlightLimit {
       this.recentlyExecuted -= first.count;
       executions.shift();
     }
-    let inFlight = unordered.size;
-    for (const count of this.unexecuted.values()) inFlight += count;
-    return inFlight < HEADROOM + this.recentlyExecuted / WINDOW_FACTOR / (isOverloaded ? 2 : 1);
+    let total = unordered.size;
+    for (const count of this.unexecuted.values()) total += count;
+    return total < HEADROOM + this.recentlyExecuted / WINDOW_FACTOR / (isOverloaded ? 2 : 1);
   }
 
   add(key: string, now: Nanos): void {

@@ -10,10 +10,7 @@ const BYTES_MAX = 240 * 1024;
 const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
 const REQUEST_TIMEOUT_MS = 3_000;
-/**
- * The validator responds by this deadline even if some results are pending. Transactions from unknown senders
- * can wait much longer (S-2).
- */
+/** The validator responds by then even if results are pending, as for unknown senders (S-2). */
 const RESPONSE_DEADLINE_MS = 2_500;
 const CODE_CHARS_MAX = 64;
 
@@ -81,10 +78,7 @@ export class Forwarder {
     return this.queue.splice(0, count < 0 ? this.queue.length : count);
   }
 
-  /**
-   * Tries each validator until one responds. Sending twice is safe, because identical bytes are one
-   * transaction (L-4).
-   */
+  /** Tries each validator until one responds. Resending is idempotent (L-4). */
   private async forward(batch: readonly QueuedTransaction[]): Promise<void> {
     this.inFlight += 1;
     const body = encode(

@@ -117,10 +117,7 @@ export class IntakeBuffer {
     return true;
   }
 
-  /**
-   * V-1: moves a transaction that a cut depends on ahead of its source's turn. Returns false if it must be
-   * fetched.
-   */
+  /** V-1: reads a transaction that a cut needs out of turn. Returns false if it must be fetched. */
   prioritise(txid: Txid): boolean {
     const item = this.find(txid) ?? this.queues.find(bytesToKey(txid))?.item;
     if (item === undefined) return false;
@@ -185,8 +182,7 @@ export class IntakeBuffer {
       this.peers.pause(from);
       return;
     }
-    // If the peer has capacity, the limit on unknown senders was hit instead, and the transaction is dropped
-    // (S-2).
+    // If the peer has capacity, the unknown sender limit was hit: drop the transaction (S-2).
     if (this.reader.mayRead(unread.peer)) return;
     this.backlogs.set(unread.peer, { peer: from, waiting: [unread] });
     this.peers.pause(from);

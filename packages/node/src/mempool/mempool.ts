@@ -74,10 +74,7 @@ interface FinishedVerification extends Pick<Verification, "at" | "isOverdue"> {
 
 /** Maximum number of submissions that can wait for the result of one transaction. */
 const WAITERS_MAX = 16;
-/**
- * N-56: the codes that prove misbehaviour. Decoding errors do not, because a newer version may have sent the
- * transaction.
- */
+/** N-56: codes that prove misbehaviour. A decoding error may just mean a newer version. */
 const PENALISED_CODES: ReadonlySet<string> = new Set(["BAD_SIGNATURE", "WRONG_CHAIN"]);
 /** Maximum size of a response to a request for bodies. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
@@ -229,10 +226,7 @@ export class Mempool {
     this.scheduleRead();
   }
 
-  /**
-   * The replica declined a transaction. Its client gets the reason only if this happens in the step that
-   * passed it in.
-   */
+  /** The client gets the reason only if the replica declines in the step that passed it in. */
   declined(txid: Txid, reason: string): void {
     this.intake.abandon(txid);
     this.declineReasons?.set(bytesToKey(txid), reason);
@@ -362,8 +356,7 @@ export class Mempool {
     assert(equalBytes(metadata.txid, item.txid), "the verification result must belong to this transaction");
     this.bodies.set(bytesToKey(item.txid), item.bytes);
     stages.passed(item.txid, "verify");
-    // Stored in the same event loop iteration as the record that refers to it, so both become durable
-    // together.
+    // Same event loop iteration as its WAL record, so both become durable together.
     wal.storeBody(item.txid, item.bytes);
   }
 
@@ -382,8 +375,7 @@ export class Mempool {
         for (const onResult of item.waiters) onResult({ status: "refused", code: result.code });
         continue;
       }
-      // S-2 (c): evaluated at the time of its timestamp, because the others need every body that this node
-      // sights.
+      // S-2 (c): evaluated at its timestamp, because peers need every body that this node sights.
       const isTimely = mayBeSighted(result.metadata.validUntil, isOverdue ? now : at, params);
       if (item.origin === "client" && isTimely) this.bundler.add(item.bytes);
       const submitResult = submitResultFor(declineReasons.get(bytesToKey(item.txid)), item.txid);
@@ -458,10 +450,7 @@ export class VerificationLimit {
     this.timeout = verifyTimeout;
   }
 
-  /**
-   * True while the host is overloaded, and at startup until about 200 fast verifications have raised the
-   * limit.
-   */
+  /** True under overload, and at startup until about 200 fast verifications have raised the limit. */
   get isOverloaded(): boolean {
     return this.limit < OVERLOADED_BELOW;
   }

@@ -75,12 +75,9 @@ export interface Incoming {
   readonly origin: Origin;
   /** N-68: the sub-queue in which a client's transaction waits for admission. */
   readonly senderKey: string;
-  /**
-   * The peer that sent or forwarded it. Undefined if it came from a local client or from this node's own
-   * store.
-   */
+  /** The peer that sent or forwarded it, if any. */
   readonly from: PeerKey | undefined;
-  readonly waiters: ((onResult: SubmitResult) => void)[];
+  readonly waiters: ((result: SubmitResult) => void)[];
   /** Also queued as requested by the replica, so the reader may return it twice. */
   isRequested: boolean;
   isRead: boolean;

@@ -60,10 +60,7 @@ const WIRE_CODES: readonly RejectionCode[] = [
   "DUPLICATE",
 ];
 
-/**
- * The first frame of each stream in each direction: a hello on the consensus stream, and a proof on the
- * content stream.
- */
+/** The first frame in each direction: a hello on the consensus stream, a proof on the content stream. */
 const handshakeMessage = variant({
   hello: [1, { hello: helloSchema }],
   /** An index into `WIRE_CODES`. */

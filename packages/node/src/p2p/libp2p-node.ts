@@ -14,17 +14,12 @@ export interface Libp2pNodeOptions {
   readonly nodeSeed: Uint8Array;
   /** Multiaddrs to listen on. */
   readonly listen: readonly string[];
-  /** Multiaddrs to advertise if they differ from `listen`, for example behind NAT. */
-  readonly announce: readonly string[];
   /** N-56: whether to drop connections from this address before the handshake. */
   readonly isBarred: (address: string) => boolean;
   readonly limits: TransportLimits;
 }
 
-/**
- * Streams per connection other than requests: two channels, identify and ping, with spare for streams that
- * are closing.
- */
+/** Two channels, identify and ping, plus spare capacity for streams that are closing. */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
 /** Long enough that a node that is busy for a few seconds is not disconnected. */
@@ -38,7 +33,7 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
   return createLibp2p({
     start: false,
     privateKey: await generateKeyPairFromSeed("Ed25519", options.nodeSeed),
-    addresses: { listen: [...options.listen], announce: [...options.announce] },
+    addresses: { listen: [...options.listen] },
     transports: [
       tcp({
         dialOpts: { noDelay: true },
@@ -54,8 +49,7 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
         maxOutboundStreams: streamsMax,
         streamOptions: {
           maxStreamWindowSize: limits.windowBytesMax,
-          // N-53: a sender that respects the window never fills this buffer. One that does not loses its
-          // stream.
+          // N-53: only a sender that ignores the window fills this buffer, and loses its stream.
           maxReadBufferLength: 2 * limits.windowBytesMax,
         },
       }),

@@ -13,11 +13,10 @@ import {
 } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
 import { hostOf } from "./addresses.ts";
-import { Dialler } from "./dialler.ts";
 import { abortConnection, closeGracefully, type HandshakeHost, Handshaker, protocolOf } from "./handshake.ts";
 import { HandshakeSigner } from "./handshake-messages.ts";
 import { createNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
-import { Link, Peer, type Session } from "./peer.ts";
+import { Dialler, Link, Peer, type Session } from "./peer.ts";
 import { Requests, requestProtocolOf } from "./requests.ts";
 import {
   CHANNELS,
@@ -32,8 +31,7 @@ import {
   type TransportLimits,
 } from "./transport.ts";
 
-export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits" | "announce" | "isBarred"> {
-  readonly announce?: readonly string[];
+export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits" | "isBarred"> {
   readonly chainId: string;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
@@ -95,12 +93,7 @@ export class Libp2pTransport implements Transport {
 
   async start(handlers: TransportHandlers): Promise<void> {
     const { limits, options } = this;
-    const node = await createNode({
-      ...options,
-      announce: options.announce ?? [],
-      isBarred: options.isBarred ?? (() => false),
-      limits,
-    });
+    const node = await createNode({ ...options, isBarred: options.isBarred ?? (() => false), limits });
     this.node = node;
     this.handlers = handlers;
     this.handshaker = new Handshaker(this.handshakeHost(node));
@@ -439,10 +432,7 @@ export class RejectionLog {
   }
 }
 
-/**
- * N-53: picks the newest connection of the host that has the most, so that a flood displaces only its own
- * host.
- */
+/** N-53: picks the newest connection of the busiest host, so a flood displaces only itself. */
 export function chooseEviction<T>(all: readonly T[], getHost: (one: T) => string): T {
   const [first, ...others] = Map.groupBy(all, getHost).values();
   const largest = others.reduce((a, b) => (b.length > a.length ? b : a), must(first, "at least one host"));

@@ -25,9 +25,7 @@ function joinParts(stream: MessageStream): void {
   stream.sendData = (data: MessageParts) => sendData([data.subarray()]);
 }
 
-/**
- * Uses the connection protector only as a hook that sees every new connection. It does not protect anything.
- */
+/** A connection protector that serves only as a hook on every new connection. */
 export function joinWrites(): ConnectionProtector {
   return {
     protect: (connection) => {

@@ -78,8 +78,7 @@ export class PeerManager {
     const isVoter = this.options.committee()?.indexOf(from) !== undefined;
     // A validator is rate limited (N-57) but never penalised for load, because its votes are needed.
     if (fault === "FLOOD" && isVoter) return;
-    // N-65: a follower can create a new key at no cost, so its host is penalised instead, unless an admitted
-    // peer shares it.
+    // N-65: a follower's key costs nothing, so penalise its host, unless an admitted peer shares it.
     const host = this.hostOfFollower(from);
     const blamesHost = host !== undefined && !this.hostsAdmittedPeer(host);
     this.scores.penalise(blamesHost ? host : bytesToHex(from), fault);

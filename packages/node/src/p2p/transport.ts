@@ -21,9 +21,7 @@ export interface Transport {
   send(to: PeerKey, channel: Channel, bytes: Uint8Array): boolean;
   /** N-54: sends a request to a connected peer. Rejects with a `NodeError` on failure. */
   request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
-  /**
-   * Sets the peers to accept and dial, and disconnects the others. The list may include this node's own key.
-   */
+  /** Sets the peers to accept and dial, and disconnects the others. The own key is ignored. */
   admit(peers: readonly PeerAddress[]): void;
   /** S-1: stops reading a peer's channel until `resume`, even across reconnections. */
   pause(peer: PeerKey, channel: Channel): void;
@@ -40,10 +38,7 @@ export const CHANNELS: readonly Channel[] = ["consensus", "content"];
 
 export interface PeerAddress {
   readonly key: PeerKey;
-  /**
-   * Multiaddrs. One with a `/p2p/` id is valid only for that node key. If the list is empty, the peer must
-   * dial.
-   */
+  /** Multiaddrs. A `/p2p/` suffix pins the node key. If there are none, the peer must dial. */
   readonly addresses: readonly string[];
 }
 
@@ -148,14 +143,8 @@ export const DEFAULT_LIMITS: TransportLimits = {
 
 export function checkLimits(limits: TransportLimits): void {
   const { frameBytesMax, queueBytesMax, windowBytesMax } = limits;
-  assert(
-    frameBytesMax.consensus <= queueBytesMax,
-    "N-52: the send queue must be able to hold the largest frame",
-  );
-  assert(
-    frameBytesMax.content <= queueBytesMax,
-    "N-52: the send queue must be able to hold the largest frame",
-  );
+  const largestFrame = Math.max(frameBytesMax.consensus, frameBytesMax.content);
+  assert(largestFrame <= queueBytesMax, "N-52: the send queue must be able to hold the largest frame");
   assert(windowBytesMax >= 256 * KIB, "N-53: the window must be at least yamux's initial 256 KiB");
   assert(
     limits.connectionsMax > limits.unauthenticatedMax,

@@ -143,7 +143,7 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     this.post({ kind: "request", id: undefined, method, args }, transfer);
   }
 
-  /** Rejects all pending and future calls. Notifications still work, so the other thread can be told to close. */
+  /** Rejects all pending and future calls. Notifications still work, so the caller can still close the other thread. */
   abort(reason: Error): void {
     this.abortReason ??= reason;
     for (const id of this.pending.keys()) this.takePending(id)?.reject(reason);

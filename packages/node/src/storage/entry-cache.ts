@@ -19,9 +19,7 @@ const HEADER_BYTES = 4;
 /** Larger values would evict too many others, and are not cached. */
 const VALUE_BYTES_MAX = 1_024;
 const NOT_FOUND = -1;
-/**
- * Returned copies are carved out of slabs of this size, because allocating a buffer is slower than copying.
- */
+/** Copies are carved out of slabs of this size, because allocating is slower than copying. */
 const SLAB_BYTES = 16 * 1_024;
 
 export class EntryCache {

@@ -11,7 +11,7 @@ import {
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { BlockingLevelClient, pack, toStoreError, unpack } from "./level-client.ts";
-import { type Database, openLevel } from "./open-level.ts";
+import { type Database, openLevel, toPlainBytes } from "./open-level.ts";
 
 export interface LevelStoreOptions {
   /** A directory for this store alone. Created if it does not exist. */
@@ -29,7 +29,7 @@ export interface LevelStoreOptions {
   readonly writeBehind?: boolean;
 }
 
-const CACHE_BYTES_DEFAULT = 8 * 1024 * 1024;
+const BLOCK_CACHE_BYTES = 8 * 1024 * 1024;
 /** Enough for payments among 300,000 accounts. */
 const ENTRY_CACHE_BYTES = 128 * 1024 * 1024;
 const NUMBER_BYTES = 2;
@@ -43,7 +43,7 @@ const FORMAT = utf8ToBytes("touchmark store 1");
  * the process.
  */
 export function openSharedDatabase(path: string): Promise<Database> {
-  return openLevel({ path, format: FORMAT, cacheBytes: CACHE_BYTES_DEFAULT, multithreading: true });
+  return openLevel({ path, format: FORMAT, cacheBytes: BLOCK_CACHE_BYTES });
 }
 
 /** LevelDB's lock only excludes other processes, so this set rejects a second store in the same process. */
@@ -90,19 +90,16 @@ export class LevelStore implements SnapshotStore {
   }
 
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
-    const { sync = true, cacheBytes = CACHE_BYTES_DEFAULT } = options;
+    const { sync = true, cacheBytes = BLOCK_CACHE_BYTES } = options;
     const path = resolve(options.path);
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
     openPaths.add(path);
+    let db: Database | undefined;
     try {
-      const db = await openLevel({ path, format: FORMAT, cacheBytes, multithreading: true });
-      try {
-        return new LevelStore({ ...options, path }, db, await BlockingLevelClient.start({ path, sync }));
-      } catch (error) {
-        await db.close();
-        throw error;
-      }
+      db = await openLevel({ path, format: FORMAT, cacheBytes });
+      return new LevelStore({ ...options, path }, db, await BlockingLevelClient.start({ path, sync }));
     } catch (error) {
+      await db?.close();
       openPaths.delete(path);
       throw error;
     }
@@ -116,8 +113,7 @@ export class LevelStore implements SnapshotStore {
     const found = this.read(key);
     if (found === undefined) return undefined;
     cache?.add(key, found);
-    // LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies.
-    return new Uint8Array(found.buffer, found.byteOffset, found.byteLength);
+    return toPlainBytes(found);
   }
 
   /** Reads lazily, so the store must not be written during the iteration. */
@@ -129,9 +125,7 @@ export class LevelStore implements SnapshotStore {
     }
   }
 
-  /**
-   * Returns a consistent view of the current contents. LevelDB keeps overwritten data until it is released.
-   */
+  /** Returns a consistent view. LevelDB keeps overwritten data until it is released. */
   pin(): PinnedReader {
     this.checkUsable();
     const reply = this.client.call({ kind: "pin" });
@@ -179,10 +173,7 @@ export class LevelStore implements SnapshotStore {
       for (const { key, value } of batch) if (isStateEntry(key)) this.cache.update(key, value);
   }
 
-  /**
-   * Reclaims the disk space of deleted and overwritten data in a range. Reads and writes can continue
-   * meanwhile.
-   */
+  /** Reclaims the disk space of deleted and overwritten data in a range, without blocking. */
   async compact(from: Uint8Array, before: Uint8Array): Promise<void> {
     this.checkUsable();
     this.client.waitForPending();

@@ -2,7 +2,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
-import { ClassicLevel } from "classic-level";
 import {
   type LevelReply,
   type LevelRequest,
@@ -12,12 +11,11 @@ import {
   pack,
   unpack,
 } from "./level-client.ts";
+import { attachLevel, type Database } from "./open-level.ts";
 
 const PAGE_ENTRIES = 4_096;
 /** Stands for a missing upper bound in comparisons. */
 const NO_END = new Uint8Array();
-
-type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
 /** Pinned snapshots by id. */
 const pinned = new Map<number, ReturnType<Database["snapshot"]>>();
@@ -128,13 +126,7 @@ function failureOf(error: unknown): LevelReply {
 
 /** Handles one request at a time, because the client blocks until the signal changes. */
 async function serve({ path, sync, port, signal }: LevelThreadData): Promise<void> {
-  // The library shares one database handle among the threads of a process.
-  const db: Database = new ClassicLevel(path, {
-    keyEncoding: "view",
-    valueEncoding: "view",
-    createIfMissing: false,
-    multithreading: true,
-  });
+  const db = attachLevel(path);
   await db.open();
   port.on("message", (request: LevelRequest) => {
     void handle(db, sync, request)

@@ -14,9 +14,9 @@ export interface OpenLevelOptions {
   readonly format: Uint8Array;
   /** The size of LevelDB's block cache. */
   readonly cacheBytes: number;
-  /** Whether several threads share the database. */
-  readonly multithreading: boolean;
 }
+
+const LEVEL_OPTIONS = { keyEncoding: "view", valueEncoding: "view", multithreading: true } as const;
 
 /** Sorts before all other keys, so no iteration reaches it. */
 const FORMAT_KEY = Uint8Array.of(0);
@@ -68,14 +68,12 @@ export async function syncDirectory(path: string): Promise<void> {
 
 /** Opens the database, or creates it if the directory is empty or missing. */
 export async function openLevel(options: OpenLevelOptions): Promise<Database> {
-  const { path, cacheBytes, multithreading } = options;
+  const { path, cacheBytes } = options;
   const isNew = !(await databaseExists(path));
   const db: Database = new ClassicLevel(path, {
-    keyEncoding: "view",
-    valueEncoding: "view",
+    ...LEVEL_OPTIONS,
     createIfMissing: isNew,
     cacheSize: cacheBytes,
-    multithreading,
   });
   try {
     await db.open();
@@ -88,13 +86,20 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   }
 }
 
-/**
- * The total size of a directory's files, or 0 if it does not exist. Tolerates files that disappear during the
- * scan.
- */
+/** The total size of a directory's files, or 0 if it is missing. Tolerates concurrent deletions. */
 export function directorySize(directory: string): number {
   if (lstatSync(directory, { throwIfNoEntry: false }) === undefined) return 0;
   const names = readdirSync(directory, { recursive: true, encoding: "utf8" });
   const files = names.map((name) => lstatSync(join(directory, name), { throwIfNoEntry: false }));
   return files.reduce((sum, it) => sum + (it?.isFile() === true ? it.size : 0), 0);
+}
+
+/** LevelDB returns a Buffer, whose `slice` shares memory. The `slice` of a plain Uint8Array copies. */
+export function toPlainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
+}
+
+/** An unopened handle on an existing database. The library shares one instance among the threads of a process. */
+export function attachLevel(path: string): Database {
+  return new ClassicLevel(path, { ...LEVEL_OPTIONS, createIfMissing: false });
 }

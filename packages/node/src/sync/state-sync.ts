@@ -27,10 +27,7 @@ export interface StateSyncOptions {
   readonly peers: () => readonly PeerKey[];
   /** Rejects if the peer does not respond in time. */
   readonly request: (peer: PeerKey, body: Uint8Array) => Promise<Uint8Array>;
-  /**
-   * Imports a chunk. Resolves to the rejection code, if any, and to what is needed next, or undefined when
-   * complete.
-   */
+  /** Resolves to the rejection code, if any, and to what is needed next, if anything. */
   readonly importChunk: (chunk: ImportChunk) => Promise<{
     readonly rejection: string | undefined;
     readonly needs: ImportNeeds | undefined;
@@ -87,9 +84,7 @@ export class StateSync {
     return needs ?? { chunk, lists };
   }
 
-  /**
-   * There is one list per recent height. Fetched one at a time, they would take as long as those heights did.
-   */
+  /** There is one list per recent height, so fetching them one at a time would be too slow. */
   private fetchList(lists: readonly Height[]): Promise<Download> {
     const { height } = this;
     const peers = this.options.peers().length - this.excluded.size;

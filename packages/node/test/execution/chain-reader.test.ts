@@ -50,7 +50,7 @@ test("N-43 a reader returns each block with its bodies and receipts, and its eve
   const reader = await openReader(path);
   expect(reader.height).toBe(blocks.length);
   let [transactions, timers, refused] = [0, 0, 0];
-  for (const { block, bodies: contents } of blocks) {
+  for (const { block, bodies } of blocks) {
     const { height } = block;
     const { cut: _, ...stored } = block;
     expect(reader.block(height)).toEqual(stored);
@@ -62,9 +62,9 @@ test("N-43 a reader returns each block with its bodies and receipts, and its eve
     refused += matching.filter((it) => it.refusal !== undefined).length;
     for (const [index, { txid, time }] of block.transactions.entries()) {
       transactions++;
-      const location = { height, index, time, content: contents[index], receipt: matching[index] };
+      const location = { height, index, time, body: bodies[index], receipt: matching[index] };
       expect(await reader.transaction(txid)).toEqual({ ...location, timestamps: [] });
-      expect(reader.body(txid)).toEqual(contents[index]);
+      expect(reader.body(txid)).toEqual(bodies[index]);
     }
     const events = [...reader.events(height)];
     expect(events.map((it) => it.event)).toEqual(receipts.flatMap((it) => it.events));
@@ -89,12 +89,12 @@ test("N-43 a snapshot read during execution sees the state of exactly one block"
   const people = ["Ada", "Ben", "Cy"].map((name) => builder.idOf(name));
   const seen = new Set<number>();
   const checkSnapshot = () =>
-    reader.withSnapshot(({ head, view, entry: leaf }) => {
+    reader.withSnapshot(({ head, view, entry }) => {
       seen.add(head.height);
       const money = people.map((account) => view.get(balances, { account, currency: "EUR" }));
       const sum = money.reduce((all, it) => all + (it?.free ?? 0) + (it?.held ?? 0), 0);
       expect(sum).toBe(view.get(currencies, "EUR")?.supply);
-      expect(leaf(storeKey(currencies, "EUR"))).not.toBe(undefined);
+      expect(entry(storeKey(currencies, "EUR"))).not.toBe(undefined);
       const root = reader.outcome(head.height)?.stateRoot;
       if (head.height > 0) expect(root && equalBytes(root, head.root)).toBe(true);
     });
@@ -245,6 +245,6 @@ test("N-43 a missing or damaged record raises an error that names it", async () 
   driver.thread.execute(at(3).block, at(3).bodies);
   expect(await driver.failed()).toMatchObject({
     code: "STORE_CORRUPT",
-    what: expect.stringContaining("outcome"),
+    detail: expect.stringContaining("outcome"),
   });
 });

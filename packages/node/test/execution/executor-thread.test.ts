@@ -210,13 +210,13 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const driver = await Driver.start({ path, genesis });
   await driver.run([opened, waited, last]);
   driver.thread.execute(next.block, next.bodies);
-  const what = "height 4 requires version 2, but this binary supports up to version 1";
-  expect(await driver.failed()).toMatchObject({ code: "UPGRADE_REQUIRED", what });
+  const detail = "height 4 requires version 2, but this binary supports up to version 1";
+  expect(await driver.failed()).toMatchObject({ code: "UPGRADE_REQUIRED", detail });
   await driver.thread.close();
   const again = await Driver.start({ path, genesis });
   expect(again.thread.height).toBe(3);
   again.thread.execute(next.block, next.bodies);
-  expect(await again.failed()).toMatchObject({ code: "UPGRADE_REQUIRED", what });
+  expect(await again.failed()).toMatchObject({ code: "UPGRADE_REQUIRED", detail });
 });
 
 test("N-41 a disk failure is reported, and the thread can still be closed", async () => {

@@ -41,7 +41,7 @@ async function diskAfter(transactions: number, prunes: boolean) {
   return {
     bytes: directorySize(path),
     executed,
-    kept: height - first + 1,
+    retained: height - first + 1,
     perSecond: Math.round(executed / seconds),
   };
 }
@@ -52,14 +52,14 @@ test.each([20_000, 200_000])(
     const archive = await diskAfter(transactions, false);
     const pruned = await diskAfter(transactions, true);
     const summaries = [archive, pruned].map(
-      ({ bytes, kept, perSecond }) =>
-        `${(bytes / MIB).toFixed(1)} MiB with ${kept} heights, ${perSecond} transactions a second`,
+      ({ bytes, retained, perSecond }) =>
+        `${(bytes / MIB).toFixed(1)} MiB with ${retained} heights, ${perSecond} transactions a second`,
     );
     process.stdout.write(
       `after ${archive.executed} transactions an archive has ${summaries.join(", a pruned node ")}\n`,
     );
     expect(pruned.executed).toBe(archive.executed);
-    expect(must(pruned.kept, "heights")).toBeGreaterThanOrEqual(Height.of(KEPT_HEIGHTS));
+    expect(must(pruned.retained, "heights")).toBeGreaterThanOrEqual(Height.of(KEPT_HEIGHTS));
     if (transactions === 200_000) expect(pruned.bytes).toBeLessThan(archive.bytes / 2);
   },
 );

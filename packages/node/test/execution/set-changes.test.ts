@@ -20,11 +20,11 @@ test("N-86 a certificate and the new set are stored for exactly the epochs after
   // Two heights per epoch. The set shrinks in epochs 1 and 3.
   const sets = [all, all.slice(1), all.slice(1), all.slice(2)];
   for (const full of [...history(GENESIS, 8, 2)]) {
-    const { block, bodies: contents } = full;
+    const { block, bodies } = full;
     const epoch = Math.floor((block.height - 1) / 2);
     const transactions = block.transactions.map((it, i) => ({
       ...it,
-      body: must(contents[i], "a transaction body"),
+      body: must(bodies[i], "a transaction body"),
     }));
     const applied = engine.applyBlock({ ...block, transactions });
     const { height, stateRoot, receiptsRoot } = applied;
@@ -33,7 +33,7 @@ test("N-86 a certificate and the new set are stored for exactly the epochs after
       ...{ receipts: 0, events: 0, nextTimerDue: undefined, nextValidators: undefined, joiners: [] },
       ...{ suspends: false, suspended: [], validators: must(sets[epoch], "a set") },
     };
-    store.append({ block, bodies: contents, applied, outcome });
+    store.append({ block, bodies, applied, outcome });
     store.storeFinality(finalityOf(full, stateRoot));
   }
   store.flush();

@@ -12,13 +12,13 @@ const GENESIS = genesisOf();
 /** Opens the database, executes the blocks, and reports the state of the history. */
 async function runOn(path: string, keepsHistory: boolean, blocks: readonly FullBlock[]) {
   const executor = await BlockExecutor.open({ path, genesis: GENESIS, sync: false, keepsHistory });
-  for (const { block, bodies: contents } of blocks) executor.execute(block, contents);
+  for (const { block, bodies } of blocks) executor.execute(block, bodies);
   await executor.store.close();
   const store = await LevelStore.open({ path });
   const since = readRecord(store, tables.earliestState, SINGLETON_KEY);
   const hasEntries = [...store.entries(tables.history.number)].length > 0;
   await store.close();
-  return { since, hasLeaves: hasEntries };
+  return { since, hasEntries };
 }
 
 test("N-115 history ends with the first block executed without it, is deleted at the next start, and can begin again", async () => {

@@ -48,9 +48,9 @@ export class Driver {
   }
 
   async run(blocks: Iterable<FullBlock>): Promise<readonly ExecutedReport[]> {
-    const pending = [...blocks].map(({ block, bodies: contents }) => {
+    const pending = [...blocks].map(({ block, bodies }) => {
       const report = this.next();
-      this.thread.execute(block, contents);
+      this.thread.execute(block, bodies);
       return report;
     });
     return await Promise.all(pending);

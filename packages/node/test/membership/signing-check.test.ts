@@ -7,7 +7,7 @@ import { keyOf } from "../p2p/nodes.ts";
 /** Runs the check for a validator whose WAL has seven batches of its lane, with the given peer responses. */
 async function outcomeOf(
   responses: readonly (number | "silent" | "nonsense")[],
-  { quorum = 3, f = 1, committeeSize: committeeSize = responses.length } = {},
+  { quorum = 3, f = 1, committeeSize = responses.length } = {},
 ) {
   const indexOf = (key: Uint8Array) => {
     const at = responses.findIndex((_, i) => equalBytes(key, keyOf(i + 2)));

@@ -93,7 +93,7 @@ class Rig {
         whenDurable: (run) => this.durable.push(run),
       },
       verifier: {
-        verifyTransaction: (bytes, answer) => this.pendingVerifications.push(() => answer(verify(bytes))),
+        verifyTransaction: (bytes, onResult) => this.pendingVerifications.push(() => onResult(verify(bytes))),
       },
       peers: {
         others: [EVE, BOB],
@@ -158,7 +158,7 @@ class Rig {
 
   async verifyAll(): Promise<void> {
     for (await this.read(); this.pendingVerifications.length > 0; await this.read())
-      for (const answer of this.pendingVerifications.splice(0)) answer();
+      for (const finish of this.pendingVerifications.splice(0)) finish();
   }
 
   async settle(): Promise<void> {
@@ -177,8 +177,8 @@ test("N-61, S-1 a client's transaction is timestamped before verification, ackno
   const rig = new Rig();
   const bytes = transactionOf(1);
   let result: unknown;
-  void rig.mempool.submit(bytes).then((answer) => {
-    result = answer;
+  void rig.mempool.submit(bytes).then((outcome) => {
+    result = outcome;
   });
   await rig.read();
   expect(rig.kinds()).toEqual(["arrived"]);
@@ -231,9 +231,9 @@ test("N-61 invalid transactions are rejected with a code and are neither stored 
 test("N-61, S-2 a client gets the replica's reason for declining, and an expiring transaction is not gossiped", async () => {
   const rig = new Rig();
   rig.declines = "WINDOW";
-  const answer = rig.mempool.submit(transactionOf(1, { validFor: 1_000_000n }));
+  const outcome = rig.mempool.submit(transactionOf(1, { validFor: 1_000_000n }));
   await rig.settle();
-  expect(await answer).toEqual({ status: "refused", code: "OUTSIDE_WINDOW" });
+  expect(await outcome).toEqual({ status: "refused", code: "OUTSIDE_WINDOW" });
   expect(rig.sent).toEqual([]);
   rig.declines = "BUSY";
   const other = rig.mempool.submit(transactionOf(2));
@@ -243,12 +243,12 @@ test("N-61, S-2 a client gets the replica's reason for declining, and an expirin
 
 test("N-61, S-1 a transaction that is not verified in time gets a new timestamp", async () => {
   const rig = new Rig();
-  const answer = rig.mempool.submit(transactionOf(1));
+  const outcome = rig.mempool.submit(transactionOf(1));
   await rig.read();
   rig.mempool.dropped(rig.arrived);
   await rig.settle();
   expect(rig.kinds()).toEqual(["arrived", "arrived", "checked"]);
-  expect((await answer).status).toBe("received");
+  expect((await outcome).status).toBe("received");
 });
 
 test("N-61, V-1 a body that a cut needs is read early, and is not fetched if it has already arrived", async () => {
@@ -478,7 +478,7 @@ test("N-61, S-2 requested bodies are served from memory and from blocks, and unr
   await rig.settle();
   rig.inBlocks.set(bytesToKey(txidOf(ordered)), ordered);
   const requested = encode(bodiesRequest, [pending, ordered, missing].map(txidOf));
-  expect(listOf(must(rig.mempool.serveBodies(requested), "answer"))).toEqual([pending, ordered]);
+  expect(listOf(must(rig.mempool.serveBodies(requested), "a response"))).toEqual([pending, ordered]);
   expect(rig.mempool.serveBodies(Uint8Array.of(1))).toBe(undefined);
 
   const before = rig.inputs.length;

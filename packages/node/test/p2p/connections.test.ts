@@ -80,14 +80,14 @@ test("N-55 if both sides start a handshake, the connection dialled by the smalle
     await until(() => dialled !== undefined);
     const connection = await peer.dial(must(node.transport.addresses[0], "an address"));
     const hello = makeHello(signerOf(other), peer.id, connection.remotePeer.toString());
-    const { response, remoteHello: heard } = await peer.sendHandshake(connection, "consensus", hello);
+    const { response, remoteHello } = await peer.sendHandshake(connection, "consensus", hello);
     if (own === smaller) {
       expect(response).toBe("DUPLICATE");
       expect(must(dialled, "a connection").status).toBe("open");
     } else {
       expect(response).toBe("hello");
       await until(() => dialled?.status !== "open");
-      const both = makeProof(signerOf(other), hello, heard);
+      const both = makeProof(signerOf(other), hello, remoteHello);
       expect((await peer.sendHandshake(connection, "content", both)).response).toBe("proof");
       await until(() => node.transport.peers.length === 1);
     }
@@ -104,9 +104,9 @@ test("N-55 a connection is replaced by a later hello of the same session or by a
   const join = async (session: bigint, number: number) => {
     const connection = await peer.dial(at);
     const hello = makeHello(signerOf(2), peer.id, connection.remotePeer.toString(), { session, number });
-    const { response, remoteHello: heard } = await peer.sendHandshake(connection, "consensus", hello);
+    const { response, remoteHello } = await peer.sendHandshake(connection, "consensus", hello);
     if (response === "hello")
-      await peer.sendHandshake(connection, "content", makeProof(signerOf(2), hello, heard));
+      await peer.sendHandshake(connection, "content", makeProof(signerOf(2), hello, remoteHello));
     return { response, connection };
   };
   const first = await join(5n, 7);

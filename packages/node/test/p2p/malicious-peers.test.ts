@@ -29,7 +29,7 @@ async function rawPeer(n: number): Promise<RawPeer> {
 }
 
 test("N-51 an invalid hello is rejected with its code, and the connection is closed", async () => {
-  const { at, transport, rejections: refusals } = await victim();
+  const { at, transport, rejections } = await victim();
   const evil = await rawPeer(200);
   const nodeId = at.split("/").at(-1) ?? "";
   const flipped = makeHello(signerOf(2), evil.id, nodeId);
@@ -51,8 +51,8 @@ test("N-51 an invalid hello is rejected with its code, and the connection is clo
   expect(transport.peers).toEqual([]);
   const codes = new Set(cases.map(([code]) => code));
   // Each code is logged only once.
-  expect(refusals.map(({ code }) => code)).toEqual([...codes]);
-  expect(refusals.every(({ by }) => by === "us")).toBe(true);
+  expect(rejections.map(({ code }) => code)).toEqual([...codes]);
+  expect(rejections.every(({ by }) => by === "us")).toBe(true);
 });
 
 test("N-51 a hello cannot be replayed to another node or to its sender", async () => {
@@ -93,7 +93,7 @@ test("N-51 a stolen node key and a recorded hello are not enough to complete the
 });
 
 test("N-51 a silent or slow handshake times out", async () => {
-  const { at, rejections: refusals, transport } = await victim({ limits: { handshakeMs: 600 } });
+  const { at, rejections, transport } = await victim({ limits: { handshakeMs: 600 } });
   const evil = await rawPeer(202);
   const silent = await evil.dial(at);
   const slow = await evil.dial(at);
@@ -110,7 +110,7 @@ test("N-51 a silent or slow handshake times out", async () => {
   const sentHello = makeHello(signerOf(2), evil.id, half.remotePeer.toString());
   expect((await evil.sendHandshake(half, "consensus", sentHello)).response).toBe("hello");
   await until(() => half.status !== "open");
-  expect(refusals.map(({ code }) => code)).toEqual(["HELLO_LATE"]);
+  expect(rejections.map(({ code }) => code)).toEqual(["HELLO_LATE"]);
   expect(transport.peers).toEqual([]);
 });
 
@@ -132,7 +132,7 @@ test("N-51 a second hello, a hello on the content stream and streams in the wron
 });
 
 test("N-51 the dialled side cannot start a handshake on the same connection", async () => {
-  const { node, transport, rejections: refusals } = await victim();
+  const { node, transport, rejections } = await victim();
   const evil = await rawPeer(208);
   let dialled: Connection | undefined;
   let [remoteHello, sent]: Uint8Array[] = [];
@@ -154,11 +154,11 @@ test("N-51 the dialled side cannot start a handshake on the same connection", as
   const more = makeHello(signerOf(2), evil.id, connection.remotePeer.toString(), { number: 2 });
   expect((await evil.sendHandshake(connection, "consensus", more)).response).toBe("HELLO_MALFORMED");
   await until(() => connection.status !== "open" && node.events.length >= 2);
-  expect(refusals).toMatchObject([{ code: "HELLO_MALFORMED", by: "us" }]);
+  expect(rejections).toMatchObject([{ code: "HELLO_MALFORMED", by: "us" }]);
 });
 
 test("N-53 an oversized or empty frame closes the connection, and a partial frame is not delivered", async () => {
-  const { at, node, transport, rejections: refusals } = await victim();
+  const { at, node, transport, rejections } = await victim();
   const evil = await rawPeer(204);
   const bad = [
     ["consensus", Uint8Array.of(255, 255, 255, 255), "FRAME_TOO_LONG"],
@@ -171,7 +171,7 @@ test("N-53 an oversized or empty frame closes the connection, and a partial fram
     stream.send(framed(Uint8Array.of(5)));
     stream.send(bytes);
     await until(() => connection.status !== "open" && transport.peers.length === 0);
-    expect(refusals.at(-1)).toMatchObject({ code, by: "us", key: keyOf(2) });
+    expect(rejections.at(-1)).toMatchObject({ code, by: "us", key: keyOf(2) });
   }
   const { connection, streams } = await evil.join(at, signerOf(2));
   must(streams["content"], "a stream").send(framed(new Uint8Array(500)).subarray(0, 300));
@@ -287,12 +287,9 @@ test("N-53 malformed muxer frames do not affect other peers", async () => {
 });
 
 test("N-54 requests before the handshake are not read, and requests above the limit get busy", async () => {
-  const {
-    at,
-    node,
-    transport,
-    rejections: refusals,
-  } = await victim({ limits: { requestsMax: 2, handshakeMs: 2_000 } });
+  const { at, node, transport, rejections } = await victim({
+    limits: { requestsMax: 2, handshakeMs: 2_000 },
+  });
   let requestCount = 0;
   let respondAll: () => void = () => {};
   const released = new Promise<void>((resolve) => {
@@ -309,7 +306,7 @@ test("N-54 requests before the handshake are not read, and requests above the li
   unread.send(framed(Uint8Array.of(0, 1)));
   expect(await unread.frame()).toBe(undefined);
   // The stream was reset by the node, not by the handshake timeout.
-  expect(refusals).toEqual([]);
+  expect(rejections).toEqual([]);
   expect(requestCount).toBe(0);
   const { connection } = await evil.join(at, signerOf(2));
   await until(() => transport.peers.length === 1);
@@ -332,7 +329,7 @@ test("N-54 requests before the handshake are not read, and requests above the li
 });
 
 test("N-53 a frame that is not completed in time closes the connection", async () => {
-  const { at, transport, rejections: refusals } = await victim({ limits: { frameMs: 300 } });
+  const { at, transport, rejections } = await victim({ limits: { frameMs: 300 } });
   const evil = await rawPeer(212);
   const { connection, streams } = await evil.join(at, signerOf(2));
   await until(() => transport.peers.length === 1);
@@ -343,7 +340,7 @@ test("N-53 a frame that is not completed in time closes the connection", async (
   expect(transport.peers.length).toBe(1);
   stream.send(framed(new Uint8Array(100)).subarray(0, 50));
   await until(() => connection.status !== "open" && transport.peers.length === 0);
-  expect(refusals).toMatchObject([{ code: "FRAME_LATE", by: "us", key: keyOf(2) }]);
+  expect(rejections).toMatchObject([{ code: "FRAME_LATE", by: "us", key: keyOf(2) }]);
 });
 
 test("N-53 when unauthenticated connections exceed the limit, the newest of the busiest host is evicted", () => {
@@ -392,7 +389,7 @@ test("N-53 a connection flood leaves capacity for validators and is cleaned up",
     connectionsMax: 50,
     connectionsPerHostAndSecond: 1_000,
   };
-  const { at, node, rejections: refusals, transport } = await victim({ limits });
+  const { at, node, rejections, transport } = await victim({ limits });
   const evil = await rawPeer(207);
   const port = portOf(transport);
   // One at a time, because libp2p merges concurrent dials to one address.
@@ -407,7 +404,7 @@ test("N-53 a connection flood leaves capacity for validators and is cleaned up",
   good.transport.admit([{ key: keyOf(1), addresses: [] }]);
   transport.admit([{ key: keyOf(3), addresses: good.transport.addresses }]);
   await until(() => node.sees(good.node) && good.node.sees(node));
-  expect(refusals.map(({ code }) => code)).toContain("TOO_MANY_UNAUTHENTICATED");
+  expect(rejections.map(({ code }) => code)).toContain("TOO_MANY_UNAUTHENTICATED");
   await until(() => evil.node.getConnections().length === 0);
   await until(() => sockets.every(({ destroyed, readyState }) => destroyed || readyState !== "open"));
   good.transport.send(keyOf(1), "consensus", Uint8Array.of(4));

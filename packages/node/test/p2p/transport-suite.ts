@@ -265,16 +265,16 @@ export function transportSuite(open: OpenNetwork): void {
     await expect(request("echo", tooLong)).rejects.toMatchObject({ code: "REQUEST_FAILED" });
     b.respond = () => Promise.resolve(new Uint8Array(DEFAULT_LIMITS.responseBytesMax + 1));
     await expect(request("echo", Uint8Array.of(1))).rejects.toMatchObject({ code: "REQUEST_FAILED" });
-    let inFlight = 0;
+    let pending = 0;
     b.respond = () => {
-      inFlight += 1;
+      pending += 1;
       return never;
     };
     await expect(request("echo", Uint8Array.of(1), 50)).rejects.toMatchObject({ code: "REQUEST_TIMED_OUT" });
     const waiting = [1, 2].map((n) => request("echo", Uint8Array.of(n)));
     const failures = Promise.allSettled(waiting);
     // The peer is still handling the timed-out request, so it is at its limit.
-    await until(() => inFlight === 3);
+    await until(() => pending === 3);
     await expect(request("echo", Uint8Array.of(9))).rejects.toMatchObject({ code: "REQUEST_BUSY" });
     network?.cut(0, 1);
     for (const failure of await failures) {

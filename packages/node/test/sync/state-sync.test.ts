@@ -59,7 +59,7 @@ class Importer {
 function createSync(peers: readonly Responder[]) {
   const importer = new Importer();
   const requestsByPeer = peers.map((): SnapshotRequest[] => []);
-  let inFlight = 0;
+  let pending = 0;
   let peak = 0;
   const sync = new StateSync(HEIGHT, {
     peers: () => peers.map((_, i) => peer(i)),
@@ -69,9 +69,9 @@ function createSync(peers: readonly Responder[]) {
       const at = must(to[0], "a peer");
       const log = must(requestsByPeer[at], "a peer's log");
       log.push(request);
-      peak = Math.max(peak, ++inFlight);
+      peak = Math.max(peak, ++pending);
       await new Promise(setImmediate);
-      inFlight--;
+      pending--;
       const response = must(peers[at], "a peer")(request, log.length);
       if (response === undefined) throw new Error("late");
       return encode(snapshotResponse, response);
@@ -81,11 +81,11 @@ function createSync(peers: readonly Responder[]) {
     listener: { progress: () => undefined, rejected: (from) => importer.rejected.push(from) },
   });
   const run = () => sync.run(must(importer.needs, "an incomplete import"));
-  return { run, importer, asked: requestsByPeer, peakInFlight: () => peak };
+  return { run, importer, requestsByPeer, peakInFlight: () => peak };
 }
 
 test("N-47 a snapshot is downloaded from several peers in parallel and imported in order", async () => {
-  const { run, importer, asked: requestsByPeer, peakInFlight } = createSync([honest, honest, honest]);
+  const { run, importer, requestsByPeer, peakInFlight } = createSync([honest, honest, honest]);
   await run();
   expect(importer.needs).toBe(undefined);
   // All wanted lists are in flight at once.
@@ -97,7 +97,7 @@ test("N-47 a snapshot is downloaded from several peers in parallel and imported 
 test("N-47 a peer that sends an invalid chunk is reported and excluded, and the sync completes", async () => {
   const liar: Responder = (request) =>
     request.kind === "chunk" ? { kind: "chunk", bytes: Uint8Array.of(9) } : honest(request);
-  const { run, importer, asked: requestsByPeer } = createSync([liar, honest]);
+  const { run, importer, requestsByPeer } = createSync([liar, honest]);
   await run();
   expect(importer.needs).toBe(undefined);
   expect(new Set(importer.rejected.map(bytesToKey))).toEqual(new Set([bytesToKey(peer(0))]));

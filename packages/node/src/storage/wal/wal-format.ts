@@ -109,10 +109,7 @@ export interface StoredRecord {
   readonly hasChunks: boolean;
 }
 
-/**
- * A commit is stored as one value: its first position, the checksum of the bodies, then each record with a
- * flag and a length.
- */
+/** Stored as one value: first position, checksum of the bodies, then each record's flag, length and bytes. */
 export interface CommitEntry {
   readonly position: number;
   readonly bodies: BodiesChecksum;

@@ -13,10 +13,7 @@ function txidPrefix(txid: Uint8Array): number {
   return (a << 24) | (b << 16) | (c << 8) | d;
 }
 
-/**
- * N-31: the set of stored bodies. Bodies have no positions, so only this checksum reveals that one is
- * missing.
- */
+/** N-31: the set of stored bodies. They have no positions, so only the checksum reveals a missing one. */
 export class StoredBodies {
   private readonly keys: Set<string>;
   private xor = 0;
@@ -53,10 +50,7 @@ interface CheckpointRefs {
   readonly digests: readonly Digest[];
 }
 
-/**
- * N-30: reference counts of checkpoint chunks. A chunk is stored once, for as long as a checkpoint refers to
- * it.
- */
+/** N-30: reference counts of checkpoint chunks, so that each chunk is stored only once. */
 export class ChunkRefCounts {
   private checkpoints: CheckpointRefs[] = [];
   private readonly counts = new Map<string, number>();

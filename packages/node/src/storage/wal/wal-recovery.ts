@@ -80,8 +80,8 @@ export class WalRecovery {
       checksum = entry.bodies;
     });
     const tracked = function* (): Iterable<Uint8Array> {
-      for (const { bytes, hasChunks: namesChunks, position } of entries) {
-        if (namesChunks) chunks.retain(position, format.chunksOf(bytes));
+      for (const { bytes, hasChunks, position } of entries) {
+        if (hasChunks) chunks.retain(position, format.chunksOf(bytes));
         next = position + 1;
         yield bytes;
       }

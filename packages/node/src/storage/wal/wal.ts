@@ -112,8 +112,8 @@ export class Wal implements WalPort {
   static async open(options: WalOptions): Promise<Wal> {
     const { path, chain } = options;
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
-    // N-112: multithreaded, because a backup reads the WAL from another thread.
-    const db = await openLevel({ path, format: WAL_FORMAT, cacheBytes: CACHE_BYTES, multithreading: true });
+    // N-112: a backup reads the same database from another thread.
+    const db = await openLevel({ path, format: WAL_FORMAT, cacheBytes: CACHE_BYTES });
     try {
       const format = new WalCodec(chain);
       const wal = new Wal(db, await new WalRecovery(db, path, chain).read(format), format, options);
@@ -175,10 +175,7 @@ export class Wal implements WalPort {
     this.schedule();
   }
 
-  /**
-   * S-1: stores a body until it is deleted. It becomes durable with the records of the same event loop
-   * iteration.
-   */
+  /** S-1: the body becomes durable with the records of the same event loop iteration. */
   storeBody(txid: Txid, bytes: Uint8Array): void {
     this.checkOpen();
     if (this.failure !== undefined) return;

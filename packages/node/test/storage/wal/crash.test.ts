@@ -99,7 +99,7 @@ test("N-32 a process with a full disk reports the failure and loses no acknowled
   // A file size limit of 500 KB simulates a full disk.
   const limit = ["sh", "-c", `trap "" XFSZ; ulimit -f 1000; exec "$0" "$@"`];
   const lines = await linesOf(startWriter(path, 1, limit));
-  expect(lines.at(-1)).toMatch(/^failed the store can't be read or written: /);
+  expect(lines.at(-1)).toMatch(/^failed Cannot read or write the database: /);
   const { acknowledged } = parseLine(lines.at(-2));
   expect(acknowledged).toBeGreaterThan(0);
   const wal = await openWal(path);

@@ -46,8 +46,8 @@ function rememberedOf(number: number): RememberedChunk {
   return [{ txid: txidOf(number), validUntil: Nanos.of(BigInt(number)) }];
 }
 
-/** Shares one chunk with the previous checkpoint, and carries over `keptCount` records. */
-export function checkpointOf(number: number, keptCount = 0): WalRecord {
+/** Shares one chunk with the previous checkpoint, and carries over `retainedCount` records. */
+export function checkpointOf(number: number, retainedCount = 0): WalRecord {
   const [epoch, height, digest] = [Epoch.of(0), Height.of(number), digestOf(`cut ${number}`)];
   const names = { epoch, height, digest, blockHash: digestOf("block") };
   const order = {
@@ -65,9 +65,9 @@ export function checkpointOf(number: number, keptCount = 0): WalRecord {
     liveHash: undefined,
     signers: [{ validator: INDEX, signature: SIGNATURE }],
   };
-  const kept = Array.from({ length: keptCount }, (_, i) => recordOf(i));
+  const retained = Array.from({ length: retainedCount }, (_, i) => recordOf(i));
   const snapshot = new SnapshotMaker(CHAIN).make(memory);
-  return { kind: "checkpoint", checkpoint: { ...snapshot, finality, epochEnds: [], retained: kept } };
+  return { kind: "checkpoint", checkpoint: { ...snapshot, finality, epochEnds: [], retained } };
 }
 
 export function numberOf(record: WalRecord): number {

@@ -127,8 +127,8 @@ test("N-31 a corrupted value of any kind is reported with its location", async (
   }
   expect([...names].toSorted()).toEqual([
     ", body",
-    ", head",
     ", chunk",
+    ", head",
     ", position 0",
     ", position 3",
     ", position 6",
