@@ -1,4 +1,3 @@
-export const PACKAGE = "@touchmark/state";
 export * from "./engine/admission.ts";
 export { blocks } from "./engine/block-ring.ts";
 export * from "./engine/digital-thread.ts";
@@ -61,7 +60,7 @@ export {
 export { StateTree } from "./merkle/tree.ts";
 export { MODULES, type Op, registry } from "./modules/all.ts";
 export { type CertificateStatus, certificateStatus } from "./modules/certification/standing.ts";
-export { claimDigest } from "./modules/designs/claims.ts";
+export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
 export { firstKeyBinding, possessionDigest, recoveryKeyBinding } from "./modules/identity/key-registry.ts";
@@ -77,7 +76,7 @@ export {
 } from "./modules/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/lifecycle.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
-export { type Holders, holdersOf } from "./modules/unit-lifecycle/guards.ts";
+export { type Holders, holdersOf } from "./modules/unit-lifecycle/transitions.ts";
 export * from "./records/all.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";

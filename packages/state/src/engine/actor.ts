@@ -114,8 +114,8 @@ function isKey(key: Uint8Array | undefined, sender: Uint8Array): boolean {
 /**
  * Key rotation and suspension revoke all of a participant's sessions by incrementing its session generation.
  */
-function isSessionCurrent(state: StateView, { grantor: of, generation, revoked }: Session): boolean {
-  return !revoked && generation === state.get(participants, of)?.sessionGeneration;
+function isSessionCurrent(state: StateView, { grantor, generation, revoked }: Session): boolean {
+  return !revoked && generation === state.get(participants, grantor)?.sessionGeneration;
 }
 
 /**
@@ -191,11 +191,11 @@ function toActor(
 }
 
 function viaOfKey(participant: Participant, sender: Uint8Array, now: Nanos): Via | undefined {
-  if (equalBytes(participant.key, sender)) return "key";
-  if (participant.recoveryKey !== undefined && equalBytes(participant.recoveryKey, sender)) return "recovery";
-  const { previousKey, previousKeyUntil } = participant;
-  const isPrevious = previousKey !== undefined && equalBytes(previousKey, sender);
-  return isPrevious && previousKeyUntil !== undefined && now <= previousKeyUntil ? "previous" : undefined;
+  const { key, recoveryKey, previousKey, previousKeyUntil } = participant;
+  if (isKey(key, sender)) return "key";
+  if (isKey(recoveryKey, sender)) return "recovery";
+  const mayObject = previousKeyUntil !== undefined && now <= previousKeyUntil;
+  return mayObject && isKey(previousKey, sender) ? "previous" : undefined;
 }
 
 function resolveParticipantKey(

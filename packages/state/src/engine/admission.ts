@@ -15,8 +15,8 @@ const ENABLED = 1;
 /** Whether the key is registered and active, or may register itself. */
 export function acceptsSender(state: StateView, sender: Uint8Array): boolean {
   if (state.get(keys, sender) !== undefined) return payerOf(state, sender) !== undefined;
-  const { number, defaultValue: standard } = parameterOf("selfRegistration");
-  return (state.get(parameters, number)?.value ?? standard) === ENABLED;
+  const { number, defaultValue } = parameterOf("selfRegistration");
+  return (state.get(parameters, number)?.value ?? defaultValue) === ENABLED;
 }
 
 type Field = Uint8Array | number | boolean | string | undefined;
@@ -51,7 +51,7 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
   ]),
   fingerprintOf(machines, ({ owner, key, status }) => [owner, key, status]),
   fingerprintOf(validators, ({ participant }) => [participant]),
-  fingerprintOf(sessions, ({ grantor: of, generation, revoked }) => [of, generation, revoked]),
+  fingerprintOf(sessions, ({ grantor, generation, revoked }) => [grantor, generation, revoked]),
 ]);
 
 /**

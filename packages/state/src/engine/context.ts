@@ -256,8 +256,8 @@ class ParameterCache {
 
   private reload(): void {
     for (const name of PARAMETER_NAMES) {
-      const { number, defaultValue: standard } = parameterOf(name);
-      this.values.set(name, this.overlay.get(parameters, number)?.value ?? standard);
+      const { number, defaultValue } = parameterOf(name);
+      this.values.set(name, this.overlay.get(parameters, number)?.value ?? defaultValue);
     }
     this.revision = this.overlay.revision(parameters);
   }

@@ -223,9 +223,10 @@ export class Engine {
 
   private prepare(transactions: BlockInput["transactions"]): readonly TimedTransaction[] {
     const { preverify } = this.options;
-    const batch = transactions.map(({ txid, time, body: content }) => {
-      return { time, transaction: this.decodeBody(txid, content) };
-    });
+    const batch = transactions.map(({ txid, time, body }) => ({
+      time,
+      transaction: this.decodeBody(txid, body),
+    }));
     const items = preverify && batch.flatMap((it) => this.runner.signaturesOf(it.transaction, it.time));
     if (items !== undefined && items.length > 0) preverify?.(items);
     return batch;

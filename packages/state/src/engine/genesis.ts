@@ -216,13 +216,13 @@ function validateReferences(body: GenesisBody): GenesisCode | undefined {
   if (!body.participants.every((it) => isUnique(it.roles))) return "GENESIS_DUPLICATE";
   // A legal entity may operate only one validator.
   const operators = body.validators.map((it) =>
-    bytesToKey(must(byKey.get(bytesToKey(it.participant)), "seat").legalDigest),
+    bytesToKey(must(byKey.get(bytesToKey(it.participant)), "the operator of a validator").legalDigest),
   );
   if (!isUnique(operators)) return "GENESIS_SHARED_OPERATOR";
   const hasRole = (key: Uint8Array, role: GenesisParticipant["roles"][number]) =>
     byKey.get(bytesToKey(key))?.roles.includes(role) === true;
   const legalEntityOf = (key: Uint8Array) =>
-    bytesToKey(must(byKey.get(bytesToKey(key)), "party").legalDigest);
+    bytesToKey(must(byKey.get(bytesToKey(key)), "a currency's issuer or attestor").legalDigest);
   const areLicensed = body.currencies.every(
     (it) =>
       hasRole(it.issuer, "issuer") &&
@@ -243,9 +243,9 @@ function validateParameters(body: GenesisBody): GenesisCode | undefined {
   });
   const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
   const conflict = findParameterConflict((name) => {
-    const { number, defaultValue: standard } = parameterOf(name);
+    const { number, defaultValue } = parameterOf(name);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
-    return (overrides.get(number) ?? standard) as ParameterValue<typeof name>;
+    return (overrides.get(number) ?? defaultValue) as ParameterValue<typeof name>;
   });
   return areValid && conflict === undefined ? undefined : "GENESIS_PARAMETER";
 }

@@ -6,6 +6,7 @@
  * rolls back its writes, so checks do not have to come first.
  */
 import {
+  addNanos,
   type Digest,
   domainDigest,
   Epoch,
@@ -21,7 +22,7 @@ import {
   type TupleOf,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
-import type { ParameterName, ParameterValue } from "../records/parameters.ts";
+import type { DurationName, ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
@@ -121,6 +122,11 @@ export interface Context {
   operationOf(number: number): Operation | undefined;
 }
 
+/** The current time plus the value of a duration parameter. */
+export function fromNow(ctx: Context, duration: DurationName): Nanos {
+  return addNanos(ctx.now, ctx.parameter(duration));
+}
+
 /** An event that operations and timers emit into receipts, for indexers and clients. */
 export interface EventDefinition<F extends Fields = Fields> {
   readonly name: string;
@@ -173,17 +179,18 @@ export interface TimerDefinition<F extends Fields = Fields> extends Handler<F> {
 /** Enough to set a timer without importing its implementation. */
 export type TimerName<F extends Fields = Fields> = Pick<TimerDefinition<F>, "name" | "fields">;
 
-type WithOptionalCodes<T extends Handler<Fields>> = Omit<T, "codes"> & Partial<Pick<T, "codes">>;
+type WithDefaults<T extends Handler<Fields>> = Omit<T, "codes" | "events"> &
+  Partial<Pick<T, "codes" | "events">>;
 
-/** Defines an operation and infers the types of its fields. `codes` defaults to none. */
-export function operation<const F extends Fields>(definition: WithOptionalCodes<Operation<F>>): Operation<F> {
-  return { codes: [], ...definition };
+/** Defines an operation and infers the types of its fields. `codes` and `events` default to none. */
+export function operation<const F extends Fields>(definition: WithDefaults<Operation<F>>): Operation<F> {
+  return { codes: [], events: [], ...definition };
 }
 
 export function timer<const F extends Fields>(
-  definition: WithOptionalCodes<TimerDefinition<F>>,
+  definition: WithDefaults<TimerDefinition<F>>,
 ): TimerDefinition<F> {
-  return { codes: [], ...definition };
+  return { codes: [], events: [], ...definition };
 }
 
 /**

@@ -4,13 +4,13 @@
  */
 import {
   assert,
+  type Digest,
   digestSchema,
   type Fields,
   type Kinds,
   Nanos,
   type Schema,
   tuple,
-  type VariantOf,
   variant,
 } from "@touchmark/core";
 import { assertUnique } from "../records/all.ts";
@@ -24,7 +24,7 @@ export type Named = { readonly kind: string } & Readonly<Record<string, unknown>
 export interface TimerKey {
   readonly due: Nanos;
   /** L-10: the digest of the timer's due time, kind and fields. */
-  readonly id: ReturnType<typeof digestSchema.read>;
+  readonly id: Digest;
 }
 
 export interface Registry {
@@ -62,8 +62,7 @@ export function schemaOf(entries: readonly Entry[]): Schema<Named> {
   const kinds: Kinds = Object.fromEntries(
     entries.map(({ name, number, fields }) => [name, [number, fields] as const]),
   );
-  const schema: Schema<VariantOf<Kinds>> = variant(entries.length === 0 ? NO_KINDS : kinds);
-  return schema;
+  return variant(entries.length === 0 ? NO_KINDS : kinds);
 }
 
 function assertDistinct(entries: readonly Entry[], label: string): void {

@@ -34,8 +34,8 @@ interface RunnerDependencies {
 /** L-9: verifying a chip signature takes about as long as ten transfers. */
 const CHIP_VERIFICATION_COST = 10;
 
-function baseCost({ verifiesChip: hearsChip }: Operation): number {
-  return hearsChip === true ? CHIP_VERIFICATION_COST : 1;
+function baseCost({ verifiesChip }: Operation): number {
+  return verifiesChip === true ? CHIP_VERIFICATION_COST : 1;
 }
 
 /** L-9: this many events take about as long as one transfer. Most events also extend a digital thread. */

@@ -136,7 +136,7 @@ export class StateStore {
 
   /** Writes a block's results and the host's `extraWrites` in one atomic batch. */
   write(
-    { height, stateRoot, writes, recentList, expiredRecent: recentOver }: AppliedBlock,
+    { height, stateRoot, writes, recentList, expiredRecent }: AppliedBlock,
     extraWrites: readonly Write[] = [],
   ): void {
     assert(
@@ -144,7 +144,7 @@ export class StateStore {
       `blocks must be written in order: expected height ${this.current.height + 1}, got ${height}`,
     );
     const head = { height, root: toStateRoot(stateRoot) };
-    const lists: Write[] = recentOver.map((expired) => ({ key: listKey(expired), value: undefined }));
+    const lists: Write[] = expiredRecent.map((expired) => ({ key: listKey(expired), value: undefined }));
     if (recentList !== undefined) lists.push({ key: listKey(height), value: recentList });
     this.store.write([...writes, ...lists, headWrite(head), ...extraWrites]);
     this.current = head;

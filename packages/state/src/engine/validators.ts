@@ -206,7 +206,7 @@ interface Admission {
   readonly key: Uint8Array;
   readonly participant: ValidatorRecord["participant"];
   readonly now: Nanos;
-  readonly replaces?: Uint8Array;
+  readonly replaces?: Uint8Array | undefined;
 }
 
 /** Admits a key as a future validator. */

@@ -67,10 +67,8 @@ export function toPath(siblings: readonly Uint8Array[]): Path {
  * sibling.
  */
 export function validatePath({ filled, siblings }: Path): Result<number, "PROOF_FORM"> {
-  if (filled.length > DEPTH_MAX / 8) return reject("PROOF_FORM", { filledBytes: filled.length });
-  if (filled.length > 0 && byteAt(filled, filled.length - 1) === 0) {
+  if (filled.length > DEPTH_MAX / 8 || filled.at(-1) === 0)
     return reject("PROOF_FORM", { filledBytes: filled.length });
-  }
   let [depth, count] = [0, 0];
   for (let at = 0; at < 8 * filled.length; at++) {
     if (bitAt(filled, at) === 0) continue;

@@ -1,7 +1,6 @@
 /** Certification records: standards, accreditations, programmes, audits and certificates. */
 import {
   digestSchema,
-  type Id,
   idSchema,
   integer,
   list,
@@ -14,7 +13,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { choice } from "./fields.ts";
+import { choice, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -133,7 +132,7 @@ const VALUES_MAX = 32;
 export const certificateValues = list(
   tuple({
     code: text(1, 32),
-    value: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+    value: measureSchema,
     unit: text(0, 16),
   }),
   0,
@@ -168,8 +167,6 @@ export const unitCertificates = keyspace(
   idSchema("unit"),
   list(certificateId, 1, UNIT_CERTIFICATES_MAX),
 );
-
-export type CertificateIds = readonly Id<"cert">[];
 
 export const certificationManifest = {
   name: "certification",

@@ -15,7 +15,7 @@ import {
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { className, unitName } from "./certification.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { priceSchema } from "./materials.ts";
@@ -28,19 +28,17 @@ export const AUTHORS_MAX = 8;
 export const VERSION_PARENTS_MAX = 8;
 export const REPRESENTATIONS_MAX = 8;
 export const REQUIRED_STEPS_MAX = 16;
-export const VERSION_MATERIALS_MAX = 8;
+const VERSION_MATERIALS_MAX = 8;
 export const CHARACTERISTICS_MAX = 32;
 /** Limits on a version's lineage: ancestors in total, and generations. */
 export const ANCESTORS_MAX = 32;
 export const DEPTH_MAX = 8;
-export const TABLE_MAX = ANCESTORS_MAX + 1;
+const TABLE_MAX = ANCESTORS_MAX + 1;
 
 /** Minimum age of a claim before it can be used. This delay prevents front-running a registration. */
 export const CLAIM_AGE_MIN: Nanos = Nanos.of(SECOND);
 
 export const bps = integer(0, BPS);
-const count = integer(0, Number.MAX_SAFE_INTEGER);
-const measure = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** Claims are keyed by claimant too, so copying a pending claim neither helps nor blocks anyone. */
 const claim = tuple({ at: Nanos.schema, until: Nanos.schema });
@@ -50,9 +48,9 @@ const design = tuple({
   owner: acct,
   /** The newest version. `seq` counts all versions. */
   head: versionId,
-  seq: count,
+  seq: countSchema,
   /** Number of available versions. While above zero, the design is one of the owner's open objects. */
-  current: count,
+  current: countSchema,
   offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
 });
 export type Design = ValueOf<typeof design>;
@@ -63,7 +61,7 @@ export const designs = entity(keyspace("designs", 81, designId, design), {
 });
 
 export const author = tuple({ payee: acct, bps });
-export const versionParent = tuple({ version: versionId, bps, minIn: Amount.schema });
+const versionParent = tuple({ version: versionId, bps, minIn: Amount.schema });
 
 /** The per-unit amount paid to the authors of one version. A table's amounts add up to the price. */
 export const payout = tuple({ version: versionId, amount: Amount.schema });
@@ -71,7 +69,7 @@ export type Payout = ValueOf<typeof payout>;
 export const payoutTable = list(payout, 1, TABLE_MAX);
 
 /** The allowed consumption of one material class per unit. */
-export const versionMaterial = tuple({
+const versionMaterial = tuple({
   class: className,
   unit: unitName,
   min: Quantity.schema,
@@ -80,15 +78,15 @@ export const versionMaterial = tuple({
 /** A measured property and its tolerance, for example 10000 (9950 to 10050) with `unit` "um". */
 export const characteristic = tuple({
   code: text(1, 32),
-  nominal: measure,
-  lower: measure,
-  upper: measure,
+  nominal: measureSchema,
+  lower: measureSchema,
+  upper: measureSchema,
   unit: text(0, 16),
 });
 export type Characteristic = ValueOf<typeof characteristic>;
 
 export const policySchema = choice(["open", "licensed", "private"]);
-export const remixSchema = choice(["none", "open", "approval"]);
+const remixSchema = choice(["none", "open", "approval"]);
 
 // Fields that the version record shares with `design.register` and `design.revise`.
 export const termsFields = {
@@ -108,7 +106,7 @@ export const specificationFields = {
 
 const version = tuple({
   design: designId,
-  seq: count,
+  seq: countSchema,
   previous: optional(versionId),
   contentDigest: digestSchema,
   /** When the content was claimed. Arbiters use it to establish priority. */
@@ -124,13 +122,13 @@ const version = tuple({
   currency: currencyCode,
   price: Amount.schema,
   /** Incremented on each price change. Orders pin it together with the table. */
-  priceSeq: count,
+  priceSeq: countSchema,
   table: payoutTable,
   /** Number of ancestor generations. */
   depth: integer(0, DEPTH_MAX),
   ...specificationFields,
   /** Number of dismissed contests. Each doubles the next bond. */
-  dismissals: count,
+  dismissals: countSchema,
   /** Set when a contest is upheld. The new author may then register the content again. */
   wrongful: boolean,
   status: choice(["LIVE", "CONTESTED", "RETIRED"]),

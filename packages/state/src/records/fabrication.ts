@@ -13,16 +13,15 @@ import {
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { lotId } from "./materials.ts";
 
 export const jobId = idSchema("job");
-export const JOB_LOTS_MAX = 16;
+const JOB_LOTS_MAX = 16;
 export const JOB_UNITS_MAX = 256;
 export const JOB_TYPES = ["order", "stock", "test"] as const;
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 export const lotQuantities = list(tuple({ lot: lotId, quantity: Quantity.schema }), 0, JOB_LOTS_MAX);
 export type LotQuantities = ValueOf<typeof lotQuantities>;
@@ -33,7 +32,7 @@ const job = tuple({
   order: optional(idSchema("ordr")),
   version: versionId,
   /** Per-unit royalties and kit fee, pinned when the job is opened or copied from its order. */
-  priceSeq: count,
+  priceSeq: countSchema,
   currency: currencyCode,
   table: payoutTable,
   kit: optional(idSchema("kit")),
@@ -44,20 +43,20 @@ const job = tuple({
   lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
   qty: integer(1, JOB_UNITS_MAX),
   made: integer(0, JOB_UNITS_MAX),
-  scrapped: count,
+  scrapped: countSchema,
   /** Stock jobs only: the royalties and kit fees of the units not yet made. */
   royaltyHold: optional(idSchema("hold")),
   settingsDigest: digestSchema,
   /** J-2: the running hash and count of the job's events. */
   head: digestSchema,
-  seq: count,
+  seq: countSchema,
   /** The version's required steps that have been recorded. */
   stepsDone: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
   /** Test jobs only: the units made, which are scrapped when the job ends. */
   tested: list(idSchema("unit"), 0, JOB_UNITS_MAX),
   /** Inspection counts. Publishing a kit depends on them. */
-  passed: count,
-  failed: count,
+  passed: countSchema,
+  failed: countSchema,
   dueBy: Nanos.schema,
   status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
 });

@@ -26,3 +26,8 @@ const CODE = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const CODE_BYTES_MAX = 12;
 
 export const currencyCode = where(text(1, CODE_BYTES_MAX), (code) => CODE.test(code));
+
+export const countSchema = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** A measured value, which may be negative. */
+export const measureSchema = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);

@@ -14,7 +14,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 export const acct = idSchema("acct");
@@ -60,7 +60,7 @@ export type Recovery = ValueOf<typeof recovery>;
 const PARTICIPANT_STATUSES = ["UNVERIFIED", "VERIFIED", "SUSPENDED", "CLOSED", "FUND"] as const;
 export const AFFILIATES_MAX = 16;
 
-export const participantSchema = tuple({
+const participantSchema = tuple({
   legalDigest: digestSchema,
   name: optional(text(1, 64)),
   /** ISO 3166-1 alpha-2 code. */
@@ -85,16 +85,16 @@ export const participantSchema = tuple({
   /** The registrar cannot suspend the participant again until after this time. */
   suspensionBarredUntil: optional(Nanos.schema),
   /** The number of open objects, capped by `openObjectsMax`. */
-  openObjects: integer(0, Number.MAX_SAFE_INTEGER),
+  openObjects: countSchema,
   /** Sessions from an earlier generation are revoked. */
-  sessionGeneration: integer(0, Number.MAX_SAFE_INTEGER),
+  sessionGeneration: countSchema,
   recovery: optional(recovery),
   /** No new recovery can start until after this time. */
   recoveryBarredUntil: optional(Nanos.schema),
   /** The number of balance entries. */
-  balances: integer(0, Number.MAX_SAFE_INTEGER),
+  balances: countSchema,
   /** The number of entities that pay or rely on this participant. Must be zero to close. */
-  dependents: integer(0, Number.MAX_SAFE_INTEGER),
+  dependents: countSchema,
   /** When the participant was first verified. It may vote on proposals opened after that (G-3). */
   memberSince: optional(Nanos.schema),
 });
@@ -120,10 +120,10 @@ export const keys = keyspace(
 );
 
 export const MACHINE_KINDS = ["fabricator", "instrument", "reader"] as const;
-export const MACHINE_STATUSES = ["ACTIVE", "SUSPENDED", "RETIRED"] as const;
+const MACHINE_STATUSES = ["ACTIVE", "SUSPENDED", "RETIRED"] as const;
 
 /** Factory equipment that makes, measures or reads, with its own key. */
-export const machineSchema = tuple({
+const machineSchema = tuple({
   owner: acct,
   kind: choice(MACHINE_KINDS),
   model: text(1, 64),
@@ -135,7 +135,7 @@ export const machineSchema = tuple({
   parent: optional(idSchema("mach")),
   calibratedUntil: optional(Nanos.schema),
   /** The number of running jobs. Must be zero for key rotation, transfer and retirement. */
-  openJobs: integer(0, Number.MAX_SAFE_INTEGER),
+  openJobs: countSchema,
   /** The recipient of an open transfer offer. */
   offer: optional(acct),
   status: choice(MACHINE_STATUSES),
@@ -155,28 +155,24 @@ export const machineSerials = keyspace(
   idSchema("mach"),
 );
 
-export const SCOPE_OPS_MAX = 32;
-export const SCOPE_OBJECTS_MAX = 32;
-export const SCOPE_LIMITS_MAX = 16;
+const SCOPE_OPS_MAX = 32;
+const SCOPE_OBJECTS_MAX = 32;
+const SCOPE_LIMITS_MAX = 16;
 
 /** L-8: the scope of a session or delegation: operations, objects and a spending limit per currency. */
 export const scopeFields = {
   ops: list(integer(1, 65_535), 1, SCOPE_OPS_MAX),
   objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
-  limits: list(
-    tuple({ currency: currencyCode, left: integer(0, Number.MAX_SAFE_INTEGER) }),
-    0,
-    SCOPE_LIMITS_MAX,
-  ),
+  limits: list(tuple({ currency: currencyCode, left: countSchema }), 0, SCOPE_LIMITS_MAX),
   until: Nanos.schema,
 } as const;
 const scope = tuple(scopeFields);
 export type Scope = ValueOf<typeof scope>;
 
-export const sessionSchema = tuple({
+const sessionSchema = tuple({
   grantor: acct,
   key: publicKey,
-  generation: integer(0, Number.MAX_SAFE_INTEGER),
+  generation: countSchema,
   revoked: boolean,
   ...scopeFields,
 });
@@ -186,17 +182,16 @@ export const sessions = entity(keyspace("sessions", 23, idSchema("sess"), sessio
 });
 
 /** There is at most one delegation per (from, to) pair. */
-export const delegationSchema = tuple({
+const delegationSchema = tuple({
   id: idSchema("dlgt"),
   /** False while the delegation is only offered. */
   accepted: boolean,
   ...scopeFields,
 });
 export const delegations = keyspace("delegations", 24, tuple({ from: acct, to: acct }), delegationSchema);
-export type Delegation = ValueOf<typeof delegationSchema>;
 
 /** A statement by one participant about another. A VALID credential past `until` is expired. */
-export const credentialSchema = tuple({
+const credentialSchema = tuple({
   issuer: acct,
   subject: acct,
   type: text(1, 64),

@@ -1,12 +1,11 @@
-import { Amount, digestSchema, idSchema, integer, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
+import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { versionId } from "./designs.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 export const kitId = idSchema("kit");
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 const kit = tuple({
   author: acct,
@@ -17,11 +16,11 @@ const kit = tuple({
   testJob: idSchema("job"),
   currency: currencyCode,
   fee: Amount.schema,
-  feeSeq: count,
+  feeSeq: countSchema,
   /** Orders placed before this time owe no fee for the settings. */
   publishedAt: Nanos.schema,
   /** Number of units that paid the fee. */
-  used: count,
+  used: countSchema,
   status: choice(["LIVE", "RETIRED"]),
 });
 export type Kit = ValueOf<typeof kit>;

@@ -1,23 +1,12 @@
-import {
-  binary,
-  boolean,
-  idSchema,
-  integer,
-  Nanos,
-  optional,
-  tuple,
-  type ValueOf,
-  variant,
-} from "@touchmark/core";
+import { binary, boolean, idSchema, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { versionId } from "./designs.ts";
-import { choice } from "./fields.ts";
+import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
 export const licenceId = idSchema("licn");
 export const WRAPPED_KEY_BYTES_MAX = 512;
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 export const licenceSubject = variant({
   version: [1, { id: versionId }],
@@ -37,12 +26,12 @@ const licence = tuple({
   /** Restricts the licence to one order. */
   order: optional(idSchema("ordr")),
   /** Invariant: used + reserved ≤ quota. */
-  quota: count,
-  used: count,
-  reserved: count,
+  quota: countSchema,
+  used: countSchema,
+  reserved: countSchema,
   /** Remaining allowances for scrap and for test units. Neither counts against the quota. */
-  scrapLeft: count,
-  testLeft: count,
+  scrapLeft: countSchema,
+  testLeft: countSchema,
   wrappedKey: optional(binary(1, WRAPPED_KEY_BYTES_MAX)),
   until: Nanos.schema,
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),

@@ -14,7 +14,7 @@ import {
 import { keyspace } from "../store/keyspace.ts";
 import { standardId } from "./certification.ts";
 import { bps, payoutTable, versionId } from "./designs.ts";
-import { choice, currencyCode } from "./fields.ts";
+import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -74,10 +74,10 @@ const terms = tuple({
   buyer: acct,
   maker: acct,
   /** The version's price and payout table, pinned at placement. */
-  priceSeq: integer(0, Number.MAX_SAFE_INTEGER),
+  priceSeq: countSchema,
   table: payoutTable,
   kit: optional(idSchema("kit")),
-  feeSeq: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  feeSeq: optional(countSchema),
   /** The kit fee per unit. */
   fee: Amount.schema,
   unitPrice: Amount.schema,
@@ -151,15 +151,15 @@ const offer = tuple({
   agreement: offerTermsSchema,
   kit: optional(idSchema("kit")),
   /** The offer is valid only while the version's price and the kit's fee have these sequence numbers. */
-  priceSeq: integer(0, Number.MAX_SAFE_INTEGER),
-  feeSeq: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  priceSeq: countSchema,
+  feeSeq: optional(countSchema),
   /** The licence on which orders from a firm offer reserve quota. */
   licence: optional(idSchema("licn")),
   machineModel: text(1, 64),
   region: text(0, 32),
   unitPrice: Amount.schema,
   leadTime: Nanos.schema,
-  qtyLeft: integer(0, Number.MAX_SAFE_INTEGER),
+  qtyLeft: countSchema,
   /** Orders from a firm offer are accepted automatically. */
   firm: boolean,
   until: Nanos.schema,

@@ -1,39 +1,34 @@
-import { assert, DAY, HOUR, integer, MINUTE, Nanos, type Schema, SECOND, variant } from "@touchmark/core";
+import { assert, DAY, HOUR, integer, MINUTE, Nanos, SECOND, type ValueOf, variant } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { ENGINE_KEYSPACES } from "./engine.ts";
+import { countSchema } from "./fields.ts";
 
 /**
  * L-17: the governance parameters. Each has a permanent number, a default, hard bounds, and the kind of
  * proposal that changes it. Any other constant can only be changed by a new ledger version.
  */
-interface NumberParameter {
+interface ParameterOf<Unit, Value> {
   readonly number: number;
-  readonly unit: "number";
-  readonly defaultValue: number;
-  readonly min: number;
-  readonly max: number;
+  readonly unit: Unit;
+  readonly defaultValue: Value;
+  readonly min: Value;
+  readonly max: Value;
   readonly by: ChangedBy;
 }
 
-interface DurationParameter {
-  readonly number: number;
-  readonly unit: "nanos";
-  readonly defaultValue: Nanos;
-  readonly min: Nanos;
-  readonly max: Nanos;
-  readonly by: ChangedBy;
-}
+type NumberParameter = ParameterOf<"number", number>;
+type DurationParameter = ParameterOf<"nanos", Nanos>;
 
 /** The kind of proposal that changes a parameter, or "genesis" if it is fixed. */
 type ChangedBy = "params.set" | "fundBps" | "genesis";
 
 const BPS_MAX = 10_000;
 
-function count<Name extends ChangedBy>(
+function count(
   number: number,
   defaultValue: number,
   [min, max]: readonly [number, number],
-  by: Name,
+  by: ChangedBy = "params.set",
 ): NumberParameter {
   return { number, unit: "number", defaultValue, min, max, by };
 }
@@ -70,12 +65,12 @@ export const PARAMETERS = {
   /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
   /** L-9: the operations allowed per QUOTA_PERIOD for each kind of key of a participant. */
-  quotaOps: count(4, 20_000, [100, 1_000_000], "params.set"),
+  quotaOps: count(4, 20_000, [100, 1_000_000]),
   /** L-9: the operations allowed per QUOTA_PERIOD for all unregistered keys together. */
-  unregisteredOps: count(5, 1_000, [0, 100_000], "params.set"),
+  unregisteredOps: count(5, 1_000, [0, 100_000]),
   /** 1 if any key may register itself as an unverified participant. */
-  selfRegistration: count(6, 0, [0, 1], "params.set"),
-  openObjectsMax: count(7, 10_000, [100, 1_000_000], "params.set"),
+  selfRegistration: count(6, 0, [0, 1]),
+  openObjectsMax: count(7, 10_000, [100, 1_000_000]),
   // Identity: 20 to 39.
   rotationObjection: duration(20, 72n * HOUR, [HOUR, 30n * DAY]),
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),
@@ -99,21 +94,21 @@ export const PARAMETERS = {
   // Designs: 80 to 89.
   claimTerm: duration(80, 30n * DAY, [DAY, 90n * DAY]),
   contestTerm: duration(81, 30n * DAY, [DAY, 90n * DAY]),
-  contestBond: count(82, 1_000, [1, 1_000_000_000], "params.set"),
+  contestBond: count(82, 1_000, [1, 1_000_000_000]),
   // Orders and RFQs: 90 to 119.
   deadlineMax: duration(90, 730n * DAY, [DAY, 1_460n * DAY]),
   windowMin: duration(91, 48n * HOUR, [HOUR, 7n * DAY]),
   windowMax: duration(92, 30n * DAY, [7n * DAY, 90n * DAY]),
   rulingTerm: duration(93, 14n * DAY, [DAY, 60n * DAY]),
   settlementDelay: duration(94, 72n * HOUR, [HOUR, 14n * DAY]),
-  lateBpsMax: count(95, BPS_MAX, [0, BPS_MAX], "params.set"),
+  lateBpsMax: count(95, BPS_MAX, [0, BPS_MAX]),
   revealMin: duration(96, 10n * MINUTE, [MINUTE, DAY]),
   // Seals: 120 to 129.
   proofAge: duration(120, 5n * MINUTE, [MINUTE, 5n * MINUTE]),
   caseTerm: duration(121, 14n * DAY, [DAY, 60n * DAY]),
-  reportBond: count(122, 1_000, [0, Number.MAX_SAFE_INTEGER], "params.set"),
+  reportBond: count(122, 1_000, [0, Number.MAX_SAFE_INTEGER]),
   // Reputation: 130 to 139.
-  reputationMinValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER], "params.set"),
+  reputationMinValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER]),
   // Governance: 140 to 159.
   proposalTerm: duration(140, 14n * DAY, [HOUR, 90n * DAY]),
   parametersDelay: duration(141, 7n * DAY, [HOUR, 30n * DAY]),
@@ -126,6 +121,9 @@ export type ParameterName = keyof typeof PARAMETERS;
 export type ParameterValue<Name extends ParameterName> = (typeof PARAMETERS)[Name] extends DurationParameter
   ? Nanos
   : number;
+export type DurationName = {
+  [N in ParameterName]: ParameterValue<N> extends Nanos ? N : never;
+}[ParameterName];
 export type Parameter = NumberParameter | DurationParameter;
 
 export const PARAMETER_NAMES: readonly ParameterName[] = Object.keys(PARAMETERS).filter(isParameterName);
@@ -138,26 +136,18 @@ export function parameterOf(name: ParameterName): Parameter {
   return PARAMETERS[name];
 }
 
-const valueFields = {
-  number: [1, { value: integer(0, Number.MAX_SAFE_INTEGER) }],
-  nanos: [2, { value: Nanos.schema }],
-} as const;
-
 /** A parameter value as stored in the state. */
-export const parameterValueSchema = variant(valueFields);
-
-export type StoredParameter =
-  | { readonly kind: "number"; readonly value: number }
-  | { readonly kind: "nanos"; readonly value: Nanos };
-
-const KEY_MAX = 65_535;
-const keySchema: Schema<number> = integer(1, KEY_MAX);
+export const parameterValueSchema = variant({
+  number: [1, { value: countSchema }],
+  nanos: [2, { value: Nanos.schema }],
+});
+export type StoredParameter = ValueOf<typeof parameterValueSchema>;
 
 /** Keyed by parameter number. A parameter without an entry has its default value. */
 export const parameters = keyspace(
   "parameters",
   ENGINE_KEYSPACES.parameters,
-  keySchema,
+  integer(1, 65_535),
   parameterValueSchema,
 );
 

@@ -47,7 +47,7 @@ export type Balance = ValueOf<typeof balance>;
 export const balances = keyspace("balances", 51, tuple({ account: acct, currency: currencyCode }), balance);
 
 /** Determines who may move the money in a hold. */
-export const holdOwner = variant({
+const holdOwner = variant({
   /** An entity of another module, such as an order. Only that module moves the money. */
   object: [1, { id: binary(20) }],
   /** Created by `pay.hold`. The releaser pays the payee. */

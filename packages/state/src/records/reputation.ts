@@ -1,27 +1,25 @@
-import { boolean, digestSchema, integer, tuple, type ValueOf } from "@touchmark/core";
+import { boolean, digestSchema, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { choice } from "./fields.ts";
+import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import type { Manifest } from "./manifest.ts";
 
 const sideSchema = choice(["maker", "buyer"]);
 export type Side = ValueOf<typeof sideSchema>;
 
-const parties = integer(0, Number.MAX_SAFE_INTEGER);
-
 /** RP-1: each counter is a number of distinct counterparty legal entities. */
 const reputation = tuple({
   /** Counterparties with a settled order that was not ruled against this side. */
-  completed: parties,
+  completed: countSchema,
   /** Buyers that had at least one late delivery. */
-  late: parties,
+  late: countSchema,
   /** Counterparties with a dispute that was undecided or was ruled against this side. */
-  disputed: parties,
+  disputed: countSchema,
   /** Counterparties that won a ruling against this side. */
-  ruledAgainst: parties,
+  ruledAgainst: countSchema,
   /** Inspectors that passed, or failed, a unit of this maker. */
-  passed: parties,
-  failed: parties,
+  passed: countSchema,
+  failed: countSchema,
 });
 export type Reputation = ValueOf<typeof reputation>;
 export type ReputationCounter = keyof Reputation;

@@ -2,7 +2,6 @@ import {
   Amount,
   digestSchema,
   idSchema,
-  integer,
   list,
   Nanos,
   optional,
@@ -14,7 +13,7 @@ import {
 import { keyspace } from "../store/keyspace.ts";
 import { certificateId, programmeId, standardId } from "./certification.ts";
 import { bps, payoutTable } from "./designs.ts";
-import { choice } from "./fields.ts";
+import { choice, countSchema } from "./fields.ts";
 import { acct, roleSchema } from "./identity.ts";
 import { kitId } from "./kits.ts";
 import { licenceId } from "./licences.ts";
@@ -28,7 +27,6 @@ export const BIDS_MAX = 64;
 const INVITED_MAX = 32;
 const MACHINE_CRITERIA_MAX = 16;
 const QUALIFICATIONS_MAX = 8;
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** Criteria that bidders must meet. Empty criteria do not restrict. */
 export const eligibilitySchema = tuple({
@@ -40,7 +38,7 @@ export const eligibilitySchema = tuple({
   model: optional(text(1, 64)),
   regions: list(text(1, 32), 0, MACHINE_CRITERIA_MAX),
   /** Maker reputation: the minimum completed count and the maximum dispute rate in basis points. */
-  minCompleted: count,
+  minCompleted: countSchema,
   maxDisputedBps: bps,
   /** If not empty, only these participants may bid. */
   invited: list(acct, 0, INVITED_MAX),
@@ -77,7 +75,7 @@ const rfq = tuple({
   buyer: acct,
   agreement: agreementSchema,
   /** The version's price, payout table and fund share, pinned at publication. */
-  priceSeq: count,
+  priceSeq: countSchema,
   table: payoutTable,
   fundBps: bps,
   maxUnitPrice: Amount.schema,
@@ -115,7 +113,7 @@ const bid = tuple({
   bidder: acct,
   resources,
   /** The kit fee, pinned at bid time. */
-  feeSeq: optional(count),
+  feeSeq: optional(countSchema),
   fee: Amount.schema,
   /** Sealed bids only. */
   commitment: optional(digestSchema),

@@ -13,7 +13,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { choice } from "./fields.ts";
+import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { slotName, unitId } from "./units.ts";
@@ -21,7 +21,6 @@ import { slotName, unitId } from "./units.ts";
 export const sealId = idSchema("seal");
 const VERIFIERS_MAX = 16;
 export const UNIT_SEALS_MAX = 8;
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** The factory-assigned UID: 4, 7 or 10 bytes for NFC chips, and up to 16 for others. */
 export const uidSchema = binary(4, 16);
@@ -64,7 +63,7 @@ const seal = tuple({
   slot: optional(slotName),
   boundBy: optional(acct),
   /** The last accepted counter, and the height at which it was accepted. */
-  counter: count,
+  counter: countSchema,
   counterHeight: Height.schema,
   /** The last accepted signature, not normalised, to tell a replay from a malleated copy (W-24). */
   signature: optional(binary(SIGNATURE_BYTES)),
@@ -74,7 +73,7 @@ const seal = tuple({
   /** The order whose buyer gave a receipt proof for this seal. */
   receivedFor: optional(idSchema("ordr")),
   /** The highest counter used as clone evidence. Prevents the same evidence from being submitted twice. */
-  cloneCounter: optional(count),
+  cloneCounter: optional(countSchema),
   /** Determines who may resume the seal. */
   suspendedBy: optional(acct),
   status: choice(SEAL_STATUSES),

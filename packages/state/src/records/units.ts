@@ -11,7 +11,7 @@ import {
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { versionId } from "./designs.ts";
-import { choice } from "./fields.ts";
+import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { priceSchema } from "./materials.ts";
@@ -57,7 +57,7 @@ const unit = tuple({
   offer: optional(tuple({ what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema })),
   /** U-1: the running hash and count of the unit's events. */
   head: digestSchema,
-  seq: integer(0, Number.MAX_SAFE_INTEGER),
+  seq: countSchema,
   status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
 });
 export type Unit = ValueOf<typeof unit>;

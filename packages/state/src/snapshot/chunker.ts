@@ -123,12 +123,8 @@ export class Chunker {
   /** Joins `last` with every waiting subtree whose parent is deeper than `openAt`. */
   private close(last: Subtree, openAt: number): Subtree {
     let part = last;
-    for (
-      let left = this.waiting.at(-1);
-      left !== undefined && left.splitsAt > openAt;
-      left = this.waiting.at(-1)
-    ) {
-      this.waiting.pop();
+    while ((this.waiting.at(-1)?.splitsAt ?? -1) > openAt) {
+      const left = must(this.waiting.pop(), "a waiting subtree");
       part = this.join(left.part, part, left.splitsAt);
     }
     return part;

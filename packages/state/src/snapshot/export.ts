@@ -118,8 +118,8 @@ function* planChunks(hasher: Hasher, copy: SnapshotStore, { limits, entriesPerSt
   }
   const { root, chunks } = chunker.end();
   const writes: Write[] = [];
-  for (const { start: beginning, proof, leaves } of chunks)
-    writes.push({ key: keyIn(CHUNKS, beginning), value: encode(chunkRecord, { proof, leaves }) });
+  for (const { start, proof, leaves } of chunks)
+    writes.push({ key: keyIn(CHUNKS, start), value: encode(chunkRecord, { proof, leaves }) });
   return { root, chunks: writes };
 }
 

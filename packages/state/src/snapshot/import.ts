@@ -6,9 +6,9 @@
  * After the last chunk, the `recent` entries name the transaction lists still to fetch (L-13). The head is
  * written last. Rejected input changes nothing, so the caller can try another peer.
  */
+
 import {
   assert,
-  byteAt,
   bytesToHex,
   type Digest,
   decode,
@@ -33,6 +33,7 @@ import {
 import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
 import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
 import { KEYSPACE_NUMBERS } from "../records/all.ts";
+import { numberOfKey } from "../store/keyspace.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./chunker.ts";
 
@@ -128,7 +129,7 @@ export class SnapshotImport {
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
   private verify({ proof, leaves }: SnapshotChunk) {
     const { hasher } = this.chain;
-    const unknown = leaves.find(({ key }) => !NUMBERS.has(byteAt(key, 0) * 256 + byteAt(key, 1)));
+    const unknown = leaves.find(({ key }) => !NUMBERS.has(numberOfKey(key)));
     if (unknown !== undefined) return reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
     const hashed = leaves.map(({ key, value }) => ({
       keyHash: keyHashOf(hasher, key),

@@ -1,6 +1,6 @@
 /** State invariants of designs, kits and licences. */
 import { bytesToHex, bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
-import { isAvailable } from "../../src/modules/designs/lifecycle.ts";
+import { isAvailable } from "../../src/modules/designs/versions.ts";
 import {
   BPS,
   contentDigests,

@@ -9,8 +9,7 @@ import {
 } from "../../src/engine/validators.ts";
 import { isVetoed } from "../../src/modules/governance/proposals.ts";
 import { VALIDATORS_MAX } from "../../src/records/engine.ts";
-import { memberVotes, openProposals, proposals } from "../../src/records/governance.ts";
-import { openProposalKey } from "../../src/records/governance-actions.ts";
+import { memberVotes, openProposalKey, openProposals, proposals } from "../../src/records/governance.ts";
 import { keys, participants } from "../../src/records/identity.ts";
 import { type Reader, readAll, viewOf } from "../../src/store/store.ts";
 

@@ -5,8 +5,8 @@
  * change. A suspension therefore outlasts expiry, and the standards body can still reinstate or revoke an
  * expired accreditation.
  */
-import { addNanos, digestSchema, type Id, Nanos } from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { digestSchema, type Id, Nanos } from "@touchmark/core";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
   type Accreditation,
@@ -18,8 +18,14 @@ import {
   standards,
 } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
-import { accreditationStatus, isEligibleFor } from "../identity/accreditation.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
+import {
+  accreditationStatus,
+  closeObject,
+  isEligibleFor,
+  openObject,
+  requireIndependent,
+  requireVerified,
+} from "../identity/guards.ts";
 import { requireStandardsBody } from "./standing.ts";
 
 const grantFields = {
@@ -36,9 +42,7 @@ const accreditationSuspended = event("accreditation.suspended", 211, {
   accreditation: accreditationId,
   reason: digestSchema,
 });
-const accreditationReinstated = event("accreditation.reinstated", 212, {
-  accreditation: accreditationId,
-});
+const accreditationReinstated = event("accreditation.reinstated", 212, { accreditation: accreditationId });
 const accreditationRevoked = event("accreditation.revoked", 213, {
   accreditation: accreditationId,
   reason: digestSchema,
@@ -81,7 +85,7 @@ export const grant = operation({
     check(isEligibleFor(ctx, holder, office, ctx.now), "ROLE_MISSING");
     requireIndependent(ctx, ctx.acting, holder);
     check(!isAlreadyAccredited(ctx, { standard: id, holder, office }), "DUPLICATE");
-    check(until <= addNanos(ctx.now, ctx.parameter("accreditationMax")), "DEADLINE_OUT_OF_BOUNDS");
+    check(until <= fromNow(ctx, "accreditationMax"), "DEADLINE_OUT_OF_BOUNDS");
     openObject(ctx, ctx.acting);
     const accreditation = ctx.newId("accr");
     const record = { standard: id, holder, office, until, suspendedAt: undefined, status: "ACTIVE" } as const;

@@ -22,10 +22,9 @@ import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
-import { requireAccredited } from "../identity/accreditation.ts";
-import { requireIndependent } from "../identity/guards.ts";
+import { requireAccredited, requireDistinct, requireIndependent } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { holdersOf } from "../unit-lifecycle/guards.ts";
+import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { certified } from "../unit-lifecycle/unit-events.ts";
 import { requireStandardsBody } from "./standing.ts";
 
@@ -68,7 +67,7 @@ export const issue = operation({
     const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
     const issuer = ctx.acting;
     for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
-    check(new Set(values.map((it) => it.code)).size === values.length, "DUPLICATE");
+    requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until };

@@ -9,9 +9,9 @@ import * as standards from "./standards.ts";
 export const certificationModule = {
   name: "certification",
   operations: {
-    "standard.publish": standards.publish,
-    "standard.supersede": standards.supersede,
-    "standard.withdraw": standards.withdraw,
+    "standard.publish": standards.publishStandard,
+    "standard.supersede": standards.supersedeStandard,
+    "standard.withdraw": standards.withdrawStandard,
     "accreditation.grant": accreditations.grant,
     "accreditation.suspend": accreditations.suspend,
     "accreditation.reinstate": accreditations.reinstate,

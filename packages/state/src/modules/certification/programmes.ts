@@ -5,7 +5,7 @@
  * auditor and producer must be pairwise independent. Lowering, suspending and revoking need no audit.
  */
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import {
@@ -22,8 +22,15 @@ import {
   verdict,
 } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
-import { requireAccredited } from "../identity/accreditation.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
+import {
+  closeObject,
+  isSameId,
+  openObject,
+  requireAccredited,
+  requireActing,
+  requireIndependent,
+  requireVerified,
+} from "../identity/guards.ts";
 import { isInGoodStanding, programmeStatus, requireOverseer } from "./standing.ts";
 
 const applicationFields = {
@@ -111,7 +118,7 @@ export const apply = operation({
     const isValidPeriod =
       from < to && to <= addNanos(from, maxPeriod) && from <= addNanos(ctx.now, maxPeriod);
     check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
-    const term = addNanos(ctx.now, ctx.parameter("applicationTerm"));
+    const term = fromNow(ctx, "applicationTerm");
     const lapsesAt = term < to ? term : to;
     openObject(ctx, producer);
     const programme = ctx.newId("prog");
@@ -238,8 +245,7 @@ export const suspend = operation({
     const programme = ctx.require(programmes, id);
     const role = requireOverseer(ctx, programme);
     const status = programmeStatus(programme, ctx.now);
-    const { suspendedBy } = programme;
-    const isOwnSuspension = suspendedBy !== undefined && equalBytes(suspendedBy, ctx.acting);
+    const isOwnSuspension = isSameId(programme.suspendedBy, ctx.acting);
     check(
       status === "ACTIVE" || (status === "SUSPENDED" && role === "body" && !isOwnSuspension),
       "WRONG_STATUS",
@@ -265,8 +271,7 @@ export const reinstate = operation({
     check(programmeStatus(programme, ctx.now) === "SUSPENDED", "WRONG_STATUS");
     const { suspendedBy, standard } = programme;
     if (role === "certifier") {
-      const isOwnSuspension = suspendedBy !== undefined && equalBytes(suspendedBy, ctx.acting);
-      check(isOwnSuspension, "NOT_YOURS");
+      requireActing(ctx, suspendedBy);
       requireAccredited(ctx, standard, "certifier");
     }
     ctx.put(programmes, id, { ...programme, suspendedBy: undefined, status: "ACTIVE" });
@@ -347,7 +352,7 @@ export function drawCapacity(
 ): void {
   const programme = ctx.require(programmes, id);
   const { producer, from, to, capacity, used } = programme;
-  check(equalBytes(producer, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, producer);
   check(programme.class === goods.class && programme.unit === goods.unit, "PROGRAMME_MISMATCH");
   const status = programmeStatus(programme, ctx.now);
   if (status === "ENDED") refuse("NOT_IN_PERIOD", { to });

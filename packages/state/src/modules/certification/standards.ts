@@ -37,7 +37,7 @@ function addStandard(ctx: Context, fields: Omit<Standard, "body" | "status">): I
   return standard;
 }
 
-export const publish = operation({
+export const publishStandard = operation({
   name: "standard.publish",
   number: 200,
   fields: { code: standardCode, ...versionFields },
@@ -52,7 +52,7 @@ export const publish = operation({
   },
 });
 
-export const supersede = operation({
+export const supersedeStandard = operation({
   name: "standard.supersede",
   number: 201,
   fields: { standard: standardId, ...versionFields },
@@ -73,7 +73,7 @@ export const supersede = operation({
   },
 });
 
-export const withdraw = operation({
+export const withdrawStandard = operation({
   name: "standard.withdraw",
   number: 202,
   fields: { standard: standardId },

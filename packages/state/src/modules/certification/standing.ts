@@ -3,9 +3,8 @@
  * too. They compare times directly, so they are correct even if an expiry timer has not run yet.
  */
 
-import { equalBytes, type Id, type Nanos } from "@touchmark/core";
+import type { Id, Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
 import {
   accreditations,
   certificates,
@@ -15,19 +14,19 @@ import {
 } from "../../records/certification.ts";
 import { participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { requireRole } from "../identity/guards.ts";
+import { isSameId, requireActing, requireRole } from "../identity/guards.ts";
 
 /** Returns the standard if the acting participant is its body and still has the `standards` role. */
 export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {
   const standard = ctx.require(standards, id);
-  check(equalBytes(standard.body, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, standard.body);
   requireRole(ctx, ctx.acting, "standards");
   return standard;
 }
 
 /** The acting participant's authority over the programme. Refuses with NOT_YOURS if it has none. */
 export function requireOverseer(ctx: Context, { certifier, standard }: Programme): "certifier" | "body" {
-  if (certifier !== undefined && equalBytes(certifier, ctx.acting)) return "certifier";
+  if (isSameId(certifier, ctx.acting)) return "certifier";
   requireStandardsBody(ctx, standard);
   return "body";
 }

@@ -9,20 +9,9 @@
  * indefinitely. A lost bond goes to the fund. If it went to the owner, the owner's friends could raise the
  * bond at no cost.
  */
-import {
-  Amount,
-  addNanos,
-  boolean,
-  byteAt,
-  type Digest,
-  digestSchema,
-  equalBytes,
-  Height,
-  type Id,
-} from "@touchmark/core";
+import { Amount, boolean, byteAt, type Digest, digestSchema, Height, type Id } from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import { chainSpace } from "../../engine/genesis.ts";
-import { type Context, operation, timer } from "../../engine/module.ts";
+import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   BPS,
@@ -44,14 +33,22 @@ import {
   isIndependent,
   openObject,
   removeDependent,
+  requireActing,
   requireIndependent,
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { addAmounts, HOLDING_CODES, postHold, releaseHold, takeHold } from "../payments/money.ts";
+import {
+  addAmounts,
+  fundAccount,
+  HOLDING_CODES,
+  postHold,
+  releaseHold,
+  takeHold,
+} from "../payments/money.ts";
 import { contestDismissed, contested, contestUpheld } from "./events.ts";
-import { adjustAvailableVersions } from "./lifecycle.ts";
 import { splitAmongAuthors } from "./royalty-split.ts";
+import { adjustAvailableVersions } from "./versions.ts";
 
 /** Roster entries examined per contest. Bounds the execution cost. */
 const ARBITER_CANDIDATES_MAX = 16;
@@ -100,7 +97,7 @@ export const contest = operation({
     openObject(ctx, contester);
     const { currency } = version;
     const bond = takeHold(ctx, { payer: contester, currency, amount, owner: { kind: "object", id } });
-    const until = addNanos(ctx.now, ctx.parameter("contestTerm"));
+    const until = fromNow(ctx, "contestTerm");
     ctx.setTimer(contestLapses, until, { version: id });
     const wasLive = version.status === "LIVE";
     ctx.put(contests, id, { contester, arbiter, bond, royalties: undefined, wasLive, until });
@@ -144,7 +141,7 @@ export const resolve = operation({
   since: 1,
   run(ctx, { version: id, upheld, reason }) {
     const record = ctx.require(contests, id);
-    check(equalBytes(record.arbiter, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, record.arbiter);
     requireRole(ctx, ctx.acting, "arbiter");
     check(ctx.now <= record.until, "DEADLINE_PASSED");
     ctx.cancelTimer(contestLapses, record.until, { version: id });
@@ -179,7 +176,7 @@ function dismiss(ctx: Context, id: Id<"vers">, record: Contest, reason: Digest |
   const version = ctx.require(designVersions, id);
   const { bond: hold, royalties, wasLive, arbiter } = record;
   const { currency, left: bond } = ctx.require(holds, hold);
-  postHold(ctx, hold, ctx.require(chainSpace, SINGLETON_KEY).fund, bond);
+  postHold(ctx, hold, fundAccount(ctx), bond);
   if (royalties !== undefined) payWithheldRoyalties(ctx, royalties, version);
   const status = wasLive ? "LIVE" : "RETIRED";
   ctx.put(designVersions, id, { ...version, dismissals: version.dismissals + 1, status });

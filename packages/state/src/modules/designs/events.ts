@@ -1,4 +1,4 @@
-import { Amount, digestSchema, idSchema, integer, list, Nanos, optional, tuple } from "@touchmark/core";
+import { Amount, digestSchema, idSchema, list, Nanos, optional, tuple } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import {
   AUTHORS_MAX,
@@ -9,24 +9,19 @@ import {
   VERSION_PARENTS_MAX,
   versionId,
 } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 
-const count = integer(0, Number.MAX_SAFE_INTEGER);
 const price = { currency: currencyCode, price: Amount.schema } as const;
 
-export const claimed = event("design.claimed", 400, {
-  by: acct,
-  claim: digestSchema,
-  until: Nanos.schema,
-});
+export const claimed = event("design.claimed", 400, { by: acct, claim: digestSchema, until: Nanos.schema });
 export const claimLapsed = event("design.claimLapsed", 401, { by: acct, claim: digestSchema });
 /** Emitted for the first version of a design and for each revision. */
 export const registered = event("design.registered", 402, {
   design: designId,
   version: versionId,
-  seq: count,
+  seq: countSchema,
   owner: acct,
   contentDigest: digestSchema,
   policy: policySchema,
@@ -34,7 +29,11 @@ export const registered = event("design.registered", 402, {
   parents: list(versionId, 0, VERSION_PARENTS_MAX),
   ...price,
 });
-export const repriced = event("design.repriced", 403, { version: versionId, ...price, priceSeq: count });
+export const repriced = event("design.repriced", 403, {
+  version: versionId,
+  ...price,
+  priceSeq: countSchema,
+});
 export const representationAdded = event("design.representationAdded", 404, {
   version: versionId,
   digest: digestSchema,

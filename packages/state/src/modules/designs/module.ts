@@ -1,9 +1,17 @@
 import type { Module } from "../../engine/module.ts";
-import { claim, claimLapses } from "./claims.ts";
 import { contest, contestLapses, resolve } from "./contests.ts";
-import { offerExpires } from "./lifecycle.ts";
 import { accept, assign, offer, rescind } from "./transfers.ts";
-import { addRepresentation, approveRemix, register, reprice, retire, revise } from "./versions.ts";
+import {
+  addRepresentation,
+  approveRemix,
+  claim,
+  claimLapses,
+  offerExpires,
+  register,
+  reprice,
+  retire,
+  revise,
+} from "./versions.ts";
 
 /** Designs, their versions, authorship and royalties. See docs/spec/modules/designs.md. */
 export const designsModule = {

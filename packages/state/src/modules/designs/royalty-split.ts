@@ -86,9 +86,6 @@ function creditParents(incoming: Map<string, Amount>, parents: Version["parents"
   return Amount.of(own);
 }
 
-/** Events that callers of `postRoyalties` must declare. */
-export const ROYALTY_EVENTS = [royaltiesPaid, royaltiesWithheld] as const;
-
 /** The total royalties for one unit. */
 export function royaltyPerUnit(table: readonly Payout[]): Amount {
   return table.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));

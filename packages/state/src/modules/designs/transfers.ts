@@ -2,18 +2,20 @@
  * Transfers of a design's ownership (D-7) and of an author's share (D-6). The two are independent: the owner
  * revises, prices, licenses and retires versions, while the authors receive the royalties.
  */
-import { compareBytes, equalBytes, type Id, integer, Nanos } from "@touchmark/core";
+
+import { compareBytes, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designId, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
-import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../materials/offers.ts";
+import { addDependent, closeObject, openObject, removeDependent, requireActing } from "../identity/guards.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../materials/lots.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { accepted, offered, offerLapsed, rescinded, shareAssigned } from "./events.ts";
-import { offerExpires, requireDesign, requireOwnDesign } from "./lifecycle.ts";
+import { offerExpires, requireDesign, requireOwnDesign } from "./versions.ts";
 
 export const offer = operation({
   name: "design.offer",
@@ -41,7 +43,7 @@ export const accept = operation({
   fields: {
     design: designId,
     head: versionId,
-    current: integer(0, Number.MAX_SAFE_INTEGER),
+    current: countSchema,
     price: priceSchema,
   },
   who: "The offer's receiver",
@@ -57,7 +59,7 @@ export const accept = operation({
     const { offer: terms, owner: from } = design;
     if (terms === undefined) return refuse("WRONG_STATUS");
     const to = ctx.acting;
-    check(equalBytes(terms.to, to), "NOT_YOURS");
+    requireActing(ctx, terms.to);
     const isSame = equalBytes(head, design.head) && current === design.current;
     check(isSame && isSamePrice(price, terms.price), "TERMS_CHANGED");
     payPrice(ctx, from, price);
@@ -84,11 +86,10 @@ export const rescind = operation({
     const design = requireDesign(ctx, id);
     const { offer: terms, owner } = design;
     if (terms === undefined) return refuse("WRONG_STATUS");
-    const by = ctx.acting;
-    check(equalBytes(owner, by) || equalBytes(terms.to, by), "NOT_YOURS");
+    requireActing(ctx, owner, terms.to);
     ctx.cancelTimer(offerExpires, terms.until, { design: id });
     ctx.put(designs, id, { ...design, offer: undefined });
-    ctx.emit(rescinded, { design: id, by });
+    ctx.emit(rescinded, { design: id, by: ctx.acting });
   },
 });
 
@@ -113,7 +114,7 @@ export const assign = operation({
     check(!equalBytes(from, to), "SAME_PARTY");
     const others = version.authors.filter((it) => it !== share);
     const authors = withShare(others, to, share.bps);
-    // An existing author is already tied.
+    // I-12: an existing author already counts this version as a dependent.
     if (authors.length > others.length) addDependent(ctx, to);
     removeDependent(ctx, from);
     ctx.put(designVersions, id, { ...version, authors });

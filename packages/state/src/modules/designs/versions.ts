@@ -7,22 +7,38 @@
 
 import {
   Amount,
+  addNanos,
   bytesToKey,
   compareBytes,
+  concatBytes,
+  type Digest,
   digestSchema,
   equalBytes,
   type Id,
   list,
+  type Nanos,
   type TupleOf,
   text,
   tuple,
 } from "@touchmark/core";
-import { type Context, operation } from "../../engine/module.ts";
+import {
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  fromNow,
+  operation,
+  timer,
+} from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import {
   BPS,
   bps,
+  CLAIM_AGE_MIN,
+  claims,
+  contentDigests,
+  contests,
+  type Design,
   designId,
   designs,
   designVersions,
@@ -38,11 +54,26 @@ import {
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
-import { addDependent, requireRole } from "../identity/guards.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import {
+  addDependent,
+  closeObject,
+  openObject,
+  requireActing,
+  requireDistinct,
+  requireRole,
+} from "../identity/guards.ts";
 import { addAmounts } from "../payments/money.ts";
-import { consumeClaim } from "./claims.ts";
-import { offerLapsed, registered, remixApproved, representationAdded, repriced, retired } from "./events.ts";
-import { adjustAvailableVersions, requireOwnDesign, requireOwnVersion } from "./lifecycle.ts";
+import {
+  claimed,
+  claimLapsed,
+  offerLapsed,
+  registered,
+  remixApproved,
+  representationAdded,
+  repriced,
+  retired,
+} from "./events.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const versionFields = {
@@ -157,7 +188,7 @@ function submittedFields(fields: VersionFields) {
 /** Refuses duplicate names and inverted bounds. */
 function checkSpecification({ requiredSteps, materials, characteristics }: VersionFields): void {
   for (const names of [requiredSteps, materials.map((it) => it.class), characteristics.map((it) => it.code)])
-    check(new Set(names).size === names.length, "DUPLICATE");
+    requireDistinct(names);
   const isBounded = materials.every((it) => it.min <= it.max && it.max > 0);
   const isMeasurable = characteristics.every((it) => it.lower <= it.nominal && it.nominal <= it.upper);
   check(isBounded && isMeasurable, "INVALID_BOUNDS");
@@ -167,7 +198,7 @@ function checkSpecification({ requiredSteps, materials, characteristics }: Versi
 function registerAuthors(ctx: Context, { authors }: VersionFields): Version["authors"] {
   const isComplete = authors.reduce((sum, it) => sum + it.bps, 0) === BPS;
   check(isComplete && authors.every((it) => it.bps > 0), "INVALID_SHARES");
-  check(new Set(authors.map((it) => bytesToKey(it.payee))).size === authors.length, "DUPLICATE");
+  requireDistinct(authors.map((it) => bytesToKey(it.payee)));
   for (const { payee } of authors) addDependent(ctx, payee);
   return [...authors].sort((a, b) => compareBytes(a.payee, b.payee));
 }
@@ -180,7 +211,7 @@ interface Parentage {
 }
 
 function resolveParents(ctx: Context, { parents, currency }: VersionFields): Parentage {
-  check(new Set(parents.map((it) => bytesToKey(it.version))).size === parents.length, "DUPLICATE");
+  requireDistinct(parents.map((it) => bytesToKey(it.version)));
   const totalBps = parents.reduce((sum, it) => sum + it.bps, 0);
   check(totalBps <= BPS, "INVALID_SHARES", { totalBps });
   const found = parents.map((it) => ({ ...it, parent: requireRemixable(ctx, it.version) }));
@@ -289,3 +320,142 @@ export const retire = operation({
     ctx.emit(retired, { version: id });
   },
 });
+
+// D-1: claims prevent front-running. A designer publishes a salted digest of the content before registering
+// it. An attacker who sees the registration in the mempool would need its own claim, and would have to wait
+// for that claim to mature.
+
+export interface ClaimedContent {
+  readonly contentDigest: Digest;
+  /** Secret until the content is registered. */
+  readonly salt: Digest;
+}
+
+/** The digest that a designer submits with `design.claim`. */
+export function claimDigest(chain: ChainHasher, designer: Id<"acct">, content: ClaimedContent): Digest {
+  return chainDigest(chain, "claim", concatBytes(content.contentDigest, designer, content.salt));
+}
+
+export const claimLapses = timer({
+  name: "design.claimLapses",
+  number: 400,
+  fields: { by: acct, claim: digestSchema },
+  guard: "Delete a claim that was not used within claimTerm.",
+  events: [claimLapsed],
+  run(ctx, { by, claim: digest }) {
+    const key = { by, claim: digest };
+    ctx.remove(claims, key);
+    closeObject(ctx, by);
+    ctx.emit(claimLapsed, key);
+  },
+});
+
+export const claim = operation({
+  name: "design.claim",
+  number: 400,
+  fields: { claim: digestSchema },
+  who: "A designer",
+  guard:
+    "Claim content before registering it, so that nobody can register it first. The claim expires after claimTerm and cannot be submitted twice.",
+  events: [claimed],
+  since: 1,
+  run(ctx, { claim: digest }) {
+    const by = ctx.acting;
+    requireRole(ctx, by, "designer");
+    const key = { by, claim: digest };
+    check(ctx.get(claims, key) === undefined, "DUPLICATE");
+    openObject(ctx, by);
+    const until = fromNow(ctx, "claimTerm");
+    ctx.put(claims, key, { at: ctx.now, until });
+    ctx.setTimer(claimLapses, until, key);
+    ctx.emit(claimed, { ...key, until });
+  },
+});
+
+/** Uses up the acting participant's claim and assigns the content to the version. Returns the claim time. */
+export function consumeClaim(ctx: Context, version: Id<"vers">, content: ClaimedContent): Nanos {
+  const by = ctx.acting;
+  const key = { by, claim: claimDigest(ctx.chain, by, content) };
+  const { at, until } = ctx.require(claims, key);
+  check(ctx.now <= until, "DEADLINE_PASSED");
+  check(ctx.now > addNanos(at, CLAIM_AGE_MIN), "CLAIM_TOO_RECENT");
+  check(isContentAvailable(ctx, content.contentDigest), "DUPLICATE");
+  ctx.put(contentDigests, content.contentDigest, version);
+  ctx.remove(claims, key);
+  ctx.cancelTimer(claimLapses, until, key);
+  closeObject(ctx, by);
+  return at;
+}
+
+/** Content can be registered again only by the winner of a contest over its version. */
+function isContentAvailable(ctx: Context, contentDigest: Digest): boolean {
+  const existing = ctx.get(contentDigests, contentDigest);
+  if (existing === undefined) return true;
+  const { wrongful, authors } = ctx.require(designVersions, existing);
+  return wrongful && authors.every((it) => equalBytes(it.payee, ctx.acting));
+}
+
+// Lookups, permission checks and counters shared by the operations on designs and versions.
+
+export const offerExpires = timer({
+  name: "design.offerExpires",
+  number: 401,
+  fields: { design: designId },
+  guard: "Remove a design's transfer offer when it expires. The owner keeps the design.",
+  events: [offerLapsed],
+  run(ctx, { design: id }) {
+    expireOffer(ctx, id, ctx.require(designs, id));
+  },
+});
+
+function expireOffer(ctx: Context, id: Id<"dsgn">, design: Design): Design {
+  const updated: Design = { ...design, offer: undefined };
+  ctx.put(designs, id, updated);
+  ctx.emit(offerLapsed, { design: id });
+  return updated;
+}
+
+/** First removes an expired offer whose timer is still queued (L-11). Can emit `offerLapsed`. */
+export function requireDesign(ctx: Context, id: Id<"dsgn">): Design {
+  const design = ctx.require(designs, id);
+  if (design.offer === undefined || ctx.now <= design.offer.until) return design;
+  ctx.cancelTimer(offerExpires, design.offer.until, { design: id });
+  return expireOffer(ctx, id, design);
+}
+
+/** Requires ownership and no pending offer: an offered design must stay as the receiver saw it. */
+export function requireOwnDesign(ctx: Context, id: Id<"dsgn">): Design {
+  const design = requireDesign(ctx, id);
+  requireActing(ctx, design.owner);
+  check(design.offer === undefined, "WRONG_STATUS");
+  return design;
+}
+
+/** Requires a LIVE version of a design that the acting participant owns. */
+export function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
+  const version = ctx.require(designVersions, id);
+  requireOwnDesign(ctx, version.design);
+  check(version.status === "LIVE", "WRONG_STATUS");
+  return version;
+}
+
+/** Adjusts the design's count of available versions, and with it the owner's open objects. */
+export function adjustAvailableVersions(ctx: Context, id: Id<"dsgn">, change: 1 | -1): void {
+  const design = ctx.require(designs, id);
+  const current = design.current + change;
+  ctx.put(designs, id, { ...design, current });
+  if (current === 0) closeObject(ctx, design.owner);
+  else if (design.current === 0) openObject(ctx, design.owner);
+}
+
+/** Whether the version can be ordered and made. A contest does not change the result. */
+export function isAvailable(state: StateView, id: Id<"vers">, { status }: Version): boolean {
+  if (status === "CONTESTED") return state.get(contests, id)?.wasLive === true;
+  return status === "LIVE";
+}
+
+export function requireAvailableVersion(ctx: Context, id: Id<"vers">): Version {
+  const version = ctx.require(designVersions, id);
+  check(isAvailable(ctx, id, version), "WRONG_STATUS");
+  return version;
+}

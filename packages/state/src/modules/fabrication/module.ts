@@ -1,7 +1,591 @@
-import type { Module } from "../../engine/module.ts";
-import { inspect } from "./inspection.ts";
-import { abort, close, open, overdue } from "./jobs.ts";
-import { produce, start, step } from "./production.ts";
+/**
+ * Opening and closing jobs (J-1, J-6). A job makes units for an order, for stock or as a test. Opening it
+ * reserves its material, its licence quota and, for stock, its royalties, so that no other job can use them.
+ *
+ *   open → OPEN → start → RUNNING → close → COMPLETED, or abort → ABORTED
+ */
+
+import {
+  Amount,
+  bytesToKey,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  text,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
+import { type Context, fromNow, type Module, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import {
+  CHARACTERISTICS_MAX,
+  type Characteristic,
+  designVersions,
+  type Version,
+  versionId,
+} from "../../records/designs.ts";
+import {
+  JOB_UNITS_MAX,
+  type Job,
+  jobId,
+  jobs,
+  type LotQuantities,
+  lotQuantities,
+} from "../../records/fabrication.ts";
+import { measureSchema } from "../../records/fields.ts";
+import { type Equipment, machines } from "../../records/identity.ts";
+import { type Kit, kits } from "../../records/kits.ts";
+import { licences } from "../../records/licences.ts";
+import { lots as lotSpace } from "../../records/materials.ts";
+import { type Order, orders } from "../../records/orders.ts";
+import { FINGERPRINTS_MAX, serialText, type Unit, unitId, unitSerials, units } from "../../records/units.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
+import { royaltyPerUnit } from "../designs/royalty-split.ts";
+import { requireAvailableVersion } from "../designs/versions.ts";
+import {
+  adjustJobCount,
+  includesId,
+  isSameId,
+  openObject,
+  requireAccredited,
+  requireActing,
+  requireDistinct,
+  requireIndependent,
+  requireOwnMachine,
+  requireRole,
+} from "../identity/guards.ts";
+import {
+  changeJob,
+  END_EVENTS,
+  emitJobEvent,
+  endJob,
+  extendJobThread,
+  inspected,
+  isJobOpen,
+  JOB_OVERDUE,
+  opened,
+  payDues,
+  produced,
+  started,
+  stepRecorded,
+} from "../job-lifecycle/transitions.ts";
+import { feePaid, findLiveKit } from "../kits/module.ts";
+import {
+  isLicenceFree,
+  licenceCovers,
+  type QuotaRequest,
+  RESERVE_QUOTA_CODES,
+  reserveQuota,
+  USE_QUOTA_CODES,
+  useQuota,
+} from "../licences/quota.ts";
+import {
+  consumeLot,
+  stockConsumed as lotConsumed,
+  offerLapsed as lotOfferLapsed,
+  stockReserved as lotReserved,
+  reserveLot,
+  STOCK_CODES,
+} from "../materials/lots.ts";
+import { isInDelivery, jobEnded, jobOpened, unitsInspected, unitsMade } from "../orders/hooks.ts";
+import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
+import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments/money.ts";
+import { recordVerdict } from "../reputation/counters.ts";
+import { addUnit, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { made as unitMade } from "../unit-lifecycle/unit-events.ts";
+
+/** An order job takes its version, kit and licence from the order. */
+const purposeSchema = variant({
+  order: [1, { order: idSchema("ordr") }],
+  stock: [2, { version: versionId, kit: optional(idSchema("kit")), licence: optional(idSchema("licn")) }],
+  test: [3, { version: versionId, licence: optional(idSchema("licn")) }],
+});
+type Purpose = ValueOf<typeof purposeSchema>;
+
+/** The version, prices and licence of a job, resolved before anything is reserved. */
+type Plan = Pick<Job, "order" | "version" | "priceSeq" | "currency" | "table" | "kit" | "fee" | "licence">;
+
+export const open = operation({
+  name: "job.open",
+  number: 700,
+  fields: {
+    purpose: purposeSchema,
+    machine: idSchema("mach"),
+    lots: lotQuantities,
+    qty: integer(1, JOB_UNITS_MAX),
+    settingsDigest: digestSchema,
+    dueBy: Nanos.schema,
+  },
+  who: "A maker",
+  guard:
+    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. A stock job also holds its royalties and kit fees.",
+  codes: [
+    ...STOCK_CODES,
+    ...RESERVE_QUOTA_CODES,
+    ...HOLDING_CODES,
+
+    "MACHINE_UNSUITABLE",
+    "MATERIAL_MISMATCH",
+    "KIT_MISMATCH",
+  ],
+  events: [opened, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
+  objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
+  since: 1,
+  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy }) {
+    const maker = ctx.acting;
+    const equipment = requireOwnMachine(ctx, machine);
+    check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
+    check(dueBy <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+    const job = ctx.newId("job");
+    const plan = planOf(ctx, purpose, settingsDigest);
+    if (plan.kit !== undefined) checkKitMatches(ctx.require(kits, plan.kit), equipment, settingsDigest);
+    const request = {
+      maker,
+      version: plan.version,
+      machine,
+      order: plan.order,
+      test: purpose.kind === "test",
+    };
+    reserveLicence(ctx, plan, request, job, qty);
+    reserveLots(ctx, ctx.require(designVersions, plan.version), lots);
+    openObject(ctx, maker);
+    adjustJobCount(ctx, machine, 1);
+    ctx.setTimer(JOB_OVERDUE, dueBy, { job });
+    const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, qty) : undefined;
+    ctx.put(jobs, job, {
+      maker,
+      type: purpose.kind,
+      ...plan,
+      machine,
+      lots: lots.map(({ lot, quantity }) => ({ lot, reserved: quantity })),
+      qty,
+      made: 0,
+      scrapped: 0,
+      royaltyHold,
+      settingsDigest,
+      ...EMPTY_THREAD,
+      stepsDone: [],
+      tested: [],
+      passed: 0,
+      failed: 0,
+      dueBy,
+      status: "OPEN",
+    });
+    const { order, version, kit } = plan;
+    const type = purpose.kind;
+    emitJobEvent(ctx, opened, { job, maker, type, order, version, kit, machine, qty, settingsDigest, dueBy });
+  },
+});
+
+function subjectOf(purpose: Purpose): Uint8Array {
+  return purpose.kind === "order" ? purpose.order : purpose.version;
+}
+
+function planOf(ctx: Context, purpose: Purpose, settings: Digest): Plan {
+  if (purpose.kind === "order") return planOfOrder(ctx, purpose.order, settings);
+  requireRole(ctx, ctx.acting, "maker");
+  const { version: id, licence } = purpose;
+  const version = requireAvailableVersion(ctx, id);
+  check((licence === undefined) === isLicenceFree(version), "LICENCE_MISMATCH");
+  const { priceSeq, currency, table } = version;
+  const plan = { order: undefined, version: id, priceSeq, currency, table, licence };
+  // Test units can never be sold, so they owe nothing.
+  if (purpose.kind === "test") return { ...plan, kit: undefined, fee: Amount.of(0) };
+  const kit = findLiveKit(ctx, id, settings);
+  check(kit === purpose.kit || isSameId(kit, purpose.kit), "KIT_MISMATCH");
+  return { ...plan, kit, fee: kit === undefined ? Amount.of(0) : ctx.require(kits, kit).fee };
+}
+
+/** Uses the values pinned in the order, regardless of later changes to the version, kit or licence. */
+function planOfOrder(ctx: Context, id: Id<"ordr">, settings: Digest): Plan {
+  const order = ctx.require(orders, id);
+  const { version, priceSeq, currency, table, kit, fee } = order.terms;
+  if (kit === undefined) checkSettingsAreFree(ctx, order, settings);
+  // J-1: the order may have been accepted without a licence.
+  check(
+    order.licence !== undefined || isLicenceFree(ctx.require(designVersions, version)),
+    "LICENCE_MISMATCH",
+  );
+  return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
+}
+
+/** An order without a kit cannot use the settings of a live kit that is older than the order. */
+function checkSettingsAreFree(ctx: Context, { terms, placedAt }: Order, settings: Digest): void {
+  const kit = findLiveKit(ctx, terms.version, settings);
+  check(kit === undefined || ctx.require(kits, kit).publishedAt > placedAt, "KIT_MISMATCH");
+}
+
+function checkKitMatches(kit: Kit, { model }: Equipment, settings: Digest): void {
+  check(equalBytes(kit.settingsDigest, settings), "KIT_MISMATCH");
+  check(kit.machineModel === model, "MACHINE_UNSUITABLE");
+}
+
+function reserveLicence(
+  ctx: Context,
+  { licence, order }: Plan,
+  request: QuotaRequest,
+  job: Id<"job">,
+  qty: number,
+): void {
+  const covered = order === undefined ? 0 : jobOpened(ctx, order, job, qty);
+  if (licence === undefined) return;
+  check(licenceCovers(ctx.require(licences, licence), request), "LICENCE_MISMATCH");
+  if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
+}
+
+function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities): void {
+  requireDistinct(lots.map((it) => bytesToKey(it.lot)));
+  for (const { lot, quantity } of lots) {
+    const { class: name, unit } = ctx.require(lotSpace, lot);
+    check(
+      materials.some((it) => it.class === name && it.unit === unit),
+      "MATERIAL_MISMATCH",
+    );
+    reserveLot(ctx, { lot, quantity, owner: ctx.acting });
+  }
+}
+
+/** Holds the royalties and kit fees of a stock job. They are paid as the units are made. */
+function holdRoyalties(ctx: Context, job: Id<"job">, plan: Plan, qty: number): Id<"hold"> | undefined {
+  const { currency, table, fee } = plan;
+  const amount = multiplyAmount(addAmounts(royaltyPerUnit(table), fee), qty);
+  if (amount === 0) return undefined;
+  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id: job } });
+}
+
+function finishJob(ctx: Context, id: Id<"job">, { order }: Job, status: "COMPLETED" | "ABORTED"): void {
+  endJob(ctx, id, status, jobEnded(ctx, order, id));
+}
+
+function requireOwnJob(ctx: Context, id: Id<"job">): Job {
+  const job = ctx.require(jobs, id);
+  requireActing(ctx, job.maker);
+  check(isJobOpen(job), "WRONG_STATUS");
+  return job;
+}
+
+export const overdue = timer({
+  ...JOB_OVERDUE,
+  number: 700,
+  guard:
+    "End a job at its deadline. It is completed if all units were made and aborted otherwise. Unused reservations are released and test units are scrapped.",
+  events: END_EVENTS,
+  run(ctx, { job: id }) {
+    const job = ctx.require(jobs, id);
+    finishJob(ctx, id, job, job.made === job.qty ? "COMPLETED" : "ABORTED");
+  },
+});
+
+export const close = operation({
+  name: "job.close",
+  number: 705,
+  fields: { job: jobId },
+  who: "The job's maker",
+  guard:
+    "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
+  events: END_EVENTS,
+  objects: (fields) => [fields.job],
+  since: 1,
+  run(ctx, { job: id }) {
+    const job = requireOwnJob(ctx, id);
+    check(job.made > 0, "WRONG_STATUS");
+    finishJob(ctx, id, job, "COMPLETED");
+  },
+});
+
+export const abort = operation({
+  name: "job.abort",
+  number: 706,
+  fields: { job: jobId },
+  who: "The job's maker",
+  guard:
+    "Abort an open or running job. Units already made remain, except test units, which are scrapped. Unused reservations are released.",
+  events: END_EVENTS,
+  alwaysAllowed: true,
+  objects: (fields) => [fields.job],
+  since: 1,
+  run(ctx, { job: id }) {
+    finishJob(ctx, id, requireOwnJob(ctx, id), "ABORTED");
+  },
+});
+
+// Running a job. Only the machine's own key can report the start and the process steps (J-3). `job.produce`
+// is the only operation that creates units (J-4). It consumes the job's reserved material and licence quota.
+
+/** Requires a job in the given status that runs on the machine whose key signed the transaction. */
+function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): Job {
+  const job = ctx.require(jobs, id);
+  check(isSameId(job.machine, ctx.machine), "NOT_YOURS");
+  check(job.status === status, "WRONG_STATUS");
+  check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
+  return job;
+}
+
+export const start = operation({
+  name: "job.start",
+  number: 701,
+  fields: { job: jobId, content: digestSchema },
+  who: "The job's machine",
+  guard:
+    "Start an open job before its deadline. The reported content must be the version's content or one of its representations.",
+  codes: ["CONTENT_MISMATCH"],
+  events: [started],
+  by: ["machine"],
+  objects: (fields) => [fields.job],
+  since: 1,
+  run(ctx, { job: id, content }) {
+    const { version, machine } = requireMachineJob(ctx, id, "OPEN");
+    const { contentDigest, representations } = ctx.require(designVersions, version);
+    const matchesVersion = includesId([contentDigest, ...representations], content);
+    check(matchesVersion, "CONTENT_MISMATCH");
+    changeJob(ctx, id, { status: "RUNNING" });
+    emitJobEvent(ctx, started, { job: id, machine, content });
+  },
+});
+
+export const step = operation({
+  name: "job.step",
+  number: 702,
+  fields: {
+    job: jobId,
+    step: text(1, 32),
+    paramsDigest: digestSchema,
+    telemetryRoot: digestSchema,
+    from: Nanos.schema,
+    to: Nanos.schema,
+  },
+  who: "The job's machine",
+  guard:
+    "Record a process step of a running job with digests of its parameters and telemetry. The end time must not be in the future, allowing for clock skew.",
+  events: [stepRecorded],
+  by: ["machine"],
+  objects: (fields) => [fields.job],
+  since: 1,
+  run(ctx, { job: id, step: name, paramsDigest, telemetryRoot, from, to }) {
+    const { version, machine, stepsDone } = requireMachineJob(ctx, id, "RUNNING");
+    const isValidPeriod = from <= to && to <= fromNow(ctx, "skew");
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    const { requiredSteps } = ctx.require(designVersions, version);
+    if (requiredSteps.includes(name) && !stepsDone.includes(name))
+      changeJob(ctx, id, { stepsDone: [...stepsDone, name] });
+    emitJobEvent(ctx, stepRecorded, { job: id, machine, step: name, paramsDigest, telemetryRoot, from, to });
+  },
+});
+
+const newUnit = tuple({
+  serial: serialText,
+  fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
+  bestBefore: optional(Nanos.schema),
+});
+type NewUnit = ValueOf<typeof newUnit>;
+
+export const produce = operation({
+  name: "job.produce",
+  number: 703,
+  fields: {
+    job: jobId,
+    units: list(newUnit, 0, JOB_UNITS_MAX),
+    scrap: integer(0, JOB_UNITS_MAX),
+    consumed: lotQuantities,
+  },
+  who: "The job's maker or its machine",
+  guard:
+    "Create units in a running job whose required steps are done. Serials must be new for the maker. Material consumed per unit and scrap piece must be within the design's bounds.",
+  codes: [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]), "STEPS_MISSING", "MASS_OUT_OF_BOUNDS"],
+  events: [produced, unitMade, lotConsumed, royaltiesPaid, royaltiesWithheld, feePaid, ...ORDER_HOOK_EVENTS],
+  by: ["key", "session", "delegation", "machine"],
+  objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
+  since: 1,
+  run(ctx, { job: id, units, scrap, consumed }) {
+    const job = requireActiveJob(ctx, id);
+    const { licence, type } = job;
+    const count = units.length;
+    if (count + scrap === 0) refuse("QUANTITY_ZERO");
+    if (job.made + count > job.qty) refuse("QUANTITY_EXCEEDED", { open: job.qty - job.made, count });
+    const version = ctx.require(designVersions, job.version);
+    check(
+      version.requiredSteps.every((it) => job.stepsDone.includes(it)),
+      "STEPS_MISSING",
+    );
+    checkMass(ctx, version, consumed, count + scrap);
+    if (licence !== undefined)
+      useQuota(ctx, licence, { made: count, scrapped: scrap, test: type === "test" });
+    changeJob(ctx, id, {
+      lots: consume(ctx, job, consumed),
+      made: job.made + count,
+      scrapped: job.scrapped + scrap,
+    });
+    emitJobEvent(ctx, produced, { job: id, units: count, scrap, consumed });
+    if (type === "stock") payDues(ctx, job, job.royaltyHold, count);
+    const ids = units.map((unit) => createUnit(ctx, id, job, unit));
+    if (type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
+    if (count > 0) unitsMade(ctx, job.order, ids);
+  },
+});
+
+function requireActiveJob(ctx: Context, id: Id<"job">): Job {
+  const job = ctx.require(jobs, id);
+  requireActing(ctx, job.maker);
+  check(ctx.machine === undefined || equalBytes(job.machine, ctx.machine), "NOT_YOURS");
+  check(job.status === "RUNNING", "WRONG_STATUS");
+  check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
+  return job;
+}
+
+/** Requires the consumption of each material class to be within the design's per-piece bounds. */
+function checkMass(ctx: Context, { materials }: Version, consumed: LotQuantities, pieces: number): void {
+  const consumedLots = consumed.map(({ lot, quantity }) => ({ ...ctx.require(lotSpace, lot), quantity }));
+  for (const { class: name, unit, min, max } of materials) {
+    const matching = consumedLots.filter((it) => it.class === name && it.unit === unit);
+    const sum = matching.reduce((total, it) => total + BigInt(it.quantity), 0n);
+    const isWithin = sum >= BigInt(min) * BigInt(pieces) && sum <= BigInt(max) * BigInt(pieces);
+    check(isWithin, "MASS_OUT_OF_BOUNDS", { class: name, sum });
+  }
+}
+
+/** Consumes only this job's reservations. Returns what remains reserved. */
+function consume(ctx: Context, { lots }: Job, consumed: LotQuantities): Job["lots"] {
+  const left = new Map(lots.map(({ lot, reserved }) => [bytesToKey(lot), reserved]));
+  for (const { lot, quantity } of consumed) {
+    const reserved = left.get(bytesToKey(lot)) ?? 0;
+    if (quantity > reserved) refuse("QUANTITY_EXCEEDED", { reserved, quantity });
+    consumeLot(ctx, { lot, quantity });
+    left.set(bytesToKey(lot), Quantity.of(reserved - quantity));
+  }
+  return lots.map(({ lot, reserved }) => ({ lot, reserved: left.get(bytesToKey(lot)) ?? reserved }));
+}
+
+const INITIAL_UNIT_STATE: Readonly<Record<Job["type"], Pick<Unit, "royalty" | "status">>> = {
+  order: { royalty: "DUE", status: "MADE" },
+  stock: { royalty: "PAID", status: "LIVE" },
+  test: { royalty: "VOID", status: "MADE" },
+};
+
+function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitted }: NewUnit): Id<"unit"> {
+  const { maker, order, version, kit } = job;
+  check(ctx.get(unitSerials, { maker, serial }) === undefined, "DUPLICATE", { serial });
+  const unit = ctx.newId("unit");
+  ctx.put(unitSerials, { maker, serial }, unit);
+  addUnit(ctx, unit, {
+    job: id,
+    order,
+    version,
+    kit,
+    maker,
+    serial,
+    ...submitted,
+    owner: maker,
+    custodian: maker,
+    quality: "NONE",
+    concession: undefined,
+    parent: undefined,
+    slot: undefined,
+    children: [],
+    height: 0,
+    market: order === undefined ? "" : ctx.require(orders, order).terms.market,
+    flag: "none",
+    lien: undefined,
+    offer: undefined,
+    ...EMPTY_THREAD,
+    ...INITIAL_UNIT_STATE[job.type],
+  });
+  emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
+  return unit;
+}
+
+// J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
+// FAIL stands until the unit is reworked or granted a concession.
+
+const measurements = list(tuple({ code: text(1, 32), value: measureSchema }), 0, CHARACTERISTICS_MAX);
+
+export const inspect = operation({
+  name: "job.inspect",
+  number: 704,
+  fields: {
+    unit: unitId,
+    instrument: idSchema("mach"),
+    values: measurements,
+    /** Digest of the full inspection report. */
+    digest: digestSchema,
+    /** The standard for which an independent laboratory is accredited. */
+    standard: optional(idSchema("stnd")),
+  },
+  who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
+  guard:
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance. It must still be the maker's and not shipped.",
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
+  events: [inspected, ...ORDER_HOOK_EVENTS],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, instrument, values, digest, standard }) {
+    const unit = ctx.require(units, id);
+    const inspector = ctx.acting;
+    requireInspectable(ctx, unit);
+    requireInspector(ctx, unit, standard);
+    requireCalibrated(ctx, instrument);
+    const { characteristics } = ctx.require(designVersions, unit.version);
+    const verdict = verdictOf(characteristics, values);
+    changeUnit(ctx, id, { quality: verdict });
+    const job = ctx.require(jobs, unit.job);
+    changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
+    const eventFields = { job: unit.job, unit: id, inspector, instrument, verdict, digest };
+    emitUnitEvent(ctx, inspected, eventFields);
+    extendJobThread(ctx, inspected, eventFields);
+    if (!equalBytes(inspector, unit.maker)) recordVerdict(ctx, unit.maker, inspector, verdict);
+    unitsInspected(ctx, unit.order, inspector);
+  },
+});
+
+function requireInspectable(ctx: Context, { status, owner, maker, quality, order }: Unit): void {
+  check(isSameId(owner, maker) && (status === "MADE" || status === "LIVE"), "WRONG_STATUS");
+  check(quality === "NONE" || quality === "PASS", "WRONG_STATUS");
+  // The verdict cannot change while the unit is being delivered.
+  check(!isInDelivery(ctx, order), "WRONG_STATUS");
+}
+
+/** A named inspector's independence was checked at placement and is not checked again. */
+function requireInspector(ctx: Context, { order, maker }: Unit, standard: Id<"stnd"> | undefined): void {
+  const named = order === undefined ? undefined : ctx.require(orders, order).terms.inspector;
+  if (named !== undefined) {
+    requireActing(ctx, named);
+    return;
+  }
+  if (equalBytes(maker, ctx.acting)) return;
+  if (standard === undefined) return refuse("NOT_ACCREDITED");
+  requireAccredited(ctx, standard, "lab");
+  requireIndependent(ctx, maker, ctx.acting);
+}
+
+function requireCalibrated(ctx: Context, id: Id<"mach">): void {
+  const { owner, kind, status, calibratedUntil } = ctx.require(machines, id);
+  requireActing(ctx, owner);
+  const isUsable = kind === "instrument" && status === "ACTIVE";
+  check(isUsable && calibratedUntil !== undefined && ctx.now <= calibratedUntil, "NOT_CALIBRATED");
+}
+
+function verdictOf(
+  characteristics: readonly Characteristic[],
+  values: ValueOf<typeof measurements>,
+): "PASS" | "FAIL" {
+  const byCode = new Map(values.map((it) => [it.code, it.value]));
+  check(byCode.size === values.length && byCode.size === characteristics.length, "MEASUREMENTS_MISMATCH");
+  const isWithin = characteristics.map(({ code, lower, upper }) => {
+    const value = byCode.get(code);
+    return value === undefined
+      ? refuse("MEASUREMENTS_MISMATCH", { missing: code })
+      : lower <= value && value <= upper;
+  });
+  return isWithin.every((it) => it) ? "PASS" : "FAIL";
+}
 
 /** Jobs, which turn material lots and licence quota into units. See docs/spec/modules/fabrication.md. */
 export const fabricationModule = {

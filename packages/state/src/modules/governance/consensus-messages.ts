@@ -59,17 +59,15 @@ export const doubleVote = tuple({
 });
 export type DoubleVote = ValueOf<typeof doubleVote>;
 
-type DigestContext = ChainHasher;
-
 /** M-1: the digest that identifies a batch and that its validator signs. */
-export function batchDigest({ chainId, hasher }: DigestContext, batch: SignedBatch): Digest {
+export function batchDigest({ chainId, hasher }: ChainHasher, batch: SignedBatch): Digest {
   const { signature: _, ...unsigned } = batch;
   return domainDigest(hasher, { type: "batch", chainId, epoch: batch.epoch }, encode(batchBody, unsigned));
 }
 
 /** M-1: the digest that a validator signs in a vote. */
 export function voteDigest(
-  { chainId, hasher }: DigestContext,
+  { chainId, hasher }: ChainHasher,
   { phase, epoch, view, height }: Pick<DoubleVote, "phase" | "epoch" | "view" | "height">,
   digest: Digest,
 ): Digest {

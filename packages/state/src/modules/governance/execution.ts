@@ -1,23 +1,11 @@
 /** G-5: executes the action of a passed proposal, validating it against the state at execution time. */
-import {
-  Amount,
-  compareBytes,
-  type Digest,
-  digestSchema,
-  equalBytes,
-  Height,
-  type Id,
-  integer,
-  must,
-} from "@touchmark/core";
-import { chainSpace } from "../../engine/genesis.ts";
+import { Amount, compareBytes, digestSchema, equalBytes, Height, type Id, integer } from "@touchmark/core";
 import { type Context, type EventDefinition, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { ACTIVATIONS_MAX, isWithdrawn, versionAt, versions, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
-import { ARBITERS_MAX, arbiterRoster } from "../../records/governance.ts";
-import type { Action } from "../../records/governance-actions.ts";
+import { type Action, ARBITERS_MAX, arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import {
   findParameterConflict,
@@ -31,7 +19,7 @@ import {
   type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addDependent, removeDependent, requireRole } from "../identity/guards.ts";
+import { addDependent, includesId, removeDependent, requireRole, withoutId } from "../identity/guards.ts";
 import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";
 import {
   confirmSuspension,
@@ -51,7 +39,7 @@ import {
   pauseCurrency,
   resumeCurrency,
 } from "../payments/currency.ts";
-import { DEBIT_CODES, transfer } from "../payments/money.ts";
+import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
 import {
   executeValidatorAdd,
   executeValidatorRemove,
@@ -81,9 +69,9 @@ const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct });
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
   check(isParameterValue(name, value), "PARAMETER_OUT_OF_BOUNDS");
-  const { number, defaultValue: standard } = parameterOf(name);
+  const { number, defaultValue } = parameterOf(name);
   // L-17: a parameter at its default value has no state entry.
-  if (value.value === standard) ctx.remove(parameters, number);
+  if (value.value === defaultValue) ctx.remove(parameters, number);
   else ctx.put(parameters, number, value);
   const conflict = findParameterConflict((it) => ctx.parameter(it));
   if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { constraint: conflict });
@@ -132,23 +120,17 @@ function withdrawKind(ctx: Context, number: number): void {
 
 function restoreKind(ctx: Context, number: number): void {
   check(isWithdrawn(ctx, number), "WRONG_STATUS");
-  const numbers = must(ctx.get(withdrawn, SINGLETON_KEY), "the list of withdrawn operations").filter(
-    (it) => it !== number,
-  );
+  const numbers = (ctx.get(withdrawn, SINGLETON_KEY) ?? []).filter((it) => it !== number);
   if (numbers.length === 0) ctx.remove(withdrawn, SINGLETON_KEY);
   else ctx.put(withdrawn, SINGLETON_KEY, numbers);
   ctx.emit(kindRestored, { operation: number });
 }
 
-interface FundPayment {
-  readonly to: Id<"acct">;
-  readonly currency: string;
-  readonly amount: Amount;
-  readonly digest: Digest;
-}
-
-function spendFund(ctx: Context, { to, currency, amount, digest }: FundPayment): void {
-  const { fund } = ctx.require(chainSpace, SINGLETON_KEY);
+function spendFund(
+  ctx: Context,
+  { to, currency, amount, digest }: Extract<Action, { kind: "fund.spend" }>,
+): void {
+  const fund = fundAccount(ctx);
   check(!equalBytes(fund, to), "SAME_PARTY");
   transfer(ctx, { from: fund, to, currency, amount });
   ctx.emit(fundSpent, { to, currency, amount, digest });
@@ -157,7 +139,7 @@ function spendFund(ctx: Context, { to, currency, amount, digest }: FundPayment):
 function addArbiter(ctx: Context, participant: Id<"acct">): void {
   requireRole(ctx, participant, "arbiter");
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
-  check(!roster.some((it) => equalBytes(it, participant)), "DUPLICATE");
+  check(!includesId(roster, participant), "DUPLICATE");
   check(roster.length < ARBITERS_MAX, "TOO_MANY_OPEN");
   ctx.put(arbiterRoster, SINGLETON_KEY, [...roster, participant].sort(compareBytes));
   // I-12: orders rely on the arbiter's account staying open.
@@ -167,7 +149,7 @@ function addArbiter(ctx: Context, participant: Id<"acct">): void {
 
 function removeArbiter(ctx: Context, participant: Id<"acct">): void {
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
-  const remaining = roster.filter((it) => !equalBytes(it, participant));
+  const remaining = withoutId(roster, participant);
   check(remaining.length < roster.length, "NOT_FOUND");
   if (remaining.length === 0) ctx.remove(arbiterRoster, SINGLETON_KEY);
   else ctx.put(arbiterRoster, SINGLETON_KEY, remaining);

@@ -1,7 +1,13 @@
 import type { Module } from "../../engine/module.ts";
-import { depositEnds, depositEvidence, submitEvidence } from "./evidence.ts";
 import { memberVote, openProposal, proposalCloses, proposalExecutes, vote } from "./proposals.ts";
-import { declareValidatorReady, joiningEnds, rotateValidatorKey } from "./validators.ts";
+import {
+  declareValidatorReady,
+  depositEnds,
+  depositEvidence,
+  joiningEnds,
+  rotateValidatorKey,
+  submitEvidence,
+} from "./validators.ts";
 
 /** Proposals and votes, changes to the validator set, and evidence of misbehaviour. */
 export const governanceModule = {

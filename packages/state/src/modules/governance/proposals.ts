@@ -6,22 +6,20 @@
  * The action is validated when the proposal opens and again at execution. A junk proposal cannot block its
  * kind and target for long: the vote that rejects it and the right proposal fit in one transaction.
  */
-import {
-  addNanos,
-  boolean,
-  bytesToKey,
-  equalBytes,
-  type Id,
-  idSchema,
-  must,
-  Nanos,
-  text,
-} from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { addNanos, boolean, bytesToKey, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
-import { memberVotes, openProposals, type Proposal, proposals, type Vote } from "../../records/governance.ts";
-import { ACTION_RULES, actionSchema, openProposalKey } from "../../records/governance-actions.ts";
+import {
+  ACTION_RULES,
+  actionSchema,
+  memberVotes,
+  openProposalKey,
+  openProposals,
+  type Proposal,
+  proposals,
+  type Vote,
+} from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
@@ -35,20 +33,13 @@ const proposalOpened = event("proposal.opened", 1000, {
   proposer: acct,
   closesAt: Nanos.schema,
 });
-const proposalVoted = event("proposal.voted", 1001, {
-  proposal: proposalId,
-  by: acct,
-  approves: boolean,
-});
+const proposalVoted = event("proposal.voted", 1001, { proposal: proposalId, by: acct, approves: boolean });
 const memberVoted = event("proposal.memberVoted", 1002, {
   proposal: proposalId,
   by: acct,
   approves: boolean,
 });
-const proposalPassed = event("proposal.passed", 1003, {
-  proposal: proposalId,
-  executesAt: Nanos.schema,
-});
+const proposalPassed = event("proposal.passed", 1003, { proposal: proposalId, executesAt: Nanos.schema });
 const proposalRejected = event("proposal.rejected", 1004, { proposal: proposalId });
 const proposalVetoed = event("proposal.vetoed", 1005, { proposal: proposalId });
 const proposalExecuted = event("proposal.executed", 1006, { proposal: proposalId });
@@ -61,7 +52,8 @@ type ProposalId = Id<"prop">;
 const MIN_DELAY = Nanos.of(1n);
 
 function requireVoter(ctx: Context): void {
-  check(isVoter(ctx, ctx.acting), "NOT_A_VALIDATOR");
+  const isVoter = votersOf(ctx).some((it) => equalBytes(it.participant, ctx.acting));
+  check(isVoter, "NOT_A_VALIDATOR");
 }
 
 function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status: Proposal["status"]): void {
@@ -72,7 +64,7 @@ function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status
 
 /** Stores the proposal after a vote or at `closesAt`, passing or rejecting it once that is decided. */
 function settle(ctx: Context, id: ProposalId, proposal: Proposal, isClosing: boolean): void {
-  const { isPassed, cannotPass: isLost } = tallyOf(ctx, proposal);
+  const { isPassed, cannotPass } = tallyOf(ctx, proposal);
   if (isPassed) {
     const { delay } = ACTION_RULES[proposal.action.kind];
     const executesAt = addNanos(ctx.now, delay === undefined ? MIN_DELAY : ctx.parameter(delay));
@@ -82,7 +74,7 @@ function settle(ctx: Context, id: ProposalId, proposal: Proposal, isClosing: boo
     ctx.emit(proposalPassed, { proposal: id, executesAt });
     return;
   }
-  if (!isLost && !isClosing) {
+  if (!cannotPass && !isClosing) {
     ctx.put(proposals, id, proposal);
     return;
   }
@@ -144,7 +136,7 @@ export const openProposal = operation({
     const indexKey = openProposalKey(action);
     check(ctx.get(openProposals, indexKey) === undefined, "DUPLICATE");
     check(closesAt > ctx.now, "DEADLINE_PASSED");
-    check(closesAt <= addNanos(ctx.now, ctx.parameter("proposalTerm")), "DEADLINE_OUT_OF_BOUNDS");
+    check(closesAt <= fromNow(ctx, "proposalTerm"), "DEADLINE_OUT_OF_BOUNDS");
     const refusal = ctx.attempt(() => execute(ctx, action), "dryRun");
     if (refusal !== undefined) refuse(refusal.code, refusal.data);
     const proposer = ctx.acting;
@@ -177,16 +169,11 @@ function withVote(ctx: Context, votes: readonly Vote[], newVote: Vote): readonly
   return [...countedVotes(ctx, votes).filter((it) => it !== oldVote), newVote];
 }
 
-/** The deadline for voting, or undefined if the proposal is finished. */
-function votingDeadline({ status, closesAt, executesAt }: Proposal): Nanos | undefined {
-  if (status === "OPEN") return closesAt;
-  return status === "PASSED" ? executesAt : undefined;
-}
-
 function requireVotable(ctx: Context, id: ProposalId): Proposal {
   const proposal = ctx.require(proposals, id);
-  const until = votingDeadline(proposal);
-  if (until === undefined) return refuse("WRONG_STATUS");
+  const { status, closesAt, executesAt } = proposal;
+  const until = status === "OPEN" ? closesAt : executesAt;
+  check((status === "OPEN" || status === "PASSED") && until !== undefined, "WRONG_STATUS");
   check(ctx.now <= until, "DEADLINE_PASSED");
   return proposal;
 }
@@ -268,10 +255,6 @@ function votersOf(state: StateView): readonly Member[] {
   return currentValidators(state).filter((it) => it.suspendedAt === undefined);
 }
 
-function isVoter(state: StateView, participant: Id<"acct">): boolean {
-  return votersOf(state).some((it) => equalBytes(it.participant, participant));
-}
-
 /** The votes cast by participants that can still vote. */
 function countedVotes(state: StateView, votes: readonly Vote[]): readonly Vote[] {
   const voters = new Set(votersOf(state).map((it) => bytesToKey(it.participant)));
@@ -285,7 +268,7 @@ interface Tally {
 }
 
 export function tallyOf(state: StateView, { action, votes }: Pick<Proposal, "action" | "votes">): Tally {
-  const n = must(currentValidators(state).length, "the size of the validator set");
+  const n = currentValidators(state).length;
   const needed = ACTION_RULES[action.kind].threshold === "quorum" ? quorumOf(n) : majorityOf(n);
   const counted = countedVotes(state, votes);
   const against = counted.filter((it) => !it.approves).length;

@@ -5,8 +5,8 @@
 import { digestSchema, equalBytes, type Id, idSchema, Nanos, optional, text } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { acct, credentials, participants, type Role } from "../../records/identity.ts";
-import { hasRole, requireVerified } from "./guards.ts";
+import { acct, credentials, type Role } from "../../records/identity.ts";
+import { hasRole, requireActing, requireNotClosed, requireVerified } from "./guards.ts";
 
 const credentialIssued = event("credential.issued", 160, {
   credential: idSchema("cred"),
@@ -47,7 +47,7 @@ export const issue = operation({
     const issuer = ctx.acting;
     requireCredentialIssuer(ctx, issuer);
     check(!equalBytes(subject, issuer), "SAME_PARTY");
-    check(ctx.require(participants, subject).status !== "CLOSED", "CLOSED");
+    requireNotClosed(ctx, subject);
     if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
     const credential = ctx.newId("cred");
     ctx.put(credentials, credential, { issuer, subject, type, digest, until, status: "VALID" });
@@ -67,7 +67,7 @@ export const revoke = operation({
   run(ctx, { credential: id }) {
     const credential = ctx.require(credentials, id);
     const { issuer, subject, status, until } = credential;
-    check(equalBytes(issuer, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, issuer);
     check(status === "VALID", "WRONG_STATUS");
     if (until !== undefined) check(ctx.now <= until, "DEADLINE_PASSED");
     ctx.put(credentials, id, { ...credential, status: "REVOKED" });

@@ -7,13 +7,16 @@ import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { AFFILIATES_MAX, acct, delegations, participants, scopeFields } from "../../records/identity.ts";
-import { includesId, requireValidScope, updateParticipant } from "./guards.ts";
+import {
+  requireActing,
+  requireNotClosed,
+  requireValidScope,
+  updateParticipant,
+  withoutId,
+} from "./guards.ts";
 
 const delegationFields = { delegation: idSchema("dlgt"), from: acct, to: acct } as const;
-const delegationOffered = event("delegation.offered", 150, {
-  ...delegationFields,
-  until: Nanos.schema,
-});
+const delegationOffered = event("delegation.offered", 150, { ...delegationFields, until: Nanos.schema });
 const delegationAccepted = event("delegation.accepted", 151, delegationFields);
 export const delegationRevoked = event("delegation.revoked", 152, delegationFields);
 const delegationExpired = event("delegation.expired", 153, delegationFields);
@@ -44,7 +47,7 @@ function endDelegation(
   ctx.cancelTimer(delegationExpires, until, pair);
   ctx.remove(delegations, pair);
   const { delegates } = ctx.require(participants, from);
-  updateParticipant(ctx, from, { delegates: delegates.filter((it) => !equalBytes(it, to)) });
+  updateParticipant(ctx, from, { delegates: withoutId(delegates, to) });
   ctx.emit(outcome, { delegation: id, from, to });
 }
 
@@ -68,8 +71,8 @@ export const offer = operation({
   run(ctx, { to, ...scope }) {
     const from = ctx.acting;
     check(!equalBytes(from, to), "SAME_PARTY");
-    const { delegates, status } = ctx.require(participants, from);
-    check(status !== "CLOSED" && ctx.require(participants, to).status !== "CLOSED", "CLOSED");
+    const { delegates } = requireNotClosed(ctx, from);
+    requireNotClosed(ctx, to);
     check(ctx.get(delegations, { from, to }) === undefined, "DUPLICATE");
     check(delegates.length < AFFILIATES_MAX, "TOO_MANY_OPEN");
     requireValidScope(ctx, scope);
@@ -112,7 +115,7 @@ export const revoke = operation({
   by: ["key"],
   since: 1,
   run(ctx, pair) {
-    check(includesId([pair.from, pair.to], ctx.acting), "NOT_YOURS");
+    requireActing(ctx, pair.from, pair.to);
     endDelegation(ctx, { from: pair.from, to: pair.to }, delegationRevoked);
   },
 });

@@ -3,8 +3,8 @@
  * running job cannot be rekeyed, transferred or retired.
  */
 
-import { addNanos, digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { event, operation } from "../../engine/module.ts";
+import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
+import { event, fromNow, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
 import {
@@ -15,11 +15,11 @@ import {
   participants,
   publicKey,
 } from "../../records/identity.ts";
-import { requireAccredited } from "./accreditation.ts";
 import {
   closeObject,
-  includesId,
   openObject,
+  requireAccredited,
+  requireActing,
   requireIdle,
   requireIndependent,
   requireOwnMachine,
@@ -209,7 +209,7 @@ export const calibrate = operation({
     check(machine.status !== "RETIRED", "WRONG_STATUS");
     requireIndependent(ctx, machine.owner, auditor);
     check(until > ctx.now, "DEADLINE_PASSED");
-    check(until <= addNanos(ctx.now, ctx.parameter("calibrationMax")), "DEADLINE_OUT_OF_BOUNDS");
+    check(until <= fromNow(ctx, "calibrationMax"), "DEADLINE_OUT_OF_BOUNDS");
     // Otherwise any auditor could cut short another auditor's calibration.
     check(machine.calibratedUntil === undefined || until > machine.calibratedUntil, "DEADLINE_OUT_OF_BOUNDS");
     ctx.put(machines, id, { ...machine, calibratedUntil: until });
@@ -261,7 +261,7 @@ export const accept = operation({
     const machine = ctx.require(machines, id);
     const { owner: from, offer: to } = machine;
     check(to !== undefined, "WRONG_STATUS");
-    check(equalBytes(to, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, to);
     requireVerified(ctx, to);
     requireIdle(machine);
     closeObject(ctx, from);
@@ -285,7 +285,7 @@ export const rescind = operation({
   run(ctx, { machine: id }) {
     const machine = ctx.require(machines, id);
     check(machine.offer !== undefined, "WRONG_STATUS");
-    check(includesId([machine.owner, machine.offer], ctx.acting), "NOT_YOURS");
+    requireActing(ctx, machine.owner, machine.offer);
     ctx.put(machines, id, { ...machine, offer: undefined });
     ctx.emit(machineRescinded, { machine: id });
   },

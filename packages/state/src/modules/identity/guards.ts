@@ -1,7 +1,13 @@
 /** Checks and updates on participants and machines that all modules share. */
-import { addNanos, bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { type Context, fromNow } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import {
+  type Accreditation,
+  accreditationHolders,
+  accreditations,
+  type Office,
+} from "../../records/certification.ts";
 import {
   delegations,
   type Equipment,
@@ -33,6 +39,18 @@ export function requireOwnKey(ctx: Context): void {
   check(ctx.via === "key", "NOT_PERMITTED");
 }
 
+/** Refuses with NOT_YOURS unless the acting participant is one of `parties`. */
+export function requireActing(ctx: Context, ...parties: readonly (Id<"acct"> | undefined)[]): void {
+  for (const party of parties) if (isSameId(party, ctx.acting)) return;
+  refuse("NOT_YOURS");
+}
+
+export function requireNotClosed(ctx: Context, id: Id<"acct">): Participant {
+  const participant = ctx.require(participants, id);
+  check(participant.status !== "CLOSED", "CLOSED");
+  return participant;
+}
+
 export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
   const participant = ctx.require(participants, id);
   check(participant.status === "VERIFIED", "NOT_VERIFIED");
@@ -41,8 +59,7 @@ export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
 
 /** Counts an open object. `openObjectsMax` bounds the state that one participant can accumulate. */
 export function openObject(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.require(participants, id);
-  check(participant.status !== "CLOSED", "CLOSED");
+  const participant = requireNotClosed(ctx, id);
   check(participant.openObjects < ctx.parameter("openObjectsMax"), "TOO_MANY_OPEN");
   ctx.put(participants, id, { ...participant, openObjects: participant.openObjects + 1 });
 }
@@ -54,8 +71,7 @@ export function closeObject(ctx: Context, id: Id<"acct">): void {
 
 /** I-12: counts an entity that pays or relies on the participant, which prevents it from closing. */
 export function addDependent(ctx: Context, id: Id<"acct">): void {
-  const participant = ctx.require(participants, id);
-  check(participant.status !== "CLOSED", "CLOSED");
+  const participant = requireNotClosed(ctx, id);
   ctx.put(participants, id, { ...participant, dependents: participant.dependents + 1 });
 }
 
@@ -93,10 +109,7 @@ export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, no
  */
 function sharesLegalEntity(state: StateView, group: readonly Id<"acct">[], other: Id<"acct">): boolean {
   const otherDigest = verifiedLegalDigest(state, other);
-  return group.some((id) => {
-    const memberDigest = verifiedLegalDigest(state, id);
-    return memberDigest !== undefined && otherDigest !== undefined && equalBytes(memberDigest, otherDigest);
-  });
+  return group.some((id) => isSameId(verifiedLegalDigest(state, id), otherDigest));
 }
 
 function verifiedLegalDigest(state: StateView, id: Id<"acct">): Uint8Array | undefined {
@@ -112,10 +125,23 @@ export function includesId(ids: readonly Uint8Array[], id: Uint8Array): boolean 
   return ids.some((it) => equalBytes(it, id));
 }
 
+export function withoutId<T extends Uint8Array>(ids: readonly T[], id: T): readonly T[] {
+  return ids.filter((it) => !equalBytes(it, id));
+}
+
+/** Whether both ids are present and equal. */
+export function isSameId(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+  return a !== undefined && b !== undefined && equalBytes(a, b);
+}
+
+export function requireDistinct(values: readonly (string | number)[]): void {
+  check(new Set(values).size === values.length, "DUPLICATE");
+}
+
 /** Returns the machine if the acting participant owns it and it is not retired. */
 export function requireOwnMachine(ctx: Context, id: Id<"mach">): Equipment {
   const machine = ctx.require(machines, id);
-  check(equalBytes(machine.owner, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, machine.owner);
   check(machine.status !== "RETIRED", "WRONG_STATUS");
   return machine;
 }
@@ -141,16 +167,56 @@ export function revokeSessions(ctx: Context, id: Id<"acct">): void {
   updateParticipant(ctx, id, { sessionGeneration: sessionGeneration + 1 });
 }
 
-function isUnique(values: readonly (string | number)[]): boolean {
-  return new Set(values).size === values.length;
-}
-
 /**
  * L-8: validates the scope of a new session or delegation. The engine rejects operations that cannot be
  * delegated when they are used, and `setTimer` refuses an expiry in the past.
  */
 export function requireValidScope(ctx: Context, { ops, limits, until }: Scope): void {
-  check(until <= addNanos(ctx.now, ctx.parameter("sessionMax")), "DEADLINE_OUT_OF_BOUNDS");
+  check(until <= fromNow(ctx, "sessionMax"), "DEADLINE_OUT_OF_BOUNDS");
+  requireDistinct(ops);
   // Two limits for one currency would be ambiguous.
-  check(isUnique(ops) && isUnique(limits.map((it) => it.currency)), "DUPLICATE");
+  requireDistinct(limits.map((it) => it.currency));
+}
+
+// Accreditation lookups. They are here, below `certification`, because machine calibration needs them.
+
+/** Q-2: the accreditation's effective status at `now`. */
+export function accreditationStatus({ status, until }: Accreditation, now: Nanos): Accreditation["status"] {
+  const isExpired = now > until && status !== "REVOKED";
+  return isExpired ? "EXPIRED" : status;
+}
+
+/** Laboratories need no role, only verification. */
+const ROLE_BY_OFFICE = { certifier: "certifier", auditor: "auditor", lab: undefined } as const;
+
+export function isEligibleFor(state: StateView, holder: Id<"acct">, office: Office, now: Nanos): boolean {
+  const participant = state.get(participants, holder);
+  const role = ROLE_BY_OFFICE[office];
+  if (participant?.status !== "VERIFIED") return false;
+  return role === undefined || hasRole(participant, role, now);
+}
+
+/** The accreditation under which the holder may act at `now`, if any. */
+export function accreditationOf(
+  state: StateView,
+  key: Pick<Accreditation, "standard" | "holder" | "office">,
+  now: Nanos,
+): Id<"accr"> | undefined {
+  const id = state.get(accreditationHolders, key);
+  const record = id === undefined ? undefined : state.get(accreditations, id);
+  if (record === undefined || accreditationStatus(record, now) !== "ACTIVE") return undefined;
+  return isEligibleFor(state, key.holder, key.office, now) ? id : undefined;
+}
+
+/** The acting participant's accreditation for the first of `offices` it holds, or NOT_ACCREDITED. */
+export function requireAccredited(
+  ctx: Context,
+  standard: Id<"stnd">,
+  ...offices: readonly Office[]
+): Id<"accr"> {
+  for (const office of offices) {
+    const id = accreditationOf(ctx, { standard, holder: ctx.acting, office }, ctx.now);
+    if (id !== undefined) return id;
+  }
+  return refuse("NOT_ACCREDITED", { standard });
 }

@@ -24,8 +24,7 @@ export function possessionDigest(
   binding: Uint8Array,
 ): Uint8Array {
   const fields = concatBytes(encode(keys.key, key), binding);
-  const type = `possession-${keyKind}`;
-  return chainDigest(chain, type, fields);
+  return chainDigest(chain, `possession-${keyKind}`, fields);
 }
 
 interface KeyRegistration {

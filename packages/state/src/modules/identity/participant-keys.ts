@@ -6,13 +6,20 @@
  * to object by rotating twice, or extend its own.
  */
 
-import { addNanos, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { equalBytes, type Id, Nanos } from "@touchmark/core";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
 import { acct, type Participant, participants, publicKey, type Recovery } from "../../records/identity.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
-import { hasRole, requireIndependent, requireRole, revokeSessions, updateParticipant } from "./guards.ts";
+import {
+  hasRole,
+  requireIndependent,
+  requireNotClosed,
+  requireRole,
+  revokeSessions,
+  updateParticipant,
+} from "./guards.ts";
 import { claimKey, proofSchema, recoveryKeyBinding } from "./key-registry.ts";
 
 const keyRotated = event("participant.rotated", 108, { participant: acct, key: publicKey });
@@ -28,7 +35,6 @@ export const previousKeyExpires = timer({
   number: 101,
   fields: { participant: acct },
   guard: "End the period in which the previous key may object.",
-  events: [],
   run(ctx, { participant: id }) {
     updateParticipant(ctx, id, { previousKey: undefined, previousKeyUntil: undefined });
   },
@@ -54,8 +60,7 @@ export const rotateKey = operation({
   since: 1,
   run(ctx, { key, proof }) {
     const id = ctx.acting;
-    const participant = ctx.require(participants, id);
-    check(participant.status !== "CLOSED", "CLOSED");
+    const participant = requireNotClosed(ctx, id);
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
     keepAsPreviousKey(ctx, id, participant);
@@ -68,7 +73,7 @@ export const rotateKey = operation({
 function keepAsPreviousKey(ctx: Context, id: Id<"acct">, { key, previousKeyUntil }: Participant): void {
   if (previousKeyUntil !== undefined && ctx.now <= previousKeyUntil) return;
   clearPreviousKey(ctx, id);
-  const until = addNanos(ctx.now, ctx.parameter("rotationObjection"));
+  const until = fromNow(ctx, "rotationObjection");
   updateParticipant(ctx, id, { previousKey: key, previousKeyUntil: until });
   ctx.setTimer(previousKeyExpires, until, { participant: id });
 }
@@ -99,12 +104,11 @@ export const setRecoveryKey = operation({
   since: 1,
   run(ctx, { key, proof }) {
     const id = ctx.acting;
-    const { pendingRecoveryKey, recovery, status } = ctx.require(participants, id);
-    check(status !== "CLOSED", "CLOSED");
+    const { pendingRecoveryKey, recovery } = requireNotClosed(ctx, id);
     check(pendingRecoveryKey === undefined && recovery === undefined, "WRONG_STATUS");
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: recoveryKeyBinding(id), proof });
-    const due = addNanos(ctx.now, ctx.parameter("recoveryKeyDelay"));
+    const due = fromNow(ctx, "recoveryKeyDelay");
     updateParticipant(ctx, id, { pendingRecoveryKey: { key, due } });
     ctx.setTimer(recoveryKeyActivates, due, { participant: id });
     ctx.emit(recoveryKeyPending, { participant: id, key, due });
@@ -135,10 +139,7 @@ const recoveryStarted = event("participant.recoveryStarted", 111, {
   due: Nanos.schema,
 });
 const OBJECTION_TARGETS = ["recovery", "recoveryKey"] as const;
-const objected = event("participant.objected", 112, {
-  participant: acct,
-  to: choice(OBJECTION_TARGETS),
-});
+const objected = event("participant.objected", 112, { participant: acct, to: choice(OBJECTION_TARGETS) });
 const recoverySeconded = event("participant.recoverySeconded", 113, {
   participant: acct,
   by: acct,
@@ -170,7 +171,11 @@ export const recoveryDue = timer({
     clearPreviousKey(ctx, id);
     revokeSessions(ctx, id);
     revokeDelegationsOf(ctx, id);
-    updateParticipant(ctx, id, { key, recovery: undefined, recoveryBarredUntil: cooldownEnd(ctx) });
+    updateParticipant(ctx, id, {
+      key,
+      recovery: undefined,
+      recoveryBarredUntil: fromNow(ctx, "recoveryCooldown"),
+    });
     ctx.emit(recovered, { participant: id, key });
   },
 });
@@ -179,10 +184,6 @@ export const recoveryDue = timer({
 function isRegistrar(ctx: Context, id: Id<"acct">): boolean {
   const participant = ctx.require(participants, id);
   return participant.status === "VERIFIED" && hasRole(participant, "registrar", ctx.now);
-}
-
-function cooldownEnd(ctx: Context): Nanos {
-  return addNanos(ctx.now, ctx.parameter("recoveryCooldown"));
 }
 
 /** Moves the recovery to its next stage and reschedules the timer. */
@@ -195,7 +196,7 @@ function advanceRecovery(ctx: Context, id: Id<"acct">, next: Recovery): void {
 
 /** The cooldown applies to failed recoveries too, since each attempt discards a pending recovery key. */
 function abandonRecovery(ctx: Context, id: Id<"acct">): void {
-  updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil: cooldownEnd(ctx) });
+  updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil: fromNow(ctx, "recoveryCooldown") });
   ctx.emit(recoveryStopped, { participant: id });
 }
 
@@ -220,15 +221,14 @@ export const recover = operation({
   run(ctx, { participant: id, key, proof }) {
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
-    const { status, recovery, recoveryBarredUntil } = ctx.require(participants, id);
-    check(status !== "CLOSED", "CLOSED");
+    const { status, recovery, recoveryBarredUntil } = requireNotClosed(ctx, id);
     // I-13: recovering the fund's key would give a registrar control of the fund.
     check(status !== "FUND" && recovery === undefined, "WRONG_STATUS");
     check(recoveryBarredUntil === undefined || ctx.now > recoveryBarredUntil, "COOLDOWN");
     // Register the key now so that it cannot be registered for anything else during the delay.
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
-    const due = addNanos(ctx.now, ctx.parameter("recoveryDelay"));
+    const due = fromNow(ctx, "recoveryDelay");
     // A recovery key set by a thief would survive the recovery and could stop its second stage.
     dropPendingRecoveryKey(ctx, id);
     advanceRecovery(ctx, id, { key, registrar: ctx.acting, second: undefined, due, objected: false });
@@ -272,7 +272,7 @@ function objectToRecovery(ctx: Context, id: Id<"acct">): void {
     return;
   }
   check(!recovery.objected, "WRONG_STATUS");
-  advanceRecovery(ctx, id, { ...recovery, objected: true, due: cooldownEnd(ctx) });
+  advanceRecovery(ctx, id, { ...recovery, objected: true, due: fromNow(ctx, "recoveryCooldown") });
   ctx.emit(objected, { participant: id, to: "recovery" });
 }
 
@@ -296,7 +296,7 @@ export const recoverSecond = operation({
     // The second registrar vouches for this specific key, not for whichever recovery is in progress.
     check(equalBytes(recovery.key, key), "KEY_MISMATCH");
     requireIndependent(ctx, recovery.registrar, ctx.acting);
-    const due = addNanos(ctx.now, ctx.parameter("recoverySecondDelay"));
+    const due = fromNow(ctx, "recoverySecondDelay");
     advanceRecovery(ctx, id, { ...recovery, second: ctx.acting, due });
     ctx.emit(recoverySeconded, { participant: id, by: ctx.acting, due });
   },

@@ -33,11 +33,14 @@ import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   hasRole,
   includesId,
+  requireActing,
   requireIndependent,
+  requireNotClosed,
   requireRole,
   requireVerified,
   revokeSessions,
   updateParticipant,
+  withoutId,
 } from "./guards.ts";
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { clearPreviousKey, dropPendingRecoveryKey } from "./participant-keys.ts";
@@ -215,8 +218,7 @@ export const withdrawRole = operation({
     const { by } = requireGrantedRole(ctx, id, role);
     const { registrar } = ctx.require(participants, id);
     // Otherwise one dishonest registrar could strip every participant of its roles.
-    const isResponsible = [by, registrar].some((it) => it !== undefined && equalBytes(it, ctx.acting));
-    check(isResponsible, "NOT_YOURS");
+    requireActing(ctx, by, registrar);
     removeRole(ctx, id, role, ctx.acting);
   },
 });
@@ -251,15 +253,14 @@ const consentSchema = tuple({ until: Nanos.schema, signature: proofSchema });
 
 /** A closed participant keeps its existing affiliates but cannot gain new ones. */
 function addAffiliate(ctx: Context, id: Id<"acct">, to: Id<"acct">): void {
-  const { affiliates, status } = ctx.require(participants, id);
-  check(status !== "CLOSED", "CLOSED");
+  const { affiliates } = requireNotClosed(ctx, id);
   check(affiliates.length < AFFILIATES_MAX, "TOO_MANY_OPEN");
   updateParticipant(ctx, id, { affiliates: [...affiliates, to] });
 }
 
 function removeAffiliate(ctx: Context, id: Id<"acct">, from: Id<"acct">): void {
   const { affiliates } = ctx.require(participants, id);
-  updateParticipant(ctx, id, { affiliates: affiliates.filter((it) => !equalBytes(it, from)) });
+  updateParticipant(ctx, id, { affiliates: withoutId(affiliates, from) });
 }
 
 export const affiliate = operation({
@@ -342,8 +343,7 @@ export const participantReinstated = event("participant.reinstated", 107, {
 function requireOwnRegistrant(ctx: Context, id: Id<"acct">): Participant {
   requireRole(ctx, ctx.acting, "registrar");
   const participant = ctx.require(participants, id);
-  const { registrar } = participant;
-  check(registrar !== undefined && equalBytes(registrar, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, participant.registrar);
   return participant;
 }
 
@@ -460,8 +460,7 @@ export const closeParticipant = operation({
   since: 1,
   run(ctx) {
     const id = ctx.acting;
-    const { status, openObjects, balances, dependents, recovery } = ctx.require(participants, id);
-    check(status !== "CLOSED", "CLOSED");
+    const { openObjects, balances, dependents, recovery } = requireNotClosed(ctx, id);
     const isUnused = openObjects === 0 && balances === 0 && dependents === 0 && recovery === undefined;
     const isValidator = readMembers(ctx).some((it) => equalBytes(it.participant, id));
     check(isUnused && !isValidator, "STILL_OPEN", { openObjects, balances, dependents });

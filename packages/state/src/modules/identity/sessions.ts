@@ -14,7 +14,7 @@ import {
   scopeFields,
   sessions,
 } from "../../records/identity.ts";
-import { closeObject, openObject, requireValidScope } from "./guards.ts";
+import { closeObject, openObject, requireActing, requireValidScope } from "./guards.ts";
 import { claimKey, proofSchema } from "./key-registry.ts";
 
 const sess = idSchema("sess");
@@ -84,7 +84,7 @@ export const revoke = operation({
   since: 1,
   run(ctx, { session: id }) {
     const { grantor } = ctx.require(sessions, id);
-    check(equalBytes(grantor, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, grantor);
     if (ctx.via === "session") {
       const senderKey = ctx.require(keys, ctx.sender);
       check(senderKey.kind === "session" && equalBytes(senderKey.id, id), "NOT_YOURS");

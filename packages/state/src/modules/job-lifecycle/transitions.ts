@@ -1,28 +1,91 @@
-/** Job updates shared with other modules: ending a job, its digital thread (J-2) and its dues. */
-import { encode, type Fields, type Id, Quantity, type TupleOf } from "@touchmark/core";
+/** Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1). */
+
+import {
+  digestSchema,
+  encode,
+  type Fields,
+  type Id,
+  idSchema,
+  Nanos,
+  optional,
+  Quantity,
+  type TupleOf,
+  text,
+} from "@touchmark/core";
 import { appendToThread, eventDigest } from "../../engine/digital-thread.ts";
-import type { Context, EventDefinition, TimerName } from "../../engine/module.ts";
-import { type Job, jobId, jobs } from "../../records/fabrication.ts";
+import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
+import { verdict } from "../../records/certification.ts";
+import { versionId } from "../../records/designs.ts";
+import { JOB_TYPES, type Job, jobId, jobs, lotQuantities } from "../../records/fabrication.ts";
+import { choice, countSchema } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { units } from "../../records/units.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { adjustJobCount, closeObject } from "../identity/guards.ts";
-import { postKitFee } from "../kits/fees.ts";
+import { postKitFee } from "../kits/module.ts";
 import { releaseQuota } from "../licences/quota.ts";
-import { releaseLot } from "../materials/stock.ts";
+import { stockReleased as lotReleased, releaseLot } from "../materials/lots.ts";
 import { releaseHold } from "../payments/money.ts";
+import { retired as sealRetired } from "../unit-lifecycle/seal-events.ts";
 import { voidUnit } from "../unit-lifecycle/transitions.ts";
-import { aborted, completed } from "./events.ts";
+import { partRemoved, removed, scrapped as unitScrapped } from "../unit-lifecycle/unit-events.ts";
 
-const NOTHING = Quantity.of(0);
+export const opened = event("job.opened", 700, {
+  job: jobId,
+  maker: acct,
+  type: choice(JOB_TYPES),
+  order: optional(idSchema("ordr")),
+  version: versionId,
+  kit: optional(idSchema("kit")),
+  machine: idSchema("mach"),
+  qty: countSchema,
+  settingsDigest: digestSchema,
+  dueBy: Nanos.schema,
+});
+/** `content` is the digest of the file that the machine reports fabricating from. */
+export const started = event("job.started", 701, {
+  job: jobId,
+  machine: idSchema("mach"),
+  content: digestSchema,
+});
+export const stepRecorded = event("job.stepRecorded", 702, {
+  job: jobId,
+  machine: idSchema("mach"),
+  step: text(1, 32),
+  paramsDigest: digestSchema,
+  telemetryRoot: digestSchema,
+  from: Nanos.schema,
+  to: Nanos.schema,
+});
+export const produced = event("job.produced", 703, {
+  job: jobId,
+  units: countSchema,
+  scrap: countSchema,
+  consumed: lotQuantities,
+});
+/** `digest` identifies the full inspection report. The ledger computed `verdict` from the measurements. */
+export const inspected = event("job.inspected", 704, {
+  job: jobId,
+  unit: idSchema("unit"),
+  inspector: acct,
+  instrument: idSchema("mach"),
+  verdict,
+  digest: digestSchema,
+});
+const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;
+export const aborted = event("job.aborted", 705, ended);
+export const completed = event("job.completed", 706, ended);
+
+/** Events from other modules that ending a job can emit. */
+const ENDING_EVENTS = [lotReleased, unitScrapped, removed, partRemoved, sealRetired] as const;
+export const ABORT_EVENTS = [aborted, ...ENDING_EVENTS] as const;
+export const END_EVENTS = [aborted, completed, ...ENDING_EVENTS] as const;
+
+// Job updates shared with other modules: ending a job, its digital thread (J-2) and its dues.
 
 /** The timer's name only. The handler is in the fabrication module. */
 export const JOB_OVERDUE = { name: "job.overdue", fields: { job: jobId } } as const satisfies TimerName;
-
-/** Aborts the open jobs of a cancelled order. The caller must declare `ABORT_EVENTS`. */
-export function abortJobs(ctx: Context, ids: readonly Id<"job">[]): void {
-  for (const id of ids) endJob(ctx, id, "ABORTED", 0);
-}
 
 export function isJobOpen({ status }: Job): boolean {
   return status === "OPEN" || status === "RUNNING";
@@ -47,7 +110,7 @@ export function endJob(
   adjustJobCount(ctx, job.machine, -1);
   closeObject(ctx, job.maker);
   ctx.cancelTimer(JOB_OVERDUE, job.dueBy, { job: id });
-  const lots = job.lots.map(({ lot }) => ({ lot, reserved: NOTHING }));
+  const lots = job.lots.map(({ lot }) => ({ lot, reserved: Quantity.of(0) }));
   changeJob(ctx, id, { status, lots, royaltyHold: undefined, tested: [] });
   emitJobEvent(ctx, status === "COMPLETED" ? completed : aborted, { job: id, made, scrapped });
 }

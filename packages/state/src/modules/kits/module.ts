@@ -4,15 +4,18 @@
  *
  *   publish → LIVE → retire → RETIRED
  */
-import { Amount, digestSchema, equalBytes, type Id, idSchema, integer, text } from "@touchmark/core";
+import { Amount, type Digest, digestSchema, type Id, idSchema, integer, must, text } from "@touchmark/core";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { type Job, jobs } from "../../records/fabrication.ts";
 import { currencyCode } from "../../records/fields.ts";
-import { acct, machines } from "../../records/identity.ts";
+import { acct, machines, participants } from "../../records/identity.ts";
 import { type Kit, kitId, kitSettings, kits } from "../../records/kits.ts";
-import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { closeObject, openObject, requireRole } from "../identity/guards.ts";
+import { holds } from "../../records/payments.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { requireAvailableVersion } from "../designs/versions.ts";
+import { closeObject, openObject, requireActing, requireRole } from "../identity/guards.ts";
+import { fundAccount, multiplyAmount, postHold } from "../payments/money.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;
 
@@ -64,7 +67,7 @@ const publish = operation({
 
 function requirePassedTestJob(ctx: Context, id: Id<"job">): Job {
   const job = ctx.require(jobs, id);
-  check(equalBytes(job.maker, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, job.maker);
   const isTest = job.type === "test" && job.status === "COMPLETED";
   check(isTest && job.passed > 0 && job.failed === 0, "TEST_NOT_PASSED");
   return job;
@@ -72,7 +75,7 @@ function requirePassedTestJob(ctx: Context, id: Id<"job">): Job {
 
 function requireOwnKit(ctx: Context, id: Id<"kit">): Kit {
   const kit = ctx.require(kits, id);
-  check(equalBytes(kit.author, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, kit.author);
   check(kit.status === "LIVE", "WRONG_STATUS");
   return kit;
 }
@@ -121,3 +124,49 @@ export const kitsModule = {
   },
   timers: [],
 } as const satisfies Module;
+
+// Payment of kit fees. A kit's author earns a fee for each unit made with the kit's settings.
+
+export const feePaid = event("kit.feePaid", 433, {
+  kit: kitId,
+  hold: idSchema("hold"),
+  payee: acct,
+  currency: currencyCode,
+  amount: Amount.schema,
+  units: integer(1, Number.MAX_SAFE_INTEGER),
+});
+
+/** The live kit with these settings, if any. A maker who uses the settings must name that kit. */
+export function findLiveKit(
+  state: StateView,
+  version: Id<"vers">,
+  settingsDigest: Digest,
+): Id<"kit"> | undefined {
+  const id = state.get(kitSettings, { version, settingsDigest });
+  return id !== undefined && state.get(kits, id)?.status === "LIVE" ? id : undefined;
+}
+
+/** Pays the pinned fee for `units` units from the hold. The hold may be absent if the fee is zero. */
+export function postKitFee(
+  ctx: Context,
+  hold: Id<"hold"> | undefined,
+  id: Id<"kit">,
+  fee: Amount,
+  units: number,
+): void {
+  if (units === 0) return;
+  const kit = ctx.require(kits, id);
+  ctx.put(kits, id, { ...kit, used: kit.used + units });
+  const amount = multiplyAmount(fee, units);
+  if (amount === 0) return;
+  const from = must(hold, "the hold that pays the kit fee");
+  const { currency } = ctx.require(holds, from);
+  const payee = payeeOf(ctx, kit.author);
+  postHold(ctx, from, payee, amount);
+  ctx.emit(feePaid, { kit: id, hold: from, payee, currency, amount, units });
+}
+
+/** An order can outlive both its kit and the author's account. The fee then goes to the fund. */
+function payeeOf(ctx: Context, author: Id<"acct">): Id<"acct"> {
+  return ctx.require(participants, author).status === "CLOSED" ? fundAccount(ctx) : author;
+}

@@ -5,21 +5,13 @@
  *
  *   grant or take → ACTIVE → revoke → REVOKED, or timer → EXPIRED
  */
-import {
-  addNanos,
-  binary,
-  boolean,
-  equalBytes,
-  type Id,
-  idSchema,
-  integer,
-  Nanos,
-  optional,
-} from "@touchmark/core";
-import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
+
+import { binary, boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
+import { type Context, event, fromNow, type Module, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designs, designVersions, type Version, versionId } from "../../records/designs.ts";
-import { acct, machines, participants } from "../../records/identity.ts";
+import { countSchema } from "../../records/fields.ts";
+import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import {
   type Licence,
@@ -29,10 +21,8 @@ import {
   WRAPPED_KEY_BYTES_MAX,
 } from "../../records/licences.ts";
 import { orders } from "../../records/orders.ts";
-import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { closeObject, openObject, requireRole } from "../identity/guards.ts";
-
-const count = integer(0, Number.MAX_SAFE_INTEGER);
+import { requireAvailableVersion } from "../designs/versions.ts";
+import { closeObject, openObject, requireActing, requireNotClosed, requireRole } from "../identity/guards.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
 const granted = event("licence.granted", 450, {
@@ -41,7 +31,7 @@ const granted = event("licence.granted", 450, {
   grantor: acct,
   grantee: acct,
   taken: boolean,
-  quota: count,
+  quota: countSchema,
   until: Nanos.schema,
 });
 const keyDelivered = event("licence.keyDelivered", 451, { licence: licenceId, grantee: acct });
@@ -82,7 +72,7 @@ type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
 
 function addLicence(ctx: Context, licence: NewLicence): void {
   const { subject, grantor, grantee, taken, quota, until } = licence;
-  check(until <= addNanos(ctx.now, ctx.parameter("deadlineMax")), "DEADLINE_OUT_OF_BOUNDS");
+  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
   const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };
   openObject(ctx, creatorOf(record));
   const id = ctx.newId("licn");
@@ -99,10 +89,10 @@ const grant = operation({
     grantee: acct,
     machine: optional(idSchema("mach")),
     order: optional(idSchema("ordr")),
-    quota: count,
+    quota: countSchema,
     /** Allowances for scrap and for test units. Neither counts against the quota. */
-    scrap: count,
-    tests: count,
+    scrap: countSchema,
+    tests: countSchema,
     wrappedKey: optional(wrappedKey),
     until: Nanos.schema,
   },
@@ -116,7 +106,7 @@ const grant = operation({
   run(ctx, { subject, grantee, machine, order, quota, scrap, tests, wrappedKey: key, until }) {
     const grantor = ctx.acting;
     check(equalBytes(licensorOf(ctx, { subject }), grantor), "NOT_YOURS");
-    check(ctx.require(participants, grantee).status !== "CLOSED", "CLOSED");
+    requireNotClosed(ctx, grantee);
     if (machine !== undefined) ctx.require(machines, machine);
     if (order !== undefined) ctx.require(orders, order);
     const counts = { quota, scrapLeft: scrap, testLeft: tests };
@@ -145,7 +135,7 @@ function requireLiveKitVersion(ctx: Context, id: Id<"kit">): Id<"vers"> {
 const take = operation({
   name: "licence.take",
   number: 451,
-  fields: { version: versionId, order: optional(idSchema("ordr")), quota: count, until: Nanos.schema },
+  fields: { version: versionId, order: optional(idSchema("ordr")), quota: countSchema, until: Nanos.schema },
   who: "A maker",
   guard:
     "Take a licence for a version whose policy is licensed, for stock or for an accepted order. The design's owner delivers the key separately.",
@@ -171,7 +161,7 @@ const take = operation({
 
 function requireOwnOrder(ctx: Context, id: Id<"ordr">, version: Id<"vers">): void {
   const { terms, status } = ctx.require(orders, id);
-  check(equalBytes(terms.maker, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, terms.maker);
   check(equalBytes(terms.version, version), "LICENCE_MISMATCH");
   check(status === "ACCEPTED" || status === "MAKING", "WRONG_STATUS");
 }
@@ -193,7 +183,7 @@ const deliver = operation({
   since: 1,
   run(ctx, { licence: id, wrappedKey: key }) {
     const licence = requireActiveLicence(ctx, id);
-    check(equalBytes(licensorOf(ctx, licence), ctx.acting), "NOT_YOURS");
+    requireActing(ctx, licensorOf(ctx, licence));
     check(ctx.now <= licence.until, "DEADLINE_PASSED");
     ctx.put(licences, id, { ...licence, wrappedKey: key });
     ctx.emit(keyDelivered, { licence: id, grantee: licence.grantee });
@@ -211,11 +201,9 @@ const revoke = operation({
   since: 1,
   run(ctx, { licence: id }) {
     const licence = requireActiveLicence(ctx, id);
-    const by = ctx.acting;
-    const isParty = equalBytes(licensorOf(ctx, licence), by) || equalBytes(licence.grantee, by);
-    check(isParty, "NOT_YOURS");
+    requireActing(ctx, licensorOf(ctx, licence), licence.grantee);
     ctx.cancelTimer(licenceExpires, licence.until, { licence: id });
-    endLicence(ctx, id, licence, by);
+    endLicence(ctx, id, licence, ctx.acting);
   },
 });
 

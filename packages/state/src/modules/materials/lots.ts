@@ -15,8 +15,9 @@ import {
   Quantity,
   subtractNanos,
 } from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
 import { className, type Programme, programmeId, programmes, unitName } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -27,10 +28,24 @@ import {
   PARENTS_MAX,
   PARTS_MAX,
   PRODUCERS_MAX,
+  type Price,
+  priceSchema,
 } from "../../records/materials.ts";
+import { currencies } from "../../records/payments.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
 import { requireOverseer } from "../certification/standing.ts";
-import { closeObject, includesId, openObject, requireRole } from "../identity/guards.ts";
+import {
+  closeObject,
+  includesId,
+  isSameId,
+  openObject,
+  requireActing,
+  requireDistinct,
+  requireNotClosed,
+  requireRole,
+} from "../identity/guards.ts";
+import { HOLDING_CODES, transfer } from "../payments/money.ts";
+import { transferred } from "../payments/transfers.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 export const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct });
@@ -68,7 +83,7 @@ export function requireLot(ctx: Context, id: Id<"lot">): Lot {
 /** Like `requireLot`, and the acting participant must own it. */
 function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
   const lot = requireLot(ctx, id);
-  check(equalBytes(lot.owner, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, lot.owner);
   return lot;
 }
 
@@ -212,12 +227,7 @@ export const withdraw = operation({
 // certifier can still block the result.
 
 /** Emitted once per part. */
-const lotSplit = event("lot.split", 301, {
-  lot: lotId,
-  owner: acct,
-  part: lotId,
-  quantity: Quantity.schema,
-});
+const lotSplit = event("lot.split", 301, { lot: lotId, owner: acct, part: lotId, quantity: Quantity.schema });
 /** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
 const lotMerged = event("lot.merged", 302, {
   lot: lotId,
@@ -225,11 +235,7 @@ const lotMerged = event("lot.merged", 302, {
   quantity: Quantity.schema,
   digest: digestSchema,
 });
-const lotMovedInto = event("lot.movedInto", 314, {
-  lot: lotId,
-  into: lotId,
-  quantity: Quantity.schema,
-});
+const lotMovedInto = event("lot.movedInto", 314, { lot: lotId, into: lotId, quantity: Quantity.schema });
 
 const ZERO = Quantity.of(0);
 
@@ -303,7 +309,7 @@ export const merge = operation({
   objects: (fields) => fields.lots,
   since: 1,
   run(ctx, { lots: ids, digest }) {
-    check(new Set(ids.map(bytesToKey)).size === ids.length, "DUPLICATE");
+    requireDistinct(ids.map(bytesToKey));
     const parts = ids.map((id) => ({ id, lot: requireOpenLot(ctx, id) }));
     const attributes = mergeAttributes(
       ctx.acting,
@@ -347,11 +353,8 @@ function mergeAttributes(
 }
 
 function isSameMaterial(a: Lot, b: Lot): boolean {
-  return a.class === b.class && a.unit === b.unit && optionalKey(a.programme) === optionalKey(b.programme);
-}
-
-function optionalKey(id: Uint8Array | undefined): string {
-  return id === undefined ? "" : bytesToKey(id);
+  const isSameProgramme = a.programme === b.programme || isSameId(a.programme, b.programme);
+  return a.class === b.class && a.unit === b.unit && isSameProgramme;
 }
 
 /** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
@@ -396,7 +399,7 @@ export const block = operation({
   run(ctx, { lot: id, reason }) {
     const lot = requireLot(ctx, id);
     const { certifier } = programmeOf(ctx, lot);
-    check(certifier !== undefined && equalBytes(certifier, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, certifier);
     requireRole(ctx, ctx.acting, "certifier");
     check(lot.status === "OPEN" || lot.status === "OFFERED", "WRONG_STATUS");
     endOffer(ctx, id, lot);
@@ -423,3 +426,168 @@ export const unblock = operation({
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
   },
 });
+
+// B-3: transferring a lot to another owner, with or without payment. Money and goods change hands atomically.
+// The recipient repeats the quantity and price when accepting, so the terms cannot change unnoticed.
+
+const lotOffered = event("lot.offered", 303, {
+  lot: lotId,
+  owner: acct,
+  to: acct,
+  quantity: Quantity.schema,
+  price: priceSchema,
+  until: Nanos.schema,
+});
+const lotAccepted = event("lot.accepted", 304, {
+  lot: lotId,
+  from: acct,
+  to: acct,
+  quantity: Quantity.schema,
+  price: priceSchema,
+});
+
+export const offer = operation({
+  name: "lot.offer",
+  number: 303,
+  fields: { lot: lotId, to: acct, price: priceSchema, until: Nanos.schema },
+  who: "The owner",
+  guard:
+    "Offer an open lot to another participant, optionally for a price. The lot must have no reservations. The offer expires at until, at most deadlineMax ahead.",
+  codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
+  events: [lotOffered, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, to, price, until }) {
+    const lot = requireOpenLot(ctx, id);
+    check(lot.reserved === 0, "LOT_RESERVED");
+    checkTransferOffer(ctx, to, price, until);
+    ctx.setTimer(offerExpires, until, { lot: id });
+    ctx.put(lots, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
+    ctx.emit(lotOffered, { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
+  },
+});
+
+/** The checks shared by offers of lots, designs and units. */
+export function checkTransferOffer(ctx: Context, to: Id<"acct">, price: Price, until: Nanos): void {
+  check(!equalBytes(to, ctx.acting), "SAME_PARTY");
+  requireNotClosed(ctx, to);
+  if (price !== undefined) {
+    check(price.amount > 0, "AMOUNT_ZERO");
+    ctx.require(currencies, price.currency);
+  }
+  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+}
+
+/** Pays an offer's price, if any, from the acting participant. Emits `transferred`. */
+export function payPrice(ctx: Context, seller: Id<"acct">, price: Price): void {
+  if (price === undefined) return;
+  const payment = { ...price, from: ctx.acting, to: seller };
+  transfer(ctx, payment);
+  ctx.emit(transferred, payment);
+}
+
+export function isSamePrice(a: Price, b: Price): boolean {
+  return a?.currency === b?.currency && a?.amount === b?.amount;
+}
+
+export const accept = operation({
+  name: "lot.accept",
+  number: 304,
+  fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema },
+  who: "The recipient of the offer",
+  guard:
+    "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer.",
+  // A zero price was already refused by `lot.offer`.
+  codes: ["TERMS_CHANGED", ...HOLDING_CODES],
+  events: [lotAccepted, transferred, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, quantity, price }) {
+    const lot = requireLot(ctx, id);
+    const { offer: terms, owner: from } = lot;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    const to = ctx.acting;
+    requireActing(ctx, terms.to);
+    check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
+    payPrice(ctx, from, price);
+    closeObject(ctx, from);
+    openObject(ctx, to);
+    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
+    ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined, status: "OPEN" });
+    ctx.emit(lotAccepted, { lot: id, from, to, quantity, price });
+  },
+});
+
+export const rescind = operation({
+  name: "lot.rescind",
+  number: 305,
+  fields: { lot: lotId },
+  who: "The owner or the recipient of the offer",
+  guard: "Cancel or decline an offer. The lot stays with its owner.",
+  events: [lotRescinded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id }) {
+    const lot = requireLot(ctx, id);
+    const { offer: terms, owner } = lot;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    requireActing(ctx, owner, terms.to);
+    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
+    ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
+    ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
+  },
+});
+
+// B-4: stock reservations for the fabrication module. A job reserves material, consumes from its reservation
+// and releases the rest, so two jobs can never use the same material.
+
+const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
+export const stockReserved = event("lot.reserved", 311, stockFields);
+export const stockReleased = event("lot.released", 312, stockFields);
+export const stockConsumed = event("lot.consumed", 313, stockFields);
+
+/** The refusal codes that callers of these functions must declare. */
+export const STOCK_CODES: readonly RefusalCode[] = ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"];
+
+interface LotQuantity {
+  readonly lot: Id<"lot">;
+  readonly quantity: Quantity;
+}
+
+/** Reserves material from an open lot that belongs to `owner`. */
+export function reserveLot(
+  ctx: Context,
+  { lot: id, quantity, owner }: LotQuantity & { readonly owner: Id<"acct"> },
+): void {
+  const lot = requireLot(ctx, id);
+  check(equalBytes(lot.owner, owner), "NOT_YOURS");
+  check(lot.status === "OPEN", "WRONG_STATUS");
+  requirePositiveQuantity(quantity);
+  requireUnreserved(lot, quantity);
+  ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
+  ctx.emit(stockReserved, { lot: id, owner, quantity });
+}
+
+/** Releases a reservation, even on a blocked lot. Never refuses a reserved quantity, so timers can use it. */
+export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
+  if (quantity === 0) return;
+  const lot = ctx.require(lots, id);
+  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
+  ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
+  ctx.emit(stockReleased, { lot: id, owner: lot.owner, quantity });
+}
+
+/** Consumes reserved material. Refuses if the lot is blocked. */
+export function consumeLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
+  const lot = ctx.require(lots, id);
+  check(lot.status === "OPEN", "WRONG_STATUS");
+  requirePositiveQuantity(quantity);
+  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
+  putReducedLot(ctx, id, {
+    ...lot,
+    left: subtractQuantities(lot.left, quantity),
+    reserved: subtractQuantities(lot.reserved, quantity),
+    consumed: addQuantities(lot.consumed, quantity),
+  });
+  ctx.emit(stockConsumed, { lot: id, owner: lot.owner, quantity });
+}

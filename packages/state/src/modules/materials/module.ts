@@ -1,6 +1,17 @@
 import type { Module } from "../../engine/module.ts";
-import { block, lose, merge, offerExpires, register, split, unblock, withdraw } from "./lots.ts";
-import { accept, offer, rescind } from "./offers.ts";
+import {
+  accept,
+  block,
+  lose,
+  merge,
+  offer,
+  offerExpires,
+  register,
+  rescind,
+  split,
+  unblock,
+  withdraw,
+} from "./lots.ts";
 
 /** Lots of material and their mass balance. */
 export const materialsModule = {

@@ -7,22 +7,14 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import type { RefusalCode } from "../../records/all.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { ORDER_JOBS_MAX, orders } from "../../records/orders.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { clearReceiptProofs } from "../unit-lifecycle/unit-seals.ts";
-import { openDispute } from "./disputes.ts";
-import {
-  changeOrder,
-  includesId,
-  isOrderEnded,
-  payThirdParty,
-  requireOrder,
-  unplannedUnits,
-  withoutId,
-} from "./lifecycle.ts";
+import { includesId, isSameId, requireActing, withoutId } from "../identity/guards.ts";
+import { clearReceiptProofs } from "../unit-lifecycle/transitions.ts";
+import { changeOrder, isOrderEnded, payThirdParty, requireOrder, unplannedUnits } from "./lifecycle.ts";
+import { openDispute } from "./settlement.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
 type OptionalOrderId = Id<"ordr"> | undefined;
@@ -38,14 +30,10 @@ export function isInDelivery(state: StateView, id: OptionalOrderId): boolean {
   return order !== undefined && !isOrderEnded(order) && order.status !== "MAKING" && order.status !== "READY";
 }
 
-function openOrderId(ctx: Context, id: OptionalOrderId): Id<"ordr"> | undefined {
-  return isOrderOpen(ctx, id) ? id : undefined;
-}
-
 /** A-4: adds a job to the order. Returns the quota moved to the job, which must reserve the rest. */
 export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
   const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
-  check(equalBytes(order.terms.maker, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, order.terms.maker);
   const missing = unplannedUnits(ctx, order);
   if (qty > missing) refuse("QUANTITY_EXCEEDED", { missing, qty });
   check(order.jobs.length < ORDER_JOBS_MAX, "TOO_MANY_OPEN");
@@ -59,32 +47,28 @@ export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: num
  * release the rest. Nothing moves back if the order has switched to another licence.
  */
 export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): number {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return 0;
-  const { jobs: open, licence, quota, terms } = ctx.require(orders, openId);
+  if (id === undefined || !isOrderOpen(ctx, id)) return 0;
+  const { jobs: open, licence, quota, terms } = ctx.require(orders, id);
   const { licence: used, qty, made } = ctx.require(jobs, job);
-  const isSameLicence = licence !== undefined && used !== undefined && equalBytes(licence, used);
-  const returned = isSameLicence ? Math.min(qty - made, terms.qty - quota) : 0;
-  changeOrder(ctx, openId, { jobs: withoutId(open, job), quota: quota + returned });
+  const returned = isSameId(licence, used) ? Math.min(qty - made, terms.qty - quota) : 0;
+  changeOrder(ctx, id, { jobs: withoutId(open, job), quota: quota + returned });
   return returned;
 }
 
 export function unitsMade(ctx: Context, id: OptionalOrderId, made: readonly Id<"unit">[]): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  const order = requireOrder(ctx, openId, "MAKING");
-  changeOrder(ctx, openId, { units: [...order.units, ...made] });
-  updateProductionStatus(ctx, openId);
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const order = requireOrder(ctx, id, "MAKING");
+  changeOrder(ctx, id, { units: [...order.units, ...made] });
+  updateProductionStatus(ctx, id);
 }
 
 /** A scrapped unit has to be made again. */
 export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  const order = requireOrder(ctx, openId, "MAKING", "READY");
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const order = requireOrder(ctx, id, "MAKING", "READY");
   const [left, received] = [withoutId(order.units, unit), withoutId(order.received, unit)];
-  changeOrder(ctx, openId, { units: left, received });
-  updateProductionStatus(ctx, openId);
+  changeOrder(ctx, id, { units: left, received });
+  updateProductionStatus(ctx, id);
 }
 
 /** Sets the status to READY if all units exist, and to MAKING otherwise. */
@@ -105,27 +89,24 @@ function payInspection(ctx: Context, id: Id<"ordr">): void {
 }
 
 export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<"acct">): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  const named = requireOrder(ctx, openId, "MAKING", "READY").terms.inspector;
-  if (named !== undefined && equalBytes(named, inspector)) payInspection(ctx, openId);
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const named = requireOrder(ctx, id, "MAKING", "READY").terms.inspector;
+  if (isSameId(named, inspector)) payInspection(ctx, id);
 }
 
 /** An offer to the buyer counts as tender if the carrier made it, or the maker if there is no carrier. */
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  const { terms } = ctx.require(orders, openId);
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const { terms } = ctx.require(orders, id);
   const isDeliverer = equalBytes(ctx.acting, terms.carrier ?? terms.maker);
-  if (isDeliverer && equalBytes(to, terms.buyer)) recordTender(ctx, openId, [unit]);
+  if (isDeliverer && equalBytes(to, terms.buyer)) recordTender(ctx, id, [unit]);
 }
 
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */
 export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, by: Id<"acct">): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  const { status, terms, received, ruling } = ctx.require(orders, openId);
-  requireOrder(ctx, openId, status);
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const { status, terms, received, ruling } = ctx.require(orders, id);
+  requireOrder(ctx, id, status);
   // A void unit that was not received stays with the maker. Accepting it now would get it scrapped at
   // settlement.
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
@@ -133,21 +114,20 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   check(!(isVoid && isNewReceipt), "WRONG_STATUS");
   // A unit stays received wherever the buyer sends it, unless it returns to the maker (ADR 16).
   if (equalBytes(by, terms.maker)) {
-    changeOrder(ctx, openId, { received: withoutId(received, unit) });
+    changeOrder(ctx, id, { received: withoutId(received, unit) });
     clearReceiptProofs(ctx, unit);
   }
-  if (!equalBytes(by, terms.buyer) || includesId(received, unit)) return;
-  changeOrder(ctx, openId, { received: [...received, unit] });
-  recordTender(ctx, openId, [unit]);
-  advanceDelivery(ctx, openId);
+  if (!isNewReceipt) return;
+  changeOrder(ctx, id, { received: [...received, unit] });
+  recordTender(ctx, id, [unit]);
+  advanceDelivery(ctx, id);
 }
 
 /** Called for the buyer's receipt proof of a seal. The last proof may settle the order. */
 export function sealProven(ctx: Context, id: OptionalOrderId): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  requireOrder(ctx, openId, ctx.require(orders, openId).status);
-  advanceDelivery(ctx, openId);
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  requireOrder(ctx, id, ctx.require(orders, id).status);
+  advanceDelivery(ctx, id);
 }
 
 /**
@@ -160,14 +140,10 @@ export function sealSuspected(
   unit: Id<"unit">,
   reason: "REPORTED" | "CLONED" | "TAMPERED",
 ): void {
-  const openId = openOrderId(ctx, id);
-  if (openId === undefined) return;
-  const order = ctx.require(orders, openId);
+  if (id === undefined || !isOrderOpen(ctx, id)) return;
+  const order = ctx.require(orders, id);
   if (order.status !== "SHIPPED" && order.status !== "DELIVERED") return;
-  requireOrder(ctx, openId, order.status);
+  requireOrder(ctx, id, order.status);
   if (reason !== "REPORTED" && includesId(order.received, unit)) return;
-  openDispute(ctx, openId, { by: undefined, digest: undefined });
+  openDispute(ctx, id, { by: undefined, digest: undefined });
 }
-
-/** Refusal codes of `jobOpened`. */
-export const JOB_OPENED_CODES: readonly RefusalCode[] = ["QUANTITY_EXCEEDED"];

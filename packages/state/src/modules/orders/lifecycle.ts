@@ -5,17 +5,22 @@
  * funds are never locked indefinitely. All updates go through `changeOrder` or `replaceOrder`, which keep
  * that timer in sync.
  */
-import { Amount, equalBytes, type Id, must } from "@touchmark/core";
-import type { Context, TimerName } from "../../engine/module.ts";
+import { Amount, boolean, digestSchema, type Id, must, Nanos, optional } from "@touchmark/core";
+import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { bps, versionId } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { type Order, orderId, orders, type Terms } from "../../records/orders.ts";
+import { choice, countSchema, currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { ORDER_STATUSES, type Order, offerId, orderId, orders, type Terms } from "../../records/orders.ts";
 import { holds } from "../../records/payments.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
-import { abortJobs } from "../job-lifecycle/transitions.ts";
+import { ABORT_EVENTS, endJob } from "../job-lifecycle/transitions.ts";
+import { feePaid } from "../kits/module.ts";
 import { releaseQuota } from "../licences/quota.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
-import { paid, statusChanged } from "./events.ts";
+import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/unit-events.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -55,7 +60,7 @@ export function requireOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly
 /** Stores a new order. Its parties cannot close their accounts while it is open (I-12). */
 export function addOrder(ctx: Context, id: Id<"ordr">, order: Order): void {
   openObject(ctx, order.terms.buyer);
-  tieParties(ctx, order.terms);
+  retainParties(ctx, order.terms);
   ctx.put(orders, id, order);
   setTimer(ctx, id, order);
 }
@@ -71,11 +76,12 @@ function partiesOf(terms: NamedParties): readonly Id<"acct">[] {
   return [arbiter, backupArbiter, ...named, ...lines.map((it) => it.payee)];
 }
 
-export function tieParties(ctx: Context, terms: NamedParties): void {
+/** I-12: prevents the named parties from closing their accounts, until `releaseParties`. */
+export function retainParties(ctx: Context, terms: NamedParties): void {
   for (const party of partiesOf(terms)) addDependent(ctx, party);
 }
 
-export function untieParties(ctx: Context, terms: NamedParties): void {
+export function releaseParties(ctx: Context, terms: NamedParties): void {
   for (const party of partiesOf(terms)) removeDependent(ctx, party);
 }
 
@@ -113,11 +119,6 @@ export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order 
   return after;
 }
 
-export function retie(ctx: Context, before: Terms, after: Terms): void {
-  tieParties(ctx, after);
-  untieParties(ctx, before);
-}
-
 /** Closes the order and returns its previous record, from which the caller must pay out the holds. */
 export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANCELLED"): Order {
   const before = ctx.require(orders, id);
@@ -126,18 +127,10 @@ export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANC
   changeOrder(ctx, id, { ...cleared, status, jobs: [], quota: 0 });
   if (licence !== undefined && quota > 0) releaseQuota(ctx, licence, { units: quota, test: false });
   // Jobs of a settled order have made all their units and are left to close normally.
-  if (status === "CANCELLED") abortJobs(ctx, before.jobs);
+  if (status === "CANCELLED") for (const job of before.jobs) endJob(ctx, job, "ABORTED", 0);
   closeObject(ctx, terms.buyer);
-  untieParties(ctx, terms);
+  releaseParties(ctx, terms);
   return before;
-}
-
-export function includesId(ids: readonly Uint8Array[], id: Uint8Array): boolean {
-  return ids.some((it) => equalBytes(it, id));
-}
-
-export function withoutId<T extends Uint8Array>(ids: readonly T[], id: T): readonly T[] {
-  return ids.filter((it) => !equalBytes(it, id));
 }
 
 /** The number of ordered units that are neither made nor planned by an open job. */
@@ -157,7 +150,7 @@ interface OrderHold {
   readonly currency: string;
   readonly amount: Amount;
   /** An existing hold of the same payer to draw from. If absent, the payer's free balance is debited. */
-  readonly from: Id<"hold"> | undefined;
+  readonly from?: Id<"hold"> | undefined;
 }
 
 export function holdForOrder(
@@ -205,3 +198,99 @@ export function payThirdParty(ctx: Context, id: Id<"ordr">, { payee, amount, wha
   ctx.emit(paid, { order: id, payee, currency: terms.currency, amount, what });
   return holdBalance(ctx, escrow) > 0 ? order : changeOrder(ctx, id, { escrow: undefined });
 }
+
+const deal = {
+  version: versionId,
+  currency: currencyCode,
+  unitPrice: Amount.schema,
+  qty: countSchema,
+} as const;
+const parties = { order: orderId, buyer: acct, maker: acct } as const;
+
+export const published = event("offer.published", 600, {
+  offer: offerId,
+  maker: acct,
+  ...deal,
+  firm: boolean,
+  until: Nanos.schema,
+});
+/** `left` is the quantity that was not taken. */
+export const offerClosed = event("offer.closed", 601, { offer: offerId, maker: acct, left: countSchema });
+
+export const placed = event("order.placed", 610, {
+  ...parties,
+  ...deal,
+  /** The escrow total (A-3), excluding the reserve for the arbiter's fee. */
+  escrow: Amount.schema,
+  dueAt: Nanos.schema,
+  offer: optional(offerId),
+});
+/** `until` is the deadline of the new status. */
+export const statusChanged = event("order.statusChanged", 611, {
+  ...parties,
+  status: choice(ORDER_STATUSES),
+  until: optional(Nanos.schema),
+});
+/** A payment to a third party from the escrow, reserve or bond. */
+export const paid = event("order.paid", 612, {
+  order: orderId,
+  payee: acct,
+  currency: currencyCode,
+  amount: Amount.schema,
+  what: choice(["inspection", "line", "arbiter"]),
+});
+export const disputed = event("order.disputed", 613, {
+  order: orderId,
+  /** Absent if a seal or a deadline triggered the dispute. */
+  by: optional(acct),
+  digest: optional(digestSchema),
+});
+/** `voided` is a count. The order record lists the void units. */
+export const ruled = event("order.ruled", 614, {
+  order: orderId,
+  by: acct,
+  voided: countSchema,
+  buyerBps: bps,
+  digest: digestSchema,
+});
+export const proposed = event("order.proposed", 615, { order: orderId, by: acct, digest: digestSchema });
+export const amended = event("order.amended", 616, {
+  order: orderId,
+  ...deal,
+  /** The new escrow total. */
+  escrow: Amount.schema,
+  dueAt: Nanos.schema,
+});
+export const noted = event("order.noted", 617, { order: orderId, by: acct, digest: digestSchema });
+/** A-9: how the price of the units was divided. The rest of the escrow was refunded to the buyer. */
+export const settled = event("order.settled", 618, {
+  ...parties,
+  currency: currencyCode,
+  /** Counts of paid and void units. */
+  units: countSchema,
+  voided: countSchema,
+  gross: Amount.schema,
+  fund: Amount.schema,
+  royalties: Amount.schema,
+  kitFee: Amount.schema,
+  /** The late-delivery penalty, refunded to the buyer. */
+  penalty: Amount.schema,
+  /** The maker's share. */
+  earned: Amount.schema,
+  /** The part of the maker's bond paid to the buyer. */
+  forfeited: Amount.schema,
+});
+
+/** The events, from any module, that callers of `settle`, `endOrder` and hooks.ts must declare. */
+export const SETTLEMENT_EVENTS = [
+  statusChanged,
+  paid,
+  settled,
+  royaltiesPaid,
+  royaltiesWithheld,
+  feePaid,
+  ...PAY_UNITS_EVENTS,
+  ...VOID_UNIT_EVENTS,
+] as const;
+export const CANCELLATION_EVENTS = [statusChanged, ...ABORT_EVENTS] as const;
+export const ORDER_HOOK_EVENTS = [...SETTLEMENT_EVENTS, disputed] as const;

@@ -1,8 +1,18 @@
 import type { Module } from "../../engine/module.ts";
-import { dispute, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./disputes.ts";
-import { offerEnds, publish, take, withdrawOffer } from "./offers.ts";
-import { accept, acceptanceEnds, decline, place, useLicence, withdraw } from "./placement.ts";
+import {
+  accept,
+  acceptanceEnds,
+  decline,
+  offerEnds,
+  place,
+  publish,
+  take,
+  useLicence,
+  withdraw,
+  withdrawOffer,
+} from "./placement.ts";
 import { approve, note, propose } from "./proposals.ts";
+import { dispute, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./settlement.ts";
 import { confirm, deliver, ship, windowEnds } from "./shipping.ts";
 
 /** Offers, orders, escrow, settlement and disputes. See docs/spec/modules/orders.md. */

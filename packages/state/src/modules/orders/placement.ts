@@ -1,29 +1,19 @@
 /** Placing and accepting orders (A-2). Terms are validated up front so that settlement cannot fail. */
-import { Amount, addNanos, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
-import { type Context, operation, timer } from "../../engine/module.ts";
+import { Amount, equalBytes, type Id, Nanos, optional, addNanos, boolean, digestSchema, integer, text } from "@touchmark/core";
+import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { kitId, kits } from "../../records/kits.ts";
 import { licenceId } from "../../records/licences.ts";
-import { agreementSchema, type Order, orderId, type Terms } from "../../records/orders.ts";
+import { agreementSchema, type Order, orderId, type Terms, type Offer, ORDER_UNITS_MAX, offerId, offers, offerTermsSchema } from "../../records/orders.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { requireAvailableVersion } from "../designs/lifecycle.ts";
-import { requireIndependent, requireRole, requireVerified } from "../identity/guards.ts";
+import { requireAvailableVersion } from "../designs/versions.ts";
+import { includesId, requireActing, requireIndependent, requireRole, requireVerified, closeObject, openObject, requireOwnKey } from "../identity/guards.ts";
 import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/quota.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { CANCELLATION_EVENTS, placed, statusChanged } from "./events.ts";
-import {
-  addOrder,
-  changeOrder,
-  endOrder,
-  holdForOrder,
-  refundHold,
-  requireOrder,
-  TIMERS,
-  unplannedUnits,
-} from "./lifecycle.ts";
+import { CANCELLATION_EVENTS, placed, statusChanged, addOrder, changeOrder, endOrder, holdForOrder, refundHold, requireOrder, TIMERS, unplannedUnits, offerClosed, published } from "./lifecycle.ts";
 import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
 
 /** Refusal codes of `priceOf`. */
@@ -90,7 +80,7 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
   check(minWindow <= terms.window && terms.window <= maxWindow, "DEADLINE_OUT_OF_BOUNDS");
   const deadline = finalDeadline(terms);
   if (ctx.now >= deadline) refuse("DEADLINE_PASSED");
-  check(deadline <= addNanos(ctx.now, ctx.parameter("deadlineMax")), "DEADLINE_OUT_OF_BOUNDS");
+  check(deadline <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
 }
 
 /** An RFQ has no maker yet. */
@@ -107,11 +97,7 @@ export function checkRoles(ctx: Context, parties: Parties): void {
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   for (const id of [arbiter, backupArbiter]) {
     requireRole(ctx, id, "arbiter");
-    check(
-      roster.some((it) => equalBytes(it, id)),
-      "ROLE_MISSING",
-      { role: "arbiter" },
-    );
+    check(includesId(roster, id), "ROLE_MISSING", { role: "arbiter" });
   }
 }
 
@@ -247,7 +233,7 @@ export const accept = operation({
   since: 1,
   run(ctx, { order: id, licence }) {
     const order = requireOrder(ctx, id, "PLACED");
-    check(equalBytes(order.terms.maker, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, order.terms.maker);
     requireRole(ctx, ctx.acting, "maker");
     checkIndependenceOnAccept(ctx, ctx.acting, order.terms);
     changeOrder(ctx, id, commitMaker(ctx, id, order, { licence }));
@@ -262,13 +248,12 @@ export const useLicence = operation({
   guard:
     "Attach a licence to an accepted order and reserve quota for the units that no job covers. The order must hold no quota from an earlier licence.",
   codes: RESERVE_QUOTA_CODES,
-  events: [],
   objects: (fields) => [fields.order],
   since: 1,
   run(ctx, { order: id, licence }) {
     const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
     const { maker, version } = order.terms;
-    check(equalBytes(maker, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, maker);
     // Switching licences lets the maker replace a scrapped unit after the first licence is exhausted or has
     // ended.
     check(order.quota === 0, "WRONG_STATUS");
@@ -296,7 +281,7 @@ export const decline = operation({
   since: 1,
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "PLACED");
-    check(equalBytes(terms.maker, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, terms.maker);
     cancelUnaccepted(ctx, id);
   },
 });
@@ -313,7 +298,7 @@ export const withdraw = operation({
   since: 1,
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "PLACED");
-    check(equalBytes(terms.buyer, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, terms.buyer);
     cancelUnaccepted(ctx, id);
   },
 });
@@ -325,5 +310,155 @@ export const acceptanceEnds = timer({
   events: CANCELLATION_EVENTS,
   run(ctx, { order: id }) {
     cancelUnaccepted(ctx, id);
+  },
+});
+
+// A-1: public offers by makers. Taking a firm offer creates an accepted order and holds the maker's bond
+// without further consent. An offer is therefore valid only at the version price and kit fee that applied
+// when it was published.
+//
+//   publish → OPEN → withdrawn, expired or sold out → CLOSED
+
+const OFFER_QTY_MAX = 1_000_000;
+
+function closeOffer(ctx: Context, id: Id<"offr">, offer: Offer): void {
+  ctx.put(offers, id, { ...offer, status: "CLOSED" });
+  closeObject(ctx, offer.maker);
+  ctx.emit(offerClosed, { offer: id, maker: offer.maker, left: offer.qtyLeft });
+}
+
+export const offerEnds = timer({
+  name: "offer.ends",
+  number: 600,
+  fields: { offer: offerId },
+  guard: "Close an offer when it expires.",
+  events: [offerClosed],
+  run(ctx, { offer: id }) {
+    closeOffer(ctx, id, ctx.require(offers, id));
+  },
+});
+
+/** The terms of an order placed on this offer now. */
+function termsOf(
+  ctx: Context,
+  { maker, agreement, kit, unitPrice, leadTime, firm, until }: Omit<Offer, "priceSeq" | "feeSeq">,
+  order: Pick<Terms, "buyer" | "qty" | "configDigest">,
+): Terms {
+  const dueAt = addNanos(ctx.now, leadTime);
+  // A firm offer is accepted immediately. Otherwise the maker has until the offer expires or the order is
+  // due.
+  const deadline = until < dueAt ? until : dueAt;
+  const acceptBy = firm ? ctx.now : deadline;
+  const price = priceOf(ctx, { ...agreement, kit });
+  return { ...agreement, ...price, ...order, maker, unitPrice, acceptBy, dueAt };
+}
+
+export const publish = operation({
+  name: "offer.publish",
+  number: 600,
+  fields: {
+    agreement: offerTermsSchema,
+    kit: optional(kitId),
+    licence: optional(licenceId),
+    machineModel: text(1, 64),
+    region: text(0, 32),
+    unitPrice: Amount.schema,
+    leadTime: Nanos.schema,
+    qty: integer(1, OFFER_QTY_MAX),
+    firm: boolean,
+    until: Nanos.schema,
+  },
+  who: "A maker",
+  guard:
+    "Publish an offer to make units at a fixed price until a deadline. Its terms must be valid order terms. A firm offer with a bond requires the maker's own key.",
+  codes: [...PLACEMENT_CODES, ...PRICE_CODES],
+  events: [published],
+  since: 1,
+  run(ctx, fields) {
+    const maker = ctx.acting;
+    requireRole(ctx, maker, "maker");
+    const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
+    // Each taker causes the bond to be debited from the maker, which would bypass a session's spending limit.
+    if (firm && agreement.bond > 0) requireOwnKey(ctx);
+    const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
+    const offer = { ...submitted, maker, qtyLeft: qty, status: "OPEN" } as const;
+    const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
+    checkTerms(ctx, terms);
+    const { version, currency } = agreement;
+    check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+    openObject(ctx, maker);
+    const id = ctx.newId("offr");
+    ctx.put(offers, id, { ...offer, priceSeq: terms.priceSeq, feeSeq: terms.feeSeq });
+    ctx.setTimer(offerEnds, until, { offer: id });
+    ctx.emit(published, { offer: id, maker, version, currency, unitPrice, qty, firm, until });
+  },
+});
+
+export const withdrawOffer = operation({
+  name: "offer.withdraw",
+  number: 601,
+  fields: { offer: offerId },
+  who: "The offer's maker",
+  guard: "Close an open offer. Existing orders are not affected.",
+  events: [offerClosed],
+  objects: (fields) => [fields.offer],
+  since: 1,
+  run(ctx, { offer: id }) {
+    const offer = requireOpenOffer(ctx, id);
+    requireActing(ctx, offer.maker);
+    ctx.cancelTimer(offerEnds, offer.until, { offer: id });
+    closeOffer(ctx, id, offer);
+  },
+});
+
+function requireOpenOffer(ctx: Context, id: Id<"offr">): Offer {
+  const offer = ctx.require(offers, id);
+  check(offer.status === "OPEN", "WRONG_STATUS");
+  check(ctx.now <= offer.until, "DEADLINE_PASSED");
+  return offer;
+}
+
+/** The price and penalty checks can fail if governance changed a parameter after publication. */
+const TAKE_OFFER_CODES: readonly RefusalCode[] = [
+  "TERMS_CHANGED",
+  "QUANTITY_EXCEEDED",
+  "CURRENCY_MISMATCH",
+  "PRICE_TOO_LOW",
+  "PENALTY_TOO_HIGH",
+  ...OPEN_ORDER_CODES,
+];
+
+export const take = operation({
+  name: "offer.take",
+  number: 602,
+  fields: { offer: offerId, qty: integer(1, ORDER_UNITS_MAX), configDigest: optional(digestSchema) },
+  who: "Any verified participant, as the buyer",
+  guard:
+    "Place an order on an open offer. A firm offer is accepted at once. Refused if the version's price or the kit's fee has changed since the offer was published.",
+  codes: TAKE_OFFER_CODES,
+  events: [placed, offerClosed],
+  objects: (fields) => [fields.offer],
+  since: 1,
+  run(ctx, { offer: id, qty, configDigest }) {
+    const offer = requireOpenOffer(ctx, id);
+    check(qty <= offer.qtyLeft, "QUANTITY_EXCEEDED", { left: offer.qtyLeft });
+    const terms = termsOf(ctx, offer, { buyer: ctx.acting, qty, configDigest });
+    const isAsOffered = terms.priceSeq === offer.priceSeq && terms.feeSeq === offer.feeSeq;
+    check(isAsOffered, "TERMS_CHANGED");
+    checkPlacement(ctx, terms);
+    openOrder(ctx, terms, {
+      licence: offer.firm ? offer.licence : undefined,
+      offer: id,
+      accepted: offer.firm,
+    });
+    // Only firm offers lose quantity. Otherwise a rival could take everything and then withdraw its orders at
+    // no cost.
+    const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };
+    if (after.qtyLeft > 0) {
+      ctx.put(offers, id, after);
+      return;
+    }
+    ctx.cancelTimer(offerEnds, offer.until, { offer: id });
+    closeOffer(ctx, id, after);
   },
 });

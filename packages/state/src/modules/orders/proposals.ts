@@ -5,53 +5,18 @@
  * Any two of buyer, maker and arbiter decide, so either party can make a ruling final by approving it.
  */
 
-import {
-  Amount,
-  concatBytes,
-  type Digest,
-  digestSchema,
-  encode,
-  equalBytes,
-  type Id,
-  integer,
-  list,
-  Nanos,
-  optional,
-  tuple,
-  type ValueOf,
-  variant,
-} from "@touchmark/core";
+import { Amount, concatBytes, type Digest, digestSchema, encode, equalBytes, type Id, integer, list, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import {
-  LINES_MAX,
-  line,
-  ORDER_UNITS_MAX,
-  type Order,
-  orderId,
-  orders,
-  ruling,
-  type Terms,
-} from "../../records/orders.ts";
-import { requireOwnKey, requireVerified } from "../identity/guards.ts";
+import { LINES_MAX, line, ORDER_UNITS_MAX, type Order, orderId, orders, ruling, type Terms } from "../../records/orders.ts";
+import { requireActing, requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { releaseQuota, reserveQuota } from "../licences/quota.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
-import { checkVoidUnits } from "./disputes.ts";
-import { amended, CANCELLATION_EVENTS, noted, proposed, SETTLEMENT_EVENTS } from "./events.ts";
+import { checkVoidUnits, settle } from "./settlement.ts";
+import { amended, CANCELLATION_EVENTS, noted, proposed, SETTLEMENT_EVENTS, endOrder, holdBalance, holdForOrder, refundHold, releaseParties, replaceOrder, requireOrder, retainParties, unplannedUnits } from "./lifecycle.ts";
 import { updateProductionStatus } from "./hooks.ts";
-import {
-  endOrder,
-  holdBalance,
-  holdForOrder,
-  refundHold,
-  replaceOrder,
-  requireOrder,
-  retie,
-  unplannedUnits,
-} from "./lifecycle.ts";
 import { checkTerms } from "./placement.ts";
-import { settle } from "./settlement.ts";
 import { escrowTotal, finalDeadline } from "./terms.ts";
 
 const AMENDMENT_CODES: readonly RefusalCode[] = [
@@ -89,7 +54,8 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   checkTerms(ctx, terms);
   const missing = unplannedUnits(ctx, { ...order, terms });
   if (missing < 0) refuse("QUANTITY_EXCEEDED", { missing });
-  retie(ctx, before, terms);
+  retainParties(ctx, terms);
+  releaseParties(ctx, before);
   const escrow = adjustEscrow(ctx, id, order, terms);
   const quota = adjustQuota(ctx, id, order, terms);
   replaceOrder(ctx, id, { ...order, terms, escrow, quota, until: finalDeadline(terms) });
@@ -102,12 +68,8 @@ function adjustEscrow(ctx: Context, id: Id<"ordr">, { terms, escrow }: Order, af
   const [oldTotal, newTotal] = [escrowTotal(terms), escrowTotal(after)];
   const { buyer: payer, currency } = terms;
   if (escrow === undefined) {
-    return holdForOrder(ctx, id, {
-      payer,
-      currency,
-      amount: Amount.of(Math.max(0, newTotal - oldTotal)),
-      from: undefined,
-    });
+    const amount = Amount.of(Math.max(0, newTotal - oldTotal));
+    return holdForOrder(ctx, id, { payer, currency, amount });
   }
   if (newTotal > oldTotal) addToHold(ctx, escrow, Amount.of(newTotal - oldTotal));
   if (newTotal < oldTotal) releaseHold(ctx, escrow, Amount.of(oldTotal - newTotal));
@@ -147,7 +109,7 @@ export function proposalDigest(chain: ChainHasher, id: Id<"ordr">, proposal: Pro
 function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: Proposal): Order {
   const order = requireOrder(ctx, id, ...ALLOWED_IN[proposal.kind]);
   const { buyer, maker } = order.terms;
-  check(equalBytes(buyer, ctx.acting) || equalBytes(maker, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, buyer, maker);
   return order;
 }
 
@@ -232,11 +194,7 @@ export const note = operation({
   since: 1,
   run(ctx, { order: id, digest }) {
     const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
-    const parties = [buyer, maker, inspector, carrier, arbiter, backupArbiter];
-    check(
-      parties.some((it) => it !== undefined && equalBytes(it, ctx.acting)),
-      "NOT_YOURS",
-    );
+    requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);
     ctx.emit(noted, { order: id, by: ctx.acting, digest });
   },
 });

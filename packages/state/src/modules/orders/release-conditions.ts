@@ -13,8 +13,7 @@ import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { isIndependent } from "../identity/guards.ts";
-import { isHeldBy } from "../unit-lifecycle/guards.ts";
-import { hasReceiptProof, sealsOf, sealsReady } from "../unit-lifecycle/unit-seals.ts";
+import { isHeldBy, hasReceiptProof, sealsOf, sealsReady } from "../unit-lifecycle/transitions.ts";
 
 /** A reason why units cannot ship. The first three are outside the maker's control. */
 export type Obstacle = "inspection" | "activation" | "suspectSeal" | "quality" | "seal" | "certificates";
@@ -84,10 +83,21 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
 function areCertified(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
   const lotIds = distinct(jobIds.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
-  const cache = new CertificateCache(ctx);
+  // Each certificate is read once: 256 units can come from thousands of lots with shared certificates.
+  const cache = new Map<string, string | undefined>();
+  const standardOf = (id: Id<"cert">) => {
+    const key = bytesToKey(id);
+    if (!cache.has(key)) cache.set(key, certifiedStandard(ctx, id));
+    return cache.get(key);
+  };
+  const covers = (issued: readonly Id<"cert">[], standards: Terms["lotStandards"]) => {
+    if (standards.length === 0) return true;
+    const met = new Set(issued.map(standardOf));
+    return standards.every((standard) => met.has(bytesToKey(standard)));
+  };
   return (
-    ids.every((id) => cache.covers(ctx.get(unitCertificates, id) ?? [], terms.unitStandards)) &&
-    lotIds.every((lot) => cache.covers(ctx.require(lots, lot).certificates, terms.lotStandards))
+    ids.every((id) => covers(ctx.get(unitCertificates, id) ?? [], terms.unitStandards)) &&
+    lotIds.every((lot) => covers(ctx.require(lots, lot).certificates, terms.lotStandards))
   );
 }
 
@@ -95,29 +105,8 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
   return [...new Map(ids.map((id) => [bytesToKey(id), id])).values()];
 }
 
-/** Reads each certificate once: 256 units can come from thousands of lots with shared certificates. */
-class CertificateCache {
-  private readonly ctx: Context;
-  private readonly standards = new Map<string, string | undefined>();
-
-  constructor(ctx: Context) {
-    this.ctx = ctx;
-  }
-
-  covers(ids: readonly Id<"cert">[], standards: Terms["lotStandards"]): boolean {
-    if (standards.length === 0) return true;
-    const met = new Set(ids.map((id) => this.standardOf(id)));
-    return standards.every((standard) => met.has(bytesToKey(standard)));
-  }
-
-  /** The certificate's standard, or undefined if the certificate is not valid now. */
-  private standardOf(id: Id<"cert">): string | undefined {
-    const { ctx, standards } = this;
-    const name = bytesToKey(id);
-    if (!standards.has(name)) {
-      const isValid = certificateStatus(ctx, id, ctx.now) === "VALID";
-      standards.set(name, isValid ? bytesToKey(ctx.require(certificates, id).standard) : undefined);
-    }
-    return standards.get(name);
-  }
+/** The certificate's standard, or undefined if the certificate is not valid now. */
+function certifiedStandard(ctx: Context, id: Id<"cert">): string | undefined {
+  const isValid = certificateStatus(ctx, id, ctx.now) === "VALID";
+  return isValid ? bytesToKey(ctx.require(certificates, id).standard) : undefined;
 }

@@ -2,19 +2,22 @@
  * A-9: settlement pays everyone in one step. The escrow pays the fund's share, the royalties, the kit fee and
  * the maker. The remainder is refunded to the buyer, so the holds always end empty.
  */
-import { Amount, bytesToKey, type Id, type Nanos } from "@touchmark/core";
-import { chainSpace } from "../../engine/genesis.ts";
-import type { Context } from "../../engine/module.ts";
-import type { Order, Ruling } from "../../records/orders.ts";
+
+import { Amount, bytesToKey, type Id, type Nanos, type Digest, digestSchema } from "@touchmark/core";
+import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
+import { type Order, type Ruling, orderId, orders, ruling as rulingSchema } from "../../records/orders.ts";
 import type { Side } from "../../records/reputation.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
-import { postKitFee } from "../kits/fees.ts";
+import { includesId, requireActing } from "../identity/guards.ts";
+import { postKitFee } from "../kits/module.ts";
+import { fundAccount } from "../payments/money.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
 import { payUnits, voidUnit } from "../unit-lifecycle/transitions.ts";
-import { paid, settled } from "./events.ts";
-import { endOrder, holdBalance, includesId, payFromHold, refundHold } from "./lifecycle.ts";
+import { paid, settled, endOrder, holdBalance, payFromHold, refundHold, CANCELLATION_EVENTS, disputed, ruled, SETTLEMENT_EVENTS, statusChanged, changeOrder, requireOrder, TIMERS } from "./lifecycle.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
+import { check } from "../../engine/refusal.ts";
+import { units } from "../../records/units.ts";
+import { isBlockedByThirdParty, shippingObstacles } from "./release-conditions.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
@@ -48,8 +51,16 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   // Void units that the buyer received are scrapped. The maker keeps the others and can regularise and sell
   // them.
   for (const unit of voidUnits) if (includesId(order.received, unit)) voidUnit(ctx, unit);
-  updateReputation(ctx, order, { tenderedAt, isPaid: payable.length > 0 });
   const { buyer, maker, currency } = terms;
+  recordOrderOutcome(ctx, {
+    maker,
+    buyer,
+    value: terms.qty * terms.unitPrice,
+    isSettled: payable.length > 0,
+    onTime: tenderedAt <= terms.dueAt,
+    disputed: order.dispute !== undefined,
+    ruledAgainst: loserOf(order),
+  });
   const counts = { units: payable.length, voided: voidUnits.length };
   ctx.emit(settled, { order: id, buyer, maker, currency, ...counts, ...division, forfeited });
 }
@@ -57,7 +68,7 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
 function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, units: number): void {
   const { table, kit, fee, maker } = terms;
   if (escrow === undefined) return;
-  payFromHold(ctx, escrow, ctx.require(chainSpace, SINGLETON_KEY).fund, division.fund);
+  payFromHold(ctx, escrow, fundAccount(ctx), division.fund);
   postRoyalties(ctx, escrow, table, units);
   if (kit !== undefined) postKitFee(ctx, escrow, kit, fee, units);
   payFromHold(ctx, escrow, maker, division.earned);
@@ -91,21 +102,137 @@ function loserOf(order: Order): Side | "nobody" | undefined {
   return dispute?.by === undefined ? "nobody" : "buyer";
 }
 
-interface Outcome {
-  readonly tenderedAt: bigint;
-  /** Whether any unit was paid for. If not, the order does not count as completed. */
-  readonly isPaid: boolean;
+// Disputes, rulings and missed deadlines (A-7, A-10). The arbiter has one term to rule, then the backup
+// arbiter has another. If neither rules, the order settles for the acceptable units that the buyer has
+// received.
+//
+// A ruling affects only the void units, the maker's share and the bond. It takes effect after
+// `settlementDelay`, which gives buyer and maker time to agree on something else.
+
+interface Complaint {
+  /** Absent if a seal or a deadline triggered the dispute. */
+  readonly by: Id<"acct"> | undefined;
+  readonly digest: Digest | undefined;
 }
 
-function updateReputation(ctx: Context, order: Order, { tenderedAt, isPaid }: Outcome): void {
-  const { terms, dispute } = order;
-  recordOrderOutcome(ctx, {
-    maker: terms.maker,
-    buyer: terms.buyer,
-    value: terms.qty * terms.unitPrice,
-    isSettled: isPaid,
-    onTime: tenderedAt <= terms.dueAt,
-    disputed: dispute !== undefined,
-    ruledAgainst: loserOf(order),
+/** The caller must declare the events `statusChanged` and `disputed`. */
+export function openDispute(ctx: Context, id: Id<"ordr">, { by, digest }: Complaint): void {
+  changeOrder(ctx, id, {
+    dispute: { by, at: ctx.now, isBackup: false },
+    until: fromNow(ctx, "rulingTerm"),
+    status: "DISPUTED",
   });
+  ctx.emit(disputed, { order: id, by, digest });
+}
+
+export const dispute = operation({
+  name: "order.dispute",
+  number: 617,
+  fields: { order: orderId, digest: digestSchema },
+  who: "The order's buyer",
+  guard: "Dispute a delivered order within its review window. The arbiter then has rulingTerm to rule.",
+  events: [statusChanged, disputed],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, digest }) {
+    const { terms } = requireOrder(ctx, id, "DELIVERED");
+    requireActing(ctx, terms.buyer);
+    openDispute(ctx, id, { by: ctx.acting, digest });
+  },
+});
+
+export const rulingTermEnds = timer({
+  ...TIMERS.rulingTermEnds,
+  number: 613,
+  guard:
+    "Pass an undecided dispute to the backup arbiter. If the backup's term also ends, settle the order, voiding units that are not received, failed inspection or lack a required inspection.",
+  events: SETTLEMENT_EVENTS,
+  run(ctx, { order: id }) {
+    const order = ctx.require(orders, id);
+    const { dispute: current } = order;
+    if (current !== undefined && !current.isBackup) {
+      const until = fromNow(ctx, "rulingTerm");
+      changeOrder(ctx, id, { dispute: { ...current, isBackup: true }, until });
+      return;
+    }
+    const voidUnits = order.units.filter((unit) => !isPayableByDefault(ctx, order, unit));
+    settle(ctx, id, { ...PAY_IN_FULL, voidUnits });
+  },
+});
+
+/** Whether the buyer pays for this unit when no arbiter rules. */
+function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"unit">): boolean {
+  const { quality } = ctx.require(units, unit);
+  const lacksInspection = quality === "NONE" && terms.releaseInspection;
+  return includesId(received, unit) && quality !== "FAIL" && !lacksInspection;
+}
+
+/** Requires the void units to be distinct units of this order. */
+export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
+  for (const [i, unit] of voidUnits.entries()) {
+    const isValid = includesId(order.units, unit) && !includesId(voidUnits.slice(0, i), unit);
+    check(isValid, "INVALID_VOID_UNITS", { unit });
+  }
+}
+
+export const rule = operation({
+  name: "order.rule",
+  number: 618,
+  fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
+  who: "The order's arbiter, or only the backup arbiter once rulingTerm has passed",
+  guard:
+    "Rule on a disputed order by naming the void units and dividing the maker's share, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after settlementDelay.",
+  codes: ["INVALID_VOID_UNITS"],
+  events: [statusChanged, ruled],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  since: 1,
+  run(ctx, { order: id, ruling, digest }) {
+    const order = requireOrder(ctx, id, "DISPUTED");
+    const { arbiter, backupArbiter } = order.terms;
+    const currentArbiter = order.dispute?.isBackup === true ? backupArbiter : arbiter;
+    requireActing(ctx, currentArbiter);
+    checkVoidUnits(order, ruling);
+    const until = fromNow(ctx, "settlementDelay");
+    changeOrder(ctx, id, { ruling: { by: currentArbiter, at: ctx.now, ruling }, until, status: "RULED" });
+    const { voidUnits, buyerBps } = ruling;
+    ctx.emit(ruled, { order: id, by: currentArbiter, voided: voidUnits.length, buyerBps, digest });
+  },
+});
+
+export const rulingTakesEffect = timer({
+  ...TIMERS.rulingTakesEffect,
+  number: 614,
+  guard: "Settle the order according to the ruling.",
+  events: SETTLEMENT_EVENTS,
+  run(ctx, { order: id }) {
+    const { ruling } = ctx.require(orders, id);
+    if (ruling !== undefined) settle(ctx, id, ruling.ruling);
+  },
+});
+
+export const productionEnds = timer({
+  ...TIMERS.productionEnds,
+  number: 611,
+  guard:
+    "Cancel an order that is not shipped by dueAt plus lateMax, refund the buyer and pay it the bond. If the order is in transit or was blocked by a third party, open a dispute instead.",
+  events: [...CANCELLATION_EVENTS, disputed],
+  run(ctx, { order: id }) {
+    const order = ctx.require(orders, id);
+    const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
+    if (order.status === "SHIPPED" || isBlocked) openDispute(ctx, id, { by: undefined, digest: undefined });
+    else cancelForDefault(ctx, id);
+  },
+});
+
+/** A-10: the maker forfeits its bond. It keeps the units it made, with their royalties still due. */
+function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
+  const { terms, escrow, reserve, bond } = endOrder(ctx, id, "CANCELLED");
+  refundHold(ctx, escrow);
+  refundHold(ctx, reserve);
+  payFromHold(ctx, bond, terms.buyer, holdBalance(ctx, bond));
+  const { maker, buyer, qty, unitPrice } = terms;
+  const value = qty * unitPrice;
+  recordOrderOutcome(ctx, { maker, buyer, value, isSettled: false, onTime: false, disputed: false });
 }

@@ -2,19 +2,18 @@
  * A-5: shipping and delivery. The maker is late until the units are tendered, meaning handed or offered to
  * the buyer. A buyer that does not dispute within its review window has accepted them.
  */
-import { addNanos, bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import { type Context, operation, timer } from "../../engine/module.ts";
+
+import { addNanos, bytesToKey, type Id } from "@touchmark/core";
+import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { type Order, orderId, orders, type Terms } from "../../records/orders.ts";
 import { units } from "../../records/units.ts";
-import { isHeldBy } from "../unit-lifecycle/guards.ts";
-import { offerCustody } from "../unit-lifecycle/transitions.ts";
+import { includesId, requireActing } from "../identity/guards.ts";
+import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
 import { CUSTODY_EVENTS } from "../unit-lifecycle/unit-events.ts";
-import { openDispute } from "./disputes.ts";
-import { disputed, paid, SETTLEMENT_EVENTS, statusChanged } from "./events.ts";
-import { changeOrder, includesId, payThirdParty, requireOrder, TIMERS } from "./lifecycle.ts";
+import { openDispute, PAY_IN_FULL, settle } from "./settlement.ts";
+import { disputed, paid, SETTLEMENT_EVENTS, statusChanged, changeOrder, payThirdParty, requireOrder, TIMERS } from "./lifecycle.ts";
 import { isEvidenceComplete, shippingObstacles } from "./release-conditions.ts";
-import { PAY_IN_FULL, settle } from "./settlement.ts";
 
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {
   for (const { payee, amount, when: due } of lines)
@@ -35,12 +34,12 @@ export const ship = operation({
   run(ctx, { order: id }) {
     const order = requireOrder(ctx, id, "READY");
     const { terms } = order;
-    check(equalBytes(terms.maker, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, terms.maker);
     const [obstacle] = shippingObstacles(ctx, order);
     check(obstacle === undefined, "RELEASE_UNMET", { missing: obstacle ?? "" });
     changeOrder(ctx, id, { shippedAt: ctx.now, status: "SHIPPED" });
     recordTender(ctx, id, terms.carrier === undefined ? order.units : order.received);
-    const until = addNanos(ctx.now, ctx.parameter("deadlineMax"));
+    const until = fromNow(ctx, "deadlineMax");
     const receiver = terms.carrier ?? terms.buyer;
     for (const unit of order.units)
       if (!includesId(order.received, unit)) offerCustody(ctx, unit, receiver, until);
@@ -62,12 +61,8 @@ export function recordTender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<
 /** Starts the review window and pays the delivery lines. A disputed order stays DISPUTED. */
 function markDelivered(ctx: Context, id: Id<"ordr">): void {
   const { terms, units: made, status } = ctx.require(orders, id);
-  const { now } = ctx;
-  const window = { until: addNanos(now, terms.window), status: "DELIVERED" } as const;
-  changeOrder(ctx, id, {
-    deliveredAt: now,
-    ...(status === "SHIPPED" && window),
-  });
+  const window = { until: addNanos(ctx.now, terms.window), status: "DELIVERED" } as const;
+  changeOrder(ctx, id, { deliveredAt: ctx.now, ...(status === "SHIPPED" && window) });
   // A carrier's delivery report counts as tender.
   recordTender(ctx, id, made);
   payLines(ctx, id, terms, "delivered");
@@ -99,14 +94,9 @@ export const deliver = operation({
   run(ctx, { order: id }) {
     const order = requireOrder(ctx, id, "SHIPPED", "DISPUTED");
     check(isInTransit(order), "WRONG_STATUS");
-    const { carrier } = order.terms;
-    check(carrier !== undefined && equalBytes(carrier, ctx.acting), "NOT_YOURS");
-    check(
-      order.units.every(
-        (unit) => includesId(order.received, unit) || isHeldBy(ctx.require(units, unit), carrier),
-      ),
-      "NOT_YOURS",
-    );
+    requireActing(ctx, order.terms.carrier);
+    const undelivered = order.units.filter((unit) => !includesId(order.received, unit));
+    for (const unit of undelivered) check(isHeldBy(ctx.require(units, unit), ctx.acting), "NOT_YOURS");
     markDelivered(ctx, id);
   },
 });
@@ -123,7 +113,7 @@ export const confirm = operation({
   since: 1,
   run(ctx, { order: id }) {
     const { terms } = requireOrder(ctx, id, "DELIVERED");
-    check(equalBytes(terms.buyer, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, terms.buyer);
     settle(ctx, id, PAY_IN_FULL);
   },
 });

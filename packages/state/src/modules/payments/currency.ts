@@ -3,8 +3,8 @@
  * Licensing and pausing a currency take a proposal.
  */
 
-import { Amount, addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { Amount, digestSchema, type Id, idSchema, Nanos } from "@touchmark/core";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -13,6 +13,7 @@ import {
   addDependent,
   closeObject,
   openObject,
+  requireActing,
   requireIndependent,
   requireRole,
 } from "../identity/guards.ts";
@@ -34,11 +35,7 @@ const attested = event("currency.attested", 500, {
 });
 const minted = event("currency.minted", 501, { ...moneyFields, to: acct });
 const burned = event("currency.burned", 502, moneyFields);
-const honoured = event("currency.honoured", 503, {
-  ...moneyFields,
-  hold: idSchema("hold"),
-  holder: acct,
-});
+const honoured = event("currency.honoured", 503, { ...moneyFields, hold: idSchema("hold"), holder: acct });
 export const currencyLicensed = event("currency.licensed", 505, {
   currency: currencyCode,
   issuer: acct,
@@ -49,7 +46,7 @@ export const currencyResumed = event("currency.resumed", 507, { currency: curren
 
 export function requireIssuer(ctx: Context, code: string): Currency {
   const currency = ctx.require(currencies, code);
-  check(equalBytes(currency.issuer, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, currency.issuer);
   requireRole(ctx, ctx.acting, "issuer");
   return currency;
 }
@@ -66,11 +63,11 @@ export const attest = operation({
   since: 1,
   run(ctx, { currency: code, amount, until, digest }) {
     const currency = ctx.require(currencies, code);
-    check(equalBytes(currency.attestor, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, currency.attestor);
     requireRole(ctx, ctx.acting, "attestor");
     requireIndependent(ctx, currency.issuer, ctx.acting);
     check(until > ctx.now, "DEADLINE_PASSED");
-    check(until <= addNanos(ctx.now, ctx.parameter("attestationMax")), "DEADLINE_OUT_OF_BOUNDS");
+    check(until <= fromNow(ctx, "attestationMax"), "DEADLINE_OUT_OF_BOUNDS");
     // Reserves may be attested below the supply. That records the shortfall and stops minting.
     ctx.put(currencies, code, { ...currency, attested: amount, attestedUntil: until });
     ctx.emit(attested, { currency: code, amount, until, digest });
@@ -134,7 +131,7 @@ export const honour = operation({
   run(ctx, { hold: id }) {
     const { payer, currency, owner, until } = ctx.require(holds, id);
     if (owner.kind !== "redemption" || until === undefined) return refuse("HOLD_OWNED");
-    check(equalBytes(owner.issuer, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, owner.issuer);
     check(ctx.now <= until, "DEADLINE_PASSED");
     const amount = burnHold(ctx, id);
     lowerSupply(ctx, currency, amount);
@@ -224,7 +221,7 @@ export const redeem = operation({
   since: 1,
   run(ctx, { currency, amount, payout }) {
     const { issuer } = ctx.require(currencies, currency);
-    const until = addNanos(ctx.now, ctx.parameter("redemptionTerm"));
+    const until = fromNow(ctx, "redemptionTerm");
     const holder = ctx.acting;
     openObject(ctx, holder);
     const owner = { kind: "redemption", issuer, payout } as const;

@@ -6,9 +6,11 @@
  * session or delegation, a sufficient spending limit. Credits and existing holds are not affected by pauses
  * and freezes.
  */
+
 import { Amount, assert, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { chainSpace } from "../../engine/genesis.ts";
 import type { Context } from "../../engine/module.ts";
-import { check, refuse } from "../../engine/refusal.ts";
+import { refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { participants } from "../../records/identity.ts";
@@ -20,7 +22,8 @@ import {
   type HoldOwner,
   holds,
 } from "../../records/payments.ts";
-import type { StateView } from "../../store/keyspace.ts";
+import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
+import { requireNotClosed } from "../identity/guards.ts";
 
 export const moneyFields = { currency: currencyCode, amount: Amount.schema } as const;
 
@@ -36,6 +39,11 @@ export const DEBIT_CODES: readonly RefusalCode[] = [
 export const HOLDING_CODES: readonly RefusalCode[] = DEBIT_CODES.filter((it) => it !== "AMOUNT_ZERO");
 
 const EMPTY_BALANCE: Balance = { free: Amount.of(0), held: Amount.of(0), frozen: undefined };
+
+/** The participant that holds the community fund. */
+export function fundAccount(ctx: Context): Id<"acct"> {
+  return ctx.require(chainSpace, SINGLETON_KEY).fund;
+}
 
 export function balanceOf(state: StateView, account: Id<"acct">, currency: string): Balance {
   return balanceAt(state, { account, currency });
@@ -103,21 +111,20 @@ export function credit(ctx: Context, account: Id<"acct">, currency: string, amou
   const key = { account, currency };
   const balance = balanceAt(ctx, key);
   // I-12: a closed account never has a balance, so only new balances need this check.
-  if (balance === EMPTY_BALANCE) check(ctx.require(participants, account).status !== "CLOSED", "CLOSED");
+  if (balance === EMPTY_BALANCE) requireNotClosed(ctx, account);
   putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, amount) });
 }
 
-export function transfer(
-  ctx: Context,
-  payment: {
-    readonly from: Id<"acct">;
-    readonly to: Id<"acct">;
-    readonly currency: string;
-    readonly amount: Amount;
-  },
-): void {
-  debit(ctx, payment.from, payment.currency, payment.amount);
-  credit(ctx, payment.to, payment.currency, payment.amount);
+interface Payment {
+  readonly from: Id<"acct">;
+  readonly to: Id<"acct">;
+  readonly currency: string;
+  readonly amount: Amount;
+}
+
+export function transfer(ctx: Context, { from, to, currency, amount }: Payment): void {
+  debit(ctx, from, currency, amount);
+  credit(ctx, to, currency, amount);
 }
 
 function moveToHeld(ctx: Context, key: BalanceKey, amount: Amount): void {

@@ -1,12 +1,18 @@
 /** Payments between participants: direct transfers, two-phase holds, and account freezes by the issuer. */
 
-import { Amount, addNanos, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { Amount, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
+import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { type Balance, type Hold, type HoldOwner, holds } from "../../records/payments.ts";
-import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import {
+  addDependent,
+  closeObject,
+  openObject,
+  removeDependent,
+  requireNotClosed,
+} from "../identity/guards.ts";
 import { requireIssuer } from "./currency.ts";
 import * as money from "./money.ts";
 import { moneyFields } from "./money.ts";
@@ -20,11 +26,7 @@ const holdCreated = event("pay.held", 521, {
   until: Nanos.schema,
 });
 const holdPosted = event("pay.posted", 522, { ...moneyFields, hold: idSchema("hold"), payee: acct });
-const holdReleased = event("pay.released", 523, {
-  ...moneyFields,
-  hold: idSchema("hold"),
-  payer: acct,
-});
+const holdReleased = event("pay.released", 523, { ...moneyFields, hold: idSchema("hold"), payer: acct });
 const accountFrozen = event("pay.frozen", 525, {
   currency: currencyCode,
   account: acct,
@@ -89,7 +91,7 @@ export const hold = operation({
     check(!equalBytes(payer, payee), "SAME_PARTY");
     ctx.require(participants, releaser);
     addDependent(ctx, payee);
-    check(until <= addNanos(ctx.now, ctx.parameter("holdMax")), "DEADLINE_OUT_OF_BOUNDS");
+    check(until <= fromNow(ctx, "holdMax"), "DEADLINE_OUT_OF_BOUNDS");
     openObject(ctx, payer);
     const owner = { kind: "parties", releaser, payee } as const;
     const id = money.takeHold(ctx, { payer, currency, amount, owner, until });
@@ -166,7 +168,7 @@ export const voidHold = operation({
 
 function requireFreezableBalance(ctx: Context, code: string, account: Id<"acct">): Balance {
   requireIssuer(ctx, code);
-  check(ctx.require(participants, account).status !== "CLOSED", "CLOSED");
+  requireNotClosed(ctx, account);
   return money.balanceOf(ctx, account, code);
 }
 

@@ -6,19 +6,7 @@
  * 17).
  */
 
-import {
-  addNanos,
-  binary,
-  type Digest,
-  digestSchema,
-  encode,
-  equalBytes,
-  type Id,
-  must,
-  type Nanos,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { addNanos, binary, type Digest, digestSchema, encode, equalBytes, type Id, must, type Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -26,35 +14,15 @@ import { certificates, programmes } from "../../records/certification.ts";
 import { BPS } from "../../records/designs.ts";
 import { acct, machines, participants, type Role } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
-import {
-  BIDS_MAX,
-  type Bid,
-  type BidResources,
-  bidId,
-  bids,
-  type Eligibility,
-  type Quote,
-  quoteFields,
-  type Rfq,
-  resourceFields,
-  rfqId,
-  rfqs,
-} from "../../records/rfqs.ts";
+import { BIDS_MAX, type Bid, type BidResources, bidId, bids, type Eligibility, type Quote, quoteFields, type Rfq, resourceFields, rfqId, rfqs } from "../../records/rfqs.ts";
 import { certificateStatus, programmeStatus } from "../certification/standing.ts";
-import { hasRole, isIndependent, openObject, requireRole } from "../identity/guards.ts";
+import { hasRole, includesId, isIndependent, isSameId, openObject, requireActing, requireRole } from "../identity/guards.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/quota.ts";
-import {
-  checkIndependenceOnAccept,
-  checkRoles,
-  checkTerms,
-  feeOf,
-  PRICE_CODES,
-} from "../orders/placement.ts";
+import { checkIndependenceOnAccept, checkRoles, checkTerms, feeOf, PRICE_CODES } from "../orders/placement.ts";
 import { priceCoversDues } from "../orders/terms.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { reputationOf } from "../reputation/counters.ts";
-import { decide, placeOrderForBid, termsOfBid } from "./award.ts";
-import { changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
+import { decide, placeOrderForBid, termsOfBid, changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
 
 const BID_CODES: readonly RefusalCode[] = [
   ...PRICE_CODES,
@@ -116,11 +84,10 @@ function checkResources(
 ): Pick<Bid, "resources" | "feeSeq" | "fee"> {
   checkEligible(ctx, rfq.eligibility, resources);
   requireRoleUntil(ctx, ctx.acting, "maker", rfq.decidedBy);
-  const [{ licence }, previousLicence] = [resources, before?.resources.licence];
+  const { licence } = resources;
   // An unchanged licence is not checked again. Otherwise a rival that owns the design could revoke it to
   // block improvements.
-  const isUnchanged =
-    licence !== undefined && previousLicence !== undefined && equalBytes(licence, previousLicence);
+  const isUnchanged = isSameId(licence, before?.resources.licence);
   if (licence !== undefined && !isUnchanged) requireLicenceUntil(ctx, licence, rfq.decidedBy);
   // The version's price was pinned at publication, so retiring the version does not block bids.
   const { feeSeq, fee } = feeOf(ctx, { ...rfq.agreement, kit: resources.kit });
@@ -254,7 +221,7 @@ export const reveal = operation({
     const quote = { unitPrice, dueAt };
     const bid = ctx.require(bids, id);
     const { rfq: parentId, bidder } = bid;
-    check(equalBytes(bidder, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, bidder);
     const rfq = ctx.require(rfqs, parentId);
     const { bidding, until, status } = rfq;
     check(bid.status === "SEALED" && bidding.kind === "sealed", "WRONG_STATUS");
@@ -282,7 +249,7 @@ export function requireRoleUntil(ctx: Context, id: Id<"acct"> | undefined, role:
 function checkEligible(ctx: Context, criteria: Eligibility, resources: BidResources): void {
   const { role, invited, standards } = criteria;
   if (role !== undefined) requireRole(ctx, ctx.acting, role);
-  const isInvited = invited.length === 0 || invited.some((it) => equalBytes(it, ctx.acting));
+  const isInvited = invited.length === 0 || includesId(invited, ctx.acting);
   check(isInvited, "NOT_ELIGIBLE", { criterion: "invitation" });
   check(hasReputation(ctx, criteria), "NOT_ELIGIBLE", { criterion: "reputation" });
   check(hasMatchingMachine(ctx, criteria, resources), "NOT_ELIGIBLE", { criterion: "machine" });

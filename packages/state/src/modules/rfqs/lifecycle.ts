@@ -4,27 +4,20 @@
  * OPEN, REVEALING and CHOOSING expire at `until`, so an active RFQ has exactly one timer. A timer can be
  * deferred to the next block (L-11), so operations check deadlines as well as the status.
  */
-import { Amount, compareBytes, digestSchema, type Id, integer, must, Nanos, optional } from "@touchmark/core";
-import { chainSpace } from "../../engine/genesis.ts";
-import { type Context, event, type TimerName } from "../../engine/module.ts";
+
+import { Amount, compareBytes, digestSchema, type Id, integer, must, Nanos, optional, equalBytes } from "@touchmark/core";
+import { type Context, event, type TimerName, operation, timer } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
 import { choice, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { orderId } from "../../records/orders.ts";
-import {
-  type Bid,
-  bidId,
-  bids,
-  quoteFields,
-  RFQ_STATUSES,
-  type Rfq,
-  rfqId,
-  rfqs,
-} from "../../records/rfqs.ts";
-import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { closeObject } from "../identity/guards.ts";
-import { placed } from "../orders/events.ts";
-import { holdBalance, payFromHold, refundHold } from "../orders/lifecycle.ts";
+import { orderId, type Terms } from "../../records/orders.ts";
+import { type Bid, bidId, bids, quoteFields, RFQ_STATUSES, type Rfq, rfqId, rfqs, type Quote } from "../../records/rfqs.ts";
+import { closeObject, requireActing, requireRole } from "../identity/guards.ts";
+import { placed, holdBalance, payFromHold, refundHold, releaseParties } from "../orders/lifecycle.ts";
+import { fundAccount } from "../payments/money.ts";
+import { check } from "../../engine/refusal.ts";
+import { split } from "../../engine/split.ts";
+import { openOrder } from "../orders/placement.ts";
 
 export const published = event("rfq.published", 660, {
   rfq: rfqId,
@@ -115,8 +108,7 @@ export function endBid(ctx: Context, id: Id<"bid">, status: FinalBidStatus, orde
   const { deposit, bidder, rfq } = bid;
   if (status === "RETURNED") refundHold(ctx, deposit);
   // Never to the buyer, who must not profit from a bidder's failure.
-  if (status === "FORFEITED")
-    payFromHold(ctx, deposit, ctx.require(chainSpace, SINGLETON_KEY).fund, holdBalance(ctx, deposit));
+  if (status === "FORFEITED") payFromHold(ctx, deposit, fundAccount(ctx), holdBalance(ctx, deposit));
   closeObject(ctx, bidder);
   ctx.put(bids, id, { ...bid, deposit: undefined, status });
   ctx.emit(bidEnded, { rfq, bid: id, bidder, status, order });
@@ -143,3 +135,159 @@ export function compareBids(a: StandingBid, b: StandingBid): number {
   if (a.priorityAt !== b.priorityAt) return a.priorityAt < b.priorityAt ? -1 : 1;
   return compareBytes(a.id, b.id);
 }
+
+// Awarding an RFQ (R-4). The winning bid becomes an order: its deposit becomes the bond and the buyer's
+// budget funds the escrow. Checks made at bid time are not repeated, because a party could invalidate them on
+// purpose to back out. The exceptions are the bidder's maker role and its remaining licence quota.
+
+/** The terms of the order that this bid and quote would create. */
+export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, quote: Quote): Terms {
+  const { agreement, buyer, priceSeq, table, fundBps } = rfq;
+  const price = { priceSeq, table, fundBps, kit: resources.kit, feeSeq, fee };
+  return { ...agreement, ...price, buyer, maker: bidder, ...quote, acceptBy: quote.dueAt };
+}
+
+/** Frees the RFQ's open-object slot first, so that a buyer at its limit cannot avoid the award. */
+export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
+  const { budget, buyer } = rfq;
+  const { deposit, bidder, resources } = bid;
+  closeObject(ctx, buyer);
+  requireRole(ctx, bidder, "maker");
+  const sources = { budget, deposit, licence: resources.licence, isAward: true, accepted: true } as const;
+  return openOrder(ctx, termsOfBid(rfq, bid, quote), sources);
+}
+
+/** Runs once all prices are known. Awards the best bid, or starts the buyer's selection period. */
+export function decide(ctx: Context, id: Id<"rfq">): void {
+  const rfq = ctx.require(rfqs, id);
+  forfeitUnrevealed(ctx, rfq);
+  const standing = standingBids(ctx, rfq);
+  if (standing.length === 0) endRfq(ctx, id, "FAILED");
+  else if (rfq.chooseBy !== undefined) changeRfq(ctx, id, { status: "CHOOSING", until: rfq.chooseBy });
+  else awardBest(ctx, id, standing);
+}
+
+function forfeitUnrevealed(ctx: Context, { bids: ids }: Rfq): void {
+  for (const bid of ids) if (ctx.require(bids, bid).status === "SEALED") endBid(ctx, bid, "FORFEITED");
+}
+
+function awardBest(ctx: Context, id: Id<"rfq">, standing: readonly StandingBid[]): void {
+  const ranked = [...standing].sort(compareBids);
+  if (!ranked.some((bid) => award(ctx, id, bid))) endRfq(ctx, id, "FAILED");
+}
+
+/** Tries to turn the bid into an order. On failure the bid ends and the result is false. */
+function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
+  const rfq = ctx.require(rfqs, id);
+  const created: Id<"ordr">[] = [];
+  const refusal = ctx.attempt(() => created.push(placeOrderForBid(ctx, rfq, bid, bid.quote)), "apply");
+  if (refusal !== undefined) {
+    endBid(ctx, bid.id, refusal.code === "LICENCE_EXHAUSTED" ? "FORFEITED" : "RETURNED");
+    return false;
+  }
+  endBid(ctx, bid.id, "AWARDED", must(created[0], "the awarded order"));
+  releaseRfq(ctx, rfq);
+  changeRfq(ctx, id, { budget: undefined, deposit: undefined, status: "AWARDED", until: undefined });
+  return true;
+}
+
+/** Refunds the remaining budget and deposits, and lets the named parties close their accounts again. */
+function releaseRfq(ctx: Context, { agreement, budget, deposit, bids: ids }: Rfq): void {
+  releaseParties(ctx, agreement);
+  for (const bid of ids) {
+    const { status } = ctx.require(bids, bid);
+    if (status === "SEALED" || status === "STANDING") endBid(ctx, bid, "RETURNED");
+  }
+  refundHold(ctx, budget);
+  refundHold(ctx, deposit);
+}
+
+export function endRfq(ctx: Context, id: Id<"rfq">, status: "CANCELLED" | "FAILED"): void {
+  const rfq = ctx.require(rfqs, id);
+  closeObject(ctx, rfq.buyer);
+  releaseRfq(ctx, rfq);
+  changeRfq(ctx, id, { budget: undefined, deposit: undefined, status, until: undefined });
+}
+
+/** R-5: the buyer backed out, so its deposit is divided equally among the bidders. */
+export function cancelWithCompensation(ctx: Context, id: Id<"rfq">): void {
+  const { bids: ids, deposit, agreement } = ctx.require(rfqs, id);
+  const { currency } = agreement;
+  const pending = ids
+    .map((bid) => ({ id: bid, ...ctx.require(bids, bid) }))
+    .filter((bid) => bid.status === "SEALED" || bid.status === "STANDING")
+    .sort((a, b) => compareBytes(a.id, b.id));
+  const total = holdBalance(ctx, deposit);
+  const shares = pending.map((bid) => ({ name: bid, weight: 1 }));
+  for (const { name: bid, amount } of shares.length === 0 ? [] : split(total, shares)) {
+    payFromHold(ctx, deposit, bid.bidder, amount);
+    ctx.emit(compensated, { rfq: id, bid: bid.id, bidder: bid.bidder, currency, amount });
+  }
+  endRfq(ctx, id, "CANCELLED");
+}
+
+/** The last nanosecond at which a price can be submitted. */
+function lastPriceAt({ bidding, status, until }: Rfq): bigint | undefined {
+  if (status === "CHOOSING") return 0n;
+  return bidding.kind === "sealed" ? bidding.revealsBy : until;
+}
+
+export const choose = operation({
+  name: "rfq.choose",
+  number: 665,
+  fields: { bid: bidId },
+  who: "The RFQ's buyer",
+  guard:
+    "Award the RFQ to a standing bid after all prices are in and by chooseBy. If that bid can no longer become an order, it ends and the others remain.",
+  events: DECISION_EVENTS,
+  objects: (fields) => [fields.bid],
+  since: 1,
+  run(ctx, { bid: id }) {
+    const { rfq: parentId } = ctx.require(bids, id);
+    const rfq = ctx.require(rfqs, parentId);
+    requireActing(ctx, rfq.buyer);
+    const last = lastPriceAt(rfq);
+    check(rfq.chooseBy !== undefined && last !== undefined && ctx.now > last, "WRONG_STATUS");
+    check(ctx.now <= rfq.chooseBy, "DEADLINE_PASSED");
+    const bid = standingBids(ctx, rfq).find((it) => equalBytes(it.id, id));
+    check(bid !== undefined, "WRONG_STATUS");
+    // The timer that ends the reveal period may still be queued (L-11).
+    forfeitUnrevealed(ctx, rfq);
+    if (!award(ctx, parentId, bid) && standingBids(ctx, rfq).length === 0) endRfq(ctx, parentId, "FAILED");
+  },
+});
+
+export const biddingEnds = timer({
+  ...TIMERS.biddingEnds,
+  number: 660,
+  guard:
+    "Close bidding. With no bids the RFQ fails and the buyer is refunded. Sealed bids move to the reveal period. Otherwise the best bid wins or the buyer chooses.",
+  events: DECISION_EVENTS,
+  run(ctx, { rfq: id }) {
+    const { bids: bidIds, bidding } = ctx.require(rfqs, id);
+    if (bidIds.length === 0) endRfq(ctx, id, "FAILED");
+    else if (bidding.kind === "sealed") changeRfq(ctx, id, { status: "REVEALING", until: bidding.revealsBy });
+    else decide(ctx, id);
+  },
+});
+
+export const revealingEnds = timer({
+  ...TIMERS.revealingEnds,
+  number: 661,
+  guard:
+    "End the reveal period. Unrevealed bids forfeit their deposits to the fund. The best remaining bid wins or the buyer chooses. With none left, the RFQ fails.",
+  events: DECISION_EVENTS,
+  run(ctx, { rfq: id }) {
+    decide(ctx, id);
+  },
+});
+
+export const choosingEnds = timer({
+  ...TIMERS.choosingEnds,
+  number: 662,
+  guard: "Cancel an RFQ whose buyer chose no bid in time. The buyer's deposit is divided among the bidders.",
+  events: DECISION_EVENTS,
+  run(ctx, { rfq: id }) {
+    cancelWithCompensation(ctx, id);
+  },
+});

@@ -1,17 +1,16 @@
 /** publishing and cancelling an RFQ. Its terms are fixed and fully funded at publication. */
-import { Amount, addNanos, equalBytes, Nanos, optional } from "@touchmark/core";
+import { Amount, addNanos, Nanos, optional } from "@touchmark/core";
 import { type Context, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { agreementSchema } from "../../records/orders.ts";
 import { biddingSchema, eligibilitySchema, type Rfq, rfqId, rfqs } from "../../records/rfqs.ts";
-import { openObject } from "../identity/guards.ts";
-import { tieParties } from "../orders/lifecycle.ts";
+import { openObject, requireActing } from "../identity/guards.ts";
+import { retainParties } from "../orders/lifecycle.ts";
 import { checkIndependence, checkRoles, checkTerms, PLACEMENT_CODES, priceOf } from "../orders/placement.ts";
 import { escrowTotal } from "../orders/terms.ts";
 import { addAmounts, DEBIT_CODES, takeHold } from "../payments/money.ts";
-import { biddingEnds, cancelWithCompensation, choose, choosingEnds, endRfq, revealingEnds } from "./award.ts";
+import { biddingEnds, cancelWithCompensation, choose, choosingEnds, endRfq, revealingEnds, addRfq, DECISION_EVENTS, published } from "./lifecycle.ts";
 import { commit, placeBid, requireRoleUntil, reveal } from "./bids.ts";
-import { addRfq, DECISION_EVENTS, published } from "./lifecycle.ts";
 
 type Deadlines = Pick<Rfq, "bidding" | "chooseBy" | "dueAt"> & { readonly closesAt: Nanos };
 
@@ -68,7 +67,7 @@ const publish = operation({
       requireRoleUntil(ctx, id, "arbiter", decidedBy);
     openObject(ctx, buyer);
     // otherwise a named party could close its account and release the buyer from the RFQ.
-    tieParties(ctx, agreement);
+    retainParties(ctx, agreement);
     const id = ctx.newId("rfq");
     const owner = { kind: "object", id } as const;
     const maxTotal = addAmounts(escrowTotal(maxTerms), agreement.arbiterFee);
@@ -96,7 +95,7 @@ export const cancel = operation({
   since: 1,
   run(ctx, { rfq: id }) {
     const { buyer, until, status, bids } = ctx.require(rfqs, id);
-    check(equalBytes(buyer, ctx.acting), "NOT_YOURS");
+    requireActing(ctx, buyer);
     check(status === "OPEN", "WRONG_STATUS");
     check(until !== undefined && ctx.now <= until, "DEADLINE_PASSED");
     if (bids.length === 0) endRfq(ctx, id, "CANCELLED");

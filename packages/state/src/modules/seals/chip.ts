@@ -9,7 +9,6 @@ import {
   boolean,
   concatBytes,
   type Digest,
-  integer,
   p256SignatureFromDer,
   SIGNATURE_BYTES,
   type SignatureAlgorithm,
@@ -19,15 +18,15 @@ import {
 } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
 import { refuse } from "../../engine/refusal.ts";
+import { countSchema } from "../../records/fields.ts";
 import type { Chip } from "../../records/seals.ts";
 
 /** Raw, or DER as most P-256 chips return it. */
 const signatureSchema = binary(SIGNATURE_BYTES, 72);
-const counterSchema = integer(0, Number.MAX_SAFE_INTEGER);
 
 export const chipResponseSchema = variant({
   challenge: [1, { signature: signatureSchema }],
-  counter: [2, { signature: signatureSchema, counter: counterSchema, tampered: boolean }],
+  counter: [2, { signature: signatureSchema, counter: countSchema, tampered: boolean }],
 });
 export type ChipResponse = ValueOf<typeof chipResponseSchema>;
 

@@ -1,45 +1,17 @@
 /** The life cycle of a seal: provisioning (SE-1), binding (SE-3), suspension and retirement (SE-7). */
 
-import {
-  concatBytes,
-  type Digest,
-  encode,
-  equalBytes,
-  type Id,
-  optional,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { concatBytes, type Digest, encode, equalBytes, type Id, optional, tuple, type ValueOf } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct } from "../../records/identity.ts";
-import {
-  type Chip,
-  chipSchema,
-  type Seal,
-  sealCases,
-  sealId,
-  sealSlots,
-  seals,
-  sealUids,
-  UNIT_SEALS_MAX,
-  uidSchema,
-} from "../../records/seals.ts";
+import { type Chip, chipSchema, type Seal, sealCases, sealId, sealSlots, seals, sealUids, UNIT_SEALS_MAX, uidSchema } from "../../records/seals.ts";
 import { slotName, type Unit, unitId, units } from "../../records/units.ts";
-import { requireIndependent, requireRole } from "../identity/guards.ts";
+import { requireActing, requireIndependent, requireRole } from "../identity/guards.ts";
 import { addKey, possessionDigest } from "../identity/key-registry.ts";
 import { isInDelivery, isOrderOpen } from "../orders/hooks.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { holdersOf } from "../unit-lifecycle/guards.ts";
-import {
-  attached,
-  discarded,
-  provisioned,
-  resumed,
-  retired,
-  suspended,
-} from "../unit-lifecycle/seal-events.ts";
-import { retireSeal } from "../unit-lifecycle/unit-seals.ts";
+import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
+import { attached, discarded, provisioned, resumed, retired, suspended } from "../unit-lifecycle/seal-events.ts";
 import { type ChipResponse, chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 
 /** The context that a chip signs in its device attestation: the issuer and the UID. */
@@ -197,7 +169,7 @@ function requireOwnSeal(ctx: Context, id: Id<"seal">): OwnSeal {
   if (unit === undefined) return refuse("WRONG_STATUS", { status: seal.status });
   const record = ctx.require(units, unit);
   const { owner } = holdersOf(ctx, record);
-  check(equalBytes(owner, ctx.acting) || equalBytes(issuer, ctx.acting), "NOT_YOURS");
+  requireActing(ctx, owner, issuer);
   requireNotInDelivery(ctx, record);
   return { seal, unit, owner, order: record.order };
 }
@@ -258,7 +230,7 @@ export const retire = operation({
     const seal = ctx.require(seals, id);
     check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS");
     if (seal.unit === undefined) {
-      check(equalBytes(seal.issuer, ctx.acting), "NOT_YOURS");
+      requireActing(ctx, seal.issuer);
       ctx.emit(discarded, { seal: id, by: ctx.acting });
     } else {
       const { owner, order } = requireOwnSeal(ctx, id);

@@ -9,50 +9,27 @@
  * attestations counts as a signature.
  */
 
-import {
-  addNanos,
-  binary,
-  boolean,
-  type Digest,
-  digestSchema,
-  equalBytes,
-  Height,
-  type Id,
-  integer,
-  SIGNATURE_BYTES,
-  subtractNanos,
-  tuple,
-  type ValueOf,
-  variant,
-  withEncoded,
-} from "@touchmark/core";
+import { binary, boolean, type Digest, digestSchema, equalBytes, Height, type Id, SIGNATURE_BYTES, subtractNanos, type TupleOf, tuple, type ValueOf, variant, withEncoded, Amount } from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
+import { type ChainHasher, type Context, chainDigest, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
+import { countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { orderId, orders } from "../../records/orders.ts";
-import { attestations, type Seal, sealId, seals } from "../../records/seals.ts";
-import { units } from "../../records/units.ts";
-import {
-  closeObject,
-  openObject,
-  requireIndependent,
-  requireRole,
-  requireVerified,
-} from "../identity/guards.ts";
-import { ORDER_HOOK_EVENTS } from "../orders/events.ts";
+import { attestations, type Seal, sealId, seals, sealCases } from "../../records/seals.ts";
+import { units, type Unit } from "../../records/units.ts";
+import { closeObject, includesId, isSameId, openObject, requireActing, requireIndependent, requireRole, requireVerified, isIndependent } from "../identity/guards.ts";
+import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../orders/lifecycle.ts";
 import { isOrderOpen, sealProven, sealSuspected } from "../orders/hooks.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { holdersOf } from "../unit-lifecycle/guards.ts";
-import { activated, proven, suspected, tampered } from "../unit-lifecycle/seal-events.ts";
-import {
-  type ChipResponse,
-  chipResponseSchema,
-  counterDigest,
-  tryVerifyChipResponse,
-  type VerifiedResponse,
-} from "./chip.ts";
+import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
+import { activated, proven, suspected, tampered, caseEnded, cleared, retired } from "../unit-lifecycle/seal-events.ts";
+import { type ChipResponse, chipResponseSchema, counterDigest, tryVerifyChipResponse, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
+import { arbiterRoster } from "../../records/governance.ts";
+import { holds } from "../../records/payments.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { fundAccount, HOLDING_CODES, takeHold } from "../payments/money.ts";
 
 const purposeSchema = variant({
   /** Check that the chip is present. */
@@ -71,7 +48,7 @@ const challengeFields = {
   salt: binary(16),
   purpose: purposeSchema,
 } as const;
-type ChallengeRequest = ValueOf<ReturnType<typeof tuple<typeof challengeFields>>>;
+type ChallengeRequest = TupleOf<typeof challengeFields>;
 
 const challengeSchema = tuple({ ...challengeFields, block: digestSchema, by: acct });
 
@@ -189,8 +166,10 @@ function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequ
   }
   check(seal.status === "ACTIVE", "WRONG_STATUS");
   const order = purpose.kind === "receive" ? purpose.order : undefined;
-  if (order !== undefined) requireReceiver(ctx, unit, order, by);
-  if (order !== undefined) ctx.put(seals, id, { ...seal, receivedFor: order });
+  if (order !== undefined) {
+    requireReceiver(ctx, unit, order, by);
+    ctx.put(seals, id, { ...seal, receivedFor: order });
+  }
   emitUnitEvent(ctx, proven, { seal: id, unit, by, height, order });
   if (order !== undefined) sealProven(ctx, order);
 }
@@ -199,7 +178,7 @@ function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequ
 function requireReceiver(ctx: Context, id: Id<"unit">, order: Id<"ordr">, by: Id<"acct">): void {
   const unit = ctx.require(units, id);
   const isBuyer = equalBytes(ctx.require(orders, order).terms.buyer, by);
-  const belongsToOrder = unit.order !== undefined && equalBytes(unit.order, order);
+  const belongsToOrder = isSameId(unit.order, order);
   check(isBuyer && belongsToOrder && equalBytes(holdersOf(ctx, unit).custodian, by), "NOT_RECEIVED");
 }
 
@@ -266,7 +245,7 @@ function requireActivator(
   if (order !== undefined && isOrderOpen(ctx, order)) {
     const { activation, inspector, buyer } = ctx.require(orders, order).terms;
     const activator = { inspector, buyer, maker }[activation];
-    check(activator !== undefined && equalBytes(activator, by), "NOT_YOURS");
+    check(isSameId(activator, by), "NOT_YOURS");
     return;
   }
   if (boundBy === undefined) return;
@@ -285,7 +264,6 @@ export const attestationEnds = timer({
   number: 900,
   fields: { seal: sealId, statement: digestSchema },
   guard: "Discard an attestation that did not reach the seal's threshold within proofAge.",
-  events: [],
   run(ctx, key) {
     removeAttestation(ctx, key);
   },
@@ -304,12 +282,12 @@ function addAttestation(ctx: Context, key: AttestationKey): number {
   const before = ctx.get(attestations, key);
   const verifier = ctx.acting;
   if (before !== undefined) {
-    check(!before.verifiers.some((it) => equalBytes(it, verifier)), "DUPLICATE");
+    check(!includesId(before.verifiers, verifier), "DUPLICATE");
     ctx.put(attestations, key, { ...before, verifiers: [...before.verifiers, verifier] });
     return before.verifiers.length + 1;
   }
   // The challenge expires within `proofAge`, so later attestations could not count.
-  const until = addNanos(ctx.now, ctx.parameter("proofAge"));
+  const until = fromNow(ctx, "proofAge");
   openObject(ctx, verifier);
   ctx.put(attestations, key, { verifiers: [verifier], until });
   ctx.setTimer(attestationEnds, until, key);
@@ -322,7 +300,7 @@ export const attest = operation({
   fields: {
     ...challengeFields,
     by: acct,
-    counter: integer(0, Number.MAX_SAFE_INTEGER),
+    counter: countSchema,
     tampered: boolean,
   },
   who: "One of the seal's verifiers",
@@ -336,8 +314,7 @@ export const attest = operation({
     const request = { seal, height, salt, purpose };
     const { chip } = requireLiveSeal(ctx, seal);
     check(chip.kind === "attested", "PROFILE_MISMATCH");
-    const isVerifier = chip.verifiers.some((it) => equalBytes(it, ctx.acting));
-    check(isVerifier, "NOT_YOURS");
+    requireActing(ctx, ...chip.verifiers);
     requireRole(ctx, ctx.acting, "sealVerifier");
     const challenge = freshChallenge(ctx, request, by);
     const reading = { counter, tampered: isTampered };
@@ -347,3 +324,156 @@ export const attest = operation({
     applyProof(ctx, request, by, { reading, signature: undefined });
   },
 });
+
+// SE-6: suspect seals. Two signatures with the same counter prove a clone by themselves. Any other report
+// opens a case and requires a bond, which the reporter loses if the seal turns out to be genuine.
+
+type CaseOutcome = "genuine" | "counterfeit" | "undecided";
+
+/** Closes the case. The reporter loses the bond if the seal was genuine and gets it back otherwise. */
+function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
+  const record = ctx.get(sealCases, id);
+  if (record === undefined) return;
+  const { by, bond, until } = record;
+  ctx.cancelTimer(caseEnds, until, { seal: id });
+  ctx.remove(sealCases, id);
+  closeObject(ctx, by);
+  if (bond === undefined) return;
+  const { currency, left: amount } = ctx.require(holds, bond);
+  const payee = outcome === "genuine" ? bondRecipient(ctx, id, by) : by;
+  if (outcome === "genuine") payFromHold(ctx, bond, payee, amount);
+  else refundHold(ctx, bond);
+  ctx.emit(caseEnded, { seal: id, by, payee, currency, amount });
+}
+
+/** The owner, or the fund if the reporter is tied to the owner. Stalling a buyer must not be free. */
+function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
+  const { unit } = ctx.require(seals, id);
+  const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
+  return isIndependent(ctx, owner, by, ctx.now) ? owner : fundAccount(ctx);
+}
+
+export const caseEnds = timer({
+  name: "seal.caseEnds",
+  number: 901,
+  fields: { seal: sealId },
+  guard:
+    "Close a case that no arbiter decided within caseTerm. The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
+  events: [cleared, caseEnded],
+  run(ctx, { seal: id }) {
+    const seal = ctx.require(seals, id);
+    const isRetired = seal.status === "RETIRED";
+    endCase(ctx, id, isRetired ? "undecided" : "genuine");
+    if (!isRetired) restore(ctx, id, seal, undefined);
+  },
+});
+
+function restore(ctx: Context, id: Id<"seal">, seal: Seal, by: Id<"acct"> | undefined): void {
+  const { unit } = seal;
+  if (unit === undefined) return refuse("WRONG_STATUS");
+  ctx.put(seals, id, { ...seal, status: "ACTIVE" });
+  emitUnitEvent(ctx, cleared, { seal: id, unit, by });
+}
+
+const evidenceSchema = tuple({ digest: digestSchema, response: chipResponseSchema });
+type Evidence = ValueOf<typeof evidenceSchema>;
+
+/** Verifies one piece of clone evidence. Returns its counter and the signed message. */
+function verifyEvidence(ctx: Context, { chip }: Seal, { digest, response }: Evidence) {
+  const reading = verifyChipResponse(ctx, chip, digest, response).reading ?? refuse("PROFILE_MISMATCH");
+  return { counter: reading.counter, message: counterDigest(ctx.chain, digest, reading) };
+}
+
+export const reportClone = operation({
+  name: "seal.reportClone",
+  number: 904,
+  fields: { seal: sealId, first: evidenceSchema, second: evidenceSchema },
+  who: "Any participant",
+  guard:
+    "Prove that a bound chip was cloned by submitting two different signed messages with the same counter. The seal becomes suspect. The counter must exceed that of any earlier clone report.",
+  codes: ["PROFILE_MISMATCH", "PROOF_INVALID", "EVIDENCE_INVALID"],
+  events: [suspected, caseEnded, ...ORDER_HOOK_EVENTS],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.seal],
+  since: 1,
+  verifiesChip: true,
+  run(ctx, { seal: id, first, second }) {
+    const seal = ctx.require(seals, id);
+    const isKnownClone = seal.status === "SUSPECT" && ctx.get(sealCases, id) === undefined;
+    const isAttached = seal.unit !== undefined && seal.status !== "TAMPERED" && seal.status !== "RETIRED";
+    check(isAttached && !isKnownClone, "WRONG_STATUS");
+    const [a, b] = [verifyEvidence(ctx, seal, first), verifyEvidence(ctx, seal, second)];
+    check(a.counter === b.counter && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
+    // Evidence that was already reviewed cannot be reused to stall an order.
+    check(seal.cloneCounter === undefined || a.counter > seal.cloneCounter, "DUPLICATE");
+    ctx.put(seals, id, { ...seal, cloneCounter: a.counter });
+    endCase(ctx, id, "counterfeit");
+    markSuspect(ctx, id, ctx.acting, true);
+  },
+});
+
+function mayReport(ctx: Context, { issuer }: Seal, unit: Unit): boolean {
+  const { owner, custodian } = holdersOf(ctx, unit);
+  if (includesId([owner, custodian, issuer], ctx.acting)) return true;
+  const order = unit.order === undefined ? undefined : ctx.require(orders, unit.order);
+  const isShipped = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  return isShipped && equalBytes(order.terms.buyer, ctx.acting);
+}
+
+export const report = operation({
+  name: "seal.report",
+  number: 905,
+  fields: { seal: sealId, currency: currencyCode, digest: digestSchema },
+  who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
+  guard:
+    "Report an active seal as suspect. The reportBond is held, and an arbiter has caseTerm to decide the case.",
+  codes: HOLDING_CODES,
+  events: [suspected, ...ORDER_HOOK_EVENTS],
+  objects: (fields) => [fields.seal],
+  since: 1,
+  run(ctx, { seal: id, currency, digest }) {
+    const seal = ctx.require(seals, id);
+    check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS");
+    check(mayReport(ctx, seal, ctx.require(units, seal.unit)), "NOT_YOURS");
+    const by = ctx.acting;
+    const amount = Amount.of(ctx.parameter("reportBond"));
+    const until = fromNow(ctx, "caseTerm");
+    openObject(ctx, by);
+    const owner = { kind: "object", id } as const;
+    const bond = amount === 0 ? undefined : takeHold(ctx, { payer: by, currency, amount, owner });
+    ctx.put(sealCases, id, { by, bond, digest, until });
+    ctx.setTimer(caseEnds, until, { seal: id });
+    markSuspect(ctx, id, by, false);
+  },
+});
+
+export const clear = operation({
+  name: "seal.clear",
+  number: 906,
+  fields: { seal: sealId, isGenuine: boolean, digest: digestSchema },
+  who: "An arbiter on the roster",
+  guard:
+    "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of owner and reporter.",
+  events: [cleared, retired, caseEnded],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.seal],
+  since: 1,
+  run(ctx, { seal: id, isGenuine }) {
+    const seal = ctx.require(seals, id);
+    const { unit, status } = seal;
+    if (status !== "SUSPECT" || unit === undefined) return refuse("WRONG_STATUS", { status });
+    requireRosterArbiter(ctx);
+    const { owner } = holdersOf(ctx, ctx.require(units, unit));
+    const reporter = ctx.get(sealCases, id)?.by;
+    for (const party of [owner, reporter ?? owner]) requireIndependent(ctx, ctx.acting, party);
+    endCase(ctx, id, isGenuine ? "genuine" : "counterfeit");
+    if (isGenuine) restore(ctx, id, seal, ctx.acting);
+    else retireSeal(ctx, id);
+  },
+});
+
+function requireRosterArbiter(ctx: Context): void {
+  requireRole(ctx, ctx.acting, "arbiter");
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  check(includesId(roster, ctx.acting), "ROLE_MISSING", { role: "arbiter" });
+}

@@ -30,7 +30,7 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   const before = ctx.require(units, id);
   const after = { ...before, ...change };
   ctx.put(units, id, after);
-  tieHolders(ctx, before, after);
+  updateDependents(ctx, before, after);
 }
 
 export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {
@@ -40,11 +40,11 @@ export function addUnit(ctx: Context, id: Id<"unit">, unit: Unit): void {
 
 /** I-12: the owner and custodian cannot close their accounts while they hold the unit. */
 function partiesOf({ status, owner, custodian }: Unit): readonly Id<"acct">[] {
-  const isOver = status === "RETIRED" || status === "SCRAPPED";
-  return isOver ? [] : [owner, custodian].filter((it) => it !== undefined);
+  const isEndOfLife = status === "RETIRED" || status === "SCRAPPED";
+  return isEndOfLife ? [] : [owner, custodian].filter((it) => it !== undefined);
 }
 
-function tieHolders(ctx: Context, before: Unit, after: Unit): void {
+function updateDependents(ctx: Context, before: Unit, after: Unit): void {
   const { owner, custodian, status } = before;
   if (owner === after.owner && custodian === after.custodian && status === after.status) return;
   for (const party of partiesOf(after)) addDependent(ctx, party);

@@ -1,14 +1,94 @@
-/** Transitions that orders and jobs also trigger: custody offers, payment, scrapping, part release. */
-import { addNanos, assert, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+/** Lookups and checks shared by the operations on units. docs/spec/modules/units.md has the state diagram. */
+
+import { assert, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+import { type Context, fromNow, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { participants } from "../../records/identity.ts";
-import { type Unit, units } from "../../records/units.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import type { Terms } from "../../records/orders.ts";
+import { type Seal, sealSlots, seals } from "../../records/seals.ts";
+import { type Unit, unitId, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { isSameId, requireActing, requireNotClosed } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
-import { endOffer, holdersOf, isHeldBy, offerExpires, requireUnit } from "./guards.ts";
-import { type Disposal, offered, paid, partRemoved, removed, scrapped } from "./unit-events.ts";
-import { retireSeals } from "./unit-seals.ts";
+import { retired } from "./seal-events.ts";
+import { type Disposal, offered, offerLapsed, paid, partRemoved, removed, scrapped } from "./unit-events.ts";
+
+export const offerExpires = timer({
+  name: "unit.offerExpires",
+  number: 800,
+  fields: { unit: unitId },
+  guard: "Remove a unit's transfer offer when it expires. Owner and custodian are unchanged.",
+  events: [offerLapsed],
+  run(ctx, { unit }) {
+    expireOffer(ctx, unit);
+  },
+});
+
+function expireOffer(ctx: Context, id: Id<"unit">): void {
+  changeUnit(ctx, id, { offer: undefined });
+  emitUnitEvent(ctx, offerLapsed, { unit: id });
+}
+
+/** First removes an expired offer whose timer is still queued (L-11). Can emit `offerLapsed`. */
+export function requireUnit(ctx: Context, id: Id<"unit">): Unit {
+  const unit = ctx.require(units, id);
+  if (unit.offer === undefined || ctx.now <= unit.offer.until) return unit;
+  ctx.cancelTimer(offerExpires, unit.offer.until, { unit: id });
+  expireOffer(ctx, id);
+  return ctx.require(units, id);
+}
+
+/** Removes a pending offer without emitting an event. */
+export function endOffer(ctx: Context, id: Id<"unit">): void {
+  const { offer } = ctx.require(units, id);
+  if (offer === undefined) return;
+  ctx.cancelTimer(offerExpires, offer.until, { unit: id });
+  changeUnit(ctx, id, { offer: undefined });
+}
+
+/** Always false for an installed part. Use `holdersOf` for those. */
+export function isHeldBy({ custodian }: Pick<Unit, "custodian">, participant: Id<"acct">): boolean {
+  return isSameId(custodian, participant);
+}
+
+export interface Holders {
+  readonly owner: Id<"acct">;
+  readonly custodian: Id<"acct">;
+}
+
+/** The unit's owner and custodian. A part inherits them from its top-level assembly. */
+export function holdersOf(state: StateView, unit: Unit): Holders {
+  let root = unit;
+  while (root.parent !== undefined)
+    root = must(state.get(units, root.parent), "the parent of an installed part");
+  return {
+    owner: must(root.owner, "the owner of a top-level unit"),
+    custodian: must(root.custodian, "the custodian of a top-level unit"),
+  };
+}
+
+/** Refusal codes of `requireSellable`. */
+export const SELLABLE_CODES: readonly RefusalCode[] = ["UNIT_FLAGGED", "UNIT_PLEDGED"];
+
+export function requireSellable({ status, flag, lien }: Unit): void {
+  check(status === "LIVE", "WRONG_STATUS");
+  check(flag === "none", "UNIT_FLAGGED");
+  check(lien === undefined, "UNIT_PLEDGED");
+}
+
+/** Requires a MADE or LIVE unit that the acting participant owns. */
+export function requireOwnUnit(ctx: Context, id: Id<"unit">): Unit {
+  const unit = requireUnit(ctx, id);
+  requireActing(ctx, holdersOf(ctx, unit).owner);
+  check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS");
+  return unit;
+}
+
+export function isEndOfLife({ status }: Pick<Unit, "status">): boolean {
+  return status === "RETIRED" || status === "SCRAPPED";
+}
+
+// Transitions that orders and jobs also trigger: custody offers, payment, scrapping, part release.
 
 /** Offers custody on behalf of the acting custodian, replacing any pending offer. */
 export function offerCustody(ctx: Context, id: Id<"unit">, to: Id<"acct">, until: Nanos): void {
@@ -18,8 +98,8 @@ export function offerCustody(ctx: Context, id: Id<"unit">, to: Id<"acct">, until
     !equalBytes(to, by),
     "custody cannot be offered to the custodian, because an order's parties are independent",
   );
-  check(ctx.require(participants, to).status !== "CLOSED", "CLOSED");
-  check(until <= addNanos(ctx.now, ctx.parameter("deadlineMax")), "DEADLINE_OUT_OF_BOUNDS");
+  requireNotClosed(ctx, to);
+  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
   endOffer(ctx, id);
   ctx.setTimer(offerExpires, until, { unit: id });
   const terms = { what: "custody", to, price: undefined, until } as const;
@@ -47,9 +127,10 @@ export function voidUnit(ctx: Context, id: Id<"unit">, how?: Disposal): void {
 
 /** The height of an assembly with these parts. */
 export function heightOf(state: StateView, children: Unit["children"]): number {
-  return children.reduce((max, it) => {
-    return Math.max(max, must(state.get(units, it.unit), "an installed part").height + 1);
-  }, 0);
+  return Math.max(
+    0,
+    ...children.map((it) => must(state.get(units, it.unit), "an installed part").height + 1),
+  );
 }
 
 /** Gives a part the assembly's owner and custodian. The caller must update the assembly's `children`. */
@@ -67,4 +148,57 @@ export function releaseParts(ctx: Context, id: Id<"unit">): void {
   if (children.length === 0) return;
   changeUnit(ctx, id, { children: [], height: 0 });
   for (const { unit } of children) releasePart(ctx, id, unit);
+}
+
+// Queries and updates of a unit's seals, used by the orders and units modules.
+
+export function sealsOf(state: StateView, unit: Id<"unit">): readonly Seal[] {
+  const slots = state.get(sealSlots, unit) ?? [];
+  return slots.flatMap(({ seal }) => state.get(seals, seal) ?? []);
+}
+
+/**
+ * Whether the unit's seals allow shipping. All must be ACTIVE, or BOUND if the buyer activates them. If the
+ * order requires a seal proof, there must be at least one seal.
+ */
+export function sealsReady(
+  state: StateView,
+  unit: Id<"unit">,
+  { activation, releaseSeal }: Pick<Terms, "activation" | "releaseSeal">,
+): boolean {
+  const found = sealsOf(state, unit);
+  if (found.length === 0) return !releaseSeal;
+  return found.every(({ status }) => status === "ACTIVE" || (status === "BOUND" && activation === "buyer"));
+}
+
+/** Whether all of the unit's seals are ACTIVE and the buyer gave a receipt proof for one of them. */
+export function hasReceiptProof(state: StateView, unit: Id<"unit">, order: Id<"ordr">): boolean {
+  const found = sealsOf(state, unit);
+  return (
+    found.every(({ status }) => status === "ACTIVE") &&
+    found.some(({ receivedFor }) => isSameId(receivedFor, order))
+  );
+}
+
+/** Invalidates the buyer's receipt proofs when the unit returns to its maker. */
+export function clearReceiptProofs(ctx: Context, unit: Id<"unit">): void {
+  for (const { seal: id } of ctx.get(sealSlots, unit) ?? []) {
+    const seal = ctx.require(seals, id);
+    if (seal.receivedFor !== undefined) ctx.put(seals, id, { ...seal, receivedFor: undefined });
+  }
+}
+
+/** Retires the seal and frees its slot. The caller must declare the event `seal.retired`. */
+export function retireSeal(ctx: Context, id: Id<"seal">): void {
+  const { unit, ...seal } = ctx.require(seals, id);
+  ctx.put(seals, id, { ...seal, unit, suspendedBy: undefined, status: "RETIRED" });
+  if (unit === undefined) return;
+  const left = (ctx.get(sealSlots, unit) ?? []).filter((it) => !equalBytes(it.seal, id));
+  if (left.length === 0) ctx.remove(sealSlots, unit);
+  else ctx.put(sealSlots, unit, left);
+  emitUnitEvent(ctx, retired, { seal: id, unit });
+}
+
+export function retireSeals(ctx: Context, unit: Id<"unit">): void {
+  for (const { seal } of ctx.get(sealSlots, unit) ?? []) retireSeal(ctx, seal);
 }

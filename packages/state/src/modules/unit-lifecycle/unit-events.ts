@@ -1,8 +1,8 @@
 /** Emit every event that has a `unit` field through `emitUnitEvent`, which hashes it (U-1). */
-import { digestSchema, idSchema, integer, Nanos, optional, text } from "@touchmark/core";
+import { digestSchema, idSchema, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
-import { choice } from "../../records/fields.ts";
+import { choice, countSchema, measureSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { offeredRight, serialText, slotName, unitId } from "../../records/units.ts";
@@ -69,8 +69,8 @@ export const conditionReported = event("unit.conditionReported", 817, {
   machine: idSchema("mach"),
   measured: text(1, 32),
   in: text(0, 16),
-  min: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
-  max: integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  min: measureSchema,
+  max: measureSchema,
   from: Nanos.schema,
   to: Nanos.schema,
   digest: digestSchema,
@@ -84,7 +84,7 @@ export const noted = event("unit.noted", 819, {
   unit: unitId,
   by: acct,
   digest: digestSchema,
-  corrects: optional(integer(0, Number.MAX_SAFE_INTEGER)),
+  corrects: optional(countSchema),
 });
 export const certified = event("unit.certified", 820, {
   unit: unitId,

@@ -1,9 +1,561 @@
-import type { Module } from "../../engine/module.ts";
-import { offerExpires } from "../unit-lifecycle/guards.ts";
-import { condition, fingerprint, flag, note, pledge, release, unflag } from "./annotations.ts";
-import { install, remove } from "./assembly.ts";
-import { concede, regularise, retire, rework, scrap } from "./disposition.ts";
-import { accept, offer, rescind } from "./transfers.ts";
+/**
+ * U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
+ * step. Only a LIVE unit can be sold, because only then are its royalties paid.
+ */
+
+import { digestSchema, equalBytes, type Id, Nanos, optional, text } from "@touchmark/core";
+import { type Context, fromNow, type Module, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { designs, designVersions } from "../../records/designs.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { choice, countSchema, measureSchema } from "../../records/fields.ts";
+import { acct, machines, participants } from "../../records/identity.ts";
+import { priceSchema } from "../../records/materials.ts";
+import { orders } from "../../records/orders.ts";
+import {
+  ASSEMBLY_DEPTH_MAX,
+  CHILDREN_MAX,
+  FINGERPRINTS_MAX,
+  MADE_CHILDREN_MAX,
+  offeredRight,
+  slotName,
+  type Unit,
+  unitId,
+  units,
+} from "../../records/units.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
+import { royaltyPerUnit } from "../designs/royalty-split.ts";
+import { hasRole, includesId, isSameId, requireActing, requireRole } from "../identity/guards.ts";
+import { payDues } from "../job-lifecycle/transitions.ts";
+import { feePaid } from "../kits/module.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../materials/lots.ts";
+import { custodyOffered, custodyTaken, isInDelivery, isOrderOpen, unitScrapped } from "../orders/hooks.ts";
+import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
+import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
+import { transferred } from "../payments/transfers.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { retired as sealRetired } from "../unit-lifecycle/seal-events.ts";
+import {
+  endOffer,
+  heightOf,
+  holdersOf,
+  isEndOfLife,
+  offerExpires,
+  payUnits,
+  releasePart,
+  releaseParts,
+  requireOwnUnit,
+  requireSellable,
+  requireUnit,
+  retireSeals,
+  SELLABLE_CODES,
+  voidUnit,
+} from "../unit-lifecycle/transitions.ts";
+import {
+  accepted,
+  conceded,
+  conditionReported,
+  disposal,
+  fingerprinted,
+  flagged,
+  installed,
+  noted,
+  offered,
+  offerLapsed,
+  paid,
+  partInstalled,
+  partRemoved,
+  pledged,
+  released,
+  removed,
+  rescinded,
+  retired,
+  reworked,
+  VOID_UNIT_EVENTS,
+} from "../unit-lifecycle/unit-events.ts";
+
+type Right = "ownership" | "custody" | "both";
+
+function transferorOf({ owner, custodian }: Unit, what: Right): Id<"acct"> {
+  const transferor = what === "custody" ? custodian : owner;
+  return transferor ?? refuse("WRONG_STATUS");
+}
+
+export const offer = operation({
+  name: "unit.offer",
+  number: 800,
+  fields: { unit: unitId, what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema },
+  who: "The owner for ownership, the custodian for custody",
+  guard:
+    "Offer ownership, custody or both of a top-level unit to another participant until a deadline. To transfer ownership or charge a price, the unit must be live and not flagged or pledged.",
+  codes: ["SAME_PARTY", "AMOUNT_ZERO", ...SELLABLE_CODES],
+  events: [offered, offerLapsed, ...ORDER_HOOK_EVENTS],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, what, to, price, until }) {
+    const unit = requireUnit(ctx, id);
+    const by = ctx.acting;
+    requireActing(ctx, transferorOf(unit, what));
+    if (what === "both") requireActing(ctx, transferorOf(unit, "custody"));
+    check(unit.offer === undefined, "WRONG_STATUS");
+    if (what !== "custody" || price !== undefined) requireSellable(unit);
+    else check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS");
+    checkTransferOffer(ctx, to, price, until);
+    ctx.setTimer(offerExpires, until, { unit: id });
+    changeUnit(ctx, id, { offer: { what, to, price, until } });
+    emitUnitEvent(ctx, offered, { unit: id, what, by, to, price, until });
+    if (what !== "ownership") custodyOffered(ctx, unit.order, id, to);
+  },
+});
+
+export const accept = operation({
+  name: "unit.accept",
+  number: 801,
+  fields: { unit: unitId, what: offeredRight, price: priceSchema },
+  who: "The offer's receiver",
+  guard:
+    "Accept an offered unit and pay for it in one step. The right and price must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
+  // `unit.offer` has already refused a price of zero.
+  codes: ["TERMS_CHANGED", ...SELLABLE_CODES, ...HOLDING_CODES],
+  events: [accepted, transferred, offerLapsed, ...ORDER_HOOK_EVENTS],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, what, price }) {
+    const unit = requireUnit(ctx, id);
+    const { offer: terms } = unit;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    const to = ctx.acting;
+    requireActing(ctx, terms.to);
+    check(isSamePrice(price, terms.price) && what === terms.what, "TERMS_CHANGED");
+    // The unit may have been flagged or pledged since the offer.
+    if (what !== "custody" || price !== undefined) requireSellable(unit);
+    const from = transferorOf(unit, what);
+    payPrice(ctx, from, price);
+    endOffer(ctx, id);
+    const owner = what === "custody" ? unit.owner : to;
+    const custodian = what === "ownership" ? unit.custodian : to;
+    changeUnit(ctx, id, { owner, custodian });
+    emitUnitEvent(ctx, accepted, { unit: id, what, from, to, price });
+    if (what !== "ownership") custodyTaken(ctx, unit.order, id, to);
+  },
+});
+
+export const rescind = operation({
+  name: "unit.rescind",
+  number: 802,
+  fields: { unit: unitId },
+  who: "The offer's sender or receiver, or the unit's owner",
+  guard:
+    "Cancel a pending offer of a unit. After an order ships, only the receiver can cancel an offer to the buyer, and the maker cannot cancel any.",
+  events: [rescinded, offerLapsed],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id }) {
+    const unit = requireUnit(ctx, id);
+    const { offer: terms } = unit;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    const by = ctx.acting;
+    if (!equalBytes(terms.to, by)) {
+      // The owner may rescind too. Otherwise a custodian could block a sale by keeping an offer pending.
+      check(isSameId(unit.owner, by) || equalBytes(transferorOf(unit, terms.what), by), "NOT_YOURS");
+      check(!isDeliveryOffer(ctx, unit, terms.to), "WRONG_STATUS");
+    }
+    endOffer(ctx, id);
+    emitUnitEvent(ctx, rescinded, { unit: id, by });
+  },
+});
+
+function isDeliveryOffer(ctx: Context, { order: id, maker }: Unit, to: Id<"acct">): boolean {
+  if (id === undefined || !isInDelivery(ctx, id)) return false;
+  return equalBytes(ctx.acting, maker) || equalBytes(ctx.require(orders, id).terms.buyer, to);
+}
+
+// U-3: assemblies. Only top-level units can be installed or receive parts, so cycles are impossible. A part
+// has no owner or custodian of its own, so an assembly of any size is transferred in constant time.
+
+/** An offered or shipped assembly cannot be modified: it must stay as its receiver expects it. */
+function requireModifiableAssembly(ctx: Context, id: Id<"unit">): Unit {
+  const assembly = requireOwnUnit(ctx, id);
+  check(assembly.offer === undefined, "WRONG_STATUS");
+  // Modifying a pledged unit would change the collateral.
+  check(assembly.lien === undefined, "UNIT_PLEDGED");
+  check(!isInDelivery(ctx, assembly.order), "WRONG_STATUS");
+  return assembly;
+}
+
+/** Modifying a unit before it is sold resets its inspection result, unless that result is FAIL. */
+function qualityAfterChange({ status, quality, owner, maker }: Unit): Unit["quality"] {
+  return (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
+}
+
+export const install = operation({
+  name: "unit.install",
+  number: 803,
+  fields: { unit: unitId, into: unitId, slot: slotName },
+  who: "The owner of both units",
+  guard:
+    "Install a live unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. An unsold assembly must then be inspected again.",
+  codes: [...SELLABLE_CODES, "CUSTODY_MISMATCH", "SLOT_TAKEN", "LIST_FULL", "ASSEMBLY_TOO_DEEP"],
+  events: [installed, partInstalled, offerLapsed],
+  objects: ({ unit, into }) => [unit, into],
+  since: 1,
+  run(ctx, { unit: id, into, slot }) {
+    check(!equalBytes(id, into), "DUPLICATE");
+    const part = requireOwnUnit(ctx, id);
+    requireSellable(part);
+    check(part.offer === undefined, "WRONG_STATUS");
+    const assembly = requireModifiableAssembly(ctx, into);
+    // Otherwise the part's custodian would lose custody without consent.
+    check(isSameId(part.custodian, assembly.custodian), "CUSTODY_MISMATCH");
+    const { children } = assembly;
+    check(!children.some((it) => it.slot === slot), "SLOT_TAKEN");
+    const max = assembly.status === "MADE" ? MADE_CHILDREN_MAX : CHILDREN_MAX;
+    check(children.length < max, "LIST_FULL", { max });
+    const height = Math.max(assembly.height, part.height + 1);
+    check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
+    changeUnit(ctx, into, {
+      children: [...children, { unit: id, slot }],
+      height,
+      quality: qualityAfterChange(assembly),
+    });
+    const noHolders = { owner: undefined, custodian: undefined };
+    changeUnit(ctx, id, { parent: into, slot, status: "INSTALLED", ...noHolders });
+    emitUnitEvent(ctx, installed, { unit: id, into, slot });
+    emitUnitEvent(ctx, partInstalled, { unit: into, part: id, slot });
+  },
+});
+
+export const remove = operation({
+  name: "unit.remove",
+  number: 804,
+  fields: { unit: unitId },
+  who: "The unit's owner",
+  guard:
+    "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
+  codes: ["UNIT_PLEDGED"],
+  events: [removed, partRemoved, offerLapsed],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id }) {
+    const { parent } = ctx.require(units, id);
+    if (parent === undefined) return refuse("WRONG_STATUS");
+    const assembly = requireModifiableAssembly(ctx, parent);
+    const children = assembly.children.filter((it) => !equalBytes(it.unit, id));
+    changeUnit(ctx, parent, {
+      children,
+      height: heightOf(ctx, children),
+      quality: qualityAfterChange(assembly),
+    });
+    releasePart(ctx, parent, id);
+  },
+});
+
+// Disposition of units: rework and concession (U-4), regularisation, scrapping and retirement (U-5).
+
+function requireFailed(unit: Unit): void {
+  check(unit.quality === "FAIL" && !isEndOfLife(unit), "WRONG_STATUS");
+}
+
+export const rework = operation({
+  name: "unit.rework",
+  number: 805,
+  fields: { unit: unitId, digest: digestSchema },
+  who: "The unit's owner, or its maker while it has custody",
+  guard:
+    "Record the rework of a failed unit, which must then be inspected again. Not allowed while the unit is in delivery.",
+  events: [reworked],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, digest }) {
+    const unit = ctx.require(units, id);
+    const by = ctx.acting;
+    const { owner, custodian } = holdersOf(ctx, unit);
+    const isMakerWithCustody = equalBytes(unit.maker, by) && equalBytes(custodian, by);
+    check(isMakerWithCustody || equalBytes(owner, by), "NOT_YOURS");
+    requireFailed(unit);
+    // Otherwise a maker could clear the FAIL of a unit that is with the buyer and get paid for it.
+    check(!isInDelivery(ctx, unit.order), "WRONG_STATUS");
+    changeUnit(ctx, id, { quality: "NONE", concession: undefined });
+    emitUnitEvent(ctx, reworked, { unit: id, by, digest });
+  },
+});
+
+type Side = "designer" | "buyer";
+
+/** The roles in which the acting participant can approve a concession. */
+function concessionSides(ctx: Context, unit: Unit): readonly Side[] {
+  const { owner: designer } = ctx.require(designs, ctx.require(designVersions, unit.version).design);
+  const isOrdered = unit.order !== undefined && isOrderOpen(ctx, unit.order);
+  const buyer = isOrdered ? ctx.require(orders, unit.order).terms.buyer : holdersOf(ctx, unit).owner;
+  const sides = [
+    equalBytes(designer, ctx.acting) && "designer",
+    equalBytes(buyer, ctx.acting) && "buyer",
+  ] as const;
+  return sides.filter((it) => it !== false);
+}
+
+export const concede = operation({
+  name: "unit.concede",
+  number: 806,
+  fields: { unit: unitId, digest: digestSchema },
+  who: "The design's owner and the buyer. Without an open order, the unit's owner acts as the buyer",
+  guard:
+    "Approve a deviation on a failed unit. The concession is granted once the design's owner and the buyer have approved the same digest.",
+  events: [conceded],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, digest }) {
+    const unit = ctx.require(units, id);
+    const [side, other] = concessionSides(ctx, unit);
+    if (side === undefined) return refuse("NOT_YOURS");
+    requireFailed(unit);
+    const { concession } = unit;
+    const isAgreed =
+      concession !== undefined && concession.by !== side && equalBytes(concession.digest, digest);
+    if (isAgreed || other !== undefined)
+      changeUnit(ctx, id, { quality: "CONCESSION", concession: undefined });
+    else changeUnit(ctx, id, { concession: { digest, by: side } });
+    const as = other === undefined ? side : "both";
+    emitUnitEvent(ctx, conceded, { unit: id, by: ctx.acting, as, digest });
+  },
+});
+
+export const regularise = operation({
+  name: "unit.regularise",
+  number: 807,
+  fields: { unit: unitId },
+  who: "The unit's maker",
+  guard:
+    "Pay the royalties and kit fee of a unit whose order ended without paying for it. The unit becomes live and can be sold.",
+  codes: HOLDING_CODES,
+  events: [paid, royaltiesPaid, royaltiesWithheld, feePaid],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id }) {
+    const unit = ctx.require(units, id);
+    const payer = ctx.acting;
+    requireActing(ctx, unit.maker);
+    check(unit.status === "MADE" && unit.royalty === "DUE", "WRONG_STATUS");
+    check(!isOrderOpen(ctx, unit.order), "WRONG_STATUS");
+    const job = ctx.require(jobs, unit.job);
+    const amount = addAmounts(royaltyPerUnit(job.table), job.fee);
+    const owner = { kind: "object", id } as const;
+    const hold = amount === 0 ? undefined : takeHold(ctx, { payer, currency: job.currency, amount, owner });
+    payDues(ctx, job, hold, 1);
+    payUnits(ctx, [id], payer);
+  },
+});
+
+export const scrap = operation({
+  name: "unit.scrap",
+  number: 808,
+  fields: { unit: unitId, how: disposal },
+  who: "The unit's owner",
+  guard:
+    "Scrap a unit that is not pledged or in delivery. Unpaid royalties are voided, its parts are released and its seals are retired. An open order must replace it.",
+  codes: ["UNIT_PLEDGED"],
+  events: [...VOID_UNIT_EVENTS, offerLapsed, ...ORDER_HOOK_EVENTS],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, how }) {
+    const { lien, order } = requireOwnUnit(ctx, id);
+    check(lien === undefined, "UNIT_PLEDGED");
+    check(!isInDelivery(ctx, order), "WRONG_STATUS");
+    voidUnit(ctx, id, how);
+    unitScrapped(ctx, order, id);
+  },
+});
+
+export const retire = operation({
+  name: "unit.retire",
+  number: 809,
+  fields: { unit: unitId, how: disposal },
+  who: "The unit's owner",
+  guard:
+    "Retire a live unit at the end of its life. It must not be flagged or pledged. Its parts are released and its seals are retired.",
+  codes: SELLABLE_CODES,
+  events: [retired, removed, partRemoved, sealRetired, offerLapsed],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, how }) {
+    requireSellable(requireOwnUnit(ctx, id));
+    endOffer(ctx, id);
+    releaseParts(ctx, id);
+    retireSeals(ctx, id);
+    changeUnit(ctx, id, { status: "RETIRED" });
+    emitUnitEvent(ctx, retired, { unit: id, how });
+  },
+});
+
+// U-6: flags, liens, condition reports, fingerprints and notes, all recorded in the digital thread.
+
+function requireOwner(ctx: Context, id: Id<"unit">): Unit {
+  const unit = ctx.require(units, id);
+  requireActing(ctx, holdersOf(ctx, unit).owner);
+  return unit;
+}
+
+export const flag = operation({
+  name: "unit.flag",
+  number: 810,
+  fields: { unit: unitId, flag: choice(["stolen", "lost"]) },
+  who: "The unit's owner",
+  guard: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
+  events: [flagged],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, flag: value }) {
+    check(requireOwner(ctx, id).flag !== value, "WRONG_STATUS");
+    changeUnit(ctx, id, { flag: value });
+    emitUnitEvent(ctx, flagged, { unit: id, flag: value });
+  },
+});
+
+export const unflag = operation({
+  name: "unit.unflag",
+  number: 811,
+  fields: { unit: unitId },
+  who: "The unit's owner",
+  guard: "Clear a unit's stolen or lost flag.",
+  events: [flagged],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id }) {
+    check(requireOwner(ctx, id).flag !== "none", "WRONG_STATUS");
+    changeUnit(ctx, id, { flag: "none" });
+    emitUnitEvent(ctx, flagged, { unit: id, flag: "none" });
+  },
+});
+
+export const pledge = operation({
+  name: "unit.pledge",
+  number: 812,
+  fields: { unit: unitId, to: acct },
+  who: "The unit's owner",
+  guard:
+    "Pledge a live, unflagged unit to a financier. A pledged unit cannot be sold, installed or scrapped.",
+  codes: [...SELLABLE_CODES, "SAME_PARTY"],
+  events: [pledged, offerLapsed],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, to }) {
+    requireSellable(requireOwnUnit(ctx, id));
+    check(!equalBytes(to, ctx.acting), "SAME_PARTY");
+    requireRole(ctx, to, "financier");
+    changeUnit(ctx, id, { lien: to });
+    emitUnitEvent(ctx, pledged, { unit: id, to });
+  },
+});
+
+export const release = operation({
+  name: "unit.release",
+  number: 813,
+  fields: { unit: unitId },
+  who: "The lien holder, or the unit's owner if the holder's account is closed",
+  guard: "Release the lien on a pledged unit.",
+  events: [released],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id }) {
+    const unit = ctx.require(units, id);
+    const { lien } = unit;
+    check(lien !== undefined, "WRONG_STATUS");
+    const by = ctx.acting;
+    if (!equalBytes(lien, by)) {
+      check(ctx.require(participants, lien).status === "CLOSED", "NOT_YOURS");
+      requireActing(ctx, holdersOf(ctx, unit).owner);
+    }
+    changeUnit(ctx, id, { lien: undefined });
+    emitUnitEvent(ctx, released, { unit: id, by });
+  },
+});
+
+export const condition = operation({
+  name: "unit.condition",
+  number: 814,
+  fields: {
+    unit: unitId,
+    /** The quantity and its unit, such as `temperature` in `mC`. Values are integers. */
+    measured: text(1, 32),
+    in: text(0, 16),
+    min: measureSchema,
+    max: measureSchema,
+    from: Nanos.schema,
+    to: Nanos.schema,
+    /** Digest of the individual readings. */
+    digest: digestSchema,
+  },
+  who: "A reader machine that belongs to the unit's custodian",
+  guard:
+    "Record the minimum and maximum of a condition, such as temperature, over a past period. The unit must not be retired or scrapped.",
+  codes: ["INVALID_BOUNDS", "MACHINE_UNSUITABLE"],
+  events: [conditionReported],
+  by: ["machine"],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, measured, in: measuredIn, min, max, from, to, digest }) {
+    const unit = ctx.require(units, id);
+    requireActing(ctx, holdersOf(ctx, unit).custodian);
+    check(!isEndOfLife(unit), "WRONG_STATUS");
+    const { machine } = ctx;
+    check(machine !== undefined && ctx.require(machines, machine).kind === "reader", "MACHINE_UNSUITABLE");
+    check(min <= max, "INVALID_BOUNDS");
+    const isValidPeriod = from <= to && to <= fromNow(ctx, "skew");
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS");
+    const report = { measured, in: measuredIn, min, max, from, to, digest };
+    emitUnitEvent(ctx, conditionReported, { unit: id, machine, ...report });
+  },
+});
+
+function requireWitness(ctx: Context, unit: Unit): void {
+  const by = ctx.acting;
+  const isMakerOrCustodian = equalBytes(unit.maker, by) || equalBytes(holdersOf(ctx, unit).custodian, by);
+  check(isMakerOrCustodian || hasRole(ctx.require(participants, by), "certifier", ctx.now), "NOT_YOURS");
+}
+
+export const fingerprint = operation({
+  name: "unit.fingerprint",
+  number: 815,
+  fields: { unit: unitId, fingerprint: digestSchema },
+  who: "The unit's custodian or maker, or a certifier",
+  guard:
+    "Add a new physical fingerprint to a unit, up to 4 in total. The unit must not be retired or scrapped.",
+  codes: ["LIST_FULL"],
+  events: [fingerprinted],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, fingerprint: added }) {
+    const unit = ctx.require(units, id);
+    requireWitness(ctx, unit);
+    check(!isEndOfLife(unit), "WRONG_STATUS");
+    check(!includesId(unit.fingerprints, added), "DUPLICATE");
+    check(unit.fingerprints.length < FINGERPRINTS_MAX, "LIST_FULL", { max: FINGERPRINTS_MAX });
+    changeUnit(ctx, id, { fingerprints: [...unit.fingerprints, added] });
+    emitUnitEvent(ctx, fingerprinted, { unit: id, by: ctx.acting, fingerprint: added });
+  },
+});
+
+export const note = operation({
+  name: "unit.note",
+  number: 816,
+  fields: { unit: unitId, digest: digestSchema, corrects: optional(countSchema) },
+  who: "The unit's custodian or maker, or a certifier",
+  guard:
+    "Add a note to a unit's digital thread. The note can correct an earlier event, identified by its index.",
+  events: [noted],
+  objects: (fields) => [fields.unit],
+  since: 1,
+  run(ctx, { unit: id, digest, corrects }) {
+    const unit = ctx.require(units, id);
+    requireWitness(ctx, unit);
+    check(corrects === undefined || corrects < unit.seq, "NOT_FOUND", { record: "event" });
+    emitUnitEvent(ctx, noted, { unit: id, by: ctx.acting, digest, corrects });
+  },
+});
 
 /** Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. */
 export const unitsModule = {
