@@ -175,9 +175,7 @@ export type ParticipantResponse = ValueOf<typeof participantResponse>;
 export const participantsResponse = pageOf(participantResponse);
 export type ParticipantsResponse = ValueOf<typeof participantsResponse>;
 export const proposalResponse = recordOf(proposals);
-export const proposalsResponse = pageOf(proposalResponse);
 export const currencyResponse = recordOf(currencies);
-export const currenciesResponse = pageOf(currencyResponse);
 
 export const balancesResponse = tuple({
   account: idSchema("acct"),

@@ -28,7 +28,7 @@ const dumpedHeight = tuple({
   stateRoot: digestSchema,
   receiptsRoot: digestSchema,
 });
-export type DumpedHeight = ValueOf<typeof dumpedHeight>;
+type DumpedHeight = ValueOf<typeof dumpedHeight>;
 
 export const dumpedChain = tuple({
   chainId: text(1, 64),
@@ -39,7 +39,7 @@ export const dumpedChain = tuple({
   /** The results of the latest heights, in ascending order. */
   heights: list(dumpedHeight, 0, HEIGHTS_MAX),
 });
-export type DumpedChain = ValueOf<typeof dumpedChain>;
+type DumpedChain = ValueOf<typeof dumpedChain>;
 
 /** Diagnostics that only a running node can provide. */
 export interface RuntimeDiagnostics {
@@ -90,10 +90,7 @@ function summarizeChain(reader: ChainReader, chainId: string): DumpedChain {
   return { chainId, height, stateRoot: root, first, heights };
 }
 
-export function summarizeHeight(
-  reader: Pick<ChainReader, "outcome">,
-  height: Height,
-): DumpedHeight | undefined {
+function summarizeHeight(reader: Pick<ChainReader, "outcome">, height: Height): DumpedHeight | undefined {
   const outcome = reader.outcome(height);
   if (outcome === undefined) return undefined;
   const { blockHash, stateRoot, receiptsRoot } = outcome;
@@ -101,7 +98,7 @@ export function summarizeHeight(
 }
 
 /** Reads the chain section of a dump file. */
-export function readDump(path: string): DumpedChain {
+function readDump(path: string): DumpedChain {
   let json: unknown;
   try {
     json = JSON.parse(readFileSync(path, "utf8"));

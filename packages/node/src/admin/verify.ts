@@ -229,7 +229,7 @@ function compareDigests(
 const GROUP_SIZE = 1_024;
 
 /** The first height at which the stored chain differs from what was signed. */
-export interface Difference {
+interface Difference {
   readonly height: Height;
   readonly detail: string;
 }
@@ -241,7 +241,7 @@ interface SignatureFailure {
 }
 
 /** N-110: Verifies sender signatures on worker threads while blocks are being replayed. */
-export class SignatureChecker {
+class SignatureChecker {
   private readonly pool: VerifierPool;
   private readonly failed: Promise<never>;
   private currentGroup: Promise<void>[] = [];

@@ -6,13 +6,14 @@ import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { serializeError, workerPort } from "../runtime/worker-rpc.ts";
 import type { ApiConfig } from "./api-thread.ts";
+import type { HttpServer } from "./http.ts";
 import { API_LIMITS } from "./limits.ts";
-import { MetricsServer } from "./metrics-server.ts";
+import { startMetricsServer } from "./metrics-server.ts";
 import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { ApiServer } from "./server.ts";
 
 const { path, api, metrics, limits = API_LIMITS, ...config }: ApiConfig = workerData;
-let running: { chain: ChainReader; server: ApiServer; metricsServer: MetricsServer } | undefined;
+let running: { chain: ChainReader; server: ApiServer; metricsServer: HttpServer } | undefined;
 const started = () => must(running, "a started API");
 
 const link = connectToNode(workerPort(), limits.linkMs, {
@@ -28,7 +29,7 @@ const link = connectToNode(workerPort(), limits.linkMs, {
       limits,
       onFailure,
     });
-    const metricsServer = await MetricsServer.start({
+    const metricsServer = await startMetricsServer({
       listen: metrics,
       link,
       metrics: server.metrics,

@@ -25,7 +25,7 @@ export function cursorFromText(text: string): Cursor | undefined {
   return Height.is(at) && Number.isSafeInteger(eventCount) ? { height: at, index: eventCount } : undefined;
 }
 
-export function cursorToText({ height, index }: Cursor): string {
+function cursorToText({ height, index }: Cursor): string {
   return `${height}.${index}`;
 }
 

@@ -43,28 +43,12 @@ function readiness({ halted, isValidator, validators, peers, finalHeight, networ
  * N-74: Serves metrics and health checks on a separate port. Every endpoint calls the consensus thread, so a
  * stalled thread shows up as a failure.
  */
-export class MetricsServer {
-  private readonly http: HttpServer;
-
-  private constructor(http: HttpServer) {
-    this.http = http;
-  }
-
-  static async start(options: MetricsServerOptions): Promise<MetricsServer> {
-    const { listen, limits } = options;
-    const http = await HttpServer.listen(listen, limits, (request, response) => {
-      void handle(options, request, response);
-    });
-    return new MetricsServer(http);
-  }
-
-  get port(): number {
-    return this.http.port;
-  }
-
-  close(): Promise<void> {
-    return this.http.close();
-  }
+export function startMetricsServer(options: MetricsServerOptions): Promise<HttpServer> {
+  return HttpServer.listen(
+    options.listen,
+    options.limits,
+    (request, response) => void handle(options, request, response),
+  );
 }
 
 async function handle(

@@ -8,7 +8,7 @@ import type { Service } from "./service.ts";
 /** A route accepts its body as raw bytes or as JSON, each with its own size limit. */
 export interface BodyFormats<B> {
   readonly description: string;
-  readonly raw: { readonly description: string; readonly bytesMax: number; read(bytes: Uint8Array): B };
+  readonly raw: { readonly bytesMax: number; read(bytes: Uint8Array): B };
   readonly json: { readonly schema: Schema<unknown>; readonly bytesMax: number; read(json: unknown): B };
 }
 

@@ -40,7 +40,7 @@ export interface PageQuery {
 }
 
 /** Decodes data that this node wrote. A failure means that the database is corrupt. */
-export function decodeStored<T>(schema: Schema<T>, bytes: Uint8Array): T {
+function decodeStored<T>(schema: Schema<T>, bytes: Uint8Array): T {
   const value = decode(schema, bytes);
   assert(!isRejection(value), "a stored state entry must decode");
   return value;

@@ -16,7 +16,7 @@ import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { parsePeerFlag } from "../config/config.ts";
 import { createHome, openHome, resolveHome } from "../config/home.ts";
 import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "../config/settings.ts";
-import { NodeError } from "../runtime/errors.ts";
+import { categoryOf, NodeError } from "../runtime/errors.ts";
 import { limitHeapGrowth } from "../runtime/heaps.ts";
 import { runSigner } from "../signer/signer-server.ts";
 import { Log } from "../telemetry/log.ts";
@@ -338,7 +338,7 @@ export async function runNode(
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     if (error instanceof NodeError || error instanceof KeyFileError) {
       io.err(`${error.code}: ${error.message}\n`);
-      return error instanceof NodeError ? EXIT[error.category] : EXIT.setup;
+      return error instanceof NodeError ? EXIT[categoryOf(error.code)] : EXIT.setup;
     }
     io.err(`Internal error. Please report this bug.\n${error instanceof Error ? error.stack : error}\n`);
     return EXIT.internal;

@@ -18,7 +18,7 @@ import {
 import { parseSigningPayload } from "./signing-payload.ts";
 import { SigningState } from "./signing-state.ts";
 
-export interface SignerServerOptions {
+interface SignerServerOptions {
   /** The socket path. */
   readonly path: string;
   readonly isGroupAccessible: boolean;
@@ -30,7 +30,7 @@ export interface SignerServerOptions {
 }
 
 /** N-102: Serves one node at a time, and signs only what the signing state allows. */
-export class SignerServer {
+class SignerServer {
   private readonly options: SignerServerOptions;
   private readonly server: Server;
   private node: Socket | undefined;

@@ -15,7 +15,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
-import { MetricsServer } from "../../src/api/metrics-server.ts";
+import { startMetricsServer } from "../../src/api/metrics-server.ts";
 import type { ChainReads, EntryProof, NodeLink, NodeStatus } from "../../src/api/ports.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { ClockReport } from "../../src/clock/clock-monitor.ts";
@@ -194,7 +194,7 @@ export async function startNode({
     onFailure: (error) => failures.push(error),
   });
   onTestFinished(() => server.close());
-  const metricsServer = await MetricsServer.start({
+  const metricsServer = await startMetricsServer({
     listen: LOCAL,
     link: nodeLink,
     metrics: server.metrics,

@@ -60,7 +60,7 @@ function entitySamples(of: string): readonly Sample[] {
     const none = idToText(kind, toId(kind, new Uint8Array(20)));
     return [
       { route: `GET ${list}`, path: `${list}?of=${of}&status=LIVE`, status: 200 },
-      { route: `GET ${list}`, path: `${list}?of=anybody`, status: 400 },
+      { route: `GET ${list}`, path: `${list}?of=invalid`, status: 400 },
       { route: `GET ${one}`, path: `${list}/${none}`, status: 404 },
     ];
   });

@@ -137,7 +137,7 @@ interface StoredHeight {
   readonly outcome: OutcomeRecord;
 }
 
-export interface AuditedHeight {
+interface AuditedHeight {
   /** The number of transactions ordered at this height. Undefined if the audit cannot continue. */
   readonly ordered: number | undefined;
   readonly mismatches: readonly string[];
@@ -150,7 +150,7 @@ const envelope = envelopeSchema(registry);
  * N-45: Recomputes the transaction order height by height and compares it with the stored blocks. It runs the
  * same ordering code as consensus, and its only inputs are the genesis, cuts, batches and transaction bodies.
  */
-export class OrderAudit {
+class OrderAudit {
   /** Transactions that appear in a lane but whose body is in no block. */
   readonly missingBodies = new Set<string>();
   private readonly start: ChainGenesis;

@@ -1,17 +1,17 @@
 import {
   balancesResponse,
-  currenciesResponse,
   currencyResponse,
+  pageOf,
   participantResponse,
-  participantsResponse,
   proposalResponse,
-  proposalsResponse,
+  recordOf,
   reputationResponse,
 } from "@touchmark/client";
 import { concatBytes, encode, hexToBytes, type Id, idFromText, idSchema, isRejection } from "@touchmark/core";
 import {
   balances,
   currencies,
+  type Keyspace,
   keys,
   NO_REPUTATION,
   participants,
@@ -64,19 +64,22 @@ async function historicalBalances(chain: ChainReads, account: Id<"acct">, query:
   return { items: found.flat(), next: currencyPage.next };
 }
 
-export const LEDGER_ROUTES: readonly Route[] = [
-  route({
+function listRoute<K, V>(path: string, description: string, space: Keyspace<K, V>): Route {
+  const response = pageOf(recordOf(space));
+  return route({
     method: "GET",
-    path: "/v1/participants",
-    description: "Lists participants, ordered by id.",
+    path,
+    description,
     parameters: {},
     query: page,
-    responses: { 200: json("A page of results.", participantsResponse) },
+    responses: { 200: json("A page of results.", response) },
     problems: [],
-    async handle({ chain }, { query }) {
-      return reply(participantsResponse, await entryPage(chain, participants, query));
-    },
-  }),
+    handle: async ({ chain }, { query }) => reply(response, await entryPage(chain, space, query)),
+  });
+}
+
+export const LEDGER_ROUTES: readonly Route[] = [
+  listRoute("/v1/participants", "Lists participants, ordered by id.", participants),
   route({
     method: "GET",
     path: "/v1/participants/{id}",
@@ -131,18 +134,7 @@ export const LEDGER_ROUTES: readonly Route[] = [
       return reply(balancesResponse, { account: id, items, next });
     },
   }),
-  route({
-    method: "GET",
-    path: "/v1/currencies",
-    description: "Lists currencies.",
-    parameters: {},
-    query: page,
-    responses: { 200: json("A page of results.", currenciesResponse) },
-    problems: [],
-    async handle({ chain }, { query }) {
-      return reply(currenciesResponse, await entryPage(chain, currencies, query));
-    },
-  }),
+  listRoute("/v1/currencies", "Lists currencies.", currencies),
   route({
     method: "GET",
     path: "/v1/currencies/{code}",
@@ -157,18 +149,7 @@ export const LEDGER_ROUTES: readonly Route[] = [
       return reply(currencyResponse, { id: code, record });
     },
   }),
-  route({
-    method: "GET",
-    path: "/v1/proposals",
-    description: "Lists open and closed proposals, ordered by id.",
-    parameters: {},
-    query: page,
-    responses: { 200: json("A page of results.", proposalsResponse) },
-    problems: [],
-    async handle({ chain }, { query }) {
-      return reply(proposalsResponse, await entryPage(chain, proposals, query));
-    },
-  }),
+  listRoute("/v1/proposals", "Lists open and closed proposals, ordered by id.", proposals),
   route({
     method: "GET",
     path: "/v1/proposals/{id}",

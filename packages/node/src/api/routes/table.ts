@@ -23,7 +23,7 @@ export const ROUTES: readonly Route[] = [
 ];
 
 /** Routes that describe the API. The route table is passed lazily because it includes these routes. */
-export function metaRoutes(all: () => readonly Route[]): readonly Route[] {
+function metaRoutes(all: () => readonly Route[]): readonly Route[] {
   let document: unknown;
   return [
     route({

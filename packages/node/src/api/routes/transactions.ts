@@ -64,7 +64,7 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     query: { wait },
     body: {
       description: "The signed transaction, as raw bytes or as hex in JSON.",
-      raw: { description: "The signed transaction.", bytesMax: SINGLE_BYTES_MAX, read: (bytes) => bytes },
+      raw: { bytesMax: SINGLE_BYTES_MAX, read: (bytes) => bytes },
       json: {
         schema: submitRequest,
         bytesMax: jsonBytesMax(SINGLE_BYTES_MAX, 1),
@@ -92,11 +92,7 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     query: { wait },
     body: {
       description: "Length-prefixed transactions as raw bytes, or a list of hex strings in JSON.",
-      raw: {
-        description: "Each transaction prefixed with its length as a 4-byte big-endian integer.",
-        bytesMax: API_LIMITS.batchBytes,
-        read: parseBatch,
-      },
+      raw: { bytesMax: API_LIMITS.batchBytes, read: parseBatch },
       json: {
         schema: batchRequest,
         bytesMax: jsonBytesMax(API_LIMITS.batchBytes, API_LIMITS.batchTransactions),
