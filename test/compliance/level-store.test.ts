@@ -24,7 +24,7 @@ const paths = new Map<unknown, string>();
 
 function onDisk(keepsLeaves: boolean): StoreUnderTest {
   const openAt = async (path: string): Promise<LevelStore> => {
-    const store = await openLevelStore({ path, keepsLeaves });
+    const store = await openLevelStore({ path, cacheEntries: keepsLeaves });
     paths.set(store, path);
     return store;
   };
@@ -199,7 +199,7 @@ test("a long iteration over the last keyspace is complete, and writing during it
   const read = () => {
     for (const _ of store.entries(0xffff)) if (++listed === 10) store.write([]);
   };
-  expect(read).toThrow("read to its end");
+  expect(read).toThrow("must not be written during an iteration");
 });
 
 test("a closed store throws on use, and closing it again has no effect", async () => {
@@ -207,9 +207,9 @@ test("a closed store throws on use, and closing it again has no effect", async (
   store.write([{ key: KEY, value: VALUE }]);
   await store.close();
   await store.close();
-  expect(() => store.get(KEY)).toThrow("while it is open");
-  expect(() => store.write([])).toThrow("while it is open");
-  expect(() => [...store.entries(4)]).toThrow("while it is open");
+  expect(() => store.get(KEY)).toThrow("the store is closed");
+  expect(() => store.write([])).toThrow("the store is closed");
+  expect(() => [...store.entries(4)]).toThrow("the store is closed");
 });
 
 test("after a disk failure the store reports STORE_IO and rejects further use", async () => {

@@ -102,7 +102,7 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
         if (running.nextLists.length % 4 === 0) store = await reopen(store);
       }
       const lists = requested.filter((it) => it.startsWith("list"));
-      const chunks = [...source.snapshot.beginnings()].map((it) => `chunk ${bytesToHex(it)}`);
+      const chunks = [...source.snapshot.chunkStarts()].map((it) => `chunk ${bytesToHex(it)}`);
       expect(requested.slice(0, chunks.length)).toEqual(chunks);
       expect(lists.length).toBeGreaterThan(MIDDLE / 3);
       expect(new Set(requested).size).toBe(requested.length);
@@ -112,7 +112,7 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
     test("T-12 valid chunks of different sizes from two sources can be mixed", async () => {
       const ledger = Ledger.create(await open(), CACHE_SIZE);
       for (const block of history.blocks.slice(0, MIDDLE)) ledger.apply(block);
-      const smaller = { limits: { leaves: 5, bytes: 3_000 }, stepLeaves: 16 };
+      const smaller = { limits: { leaves: 5, bytes: 3_000 }, entriesPerStep: 16 };
       const other = new SnapshotCopier(ledger, await open(), smaller).snapshot;
       const store = await open();
       const running = beginImport(CHAIN, store, source.snapshot);
@@ -133,7 +133,7 @@ export function snapshotSuite(name: string, { open, reopen }: StoreUnderTest): v
         expect(running.acceptChunk(bytes), code).toMatchObject({ code });
         expect(contentOf(store)).toEqual(before);
       }
-      const [, second] = [...snapshot.beginnings()];
+      const [, second] = [...snapshot.chunkStarts()];
       const later = must(snapshot.chunk(must(second, "a chunk start")), "a chunk");
       expect(running.acceptChunk(later)).toMatchObject({ code: "CHUNK_GAP" });
       const height = Height.of(2);

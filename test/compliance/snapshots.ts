@@ -14,7 +14,7 @@ import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
 export const SHORT_STEP = Nanos.of(SECOND);
 
 /** Small limits, so that a small state still has many chunks. */
-const OPTIONS = { limits: { leaves: 24, bytes: 3_000 }, stepLeaves: 16 };
+const OPTIONS = { limits: { leaves: 24, bytes: 3_000 }, entriesPerStep: 16 };
 
 /** Copies a snapshot of a ledger step by step, while the ledger continues to execute blocks. */
 export class SnapshotCopier {
@@ -47,7 +47,7 @@ export class SnapshotCopier {
   /** All chunks, in hex. */
   get chunks(): readonly string[] {
     const { snapshot } = this;
-    return [...snapshot.beginnings()].map((it) => bytesToHex(must(snapshot.chunk(it), "a chunk")));
+    return [...snapshot.chunkStarts()].map((it) => bytesToHex(must(snapshot.chunk(it), "a chunk")));
   }
 }
 

@@ -2,7 +2,7 @@ import { connect, type Socket } from "node:net";
 import { type Committee, type Message, message, voteDigest } from "@touchmark/consensus";
 import { binary, Epoch, encode, Height, list, must, type Signer, toDigest, View } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { framed, makeHello, type RawStream, Stranger } from "../../packages/node/test/p2p/stranger.ts";
+import { framed, makeHello, RawPeer, type RawStream } from "../../packages/node/test/p2p/raw-peer.ts";
 
 const bundle = list(binary(1, 65_536), 0, 512);
 const PAUSE_MS = 5;
@@ -23,24 +23,24 @@ export interface AttackerOptions {
   readonly validators: Committee;
 }
 
-type Connection = Awaited<ReturnType<Stranger["dial"]>>;
+type Connection = Awaited<ReturnType<RawPeer["dial"]>>;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** A compromised validator: it has a valid key and ignores the protocol. */
 export class Attacker {
   private readonly options: AttackerOptions;
-  private readonly peer: Stranger;
+  private readonly peer: RawPeer;
   private readonly sockets: Socket[] = [];
   private session = 1_000n;
 
-  private constructor(options: AttackerOptions, peer: Stranger) {
+  private constructor(options: AttackerOptions, peer: RawPeer) {
     this.options = options;
     this.peer = peer;
   }
 
   static async open(options: AttackerOptions): Promise<Attacker> {
-    return new Attacker(options, await Stranger.open(240));
+    return new Attacker(options, await RawPeer.open(240));
   }
 
   async close(): Promise<void> {
@@ -83,9 +83,9 @@ export class Attacker {
       this.session += 1n;
       const fields = { chainId, session: this.session };
       const hello = makeHello(signer, this.peer.id, connection.remotePeer.toString(), fields);
-      const { answer } = await this.peer.greet(connection, "consensus", hello);
+      const { response } = await this.peer.sendHandshake(connection, "consensus", hello);
       await this.peer.end(connection);
-      return must(answer, "a handshake response");
+      return must(response, "a handshake response");
     });
   }
 

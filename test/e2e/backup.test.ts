@@ -30,7 +30,7 @@ test("N-112, N-114 a backup taken under load verifies, matches the certified sta
     running: { status: { chainId: network.genesis.chainId }, metrics: expect.stringMatching(/touchmark_/) },
   });
   await network.run("restore", "--home", restored, "--backup", backup, "--insecure-plain-keys");
-  expect(await network.run("verify", "--home", restored)).toMatch(/as they were signed/);
+  expect(await network.run("verify", "--home", restored)).toMatch(/match their certificates/);
   // Every node reports the restored state root at that height.
   const { chain } = JSON.parse(
     await network

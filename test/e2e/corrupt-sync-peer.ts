@@ -32,7 +32,7 @@ export async function serveCorruptState(network: TestNetwork, at: number): Promi
     signer: await network.currentSignerOf(at),
     requests: [STATE],
     followersMax: 8,
-    onRefusal: () => undefined,
+    onRejection: () => undefined,
   });
   await transport.start({
     frame: () => undefined,

@@ -85,7 +85,7 @@ test("N-20, S-7 a node logs a warning when the wall clock goes back an hour, and
   await network.healthy(VICTIM);
   network.signal(VICTIM, "SIGUSR2");
   await cluster.until("the clock warning", () =>
-    Promise.resolve(network.outputOf(VICTIM).includes("the machine's clock was set")),
+    Promise.resolve(network.outputOf(VICTIM).includes("system clock was stepped")),
   );
   expect(await cluster.submit(cluster.payment(0, 1, 1), VICTIM)).toBe("ok");
   await network.kill(VICTIM);

@@ -41,7 +41,7 @@ test("N-102 a validator stops signing when its remote signer is killed under loa
   }
   expect(new Set(await Promise.all(outcomes))).toEqual(new Set(["ok"]));
   await cluster.until("the signer is back", () =>
-    Promise.resolve(network.outputOf(3).includes("the signer is back")),
+    Promise.resolve(network.outputOf(3).includes("the signer is reachable again")),
   );
   await network.healthy(3);
   // With another validator down, a quorum needs this validator's votes.

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Api } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
-import { bytesIn } from "@touchmark/node";
+import { directorySize } from "@touchmark/node";
 import { afterEach, expect, test } from "vitest";
 import { Cluster, NODES } from "./cluster.ts";
 import { serveCorruptState } from "./corrupt-sync-peer.ts";
@@ -21,7 +21,7 @@ afterEach(async () => {
 
 /** The heights of the state snapshots that a node's log says it started to fetch. */
 function statesFetched(log: string): readonly number[] {
-  return [...log.matchAll(/fetching a newer one.*?"height":(\d+)/g)].map(([, height]) => Number(height));
+  return [...log.matchAll(/starting state sync.*?"height":(\d+)/g)].map(([, height]) => Number(height));
 }
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -72,7 +72,10 @@ test("N-47, N-65 under load, state sync with a corrupt peer and a replay from ge
       await traffic.sample(api);
       await pause(100);
     }
-    const [took, disk] = [seconds(Date.now() - startedAt), bytesIn(join(network.homeOf(node), "data")) / 1e6];
+    const [took, disk] = [
+      seconds(Date.now() - startedAt),
+      directorySize(join(network.homeOf(node), "data")) / 1e6,
+    ];
     report(
       `${what}: at height ${target} after ${took}; ${traffic.megabytes} MB received, ${disk.toFixed(1)} MB on disk`,
     );
@@ -100,10 +103,10 @@ test("N-47, N-65 under load, state sync with a corrupt peer and a replay from ge
   if (isPartial) expect(fetched[1]).toBe(fetched[0]);
   await load.stop();
   expect([...load.outcomes.keys()]).toEqual(["ok"]);
-  expect(network.historyOf(synced.node)).toMatch(/a peer gave a wrong piece of the state/);
-  expect(network.historyOf(synced.node)).toMatch(/"banned".*"PIECE"/);
-  expect(network.historyOf(synced.node)).toMatch(/the state is here/);
-  expect(network.historyOf(replayed.node)).not.toMatch(/fetching a newer one/);
+  expect(network.historyOf(synced.node)).toMatch(/a peer sent an invalid snapshot chunk/);
+  expect(network.historyOf(synced.node)).toMatch(/"banned".*"CHUNK"/);
+  expect(network.historyOf(synced.node)).toMatch(/state sync complete/);
+  expect(network.historyOf(replayed.node)).not.toMatch(/starting state sync/);
 
   const all = [first, synced.api, replayed.api];
   await cluster.until("equal heights", async () => new Set(await Promise.all(all.map(heightOf))).size === 1);

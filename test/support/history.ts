@@ -26,7 +26,7 @@ function historyOf(file: string): LedgerHistory {
     return ledger;
   });
   assert(failure === undefined && ledger !== undefined, `story ${file} failed: ${failure}`);
-  return { chain: ledger.chain, begins: ledger.begins, blocks };
+  return { chain: ledger.chain, begins: ledger.genesisWrites, blocks };
 }
 
 export function historiesOfStories(): readonly LedgerHistory[] {

@@ -270,7 +270,7 @@ export class TestNetwork {
   errorsOf(i: number): readonly string[] {
     return this.historyOf(i)
       .split("\n")
-      .filter((line) => /two different batches|halted|"level":"error"/.test(line));
+      .filter((line) => /two conflicting batches|halted|"level":"error"/.test(line));
   }
 
   async healthy(i: number): Promise<void> {

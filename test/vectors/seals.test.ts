@@ -1,6 +1,6 @@
 import { binary, decode, encode, isRejection, p256SignatureFromDer, variant } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { answerSchema, hear } from "@touchmark/state";
+import { chipResponseSchema, verifyChipResponse } from "@touchmark/state";
 import { expect, test } from "vitest";
 import type { SignatureCase } from "./suite.ts";
 import { findOutsideVectors, findUnread, readOutsideSources } from "./third-party.ts";
@@ -24,11 +24,11 @@ const DER_BYTES_MIN = 65;
 const unboundedResponse = variant({ challenge: [1, { signature: binary(0, 65_536) }] });
 
 function resultOf({ item }: SignatureCase, signature = item.signature): unknown {
-  const response = decode(answerSchema, encode(unboundedResponse, { kind: "challenge", signature }));
+  const response = decode(chipResponseSchema, encode(unboundedResponse, { kind: "challenge", signature }));
   if (isRejection(response)) return "unreadable";
   const { algorithm, publicKey: key, message } = item;
   try {
-    hear({ chain }, { kind: "challenge", algorithm, key }, message, response);
+    verifyChipResponse({ chain }, { kind: "challenge", algorithm, key }, message, response);
     return "accepted";
   } catch (refusal) {
     expect(refusal).toMatchObject({ code: "PROOF_INVALID" });

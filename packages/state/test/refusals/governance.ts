@@ -1,8 +1,7 @@
 import { DAY, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import type { RefusalCode } from "../../src/records/all.ts";
-import { ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
-import type { Action } from "../../src/records/governance-actions.ts";
+import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import {

@@ -17,7 +17,7 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
-import { claimDigest } from "../../src/modules/designs/claims.ts";
+import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { bidCommitment } from "../../src/modules/rfqs/bids.ts";

@@ -1,5 +1,16 @@
 /** Placing and accepting orders (A-2). Terms are validated up front so that settlement cannot fail. */
-import { Amount, equalBytes, type Id, Nanos, optional, addNanos, boolean, digestSchema, integer, text } from "@touchmark/core";
+import {
+  Amount,
+  addNanos,
+  boolean,
+  digestSchema,
+  equalBytes,
+  type Id,
+  integer,
+  Nanos,
+  optional,
+  text,
+} from "@touchmark/core";
 import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -7,13 +18,46 @@ import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { kitId, kits } from "../../records/kits.ts";
 import { licenceId } from "../../records/licences.ts";
-import { agreementSchema, type Order, orderId, type Terms, type Offer, ORDER_UNITS_MAX, offerId, offers, offerTermsSchema } from "../../records/orders.ts";
+import {
+  agreementSchema,
+  type Offer,
+  ORDER_UNITS_MAX,
+  type Order,
+  offerId,
+  offers,
+  offerTermsSchema,
+  orderId,
+  type Terms,
+} from "../../records/orders.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
-import { includesId, requireActing, requireIndependent, requireRole, requireVerified, closeObject, openObject, requireOwnKey } from "../identity/guards.ts";
+import {
+  closeObject,
+  includesId,
+  openObject,
+  requireActing,
+  requireIndependent,
+  requireOwnKey,
+  requireRole,
+  requireVerified,
+} from "../identity/guards.ts";
 import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/quota.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { CANCELLATION_EVENTS, placed, statusChanged, addOrder, changeOrder, endOrder, holdForOrder, refundHold, requireOrder, TIMERS, unplannedUnits, offerClosed, published } from "./lifecycle.ts";
+import {
+  addOrder,
+  CANCELLATION_EVENTS,
+  changeOrder,
+  endOrder,
+  holdForOrder,
+  offerClosed,
+  placed,
+  published,
+  refundHold,
+  requireOrder,
+  statusChanged,
+  TIMERS,
+  unplannedUnits,
+} from "./lifecycle.ts";
 import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
 
 /** Refusal codes of `priceOf`. */

@@ -5,18 +5,57 @@
  * Any two of buyer, maker and arbiter decide, so either party can make a ruling final by approving it.
  */
 
-import { Amount, concatBytes, type Digest, digestSchema, encode, equalBytes, type Id, integer, list, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
+import {
+  Amount,
+  concatBytes,
+  type Digest,
+  digestSchema,
+  encode,
+  equalBytes,
+  type Id,
+  integer,
+  list,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
-import { LINES_MAX, line, ORDER_UNITS_MAX, type Order, orderId, orders, ruling, type Terms } from "../../records/orders.ts";
+import {
+  LINES_MAX,
+  line,
+  ORDER_UNITS_MAX,
+  type Order,
+  orderId,
+  orders,
+  ruling,
+  type Terms,
+} from "../../records/orders.ts";
 import { requireActing, requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { releaseQuota, reserveQuota } from "../licences/quota.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
-import { checkVoidUnits, settle } from "./settlement.ts";
-import { amended, CANCELLATION_EVENTS, noted, proposed, SETTLEMENT_EVENTS, endOrder, holdBalance, holdForOrder, refundHold, releaseParties, replaceOrder, requireOrder, retainParties, unplannedUnits } from "./lifecycle.ts";
 import { updateProductionStatus } from "./hooks.ts";
+import {
+  amended,
+  CANCELLATION_EVENTS,
+  endOrder,
+  holdBalance,
+  holdForOrder,
+  noted,
+  proposed,
+  refundHold,
+  releaseParties,
+  replaceOrder,
+  requireOrder,
+  retainParties,
+  SETTLEMENT_EVENTS,
+  unplannedUnits,
+} from "./lifecycle.ts";
 import { checkTerms } from "./placement.ts";
+import { checkVoidUnits, settle } from "./settlement.ts";
 import { escrowTotal, finalDeadline } from "./terms.ts";
 
 const AMENDMENT_CODES: readonly RefusalCode[] = [

@@ -13,7 +13,7 @@ import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
 import { certificateStatus } from "../certification/standing.ts";
 import { isIndependent } from "../identity/guards.ts";
-import { isHeldBy, hasReceiptProof, sealsOf, sealsReady } from "../unit-lifecycle/transitions.ts";
+import { hasReceiptProof, isHeldBy, sealsOf, sealsReady } from "../unit-lifecycle/transitions.ts";
 
 /** A reason why units cannot ship. The first three are outside the maker's control. */
 export type Obstacle = "inspection" | "activation" | "suspectSeal" | "quality" | "seal" | "certificates";

@@ -3,21 +3,36 @@
  * the maker. The remainder is refunded to the buyer, so the holds always end empty.
  */
 
-import { Amount, bytesToKey, type Id, type Nanos, type Digest, digestSchema } from "@touchmark/core";
+import { Amount, bytesToKey, type Digest, digestSchema, type Id, type Nanos } from "@touchmark/core";
 import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
-import { type Order, type Ruling, orderId, orders, ruling as rulingSchema } from "../../records/orders.ts";
+import { check } from "../../engine/refusal.ts";
+import { type Order, orderId, orders, type Ruling, ruling as rulingSchema } from "../../records/orders.ts";
 import type { Side } from "../../records/reputation.ts";
+import { units } from "../../records/units.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { includesId, requireActing } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
 import { payUnits, voidUnit } from "../unit-lifecycle/transitions.ts";
-import { paid, settled, endOrder, holdBalance, payFromHold, refundHold, CANCELLATION_EVENTS, disputed, ruled, SETTLEMENT_EVENTS, statusChanged, changeOrder, requireOrder, TIMERS } from "./lifecycle.ts";
-import { bpsOf, type Division, dividePayment } from "./terms.ts";
-import { check } from "../../engine/refusal.ts";
-import { units } from "../../records/units.ts";
+import {
+  CANCELLATION_EVENTS,
+  changeOrder,
+  disputed,
+  endOrder,
+  holdBalance,
+  paid,
+  payFromHold,
+  refundHold,
+  requireOrder,
+  ruled,
+  SETTLEMENT_EVENTS,
+  settled,
+  statusChanged,
+  TIMERS,
+} from "./lifecycle.ts";
 import { isBlockedByThirdParty, shippingObstacles } from "./release-conditions.ts";
+import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };

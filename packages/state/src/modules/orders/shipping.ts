@@ -11,9 +11,18 @@ import { units } from "../../records/units.ts";
 import { includesId, requireActing } from "../identity/guards.ts";
 import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
 import { CUSTODY_EVENTS } from "../unit-lifecycle/unit-events.ts";
-import { openDispute, PAY_IN_FULL, settle } from "./settlement.ts";
-import { disputed, paid, SETTLEMENT_EVENTS, statusChanged, changeOrder, payThirdParty, requireOrder, TIMERS } from "./lifecycle.ts";
+import {
+  changeOrder,
+  disputed,
+  paid,
+  payThirdParty,
+  requireOrder,
+  SETTLEMENT_EVENTS,
+  statusChanged,
+  TIMERS,
+} from "./lifecycle.ts";
 import { isEvidenceComplete, shippingObstacles } from "./release-conditions.ts";
+import { openDispute, PAY_IN_FULL, settle } from "./settlement.ts";
 
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {
   for (const { payee, amount, when: due } of lines)

@@ -6,7 +6,19 @@
  * 17).
  */
 
-import { addNanos, binary, type Digest, digestSchema, encode, equalBytes, type Id, must, type Nanos, tuple, type ValueOf } from "@touchmark/core";
+import {
+  addNanos,
+  binary,
+  type Digest,
+  digestSchema,
+  encode,
+  equalBytes,
+  type Id,
+  must,
+  type Nanos,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -14,15 +26,52 @@ import { certificates, programmes } from "../../records/certification.ts";
 import { BPS } from "../../records/designs.ts";
 import { acct, machines, participants, type Role } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
-import { BIDS_MAX, type Bid, type BidResources, bidId, bids, type Eligibility, type Quote, quoteFields, type Rfq, resourceFields, rfqId, rfqs } from "../../records/rfqs.ts";
+import {
+  BIDS_MAX,
+  type Bid,
+  type BidResources,
+  bidId,
+  bids,
+  type Eligibility,
+  type Quote,
+  quoteFields,
+  type Rfq,
+  resourceFields,
+  rfqId,
+  rfqs,
+} from "../../records/rfqs.ts";
 import { certificateStatus, programmeStatus } from "../certification/standing.ts";
-import { hasRole, includesId, isIndependent, isSameId, openObject, requireActing, requireRole } from "../identity/guards.ts";
+import {
+  hasRole,
+  includesId,
+  isIndependent,
+  isSameId,
+  openObject,
+  requireActing,
+  requireRole,
+} from "../identity/guards.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/quota.ts";
-import { checkIndependenceOnAccept, checkRoles, checkTerms, feeOf, PRICE_CODES } from "../orders/placement.ts";
+import {
+  checkIndependenceOnAccept,
+  checkRoles,
+  checkTerms,
+  feeOf,
+  PRICE_CODES,
+} from "../orders/placement.ts";
 import { priceCoversDues } from "../orders/terms.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { reputationOf } from "../reputation/counters.ts";
-import { decide, placeOrderForBid, termsOfBid, changeRfq, committed, DECISION_EVENTS, endBid, quoted, statusChanged } from "./lifecycle.ts";
+import {
+  changeRfq,
+  committed,
+  DECISION_EVENTS,
+  decide,
+  endBid,
+  placeOrderForBid,
+  quoted,
+  statusChanged,
+  termsOfBid,
+} from "./lifecycle.ts";
 
 const BID_CODES: readonly RefusalCode[] = [
   ...PRICE_CODES,

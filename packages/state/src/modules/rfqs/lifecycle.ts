@@ -5,19 +5,39 @@
  * deferred to the next block (L-11), so operations check deadlines as well as the status.
  */
 
-import { Amount, compareBytes, digestSchema, type Id, integer, must, Nanos, optional, equalBytes } from "@touchmark/core";
-import { type Context, event, type TimerName, operation, timer } from "../../engine/module.ts";
+import {
+  Amount,
+  compareBytes,
+  digestSchema,
+  equalBytes,
+  type Id,
+  integer,
+  must,
+  Nanos,
+  optional,
+} from "@touchmark/core";
+import { type Context, event, operation, type TimerName, timer } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { split } from "../../engine/split.ts";
 import { versionId } from "../../records/designs.ts";
 import { choice, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { orderId, type Terms } from "../../records/orders.ts";
-import { type Bid, bidId, bids, quoteFields, RFQ_STATUSES, type Rfq, rfqId, rfqs, type Quote } from "../../records/rfqs.ts";
+import {
+  type Bid,
+  bidId,
+  bids,
+  type Quote,
+  quoteFields,
+  RFQ_STATUSES,
+  type Rfq,
+  rfqId,
+  rfqs,
+} from "../../records/rfqs.ts";
 import { closeObject, requireActing, requireRole } from "../identity/guards.ts";
-import { placed, holdBalance, payFromHold, refundHold, releaseParties } from "../orders/lifecycle.ts";
-import { fundAccount } from "../payments/money.ts";
-import { check } from "../../engine/refusal.ts";
-import { split } from "../../engine/split.ts";
+import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
+import { fundAccount } from "../payments/money.ts";
 
 export const published = event("rfq.published", 660, {
   rfq: rfqId,

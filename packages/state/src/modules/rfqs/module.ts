@@ -9,8 +9,18 @@ import { retainParties } from "../orders/lifecycle.ts";
 import { checkIndependence, checkRoles, checkTerms, PLACEMENT_CODES, priceOf } from "../orders/placement.ts";
 import { escrowTotal } from "../orders/terms.ts";
 import { addAmounts, DEBIT_CODES, takeHold } from "../payments/money.ts";
-import { biddingEnds, cancelWithCompensation, choose, choosingEnds, endRfq, revealingEnds, addRfq, DECISION_EVENTS, published } from "./lifecycle.ts";
 import { commit, placeBid, requireRoleUntil, reveal } from "./bids.ts";
+import {
+  addRfq,
+  biddingEnds,
+  cancelWithCompensation,
+  choose,
+  choosingEnds,
+  DECISION_EVENTS,
+  endRfq,
+  published,
+  revealingEnds,
+} from "./lifecycle.ts";
 
 type Deadlines = Pick<Rfq, "bidding" | "chooseBy" | "dueAt"> & { readonly closesAt: Nanos };
 

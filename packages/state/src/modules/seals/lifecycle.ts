@@ -1,17 +1,44 @@
 /** The life cycle of a seal: provisioning (SE-1), binding (SE-3), suspension and retirement (SE-7). */
 
-import { concatBytes, type Digest, encode, equalBytes, type Id, optional, tuple, type ValueOf } from "@touchmark/core";
+import {
+  concatBytes,
+  type Digest,
+  encode,
+  equalBytes,
+  type Id,
+  optional,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct } from "../../records/identity.ts";
-import { type Chip, chipSchema, type Seal, sealCases, sealId, sealSlots, seals, sealUids, UNIT_SEALS_MAX, uidSchema } from "../../records/seals.ts";
+import {
+  type Chip,
+  chipSchema,
+  type Seal,
+  sealCases,
+  sealId,
+  sealSlots,
+  seals,
+  sealUids,
+  UNIT_SEALS_MAX,
+  uidSchema,
+} from "../../records/seals.ts";
 import { slotName, type Unit, unitId, units } from "../../records/units.ts";
 import { requireActing, requireIndependent, requireRole } from "../identity/guards.ts";
 import { addKey, possessionDigest } from "../identity/key-registry.ts";
 import { isInDelivery, isOrderOpen } from "../orders/hooks.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import {
+  attached,
+  discarded,
+  provisioned,
+  resumed,
+  retired,
+  suspended,
+} from "../unit-lifecycle/seal-events.ts";
 import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
-import { attached, discarded, provisioned, resumed, retired, suspended } from "../unit-lifecycle/seal-events.ts";
 import { type ChipResponse, chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 
 /** The context that a chip signs in its device attestation: the issuer and the UID. */

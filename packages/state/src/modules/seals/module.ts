@@ -1,6 +1,6 @@
 import type { Module } from "../../engine/module.ts";
-import { caseEnds, clear, report, reportClone, attest, attestationEnds, prove } from "./proofs.ts";
 import { bind, provision, resume, retire, suspend } from "./lifecycle.ts";
+import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
 
 /** Seals: secure chips that link a physical unit to its record. See docs/spec/modules/seals.md. */
 export const sealsModule = {

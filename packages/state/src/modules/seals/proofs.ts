@@ -9,27 +9,75 @@
  * attestations counts as a signature.
  */
 
-import { binary, boolean, type Digest, digestSchema, equalBytes, Height, type Id, SIGNATURE_BYTES, subtractNanos, type TupleOf, tuple, type ValueOf, variant, withEncoded, Amount } from "@touchmark/core";
+import {
+  Amount,
+  binary,
+  boolean,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  Height,
+  type Id,
+  SIGNATURE_BYTES,
+  subtractNanos,
+  type TupleOf,
+  tuple,
+  type ValueOf,
+  variant,
+  withEncoded,
+} from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import { type ChainHasher, type Context, chainDigest, fromNow, operation, timer } from "../../engine/module.ts";
+import {
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  fromNow,
+  operation,
+  timer,
+} from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
+import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { orderId, orders } from "../../records/orders.ts";
-import { attestations, type Seal, sealId, seals, sealCases } from "../../records/seals.ts";
-import { units, type Unit } from "../../records/units.ts";
-import { closeObject, includesId, isSameId, openObject, requireActing, requireIndependent, requireRole, requireVerified, isIndependent } from "../identity/guards.ts";
-import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../orders/lifecycle.ts";
-import { isOrderOpen, sealProven, sealSuspected } from "../orders/hooks.ts";
-import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
-import { activated, proven, suspected, tampered, caseEnded, cleared, retired } from "../unit-lifecycle/seal-events.ts";
-import { type ChipResponse, chipResponseSchema, counterDigest, tryVerifyChipResponse, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
-import { arbiterRoster } from "../../records/governance.ts";
 import { holds } from "../../records/payments.ts";
+import { attestations, type Seal, sealCases, sealId, seals } from "../../records/seals.ts";
+import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import {
+  closeObject,
+  includesId,
+  isIndependent,
+  isSameId,
+  openObject,
+  requireActing,
+  requireIndependent,
+  requireRole,
+  requireVerified,
+} from "../identity/guards.ts";
+import { isOrderOpen, sealProven, sealSuspected } from "../orders/hooks.ts";
+import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../orders/lifecycle.ts";
 import { fundAccount, HOLDING_CODES, takeHold } from "../payments/money.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import {
+  activated,
+  caseEnded,
+  cleared,
+  proven,
+  retired,
+  suspected,
+  tampered,
+} from "../unit-lifecycle/seal-events.ts";
+import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
+import {
+  type ChipResponse,
+  chipResponseSchema,
+  counterDigest,
+  tryVerifyChipResponse,
+  type VerifiedResponse,
+  verifyChipResponse,
+} from "./chip.ts";
 
 const purposeSchema = variant({
   /** Check that the chip is present. */

@@ -1,7 +1,7 @@
 import { DAY, HOUR, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
-import { accreditationOf } from "../../../src/modules/identity/accreditation.ts";
+import { accreditationOf } from "../../../src/modules/identity/guards.ts";
 import { accreditations, standardCodes, standards } from "../../../src/records/certification.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,7 @@
 import { addNanos, type Digest, type Id, must, Nanos, SECOND } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { claimDigest } from "../../../src/modules/designs/claims.ts";
+import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import { contests, designs, designVersions } from "../../../src/records/designs.ts";
 import { designViolations } from "../../invariants/designs.ts";
 import { codeOf, type Ledger, type LedgerOptions } from "../../support/ledger.ts";

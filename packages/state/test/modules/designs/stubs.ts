@@ -2,8 +2,9 @@ import { Amount, boolean, idSchema, integer, optional } from "@touchmark/core";
 import { type Module, operation } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import { postRoyalties, ROYALTY_EVENTS, royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
-import { KIT_FEE_EVENTS, postKitFee } from "../../../src/modules/kits/fees.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../../../src/modules/designs/events.ts";
+import { postRoyalties, royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
+import { feePaid, postKitFee } from "../../../src/modules/kits/module.ts";
 import {
   RESERVE_QUOTA_CODES,
   releaseQuota,
@@ -29,7 +30,7 @@ const pay = operation({
   number: 60_101,
   fields: { version: idSchema("vers"), units: count },
   codes: DEBIT_CODES,
-  events: ROYALTY_EVENTS,
+  events: [royaltiesPaid, royaltiesWithheld],
   run(ctx, { version: id, units }) {
     const { currency, table } = ctx.require(designVersions, id);
     const amount = multiplyAmount(royaltyPerUnit(table), units);
@@ -43,7 +44,7 @@ const fee = operation({
   number: 60_102,
   fields: { kit: idSchema("kit"), units: count },
   codes: DEBIT_CODES,
-  events: KIT_FEE_EVENTS,
+  events: [feePaid],
   run(ctx, { kit: id, units }) {
     const { currency, fee: unitFee } = ctx.require(kits, id);
     const amount = Amount.of(multiplyAmount(unitFee, units) + 1);

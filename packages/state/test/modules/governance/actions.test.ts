@@ -4,8 +4,7 @@ import { createRegistry } from "../../../src/engine/registry.ts";
 import { ACTIVATIONS_MAX, versionAt, versions, withdrawn } from "../../../src/engine/versions.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { arbiterRoster } from "../../../src/records/governance.ts";
-import type { Action } from "../../../src/records/governance-actions.ts";
+import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
 import { participants, type Role } from "../../../src/records/identity.ts";
 import {
   findParameterConflict,

@@ -7,7 +7,7 @@ import {
   hasInvalidTimestamps,
   type SignedBatch,
 } from "../../../src/modules/governance/consensus-messages.ts";
-import { DEPOSIT_TERM } from "../../../src/modules/governance/evidence.ts";
+import { DEPOSIT_TERM } from "../../../src/modules/governance/validators.ts";
 import { deposits } from "../../../src/records/governance.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { bytesToHex, decode, encode, hexToBytes, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { evidenceSchema } from "../../../src/modules/governance/evidence.ts";
-import { ACTION_KINDS, ACTION_RULES, actionSchema } from "../../../src/records/governance-actions.ts";
+import { evidenceSchema } from "../../../src/modules/governance/validators.ts";
+import { ACTION_KINDS, ACTION_RULES, actionSchema } from "../../../src/records/governance.ts";
 import { ACTION_SAMPLES, PROOF_SAMPLES } from "../../wire/samples/governance.ts";
 
 const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), "utf8")) as Readonly<

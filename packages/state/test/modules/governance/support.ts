@@ -21,8 +21,7 @@ import {
   voteDigest,
 } from "../../../src/modules/governance/consensus-messages.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { type Proposal, proposals } from "../../../src/records/governance.ts";
-import type { Action } from "../../../src/records/governance-actions.ts";
+import { type Action, type Proposal, proposals } from "../../../src/records/governance.ts";
 import { genesisBodyOf } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

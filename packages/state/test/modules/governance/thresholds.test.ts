@@ -2,7 +2,7 @@ import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { validatorSet, validators } from "../../../src/engine/validators.ts";
 import { majorityOf, quorumOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
-import { ACTION_RULES, type Action, type ActionKind } from "../../../src/records/governance-actions.ts";
+import { ACTION_RULES, type Action, type ActionKind } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { Overlay } from "../../../src/store/overlay.ts";
 import { MemoryStore } from "../../../src/store/store.ts";

@@ -4,12 +4,17 @@ import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import {
   consumeLot,
+  offerLapsed,
   releaseLot,
   reserveLot,
   STOCK_CODES,
-  STOCK_EVENTS,
-} from "../../../src/modules/materials/stock.ts";
+  stockConsumed,
+  stockReleased,
+  stockReserved,
+} from "../../../src/modules/materials/lots.ts";
 import { lotId } from "../../../src/records/materials.ts";
+
+const STOCK_EVENTS = [stockReserved, stockReleased, stockConsumed, offerLapsed];
 
 /**
  * A test module that exposes the stock functions as operations, without the fabrication module's rules. Its

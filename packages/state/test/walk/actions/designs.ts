@@ -1,8 +1,8 @@
 import { bytesToHex, type Digest, type Id, Quantity } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
-import { claimDigest } from "../../../src/modules/designs/claims.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
+import { claimDigest } from "../../../src/modules/designs/versions.ts";
 import {
   CLAIM_AGE_MIN,
   claims,

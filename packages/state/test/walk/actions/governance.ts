@@ -21,8 +21,13 @@ import {
   voteDigest,
 } from "../../../src/modules/governance/consensus-messages.ts";
 import type { governanceModule } from "../../../src/modules/governance/module.ts";
-import { deposits, memberVotes, type Proposal, proposals } from "../../../src/records/governance.ts";
-import { ACTION_RULES } from "../../../src/records/governance-actions.ts";
+import {
+  ACTION_RULES,
+  deposits,
+  memberVotes,
+  type Proposal,
+  proposals,
+} from "../../../src/records/governance.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";

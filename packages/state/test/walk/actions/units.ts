@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import { holdersOf } from "../../../src/modules/unit-lifecycle/guards.ts";
+import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import type { unitsModule } from "../../../src/modules/units/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import type { Price } from "../../../src/records/materials.ts";

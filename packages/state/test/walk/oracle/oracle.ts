@@ -3,7 +3,7 @@ import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import type { Action } from "../../../src/records/governance-actions.ts";
+import type { Action } from "../../../src/records/governance.ts";
 import { keys, participants, type Scope } from "../../../src/records/identity.ts";
 import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";

@@ -1,4 +1,4 @@
-import type { Action } from "../../../src/records/governance-actions.ts";
+import type { Action } from "../../../src/records/governance.ts";
 import { show } from "./encoding.ts";
 import type { OracleContext } from "./model.ts";
 import { addFree, checkCredit, checkDebit, type Effect } from "./payments.ts";
