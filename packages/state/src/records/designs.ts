@@ -49,7 +49,7 @@ const design = tuple({
   /** The newest version. `seq` counts all versions. */
   head: versionId,
   seq: countSchema,
-  /** Number of available versions. While above zero, the design is one of the owner's open objects. */
+  /** Number of available versions. While above zero, the design counts towards the owner's open objects. */
   current: countSchema,
   offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
 });
@@ -117,17 +117,17 @@ const version = tuple({
   ...termsFields,
   parents: list(versionParent, 0, VERSION_PARENTS_MAX),
   ...remixFields,
-  /** The minimum a derived version pays per unit: `remixFloor` or the parents' total, whichever is larger. */
+  /** The least that a remix pays per unit: the larger of `remixFloor` and the parents' total `minIn`. */
   minIn: Amount.schema,
   currency: currencyCode,
   price: Amount.schema,
-  /** Incremented on each price change. Orders pin it together with the table. */
+  /** Incremented on each price change. Orders copy it together with `table`. */
   priceSeq: countSchema,
   table: payoutTable,
   /** Number of ancestor generations. */
   depth: integer(0, DEPTH_MAX),
   ...specificationFields,
-  /** Number of dismissed contests. Each doubles the next bond. */
+  /** Number of dismissed contests. Each doubles the bond required for the next contest. */
   dismissals: countSchema,
   /** Set when a contest is upheld. The new author may then register the content again. */
   wrongful: boolean,

@@ -31,7 +31,7 @@ const job = tuple({
   type: choice(JOB_TYPES),
   order: optional(idSchema("ordr")),
   version: versionId,
-  /** Per-unit royalties and kit fee, pinned when the job is opened or copied from its order. */
+  /** Per-unit royalties and kit fee, fixed when the job is opened or copied from its order. */
   priceSeq: countSchema,
   currency: currencyCode,
   table: payoutTable,
@@ -54,7 +54,7 @@ const job = tuple({
   stepsDone: list(text(1, 32), 0, REQUIRED_STEPS_MAX),
   /** Test jobs only: the units made, which are scrapped when the job ends. */
   tested: list(idSchema("unit"), 0, JOB_UNITS_MAX),
-  /** Inspection counts. Publishing a kit depends on them. */
+  /** Counts of inspection verdicts. A kit can be published only from a job with passes and no failures. */
   passed: countSchema,
   failed: countSchema,
   dueBy: Nanos.schema,

@@ -73,7 +73,7 @@ const terms = tuple({
   ...agreementFields,
   buyer: acct,
   maker: acct,
-  /** The version's price and payout table, pinned at placement. */
+  /** The version's price number and royalty payout table, as they were at placement. */
   priceSeq: countSchema,
   table: payoutTable,
   kit: optional(idSchema("kit")),
@@ -111,7 +111,7 @@ export type Ruling = ValueOf<typeof ruling>;
 
 const order = tuple({
   terms,
-  /** Absent once it is empty. */
+  /** The buyer's payment, the buyer's hold for the arbiter's fee, and the maker's bond. Absent when empty. */
   escrow: optional(idSchema("hold")),
   reserve: optional(idSchema("hold")),
   bond: optional(idSchema("hold")),
@@ -127,10 +127,10 @@ const order = tuple({
   received: list(unitId, 0, ORDER_UNITS_MAX),
   isInspectionPaid: boolean,
   shippedAt: optional(Nanos.schema),
-  /** A-5: when each unit was first handed or offered to the buyer after shipping. Determines lateness. */
+  /** A-5: when each unit was first handed or offered to the buyer after shipping. Sets the late penalty. */
   tendered: list(tuple({ unit: unitId, at: Nanos.schema }), 0, ORDER_UNITS_MAX),
   deliveredAt: optional(Nanos.schema),
-  /** `by` is absent if a seal or deadline caused the dispute. `isBackup` marks the backup's term. */
+  /** `by` is absent if a seal or deadline caused the dispute. `isBackup` is set once the backup must rule. */
   dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
   /** The pending proposal. It is discarded on every status change. */
@@ -178,10 +178,14 @@ export const ordersManifest = {
   commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
   refusals: {
     PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],
-    BOND_TOO_LOW: [601, "Bond is too low", "Raise it to at least the minimum in the details."],
+    BOND_TOO_LOW: [601, "Bond is too low", "Cover the arbiter's fee or, in a contest, the detail `min`."],
     PENALTY_TOO_HIGH: [602, "Late penalty is above the chain's limit", "Lower the penalty."],
     TERMS_INCOMPLETE: [603, "Terms lack a field that they depend on", "See the detail `missing`."],
-    KIT_MISMATCH: [604, "Kit is for another design version", "Use a kit for this version, or none."],
+    KIT_MISMATCH: [
+      604,
+      "Kit does not match the version or settings",
+      "Name the kit for these settings, or none.",
+    ],
     RELEASE_UNMET: [605, "Order's release conditions are not met", "See the detail `missing`."],
     INVALID_VOID_UNITS: [606, "A unit is repeated or not in the order", "List each voided unit once."],
     ALREADY_PAID: [607, "Inspection fee has already been paid", "Leave the fee unchanged."],

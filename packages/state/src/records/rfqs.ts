@@ -31,7 +31,7 @@ const QUALIFICATIONS_MAX = 8;
 /** Criteria that bidders must meet. Empty criteria do not restrict. */
 export const eligibilitySchema = tuple({
   role: optional(roleSchema),
-  /** Each needs a programme of the bidder or a certificate of the bidder's machine. */
+  /** For each standard, the bidder needs a programme, or a certificate for its machine. */
   standards: list(standardId, 0, QUALIFICATIONS_MAX),
   /** The bidder's machine must have all the tags, be of the model, and be in one of the regions. */
   tags: list(text(1, 32), 0, MACHINE_CRITERIA_MAX),
@@ -46,7 +46,7 @@ export const eligibilitySchema = tuple({
 export type Eligibility = ValueOf<typeof eligibilitySchema>;
 
 export const biddingSchema = variant({
-  /** An improvement must be at least `tick`. A bid near the deadline extends it, up to `closesBy`. */
+  /** A new price must be at least `tick` lower. A bid near the deadline extends it, up to `closesBy`. */
   open: [
     1,
     { tick: Amount.schema, softClose: optional(tuple({ window: Nanos.schema, closesBy: Nanos.schema })) },
@@ -74,7 +74,7 @@ export const RFQ_STATUSES = ["OPEN", "REVEALING", "CHOOSING", "AWARDED", "CANCEL
 const rfq = tuple({
   buyer: acct,
   agreement: agreementSchema,
-  /** The version's price, payout table and fund share, pinned at publication. */
+  /** The version's price number, payout table and community fund's share, as they were at publication. */
   priceSeq: countSchema,
   table: payoutTable,
   fundBps: bps,
@@ -85,7 +85,7 @@ const rfq = tuple({
   bidding: biddingSchema,
   /** If set, the buyer picks the winner by this time. Otherwise the best bid wins. */
   chooseBy: optional(Nanos.schema),
-  /** The latest time of the award. Every quoted delivery date must be later. */
+  /** The latest time at which a winner can be chosen. Every quoted delivery date must be later. */
   decidedBy: Nanos.schema,
   /** The buyer's holds: funds for the costliest possible order, and a deposit against backing out. */
   budget: optional(idSchema("hold")),
@@ -112,7 +112,7 @@ const bid = tuple({
   rfq: rfqId,
   bidder: acct,
   resources,
-  /** The kit fee, pinned at bid time. */
+  /** The kit's fee, as it was when the bid was made. */
   feeSeq: optional(countSchema),
   fee: Amount.schema,
   /** Sealed bids only. */

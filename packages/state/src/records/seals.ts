@@ -65,7 +65,7 @@ const seal = tuple({
   /** The last accepted counter, and the height at which it was accepted. */
   counter: countSchema,
   counterHeight: Height.schema,
-  /** The last accepted signature, not normalised, to tell a replay from a malleated copy (W-24). */
+  /** The last accepted signature, exactly as signed, to tell a replay from a copy with `s` negated (W-24). */
   signature: optional(binary(SIGNATURE_BYTES)),
   /** The newest block used in an accepted challenge. */
   challengeHeight: Height.schema,

@@ -18,7 +18,7 @@ import { priceSchema } from "./materials.ts";
 
 export const unitId = idSchema("unit");
 export const CHILDREN_MAX = 64;
-/** Lower while MADE, because one settlement may scrap every unit and its events are bounded (L-15). */
+/** The limit while MADE. One settlement may scrap every unit, and a receipt's events are limited (L-15). */
 export const MADE_CHILDREN_MAX = 16;
 export const ASSEMBLY_DEPTH_MAX = 8;
 export const FINGERPRINTS_MAX = 4;
@@ -42,7 +42,7 @@ const unit = tuple({
   /** DUE changes exactly once, to PAID or VOID. */
   royalty: choice(["DUE", "PAID", "VOID"]),
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
-  /** A deviation that one side has approved so far. */
+  /** A failed unit's deviation that only one of the two required sides has accepted so far. */
   concession: optional(tuple({ digest: digestSchema, by: choice(["designer", "buyer"]) })),
   parent: optional(unitId),
   slot: optional(slotName),

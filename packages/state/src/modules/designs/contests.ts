@@ -1,17 +1,29 @@
 /**
- * Contests (D-8): a participant challenges the authorship of a version.
+ * Contests (D-8): a participant challenges the authorship of a version and deposits a bond.
  *
  *   LIVE, RETIRED → contest → CONTESTED → upheld → RETIRED, with the contester as sole author
  *                                       → dismissed or timed out → previous status
  *
- * Only the contested version's own royalties are withheld. The arbiter is drawn from the roster so that
- * neither side can choose a friend. Each dismissal doubles the next bond, so a rival cannot freeze royalties
- * indefinitely. A lost bond goes to the fund. If it went to the owner, the owner's friends could raise the
- * bond at no cost.
+ * Only the contested version's own royalties are withheld. The arbiter is drawn from the roster (the arbiters
+ * that governance appointed), so neither side can choose a friend. Each dismissal doubles the next bond, so a
+ * rival cannot freeze royalties indefinitely. A lost bond goes to the community fund. If it went to the
+ * owner, the owner's friends could lose contests at no cost to raise the bond for real challengers.
  */
-import { Amount, boolean, byteAt, type Digest, digestSchema, Height, type Id } from "@touchmark/core";
+
+import {
+  Amount,
+  boolean,
+  byteAt,
+  type Digest,
+  digestSchema,
+  Height,
+  type Id,
+  Nanos,
+  optional,
+} from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   BPS,
@@ -22,8 +34,9 @@ import {
   type Version,
   versionId,
 } from "../../records/designs.ts";
+import { currencyCode } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
-import { participants } from "../../records/identity.ts";
+import { acct, participants } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import {
@@ -33,7 +46,6 @@ import {
   isIndependent,
   openObject,
   removeDependent,
-  requireActing,
   requireIndependent,
   requireRole,
   requireVerified,
@@ -46,17 +58,41 @@ import {
   releaseHold,
   takeHold,
 } from "../payments/money.ts";
-import { contestDismissed, contested, contestUpheld } from "./events.ts";
 import { splitAmongAuthors } from "./royalty-split.ts";
 import { adjustAvailableVersions } from "./versions.ts";
 
+const contested = event("design.contested", 412, {
+  version: versionId,
+  contester: acct,
+  arbiter: acct,
+  currency: currencyCode,
+  bond: Amount.schema,
+  reason: digestSchema,
+  until: Nanos.schema,
+});
+/** `amount` is the returned bond plus the withheld royalties. */
+const contestUpheld = event("design.contestUpheld", 413, {
+  version: versionId,
+  contester: acct,
+  currency: currencyCode,
+  amount: Amount.schema,
+  reason: digestSchema,
+});
+/** `by` is absent if the contest timed out. The bond goes to the fund. */
+const contestDismissed = event("design.contestDismissed", 414, {
+  version: versionId,
+  by: optional(acct),
+  currency: currencyCode,
+  bond: Amount.schema,
+  reason: optional(digestSchema),
+});
+
 /** Roster entries examined per contest. Bounds the execution cost. */
 const ARBITER_CANDIDATES_MAX = 16;
-/** An author with at least this share has a conflict of interest as arbiter. */
+/** An arbiter should be independent of every author with at least this share. */
 const MAJOR_AUTHOR_BPS = BPS / 4;
 const BOND_DOUBLINGS_MAX = 16;
 
-/** The minimum bond for the next contest of this version. */
 export function minContestBond(baseBond: number, { dismissals }: Pick<Version, "dismissals">): number {
   return baseBond * (1 << Math.min(dismissals, BOND_DOUBLINGS_MAX));
 }
@@ -65,8 +101,8 @@ export const contestLapses = timer({
   name: "design.contestLapses",
   number: 402,
   fields: { version: versionId },
-  guard:
-    "Dismiss a contest that was not decided within contestTerm. Withheld royalties go to the authors and the bond goes to the fund.",
+  description:
+    "Dismiss a contest that was not decided within the `contestTerm` parameter. Withheld royalties go to the authors, and the bond goes to the community fund.",
   events: [contestDismissed],
   run(ctx, { version: id }) {
     dismiss(ctx, id, ctx.require(contests, id), undefined);
@@ -78,8 +114,8 @@ export const contest = operation({
   number: 411,
   fields: { version: versionId, bond: Amount.schema, reason: digestSchema },
   who: "Any verified participant",
-  guard:
-    "Contest the authorship of a version. Its royalties are withheld until an arbiter decides. The contester must be independent of the owner and post contestBond, doubled for each earlier dismissal.",
+  description:
+    "Challenge the authorship of a version. Its royalties are withheld until an arbiter decides. The contester must be independent of the design's owner. `bond` must be at least the `contestBond` parameter, doubled for each earlier dismissed contest.",
   codes: [...HOLDING_CODES, "BOND_TOO_LOW"],
   events: [contested],
   objects: (fields) => [fields.version],
@@ -108,8 +144,9 @@ export const contest = operation({
 
 /**
  * Picks the first eligible arbiter, starting at a roster position that the contester cannot predict. Arbiters
- * tied to a major author are skipped, unless that would exclude more than half of the candidates. Authors are
- * named without their consent, so an owner could otherwise exclude every arbiter except a friend.
+ * tied to a major author are skipped, unless that would exclude more than half of the candidates. Without
+ * that limit, an owner could name authors (who need not consent) so as to exclude every arbiter except a
+ * friend.
  */
 function drawArbiter(ctx: Context, sides: readonly Id<"acct">[], { authors }: Version): Id<"acct"> {
   const roster = ctx.require(arbiterRoster, SINGLETON_KEY);
@@ -134,7 +171,7 @@ export const resolve = operation({
   number: 412,
   fields: { version: versionId, upheld: boolean, reason: digestSchema },
   who: "The contest's arbiter",
-  guard:
+  description:
     "Decide a contest before its deadline. If it is upheld, the version is retired and the contester receives its authorship, the withheld royalties and the bond.",
   events: [contestUpheld, contestDismissed],
   objects: (fields) => [fields.version],

@@ -3,25 +3,40 @@
  * and stored as a per-unit payout table. Payments only multiply that table, so no rounding between versions
  * occurs later.
  */
-import { Amount, bytesToKey, compareBytes, type Id, must } from "@touchmark/core";
-import type { Context } from "../../engine/module.ts";
+
+import { Amount, bytesToKey, compareBytes, type Id, idSchema, list, must, tuple } from "@touchmark/core";
+import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
 import {
   ANCESTORS_MAX,
+  AUTHORS_MAX,
   BPS,
   contests,
   DEPTH_MAX,
   designVersions,
   type Payout,
   type Version,
+  versionId,
 } from "../../records/designs.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
-import { royaltiesPaid, royaltiesWithheld } from "./events.ts";
 
-/** The fields that place a version in its lineage. */
+const royaltyFields = { version: versionId, hold: idSchema("hold"), currency: currencyCode } as const;
+export const royaltiesPaid = event("design.royaltiesPaid", 410, {
+  ...royaltyFields,
+  payees: list(tuple({ payee: acct, amount: Amount.schema }), 1, AUTHORS_MAX),
+});
+/** The version is contested, so its royalties were moved to the hold `into`. */
+export const royaltiesWithheld = event("design.royaltiesWithheld", 411, {
+  ...royaltyFields,
+  amount: Amount.schema,
+  into: idSchema("hold"),
+});
+
 export type Derivation = Pick<Version, "parents" | "depth">;
 
 interface Ancestor extends Derivation {
@@ -86,7 +101,6 @@ function creditParents(incoming: Map<string, Amount>, parents: Version["parents"
   return Amount.of(own);
 }
 
-/** The total royalties for one unit. */
 export function royaltyPerUnit(table: readonly Payout[]): Amount {
   return table.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));
 }
@@ -126,9 +140,7 @@ export function splitAmongAuthors(
   { authors }: Pick<Version, "authors">,
   amount: Amount,
 ): readonly { readonly payee: Id<"acct">; readonly amount: Amount }[] {
-  const shares = split(
-    amount,
-    authors.map((it) => ({ name: it.payee, weight: it.bps })),
-  );
+  const weights = authors.map((it) => ({ name: it.payee, weight: it.bps }));
+  const shares = split(amount, weights);
   return shares.filter((it) => it.amount > 0).map((it) => ({ payee: it.name, amount: it.amount }));
 }

@@ -4,25 +4,46 @@
  */
 
 import { compareBytes, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { operation } from "../../engine/module.ts";
+import { requireActing } from "../../engine/checks.ts";
+import { event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { designId, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import { bps, designId, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
-import { addDependent, closeObject, openObject, removeDependent, requireActing } from "../identity/guards.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../materials/lots.ts";
+import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
-import { accepted, offered, offerLapsed, rescinded, shareAssigned } from "./events.ts";
-import { offerExpires, requireDesign, requireOwnDesign } from "./versions.ts";
+import { offerExpires, offerLapsed, requireDesign, requireOwnDesign } from "./versions.ts";
+
+const shareAssigned = event("design.shareAssigned", 406, {
+  version: versionId,
+  from: acct,
+  to: acct,
+  bps,
+});
+const offered = event("design.offered", 420, {
+  design: designId,
+  owner: acct,
+  to: acct,
+  price: priceSchema,
+  until: Nanos.schema,
+});
+const accepted = event("design.accepted", 421, {
+  design: designId,
+  from: acct,
+  to: acct,
+  price: priceSchema,
+});
+const rescinded = event("design.rescinded", 422, { design: designId, by: acct });
 
 export const offer = operation({
   name: "design.offer",
   number: 407,
   fields: { design: designId, to: acct, price: priceSchema, until: Nanos.schema },
   who: "The design's owner",
-  guard:
+  description:
     "Offer a design to another participant, for a price or for free. The design cannot be changed until the offer is accepted, rescinded or expires.",
   codes: ["SAME_PARTY", "AMOUNT_ZERO"],
   events: [offered, offerLapsed],
@@ -40,16 +61,11 @@ export const offer = operation({
 export const accept = operation({
   name: "design.accept",
   number: 408,
-  fields: {
-    design: designId,
-    head: versionId,
-    current: countSchema,
-    price: priceSchema,
-  },
+  fields: { design: designId, head: versionId, current: countSchema, price: priceSchema },
   who: "The offer's receiver",
-  guard:
-    "Accept an offered design and pay for it in one step. The given head version, number of available versions and price must match the design and the offer.",
-  // `design.offer` has already refused a price of zero.
+  description:
+    "Accept an offered design and pay for it in one step. `head` (the newest version), `current` (the number of available versions) and `price` must match the design and the offer.",
+  // AMOUNT_ZERO is not listed, because `design.offer` refuses a price of zero.
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
   events: [accepted, transferred, offerLapsed],
   objects: (fields) => [fields.design],
@@ -78,7 +94,7 @@ export const rescind = operation({
   number: 409,
   fields: { design: designId },
   who: "The design's owner or the offer's receiver",
-  guard: "Cancel a pending offer of a design. The owner keeps the design.",
+  description: "Cancel a pending offer of a design. The owner keeps the design.",
   events: [rescinded, offerLapsed],
   objects: (fields) => [fields.design],
   since: 1,
@@ -100,7 +116,7 @@ export const assign = operation({
   number: 406,
   fields: { version: versionId, to: acct },
   who: "An author of the version",
-  guard:
+  description:
     "Assign the author's whole share of a version to another participant, who receives its future royalties. Allowed in any version status.",
   codes: ["SAME_PARTY"],
   events: [shareAssigned],
@@ -114,7 +130,7 @@ export const assign = operation({
     check(!equalBytes(from, to), "SAME_PARTY");
     const others = version.authors.filter((it) => it !== share);
     const authors = withShare(others, to, share.bps);
-    // I-12: an existing author already counts this version as a dependent.
+    // I-12: if `to` is already an author, this version already prevents it from closing its account.
     if (authors.length > others.length) addDependent(ctx, to);
     removeDependent(ctx, from);
     ctx.put(designVersions, id, { ...version, authors });
@@ -122,8 +138,10 @@ export const assign = operation({
   },
 });
 
-function withShare(authors: Authors, payee: Id<"acct">, bps: number): Authors {
+function withShare(authors: Authors, payee: Id<"acct">, added: number): Authors {
   const existing = authors.find((it) => equalBytes(it.payee, payee));
   const rest = authors.filter((it) => it !== existing);
-  return [...rest, { payee, bps: bps + (existing?.bps ?? 0) }].sort((a, b) => compareBytes(a.payee, b.payee));
+  return [...rest, { payee, bps: added + (existing?.bps ?? 0) }].sort((a, b) =>
+    compareBytes(a.payee, b.payee),
+  );
 }

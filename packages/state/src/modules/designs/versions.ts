@@ -16,22 +16,18 @@ import {
   equalBytes,
   type Id,
   list,
-  type Nanos,
+  Nanos,
   type TupleOf,
   text,
   tuple,
 } from "@touchmark/core";
-import {
-  type ChainHasher,
-  type Context,
-  chainDigest,
-  fromNow,
-  operation,
-  timer,
-} from "../../engine/module.ts";
+import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts";
+import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import {
+  AUTHORS_MAX,
+  author,
   BPS,
   bps,
   CLAIM_AGE_MIN,
@@ -42,6 +38,7 @@ import {
   designId,
   designs,
   designVersions,
+  policySchema,
   REPRESENTATIONS_MAX,
   remixApprovals,
   remixFields,
@@ -51,30 +48,41 @@ import {
   type Version,
   versionId,
 } from "../../records/designs.ts";
-import { currencyCode } from "../../records/fields.ts";
+import { countSchema, currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import {
-  addDependent,
-  closeObject,
-  openObject,
-  requireActing,
-  requireDistinct,
-  requireRole,
-} from "../identity/guards.ts";
+import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { addAmounts } from "../payments/money.ts";
-import {
-  claimed,
-  claimLapsed,
-  offerLapsed,
-  registered,
-  remixApproved,
-  representationAdded,
-  repriced,
-  retired,
-} from "./events.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
+
+const priceFields = { currency: currencyCode, price: Amount.schema } as const;
+const claimed = event("design.claimed", 400, { by: acct, claim: digestSchema, until: Nanos.schema });
+const claimLapsed = event("design.claimLapsed", 401, { by: acct, claim: digestSchema });
+/** Emitted for the first version of a design and for each revision. */
+const registered = event("design.registered", 402, {
+  design: designId,
+  version: versionId,
+  seq: countSchema,
+  owner: acct,
+  contentDigest: digestSchema,
+  policy: policySchema,
+  authors: list(author, 1, AUTHORS_MAX),
+  parents: list(versionId, 0, VERSION_PARENTS_MAX),
+  ...priceFields,
+});
+const repriced = event("design.repriced", 403, {
+  version: versionId,
+  ...priceFields,
+  priceSeq: countSchema,
+});
+const representationAdded = event("design.representationAdded", 404, {
+  version: versionId,
+  digest: digestSchema,
+});
+const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct });
+const retired = event("design.retired", 407, { version: versionId });
+export const offerLapsed = event("design.offerLapsed", 423, { design: designId });
 
 const versionFields = {
   contentDigest: digestSchema,
@@ -90,7 +98,7 @@ const versionFields = {
 type VersionFields = TupleOf<typeof versionFields>;
 
 const VERSION_PRECONDITIONS =
-  "Requires the designer role and a claim of the content older than one second. Author shares must total 10,000 basis points, and the price must cover the parents' terms.";
+  "Requires the designer role and a `design.claim` for the content that is more than one second old. Author shares must total 10,000 basis points, and `price` must cover what the parent versions charge.";
 const VERSION_CODES: readonly RefusalCode[] = [
   "CLAIM_TOO_RECENT",
   "INVALID_SHARES",
@@ -106,7 +114,7 @@ export const register = operation({
   number: 401,
   fields: versionFields,
   who: "The designer that claimed the content",
-  guard: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
+  description: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered],
   objects: ({ parents }) => parents.map((it) => it.version),
@@ -116,7 +124,7 @@ export const register = operation({
     const version = ctx.newId("vers");
     const emptyDesign = { owner: ctx.acting, head: version, seq: 0, current: 0, offer: undefined };
     ctx.put(designs, design, emptyDesign);
-    addVersion(ctx, { design, version, previous: undefined }, fields);
+    addVersion(ctx, design, version, fields);
   },
 });
 
@@ -125,28 +133,18 @@ export const revise = operation({
   number: 402,
   fields: { design: designId, ...versionFields },
   who: "The design's owner",
-  guard: `Add a version to a design that is not on offer. ${VERSION_PRECONDITIONS}`,
+  description: `Add a version to a design that is not on offer. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
   objects: ({ design, parents }) => [design, ...parents.map((it) => it.version)],
   since: 1,
   run(ctx, { design, ...fields }) {
-    const { head } = requireOwnDesign(ctx, design);
-    addVersion(ctx, { design, version: ctx.newId("vers"), previous: head }, fields);
+    requireOwnDesign(ctx, design);
+    addVersion(ctx, design, ctx.newId("vers"), fields);
   },
 });
 
-interface VersionIds {
-  readonly design: Id<"dsgn">;
-  readonly version: Id<"vers">;
-  readonly previous: Id<"vers"> | undefined;
-}
-
-function addVersion(
-  ctx: Context,
-  { design, version: id, previous }: VersionIds,
-  fields: VersionFields,
-): void {
+function addVersion(ctx: Context, design: Id<"dsgn">, id: Id<"vers">, fields: VersionFields): void {
   const owner = ctx.acting;
   requireRole(ctx, owner, "designer");
   checkSpecification(fields);
@@ -158,6 +156,7 @@ function addVersion(
   const table = computePayoutTable(ctx, id, { parents, depth }, price);
   const record = ctx.require(designs, design);
   const seq = record.seq + 1;
+  const previous = record.seq === 0 ? undefined : record.head;
   ctx.put(designs, design, { ...record, head: id, seq });
   adjustAvailableVersions(ctx, design, 1);
   ctx.put(designVersions, id, {
@@ -171,11 +170,10 @@ function addVersion(
     status: "LIVE",
   });
   const ids = parents.map((it) => it.version);
-  const event = { design, version: id, seq, owner, contentDigest, policy: fields.policy, authors };
-  ctx.emit(registered, { ...event, parents: ids, currency, price });
+  const summary = { design, version: id, seq, owner, contentDigest, policy: fields.policy, authors };
+  ctx.emit(registered, { ...summary, parents: ids, currency, price });
 }
 
-/** The fields that are stored exactly as submitted. */
 function submittedFields(fields: VersionFields) {
   const { contentDigest, mediaType, metaDigest, processDigest, requiredSteps } = fields;
   const { policy, termsCode, termsDigest, remix, remixBps, remixFloor } = fields;
@@ -185,7 +183,6 @@ function submittedFields(fields: VersionFields) {
   return { ...content, ...terms, materials, characteristics };
 }
 
-/** Refuses duplicate names and inverted bounds. */
 function checkSpecification({ requiredSteps, materials, characteristics }: VersionFields): void {
   for (const names of [requiredSteps, materials.map((it) => it.class), characteristics.map((it) => it.code)])
     requireDistinct(names);
@@ -246,8 +243,8 @@ export const reprice = operation({
   number: 403,
   fields: { version: versionId, price: Amount.schema },
   who: "The design's owner",
-  guard:
-    "Change the price of a live version and recompute its payout table. The price must cover the ancestors' terms. Existing orders keep their price.",
+  description:
+    "Change the price of a LIVE version and recompute how its royalties are divided. The price must cover what its ancestors charge. Existing orders keep their price.",
   codes: ["PARENT_TERMS_UNMET"],
   events: [repriced, offerLapsed],
   objects: (fields) => [fields.version],
@@ -266,8 +263,8 @@ export const addRepresentation = operation({
   number: 404,
   fields: { version: versionId, digest: digestSchema, salt: digestSchema },
   who: "The design's owner",
-  guard:
-    "Add another file format of a live version's content, up to 8 in total. Requires a claim of the new digest older than one second.",
+  description:
+    "Add another file format of a LIVE version's content, up to 8 in total. Requires a `design.claim` for `digest` that is more than one second old.",
   codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
   events: [representationAdded, offerLapsed],
   objects: (fields) => [fields.version],
@@ -288,7 +285,7 @@ export const approveRemix = operation({
   number: 405,
   fields: { version: versionId, designer: acct },
   who: "The design's owner",
-  guard: "Allow a designer to derive from a live version whose remix policy is approval.",
+  description: "Allow a designer to derive from a LIVE version whose `remix` setting is `approval`.",
   events: [remixApproved, offerLapsed],
   objects: (fields) => [fields.version],
   since: 1,
@@ -308,8 +305,8 @@ export const retire = operation({
   number: 410,
   fields: { version: versionId },
   who: "The design's owner",
-  guard:
-    "Retire a live version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
+  description:
+    "Retire a LIVE version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
   events: [retired, offerLapsed],
   objects: (fields) => [fields.version],
   since: 1,
@@ -322,8 +319,8 @@ export const retire = operation({
 });
 
 // D-1: claims prevent front-running. A designer publishes a salted digest of the content before registering
-// it. An attacker who sees the registration in the mempool would need its own claim, and would have to wait
-// for that claim to mature.
+// it. An attacker who sees the registration in the mempool would need its own claim, which it could not use
+// until one second later.
 
 export interface ClaimedContent {
   readonly contentDigest: Digest;
@@ -340,7 +337,7 @@ export const claimLapses = timer({
   name: "design.claimLapses",
   number: 400,
   fields: { by: acct, claim: digestSchema },
-  guard: "Delete a claim that was not used within claimTerm.",
+  description: "Delete a claim that was not used within the `claimTerm` parameter.",
   events: [claimLapsed],
   run(ctx, { by, claim: digest }) {
     const key = { by, claim: digest };
@@ -355,8 +352,8 @@ export const claim = operation({
   number: 400,
   fields: { claim: digestSchema },
   who: "A designer",
-  guard:
-    "Claim content before registering it, so that nobody can register it first. The claim expires after claimTerm and cannot be submitted twice.",
+  description:
+    "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim expires after the `claimTerm` parameter and cannot be submitted twice.",
   events: [claimed],
   since: 1,
   run(ctx, { claim: digest }) {
@@ -373,7 +370,7 @@ export const claim = operation({
 });
 
 /** Uses up the acting participant's claim and assigns the content to the version. Returns the claim time. */
-export function consumeClaim(ctx: Context, version: Id<"vers">, content: ClaimedContent): Nanos {
+function consumeClaim(ctx: Context, version: Id<"vers">, content: ClaimedContent): Nanos {
   const by = ctx.acting;
   const key = { by, claim: claimDigest(ctx.chain, by, content) };
   const { at, until } = ctx.require(claims, key);
@@ -401,7 +398,7 @@ export const offerExpires = timer({
   name: "design.offerExpires",
   number: 401,
   fields: { design: designId },
-  guard: "Remove a design's transfer offer when it expires. The owner keeps the design.",
+  description: "Remove a design's transfer offer when it expires. The owner keeps the design.",
   events: [offerLapsed],
   run(ctx, { design: id }) {
     expireOffer(ctx, id, ctx.require(designs, id));
@@ -431,15 +428,14 @@ export function requireOwnDesign(ctx: Context, id: Id<"dsgn">): Design {
   return design;
 }
 
-/** Requires a LIVE version of a design that the acting participant owns. */
-export function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
+function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
   const version = ctx.require(designVersions, id);
   requireOwnDesign(ctx, version.design);
   check(version.status === "LIVE", "WRONG_STATUS");
   return version;
 }
 
-/** Adjusts the design's count of available versions, and with it the owner's open objects. */
+/** Counts available versions. A design that has any counts towards its owner's limit of open objects. */
 export function adjustAvailableVersions(ctx: Context, id: Id<"dsgn">, change: 1 | -1): void {
   const design = ctx.require(designs, id);
   const current = design.current + change;
@@ -448,7 +444,7 @@ export function adjustAvailableVersions(ctx: Context, id: Id<"dsgn">, change: 1 
   else if (design.current === 0) openObject(ctx, design.owner);
 }
 
-/** Whether the version can be ordered and made. A contest does not change the result. */
+/** Whether the version can be ordered and made. A contested version can if it was LIVE before the contest. */
 export function isAvailable(state: StateView, id: Id<"vers">, { status }: Version): boolean {
   if (status === "CONTESTED") return state.get(contests, id)?.wasLive === true;
   return status === "LIVE";

@@ -1,5 +1,5 @@
 /**
- * Opening and closing jobs (J-1, J-6). A job makes units for an order, for stock or as a test. Opening it
+ * The life cycle of a job (J-1, J-6). A job makes units for an order, for stock or as a test. Opening it
  * reserves its material, its licence quota and, for stock, its royalties, so that no other job can use them.
  *
  *   open → OPEN → start → RUNNING → close → COMPLETED, or abort → ABORTED
@@ -23,8 +23,9 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import { fromNow, includesId, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { EMPTY_THREAD } from "../../engine/digital-thread.ts";
-import { type Context, fromNow, type Module, operation, timer } from "../../engine/module.ts";
+import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   CHARACTERISTICS_MAX,
@@ -42,23 +43,18 @@ import {
   lotQuantities,
 } from "../../records/fabrication.ts";
 import { measureSchema } from "../../records/fields.ts";
-import { type Equipment, machines } from "../../records/identity.ts";
-import { type Kit, kits } from "../../records/kits.ts";
+import { machines } from "../../records/identity.ts";
+import { kits } from "../../records/kits.ts";
 import { licences } from "../../records/licences.ts";
 import { lots as lotSpace } from "../../records/materials.ts";
 import { type Order, orders } from "../../records/orders.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitId, unitSerials, units } from "../../records/units.ts";
-import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
-import { royaltyPerUnit } from "../designs/royalty-split.ts";
+import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import {
   adjustJobCount,
-  includesId,
-  isSameId,
   openObject,
   requireAccredited,
-  requireActing,
-  requireDistinct,
   requireIndependent,
   requireOwnMachine,
   requireRole,
@@ -87,21 +83,21 @@ import {
   reserveQuota,
   USE_QUOTA_CODES,
   useQuota,
-} from "../licences/quota.ts";
+} from "../licences/module.ts";
 import {
   consumeLot,
-  stockConsumed as lotConsumed,
+  lotConsumed,
   offerLapsed as lotOfferLapsed,
-  stockReserved as lotReserved,
+  lotReserved,
   reserveLot,
   STOCK_CODES,
-} from "../materials/lots.ts";
+} from "../materials/module.ts";
 import { isInDelivery, jobEnded, jobOpened, unitsInspected, unitsMade } from "../orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments/money.ts";
 import { recordVerdict } from "../reputation/counters.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { made as unitMade } from "../unit-lifecycle/unit-events.ts";
+import { made as unitMade } from "../unit-lifecycle/events.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
@@ -114,7 +110,7 @@ type Purpose = ValueOf<typeof purposeSchema>;
 /** The version, prices and licence of a job, resolved before anything is reserved. */
 type Plan = Pick<Job, "order" | "version" | "priceSeq" | "currency" | "table" | "kit" | "fee" | "licence">;
 
-export const open = operation({
+const open = operation({
   name: "job.open",
   number: 700,
   fields: {
@@ -126,7 +122,7 @@ export const open = operation({
     dueBy: Nanos.schema,
   },
   who: "A maker",
-  guard:
+  description:
     "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. A stock job also holds its royalties and kit fees.",
   codes: [
     ...STOCK_CODES,
@@ -147,23 +143,23 @@ export const open = operation({
     check(dueBy <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
     const job = ctx.newId("job");
     const plan = planOf(ctx, purpose, settingsDigest);
-    if (plan.kit !== undefined) checkKitMatches(ctx.require(kits, plan.kit), equipment, settingsDigest);
-    const request = {
-      maker,
-      version: plan.version,
-      machine,
-      order: plan.order,
-      test: purpose.kind === "test",
-    };
+    if (plan.kit !== undefined) {
+      const tested = ctx.require(kits, plan.kit);
+      check(equalBytes(tested.settingsDigest, settingsDigest), "KIT_MISMATCH");
+      check(tested.machineModel === equipment.model, "MACHINE_UNSUITABLE");
+    }
+    const { order, version, kit } = plan;
+    const type = purpose.kind;
+    const request = { maker, version, machine, order, test: type === "test" };
     reserveLicence(ctx, plan, request, job, qty);
-    reserveLots(ctx, ctx.require(designVersions, plan.version), lots);
+    reserveLots(ctx, ctx.require(designVersions, version), lots);
     openObject(ctx, maker);
     adjustJobCount(ctx, machine, 1);
     ctx.setTimer(JOB_OVERDUE, dueBy, { job });
     const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, qty) : undefined;
     ctx.put(jobs, job, {
       maker,
-      type: purpose.kind,
+      type,
       ...plan,
       machine,
       lots: lots.map(({ lot, quantity }) => ({ lot, reserved: quantity })),
@@ -180,8 +176,6 @@ export const open = operation({
       dueBy,
       status: "OPEN",
     });
-    const { order, version, kit } = plan;
-    const type = purpose.kind;
     emitJobEvent(ctx, opened, { job, maker, type, order, version, kit, machine, qty, settingsDigest, dueBy });
   },
 });
@@ -205,28 +199,21 @@ function planOf(ctx: Context, purpose: Purpose, settings: Digest): Plan {
   return { ...plan, kit, fee: kit === undefined ? Amount.of(0) : ctx.require(kits, kit).fee };
 }
 
-/** Uses the values pinned in the order, regardless of later changes to the version, kit or licence. */
+/** Uses the prices fixed in the order, regardless of later changes to the version, kit or licence. */
 function planOfOrder(ctx: Context, id: Id<"ordr">, settings: Digest): Plan {
   const order = ctx.require(orders, id);
   const { version, priceSeq, currency, table, kit, fee } = order.terms;
-  if (kit === undefined) checkSettingsAreFree(ctx, order, settings);
-  // J-1: the order may have been accepted without a licence.
-  check(
-    order.licence !== undefined || isLicenceFree(ctx.require(designVersions, version)),
-    "LICENCE_MISMATCH",
-  );
+  if (kit === undefined) requireNoKitFeeOwed(ctx, order, settings);
+  // J-1: an order can be accepted without a licence, but its jobs need one unless the version is `open`.
+  if (order.licence === undefined)
+    check(isLicenceFree(ctx.require(designVersions, version)), "LICENCE_MISMATCH");
   return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
 }
 
-/** An order without a kit cannot use the settings of a live kit that is older than the order. */
-function checkSettingsAreFree(ctx: Context, { terms, placedAt }: Order, settings: Digest): void {
+/** Stops a maker from avoiding a kit's fee by leaving the kit out of the order. Later kits are exempt. */
+function requireNoKitFeeOwed(ctx: Context, { terms, placedAt }: Order, settings: Digest): void {
   const kit = findLiveKit(ctx, terms.version, settings);
   check(kit === undefined || ctx.require(kits, kit).publishedAt > placedAt, "KIT_MISMATCH");
-}
-
-function checkKitMatches(kit: Kit, { model }: Equipment, settings: Digest): void {
-  check(equalBytes(kit.settingsDigest, settings), "KIT_MISMATCH");
-  check(kit.machineModel === model, "MACHINE_UNSUITABLE");
 }
 
 function reserveLicence(
@@ -246,10 +233,8 @@ function reserveLots(ctx: Context, { materials }: Version, lots: LotQuantities):
   requireDistinct(lots.map((it) => bytesToKey(it.lot)));
   for (const { lot, quantity } of lots) {
     const { class: name, unit } = ctx.require(lotSpace, lot);
-    check(
-      materials.some((it) => it.class === name && it.unit === unit),
-      "MATERIAL_MISMATCH",
-    );
+    const isListed = materials.some((it) => it.class === name && it.unit === unit);
+    check(isListed, "MATERIAL_MISMATCH");
     reserveLot(ctx, { lot, quantity, owner: ctx.acting });
   }
 }
@@ -273,10 +258,10 @@ function requireOwnJob(ctx: Context, id: Id<"job">): Job {
   return job;
 }
 
-export const overdue = timer({
+const overdue = timer({
   ...JOB_OVERDUE,
   number: 700,
-  guard:
+  description:
     "End a job at its deadline. It is completed if all units were made and aborted otherwise. Unused reservations are released and test units are scrapped.",
   events: END_EVENTS,
   run(ctx, { job: id }) {
@@ -285,12 +270,12 @@ export const overdue = timer({
   },
 });
 
-export const close = operation({
+const close = operation({
   name: "job.close",
   number: 705,
   fields: { job: jobId },
   who: "The job's maker",
-  guard:
+  description:
     "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
   events: END_EVENTS,
   objects: (fields) => [fields.job],
@@ -302,12 +287,12 @@ export const close = operation({
   },
 });
 
-export const abort = operation({
+const abort = operation({
   name: "job.abort",
   number: 706,
   fields: { job: jobId },
   who: "The job's maker",
-  guard:
+  description:
     "Abort an open or running job. Units already made remain, except test units, which are scrapped. Unused reservations are released.",
   events: END_EVENTS,
   alwaysAllowed: true,
@@ -330,13 +315,13 @@ function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): 
   return job;
 }
 
-export const start = operation({
+const start = operation({
   name: "job.start",
   number: 701,
   fields: { job: jobId, content: digestSchema },
   who: "The job's machine",
-  guard:
-    "Start an open job before its deadline. The reported content must be the version's content or one of its representations.",
+  description:
+    "Start an open job before its deadline. `content` is the digest of the machine's input file, which must be the version's content or one of its other registered formats.",
   codes: ["CONTENT_MISMATCH"],
   events: [started],
   by: ["machine"],
@@ -352,7 +337,7 @@ export const start = operation({
   },
 });
 
-export const step = operation({
+const step = operation({
   name: "job.step",
   number: 702,
   fields: {
@@ -364,8 +349,8 @@ export const step = operation({
     to: Nanos.schema,
   },
   who: "The job's machine",
-  guard:
-    "Record a process step of a running job with digests of its parameters and telemetry. The end time must not be in the future, allowing for clock skew.",
+  description:
+    "Record a process step of a running job, with digests of its parameters and telemetry. The end time `to` must not be in the future, allowing for clock skew.",
   events: [stepRecorded],
   by: ["machine"],
   objects: (fields) => [fields.job],
@@ -398,24 +383,21 @@ export const produce = operation({
     consumed: lotQuantities,
   },
   who: "The job's maker or its machine",
-  guard:
-    "Create units in a running job whose required steps are done. Serials must be new for the maker. Material consumed per unit and scrap piece must be within the design's bounds.",
+  description:
+    "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
   codes: [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES]), "STEPS_MISSING", "MASS_OUT_OF_BOUNDS"],
   events: [produced, unitMade, lotConsumed, royaltiesPaid, royaltiesWithheld, feePaid, ...ORDER_HOOK_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
   since: 1,
-  run(ctx, { job: id, units, scrap, consumed }) {
+  run(ctx, { job: id, units: newUnits, scrap, consumed }) {
     const job = requireActiveJob(ctx, id);
     const { licence, type } = job;
-    const count = units.length;
+    const count = newUnits.length;
     if (count + scrap === 0) refuse("QUANTITY_ZERO");
     if (job.made + count > job.qty) refuse("QUANTITY_EXCEEDED", { open: job.qty - job.made, count });
     const version = ctx.require(designVersions, job.version);
-    check(
-      version.requiredSteps.every((it) => job.stepsDone.includes(it)),
-      "STEPS_MISSING",
-    );
+    for (const name of version.requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
     checkMass(ctx, version, consumed, count + scrap);
     if (licence !== undefined)
       useQuota(ctx, licence, { made: count, scrapped: scrap, test: type === "test" });
@@ -426,7 +408,7 @@ export const produce = operation({
     });
     emitJobEvent(ctx, produced, { job: id, units: count, scrap, consumed });
     if (type === "stock") payDues(ctx, job, job.royaltyHold, count);
-    const ids = units.map((unit) => createUnit(ctx, id, job, unit));
+    const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
     if (type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
     if (count > 0) unitsMade(ctx, job.order, ids);
   },
@@ -503,11 +485,11 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
 }
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
-// FAIL stands until the unit is reworked or granted a concession.
+// failed unit stays FAIL until it is reworked or its deviation is accepted (U-4).
 
 const measurements = list(tuple({ code: text(1, 32), value: measureSchema }), 0, CHARACTERISTICS_MAX);
 
-export const inspect = operation({
+const inspect = operation({
   name: "job.inspect",
   number: 704,
   fields: {
@@ -520,8 +502,8 @@ export const inspect = operation({
     standard: optional(idSchema("stnd")),
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory",
-  guard:
-    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance. It must still be the maker's and not shipped.",
+  description:
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance. The maker must still own the unit and must not have shipped it.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "MEASUREMENTS_MISMATCH"],
   events: [inspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
@@ -587,7 +569,6 @@ function verdictOf(
   return isWithin.every((it) => it) ? "PASS" : "FAIL";
 }
 
-/** Jobs, which turn material lots and licence quota into units. See docs/spec/modules/fabrication.md. */
 export const fabricationModule = {
   name: "fabrication",
   operations: {

@@ -1,4 +1,4 @@
-/** Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1). */
+/** Job events, and job updates that several modules share: ending, digital thread, royalties and kit fees. */
 
 import {
   digestSchema,
@@ -24,12 +24,13 @@ import { units } from "../../records/units.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { adjustJobCount, closeObject } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
-import { releaseQuota } from "../licences/quota.ts";
-import { stockReleased as lotReleased, releaseLot } from "../materials/lots.ts";
+import { releaseQuota } from "../licences/module.ts";
+import { lotReleased, releaseLot } from "../materials/module.ts";
 import { releaseHold } from "../payments/money.ts";
-import { retired as sealRetired } from "../unit-lifecycle/seal-events.ts";
+import { partRemoved, removed, sealRetired, scrapped as unitScrapped } from "../unit-lifecycle/events.ts";
 import { voidUnit } from "../unit-lifecycle/transitions.ts";
-import { partRemoved, removed, scrapped as unitScrapped } from "../unit-lifecycle/unit-events.ts";
+
+// Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1).
 
 export const opened = event("job.opened", 700, {
   job: jobId,
@@ -74,15 +75,13 @@ export const inspected = event("job.inspected", 704, {
   digest: digestSchema,
 });
 const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;
-export const aborted = event("job.aborted", 705, ended);
-export const completed = event("job.completed", 706, ended);
+const aborted = event("job.aborted", 705, ended);
+const completed = event("job.completed", 706, ended);
 
 /** Events from other modules that ending a job can emit. */
 const ENDING_EVENTS = [lotReleased, unitScrapped, removed, partRemoved, sealRetired] as const;
 export const ABORT_EVENTS = [aborted, ...ENDING_EVENTS] as const;
 export const END_EVENTS = [aborted, completed, ...ENDING_EVENTS] as const;
-
-// Job updates shared with other modules: ending a job, its digital thread (J-2) and its dues.
 
 /** The timer's name only. The handler is in the fabrication module. */
 export const JOB_OVERDUE = { name: "job.overdue", fields: { job: jobId } } as const satisfies TimerName;
@@ -91,7 +90,7 @@ export function isJobOpen({ status }: Job): boolean {
   return status === "OPEN" || status === "RUNNING";
 }
 
-/** Releases the job's unused material, quota and funds. `orderQuota` stays reserved for the order. */
+/** Releases unused material, money and licence quota, except `orderQuota`, which the order keeps. */
 export function endJob(
   ctx: Context,
   id: Id<"job">,
@@ -120,20 +119,20 @@ type JobEventFields<F extends Fields> = TupleOf<F> & { readonly job: Id<"job"> }
 /** Emits the event and hashes it into the job's digital thread. */
 export function emitJobEvent<const F extends Fields>(
   ctx: Context,
-  event: EventDefinition<F>,
+  definition: EventDefinition<F>,
   fields: JobEventFields<F>,
 ): void {
-  ctx.emit(event, fields);
-  extendJobThread(ctx, event, fields);
+  ctx.emit(definition, fields);
+  extendJobThread(ctx, definition, fields);
 }
 
 /** Hashes an event that was already emitted as a unit event into the job's digital thread. */
 export function extendJobThread<const F extends Fields>(
   ctx: Context,
-  event: EventDefinition<F>,
+  definition: EventDefinition<F>,
   fields: JobEventFields<F>,
 ): void {
-  const digest = eventDigest(ctx.chain, encode(event.schema, { kind: event.name, ...fields }));
+  const digest = eventDigest(ctx.chain, encode(definition.schema, { kind: definition.name, ...fields }));
   const job = ctx.require(jobs, fields.job);
   const thread = appendToThread(ctx.chain, job, { cause: ctx.cause, event: digest });
   ctx.put(jobs, fields.job, { ...job, ...thread });

@@ -4,7 +4,9 @@
  *
  *   publish → LIVE → retire → RETIRED
  */
+
 import { Amount, type Digest, digestSchema, type Id, idSchema, integer, must, text } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { type Job, jobs } from "../../records/fabrication.ts";
@@ -14,7 +16,7 @@ import { type Kit, kitId, kitSettings, kits } from "../../records/kits.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
-import { closeObject, openObject, requireActing, requireRole } from "../identity/guards.ts";
+import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { fundAccount, multiplyAmount, postHold } from "../payments/money.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;
@@ -39,8 +41,8 @@ const publish = operation({
   number: 430,
   fields: { job: idSchema("job"), reportDigest: digestSchema, fee: Amount.schema },
   who: "A maker",
-  guard:
-    "Publish the settings of a completed test job as a kit with a per-unit fee. The job needs a passed inspection and no failed one, and the settings must be new.",
+  description:
+    "Publish the settings of a completed test job as a kit with a per-unit fee. The job needs a passed inspection and no failed one, and no other kit for the version may have the same settings.",
   codes: ["TEST_NOT_PASSED"],
   events: [published],
   objects: (fields) => [fields.job],
@@ -52,7 +54,7 @@ const publish = operation({
     const { version, settingsDigest } = job;
     const { currency } = requireAvailableVersion(ctx, version);
     const settings = { version, settingsDigest };
-    // Retired kits count too. Otherwise a maker could charge for settings that their author made free.
+    // A retired kit also blocks its settings. Otherwise a maker could charge for settings that became free.
     check(ctx.get(kitSettings, settings) === undefined, "DUPLICATE");
     openObject(ctx, author);
     const kit = ctx.newId("kit");
@@ -85,7 +87,7 @@ const reprice = operation({
   number: 431,
   fields: { kit: kitId, fee: Amount.schema },
   who: "The kit's author",
-  guard: "Change the fee of a live kit. Existing orders keep their fee.",
+  description: "Change the fee of a live kit. Existing orders keep their fee.",
   events: [kitRepriced],
   objects: (fields) => [fields.kit],
   since: 1,
@@ -102,7 +104,7 @@ const retire = operation({
   number: 432,
   fields: { kit: kitId },
   who: "The kit's author",
-  guard:
+  description:
     "Retire a live kit, which makes its settings free to use. Existing orders that name the kit still pay its fee.",
   events: [kitRetired],
   objects: (fields) => [fields.kit],
@@ -117,11 +119,7 @@ const retire = operation({
 
 export const kitsModule = {
   name: "kits",
-  operations: {
-    "kit.publish": publish,
-    "kit.reprice": reprice,
-    "kit.retire": retire,
-  },
+  operations: { "kit.publish": publish, "kit.reprice": reprice, "kit.retire": retire },
   timers: [],
 } as const satisfies Module;
 
@@ -146,7 +144,7 @@ export function findLiveKit(
   return id !== undefined && state.get(kits, id)?.status === "LIVE" ? id : undefined;
 }
 
-/** Pays the pinned fee for `units` units from the hold. The hold may be absent if the fee is zero. */
+/** Pays `fee` for each of `units` units from the hold. The hold may be absent if the fee is zero. */
 export function postKitFee(
   ctx: Context,
   hold: Id<"hold"> | undefined,

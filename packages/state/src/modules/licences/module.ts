@@ -1,14 +1,15 @@
 /**
- * Licences (D-10): the right to make a number of units of a version, and the content key wrapped for the
- * grantee or its machine. Ending a licence stops new reservations only. Reserved units can still be made (see
- * quota.ts).
+ * Licences (D-10): the right to make a number of units of a version (the quota), and the key to the design
+ * file, encrypted for the grantee or its machine. Units already reserved can be made after a licence ends.
  *
  *   grant or take → ACTIVE → revoke → REVOKED, or timer → EXPIRED
  */
 
 import { binary, boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
-import { type Context, event, fromNow, type Module, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
 import { designs, designVersions, type Version, versionId } from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct, machines } from "../../records/identity.ts";
@@ -22,7 +23,7 @@ import {
 } from "../../records/licences.ts";
 import { orders } from "../../records/orders.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
-import { closeObject, openObject, requireActing, requireNotClosed, requireRole } from "../identity/guards.ts";
+import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
 const granted = event("licence.granted", 450, {
@@ -44,7 +45,7 @@ const licenceExpires = timer({
   name: "licence.expires",
   number: 450,
   fields: { licence: licenceId },
-  guard: "Expire an active licence. Units that are already reserved can still be made.",
+  description: "Expire an active licence. Units that are already reserved can still be made.",
   events: [ended],
   run(ctx, { licence: id }) {
     endLicence(ctx, id, ctx.require(licences, id), undefined);
@@ -57,7 +58,7 @@ function endLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct
   ctx.emit(ended, { licence: id, by });
 }
 
-/** A licence is an open object of its creator, so that nobody can exhaust another account's limit. */
+/** A licence counts towards its creator's limit of open objects, so nobody can use up another's limit. */
 function creatorOf({ taken, grantor, grantee }: Licence): Id<"acct"> {
   return taken ? grantee : grantor;
 }
@@ -97,8 +98,8 @@ const grant = operation({
     until: Nanos.schema,
   },
   who: "The design's owner, or the kit's author",
-  guard:
-    "Grant a licence to make a number of units of a version until a deadline, optionally for one machine or order. A kit licence carries only the key to the settings.",
+  description:
+    "Grant a licence to make `quota` units of a version, optionally for one machine or order. It expires at `until`. A licence for a kit only delivers the key to the kit's settings.",
   codes: ["QUANTITY_ZERO", "LICENCE_MISMATCH"],
   events: [granted],
   objects: (fields) => [fields.subject.id],
@@ -120,7 +121,7 @@ const grant = operation({
   },
 });
 
-/** D-5: retiring an ordered version does not stop its licensing, or the owner could force a default. */
+/** D-5: a retired version can still be licensed for an existing order, so that the maker can deliver. */
 function requireLicensable(ctx: Context, id: Id<"vers">, order: Id<"ordr"> | undefined): Version {
   const isOrdered = order !== undefined && equalBytes(ctx.require(orders, order).terms.version, id);
   return isOrdered ? ctx.require(designVersions, id) : requireAvailableVersion(ctx, id);
@@ -137,8 +138,8 @@ const take = operation({
   number: 451,
   fields: { version: versionId, order: optional(idSchema("ordr")), quota: countSchema, until: Nanos.schema },
   who: "A maker",
-  guard:
-    "Take a licence for a version whose policy is licensed, for stock or for an accepted order. The design's owner delivers the key separately.",
+  description:
+    "Issue yourself a licence for a version whose `policy` is `licensed`, for stock or for an accepted order. The design's owner delivers the key to the design file separately.",
   codes: ["LICENCE_GRANT_REQUIRED", "LICENCE_MISMATCH", "QUANTITY_ZERO"],
   events: [granted],
   objects: ({ version, order }) => (order === undefined ? [version] : [version, order]),
@@ -177,7 +178,7 @@ const deliver = operation({
   number: 452,
   fields: { licence: licenceId, wrappedKey },
   who: "The design's owner, or the kit's author",
-  guard: "Deliver the content key for an active licence, wrapped for the grantee or its machine.",
+  description: "Deliver the key to an active licence's content, encrypted for the grantee or its machine.",
   events: [keyDelivered],
   objects: (fields) => [fields.licence],
   since: 1,
@@ -195,7 +196,7 @@ const revoke = operation({
   number: 453,
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
-  guard: "End an active licence. Units that are already reserved can still be made.",
+  description: "End an active licence. Units that are already reserved can still be made.",
   events: [ended],
   objects: (fields) => [fields.licence],
   since: 1,
@@ -217,3 +218,87 @@ export const licencesModule = {
   },
   timers: [licenceExpires],
 } as const satisfies Module;
+
+// Licence quota accounting. A job or order reserves quota first and later uses or releases it, so two jobs
+// never consume the same licensed unit. Reservations outlive the licence.
+
+export const RESERVE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_MISMATCH", "LICENCE_EXHAUSTED"];
+/** Using quota can fail, because scrap is not reserved in advance. */
+export const USE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_EXHAUSTED"];
+
+/** `machine` is absent when an order reserves quota, because no job exists yet. */
+export interface QuotaRequest {
+  readonly maker: Id<"acct">;
+  readonly version: Id<"vers">;
+  readonly machine?: Id<"mach"> | undefined;
+  readonly order?: Id<"ordr"> | undefined;
+  /** Test jobs use the licence's `testLeft` allowance instead of its quota. */
+  readonly test: boolean;
+  /** R-4: set for an RFQ's winning bid. Its licence is honoured even if it has ended since the bid. */
+  readonly isAward?: true | undefined;
+}
+
+export function isLicenceFree({ policy }: Pick<Version, "policy">): boolean {
+  return policy === "open";
+}
+
+function quotaLeft({ quota, used, reserved }: Licence): number {
+  return quota - used - reserved;
+}
+
+export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest, units: number): void {
+  const licence = ctx.require(licences, id);
+  check(equalBytes(licence.grantee, request.maker), "NOT_YOURS");
+  if (request.isAward !== true) {
+    check(licence.status === "ACTIVE", "WRONG_STATUS");
+    check(ctx.now <= licence.until, "DEADLINE_PASSED");
+  }
+  check(licenceCovers(licence, request), "LICENCE_MISMATCH");
+  const left = request.test ? licence.testLeft : quotaLeft(licence);
+  if (units > left) refuse("LICENCE_EXHAUSTED", { left, units });
+  if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
+  else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
+}
+
+/** A kit licence only carries a key, so it never covers a request. */
+export function licenceCovers({ subject, version, machine, order }: Licence, request: QuotaRequest): boolean {
+  return (
+    subject.kind === "version" &&
+    equalBytes(version, request.version) &&
+    (machine === undefined || request.machine === undefined || equalBytes(machine, request.machine)) &&
+    (order === undefined || (request.order !== undefined && equalBytes(order, request.order)))
+  );
+}
+
+interface QuotaRelease {
+  readonly units: number;
+  readonly test: boolean;
+}
+
+/** Returns unused reserved quota. Never refuses, so it is safe in timers and for ended licences. */
+export function releaseQuota(ctx: Context, id: Id<"licn">, { units, test }: QuotaRelease): void {
+  const licence = ctx.require(licences, id);
+  if (test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft + units });
+  else ctx.put(licences, id, { ...licence, reserved: licence.reserved - units });
+}
+
+interface QuotaUsage {
+  readonly made: number;
+  readonly scrapped: number;
+  readonly test: boolean;
+}
+
+/** Converts reserved quota to used quota. Scrap beyond `scrapLeft` is charged to unreserved quota. */
+export function useQuota(ctx: Context, id: Id<"licn">, { made, scrapped, test }: QuotaUsage): void {
+  const licence = ctx.require(licences, id);
+  const freeScrap = Math.min(scrapped, licence.scrapLeft);
+  const excessScrap = scrapped - freeScrap;
+  const left = test ? licence.testLeft : quotaLeft(licence);
+  if (excessScrap > left) refuse("LICENCE_EXHAUSTED", { left, units: excessScrap });
+  const scrapLeft = licence.scrapLeft - freeScrap;
+  if (test) ctx.put(licences, id, { ...licence, scrapLeft, testLeft: licence.testLeft - excessScrap });
+  else {
+    const used = licence.used + made + excessScrap;
+    ctx.put(licences, id, { ...licence, scrapLeft, used, reserved: licence.reserved - made });
+  }
+}

@@ -5,13 +5,13 @@
  */
 
 import { equalBytes, type Id } from "@touchmark/core";
+import { includesId, isSameId, requireActing, withoutId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { ORDER_JOBS_MAX, orders } from "../../records/orders.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { includesId, isSameId, requireActing, withoutId } from "../identity/guards.ts";
 import { clearReceiptProofs } from "../unit-lifecycle/transitions.ts";
 import { changeOrder, isOrderEnded, payThirdParty, requireOrder, unplannedUnits } from "./lifecycle.ts";
 import { openDispute } from "./settlement.ts";
@@ -24,13 +24,13 @@ export function isOrderOpen(state: StateView, id: OptionalOrderId): boolean {
   return order !== undefined && !isOrderEnded(order);
 }
 
-/** Whether the order is open and past production. Its units must then stay as they were inspected. */
+/** Whether the order has shipped or is disputed, and has not ended. Its units must then not be modified. */
 export function isInDelivery(state: StateView, id: OptionalOrderId): boolean {
   const order = id === undefined ? undefined : state.get(orders, id);
   return order !== undefined && !isOrderEnded(order) && order.status !== "MAKING" && order.status !== "READY";
 }
 
-/** A-4: adds a job to the order. Returns the quota moved to the job, which must reserve the rest. */
+/** A-4: adds a job and returns the licence quota that the order passes to it. The job reserves the rest. */
 export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
   const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
   requireActing(ctx, order.terms.maker);
@@ -71,7 +71,6 @@ export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   updateProductionStatus(ctx, id);
 }
 
-/** Sets the status to READY if all units exist, and to MAKING otherwise. */
 export function updateProductionStatus(ctx: Context, id: Id<"ordr">): void {
   const { terms, units: made } = ctx.require(orders, id);
   changeOrder(ctx, id, { status: made.length === terms.qty ? "READY" : "MAKING" });
@@ -94,7 +93,7 @@ export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<
   if (isSameId(named, inspector)) payInspection(ctx, id);
 }
 
-/** An offer to the buyer counts as tender if the carrier made it, or the maker if there is no carrier. */
+/** An offer to the buyer stops the late penalty (A-5) if the carrier, or without one the maker, made it. */
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { terms } = ctx.require(orders, id);
@@ -107,8 +106,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { status, terms, received, ruling } = ctx.require(orders, id);
   requireOrder(ctx, id, status);
-  // A void unit that was not received stays with the maker. Accepting it now would get it scrapped at
-  // settlement.
+  // The maker keeps units that the ruling voids. If the buyer accepted one now, settlement would scrap it.
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
   const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
   check(!(isVoid && isNewReceipt), "WRONG_STATUS");
@@ -123,7 +121,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   advanceDelivery(ctx, id);
 }
 
-/** Called for the buyer's receipt proof of a seal. The last proof may settle the order. */
+/** Called when the buyer proves receipt with a unit's seal. The last such proof may settle the order. */
 export function sealProven(ctx: Context, id: OptionalOrderId): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   requireOrder(ctx, id, ctx.require(orders, id).status);
@@ -132,7 +130,7 @@ export function sealProven(ctx: Context, id: OptionalOrderId): void {
 
 /**
  * A-7: a suspect seal opens a dispute. Once the buyer has the unit it could copy or open the chip itself, so
- * only a bonded report counts (ADR 30).
+ * only a report backed by a deposit (`seal.report`) then counts (ADR 30).
  */
 export function sealSuspected(
   ctx: Context,
@@ -145,5 +143,5 @@ export function sealSuspected(
   if (order.status !== "SHIPPED" && order.status !== "DELIVERED") return;
   requireOrder(ctx, id, order.status);
   if (reason !== "REPORTED" && includesId(order.received, unit)) return;
-  openDispute(ctx, id, { by: undefined, digest: undefined });
+  openDispute(ctx, id);
 }

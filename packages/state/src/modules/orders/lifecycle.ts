@@ -5,6 +5,7 @@
  * funds are never locked indefinitely. All updates go through `changeOrder` or `replaceOrder`, which keep
  * that timer in sync.
  */
+
 import { Amount, boolean, digestSchema, type Id, must, Nanos, optional } from "@touchmark/core";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -14,13 +15,13 @@ import { choice, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { ORDER_STATUSES, type Order, offerId, orderId, orders, type Terms } from "../../records/orders.ts";
 import { holds } from "../../records/payments.ts";
-import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { ABORT_EVENTS, endJob } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/module.ts";
-import { releaseQuota } from "../licences/quota.ts";
+import { releaseQuota } from "../licences/module.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
-import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/unit-events.ts";
+import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/events.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -90,7 +91,7 @@ function setTimer(ctx: Context, id: Id<"ordr">, { status, until }: Order): void 
   if (timer !== undefined && until !== undefined) ctx.setTimer(timer, until, { order: id });
 }
 
-/** Terms change only by amendment. */
+/** Excludes the terms, which only an amendment can change. */
 type Change = Partial<Omit<Order, "terms" | "proposal">>;
 
 /** Applies a change to the stored order. A status change discards the pending proposal. */
@@ -119,14 +120,14 @@ export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order 
   return after;
 }
 
-/** Closes the order and returns its previous record, from which the caller must pay out the holds. */
+/** Ends the order and returns its previous record. The caller must pay out the holds listed there. */
 export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANCELLED"): Order {
   const before = ctx.require(orders, id);
   const { terms, licence, quota } = before;
   const cleared = { escrow: undefined, reserve: undefined, bond: undefined, until: undefined };
   changeOrder(ctx, id, { ...cleared, status, jobs: [], quota: 0 });
   if (licence !== undefined && quota > 0) releaseQuota(ctx, licence, { units: quota, test: false });
-  // Jobs of a settled order have made all their units and are left to close normally.
+  // A settled order's jobs have made all their units, so they are left to close normally.
   if (status === "CANCELLED") for (const job of before.jobs) endJob(ctx, job, "ABORTED", 0);
   closeObject(ctx, terms.buyer);
   releaseParties(ctx, terms);
@@ -178,7 +179,6 @@ export function payFromHold(
   if (amount > 0) postHold(ctx, must(hold, "the hold for a non-zero payment"), to, amount);
 }
 
-/** Returns the remaining balance to the hold's payer. */
 export function refundHold(ctx: Context, hold: Id<"hold"> | undefined): void {
   if (hold !== undefined && holdBalance(ctx, hold) > 0) releaseHold(ctx, hold);
 }
@@ -189,7 +189,6 @@ interface Payment {
   readonly what: "inspection" | "line";
 }
 
-/** Pays a third party from the escrow of an open order. */
 export function payThirdParty(ctx: Context, id: Id<"ordr">, { payee, amount, what }: Payment): Order {
   const order = ctx.require(orders, id);
   if (amount === 0) return order;
@@ -220,7 +219,7 @@ export const offerClosed = event("offer.closed", 601, { offer: offerId, maker: a
 export const placed = event("order.placed", 610, {
   ...parties,
   ...deal,
-  /** The escrow total (A-3), excluding the reserve for the arbiter's fee. */
+  /** The total in escrow (A-3). It excludes the arbiter's fee, which is held separately. */
   escrow: Amount.schema,
   dueAt: Nanos.schema,
   offer: optional(offerId),
@@ -241,11 +240,11 @@ export const paid = event("order.paid", 612, {
 });
 export const disputed = event("order.disputed", 613, {
   order: orderId,
-  /** Absent if a seal or a deadline triggered the dispute. */
+  /** Absent if a suspect seal or a missed deadline caused the dispute. */
   by: optional(acct),
   digest: optional(digestSchema),
 });
-/** `voided` is a count. The order record lists the void units. */
+/** `voided` is the number of units that the buyer need not pay for. The order record lists them. */
 export const ruled = event("order.ruled", 614, {
   order: orderId,
   by: acct,
@@ -266,7 +265,7 @@ export const noted = event("order.noted", 617, { order: orderId, by: acct, diges
 export const settled = event("order.settled", 618, {
   ...parties,
   currency: currencyCode,
-  /** Counts of paid and void units. */
+  /** The number of units that the buyer paid for, and the number that it did not. */
   units: countSchema,
   voided: countSchema,
   gross: Amount.schema,

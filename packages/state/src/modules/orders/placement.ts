@@ -1,4 +1,5 @@
 /** Placing and accepting orders (A-2). Terms are validated up front so that settlement cannot fail. */
+
 import {
   Amount,
   addNanos,
@@ -11,7 +12,8 @@ import {
   optional,
   text,
 } from "@touchmark/core";
-import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
+import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { arbiterRoster } from "../../records/governance.ts";
@@ -33,15 +35,13 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import {
   closeObject,
-  includesId,
   openObject,
-  requireActing,
   requireIndependent,
   requireOwnKey,
   requireRole,
   requireVerified,
 } from "../identity/guards.ts";
-import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/quota.ts";
+import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import {
   addOrder,
@@ -60,10 +60,8 @@ import {
 } from "./lifecycle.ts";
 import { escrowTotal, finalDeadline, priceCoversDues } from "./terms.ts";
 
-/** Refusal codes of `priceOf`. */
 export const PRICE_CODES: readonly RefusalCode[] = ["CURRENCY_MISMATCH", "KIT_MISMATCH"];
 
-/** Refusal codes of `checkPlacement`. */
 export const PLACEMENT_CODES: readonly RefusalCode[] = [
   "PRICE_TOO_LOW",
   "BOND_TOO_LOW",
@@ -71,8 +69,7 @@ export const PLACEMENT_CODES: readonly RefusalCode[] = [
   "TERMS_INCOMPLETE",
 ];
 
-/** Refusal codes of `openOrder`. */
-export const OPEN_ORDER_CODES: readonly RefusalCode[] = [...HOLDING_CODES, ...RESERVE_QUOTA_CODES];
+const OPEN_ORDER_CODES: readonly RefusalCode[] = [...HOLDING_CODES, ...RESERVE_QUOTA_CODES];
 
 const ZERO = Amount.of(0);
 
@@ -80,7 +77,7 @@ type PriceQuery = Pick<Terms, "version" | "kit" | "currency">;
 type Fee = Pick<Terms, "kit" | "feeSeq" | "fee">;
 type Price = Fee & Pick<Terms, "priceSeq" | "table" | "fundBps">;
 
-/** The current royalties, kit fee and fund share per unit. An order pins these values. */
+/** The current royalties, kit fee and fund share. An order keeps the values from its placement. */
 export function priceOf(ctx: Context, query: PriceQuery): Price {
   const version = requireAvailableVersion(ctx, query.version);
   check(version.price === 0 || version.currency === query.currency, "CURRENCY_MISMATCH");
@@ -98,7 +95,7 @@ export function feeOf(ctx: Context, { version, kit: id, currency }: PriceQuery):
 }
 
 /** Validates the amounts, deadlines and parties of a new order. `priceOf` checks the version. */
-export function checkPlacement(ctx: Context, terms: Terms): void {
+function checkPlacement(ctx: Context, terms: Terms): void {
   checkTerms(ctx, terms);
   if (ctx.now > terms.acceptBy) refuse("DEADLINE_PASSED");
   check(terms.acceptBy <= terms.dueAt, "DEADLINE_OUT_OF_BOUNDS");
@@ -149,7 +146,7 @@ function thirdParties({ inspector, carrier, arbiter, backupArbiter }: Parties): 
   return [arbiter, backupArbiter, inspector, carrier].filter((it) => it !== undefined);
 }
 
-/** Checked only when a party commits. Later affiliations never block an order. */
+/** Checked only when a party enters the order. Parties that become affiliated later do not block it. */
 export function checkIndependence(ctx: Context, parties: Parties): void {
   const { buyer, maker } = parties;
   const all = [buyer, maker, ...thirdParties(parties)].filter((it) => it !== undefined);
@@ -157,9 +154,9 @@ export function checkIndependence(ctx: Context, parties: Parties): void {
 }
 
 /**
- * The independence check for a maker that commits to terms published earlier. Buyer and maker must be
- * independent of each other and of the third parties. Ties between third parties are ignored, because they
- * could use them to block every maker.
+ * The independence check for a maker that accepts terms published earlier. Buyer and maker must be
+ * independent of each other and of the third parties. Third parties are not compared with each other, because
+ * two of them could become affiliated just to block every maker.
  */
 export function checkIndependenceOnAccept(ctx: Context, maker: Id<"acct">, parties: Parties): void {
   requireIndependent(ctx, maker, parties.buyer);
@@ -191,7 +188,7 @@ interface OrderSources {
   readonly deposit?: Id<"hold"> | undefined;
   readonly licence?: Id<"licn"> | undefined;
   readonly offer?: Id<"offr"> | undefined;
-  /** Set for a winning bid, whose licence was validated when the bid was made. */
+  /** Set for the winning bid of an RFQ, whose licence was validated when the bid was made. */
   readonly isAward?: true;
 }
 
@@ -251,8 +248,8 @@ export const place = operation({
     dueAt: Nanos.schema,
   },
   who: "Any verified participant, as the buyer",
-  guard:
-    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by acceptBy. All parties must be independent, and the price must cover royalties and fees.",
+  description:
+    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES],
   events: [placed],
   since: 1,
@@ -269,8 +266,8 @@ export const accept = operation({
   number: 611,
   fields: { order: orderId, licence: optional(licenceId) },
   who: "The order's maker",
-  guard:
-    "Accept a placed order by acceptBy. The maker's bond is held and quota is reserved on the given licence. Buyer and maker must still be independent of the other parties.",
+  description:
+    "Accept a placed order before its `acceptBy` deadline. The maker's bond (a security deposit) is held, and the units are reserved on `licence`. Buyer and maker must still be independent of the other parties.",
   codes: OPEN_ORDER_CODES,
   events: [statusChanged],
   objects: (fields) => [fields.order],
@@ -289,8 +286,8 @@ export const useLicence = operation({
   number: 622,
   fields: { order: orderId, licence: licenceId },
   who: "The order's maker",
-  guard:
-    "Attach a licence to an accepted order and reserve quota for the units that no job covers. The order must hold no quota from an earlier licence.",
+  description:
+    "Attach a licence to an accepted order and reserve quota for the units that no job has planned yet. The order must have no quota left from an earlier licence.",
   codes: RESERVE_QUOTA_CODES,
   objects: (fields) => [fields.order],
   since: 1,
@@ -298,8 +295,7 @@ export const useLicence = operation({
     const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
     const { maker, version } = order.terms;
     requireActing(ctx, maker);
-    // Switching licences lets the maker replace a scrapped unit after the first licence is exhausted or has
-    // ended.
+    // Switching licences lets the maker replace a scrapped unit after the old licence is used up or ends.
     check(order.quota === 0, "WRONG_STATUS");
     const quota = unplannedUnits(ctx, order);
     reserveQuota(ctx, licence, { maker, version, order: id, test: false }, quota);
@@ -318,7 +314,7 @@ export const decline = operation({
   number: 612,
   fields: { order: orderId },
   who: "The order's maker",
-  guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
+  description: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -335,7 +331,7 @@ export const withdraw = operation({
   number: 613,
   fields: { order: orderId },
   who: "The order's buyer",
-  guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
+  description: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -350,7 +346,7 @@ export const withdraw = operation({
 export const acceptanceEnds = timer({
   ...TIMERS.acceptanceEnds,
   number: 610,
-  guard: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
+  description: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
   events: CANCELLATION_EVENTS,
   run(ctx, { order: id }) {
     cancelUnaccepted(ctx, id);
@@ -358,8 +354,8 @@ export const acceptanceEnds = timer({
 });
 
 // A-1: public offers by makers. Taking a firm offer creates an accepted order and holds the maker's bond
-// without further consent. An offer is therefore valid only at the version price and kit fee that applied
-// when it was published.
+// without asking the maker again. To protect the maker's margin, an offer is valid only while the version's
+// price and the kit's fee are unchanged.
 //
 //   publish → OPEN → withdrawn, expired or sold out → CLOSED
 
@@ -375,7 +371,7 @@ export const offerEnds = timer({
   name: "offer.ends",
   number: 600,
   fields: { offer: offerId },
-  guard: "Close an offer when it expires.",
+  description: "Close an offer when it expires.",
   events: [offerClosed],
   run(ctx, { offer: id }) {
     closeOffer(ctx, id, ctx.require(offers, id));
@@ -389,8 +385,7 @@ function termsOf(
   order: Pick<Terms, "buyer" | "qty" | "configDigest">,
 ): Terms {
   const dueAt = addNanos(ctx.now, leadTime);
-  // A firm offer is accepted immediately. Otherwise the maker has until the offer expires or the order is
-  // due.
+  // A firm offer is accepted at once. Otherwise acceptance ends at the offer's expiry or the due date.
   const deadline = until < dueAt ? until : dueAt;
   const acceptBy = firm ? ctx.now : deadline;
   const price = priceOf(ctx, { ...agreement, kit });
@@ -413,8 +408,8 @@ export const publish = operation({
     until: Nanos.schema,
   },
   who: "A maker",
-  guard:
-    "Publish an offer to make units at a fixed price until a deadline. Its terms must be valid order terms. A firm offer with a bond requires the maker's own key.",
+  description:
+    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer with a bond must be signed with the maker's own key.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES],
   events: [published],
   since: 1,
@@ -422,7 +417,7 @@ export const publish = operation({
     const maker = ctx.acting;
     requireRole(ctx, maker, "maker");
     const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
-    // Each taker causes the bond to be debited from the maker, which would bypass a session's spending limit.
+    // Every order on the offer debits a bond from the maker, which would bypass a session's spending limit.
     if (firm && agreement.bond > 0) requireOwnKey(ctx);
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
     const offer = { ...submitted, maker, qtyLeft: qty, status: "OPEN" } as const;
@@ -443,7 +438,7 @@ export const withdrawOffer = operation({
   number: 601,
   fields: { offer: offerId },
   who: "The offer's maker",
-  guard: "Close an open offer. Existing orders are not affected.",
+  description: "Close an open offer. Existing orders are not affected.",
   events: [offerClosed],
   objects: (fields) => [fields.offer],
   since: 1,
@@ -477,7 +472,7 @@ export const take = operation({
   number: 602,
   fields: { offer: offerId, qty: integer(1, ORDER_UNITS_MAX), configDigest: optional(digestSchema) },
   who: "Any verified participant, as the buyer",
-  guard:
+  description:
     "Place an order on an open offer. A firm offer is accepted at once. Refused if the version's price or the kit's fee has changed since the offer was published.",
   codes: TAKE_OFFER_CODES,
   events: [placed, offerClosed],
@@ -495,8 +490,7 @@ export const take = operation({
       offer: id,
       accepted: offer.firm,
     });
-    // Only firm offers lose quantity. Otherwise a rival could take everything and then withdraw its orders at
-    // no cost.
+    // Only firm offers lose quantity. Otherwise a rival could order it all and then withdraw at no cost.
     const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };
     if (after.qtyLeft > 0) {
       ctx.put(offers, id, after);

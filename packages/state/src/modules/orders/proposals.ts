@@ -2,7 +2,7 @@
  * A-8: buyer and maker can agree to settle, cancel or amend an order. One proposes and the other approves the
  * identical proposal before the order changes status.
  *
- * Any two of buyer, maker and arbiter decide, so either party can make a ruling final by approving it.
+ * An arbiter's ruling counts as a proposal too: it takes effect at once if either party approves it.
  */
 
 import {
@@ -21,6 +21,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -34,8 +35,8 @@ import {
   ruling,
   type Terms,
 } from "../../records/orders.ts";
-import { requireActing, requireOwnKey, requireVerified } from "../identity/guards.ts";
-import { releaseQuota, reserveQuota } from "../licences/quota.ts";
+import { requireOwnKey, requireVerified } from "../identity/guards.ts";
+import { releaseQuota, reserveQuota } from "../licences/module.ts";
 import { addToHold, HOLDING_CODES, releaseHold } from "../payments/money.ts";
 import { updateProductionStatus } from "./hooks.ts";
 import {
@@ -87,7 +88,7 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   // Suspended participants may approve in order to exit an order, but not to amend it.
   for (const party of [before.buyer, before.maker]) requireVerified(ctx, party);
   const terms: Terms = { ...before, ...change };
-  // Lines need no such check: they are first paid on shipping, when amendments are no longer allowed.
+  // `lines` need no such check: none is paid before shipping, and amendments end before then.
   const changesFee = change.inspectionFee !== before.inspectionFee;
   check(!(order.isInspectionPaid && changesFee), "ALREADY_PAID");
   checkTerms(ctx, terms);
@@ -115,7 +116,6 @@ function adjustEscrow(ctx: Context, id: Id<"ordr">, { terms, escrow }: Order, af
   return holdBalance(ctx, escrow) === 0 ? undefined : escrow;
 }
 
-/** Reserves or releases licence quota to match the new quantity. */
 function adjustQuota(ctx: Context, id: Id<"ordr">, { terms, licence, quota }: Order, after: Terms): number {
   if (licence === undefined) return 0;
   const added = after.qty - terms.qty;
@@ -157,8 +157,8 @@ export const propose = operation({
   number: 619,
   fields: { order: orderId, proposal: proposalSchema },
   who: "The order's buyer or maker",
-  guard:
-    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the status changes. A buyer must use its own key to raise the total.",
+  description:
+    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A buyer that proposes a higher total must sign with its own key.",
   events: [proposed],
   objects: (fields) => [fields.order],
   since: 1,
@@ -179,8 +179,8 @@ export const approve = operation({
   number: 620,
   fields: { order: orderId, proposal: proposalSchema },
   who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
-  guard:
-    "Approve the pending proposal or the arbiter's ruling, which takes effect at once. An amendment is validated like a new order and adjusts the escrow.",
+  description:
+    "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total.",
   codes: ["TERMS_CHANGED", "INVALID_VOID_UNITS", ...AMENDMENT_CODES],
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended],
   alwaysAllowed: true,
@@ -227,7 +227,7 @@ export const note = operation({
   number: 621,
   fields: { order: orderId, digest: digestSchema },
   who: "Any party named in the order",
-  guard: "Record the digest of a document about the order.",
+  description: "Record the digest of a document about the order.",
   events: [noted],
   objects: (fields) => [fields.order],
   since: 1,

@@ -1,20 +1,48 @@
 /**
- * A-9: settlement pays everyone in one step. The escrow pays the fund's share, the royalties, the kit fee and
- * the maker. The remainder is refunded to the buyer, so the holds always end empty.
+ * A-9: settlement pays the community fund, the royalties, the kit fee and the maker from the escrow, and
+ * refunds the rest to the buyer. Void units are those that the buyer does not pay for.
  */
 
-import { Amount, bytesToKey, type Digest, digestSchema, type Id, type Nanos } from "@touchmark/core";
-import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
+import {
+  Amount,
+  bytesToKey,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  type Nanos,
+} from "@touchmark/core";
+import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
+import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { type Order, orderId, orders, type Ruling, ruling as rulingSchema } from "../../records/orders.ts";
+import { certificates, unitCertificates } from "../../records/certification.ts";
+import { jobs } from "../../records/fabrication.ts";
+import { lots } from "../../records/materials.ts";
+import {
+  type Order,
+  orderId,
+  orders,
+  type Ruling,
+  ruling as rulingSchema,
+  type Terms,
+} from "../../records/orders.ts";
 import type { Side } from "../../records/reputation.ts";
+import type { Seal } from "../../records/seals.ts";
 import { units } from "../../records/units.ts";
+import { certificateStatus } from "../certification/standing.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
-import { includesId, requireActing } from "../identity/guards.ts";
+import { isIndependent } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recordOrderOutcome } from "../reputation/counters.ts";
-import { payUnits, voidUnit } from "../unit-lifecycle/transitions.ts";
+import {
+  hasReceiptProof,
+  isHeldBy,
+  payUnits,
+  sealsOf,
+  sealsReady,
+  voidUnit,
+} from "../unit-lifecycle/transitions.ts";
 import {
   CANCELLATION_EVENTS,
   changeOrder,
@@ -31,40 +59,38 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
-import { isBlockedByThirdParty, shippingObstacles } from "./release-conditions.ts";
 import { bpsOf, type Division, dividePayment } from "./terms.ts";
 
 /** The default outcome: every unit is paid for and the maker receives its full share. */
 export const PAY_IN_FULL: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };
 
 /** A-10: a third party blocked shipping, so no late penalty applies. */
-function wasShippingBlocked({ dispute, shippedAt }: Order): boolean {
-  return dispute !== undefined && shippedAt === undefined;
+function wasShippingBlocked(order: Order): boolean {
+  return order.dispute !== undefined && order.shippedAt === undefined;
 }
 
-/** When the last of these units was tendered, or undefined if any has not been. */
-function lastTenderTime({ tendered }: Order, units: Order["units"]): Nanos | undefined {
-  const wanted = new Set(units.map(bytesToKey));
+/** When the last of these units was tendered (handed or offered to the buyer). Undefined if one was not. */
+function lastTenderTime({ tendered }: Order, ids: Order["units"]): Nanos | undefined {
+  const wanted = new Set(ids.map(bytesToKey));
   // `tendered` is in chronological order.
   const matching = tendered.filter(({ unit }) => wanted.has(bytesToKey(unit)));
-  return matching.length < units.length ? undefined : matching.at(-1)?.at;
+  return matching.length < ids.length ? undefined : matching.at(-1)?.at;
 }
 
 /** Never refuses, because the terms were validated at placement. */
 export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const order = endOrder(ctx, id, "SETTLED");
-  const { terms, units } = order;
+  const { terms, units: made } = order;
   const { voidUnits } = ruling;
-  const payable = units.filter((unit) => !includesId(voidUnits, unit));
-  // Void units do not make the others late. If all units are void, lateness is measured on all of them.
-  const measured = payable.length === 0 ? units : payable;
+  const payable = made.filter((unit) => !includesId(voidUnits, unit));
+  // Only paid units count towards the late penalty. If there are none, all units decide the `onTime` result.
+  const measured = payable.length === 0 ? made : payable;
   const tenderedAt = lastTenderTime(order, measured) ?? (wasShippingBlocked(order) ? terms.dueAt : ctx.now);
   const division = dividePayment(terms, { units: payable.length, tenderedAt }, ruling);
   payEscrow(ctx, order, division, payable.length);
   const forfeited = payBond(ctx, id, order, ruling);
   payUnits(ctx, payable, terms.buyer);
-  // Void units that the buyer received are scrapped. The maker keeps the others and can regularise and sell
-  // them.
+  // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.
   for (const unit of voidUnits) if (includesId(order.received, unit)) voidUnit(ctx, unit);
   const { buyer, maker, currency } = terms;
   recordOrderOutcome(ctx, {
@@ -80,12 +106,12 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   ctx.emit(settled, { order: id, buyer, maker, currency, ...counts, ...division, forfeited });
 }
 
-function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, units: number): void {
+function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, count: number): void {
   const { table, kit, fee, maker } = terms;
   if (escrow === undefined) return;
   payFromHold(ctx, escrow, fundAccount(ctx), division.fund);
-  postRoyalties(ctx, escrow, table, units);
-  if (kit !== undefined) postKitFee(ctx, escrow, kit, fee, units);
+  postRoyalties(ctx, escrow, table, count);
+  if (kit !== undefined) postKitFee(ctx, escrow, kit, fee, count);
   payFromHold(ctx, escrow, maker, division.earned);
   refundHold(ctx, escrow);
 }
@@ -107,31 +133,23 @@ function payBond(ctx: Context, id: Id<"ordr">, order: Order, { feeOnBuyerBps, bo
   return forfeited;
 }
 
-/** The side that lost the ruling. A buyer cannot lose a dispute that it did not open. */
+/** The side that lost the ruling, for reputation. A buyer cannot lose a dispute that it did not open. */
 function loserOf(order: Order): Side | "nobody" | undefined {
-  const { dispute, ruling } = order;
+  const { ruling } = order;
   if (ruling === undefined) return undefined;
   const { voidUnits, buyerBps, bondBps } = ruling.ruling;
   const isVoid = voidUnits.length > 0 && !wasShippingBlocked(order);
   if (isVoid || buyerBps > 0 || bondBps > 0) return "maker";
-  return dispute?.by === undefined ? "nobody" : "buyer";
+  return order.dispute?.by === undefined ? "nobody" : "buyer";
 }
 
-// Disputes, rulings and missed deadlines (A-7, A-10). The arbiter has one term to rule, then the backup
-// arbiter has another. If neither rules, the order settles for the acceptable units that the buyer has
-// received.
+// Disputes, rulings and missed deadlines (A-7, A-10). The arbiter has `rulingTerm` to rule, then the backup
+// arbiter has the same. If neither rules, the buyer pays for the acceptable units that it has received.
 //
-// A ruling affects only the void units, the maker's share and the bond. It takes effect after
-// `settlementDelay`, which gives buyer and maker time to agree on something else.
+// A ruling takes effect after `settlementDelay`, which gives buyer and maker time to agree on something else.
 
-interface Complaint {
-  /** Absent if a seal or a deadline triggered the dispute. */
-  readonly by: Id<"acct"> | undefined;
-  readonly digest: Digest | undefined;
-}
-
-/** The caller must declare the events `statusChanged` and `disputed`. */
-export function openDispute(ctx: Context, id: Id<"ordr">, { by, digest }: Complaint): void {
+/** `by` is absent if a suspect seal or a deadline caused the dispute. Emits `statusChanged`, `disputed`. */
+export function openDispute(ctx: Context, id: Id<"ordr">, by?: Id<"acct">, digest?: Digest): void {
   changeOrder(ctx, id, {
     dispute: { by, at: ctx.now, isBackup: false },
     until: fromNow(ctx, "rulingTerm"),
@@ -145,7 +163,8 @@ export const dispute = operation({
   number: 617,
   fields: { order: orderId, digest: digestSchema },
   who: "The order's buyer",
-  guard: "Dispute a delivered order within its review window. The arbiter then has rulingTerm to rule.",
+  description:
+    "Dispute a delivered order within its review window. The arbiter must then rule within the `rulingTerm` parameter.",
   events: [statusChanged, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -153,15 +172,15 @@ export const dispute = operation({
   run(ctx, { order: id, digest }) {
     const { terms } = requireOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
-    openDispute(ctx, id, { by: ctx.acting, digest });
+    openDispute(ctx, id, ctx.acting, digest);
   },
 });
 
 export const rulingTermEnds = timer({
   ...TIMERS.rulingTermEnds,
   number: 613,
-  guard:
-    "Pass an undecided dispute to the backup arbiter. If the backup's term also ends, settle the order, voiding units that are not received, failed inspection or lack a required inspection.",
+  description:
+    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays only for received units that neither failed inspection nor lack a required one.",
   events: SETTLEMENT_EVENTS,
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
@@ -183,7 +202,6 @@ function isPayableByDefault(ctx: Context, { terms, received }: Order, unit: Id<"
   return includesId(received, unit) && quality !== "FAIL" && !lacksInspection;
 }
 
-/** Requires the void units to be distinct units of this order. */
 export function checkVoidUnits(order: Order, { voidUnits }: Ruling): void {
   for (const [i, unit] of voidUnits.entries()) {
     const isValid = includesId(order.units, unit) && !includesId(voidUnits.slice(0, i), unit);
@@ -195,9 +213,9 @@ export const rule = operation({
   name: "order.rule",
   number: 618,
   fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
-  who: "The order's arbiter, or only the backup arbiter once rulingTerm has passed",
-  guard:
-    "Rule on a disputed order by naming the void units and dividing the maker's share, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after settlementDelay.",
+  who: "The order's arbiter. Once `rulingTerm` has passed, only the backup arbiter",
+  description:
+    "Rule on a disputed order: list the units that the buyer need not pay for, and divide the maker's earnings, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after the `settlementDelay` parameter.",
   codes: ["INVALID_VOID_UNITS"],
   events: [statusChanged, ruled],
   alwaysAllowed: true,
@@ -219,7 +237,7 @@ export const rule = operation({
 export const rulingTakesEffect = timer({
   ...TIMERS.rulingTakesEffect,
   number: 614,
-  guard: "Settle the order according to the ruling.",
+  description: "Settle the order according to the ruling.",
   events: SETTLEMENT_EVENTS,
   run(ctx, { order: id }) {
     const { ruling } = ctx.require(orders, id);
@@ -230,13 +248,13 @@ export const rulingTakesEffect = timer({
 export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
-  guard:
-    "Cancel an order that is not shipped by dueAt plus lateMax, refund the buyer and pay it the bond. If the order is in transit or was blocked by a third party, open a dispute instead.",
+  description:
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, or a third party blocked shipping, open a dispute instead.",
   events: [...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (order.status === "SHIPPED" || isBlocked) openDispute(ctx, id, { by: undefined, digest: undefined });
+    if (order.status === "SHIPPED" || isBlocked) openDispute(ctx, id);
     else cancelForDefault(ctx, id);
   },
 });
@@ -250,4 +268,100 @@ function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
   const { maker, buyer, qty, unitPrice } = terms;
   const value = qty * unitPrice;
   recordOrderOutcome(ctx, { maker, buyer, value, isSettled: false, onTime: false, disputed: false });
+}
+
+// A-6: release conditions are the evidence that lets an order settle without the buyer's confirmation.
+// Inspections, certificates and seals are checked before shipping. The buyer's seal proofs are checked after
+// delivery.
+
+/** A reason why units cannot ship. The first three are outside the maker's control. */
+export type Obstacle = "inspection" | "activation" | "suspectSeal" | "quality" | "seal" | "certificates";
+
+const THIRD_PARTY_OBSTACLES: ReadonlySet<Obstacle> = new Set(["inspection", "activation", "suspectSeal"]);
+
+export function shippingObstacles(ctx: Context, { terms, units: ids, status }: Order): ReadonlySet<Obstacle> {
+  const found = new Set<Obstacle>();
+  for (const id of ids) {
+    if (status === "READY" && isWithInspector(ctx, id, terms)) found.add("inspection");
+    if (terms.releaseInspection) {
+      const { quality } = ctx.require(units, id);
+      if (quality === "NONE") found.add("inspection");
+      if (quality === "FAIL") found.add("quality");
+    }
+    const obstacle = sealObstacle(ctx, id, terms);
+    if (obstacle !== undefined) found.add(obstacle);
+  }
+  if (terms.releaseCertificates && !areCertified(ctx, ids, terms)) found.add("certificates");
+  return found;
+}
+
+/** An inspector that keeps a unit blocks shipping, unless it has offered the unit back. */
+function isWithInspector(ctx: Context, unit: Id<"unit">, { inspector, maker }: Terms): boolean {
+  const record = ctx.require(units, unit);
+  const isOfferedBack = record.offer !== undefined && equalBytes(record.offer.to, maker);
+  return inspector !== undefined && isHeldBy(record, inspector) && !isOfferedBack;
+}
+
+function sealObstacle(ctx: Context, unit: Id<"unit">, terms: Terms): Obstacle | undefined {
+  if (sealsReady(ctx, unit, terms)) return undefined;
+  const seals = sealsOf(ctx, unit);
+  if (seals.some((seal) => isSuspectOrRecalled(ctx, seal, terms.maker))) return "suspectSeal";
+  const areUsable = seals.every(({ status }) => status === "ACTIVE" || status === "BOUND");
+  const awaitsInspector = terms.activation === "inspector" && seals.length > 0 && areUsable;
+  return awaitsInspector ? "activation" : "seal";
+}
+
+/** Includes suspension by an independent party, so that an issuer's recall cannot cost the maker its bond. */
+function isSuspectOrRecalled(ctx: Context, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
+  return (
+    status === "SUSPECT" || (suspendedBy !== undefined && isIndependent(ctx, suspendedBy, maker, ctx.now))
+  );
+}
+
+/** A-10: whether shipping is blocked only for reasons outside the maker's control. */
+export function isBlockedByThirdParty(obstacles: ReadonlySet<Obstacle>): boolean {
+  return obstacles.size > 0 && [...obstacles].every((it) => THIRD_PARTY_OBSTACLES.has(it));
+}
+
+/** Whether the order has release conditions, all of them are met, and the buyer has received every unit. */
+export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): boolean {
+  const { terms, units: made, received } = order;
+  const { releaseSeal, releaseInspection, releaseCertificates } = terms;
+  if (!(releaseSeal || releaseInspection || releaseCertificates)) return false;
+  if (received.length < made.length) return false;
+  if (releaseSeal && !made.every((unit) => hasReceiptProof(ctx, unit, id))) return false;
+  const obstacles = shippingObstacles(ctx, order);
+  return !(obstacles.has("inspection") || obstacles.has("quality") || obstacles.has("certificates"));
+}
+
+/** Whether every unit, and every lot that their jobs used, is certified to the required standards. */
+function areCertified(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): boolean {
+  const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
+  const lotIds = distinct(jobIds.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
+  // Each certificate is read once: 256 units can come from thousands of lots with shared certificates.
+  const cache = new Map<string, string | undefined>();
+  const standardOf = (id: Id<"cert">) => {
+    const key = bytesToKey(id);
+    if (!cache.has(key)) cache.set(key, certifiedStandard(ctx, id));
+    return cache.get(key);
+  };
+  const covers = (issued: readonly Id<"cert">[], standards: Terms["lotStandards"]) => {
+    if (standards.length === 0) return true;
+    const met = new Set(issued.map(standardOf));
+    return standards.every((standard) => met.has(bytesToKey(standard)));
+  };
+  return (
+    ids.every((id) => covers(ctx.get(unitCertificates, id) ?? [], terms.unitStandards)) &&
+    lotIds.every((lot) => covers(ctx.require(lots, lot).certificates, terms.lotStandards))
+  );
+}
+
+function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
+  return [...new Map(ids.map((id) => [bytesToKey(id), id])).values()];
+}
+
+/** The certificate's standard, or undefined if the certificate is not valid now. */
+function certifiedStandard(ctx: Context, id: Id<"cert">): string | undefined {
+  const isValid = certificateStatus(ctx, id, ctx.now) === "VALID";
+  return isValid ? bytesToKey(ctx.require(certificates, id).standard) : undefined;
 }

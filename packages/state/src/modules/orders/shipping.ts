@@ -1,16 +1,16 @@
 /**
- * A-5: shipping and delivery. The maker is late until the units are tendered, meaning handed or offered to
- * the buyer. A buyer that does not dispute within its review window has accepted them.
+ * A-5: shipping and delivery. After the due date, the late penalty grows until the units are tendered,
+ * meaning handed or offered to the buyer. An order's `lines` are payments to third parties, such as freight.
  */
 
 import { addNanos, bytesToKey, type Id } from "@touchmark/core";
-import { type Context, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
+import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { type Order, orderId, orders, type Terms } from "../../records/orders.ts";
 import { units } from "../../records/units.ts";
-import { includesId, requireActing } from "../identity/guards.ts";
+import { CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
 import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
-import { CUSTODY_EVENTS } from "../unit-lifecycle/unit-events.ts";
 import {
   changeOrder,
   disputed,
@@ -21,8 +21,7 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
-import { isEvidenceComplete, shippingObstacles } from "./release-conditions.ts";
-import { openDispute, PAY_IN_FULL, settle } from "./settlement.ts";
+import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles } from "./settlement.ts";
 
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {
   for (const { payee, amount, when: due } of lines)
@@ -34,8 +33,8 @@ export const ship = operation({
   number: 614,
   fields: { order: orderId },
   who: "The order's maker",
-  guard:
-    "Ship a ready order by offering custody of its units to the carrier or the buyer. Required inspections, certificates and seals must be in place. Lines due on shipping are paid.",
+  description:
+    "Ship a READY order by offering custody of its units to the carrier or, without one, the buyer. Required inspections, certificates and seals must be in place. Third-party payments due on shipping are made.",
   codes: ["RELEASE_UNMET"],
   events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS],
   objects: (fields) => [fields.order],
@@ -57,7 +56,7 @@ export const ship = operation({
   },
 });
 
-/** Stops the lateness clock for these units. Handovers before shipping do not count. */
+/** Records these units as tendered, which stops their late penalty. Does nothing before shipping. */
 export function recordTender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<"unit">[]): void {
   const { tendered, shippedAt } = ctx.require(orders, id);
   if (shippedAt === undefined) return;
@@ -67,12 +66,12 @@ export function recordTender(ctx: Context, id: Id<"ordr">, arrived: readonly Id<
   changeOrder(ctx, id, { tendered: [...tendered, ...added.map((unit) => ({ unit, at: ctx.now }))] });
 }
 
-/** Starts the review window and pays the delivery lines. A disputed order stays DISPUTED. */
+/** Starts the buyer's review window and pays the lines due on delivery. A disputed order stays DISPUTED. */
 function markDelivered(ctx: Context, id: Id<"ordr">): void {
   const { terms, units: made, status } = ctx.require(orders, id);
   const window = { until: addNanos(ctx.now, terms.window), status: "DELIVERED" } as const;
   changeOrder(ctx, id, { deliveredAt: ctx.now, ...(status === "SHIPPED" && window) });
-  // A carrier's delivery report counts as tender.
+  // When the carrier reports delivery, every unit counts as tendered.
   recordTender(ctx, id, made);
   payLines(ctx, id, terms, "delivered");
 }
@@ -81,7 +80,7 @@ function isInTransit({ shippedAt, deliveredAt }: Order): boolean {
   return shippedAt !== undefined && deliveredAt === undefined;
 }
 
-/** Delivers the order once the buyer has every unit, and settles it once the evidence is complete. */
+/** Marks the order delivered once the buyer has every unit. Settles it once release conditions are met. */
 export function advanceDelivery(ctx: Context, id: Id<"ordr">): void {
   const before = ctx.require(orders, id);
   if (isInTransit(before) && before.received.length === before.units.length) markDelivered(ctx, id);
@@ -94,7 +93,7 @@ export const deliver = operation({
   number: 615,
   fields: { order: orderId },
   who: "The order's carrier",
-  guard:
+  description:
     "Report a shipped order as delivered, which starts the buyer's review window. The carrier must have custody of every unit that the buyer has not accepted.",
   events: [statusChanged, paid],
   alwaysAllowed: true,
@@ -115,7 +114,8 @@ export const confirm = operation({
   number: 616,
   fields: { order: orderId },
   who: "The order's buyer",
-  guard: "Confirm a delivered order within its review window. The order settles and all units are paid for.",
+  description:
+    "Confirm a delivered order within its review window. The order settles and all units are paid for.",
   events: SETTLEMENT_EVENTS,
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -130,14 +130,14 @@ export const confirm = operation({
 export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
-  guard:
+  description:
     "Settle a delivered order in full when its review window ends. If a unit is back with the maker, open a dispute instead.",
   events: [...SETTLEMENT_EVENTS, disputed],
   run(ctx, { order: id }) {
     const { units: made, terms } = ctx.require(orders, id);
     // The ledger cannot distinguish a rejected unit from one sent back for repair, so an arbiter must decide.
     const hasReturnedUnit = made.some((unit) => isHeldBy(ctx.require(units, unit), terms.maker));
-    if (hasReturnedUnit) openDispute(ctx, id, { by: undefined, digest: undefined });
+    if (hasReturnedUnit) openDispute(ctx, id);
     else settle(ctx, id, PAY_IN_FULL);
   },
 });

@@ -7,14 +7,11 @@ import type { Ruling, Terms } from "../../records/orders.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { addAmounts, multiplyAmount } from "../payments/money.ts";
 
-function linesCost(lines: Terms["lines"]): Amount {
-  return lines.reduce((sum, { amount }) => addAmounts(sum, amount), Amount.of(0));
-}
-
 /** A-3: the amount held in escrow at placement. */
 export function escrowTotal(terms: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
   const { qty, unitPrice, inspectionFee, lines } = terms;
-  return addAmounts(multiplyAmount(unitPrice, qty), addAmounts(inspectionFee, linesCost(lines)));
+  const fees = lines.reduce((sum, { amount }) => addAmounts(sum, amount), inspectionFee);
+  return addAmounts(multiplyAmount(unitPrice, qty), fees);
 }
 
 /** The deadline at which an unshipped order fails and an undelivered order goes to the arbiter. */
@@ -25,13 +22,12 @@ export function finalDeadline({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax
 /** Whether the unit price covers the royalties, the kit fee and the fund's share. */
 export function priceCoversDues(terms: Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">): boolean {
   const { unitPrice, table, fee, fundBps } = terms;
-  // Rounding up per unit makes the result hold for any quantity, however the fund's share is rounded at
-  // settlement.
+  // Rounded up per unit, so that the price is sufficient for any quantity, however settlement rounds.
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);
   return BigInt(royaltyPerUnit(table)) + BigInt(fee) + fund <= BigInt(unitPrice);
 }
 
-/** `bps` basis points of the amount. A rounding tie favours the part. */
+/** `bps` basis points of the amount, rounded to the nearest integer. A half rounds up. */
 export function bpsOf(amount: Amount, bps: number): Amount {
   const [part] = split(amount, [
     { name: "part", weight: bps },
@@ -56,7 +52,7 @@ interface Delivery {
   readonly tenderedAt: Nanos;
 }
 
-/** A-9: fund, royalties and kit fee come first. Penalties and rulings only reduce the maker's share. */
+/** A-9: fund, royalties and kit fee are paid first. Penalties and rulings reduce only the maker's pay. */
 export function dividePayment(
   terms: Terms,
   { units, tenderedAt }: Delivery,

@@ -83,9 +83,8 @@ export function recordVerdict(
   inspector: Id<"acct">,
   verdict: "PASS" | "FAIL",
 ): void {
-  countOutcomes(ctx, { who: maker, side: "maker", other: inspector }, [
-    verdict === "PASS" ? "passed" : "failed",
-  ]);
+  const outcome = verdict === "PASS" ? "passed" : "failed";
+  countOutcomes(ctx, { who: maker, side: "maker", other: inspector }, [outcome]);
 }
 
 interface Relationship {
@@ -111,7 +110,7 @@ function countOutcomes(
   ctx.put(reputations, { who, side }, { ...reputation, ...incremented });
 }
 
-/** The legal entity to count. Affiliates count as the first of them that was recorded. */
+/** The legal entity to count. If an affiliate is already counted, uses its key so that both count once. */
 function counterpartyKey(ctx: Context, { who, side, other }: Relationship): Digest {
   const { legalDigest, affiliates } = ctx.require(participants, other);
   const affiliateDigests = affiliates.map((it) => ctx.require(participants, it).legalDigest);

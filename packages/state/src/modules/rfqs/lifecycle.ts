@@ -16,6 +16,7 @@ import {
   Nanos,
   optional,
 } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, type TimerName, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
@@ -34,7 +35,7 @@ import {
   rfqId,
   rfqs,
 } from "../../records/rfqs.ts";
-import { closeObject, requireActing, requireRole } from "../identity/guards.ts";
+import { closeObject, requireRole } from "../identity/guards.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import { fundAccount } from "../payments/money.ts";
@@ -70,8 +71,8 @@ const bidEnded = event("rfq.bidEnded", 664, {
   status: choice(["AWARDED", "RETURNED", "FORFEITED"]),
   order: optional(orderId),
 });
-/** A bidder's part of the deposit of a buyer that backed out. */
-export const compensated = event("rfq.compensated", 665, {
+/** The buyer cancelled or chose no winner, and this bidder received a part of the buyer's deposit. */
+const compensated = event("rfq.compensated", 665, {
   rfq: rfqId,
   bid: bidId,
   bidder: acct,
@@ -82,8 +83,7 @@ export const compensated = event("rfq.compensated", 665, {
 export const DECISION_EVENTS = [statusChanged, bidEnded, compensated, placed] as const;
 
 const fields = { rfq: rfqId } as const;
-/** Timer names only. The handlers are in award.ts. */
-export const TIMERS = {
+const TIMERS = {
   biddingEnds: { name: "rfq.biddingEnds", fields },
   revealingEnds: { name: "rfq.revealingEnds", fields },
   choosingEnds: { name: "rfq.choosingEnds", fields },
@@ -104,8 +104,8 @@ export function addRfq(ctx: Context, id: Id<"rfq">, rfq: Rfq): void {
 }
 
 function setTimer(ctx: Context, id: Id<"rfq">, { status, until }: Rfq): void {
-  const timer = TIMER_BY_STATUS[status];
-  if (timer !== undefined && until !== undefined) ctx.setTimer(timer, until, { rfq: id });
+  const name = TIMER_BY_STATUS[status];
+  if (name !== undefined && until !== undefined) ctx.setTimer(name, until, { rfq: id });
 }
 
 /** Applies a change to the stored RFQ and keeps its timer in sync. Can emit `statusChanged`. */
@@ -114,8 +114,8 @@ export function changeRfq(ctx: Context, id: Id<"rfq">, change: Partial<Rfq>): vo
   const after = { ...before, ...change };
   ctx.put(rfqs, id, after);
   if (after.status === before.status && after.until === before.until) return;
-  const timer = TIMER_BY_STATUS[before.status];
-  if (timer !== undefined && before.until !== undefined) ctx.cancelTimer(timer, before.until, { rfq: id });
+  const name = TIMER_BY_STATUS[before.status];
+  if (name !== undefined && before.until !== undefined) ctx.cancelTimer(name, before.until, { rfq: id });
   setTimer(ctx, id, after);
   ctx.emit(statusChanged, { rfq: id, status: after.status, until: after.until });
 }
@@ -127,7 +127,7 @@ export function endBid(ctx: Context, id: Id<"bid">, status: FinalBidStatus, orde
   const bid = ctx.require(bids, id);
   const { deposit, bidder, rfq } = bid;
   if (status === "RETURNED") refundHold(ctx, deposit);
-  // Never to the buyer, who must not profit from a bidder's failure.
+  // The fund receives the deposit, because the buyer must not profit from a bidder's failure.
   if (status === "FORFEITED") payFromHold(ctx, deposit, fundAccount(ctx), holdBalance(ctx, deposit));
   closeObject(ctx, bidder);
   ctx.put(bids, id, { ...bid, deposit: undefined, status });
@@ -140,7 +140,7 @@ export interface StandingBid extends Bid {
   readonly quote: NonNullable<Bid["quote"]>;
 }
 
-export function standingBids(ctx: Context, { bids: ids }: Pick<Rfq, "bids">): readonly StandingBid[] {
+function standingBids(ctx: Context, { bids: ids }: Pick<Rfq, "bids">): readonly StandingBid[] {
   return ids.flatMap((id) => {
     const bid = ctx.require(bids, id);
     return bid.status === "STANDING"
@@ -150,7 +150,7 @@ export function standingBids(ctx: Context, { bids: ids }: Pick<Rfq, "bids">): re
 }
 
 /** R-3: lowest price first, then earliest consensus time, then id. */
-export function compareBids(a: StandingBid, b: StandingBid): number {
+function compareBids(a: StandingBid, b: StandingBid): number {
   if (a.quote.unitPrice !== b.quote.unitPrice) return a.quote.unitPrice - b.quote.unitPrice;
   if (a.priorityAt !== b.priorityAt) return a.priorityAt < b.priorityAt ? -1 : 1;
   return compareBytes(a.id, b.id);
@@ -167,7 +167,7 @@ export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, qu
   return { ...agreement, ...price, buyer, maker: bidder, ...quote, acceptBy: quote.dueAt };
 }
 
-/** Frees the RFQ's open-object slot first, so that a buyer at its limit cannot avoid the award. */
+/** First removes the RFQ from the buyer's open objects, so that their limit cannot block the order. */
 export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
   const { budget, buyer } = rfq;
   const { deposit, bidder, resources } = bid;
@@ -184,16 +184,11 @@ export function decide(ctx: Context, id: Id<"rfq">): void {
   const standing = standingBids(ctx, rfq);
   if (standing.length === 0) endRfq(ctx, id, "FAILED");
   else if (rfq.chooseBy !== undefined) changeRfq(ctx, id, { status: "CHOOSING", until: rfq.chooseBy });
-  else awardBest(ctx, id, standing);
+  else if (!standing.toSorted(compareBids).some((bid) => award(ctx, id, bid))) endRfq(ctx, id, "FAILED");
 }
 
 function forfeitUnrevealed(ctx: Context, { bids: ids }: Rfq): void {
   for (const bid of ids) if (ctx.require(bids, bid).status === "SEALED") endBid(ctx, bid, "FORFEITED");
-}
-
-function awardBest(ctx: Context, id: Id<"rfq">, standing: readonly StandingBid[]): void {
-  const ranked = [...standing].sort(compareBids);
-  if (!ranked.some((bid) => award(ctx, id, bid))) endRfq(ctx, id, "FAILED");
 }
 
 /** Tries to turn the bid into an order. On failure the bid ends and the result is false. */
@@ -257,10 +252,10 @@ export const choose = operation({
   number: 665,
   fields: { bid: bidId },
   who: "The RFQ's buyer",
-  guard:
-    "Award the RFQ to a standing bid after all prices are in and by chooseBy. If that bid can no longer become an order, it ends and the others remain.",
+  description:
+    "Award the RFQ to a bid, after bidding and any reveal period have ended and before the RFQ's `chooseBy` deadline. If that bid can no longer become an order, it is dropped and the buyer can choose another.",
   events: DECISION_EVENTS,
-  objects: (fields) => [fields.bid],
+  objects: ({ bid }) => [bid],
   since: 1,
   run(ctx, { bid: id }) {
     const { rfq: parentId } = ctx.require(bids, id);
@@ -280,7 +275,7 @@ export const choose = operation({
 export const biddingEnds = timer({
   ...TIMERS.biddingEnds,
   number: 660,
-  guard:
+  description:
     "Close bidding. With no bids the RFQ fails and the buyer is refunded. Sealed bids move to the reveal period. Otherwise the best bid wins or the buyer chooses.",
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
@@ -294,7 +289,7 @@ export const biddingEnds = timer({
 export const revealingEnds = timer({
   ...TIMERS.revealingEnds,
   number: 661,
-  guard:
+  description:
     "End the reveal period. Unrevealed bids forfeit their deposits to the fund. The best remaining bid wins or the buyer chooses. With none left, the RFQ fails.",
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
@@ -305,7 +300,8 @@ export const revealingEnds = timer({
 export const choosingEnds = timer({
   ...TIMERS.choosingEnds,
   number: 662,
-  guard: "Cancel an RFQ whose buyer chose no bid in time. The buyer's deposit is divided among the bidders.",
+  description:
+    "Cancel an RFQ whose buyer chose no bid in time. The buyer's deposit is divided among the bidders.",
   events: DECISION_EVENTS,
   run(ctx, { rfq: id }) {
     cancelWithCompensation(ctx, id);

@@ -1,7 +1,7 @@
 /**
  * Verification of chip responses (SE-2). A counter chip always signs the digest together with its counter and
- * tamper bit. If it also signed plain digests, anyone with brief access could have it sign a message for a
- * future counter.
+ * tamper bit. If it also signed plain digests, anyone with brief access could obtain a response that is valid
+ * for a future counter value.
  */
 
 import {
@@ -39,24 +39,20 @@ export interface ChipReading {
 /** The message that a counter chip signs. */
 export function counterDigest(chain: ChainHasher, digest: Uint8Array, reading: ChipReading): Digest {
   const tamperBit = Uint8Array.of(reading.tampered ? 1 : 0);
-  return chainDigest(
-    chain,
-    "seal-counter",
-    concatBytes(digest, u64ToBytes(BigInt(reading.counter)), tamperBit),
-  );
+  const fields = concatBytes(digest, u64ToBytes(BigInt(reading.counter)), tamperBit);
+  return chainDigest(chain, "seal-counter", fields);
 }
 
 /** A response authenticated by the chip's signature or by its verifiers. */
 export interface VerifiedResponse {
   /** Counter chips only. */
   readonly reading: ChipReading | undefined;
-  /** In raw form, with s not normalised. Absent for attested chips. */
+  /** In raw form, with `s` as signed (high or low). Absent for attested chips, which cannot sign. */
   readonly signature: Uint8Array | undefined;
 }
 
 type ChainContext = Pick<Context, "chain">;
 
-/** Refuses with PROOF_INVALID unless the chip signed this digest. */
 export function verifyChipResponse(
   ctx: ChainContext,
   chip: Chip,
@@ -66,7 +62,6 @@ export function verifyChipResponse(
   return tryVerifyChipResponse(ctx, chip, digest, response) ?? refuse("PROOF_INVALID");
 }
 
-/** Returns undefined unless the chip signed this digest. */
 export function tryVerifyChipResponse(
   ctx: ChainContext,
   chip: Chip,

@@ -27,14 +27,8 @@ import {
   withEncoded,
 } from "@touchmark/core";
 import { blocks } from "../../engine/block-ring.ts";
-import {
-  type ChainHasher,
-  type Context,
-  chainDigest,
-  fromNow,
-  operation,
-  timer,
-} from "../../engine/module.ts";
+import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
+import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
@@ -47,11 +41,8 @@ import { type Unit, units } from "../../records/units.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import {
   closeObject,
-  includesId,
   isIndependent,
-  isSameId,
   openObject,
-  requireActing,
   requireIndependent,
   requireRole,
   requireVerified,
@@ -65,10 +56,10 @@ import {
   caseEnded,
   cleared,
   proven,
-  retired,
+  sealRetired,
   suspected,
   tampered,
-} from "../unit-lifecycle/seal-events.ts";
+} from "../unit-lifecycle/events.ts";
 import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
 import {
   type ChipResponse,
@@ -105,7 +96,6 @@ export function challengeDigest(chain: ChainHasher, challenge: ValueOf<typeof ch
   return withEncoded(challengeSchema, challenge, (bytes) => chainDigest(chain, "seal-proof", bytes));
 }
 
-/** Refuses with CHALLENGE_EXPIRED if the block is unknown or older than `proofAge`. */
 function freshChallenge(
   ctx: Context,
   { seal, height, salt, purpose }: ChallengeRequest,
@@ -132,7 +122,7 @@ function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
   return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
 }
 
-/** A signature shares its first half only with its malleated form (W-24), so this detects both. */
+/** Compares only the first half, so that a copy with `s` negated (W-24) is caught as well as a replay. */
 function requireUnusedSignature({ signature: last }: Seal, signature: Uint8Array): void {
   const half = SIGNATURE_BYTES / 2;
   if (last === undefined || !equalBytes(last.slice(0, half), signature.slice(0, half))) return;
@@ -193,7 +183,7 @@ function applyProof(
 }
 
 /** Marks the seal SUSPECT and notifies the order. Can emit `suspected` and `ORDER_HOOK_EVENTS`. */
-export function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
+function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
   const seal = ctx.require(seals, id);
   const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS");
@@ -230,7 +220,7 @@ function requireReceiver(ctx: Context, id: Id<"unit">, order: Id<"ordr">, by: Id
   check(isBuyer && belongsToOrder && equalBytes(holdersOf(ctx, unit).custodian, by), "NOT_RECEIVED");
 }
 
-/** Tries the other purposes (at most two verifications) in order to refuse with a more helpful code. */
+/** Always refuses. Uses PURPOSE_MISMATCH if the chip signed this challenge for another purpose. */
 function refuseResponse(ctx: Context, request: ChallengeRequest, response: ChipResponse): never {
   const { chip, unit } = requireLiveSeal(ctx, request.seal);
   const { order } = ctx.require(units, unit);
@@ -252,7 +242,7 @@ export const prove = operation({
   number: 902,
   fields: { ...challengeFields, response: chipResponseSchema },
   who: "Any participant",
-  guard:
+  description:
     "Submit a chip's response to a challenge from a recent block, to check a seal, activate it or prove receipt. A response that shows tampering or a clone marks the seal accordingly.",
   codes: [
     ...PROOF_CODES,
@@ -280,9 +270,9 @@ export const prove = operation({
 });
 
 /**
- * SE-3: during an order, its terms name the activator. Otherwise the activator must be independent of the
- * binder. If the binder is not the maker, it must also be a certifier, because any holder of a unit could
- * attach a new seal.
+ * SE-3: checks who may activate a seal. An open order specifies that party. Otherwise it must be independent
+ * of the participant who bound the seal. Any holder of a unit could attach a new seal, so a seal that the
+ * maker did not bind also needs a certifier.
  */
 function requireActivator(
   ctx: Context,
@@ -311,7 +301,7 @@ export const attestationEnds = timer({
   name: "seal.attestationEnds",
   number: 900,
   fields: { seal: sealId, statement: digestSchema },
-  guard: "Discard an attestation that did not reach the seal's threshold within proofAge.",
+  description: "Discard an attestation that too few verifiers confirmed within the `proofAge` parameter.",
   run(ctx, key) {
     removeAttestation(ctx, key);
   },
@@ -345,15 +335,10 @@ function addAttestation(ctx: Context, key: AttestationKey): number {
 export const attest = operation({
   name: "seal.attest",
   number: 903,
-  fields: {
-    ...challengeFields,
-    by: acct,
-    counter: countSchema,
-    tampered: boolean,
-  },
+  fields: { ...challengeFields, by: acct, counter: countSchema, tampered: boolean },
   who: "One of the seal's verifiers",
-  guard:
-    "Attest what a chip without its own key returned for a challenge. When enough verifiers attest the same reading within proofAge, it counts as a proof.",
+  description:
+    "Report what a chip without its own key returned for a challenge. When enough verifiers report the same values within the `proofAge` parameter, they count as a proof.",
   codes: [...PROOF_CODES, "PROFILE_MISMATCH"],
   events: PROOF_EVENTS,
   objects: (fields) => [fields.seal],
@@ -394,7 +379,7 @@ function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
   ctx.emit(caseEnded, { seal: id, by, payee, currency, amount });
 }
 
-/** The owner, or the fund if the reporter is tied to the owner. Stalling a buyer must not be free. */
+/** The owner, or the fund if the reporter is tied to the owner and would otherwise lose nothing. */
 function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
   const { unit } = ctx.require(seals, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
@@ -405,8 +390,8 @@ export const caseEnds = timer({
   name: "seal.caseEnds",
   number: 901,
   fields: { seal: sealId },
-  guard:
-    "Close a case that no arbiter decided within caseTerm. The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
+  description:
+    "Close a seal report that no arbiter decided within the `caseTerm` parameter. The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
   events: [cleared, caseEnded],
   run(ctx, { seal: id }) {
     const seal = ctx.require(seals, id);
@@ -437,7 +422,7 @@ export const reportClone = operation({
   number: 904,
   fields: { seal: sealId, first: evidenceSchema, second: evidenceSchema },
   who: "Any participant",
-  guard:
+  description:
     "Prove that a bound chip was cloned by submitting two different signed messages with the same counter. The seal becomes suspect. The counter must exceed that of any earlier clone report.",
   codes: ["PROFILE_MISMATCH", "PROOF_INVALID", "EVIDENCE_INVALID"],
   events: [suspected, caseEnded, ...ORDER_HOOK_EVENTS],
@@ -473,8 +458,8 @@ export const report = operation({
   number: 905,
   fields: { seal: sealId, currency: currencyCode, digest: digestSchema },
   who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
-  guard:
-    "Report an active seal as suspect. The reportBond is held, and an arbiter has caseTerm to decide the case.",
+  description:
+    "Report an active seal as suspect. The reporter deposits the `reportBond` parameter, and an arbiter must decide within the `caseTerm` parameter.",
   codes: HOLDING_CODES,
   events: [suspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.seal],
@@ -499,10 +484,10 @@ export const clear = operation({
   name: "seal.clear",
   number: 906,
   fields: { seal: sealId, isGenuine: boolean, digest: digestSchema },
-  who: "An arbiter on the roster",
-  guard:
+  who: "An arbiter appointed by governance",
+  description:
     "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of owner and reporter.",
-  events: [cleared, retired, caseEnded],
+  events: [cleared, sealRetired, caseEnded],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
   since: 1,

@@ -1,23 +1,32 @@
-/** Lookups and checks shared by the operations on units. docs/spec/modules/units.md has the state diagram. */
+/** Checks and transitions on units that several modules share. See docs/spec/modules/units.md. */
 
 import { assert, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { type Context, fromNow, timer } from "../../engine/module.ts";
+import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import type { Terms } from "../../records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../records/seals.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { isSameId, requireActing, requireNotClosed } from "../identity/guards.ts";
+import { requireNotClosed } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "./digital-thread.ts";
-import { retired } from "./seal-events.ts";
-import { type Disposal, offered, offerLapsed, paid, partRemoved, removed, scrapped } from "./unit-events.ts";
+import {
+  type Disposal,
+  offered,
+  offerLapsed,
+  paid,
+  partRemoved,
+  removed,
+  scrapped,
+  sealRetired,
+} from "./events.ts";
 
 export const offerExpires = timer({
   name: "unit.offerExpires",
   number: 800,
   fields: { unit: unitId },
-  guard: "Remove a unit's transfer offer when it expires. Owner and custodian are unchanged.",
+  description: "Remove a unit's transfer offer when it expires. Owner and custodian are unchanged.",
   events: [offerLapsed],
   run(ctx, { unit }) {
     expireOffer(ctx, unit);
@@ -46,7 +55,7 @@ export function endOffer(ctx: Context, id: Id<"unit">): void {
   changeUnit(ctx, id, { offer: undefined });
 }
 
-/** Always false for an installed part. Use `holdersOf` for those. */
+/** Whether the participant is the custodian. Always false for an installed part: use `holdersOf` there. */
 export function isHeldBy({ custodian }: Pick<Unit, "custodian">, participant: Id<"acct">): boolean {
   return isSameId(custodian, participant);
 }
@@ -67,7 +76,6 @@ export function holdersOf(state: StateView, unit: Unit): Holders {
   };
 }
 
-/** Refusal codes of `requireSellable`. */
 export const SELLABLE_CODES: readonly RefusalCode[] = ["UNIT_FLAGGED", "UNIT_PLEDGED"];
 
 export function requireSellable({ status, flag, lien }: Unit): void {
@@ -76,7 +84,6 @@ export function requireSellable({ status, flag, lien }: Unit): void {
   check(lien === undefined, "UNIT_PLEDGED");
 }
 
-/** Requires a MADE or LIVE unit that the acting participant owns. */
 export function requireOwnUnit(ctx: Context, id: Id<"unit">): Unit {
   const unit = requireUnit(ctx, id);
   requireActing(ctx, holdersOf(ctx, unit).owner);
@@ -125,7 +132,7 @@ export function voidUnit(ctx: Context, id: Id<"unit">, how?: Disposal): void {
   emitUnitEvent(ctx, scrapped, { unit: id, how });
 }
 
-/** The height of an assembly with these parts. */
+/** The number of levels of parts in an assembly with these direct parts. */
 export function heightOf(state: StateView, children: Unit["children"]): number {
   return Math.max(
     0,
@@ -196,7 +203,7 @@ export function retireSeal(ctx: Context, id: Id<"seal">): void {
   const left = (ctx.get(sealSlots, unit) ?? []).filter((it) => !equalBytes(it.seal, id));
   if (left.length === 0) ctx.remove(sealSlots, unit);
   else ctx.put(sealSlots, unit, left);
-  emitUnitEvent(ctx, retired, { seal: id, unit });
+  emitUnitEvent(ctx, sealRetired, { seal: id, unit });
 }
 
 export function retireSeals(ctx: Context, unit: Id<"unit">): void {

@@ -1,10 +1,8 @@
-/**
- * U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
- * step. Only a LIVE unit can be sold, because only then are its royalties paid.
- */
+/** Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. */
 
 import { digestSchema, equalBytes, type Id, Nanos, optional, text } from "@touchmark/core";
-import { type Context, fromNow, type Module, operation } from "../../engine/module.ts";
+import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -23,34 +21,16 @@ import {
   unitId,
   units,
 } from "../../records/units.ts";
-import { royaltiesPaid, royaltiesWithheld } from "../designs/events.ts";
-import { royaltyPerUnit } from "../designs/royalty-split.ts";
-import { hasRole, includesId, isSameId, requireActing, requireRole } from "../identity/guards.ts";
+import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
+import { hasRole, requireRole } from "../identity/guards.ts";
 import { payDues } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/module.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../materials/lots.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";
 import { custodyOffered, custodyTaken, isInDelivery, isOrderOpen, unitScrapped } from "../orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { retired as sealRetired } from "../unit-lifecycle/seal-events.ts";
-import {
-  endOffer,
-  heightOf,
-  holdersOf,
-  isEndOfLife,
-  offerExpires,
-  payUnits,
-  releasePart,
-  releaseParts,
-  requireOwnUnit,
-  requireSellable,
-  requireUnit,
-  retireSeals,
-  SELLABLE_CODES,
-  voidUnit,
-} from "../unit-lifecycle/transitions.ts";
 import {
   accepted,
   conceded,
@@ -71,8 +51,28 @@ import {
   rescinded,
   retired,
   reworked,
+  sealRetired,
   VOID_UNIT_EVENTS,
-} from "../unit-lifecycle/unit-events.ts";
+} from "../unit-lifecycle/events.ts";
+import {
+  endOffer,
+  heightOf,
+  holdersOf,
+  isEndOfLife,
+  offerExpires,
+  payUnits,
+  releasePart,
+  releaseParts,
+  requireOwnUnit,
+  requireSellable,
+  requireUnit,
+  retireSeals,
+  SELLABLE_CODES,
+  voidUnit,
+} from "../unit-lifecycle/transitions.ts";
+
+// U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
+// step. Only a LIVE unit can be sold, because only then are its royalties paid.
 
 type Right = "ownership" | "custody" | "both";
 
@@ -81,13 +81,13 @@ function transferorOf({ owner, custodian }: Unit, what: Right): Id<"acct"> {
   return transferor ?? refuse("WRONG_STATUS");
 }
 
-export const offer = operation({
+const offer = operation({
   name: "unit.offer",
   number: 800,
   fields: { unit: unitId, what: offeredRight, to: acct, price: priceSchema, until: Nanos.schema },
   who: "The owner for ownership, the custodian for custody",
-  guard:
-    "Offer ownership, custody or both of a top-level unit to another participant until a deadline. To transfer ownership or charge a price, the unit must be live and not flagged or pledged.",
+  description:
+    "Offer ownership, custody or both of a unit that is not installed in another. The offer expires at `until`. To transfer ownership or charge a price, the unit must be LIVE and not flagged or pledged.",
   codes: ["SAME_PARTY", "AMOUNT_ZERO", ...SELLABLE_CODES],
   events: [offered, offerLapsed, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.unit],
@@ -113,9 +113,9 @@ export const accept = operation({
   number: 801,
   fields: { unit: unitId, what: offeredRight, price: priceSchema },
   who: "The offer's receiver",
-  guard:
-    "Accept an offered unit and pay for it in one step. The right and price must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
-  // `unit.offer` has already refused a price of zero.
+  description:
+    "Accept an offered unit and pay for it in one step. `what` and `price` must match the offer. When a buyer accepts an order's last unit, the order is delivered.",
+  // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
   codes: ["TERMS_CHANGED", ...SELLABLE_CODES, ...HOLDING_CODES],
   events: [accepted, transferred, offerLapsed, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
@@ -141,13 +141,13 @@ export const accept = operation({
   },
 });
 
-export const rescind = operation({
+const rescind = operation({
   name: "unit.rescind",
   number: 802,
   fields: { unit: unitId },
   who: "The offer's sender or receiver, or the unit's owner",
-  guard:
-    "Cancel a pending offer of a unit. After an order ships, only the receiver can cancel an offer to the buyer, and the maker cannot cancel any.",
+  description:
+    "Cancel a pending offer of a unit. While the unit's order is being delivered, the maker cannot cancel its offers, and only the buyer can cancel an offer made to the buyer.",
   events: [rescinded, offerLapsed],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
@@ -190,13 +190,13 @@ function qualityAfterChange({ status, quality, owner, maker }: Unit): Unit["qual
   return (status === "MADE" || isSameId(owner, maker)) && quality !== "FAIL" ? "NONE" : quality;
 }
 
-export const install = operation({
+const install = operation({
   name: "unit.install",
   number: 803,
   fields: { unit: unitId, into: unitId, slot: slotName },
   who: "The owner of both units",
-  guard:
-    "Install a live unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. An unsold assembly must then be inspected again.",
+  description:
+    "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. An unsold assembly must then be inspected again.",
   codes: [...SELLABLE_CODES, "CUSTODY_MISMATCH", "SLOT_TAKEN", "LIST_FULL", "ASSEMBLY_TOO_DEEP"],
   events: [installed, partInstalled, offerLapsed],
   objects: ({ unit, into }) => [unit, into],
@@ -227,12 +227,12 @@ export const install = operation({
   },
 });
 
-export const remove = operation({
+const remove = operation({
   name: "unit.remove",
   number: 804,
   fields: { unit: unitId },
   who: "The unit's owner",
-  guard:
+  description:
     "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
   codes: ["UNIT_PLEDGED"],
   events: [removed, partRemoved, offerLapsed],
@@ -252,18 +252,18 @@ export const remove = operation({
   },
 });
 
-// Disposition of units: rework and concession (U-4), regularisation, scrapping and retirement (U-5).
+// Failed units (U-4), and paying overdue royalties, scrapping and retiring (U-5).
 
 function requireFailed(unit: Unit): void {
   check(unit.quality === "FAIL" && !isEndOfLife(unit), "WRONG_STATUS");
 }
 
-export const rework = operation({
+const rework = operation({
   name: "unit.rework",
   number: 805,
   fields: { unit: unitId, digest: digestSchema },
   who: "The unit's owner, or its maker while it has custody",
-  guard:
+  description:
     "Record the rework of a failed unit, which must then be inspected again. Not allowed while the unit is in delivery.",
   events: [reworked],
   objects: (fields) => [fields.unit],
@@ -284,7 +284,7 @@ export const rework = operation({
 
 type Side = "designer" | "buyer";
 
-/** The roles in which the acting participant can approve a concession. */
+/** Whether the acting participant can accept a failed unit's deviation as designer, as buyer, or both. */
 function concessionSides(ctx: Context, unit: Unit): readonly Side[] {
   const { owner: designer } = ctx.require(designs, ctx.require(designVersions, unit.version).design);
   const isOrdered = unit.order !== undefined && isOrderOpen(ctx, unit.order);
@@ -296,13 +296,13 @@ function concessionSides(ctx: Context, unit: Unit): readonly Side[] {
   return sides.filter((it) => it !== false);
 }
 
-export const concede = operation({
+const concede = operation({
   name: "unit.concede",
   number: 806,
   fields: { unit: unitId, digest: digestSchema },
   who: "The design's owner and the buyer. Without an open order, the unit's owner acts as the buyer",
-  guard:
-    "Approve a deviation on a failed unit. The concession is granted once the design's owner and the buyer have approved the same digest.",
+  description:
+    "Accept a failed unit despite the deviation that `digest` identifies. The unit's quality becomes CONCESSION once the design's owner and the buyer have both accepted the same digest.",
   events: [conceded],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -322,13 +322,13 @@ export const concede = operation({
   },
 });
 
-export const regularise = operation({
+const regularise = operation({
   name: "unit.regularise",
   number: 807,
   fields: { unit: unitId },
   who: "The unit's maker",
-  guard:
-    "Pay the royalties and kit fee of a unit whose order ended without paying for it. The unit becomes live and can be sold.",
+  description:
+    "Pay the royalties and kit fee of a unit whose order ended without paying for it. The unit becomes LIVE and can be sold.",
   codes: HOLDING_CODES,
   events: [paid, royaltiesPaid, royaltiesWithheld, feePaid],
   objects: (fields) => [fields.unit],
@@ -348,13 +348,13 @@ export const regularise = operation({
   },
 });
 
-export const scrap = operation({
+const scrap = operation({
   name: "unit.scrap",
   number: 808,
   fields: { unit: unitId, how: disposal },
   who: "The unit's owner",
-  guard:
-    "Scrap a unit that is not pledged or in delivery. Unpaid royalties are voided, its parts are released and its seals are retired. An open order must replace it.",
+  description:
+    "Scrap a unit that is not pledged or in delivery. Unpaid royalties are cancelled, its parts become separate units and its seals are retired. If its order is still open, the maker must make a replacement.",
   codes: ["UNIT_PLEDGED"],
   events: [...VOID_UNIT_EVENTS, offerLapsed, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
@@ -369,13 +369,13 @@ export const scrap = operation({
   },
 });
 
-export const retire = operation({
+const retire = operation({
   name: "unit.retire",
   number: 809,
   fields: { unit: unitId, how: disposal },
   who: "The unit's owner",
-  guard:
-    "Retire a live unit at the end of its life. It must not be flagged or pledged. Its parts are released and its seals are retired.",
+  description:
+    "Retire a LIVE unit at the end of its life. It must not be flagged or pledged. Its parts become separate units and its seals are retired.",
   codes: SELLABLE_CODES,
   events: [retired, removed, partRemoved, sealRetired, offerLapsed],
   objects: (fields) => [fields.unit],
@@ -398,12 +398,12 @@ function requireOwner(ctx: Context, id: Id<"unit">): Unit {
   return unit;
 }
 
-export const flag = operation({
+const flag = operation({
   name: "unit.flag",
   number: 810,
   fields: { unit: unitId, flag: choice(["stolen", "lost"]) },
   who: "The unit's owner",
-  guard: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
+  description: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
   events: [flagged],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -414,12 +414,12 @@ export const flag = operation({
   },
 });
 
-export const unflag = operation({
+const unflag = operation({
   name: "unit.unflag",
   number: 811,
   fields: { unit: unitId },
   who: "The unit's owner",
-  guard: "Clear a unit's stolen or lost flag.",
+  description: "Clear a unit's stolen or lost flag.",
   events: [flagged],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -430,13 +430,13 @@ export const unflag = operation({
   },
 });
 
-export const pledge = operation({
+const pledge = operation({
   name: "unit.pledge",
   number: 812,
   fields: { unit: unitId, to: acct },
   who: "The unit's owner",
-  guard:
-    "Pledge a live, unflagged unit to a financier. A pledged unit cannot be sold, installed or scrapped.",
+  description:
+    "Pledge a LIVE, unflagged unit to a financier as collateral. A pledged unit cannot be sold, installed or scrapped.",
   codes: [...SELLABLE_CODES, "SAME_PARTY"],
   events: [pledged, offerLapsed],
   objects: (fields) => [fields.unit],
@@ -450,12 +450,12 @@ export const pledge = operation({
   },
 });
 
-export const release = operation({
+const release = operation({
   name: "unit.release",
   number: 813,
   fields: { unit: unitId },
   who: "The lien holder, or the unit's owner if the holder's account is closed",
-  guard: "Release the lien on a pledged unit.",
+  description: "Release the lien on a pledged unit.",
   events: [released],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
@@ -474,12 +474,12 @@ export const release = operation({
   },
 });
 
-export const condition = operation({
+const condition = operation({
   name: "unit.condition",
   number: 814,
   fields: {
     unit: unitId,
-    /** The quantity and its unit, such as `temperature` in `mC`. Values are integers. */
+    /** What was measured and in which unit, such as `temperature` in `mC`. Values are integers. */
     measured: text(1, 32),
     in: text(0, 16),
     min: measureSchema,
@@ -490,7 +490,7 @@ export const condition = operation({
     digest: digestSchema,
   },
   who: "A reader machine that belongs to the unit's custodian",
-  guard:
+  description:
     "Record the minimum and maximum of a condition, such as temperature, over a past period. The unit must not be retired or scrapped.",
   codes: ["INVALID_BOUNDS", "MACHINE_UNSUITABLE"],
   events: [conditionReported],
@@ -517,12 +517,12 @@ function requireWitness(ctx: Context, unit: Unit): void {
   check(isMakerOrCustodian || hasRole(ctx.require(participants, by), "certifier", ctx.now), "NOT_YOURS");
 }
 
-export const fingerprint = operation({
+const fingerprint = operation({
   name: "unit.fingerprint",
   number: 815,
   fields: { unit: unitId, fingerprint: digestSchema },
   who: "The unit's custodian or maker, or a certifier",
-  guard:
+  description:
     "Add a new physical fingerprint to a unit, up to 4 in total. The unit must not be retired or scrapped.",
   codes: ["LIST_FULL"],
   events: [fingerprinted],
@@ -539,13 +539,13 @@ export const fingerprint = operation({
   },
 });
 
-export const note = operation({
+const note = operation({
   name: "unit.note",
   number: 816,
   fields: { unit: unitId, digest: digestSchema, corrects: optional(countSchema) },
   who: "The unit's custodian or maker, or a certifier",
-  guard:
-    "Add a note to a unit's digital thread. The note can correct an earlier event, identified by its index.",
+  description:
+    "Add a note to a unit's digital thread. To correct an earlier event, set `corrects` to that event's index.",
   events: [noted],
   objects: (fields) => [fields.unit],
   since: 1,
@@ -557,7 +557,6 @@ export const note = operation({
   },
 });
 
-/** Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. */
 export const unitsModule = {
   name: "units",
   operations: {

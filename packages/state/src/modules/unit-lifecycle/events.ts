@@ -1,12 +1,44 @@
-/** Emit every event that has a `unit` field through `emitUnitEvent`, which hashes it (U-1). */
-import { digestSchema, idSchema, Nanos, optional, text } from "@touchmark/core";
+/** Seal and unit events. Emit any that has a `unit` field through `emitUnitEvent`, which hashes it (U-1). */
+import { Amount, boolean, digestSchema, Height, idSchema, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
-import { choice, countSchema, measureSchema } from "../../records/fields.ts";
+import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
+import { sealId, uidSchema } from "../../records/seals.ts";
 import { offeredRight, serialText, slotName, unitId } from "../../records/units.ts";
-import { retired as sealRetired } from "./seal-events.ts";
+
+const seal = { seal: sealId } as const;
+const sealOnUnit = { ...seal, unit: unitId } as const;
+
+export const provisioned = event("seal.provisioned", 900, { ...seal, issuer: acct, uid: uidSchema });
+export const attached = event("seal.bound", 901, { ...sealOnUnit, slot: slotName, by: acct });
+export const activated = event("seal.activated", 902, { ...sealOnUnit, by: acct });
+/** `height` is the challenge's block. `order` is set for a buyer's receipt proof. */
+export const proven = event("seal.proven", 903, {
+  ...sealOnUnit,
+  by: acct,
+  height: Height.schema,
+  order: optional(idSchema("ordr")),
+});
+export const tampered = event("seal.tampered", 904, { ...sealOnUnit, by: acct });
+/** `isCloned` is true if the chip's responses prove a clone, and false for a `seal.report`. */
+export const suspected = event("seal.suspected", 905, { ...sealOnUnit, by: acct, isCloned: boolean });
+/** `by` is the arbiter. It is absent if no arbiter decided in time. */
+export const cleared = event("seal.cleared", 906, { ...sealOnUnit, by: optional(acct) });
+export const suspended = event("seal.suspended", 907, { ...sealOnUnit, by: acct });
+export const resumed = event("seal.resumed", 908, { ...sealOnUnit, by: acct });
+export const sealRetired = event("seal.retired", 909, sealOnUnit);
+/** The seal was retired without ever being bound. */
+export const discarded = event("seal.discarded", 910, { ...seal, by: acct });
+/** A report against the seal was closed, and the bond of the reporter `by` was paid to `payee`. */
+export const caseEnded = event("seal.caseEnded", 911, {
+  ...seal,
+  by: acct,
+  payee: acct,
+  currency: currencyCode,
+  amount: Amount.schema,
+});
 
 export const made = event("unit.made", 800, {
   unit: unitId,
@@ -54,7 +86,7 @@ export const disposal = choice(DISPOSALS);
 export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
 export const retired = event("unit.retired", 811, { unit: unitId, how: disposal });
 export const reworked = event("unit.reworked", 812, { unit: unitId, by: acct, digest: digestSchema });
-/** One side's approval of a deviation. The concession needs both the designer and the buyer. */
+/** One side accepted a failed unit's deviation. Both the designer and the buyer must do so. */
 export const conceded = event("unit.conceded", 813, {
   unit: unitId,
   by: acct,
@@ -92,7 +124,7 @@ export const certified = event("unit.certified", 820, {
   verdict: choice(["PASS", "FAIL"]),
 });
 
-/** Events that callers of `offerCustody`, `payUnits` and `voidUnit` must declare, in that order. */
+/** Events that callers of `offerCustody`, `payUnits` and `voidUnit`, respectively, must declare. */
 export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
 export const PAY_UNITS_EVENTS = [paid] as const;
 export const VOID_UNIT_EVENTS = [scrapped, removed, partRemoved, sealRetired] as const;
