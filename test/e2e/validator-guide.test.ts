@@ -127,7 +127,7 @@ test("N-120 the commands in the validator guide create a genesis, start four nod
     }
     if (actor !== "turn") outputs.push(...(await Promise.all(actors.map((it) => run(it, script)))));
   }
-  const ids = outputs.flatMap((it) => /it begins (mint-[0-9a-f]{16})/.exec(it)?.[1] ?? []);
+  const ids = outputs.flatMap((it) => /[Cc]omplete.*?(mint-[0-9a-f]{16})/.exec(it)?.[1] ?? []);
   expect({ count: ids.length, different: new Set(ids).size }).toEqual({ count: 4, different: 1 });
   expect(outputs.at(-2)).toMatch(/status {2}ok/);
   expect(outputs.at(-1)).toMatch(/EUR +5000000/);

@@ -35,9 +35,7 @@ import {
   validators,
 } from "@touchmark/state";
 
-/** Maximum number of transactions in a batch request. */
 export const BATCH_MAX = 1_000;
-/** Maximum number of items in a page. */
 export const PAGE_MAX = 1_000;
 export const TRANSACTION_EVENTS_MAX = 1_000;
 export const SET_CHANGES_PAGE = 64;
@@ -67,7 +65,7 @@ export function recordOf<K, V>({ key, value }: Keyspace<K, V>) {
   return tuple({ id: key, record: value });
 }
 
-/** A transaction starts as `received`. The other statuses are terminal. */
+/** A transaction starts as `received`. The other statuses never change. */
 export const TRANSACTION_STATUSES = ["received", "ok", "failed", "expired"] as const;
 export type TransactionStatus = (typeof TRANSACTION_STATUSES)[number];
 
@@ -81,7 +79,9 @@ export const submitResponse = tuple({
 });
 export type SubmitResponse = ValueOf<typeof submitResponse>;
 
-/** A `refused` transaction was not admitted to the mempool. A `busy` one can be retried. */
+/**
+ * Here `refused` means that the node did not admit the transaction to its mempool. `busy` means retry later.
+ */
 const batchItem = tuple({
   status: choice([...TRANSACTION_STATUSES, "refused", "busy"]),
   txid: optional(txidSchema),
@@ -111,7 +111,7 @@ export const transactionResponse = tuple({
   index: optional(count),
   /** Consensus timestamp. */
   time: optional(Nanos.schema),
-  /** O-1: The receive timestamp of each lane, in ascending order. */
+  /** O-1: When each validator received the transaction, in ascending order. */
   timestamps: list(tuple({ lane: validatorKey, timestamp: Nanos.schema }), 0, 2 * VALIDATORS_MAX),
   failure: optional(refusal),
   /** Truncated to the first 1,000 events. The event feed has all of them. */
@@ -129,7 +129,7 @@ export const statusResponse = tuple({
   epoch: Epoch.schema,
   /** Latest height with a certified state. */
   finalHeight: Height.schema,
-  /** Consensus time up to which `finalHeight` has ordered transactions. */
+  /** The consensus time up to which blocks through `finalHeight` have ordered transactions. */
   horizon: optional(Nanos.schema),
   /** N-49: The node has no blocks up to this consensus time. Absent if it has all blocks. */
   prunedUntil: optional(Nanos.schema),
@@ -165,7 +165,7 @@ export const blockResponse = tuple({
   /** One page of transactions. Pass `next` as `from` to fetch the following page. */
   transactions: list(tuple({ txid: txidSchema, time: Nanos.schema, expired: boolean }), 0, PAGE_MAX),
   next: optional(count),
-  /** The finality certificate of this height, or of a later height that covers it. */
+  /** The finality certificate of this height, or of a later one, which makes this block final too. */
   finality: optional(finalityCertificate),
 });
 export type BlockResponse = ValueOf<typeof blockResponse>;

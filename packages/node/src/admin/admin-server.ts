@@ -4,17 +4,34 @@
  */
 import { chmodSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { createServer, type Socket } from "node:net";
+import { Session } from "node:inspector/promises";
+import { createServer, isIP, type Socket } from "node:net";
+import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { readLine, sendAdminRequest } from "@touchmark/client/native";
-import { bytesToHex, fromJson, isRejection } from "@touchmark/core";
-import type { NodeStatus } from "../api/ports.ts";
+import {
+  assertNever,
+  binary,
+  bytesToHex,
+  fromJson,
+  integer,
+  isRejection,
+  optional,
+  text,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { choice } from "@touchmark/state";
+import type { NodeStatus } from "../api/node-link.ts";
+import { isAddress } from "../config/config.ts";
 import { type HomePaths, homePaths } from "../config/home.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
+import type { PeerManager } from "../p2p/peer-manager.ts";
+import { isKey } from "../p2p/peer-score.ts";
+import { writePrivateFile } from "../runtime/durable-file.ts";
 import { isNodeErrorCode, NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
-import type { Log } from "../telemetry/log.ts";
-import { type Admin, type AdminRequest, adminRequest } from "./admin-commands.ts";
+import { LOG_LEVELS, type Log } from "../telemetry/log.ts";
 import { tempPathOf } from "./backup.ts";
 import { createDump } from "./debug.ts";
 import type { MaintenanceHost, MaintenanceMethods } from "./maintenance-worker.ts";
@@ -56,12 +73,9 @@ async function respond(socket: Socket, path: string, handler: AdminHandler): Pro
     socket.end(`${JSON.stringify({ result: await handler(request) })}\n`);
   } catch (cause) {
     const error = cause instanceof NodeError ? cause : new NodeError("ADMIN_SOCKET", { at: path, cause });
-    // A stack trace from a worker starts with the message of the original error.
-    const {
-      code,
-      at,
-      detail = error.cause === undefined ? undefined : `${error.cause}`.split("\n")[0],
-    } = error;
+    // For an error from a worker, `cause` is a stack trace. Its first line is the original message.
+    const { code, at } = error;
+    const detail = error.detail ?? (error.cause === undefined ? undefined : `${error.cause}`.split("\n")[0]);
     socket.end(`${JSON.stringify({ error: { code, at, detail } })}\n`);
   }
 }
@@ -102,46 +116,31 @@ export interface AdminServerOptions {
   metrics(): Promise<string>;
 }
 
-/** Serves the admin socket of a running node. */
-export class AdminServer {
-  private readonly options: AdminServerOptions;
-  /** The running maintenance workers and their destinations. */
-  private readonly workers = new Map<Worker, string>();
-  private listener: AdminListener | undefined;
+/** Serves the admin socket of a running node. If it cannot be created, the node runs without it. */
+export async function startAdminServer(options: AdminServerOptions): Promise<AdminListener> {
+  const { paths, executor, admin, log, status, metrics } = options;
+  /** Each running backup or export worker, and the path that it writes to. */
+  const workers = new Map<Worker, string>();
 
-  private constructor(options: AdminServerOptions) {
-    this.options = options;
-  }
-
-  /** If the socket cannot be created, the node logs a warning and runs without it. */
-  static async start(options: AdminServerOptions): Promise<AdminServer> {
-    const server = new AdminServer(options);
-    await server.listen();
-    return server;
-  }
-
-  private async listen(): Promise<void> {
-    const { paths, log } = this.options;
+  /** N-112, N-113: Backups and exports get their own thread, so they delay neither consensus nor execution. */
+  async function runInWorker(method: keyof MaintenanceMethods, to: string): Promise<unknown> {
+    const origin = { code: "STORE_IO", at: to } as const;
+    const worker = startWorker(new URL("./maintenance-worker.ts", import.meta.url), "maintenance", origin);
+    const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request) };
+    const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
+    onWorkerFailure(worker, origin, (error) => rpc.abort(error));
+    workers.set(worker, to);
     try {
-      this.listener = await listenOnAdminSocket(paths.adminSocket, (it) => this.handle(it));
-    } catch (error) {
-      log.warn("admin socket unavailable", { error: `${error}` });
-    }
-  }
-
-  async close(): Promise<void> {
-    await this.listener?.close();
-    for (const [worker, to] of this.workers) {
+      return await rpc.call(method, [paths.home, to]);
+    } finally {
+      workers.delete(worker);
       await worker.terminate();
-      // Best effort. If this process cannot access the path, it has not written anything there.
-      await rm(tempPathOf(to), { recursive: true, force: true }).catch(() => undefined);
     }
   }
 
-  private async handle(request: AdminRequest): Promise<unknown> {
-    const { paths, executor, admin, log, status, metrics } = this.options;
+  async function handle(request: AdminRequest): Promise<unknown> {
     if (request.kind === "backup" || request.kind === "snapshot")
-      return await this.runInWorker(request.kind, request.to);
+      return await runInWorker(request.kind, request.to);
     if (request.kind !== "dump") return admin.execute(request);
     const { key, genesis, ...rest } = status();
     return createDump(paths, executor.reader, {
@@ -151,20 +150,142 @@ export class AdminServer {
     });
   }
 
-  /** N-112, N-113: Backups and exports get their own thread, so they delay neither consensus nor execution. */
-  private async runInWorker(method: keyof MaintenanceMethods, to: string): Promise<unknown> {
-    const { paths, executor } = this.options;
-    const origin = { code: "STORE_IO", at: to } as const;
-    const worker = startWorker(new URL("./maintenance-worker.ts", import.meta.url), "maintenance", origin);
-    const handlers: MaintenanceHost = { serveState: (request) => executor.serveSnapshot(request) };
-    const rpc = new WorkerRpc<MaintenanceMethods, MaintenanceHost>(worker, { handlers, origin });
-    onWorkerFailure(worker, origin, (error) => rpc.abort(error));
-    this.workers.set(worker, to);
-    try {
-      return await rpc.call(method, [paths.home, to]);
-    } finally {
-      this.workers.delete(worker);
-      await worker.terminate();
+  const listener = await listenOnAdminSocket(paths.adminSocket, handle).catch(
+    (error: unknown) => void log.warn("admin socket unavailable", { error: `${error}` }),
+  );
+  return {
+    async close() {
+      await listener?.close();
+      for (const [worker, to] of workers) {
+        await worker.terminate();
+        // Remove the partial output. If that fails, the worker could not have written there either.
+        await rm(tempPathOf(to), { recursive: true, force: true }).catch(() => undefined);
+      }
+    },
+  };
+}
+
+const TARGET_BYTES_MAX = 64;
+const ADDRESS_BYTES_MAX = 256;
+const PATH_BYTES_MAX = 4_096;
+const WEEK_SECONDS = 7 * 24 * 3_600;
+const PROFILE_SECONDS_MAX = 300;
+
+/** N-101: Every request that the admin socket accepts. */
+export const adminRequest = variant({
+  logLevel: [1, { level: choice([...LOG_LEVELS, "silent"]) }],
+  /** `target` is a peer key in hex or an IP address. */
+  ban: [2, { target: text(1, TARGET_BYTES_MAX), seconds: integer(1, WEEK_SECONDS) }],
+  unban: [3, { target: text(1, TARGET_BYTES_MAX) }],
+  /** Dials the peer with this key immediately, trying `address` first if given. */
+  dial: [4, { key: binary(32), address: optional(text(1, ADDRESS_BYTES_MAX)) }],
+  /** Records a CPU profile of the consensus thread. */
+  profile: [5, { seconds: integer(1, PROFILE_SECONDS_MAX) }],
+  stop: [6, {}],
+  backup: [7, { to: text(1, PATH_BYTES_MAX) }],
+  snapshot: [8, { to: text(1, PATH_BYTES_MAX) }],
+  dump: [9, {}],
+});
+export type AdminRequest = ValueOf<typeof adminRequest>;
+export type AdminCommand = Exclude<AdminRequest, { readonly kind: "backup" | "snapshot" | "dump" }>;
+
+export interface AdminResult {
+  readonly ok: boolean;
+  readonly message: string;
+}
+
+export interface AdminOptions {
+  readonly log: Log;
+  readonly peers: PeerManager;
+  /** Each profile overwrites the previous one. */
+  readonly profilePath: string;
+  stop(): void;
+}
+
+function success(message: string): AdminResult {
+  return { ok: true, message };
+}
+
+function failure(message: string): AdminResult {
+  return { ok: false, message };
+}
+
+/** N-101: Executes the `touchmark admin` commands, which change a running node without a restart. */
+export class Admin {
+  private readonly options: AdminOptions;
+  private isProfiling = false;
+
+  constructor(options: AdminOptions) {
+    this.options = options;
+  }
+
+  execute(command: AdminCommand): AdminResult {
+    const { log, peers } = this.options;
+    if (command.kind !== "logLevel") log.info("admin command received", { command: command.kind });
+    switch (command.kind) {
+      case "logLevel":
+        log.setLevel(command.level);
+        return success(`Log level set to ${command.level}.`);
+      case "ban":
+        if (!isBanTarget(command.target))
+          return failure("The target must be a peer key (64 hex digits) or an IP address.");
+        peers.ban(command.target, 1_000 * command.seconds);
+        return success(`Banned ${command.target} for ${command.seconds} s.`);
+      case "unban":
+        return peers.unban(command.target)
+          ? success(`Cleared the ban and score of ${command.target}.`)
+          : failure(`${command.target} has no ban or penalty score.`);
+      case "dial":
+        return this.dial(command);
+      case "profile":
+        return this.profile(command.seconds);
+      case "stop":
+        // Send the response before stopping.
+        setImmediate(() => this.options.stop());
+        return success("The node is stopping.");
+      default:
+        return assertNever(command);
     }
+  }
+
+  private dial({ key, address }: Extract<AdminCommand, { readonly kind: "dial" }>): AdminResult {
+    if (address !== undefined && !isAddress(address))
+      return failure("The address must be a multiaddress such as /ip4/192.0.2.7/tcp/7701.");
+    const name = bytesToHex(key);
+    return this.options.peers.dial(key, address)
+      ? success(`Dialling ${name}.`)
+      : failure(`${name} is already connected or is not an allowed peer.`);
+  }
+
+  private profile(seconds: number): AdminResult {
+    const { log, profilePath } = this.options;
+    if (this.isProfiling) return failure("A profile is already being recorded.");
+    this.isProfiling = true;
+    recordProfile(seconds, profilePath)
+      .then(() => log.info("CPU profile written", { at: profilePath }))
+      .catch((error: unknown) => log.warn("CPU profile failed", { error: String(error) }))
+      .finally(() => {
+        this.isProfiling = false;
+      });
+    return success(`The CPU profile will be written to ${profilePath} in ${seconds} s.`);
+  }
+}
+
+function isBanTarget(target: string): boolean {
+  return isKey(target) || isIP(target) !== 0;
+}
+
+/** Writes a `.cpuprofile` file for Chrome DevTools. */
+async function recordProfile(seconds: number, path: string): Promise<void> {
+  const session = new Session();
+  session.connect();
+  try {
+    await session.post("Profiler.enable");
+    await session.post("Profiler.start");
+    await setTimeout(1_000 * seconds, undefined, { ref: false });
+    const { profile } = await session.post("Profiler.stop");
+    writePrivateFile(path, JSON.stringify(profile));
+  } finally {
+    session.disconnect();
   }
 }

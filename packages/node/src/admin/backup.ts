@@ -2,7 +2,7 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statfs
 import { dirname, resolve } from "node:path";
 import type { Height } from "@touchmark/core";
 import { readOverrides } from "../config/config.ts";
-import { type CreatedHome, createHome, homePaths, readGenesis } from "../config/home.ts";
+import { type CreatedHome, createHome, type HomePaths, homePaths, readGenesis } from "../config/home.ts";
 import { readChainGenesis } from "../execution/chain-genesis.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -78,10 +78,8 @@ function megabytes(bytes: number): string {
   return `${Math.ceil(bytes / 1e6)} MB`;
 }
 
-type Databases = Pick<ReturnType<typeof homePaths>, "wal" | "chain">;
-
 /** Snapshots the WAL first, so that the chain copy contains every height that a WAL checkpoint refers to. */
-async function copyDatabases(from: Databases, to: Databases): Promise<void> {
+async function copyDatabases(from: HomePaths, to: HomePaths): Promise<void> {
   const snapshots: DatabaseSnapshot[] = [];
   try {
     for (const name of ["wal", "chain"] as const) snapshots.push(await DatabaseSnapshot.open(from[name]));
@@ -91,7 +89,7 @@ async function copyDatabases(from: Databases, to: Databases): Promise<void> {
   }
 }
 
-/** L-23: Opening the state verifies its root. */
+/** L-23: Returns the database's height. Opening the state throws if its entries do not match its root. */
 async function verifiedHeight(path: string, chain: Parameters<typeof openState>[0]): Promise<Height> {
   const store = await LevelStore.open({ path });
   try {
@@ -121,13 +119,8 @@ export async function restoreHome({ backup, home, passphrase }: RestoreOptions):
     const { settings, peers } = readOverrides(from.config);
     // N-102: Drop the signer setting, because that signer holds the old key.
     const { "signer.socket": _, ...localSettings } = settings;
-    const options = {
-      genesisFile: from.genesis,
-      validatorKeyFile: undefined,
-      settings: localSettings,
-      peers,
-    };
-    const created = await createHome({ home: tempPath, passphrase, ...options });
+    const options = { genesisFile: from.genesis, validatorKeyFile: undefined, passphrase, peers };
+    const created = await createHome({ ...options, home: tempPath, settings: localSettings });
     cpSync(from.data, homePaths(tempPath).data, { recursive: true });
     renameSync(tempPath, home);
     return { ...created, home };

@@ -11,11 +11,10 @@ import { installImport } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "../storage/level-client.ts";
 import { LevelStore } from "../storage/level-store.ts";
-import type { Database } from "../storage/open-level.ts";
+import { attachLevel, type Database, LEVEL_OPTIONS } from "../storage/open-level.ts";
 import { Wal } from "../storage/wal/wal.ts";
 
 const PAGE_ENTRIES = 1_000;
-const OPTIONS = { keyEncoding: "view", valueEncoding: "view", multithreading: true } as const;
 
 /** A point-in-time view of a LevelDB database. */
 export class DatabaseSnapshot {
@@ -31,19 +30,12 @@ export class DatabaseSnapshot {
 
   /** The database may be open in another thread of this process, but not in another process. */
   static async open(path: string): Promise<DatabaseSnapshot> {
-    const db: Database = new ClassicLevel(path, { ...OPTIONS, createIfMissing: false });
-    try {
-      await db.open();
-      return new DatabaseSnapshot(path, db);
-    } catch (error) {
-      await db.close();
-      throw toStoreError(path, error);
-    }
+    return new DatabaseSnapshot(path, await attachLevel(path));
   }
 
   /** Copies the snapshot into a new directory and then closes it. */
   async copyTo(path: string): Promise<void> {
-    const copy: Database = new ClassicLevel(path, { ...OPTIONS, errorIfExists: true });
+    const copy: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, errorIfExists: true });
     const entries = this.db.iterator({ snapshot: this.snapshot });
     try {
       for (;;) {
@@ -89,16 +81,12 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   throw new NodeError(origin === undefined ? "STORE_EMPTY" : "GENESIS_MISMATCH", { at: paths.chain });
 }
 
-function openWal(path: string, chain: Chain): Promise<Wal> {
+/** Reads a WAL that is not being written. */
+export async function readWalRecords(path: string, chain: Chain): Promise<readonly WalRecord[]> {
   const onFailure = (error: NodeError): never => {
     throw error;
   };
-  return Wal.open({ path, chain, onFailure });
-}
-
-/** Reads a WAL that is not being written. */
-export async function readWalRecords(path: string, chain: Chain): Promise<readonly WalRecord[]> {
-  const wal = await openWal(path, chain);
+  const wal = await Wal.open({ path, chain, onFailure });
   const { records } = wal.takeRecovered();
   await wal.close();
   return records;

@@ -1,5 +1,5 @@
 /** `touchmark-node debug dump` and `debug diff`. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import {
   bytesToHex,
   digestSchema,
@@ -13,9 +13,9 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { diffStores, KEYSPACE_NUMBERS, numberOfKey } from "@touchmark/state";
+import { diffStores, KEYSPACES, numberOfKey } from "@touchmark/state";
 import { readConfig } from "../config/config.ts";
-import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
+import { type HomePaths, homePaths, readGenesis, readJsonFile } from "../config/home.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
@@ -90,7 +90,7 @@ function summarizeChain(reader: ChainReader, chainId: string): DumpedChain {
   return { chainId, height, stateRoot: root, first, heights };
 }
 
-function summarizeHeight(reader: Pick<ChainReader, "outcome">, height: Height): DumpedHeight | undefined {
+function summarizeHeight(reader: ChainReader, height: Height): DumpedHeight | undefined {
   const outcome = reader.outcome(height);
   if (outcome === undefined) return undefined;
   const { blockHash, stateRoot, receiptsRoot } = outcome;
@@ -99,12 +99,7 @@ function summarizeHeight(reader: Pick<ChainReader, "outcome">, height: Height): 
 
 /** Reads the chain section of a dump file. */
 function readDump(path: string): DumpedChain {
-  let json: unknown;
-  try {
-    json = JSON.parse(readFileSync(path, "utf8"));
-  } catch (cause) {
-    throw new NodeError("DUMP_INVALID", { at: path, cause });
-  }
+  const json = readJsonFile(path, "DUMP_INVALID");
   const chain = typeof json === "object" && json !== null && "chain" in json ? json.chain : undefined;
   const parsed = fromJson(dumpedChain, chain);
   if (isRejection(parsed)) throw new NodeError("DUMP_INVALID", { at: path, detail: `${parsed}` });
@@ -117,8 +112,8 @@ interface DiffSource {
   readonly height: Height;
   at(height: Height): DumpedHeight | undefined;
   /** Set for a home directory, whose state entries can be compared. */
-  readonly chain: StoppedChain | undefined;
-  close(): Promise<void>;
+  readonly chain?: StoppedChain;
+  close?(): Promise<void>;
 }
 
 interface EntryDifference {
@@ -140,9 +135,7 @@ export interface NodesDiff {
 }
 
 const ENTRIES_SHOWN = 100;
-const KEYSPACE_NAMES: ReadonlyMap<number, string> = new Map(
-  Object.entries(KEYSPACE_NUMBERS).map(([name, number]) => [number, name]),
-);
+const KEYSPACE_NAMES = new Map<number, string>(KEYSPACES.map((it) => [it.number, it.name]));
 
 /**
  * N-114: Finds where two nodes diverge. Each argument is a dump file or the home directory of a stopped node.
@@ -157,22 +150,15 @@ export async function diffNodes(a: string, b: string): Promise<NodesDiff> {
       throw new NodeError("GENESIS_MISMATCH", { at: b, detail: `${left.chainId}, ${right.chainId}` });
     return compare(left, right);
   } finally {
-    for (const source of sources) await source.close();
+    for (const source of sources) await source.close?.();
   }
 }
 
 async function openSource(path: string): Promise<DiffSource> {
   if (!(statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false)) {
-    const { heights, ...rest } = readDump(path);
+    const { chainId, height, heights } = readDump(path);
     const byHeight = new Map(heights.map((it) => [it.height, it]));
-    const first = heights[0]?.height ?? rest.height;
-    return {
-      ...rest,
-      first,
-      at: (height) => byHeight.get(height),
-      chain: undefined,
-      close: () => Promise.resolve(),
-    };
+    return { chainId, first: heights[0]?.height ?? height, height, at: (it) => byHeight.get(it) };
   }
   const chain = await openStoppedChain(path);
   const reader = await ChainReader.open(chain.paths.chain);
@@ -195,7 +181,7 @@ function compare(a: DiffSource, b: DiffSource): NodesDiff {
     to: Height.of(Math.min(a.height, b.height)),
   };
   const areHomes = a.chain !== undefined && b.chain !== undefined && a.height === b.height;
-  // Two homes can start from the same snapshot and have no blocks yet.
+  // Two homes fresh from one snapshot have no blocks to compare, but their state can still be compared.
   if (compared.from > compared.to && !areHomes) {
     const differences = `heights ${a.first} to ${a.height} versus ${b.first} to ${b.height}`;
     throw new NodeError("DIFF_NO_OVERLAP", { at: "debug diff", detail: differences });

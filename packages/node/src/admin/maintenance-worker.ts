@@ -1,7 +1,6 @@
 /** The worker thread in which a running node writes a backup or exports a snapshot. */
 import { workerData } from "node:worker_threads";
-import { assert, decode, isRejection } from "@touchmark/core";
-import { WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
+import { decodeTrusted, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
 import { type SnapshotRequest, type SnapshotResponse, snapshotResponse } from "../sync/snapshot-protocol.ts";
 import { type BackupResult, createBackup } from "./backup.ts";
 import { type ExportedSnapshot, exportSnapshot } from "./snapshot.ts";
@@ -12,7 +11,7 @@ export interface MaintenanceMethods {
 }
 
 export interface MaintenanceHost {
-  /** N-46: The executor's encoded response, as a peer would receive it. */
+  /** N-46: Requests snapshot data from the executor. The response is encoded as it would be for a peer. */
   serveState(request: SnapshotRequest): Promise<Uint8Array>;
 }
 
@@ -22,7 +21,5 @@ const rpc = new WorkerRpc<MaintenanceHost, MaintenanceMethods>(workerPort(), {
 });
 
 async function serveState(request: SnapshotRequest): Promise<SnapshotResponse> {
-  const response = decode(snapshotResponse, await rpc.call("serveState", [request]));
-  assert(!isRejection(response), "the executor's response must decode");
-  return response;
+  return decodeTrusted(snapshotResponse, await rpc.call("serveState", [request]));
 }

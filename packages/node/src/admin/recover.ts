@@ -1,18 +1,17 @@
-import { randomBytes } from "node:crypto";
 import { copyFileSync, existsSync, renameSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
+import { join } from "node:path";
+import { readPublicKey } from "@touchmark/client/native";
 import type { Chain, Checkpoint } from "@touchmark/consensus";
-import { bytesToHex, secretKeyFromSeed } from "@touchmark/core";
+import { bytesToHex } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { readConfig } from "../config/config.ts";
-import { homePaths, readGenesis, toHomeError } from "../config/home.ts";
+import { generateKeyFile, homePaths, readGenesis, toHomeError } from "../config/home.ts";
 import { readChainGenesis } from "../execution/chain-genesis.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport } from "../execution/state-import.ts";
+import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { levelCodes } from "../storage/level-client.ts";
-import { syncDirectory } from "../storage/open-level.ts";
 import { createCheckpointWal, latestCheckpoint } from "./databases.ts";
 
 export interface RecoveredHome {
@@ -24,7 +23,7 @@ export interface RecoveredHome {
   readonly previousKey: string;
 }
 
-/** A running node holds the lock on its chain database. */
+/** Throws if the node is running, which shows in the lock on its chain database. */
 async function requireStopped(chain: string): Promise<void> {
   if (!existsSync(chain)) return;
   const db = new ClassicLevel(chain, { createIfMissing: false });
@@ -32,7 +31,7 @@ async function requireStopped(chain: string): Promise<void> {
     await db.open();
   } catch (cause) {
     if (levelCodes(cause).includes("LEVEL_LOCKED")) throw new NodeError("STORE_LOCKED", { at: chain, cause });
-    // The next start reports any other problem.
+    // Ignore other errors: the node reports them when it next starts.
   } finally {
     await db.close();
   }
@@ -42,7 +41,7 @@ async function requireStopped(chain: string): Promise<void> {
 async function findCheckpoint(reader: ChainReader, chain: Chain, walPaths: readonly string[]) {
   const { height, first } = reader;
   for (const walPath of walPaths) {
-    // An unreadable WAL is expected here.
+    // Skip an unreadable WAL, since that is the usual reason for running `recover`.
     const found = existsSync(walPath)
       ? await latestCheckpoint(walPath, chain, height).catch(() => undefined)
       : undefined;
@@ -59,17 +58,16 @@ interface Salvage {
 
 async function salvage(path: string, chain: Chain, walPaths: readonly string[]): Promise<Salvage> {
   const empty = { checkpoint: undefined, isStranded: false };
-  if (!existsSync(path)) return empty;
-  const reader = await ChainReader.open(path).catch(() => undefined);
+  const reader = existsSync(path) ? await ChainReader.open(path).catch(() => undefined) : undefined;
+  if (reader === undefined) return empty;
   try {
-    if (reader === undefined) return empty;
     const checkpoint = await findCheckpoint(reader, chain, walPaths);
     return { checkpoint, isStranded: checkpoint === undefined && reader.first > 1 };
   } catch {
     // The next start reports a damaged chain database.
     return empty;
   } finally {
-    await reader?.close();
+    await reader.close();
   }
 }
 
@@ -93,21 +91,22 @@ export async function recoverHome(home: string, passphrase: string | undefined):
   try {
     const previousKey = bytesToHex(await readPublicKey(paths.validatorKey));
     rmSync(newKeyPath, { force: true });
-    await writeKeyFile(newKeyPath, secretKeyFromSeed("ed25519", randomBytes(32)), passphrase);
+    await generateKeyFile(newKeyPath, passphrase);
     const key = bytesToHex(await readPublicKey(newKeyPath));
-    // N-47: Finish installing a fetched state, if there is one.
+    // N-47: If state sync completed just before the node stopped, move its database into place.
     installImport(paths.chain);
-    // An interrupted earlier run may have left only the new WAL.
+    // Also search `newWal`, because an interrupted earlier recovery may have deleted the old WAL.
     const { checkpoint, isStranded } = await salvage(paths.chain, chain, [paths.wal, newWal]);
     rmSync(newWal, { recursive: true, force: true });
     if (checkpoint !== undefined) await createCheckpointWal(newWal, chain, checkpoint);
-    // From here on the old key cannot start, because the has-signed marker is removed last.
+    // Without a WAL, the has-signed marker (N-12) stops the old key from starting. The marker is removed
+    // last.
     rmSync(paths.wal, { recursive: true, force: true });
     if (isStranded) renameSync(paths.chain, `${paths.chain}.${previousKey.slice(0, 16)}`);
     copyFileSync(paths.validatorKey, join(home, "config", `validator_key.${previousKey.slice(0, 16)}.json`));
     renameSync(newKeyPath, paths.validatorKey);
-    await syncDirectory(dirname(paths.validatorKey));
-    // Install the WAL only now. The old key must never start with a WAL that lacks its votes.
+    syncDirectoryOf(paths.validatorKey);
+    // Install the WAL only after the new key. The old key must never start with a WAL that lacks its votes.
     if (checkpoint !== undefined) renameSync(newWal, paths.wal);
     rmSync(paths.signed, { force: true });
     return { home, chainId: genesis.chainId, key, previousKey };

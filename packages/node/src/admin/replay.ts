@@ -1,19 +1,36 @@
+/** Re-executes stored blocks, for `touchmark-node verify` and `touchmark-node rollback`. */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { assert, Height, must } from "@touchmark/core";
-import { type AppliedBlock, Engine, registry, Snapshot, StateStore } from "@touchmark/state";
+import { assert, equalBytes, Height, must } from "@touchmark/core";
+import {
+  type AppliedBlock,
+  diffStores,
+  Engine,
+  headOf,
+  registry,
+  SINGLETON_KEY,
+  Snapshot,
+  StateStore,
+  type Write,
+} from "@touchmark/state";
+import { rollbackWrites } from "../execution/block-records.ts";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
+import { discardImport } from "../execution/state-import.ts";
 import {
   type BlockRecord,
+  decodeRecord,
+  decodeTableKey,
   firstStoredHeight,
   type RecordSource,
   readItems,
   readRecord,
+  tableKey,
   tables,
 } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
-import { importChunks, SnapshotFile, type StateChunks } from "./snapshot-file.ts";
+import { openStoppedChain, readWalRecords, type StoppedChain } from "./databases.ts";
+import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
 
 /** N-110: Re-executes stored blocks on a temporary state next to the chain database. */
 export class Replay {
@@ -29,8 +46,7 @@ export class Replay {
   }
 
   /**
-   * Starts from the given chunks, or from genesis. Deletes anything that an earlier run left in the
-   * directory.
+   * Starts from the state in `chunks`, or from genesis. Deletes whatever an earlier run left in `directory`.
    */
   static async start(
     start: ChainGenesis,
@@ -88,10 +104,7 @@ async function destroyStore(store: LevelStore): Promise<void> {
 export function storedBlock(source: RecordSource, height: Height) {
   const block = readRecord(source, tables.blocks, height);
   if (block === undefined)
-    throw new NodeError("STORE_CORRUPT", {
-      at: source.path,
-      detail: `block ${height} is missing`,
-    });
+    throw new NodeError("STORE_CORRUPT", { at: source.path, detail: `block ${height} is missing` });
   return { block, bodies: [...readItems(source, tables.bodies, height, block.transactions.length)] };
 }
 
@@ -100,9 +113,9 @@ export interface ReplayOptions {
   readonly source: RecordSource;
   /** Path of a snapshot file to start from. */
   readonly snapshot: string | undefined;
-  /** The target height. The base state must not be above it. */
+  /** The height to replay up to. The state that the replay starts from must not be above it. */
   readonly to: Height;
-  /** `newest` replays as few blocks as possible, `oldest` as many as possible. */
+  /** Which available state to start from: `newest` replays the fewest blocks, `oldest` the most. */
   readonly from: "newest" | "oldest";
 }
 
@@ -142,7 +155,8 @@ export async function startReplay(options: ReplayOptions): Promise<Replay> {
 function copiesIn(directory: string): readonly Height[] {
   const names = existsSync(directory) ? readdirSync(directory) : [];
   return names
-    .flatMap((name) => (Height.is(Number(name)) ? [Height.of(Number(name))] : []))
+    .map(Number)
+    .filter(Height.is)
     .sort((a, b) => a - b);
 }
 
@@ -156,4 +170,100 @@ async function fromCopy(start: ChainGenesis, directory: string, path: string): P
   } finally {
     await store.close();
   }
+}
+
+export interface RollbackOptions {
+  readonly home: string;
+  readonly to: Height;
+  /** A snapshot file to replay from if early blocks have been pruned. */
+  readonly snapshot: string | undefined;
+}
+
+export interface RollbackResult {
+  readonly from: Height;
+  readonly to: Height;
+  readonly executed: number;
+}
+
+/**
+ * N-111: Resets the chain database to an earlier height in one atomic write. The WAL is not changed, so the
+ * next start executes the same blocks again. This repairs damage from a software or disk fault and cannot
+ * undo a final block.
+ */
+export async function rollback(
+  { home, to, snapshot }: RollbackOptions,
+  onProgress: (height: Height) => void,
+): Promise<RollbackResult> {
+  const chain = await openStoppedChain(home);
+  const { start, source } = chain;
+  try {
+    const from = headOf(source)?.height ?? Height.of(0);
+    if (to > from)
+      throw new NodeError("ROLLBACK_TOO_FAR", { at: home, detail: `the chain is at height ${from}` });
+    await checkTarget(chain, to);
+    const replay = await startReplay({ start, source, snapshot, to, from: "newest" });
+    try {
+      const baseHeight = replay.height;
+      while (replay.height < to) {
+        replayNextBlock(chain, replay);
+        onProgress(replay.height);
+      }
+      discardImport(chain.paths.chain);
+      source.write([...diffStores(source, replay.store), ...executionDeletions(chain, to, from)]);
+      return { from, to, executed: to - baseHeight };
+    } finally {
+      await replay.close();
+    }
+  } finally {
+    await chain.close();
+  }
+}
+
+/** Y-1: The node restarts from a WAL checkpoint, so the target must not be below the oldest one. */
+async function checkTarget({ paths, start, source }: StoppedChain, to: Height): Promise<void> {
+  const records = await readWalRecords(paths.wal, start.chain);
+  const heights = records.flatMap((it) => (it.kind === "checkpoint" ? [it.checkpoint.finality.height] : []));
+  const oldest = Math.min(...heights);
+  const first = firstStoredHeight(source);
+  const tooFar = (detail: string) => new NodeError("ROLLBACK_TOO_FAR", { at: source.path, detail });
+  if (heights.length > 0 && to < oldest) throw tooFar(`the WAL starts at height ${oldest}`);
+  if (to < first - 1) throw tooFar(`the stored blocks start at height ${first}`);
+}
+
+function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
+  const { block, bodies } = storedBlock(source, Height.of(replay.height + 1));
+  const { stateRoot } = replay.apply(block, bodies);
+  const stored = readRecord(source, tables.outcomes, block.height)?.stateRoot;
+  if (stored !== undefined && equalBytes(stored, stateRoot)) return;
+  const detail = `replaying height ${block.height} gives a different state root than the stored one; roll back below that height`;
+  throw new NodeError("STATE_DIVERGED", { at: source.path, detail });
+}
+
+/**
+ * N-115: Deletes the state history above `to`. A history that began above `to` restarts at the next start.
+ */
+function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
+  const { history, earliestState } = tables;
+  const historyStart = readRecord(source, earliestState, SINGLETON_KEY);
+  const writes: Write[] = [];
+  if (historyStart !== undefined && historyStart > to)
+    writes.push({ key: tableKey(earliestState, SINGLETON_KEY), value: undefined });
+  for (const { key } of source.entries(history.number)) {
+    if (decodeTableKey(history, key, source.path).height > to) writes.push({ key, value: undefined });
+  }
+  return writes;
+}
+
+/** Deletes the execution results above `to`. Certificates and archived batches are kept. */
+function executionDeletions({ source }: StoppedChain, to: Height, from: Height): readonly Write[] {
+  const writes: Write[] = [];
+  for (let height = to + 1; height <= from; height++)
+    writes.push(...rollbackWrites(source, Height.of(height)));
+  // A validator set change at height h is recorded by block h + 1, so the change at `to` is deleted too.
+  const { number, name, value } = tables.setChanges;
+  for (const entry of source.entries(number)) {
+    const { height } = decodeRecord({ name, value }, entry.value, source.path);
+    if (height >= to) writes.push({ key: entry.key, value: undefined });
+  }
+  return [...writes, ...historyDeletions(source, to)];
 }

@@ -1,17 +1,55 @@
-/** `touchmark-node snapshot export` and `snapshot import`. */
-import { existsSync, rmSync } from "node:fs";
+/** `touchmark-node snapshot export` and `snapshot import`, and the snapshot file format. */
+import { closeSync, existsSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import type { SetChange } from "@touchmark/consensus";
-import { Epoch, type Height } from "@touchmark/core";
-import { toStateRoot } from "@touchmark/state";
+import {
+  type Checkpoint,
+  type Chunk,
+  Committee,
+  chunkDigest,
+  chunkDigests,
+  chunk as consensusChunk,
+  type Manifest,
+  type Message,
+  MessageVerifier,
+  message,
+  type SetChange,
+  snapshotOf,
+} from "@touchmark/consensus";
+import {
+  decode,
+  Epoch,
+  encode,
+  equalBytes,
+  type Height,
+  isRejection,
+  u32ToBytes,
+  utf8ToBytes,
+} from "@touchmark/core";
+import { nativeVerifier } from "@touchmark/core/native";
+import {
+  type Chain,
+  type ImportCode,
+  MemoryStore,
+  numberOfKey,
+  recent,
+  SnapshotImport,
+  type StateHead,
+  type Store,
+  toStateRoot,
+  type Write,
+} from "@touchmark/state";
 import { homePaths, readGenesis } from "../config/home.ts";
-import { readChainGenesis } from "../execution/chain-genesis.ts";
+import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport, StateImport } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
-import type { SnapshotRequest, SnapshotResponse } from "../sync/snapshot-protocol.ts";
+import type {
+  ImportChunk,
+  ImportNeeds,
+  SnapshotRequest,
+  SnapshotResponse,
+} from "../sync/snapshot-protocol.ts";
 import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint } from "./databases.ts";
-import { invalidSnapshot, nextChunk, SnapshotFile, writeSnapshotFile } from "./snapshot-file.ts";
 
 export interface ExportedSnapshot {
   readonly snapshot: string;
@@ -69,7 +107,7 @@ export async function exportSnapshot(
   }
 }
 
-/** N-86: All changes since genesis, because genesis is all that the importer trusts. */
+/** N-86: All validator set changes since genesis. The importer trusts only the genesis validators. */
 async function setChangesOf(reader: ChainReader, at: string): Promise<readonly SetChange[]> {
   const changes = await reader.setChanges(Epoch.of(0), SET_CHANGES_MAX + 1);
   if (changes === undefined)
@@ -110,5 +148,194 @@ export async function importSnapshot(home: string, path: string): Promise<Import
     return { home, height: file.head.height };
   } finally {
     file.close();
+  }
+}
+
+// The snapshot file format, and verified import of state chunks.
+
+type ChunkBytes = Uint8Array | undefined;
+
+/** T-10: A source of state chunks: a local state copy, a snapshot file or a running node. */
+export interface StateChunks {
+  readonly head: StateHead;
+  /** The chunk that contains the state entry whose key hashes to `at`. */
+  chunk(at: Uint8Array): ChunkBytes | Promise<ChunkBytes>;
+  list(of: Height): ChunkBytes | Promise<ChunkBytes>;
+}
+
+export function invalidSnapshot(at: string, detail: string): NodeError {
+  return new NodeError("SNAPSHOT_INVALID", { at, detail });
+}
+
+/** Fetches what an import needs next: a state chunk, or else one height's list of recent transactions. */
+export async function nextChunk(
+  chunks: StateChunks,
+  { chunk, lists }: ImportNeeds,
+  at: string,
+): Promise<ImportChunk> {
+  const [of] = lists;
+  const bytes = await (chunk === undefined ? of && chunks.list(of) : chunks.chunk(chunk));
+  if (bytes === undefined) throw invalidSnapshot(at, "a chunk is missing");
+  return chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
+}
+
+/**
+ * T-12: Imports a state into an empty store. Each chunk is verified against the root, and an invalid one
+ * throws.
+ */
+export async function importChunks(
+  chain: Pick<Chain, "hasher" | "chainId">,
+  store: Store,
+  chunks: StateChunks,
+  { at, onChunk = () => undefined }: { readonly at: string; readonly onChunk?: (bytes: Uint8Array) => void },
+): Promise<void> {
+  const importer = SnapshotImport.begin(chain, store, chunks.head);
+  if (isRejection(importer)) throw invalidSnapshot(at, `${importer}`);
+  while (!importer.isComplete) {
+    const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);
+    const result =
+      chunk.kind === "list" ? importer.acceptList(chunk.of, chunk.bytes) : importer.acceptChunk(chunk.bytes);
+    if (isRejection<ImportCode>(result)) throw invalidSnapshot(at, `${result}`);
+    onChunk(chunk.bytes);
+  }
+}
+
+type SnapshotMessage = Extract<Message, { readonly kind: "snapshot" }>;
+
+const FORMAT = utf8ToBytes("touchmark snapshot 1");
+const LENGTH_BYTES = 4;
+/** Limit on one entry of the file. The largest entries are lists of recent transactions. */
+const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
+
+/**
+ * Lets an export simulate an import cheaply: keeps only the entries that name the recent-transaction lists.
+ */
+class ListIndexStore extends MemoryStore {
+  override write(batch: readonly Write[]): void {
+    super.write(batch.filter(({ key }) => [0, recent.number].includes(numberOfKey(key))));
+  }
+}
+
+export interface SnapshotContents {
+  /** The checkpoint, without the messages that this validator signed (`retained`). */
+  readonly checkpoint: Omit<Checkpoint, "retained">;
+  /** N-86: Every validator set change up to the checkpoint. */
+  readonly changes: readonly SetChange[];
+  readonly state: StateChunks;
+}
+
+/**
+ * N-113: Writes a snapshot file, which is a sequence of length-prefixed entries:
+ * 1. The format name.
+ * 2. A `snapshot` message (Y-1) with the finality certificate and the set changes since genesis.
+ * 3. The chunks of consensus state.
+ * 4. The ledger state chunks and lists, in the order in which an import requests them.
+ */
+export async function writeSnapshotFile(
+  start: ChainGenesis,
+  to: string,
+  contents: SnapshotContents,
+): Promise<void> {
+  const { checkpoint, changes, state } = contents;
+  const { finality, manifest, chunks } = checkpoint;
+  const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };
+  verifyHeader(start, header, to);
+  const tempPath = `${to}.new`;
+  const file = openSync(tempPath, "w", 0o600);
+  const writeEntry = (bytes: Uint8Array): void => {
+    writeSync(file, u32ToBytes(bytes.length));
+    writeSync(file, bytes);
+  };
+  try {
+    for (const bytes of [FORMAT, encode(message, header), ...chunks.map((it) => encode(consensusChunk, it))])
+      writeEntry(bytes);
+    await importChunks(start.chain, new ListIndexStore(), state, { at: to, onChunk: writeEntry });
+    fsyncSync(file);
+    renameSync(tempPath, to);
+  } finally {
+    closeSync(file);
+    if (existsSync(tempPath)) rmSync(tempPath);
+  }
+}
+
+/**
+ * Verifies the header's certificate, following the validator set changes from genesis to find its signers.
+ */
+function verifyHeader({ chain, genesis }: ChainGenesis, header: SnapshotMessage, at: string): void {
+  const committeeOf = (epoch: SnapshotMessage["knownEpoch"]) =>
+    epoch === header.knownEpoch && epoch === 0 ? new Committee(epoch, genesis.validators) : undefined;
+  const result = new MessageVerifier(chain, committeeOf, nativeVerifier).verify(header);
+  if (isRejection(result)) throw invalidSnapshot(at, `${result}`);
+}
+
+/** N-113: Reads a snapshot file sequentially. The file is untrusted, and every entry is verified. */
+export class SnapshotFile implements StateChunks {
+  readonly head: StateHead;
+  readonly finality: SnapshotMessage["finality"];
+  readonly checkpoint: Checkpoint;
+  private readonly path: string;
+  private readonly file: number;
+
+  private constructor(start: ChainGenesis, path: string, file: number) {
+    this.path = path;
+    this.file = file;
+    if (!equalBytes(this.readEntry(), FORMAT))
+      throw invalidSnapshot(path, "not a snapshot file, or an unsupported format version");
+    const header = decode(message, this.readEntry());
+    if (isRejection(header) || header.kind !== "snapshot")
+      throw invalidSnapshot(path, "the header is corrupt");
+    verifyHeader(start, header, path);
+    const { finality, manifest, changes } = header;
+    const snapshot = snapshotOf(start.chain, manifest, this.chunks(start, manifest));
+    this.finality = finality;
+    this.head = { height: finality.height, root: toStateRoot(finality.stateRoot) };
+    this.checkpoint = { ...snapshot, finality, epochEnds: changes, retained: [] };
+  }
+
+  static open(start: ChainGenesis, path: string): SnapshotFile {
+    const file = openSync(path, "r");
+    try {
+      return new SnapshotFile(start, path, file);
+    } catch (error) {
+      closeSync(file);
+      throw error;
+    }
+  }
+
+  chunk(): Uint8Array {
+    return this.readEntry();
+  }
+
+  list(_of: Height): Uint8Array {
+    return this.readEntry();
+  }
+
+  close(): void {
+    closeSync(this.file);
+  }
+
+  private chunks({ chain }: ChainGenesis, manifest: Manifest): readonly Chunk[] {
+    return chunkDigests(manifest).map((digest) => {
+      const found = decode(consensusChunk, this.readEntry());
+      if (!isRejection(found) && equalBytes(chunkDigest(chain, found), digest)) return found;
+      throw invalidSnapshot(this.path, "the consensus state does not match its signed digest");
+    });
+  }
+
+  private readEntry(): Uint8Array {
+    const length = this.read(LENGTH_BYTES);
+    const size = new DataView(length.buffer).getUint32(0);
+    if (size > ENTRY_BYTES_MAX) throw invalidSnapshot(this.path, "an entry has an invalid length");
+    return this.read(size);
+  }
+
+  private read(size: number): Uint8Array {
+    const bytes = new Uint8Array(size);
+    for (let at = 0; at < size; ) {
+      const count = readSync(this.file, bytes, at, size - at, null);
+      if (count === 0) throw invalidSnapshot(this.path, "the file is truncated");
+      at += count;
+    }
+    return bytes;
   }
 }

@@ -3,12 +3,11 @@
 import { availableParallelism } from "node:os";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { blockHash, Committee, type FinalityCertificate, MessageVerifier } from "@touchmark/consensus";
-import { bytesToHex, type Digest, equalBytes, Height, isRejection, must } from "@touchmark/core";
+import { bytesToHex, equalBytes, Height, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import type { AppliedBlock } from "@touchmark/state";
 import { type ChainGenesis, toValidatorKeys } from "../execution/chain-genesis.ts";
 import { type BlockRecord, readItems, readRecord, tables } from "../execution/tables.ts";
-import type { NodeError } from "../runtime/errors.ts";
 import { openState } from "../storage/level-store.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
 import { openStoppedChain, type StoppedChain } from "./databases.ts";
@@ -51,26 +50,21 @@ const UNCERTIFIED_MAX = 16;
 
 /**
  * N-110: Replays every stored block and compares the bodies, block hash, receipts, roots and certificate with
- * the stored ones. Validator sets are derived from the replay itself. Starting from genesis, a quorum of each
- * set is trusted only for the order and, unless `checkSignatures` is set, for sender signatures.
+ * the stored ones. Validator sets are derived from the replay itself. The validators' certificates are
+ * trusted only for the transaction order and, unless `checkSignatures` is set, for the validity of sender
+ * signatures.
  */
 export async function verifyChain(
-  options: VerifyOptions,
+  { home, snapshot, checkSignatures }: VerifyOptions,
   onProgress: (progress: VerifyProgress) => void,
 ): Promise<VerifySummary> {
-  const chain = await openStoppedChain(options.home);
+  const chain = await openStoppedChain(home);
   try {
     const { start, source } = chain;
     // L-23: Opening the state checks that the stored entries match the root of the last block.
     const { head } = openState(start.chain, source);
-    const replay = await startReplay({
-      start,
-      source,
-      snapshot: options.snapshot,
-      to: head.height,
-      from: "oldest",
-    });
-    const senders = options.checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
+    const replay = await startReplay({ start, source, snapshot, to: head.height, from: "oldest" });
+    const senders = checkSignatures ? new SignatureChecker(start.chain.chainId) : undefined;
     try {
       return await new ChainVerifier(chain, replay, senders).run(head.height, onProgress);
     } finally {
@@ -117,23 +111,15 @@ class ChainVerifier {
     }
     await this.senders?.drain();
     const seconds = Math.round(performance.now() - startedAt) / 1_000;
-    // Signatures are checked only for blocks that otherwise match, so a bad signature is always the earlier
-    // difference.
+    // Signatures are checked only for blocks that otherwise match, so a bad one precedes any other mismatch.
     const difference =
       this.senders?.first ?? (detail === undefined ? this.uncertified(to) : { height, detail });
-    return {
-      from,
-      to,
-      transactions: this.transactions,
-      certificates: this.certificates,
-      certifiedTo: this.certifiedTo,
-      signatures: this.senders?.count ?? 0,
-      seconds,
-      difference,
-    };
+    const { transactions, certificates, certifiedTo } = this;
+    const signatures = this.senders?.verifiedCount ?? 0;
+    return { from, to, transactions, certificates, certifiedTo, signatures, seconds, difference };
   }
 
-  /** Blocks without a certificate could have been forged by anyone. */
+  /** Reports too long a run of uncertified blocks at the end of the chain, since anyone could forge those. */
   private uncertified(to: Height): Difference | undefined {
     if (to - this.certifiedTo <= UNCERTIFIED_MAX) return undefined;
     const detail = "no certificate covers this or any later height";
@@ -215,17 +201,13 @@ class ChainVerifier {
   }
 }
 
-function compareDigests(
-  label: string,
-  stored: Digest | Uint8Array,
-  expected: Uint8Array,
-): string | undefined {
+function compareDigests(label: string, stored: Uint8Array, expected: Uint8Array): string | undefined {
   return equalBytes(stored, expected)
     ? undefined
     : `${label} is stored as ${bytesToHex(stored)}, expected ${bytesToHex(expected)}`;
 }
 
-/** Transactions per group. Execution runs at most two groups ahead of verification. */
+/** Signatures are awaited in groups of this many. The replay runs at most two groups ahead of them. */
 const GROUP_SIZE = 1_024;
 
 /** The first height at which the stored chain differs from what was signed. */
@@ -248,20 +230,15 @@ class SignatureChecker {
   private previousGroup: Promise<unknown> = Promise.resolve();
   /** Stays short, because the replay stops at the first known failure. */
   private readonly failures: SignatureFailure[] = [];
-  private verifiedCount = 0;
+  verifiedCount = 0;
 
   constructor(chainId: string) {
-    const { promise, reject } = Promise.withResolvers<never>();
-    const onFailure = (error: NodeError): void => reject(error);
+    const { promise, reject: onFailure } = Promise.withResolvers<never>();
     // Leave one core for the replay.
     this.pool = new VerifierPool({ chainId, threads: Math.max(1, availableParallelism() - 1), onFailure });
     this.failed = promise;
     // The rejection is handled where results are awaited.
     promise.catch(() => undefined);
-  }
-
-  get count(): number {
-    return this.verifiedCount;
   }
 
   /** The earliest known failure in chain order. Workers finish out of order. */
@@ -279,7 +256,7 @@ class SignatureChecker {
     // Drop the results, or the race against `failed` would keep them in memory.
     this.previousGroup = Promise.all(currentGroup).then(() => undefined);
     this.currentGroup = [];
-    // The pool dispatches its queue at the end of an event loop turn.
+    // Yield, because the pool sends queued work to its threads only at the end of an event loop iteration.
     await nextTurn();
     await Promise.race([previousGroup, this.failed]);
   }

@@ -4,8 +4,13 @@ import { encode, type Height, must, unpackList } from "@touchmark/core";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, serializeError, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
-import { API_ORIGIN, type ApiMethods, type NodeMethods } from "./node-link.ts";
-import type { ListenAddress, NodeLink } from "./ports.ts";
+import {
+  API_ORIGIN,
+  type ApiMethods,
+  type ListenAddress,
+  type NodeLink,
+  type NodeMethods,
+} from "./node-link.ts";
 import type { ApiSettings } from "./server.ts";
 
 /** The functions that the consensus thread provides to the API. */
@@ -29,7 +34,7 @@ export interface ApiThreadOptions extends ApiConfig {
   readonly onFailure: (error: NodeError) => void;
 }
 
-/** N-70: Runs the API in its own thread, so that client requests never delay receive timestamps. */
+/** N-70: Runs the API in its own thread, so that requests never delay the timestamping of transactions. */
 export class ApiThread {
   apiPort = 0;
   metricsPort = 0;

@@ -1,10 +1,10 @@
 /** The entry point of the API thread. */
 import { workerData } from "node:worker_threads";
 import { finalityCertificate } from "@touchmark/consensus";
-import { assert, decode, isRejection, must } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ChainReader } from "../execution/chain-reader.ts";
-import { serializeError, workerPort } from "../runtime/worker-rpc.ts";
+import { decodeTrusted, serializeError, workerPort } from "../runtime/worker-rpc.ts";
 import type { ApiConfig } from "./api-thread.ts";
 import type { HttpServer } from "./http.ts";
 import { API_LIMITS } from "./limits.ts";
@@ -39,9 +39,7 @@ const link = connectToNode(workerPort(), limits.linkMs, {
     return { api: server.port, metrics: metricsServer.port };
   },
   final(height, encodedCertificate) {
-    const certificate = decode(finalityCertificate, encodedCertificate);
-    assert(!isRejection(certificate), "a certificate from the consensus thread must decode");
-    started().server.finality.final(height, certificate);
+    started().server.finality.final(height, decodeTrusted(finalityCertificate, encodedCertificate));
   },
   halted(diagnosis) {
     started().server.finality.halted = diagnosis;

@@ -25,13 +25,11 @@ export class BodyBudget {
   }
 }
 
-/** A decoded body and the bytes it holds in the budget. Release them after responding. */
-export interface ReceivedBody<T> {
-  readonly value: T;
+/** A decoded body. After responding, release its `reservedBytes` from the `BodyBudget`. */
+export interface ReceivedBody {
+  readonly value: unknown;
   readonly reservedBytes: number;
 }
-
-const NO_BODY: ReceivedBody<undefined> = { value: undefined, reservedBytes: 0 };
 
 function hasBody({ headers }: IncomingMessage): boolean {
   return headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
@@ -45,22 +43,16 @@ function mediaTypeOf({ headers }: IncomingMessage): string {
   return isUtf8 && !isEncoded ? type.trim() : "";
 }
 
-/** N-71: Reads the body of a route, and rejects a body if the route takes none. */
+/** N-71: Reads and decodes a request's body. If the route takes no body, sending one is an error. */
 export async function readBody(
   request: IncomingMessage,
   formats: BodyFormats<unknown> | undefined,
   budget: BodyBudget,
-): Promise<ReceivedBody<unknown>> {
-  if (formats !== undefined) return await readForm(request, formats, budget);
-  if (hasBody(request)) throw new Problem("BODY_UNEXPECTED");
-  return NO_BODY;
-}
-
-async function readForm<T>(
-  request: IncomingMessage,
-  formats: BodyFormats<T>,
-  budget: BodyBudget,
-): Promise<ReceivedBody<T>> {
+): Promise<ReceivedBody> {
+  if (formats === undefined) {
+    if (hasBody(request)) throw new Problem("BODY_UNEXPECTED");
+    return { value: undefined, reservedBytes: 0 };
+  }
   const type = mediaTypeOf(request);
   const isJson = type === "application/json";
   if (!isJson && type !== "application/octet-stream") throw new Problem("UNSUPPORTED_MEDIA_TYPE", type);

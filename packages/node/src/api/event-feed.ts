@@ -3,11 +3,10 @@
 import type { Writable } from "node:stream";
 import { feedEvent } from "@touchmark/client";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
-import type { IndexedEvent } from "../execution/chain-reader.ts";
+import type { ChainReader, IndexedEvent } from "../execution/chain-reader.ts";
 import { isBlocksPruned } from "../runtime/errors.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
-import type { ChainReads } from "./ports.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
 
 /** N-73: A position in the feed: after the first `index` events of `height`. */
@@ -31,6 +30,8 @@ function cursorToText({ height, index }: Cursor): string {
 
 const PAGE_EVENTS = 256;
 const CACHED_PAGES = 64;
+
+type EventStore = Pick<ChainReader, "outcome" | "events">;
 
 interface Scan {
   readonly height: Height;
@@ -57,14 +58,14 @@ function toSseMessage(stored: IndexedEvent): string {
 
 /** N-73: Caches pages of serialised events, so recent events are encoded once for all subscribers. */
 export class EventPageCache {
-  private readonly chain: ChainReads;
+  private readonly chain: EventStore;
   private readonly pages = new Map<string, readonly string[]>();
   /**
    * The iterator of the last page read. Reusing it avoids scanning the block from its start for each page.
    */
   private scan: Scan | undefined;
 
-  constructor(chain: ChainReads) {
+  constructor(chain: EventStore) {
     this.chain = chain;
   }
 
@@ -112,7 +113,7 @@ const EMPTY_HEIGHTS_MAX = 1_024;
 const RECONNECT_MS = 1_000;
 
 interface EventFeedOptions {
-  readonly chain: ChainReads;
+  readonly chain: EventStore;
   readonly finality: FinalityTracker;
   readonly limits: ApiLimits;
   /** Called when stored events cannot be read. */
@@ -122,28 +123,24 @@ interface EventFeedOptions {
 /**
  * N-73: Streams the events of final heights in order, each exactly once. A subscriber is a cursor and a
  * connection, with no queue: events are read from the database when the connection can accept them. A slow
- * subscriber therefore uses no memory and misses no events.
+ * subscriber therefore builds up no backlog in memory and misses no events.
  */
 export class EventFeed {
   private readonly pages: EventPageCache;
-  private readonly finality: FinalityTracker;
-  private readonly limits: ApiLimits;
+  private readonly options: EventFeedOptions;
   private readonly subscribers = new Set<Subscriber>();
   private readonly heartbeat: NodeJS.Timeout;
-  private readonly onFailure: (error: unknown) => void;
 
-  constructor({ chain, finality, limits, onFailure }: EventFeedOptions) {
+  constructor(options: EventFeedOptions) {
+    const { chain, finality, limits } = options;
+    this.options = options;
     this.pages = new EventPageCache(chain);
-    this.finality = finality;
-    this.limits = limits;
-    this.onFailure = onFailure;
     finality.onFinal(() => {
       for (const subscriber of this.subscribers) subscriber.pump();
     });
     this.heartbeat = setInterval(() => {
       for (const subscriber of this.subscribers) subscriber.heartbeat();
-    }, limits.heartbeatMs);
-    this.heartbeat.unref();
+    }, limits.heartbeatMs).unref();
   }
 
   get size(): number {
@@ -152,13 +149,14 @@ export class EventFeed {
 
   /** The cursor after the last final event. */
   get latest(): Cursor {
-    const { finalHeight } = this.finality;
+    const { finalHeight } = this.options.finality;
     return { height: finalHeight, index: this.pages.countOf(finalHeight) ?? 0 };
   }
 
-  /** Throws a problem if the subscription cannot be opened. Call this before sending response headers. */
+  /** Throws a `Problem` if the subscription cannot be opened. Call this before sending response headers. */
   check({ height, index }: Cursor, address: string): void {
-    const { finality, limits, pages } = this;
+    const { finality, limits } = this.options;
+    const { pages } = this;
     if (height > finality.finalHeight) throw new Problem("CURSOR_AHEAD");
     const count = pages.countOf(height);
     const next = Height.of(height + 1);
@@ -173,8 +171,8 @@ export class EventFeed {
   }
 
   open(response: FeedSink, cursor: Cursor, address: string): void {
-    const { pages, finality, limits, subscribers, onFailure } = this;
-    const subscriber = new Subscriber({ response, address, pages, finality, limits, onFailure }, cursor);
+    const { options, pages, subscribers } = this;
+    const subscriber = new Subscriber({ ...options, response, address, pages }, cursor);
     subscribers.add(subscriber);
     response.once("close", () => {
       subscribers.delete(subscriber);
@@ -189,13 +187,10 @@ export class EventFeed {
   }
 }
 
-interface SubscriberOptions {
+interface SubscriberOptions extends EventFeedOptions {
   readonly response: FeedSink;
   readonly address: string;
   readonly pages: EventPageCache;
-  readonly finality: FinalityTracker;
-  readonly limits: ApiLimits;
-  readonly onFailure: (error: unknown) => void;
 }
 
 class Subscriber {
@@ -220,7 +215,7 @@ class Subscriber {
     this.pump();
   }
 
-  /** Writes events until the connection is full, yielding between pages. */
+  /** Writes events until the connection's buffer is full, yielding to the event loop between pages. */
   pump(): void {
     if (this.isScheduled || this.isFull || this.hasEnded) return;
     const text = this.read();
@@ -257,12 +252,11 @@ class Subscriber {
     try {
       return this.next();
     } catch (error) {
-      if (isBlocksPruned(error)) {
-        this.end();
-        return undefined;
+      if (isBlocksPruned(error)) this.end();
+      else {
+        this.options.onFailure(error);
+        this.options.response.destroy();
       }
-      this.options.onFailure(error);
-      this.options.response.destroy();
       return undefined;
     }
   }

@@ -1,8 +1,8 @@
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
 import { byteAt, bytesToKey, Height, Nanos, type Txid } from "@touchmark/core";
 import type { Receipt, Transaction } from "@touchmark/state";
+import type { ChainReader } from "../execution/chain-reader.ts";
 import type { BlockRecord } from "../execution/tables.ts";
-import type { ChainReads } from "./ports.ts";
 
 /** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
 
@@ -17,7 +17,7 @@ function bitOf(txid: Txid, at: number): number {
 
 /** False positives are possible, false negatives are not. */
 class BloomFilter {
-  /** The filter covers all blocks with a later horizon, up to the start of the next filter. */
+  /** The filter holds the txids of blocks whose horizon is after this time, until the next filter starts. */
   readonly since: Nanos;
   private readonly bits = new Uint8Array(FILTER_BITS / 8);
 
@@ -71,7 +71,9 @@ export class FinalTxidFilter {
 }
 
 type WaitResult =
-  /** `receipt` is set if all receipts of the block were read in one pass. */
+  /**
+   * `receipt` is set if it has already been read with the rest of the block. Otherwise the caller reads it.
+   */
   | { readonly kind: "final"; readonly height: Height; readonly receipt: Receipt | undefined }
   | { readonly kind: "expired" }
   | { readonly kind: "late" };
@@ -85,7 +87,7 @@ interface Waiter {
 const BULK_READ_RATIO = 8;
 /** Recent certificates are cached because they may not be on disk yet. */
 const CACHED_CERTIFICATES = 64;
-/** If more heights than this become final at once, their blocks are read only while a request is waiting. */
+/** If more heights than this become final at once, skip reading their blocks unless a request is waiting. */
 const UNAWAITED_BLOCKS_MAX = 64;
 
 /** O-2: The longest validity period of a transaction. */
@@ -93,30 +95,26 @@ const VALIDITY_MAX = defaultParams(1).ttl;
 
 /** N-71: The final height as seen by the API, and the requests that wait for it to advance. */
 export class FinalityTracker {
-  private readonly chain: ChainReads;
+  private readonly chain: ChainReader;
   private readonly waiters = new Map<string, Set<Waiter>>();
   private readonly certificates = new Map<number, FinalityCertificate>();
   private readonly listeners = new Set<() => void>();
   private readonly txids = new FinalTxidFilter(VALIDITY_MAX);
-  private height: Height;
+  finalHeight: Height;
   private cachedHorizon: { readonly height: Height; readonly horizon: Nanos | undefined } | undefined;
   /** The earliest `validUntil` of any waiter. */
   private firstExpiry: Nanos | undefined;
   halted: string | undefined;
   waiting = 0;
 
-  constructor(chain: ChainReads, finalHeight: Height) {
+  constructor(chain: ChainReader, finalHeight: Height) {
     this.chain = chain;
-    this.height = finalHeight;
-  }
-
-  get finalHeight(): Height {
-    return this.height;
+    this.finalHeight = finalHeight;
   }
 
   /** The horizon of the final height. Undefined at genesis. */
   get horizon(): Nanos | undefined {
-    const { height } = this;
+    const height = this.finalHeight;
     if (this.cachedHorizon?.height !== height)
       this.cachedHorizon = { height, horizon: this.chain.block(height)?.horizon };
     return this.cachedHorizon.horizon;
@@ -139,11 +137,9 @@ export class FinalityTracker {
     return prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
   }
 
-  /**
-   * N-131: False means that no final block has the transaction. True means that the database must be checked.
-   */
+  /** N-131: False if no final block can contain the transaction. If true, the database must be checked. */
   mayBeFinal(transaction: Pick<Transaction, "txid" | "validUntil">): boolean {
-    return !this.txids.excludes(transaction, this.height);
+    return !this.txids.excludes(transaction, this.finalHeight);
   }
 
   certificate(height: Height): Promise<FinalityCertificate | undefined> {
@@ -157,7 +153,7 @@ export class FinalityTracker {
 
   /** Resolves to true when the height is final, or to false after `ms` milliseconds. */
   waitForHeight(height: Height, ms: number): Promise<boolean> {
-    if (height <= this.height) return Promise.resolve(true);
+    if (height <= this.finalHeight) return Promise.resolve(true);
     return new Promise((resolve) => {
       const end = (isReached: boolean): void => {
         clearTimeout(timer);
@@ -165,7 +161,7 @@ export class FinalityTracker {
         resolve(isReached);
       };
       const listen = (): void => {
-        if (height <= this.height) end(true);
+        if (height <= this.finalHeight) end(true);
       };
       const timer = setTimeout(() => end(false), ms);
       this.listeners.add(listen);
@@ -173,11 +169,11 @@ export class FinalityTracker {
   }
 
   final(height: Height, certificate: FinalityCertificate): void {
-    if (height <= this.height) return;
+    if (height <= this.finalHeight) return;
     this.certificates.set(height, certificate);
     this.certificates.delete(height - CACHED_CERTIFICATES);
-    const before = this.height;
-    this.height = height;
+    const before = this.finalHeight;
+    this.finalHeight = height;
     const isSmallStep = height - before <= UNAWAITED_BLOCKS_MAX;
     for (let at = before + 1; at <= height && (isSmallStep || this.waiting > 0); at++) {
       const block = this.chain.block(Height.of(at));

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { NodeError } from "../runtime/errors.ts";
 import type { ApiLimits } from "./limits.ts";
-import type { ListenAddress } from "./ports.ts";
+import type { ListenAddress } from "./node-link.ts";
 import { Problem, problemText } from "./problems.ts";
 
 const CHECK_MS = 1_000;

@@ -16,11 +16,13 @@ export interface ApiLimits {
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
-  /** N-68: Batches from an overloading address are shed once an earlier batch of it has waited this long. */
+  /**
+   * N-68: While an overloading address has a batch that has waited this long, its new batches are rejected.
+   */
   readonly batchShedMs: number;
   /** Total size of all request bodies held in memory. */
   readonly bodyBytes: number;
-  /** Transactions that clients are waiting for. */
+  /** Maximum number of transactions whose outcome clients can be waiting for at once. */
   readonly waiting: number;
   readonly subscribers: number;
   readonly subscribersPerClient: number;
@@ -48,8 +50,6 @@ export const API_LIMITS: ApiLimits = {
   heartbeatMs: 15_000,
   slowSubscriberMs: 30_000,
 };
-
-export const PAGE_DEFAULT = 100;
 
 /** An upper bound on the size of `items` byte strings, `bytes` long in total, when encoded as hex in JSON. */
 export function jsonBytesMax(bytes: number, items: number): number {

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Metrics } from "../telemetry/metrics.ts";
 import { HttpServer } from "./http.ts";
 import type { ApiLimits } from "./limits.ts";
-import type { ListenAddress, NodeLink, NodeStatus } from "./ports.ts";
+import type { ListenAddress, NodeLink, NodeStatus } from "./node-link.ts";
 import { Problem, problemText } from "./problems.ts";
 
 export interface MetricsServerOptions {
@@ -26,7 +26,7 @@ function statusPage(isOk: boolean, text: string): Page {
   return { status: isOk ? 200 : 503, type: PLAIN, text: `${text}\n` };
 }
 
-/** P-2: The number of heights that can be in progress at once. A node within this distance is caught up. */
+/** P-2: Consensus works on up to this many heights at once, so a node that lags by no more is caught up. */
 const LAG_MAX = 4;
 
 /** A node is not ready if it is an isolated validator, or if it lags and would serve stale data. */

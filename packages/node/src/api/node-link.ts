@@ -1,11 +1,54 @@
 /** N-70: The calls between the API thread and the consensus thread. */
+
 import type { MessagePort } from "node:worker_threads";
-import { copyBytes, type Height, packList } from "@touchmark/core";
+import { copyBytes, type Epoch, type Height, packList, type Txid } from "@touchmark/core";
+import type { ClockReport } from "../clock/clock-monitor.ts";
+import type { EntryProof } from "../execution/executor-thread.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
+import type { PeerReport } from "../p2p/peer-manager.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { type RpcHandlers, WorkerRpc } from "../runtime/worker-rpc.ts";
-import type { NodeLink } from "./ports.ts";
 import { Problem, RETRY_AFTER } from "./problems.ts";
+
+export interface NodeStatus {
+  readonly key: Uint8Array;
+  readonly chainId: string;
+  readonly genesis: Uint8Array;
+  readonly version: string;
+  readonly isValidator: boolean;
+  readonly epoch: Epoch;
+  readonly finalHeight: Height;
+  readonly peers: number;
+  /** The size of the validator set. */
+  readonly validators: number;
+  /**
+   * A height that at least one honest validator reports as final. Undefined until enough validators have
+   * reported.
+   */
+  readonly networkHeight: Height | undefined;
+  /** The reason the node halted, if it has. */
+  readonly halted: string | undefined;
+}
+
+/** The calls that the API makes to the consensus thread. */
+export interface NodeLink {
+  /** N-61: Returns one result per transaction, in the same order. */
+  submit(transactions: readonly Uint8Array[]): Promise<readonly SubmitResult[]>;
+  /** The bytes of a transaction that this node has received but that is in no block yet. */
+  pendingTransaction(txid: Txid): Promise<Uint8Array | undefined>;
+  status(): Promise<NodeStatus>;
+  peers(): Promise<PeerReport>;
+  clocks(): Promise<ClockReport>;
+  metrics(): Promise<string>;
+  /** T-7: Returns a Merkle proof of the key's value, or of its absence, in the latest executed state. */
+  prove(key: Uint8Array): Promise<EntryProof>;
+}
+
+export interface ListenAddress {
+  readonly host: string;
+  /** 0 picks a free port. */
+  readonly port: number;
+}
 
 export const API_ORIGIN = { code: "API_FAILED", at: "api" } as const;
 
@@ -23,7 +66,9 @@ export interface ApiMethods {
   close(): Promise<void>;
 }
 
-/** Creates the API thread's end of the channel. A failed call becomes a problem for the client. */
+/**
+ * Creates the API thread's end of the channel. A failed call throws a `Problem`, which the client receives.
+ */
 export function connectToNode(
   port: MessagePort,
   timeoutMs: number,

@@ -1,4 +1,6 @@
 import {
+  BECH32M_CHARACTERS_MAX,
+  DIGEST_BYTES,
   Height,
   hexToBytes,
   type Id,
@@ -19,7 +21,7 @@ export interface Parameter<T> {
   readonly isRequired: boolean;
   /** Returns undefined if the text is invalid. */
   read(text: string): T | undefined;
-  readonly defaultValue: T;
+  readonly defaultValue?: T;
 }
 
 export type Parameters = Readonly<Record<string, Parameter<unknown>>>;
@@ -35,37 +37,26 @@ function readInteger(text: string, min: number, max: number): number | undefined
   return value >= min && value <= max ? value : undefined;
 }
 
-interface ParameterParser<T> {
-  readonly description: string;
-  readonly schema: JsonSchema;
-  read(text: string): T | undefined;
+type Parser<T> = Pick<Parameter<T>, "description" | "schema" | "read">;
+
+function required<T>(parser: Parser<T>): Parameter<T> {
+  return { ...parser, isRequired: true };
 }
 
-function required<T>({ description, schema, read }: ParameterParser<T>): Parameter<T> {
-  return {
-    description,
-    schema,
-    isRequired: true,
-    read,
-    get defaultValue(): T {
-      throw new TypeError("A required parameter has no default value");
-    },
-  };
+function optional<T>(parser: Parser<T>, defaultValue: T): Parameter<T> {
+  const schema = defaultValue === undefined ? parser.schema : { ...parser.schema, default: defaultValue };
+  return { ...parser, schema, isRequired: false, defaultValue };
 }
 
 export function integerParameter<T extends number | undefined>(
   description: string,
   { min, max, defaultValue }: { readonly min: number; readonly max: number; readonly defaultValue: T },
 ): Parameter<number | T> {
-  const bounds = { type: "integer", minimum: min, maximum: max };
-  const schema = defaultValue === undefined ? bounds : { ...bounds, default: defaultValue };
-  return {
-    description,
-    schema,
-    isRequired: false,
+  const schema = { type: "integer", minimum: min, maximum: max };
+  return optional<number | T>(
+    { description, schema, read: (text) => readInteger(text, min, max) },
     defaultValue,
-    read: (text) => readInteger(text, min, max),
-  };
+  );
 }
 
 export const heightParameter: Parameter<Height> = required({
@@ -78,8 +69,7 @@ export const heightParameter: Parameter<Height> = required({
 });
 
 export function optionalHeight(description: string): Parameter<Height | undefined> {
-  const { schema, read } = heightParameter;
-  return { description, schema, isRequired: false, defaultValue: undefined, read };
+  return optional<Height | undefined>({ ...heightParameter, description }, undefined);
 }
 
 export function hexParameter(description: string, min: number, max: number): Parameter<Uint8Array> {
@@ -93,25 +83,21 @@ export function hexParameter(description: string, min: number, max: number): Par
   });
 }
 
-const TXID_BYTES = 32;
-
 export const txidParameter: Parameter<Txid> = required({
   description: "A transaction id: the SHA-256 of the transaction bytes, in hex.",
-  schema: jsonSchemaOf({ kind: "binary", min: TXID_BYTES, max: TXID_BYTES }),
+  schema: jsonSchemaOf({ kind: "binary", min: DIGEST_BYTES, max: DIGEST_BYTES }),
   read: (text) => {
-    const bytes = text.length === 2 * TXID_BYTES ? hexToBytes(text) : undefined;
+    const bytes = text.length === 2 * DIGEST_BYTES ? hexToBytes(text) : undefined;
     return bytes && toTxid(bytes);
   },
 });
-
-const ID_CHARACTERS_MAX = 90;
 
 export function idParameter<Kind extends IdKind>(kind: Kind): Parameter<Id<Kind>> {
   return required({
     description: `An id that starts with ${kind}1.`,
     schema: jsonSchemaOf(idSchema(kind).shape),
     read: (text) => {
-      if (text.length > ID_CHARACTERS_MAX) return undefined;
+      if (text.length > BECH32M_CHARACTERS_MAX) return undefined;
       const id = idFromText(kind, text);
       return isRejection(id) ? undefined : id;
     },
@@ -120,14 +106,7 @@ export function idParameter<Kind extends IdKind>(kind: Kind): Parameter<Id<Kind>
 
 /** An optional string that matches the pattern. */
 export function textParameter(description: string, pattern: RegExp): Parameter<string | undefined> {
-  const schema = { type: "string", pattern: pattern.source };
-  return {
-    description,
-    schema,
-    isRequired: false,
-    defaultValue: undefined,
-    read: (text) => (pattern.test(text) ? text : undefined),
-  };
+  return optional<string | undefined>(requiredText(description, pattern), undefined);
 }
 
 export function requiredText(description: string, pattern: RegExp): Parameter<string> {
@@ -143,11 +122,6 @@ export function choiceParameter<const Name extends string>(
   names: readonly Name[],
   defaultValue: Name,
 ): Parameter<Name> {
-  return {
-    description,
-    schema: { type: "string", enum: names, default: defaultValue },
-    isRequired: false,
-    defaultValue,
-    read: (text) => names.find((name) => name === text),
-  };
+  const read = (text: string) => names.find((name) => name === text);
+  return optional({ description, schema: { type: "string", enum: names }, read }, defaultValue);
 }

@@ -112,6 +112,8 @@ const API_PROBLEMS = {
 
 export type ApiCode = keyof typeof API_PROBLEMS;
 
+const SEE_OPERATION_FIELDS = "See docs/reference/operations.md for the fields of the operation.";
+
 /** N-61: Reasons for which the mempool rejects a transaction. */
 const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   TRANSACTION_TOO_LONG: [
@@ -138,27 +140,15 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   CODEC_TRAILING: ["There are extra bytes after the transaction", "Send exactly one transaction."],
   CODEC_TYPE: ["A field has the wrong type", "Encode the transaction with the schemas of this chain."],
   CODEC_NON_CANONICAL: ["A value is not canonically encoded", "Use the shortest encoding of each value."],
-  CODEC_RANGE: [
-    "A number is out of range",
-    "See docs/reference/operations.md for the fields of the operation.",
-  ],
-  CODEC_LENGTH: [
-    "A string, byte string or list has an invalid length",
-    "See docs/reference/operations.md for the fields of the operation.",
-  ],
+  CODEC_RANGE: ["A number is out of range", SEE_OPERATION_FIELDS],
+  CODEC_LENGTH: ["A string, byte string or list has an invalid length", SEE_OPERATION_FIELDS],
   CODEC_TEXT: ["A string is not valid UTF-8", "Encode strings as UTF-8."],
   CODEC_UNKNOWN_KIND: [
     "Unknown operation number",
     "See docs/reference/operations.md for the available operations.",
   ],
-  CODEC_UNKNOWN_FIELD: [
-    "The operation has an unknown field",
-    "See docs/reference/operations.md for the fields of the operation.",
-  ],
-  CODEC_REFUSED: [
-    "A value violates a constraint of its field",
-    "See docs/reference/operations.md for the fields of the operation.",
-  ],
+  CODEC_UNKNOWN_FIELD: ["The operation has an unknown field", SEE_OPERATION_FIELDS],
+  CODEC_REFUSED: ["A value violates a constraint of its field", SEE_OPERATION_FIELDS],
 };
 
 const SUBMIT_STATUS = 422;
@@ -171,22 +161,24 @@ export interface ProblemEntry {
   readonly advice: string;
 }
 
-function entryOf(code: string, [title, advice]: Advice, status: number | undefined): ProblemEntry {
-  return { code, status, title, advice };
-}
-
 /** Every code that can appear in a response. */
-export const PROBLEMS: ReadonlyMap<string, ProblemEntry> = new Map([
-  ...REFUSALS.map(
-    ({ code, message, advice }) => [code, entryOf(code, [message, advice], undefined)] as const,
-  ),
-  ...Object.entries(SUBMIT_ADVICE).map(
-    ([code, advice]) => [code, entryOf(code, advice, SUBMIT_STATUS)] as const,
-  ),
-  ...Object.entries(API_PROBLEMS).map(
-    ([code, [status, ...advice]]) => [code, entryOf(code, advice, status)] as const,
-  ),
-]);
+export const PROBLEMS: ReadonlyMap<string, ProblemEntry> = new Map(
+  [
+    ...REFUSALS.map(({ code, message: title, advice }) => ({ code, status: undefined, title, advice })),
+    ...Object.entries(SUBMIT_ADVICE).map(([code, [title, advice]]) => ({
+      code,
+      status: SUBMIT_STATUS,
+      title,
+      advice,
+    })),
+    ...Object.entries(API_PROBLEMS).map(([code, [status, title, advice]]) => ({
+      code,
+      status,
+      title,
+      advice,
+    })),
+  ].map((it) => [it.code, it]),
+);
 
 /** RFC 9457 problem details. `type` links to the description of the code. */
 export const problemDocument = tuple({
@@ -197,7 +189,6 @@ export const problemDocument = tuple({
   code: text(1, 64),
   advice: text(0, 256),
 });
-type ProblemDocument = ValueOf<typeof problemDocument>;
 
 export const problemEntry = tuple({ code: text(1, 64), title: text(1, 256), advice: text(0, 256) });
 export const problemList: Schema<readonly ValueOf<typeof problemEntry>[]> = list(problemEntry, 1, 1_000);
@@ -224,9 +215,11 @@ export class Problem {
 }
 
 /** N-61: The mempool rejected a single submitted transaction with this code. */
-export class SubmitRejection {
-  static readonly status: number = SUBMIT_STATUS;
+export class SubmitRejection implements Problem {
   readonly code: string;
+  readonly status: number = SUBMIT_STATUS;
+  readonly detail = "";
+  readonly headers: Problem["headers"] = {};
 
   constructor(code: string) {
     this.code = code;
@@ -245,19 +238,8 @@ export function detailOf(rejection: Rejection): string {
   return [rejection.code, ...pairs].join(", ");
 }
 
-function documentOf(problem: Problem | SubmitRejection): ProblemDocument {
-  const entry = PROBLEMS.get(problem.code);
-  const isRejection = problem instanceof SubmitRejection;
-  return {
-    type: `/v1/problems/${problem.code}`,
-    title: entry?.title ?? problem.code,
-    status: isRejection ? SubmitRejection.status : problem.status,
-    detail: isRejection ? "" : problem.detail,
-    code: problem.code,
-    advice: entry?.advice ?? "",
-  };
-}
-
-export function problemText(problem: Problem | SubmitRejection): string {
-  return JSON.stringify(toJson(problemDocument, documentOf(problem)));
+export function problemText({ code, status, detail }: Problem): string {
+  const { title = code, advice = "" } = PROBLEMS.get(code) ?? {};
+  const document = { type: `/v1/problems/${code}`, title, status, detail, code, advice };
+  return JSON.stringify(toJson(problemDocument, document));
 }

@@ -16,7 +16,7 @@ type RouteClass = "read" | "search" | "submit";
 const RATE_FACTORS: Readonly<Record<RouteClass, number>> = { read: 1, search: 0.1, submit: 4 };
 /** Bucket capacity, in seconds of traffic. */
 const BURST_SECONDS = 2;
-/** Buckets per generation. The current and the previous generation are kept. */
+/** Buckets per map. When the `current` map is full it replaces `previous`, whose buckets are forgotten. */
 const GENERATION_SIZE = 32_768;
 
 /** Lists and proofs count as searches because they read hundreds of state entries. */
@@ -78,7 +78,7 @@ export class RateLimiter {
     return bucket;
   }
 
-  /** Evicts a whole generation at a time, which approximates LRU. */
+  /** Evicts idle buckets a whole map at a time, which approximates LRU. */
   private insert(name: string, bucket: Bucket): void {
     if (this.current.size >= GENERATION_SIZE) {
       this.previous = this.current;
@@ -129,8 +129,8 @@ interface InFlightBatches {
   /** Oldest first. */
   readonly batches: Set<{ readonly since: number }>;
   /**
-   * Set when the mempool answered `busy` for most of a batch. A long wait alone does not show overload: one
-   * unknown sender delays a batch even on an idle node, and anyone can cause that delay (S-2).
+   * Set when the mempool responded `busy` to most of a batch. A long wait alone does not show overload:
+   * unknown senders are throttled (S-2), so one of their transactions delays a batch even on an idle node.
    */
   isOverloading: boolean;
 }

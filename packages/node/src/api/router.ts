@@ -1,7 +1,7 @@
 /** Route definitions and request routing. */
 import type { ServerResponse } from "node:http";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
-import type { Parameters, ValuesOf } from "./parameters.ts";
+import type { Parameter, Parameters, ValuesOf } from "./parameters.ts";
 import { type ApiCode, Problem } from "./problems.ts";
 import type { Service } from "./service.ts";
 
@@ -41,12 +41,12 @@ interface RouteDefinition<P extends Parameters, Q extends Parameters, B> {
   /** An OpenAPI path template, such as `/v1/blocks/{height}`. */
   readonly path: string;
   readonly description: string;
-  readonly parameters: P;
-  readonly query: Q;
+  readonly parameters?: P;
+  readonly query?: Q;
   readonly body?: BodyFormats<B>;
   readonly responses: Readonly<Record<number, ResponseSpec>>;
   /** Problems specific to this route. */
-  readonly problems: readonly ApiCode[];
+  readonly problems?: readonly ApiCode[];
   handle(service: Service, call: Call<P, Q, B>): Reply | Promise<Reply>;
 }
 
@@ -59,17 +59,18 @@ interface RawCall {
 }
 
 /** N-70: One entry of the route table. */
-export interface Route extends Omit<RouteDefinition<Parameters, Parameters, never>, "handle" | "body"> {
+export interface Route
+  extends Required<Omit<RouteDefinition<Parameters, Parameters, never>, "handle" | "body">> {
   readonly body: BodyFormats<unknown> | undefined;
   run(service: Service, call: RawCall): Reply | Promise<Reply>;
 }
 
 /** N-71: Parses parameters. Unknown names are rejected, so a typo is never silently ignored. */
 export function parseParameters<P extends Parameters>(
-  parameters: P,
+  parameters: P | undefined,
   texts: ReadonlyMap<string, string>,
 ): ValuesOf<P> {
-  const names = Object.keys(parameters);
+  const names = Object.keys(parameters ?? {});
   for (const name of texts.keys()) {
     if (names.includes(name)) continue;
     const suggestion = closestMatch(name, names);
@@ -78,7 +79,7 @@ export function parseParameters<P extends Parameters>(
       suggestion === undefined ? name : `${name} (did you mean ${suggestion}?)`,
     );
   }
-  const values = Object.entries(parameters).map(([name, parameter]) => {
+  const values = Object.entries<Parameter<unknown>>(parameters ?? {}).map(([name, parameter]) => {
     const text = texts.get(name);
     if (text === undefined && !parameter.isRequired) return [name, parameter.defaultValue] as const;
     const value = text === undefined ? undefined : parameter.read(text);
@@ -95,6 +96,9 @@ export function route<const P extends Parameters, const Q extends Parameters, B 
 ): Route {
   const { handle, ...spec } = definition;
   return {
+    parameters: {},
+    query: {},
+    problems: [],
     ...spec,
     body: definition.body,
     run(service, { path, query, body, client }) {

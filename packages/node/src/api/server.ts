@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Hasher, Height } from "@touchmark/core";
+import type { ChainReader } from "../execution/chain-reader.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { BodyBudget, readBody } from "./body.ts";
 import { CorsPolicy, PREFLIGHT_HEADERS } from "./cors.ts";
@@ -7,7 +8,7 @@ import { EventFeed } from "./event-feed.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
 import { HttpServer } from "./http.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
-import type { ChainReads, ListenAddress, NodeLink } from "./ports.ts";
+import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { Problem, problemText, RETRY_AFTER, SubmitRejection } from "./problems.ts";
 import { type ClientAddress, ClientAddressResolver, RateLimiter, routeClassOf } from "./rate-limit.ts";
 import { type Reply, Router } from "./router.ts";
@@ -28,7 +29,7 @@ export interface ApiSettings {
 
 export interface ApiServerOptions extends ApiSettings {
   readonly listen: ListenAddress;
-  readonly chain: ChainReads;
+  readonly chain: ChainReader;
   readonly link: NodeLink;
   readonly hasher: Hasher;
   /** Called with unexpected errors. The client only receives INTERNAL. */
@@ -157,8 +158,7 @@ export class ApiServer {
   private readonly released = new WeakSet<ServerResponse>();
 
   /**
-   * Idempotent. An event subscription releases its slot when the stream starts, because the feed has its own
-   * limit.
+   * Safe to call twice. An event stream frees its slot as soon as it starts, as the feed has its own limit.
    */
   private releaseSlot(address: string, response: ServerResponse): void {
     if (this.released.has(response)) return;
@@ -176,10 +176,8 @@ export class ApiServer {
       response.destroy();
       return;
     }
-    const headers = problem instanceof Problem ? problem.headers : {};
-    const text = problemText(problem);
-    const status = problem instanceof Problem ? problem.status : SubmitRejection.status;
-    write(response, status, { "content-type": "application/problem+json", ...headers }, text);
+    const headers = { "content-type": "application/problem+json", ...problem.headers };
+    write(response, problem.status, headers, problemText(problem));
   }
 }
 

@@ -9,17 +9,17 @@ import {
   toTxid,
 } from "@touchmark/core";
 import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
-import type { FoundTransaction } from "../execution/chain-reader.ts";
+import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
-import type { ChainReads, NodeLink } from "./ports.ts";
+import type { NodeLink } from "./node-link.ts";
 import { busy, PROBLEMS, Problem } from "./problems.ts";
 import { BatchShedder } from "./rate-limit.ts";
 
 export interface ServiceOptions {
-  readonly chain: ChainReads;
+  readonly chain: ChainReader;
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
@@ -41,7 +41,7 @@ const EXPIRED_CACHE_SIZE = 65_536;
 
 /** The dependencies of route handlers, and the logic of transaction submission. */
 export class Service {
-  readonly chain: ChainReads;
+  readonly chain: ChainReader;
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
   readonly feed: EventFeed;
@@ -90,7 +90,8 @@ export class Service {
   }
 
   /**
-   * N-68: A single transaction is never shed by address, so its sender keeps its turn in the admission queue.
+   * N-68: Only batches are shed. A single transaction always reaches the mempool, which is fair to each
+   * sender.
    */
   private sendToMempool(pending: readonly Submission[], address: string): Promise<readonly SubmitResult[]> {
     const send = () => this.link.submit(pending.map((it) => it.bytes));
@@ -112,7 +113,7 @@ export class Service {
   ): BatchItem | Promise<BatchItem> {
     if (admission === undefined || admission.status === "busy") return BUSY;
     if (admission.status === "refused") {
-      // The mempool verified the signature, so `validUntil` is authentic and has passed on every node.
+      // Past `validUntil`, the transaction is either final or expired. Only stored blocks can show which.
       if (
         admission.code === "OUTSIDE_WINDOW" &&
         validUntil !== undefined &&
@@ -143,10 +144,7 @@ export class Service {
   }
 
   /** The outcome of a transaction in a final block, if there is one. */
-  private finalOutcome({
-    txid,
-    validUntil,
-  }: Pick<Submission, "txid" | "validUntil">): SubmitResponse | undefined {
+  private finalOutcome({ txid, validUntil }: Omit<Submission, "bytes">): SubmitResponse | undefined {
     if (validUntil === undefined || !this.finality.mayBeFinal({ txid, validUntil })) return undefined;
     const found = this.chain.receipt(txid);
     return found !== undefined && this.isFinal(found)
@@ -154,7 +152,9 @@ export class Service {
       : undefined;
   }
 
-  /** O-2: Records that the transaction can never be executed. */
+  /**
+   * O-2: Remembers that the transaction expired, so that later lookups report this instead of "not found".
+   */
   private markExpired(txid: Txid): SubmitResponse {
     const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);

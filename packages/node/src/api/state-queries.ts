@@ -20,8 +20,9 @@ import {
   toId,
 } from "@touchmark/core";
 import { type Keyspace, type LinkedEntity, storeKey } from "@touchmark/state";
-import { optionalHeight } from "./parameters.ts";
-import type { ChainReads } from "./ports.ts";
+import type { ChainReader } from "../execution/chain-reader.ts";
+import { firstKeyOf } from "../storage/level-store.ts";
+import { integerParameter, optionalHeight, textParameter } from "./parameters.ts";
 import { type ApiCode, Problem } from "./problems.ts";
 
 const NUMBER_BYTES = 2;
@@ -30,6 +31,17 @@ export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];
   readonly next: string | undefined;
 }
+
+export const pageLimit = integerParameter("Maximum number of items to return, from 1 to 1000.", {
+  min: 1,
+  max: PAGE_MAX,
+  defaultValue: 100,
+});
+
+export const pageQuery = {
+  after: textParameter("The `next` value of the previous page.", /^(?:[0-9a-f]{2}){1,256}$/),
+  limit: pageLimit,
+} as const;
 
 export interface PageQuery {
   /** The `next` cursor of the previous page. */
@@ -48,11 +60,11 @@ function decodeStored<T>(schema: Schema<T>, bytes: Uint8Array): T {
 
 /** One page of a keyspace, ordered by store key. The order is stable but has no meaning. */
 export async function entryPage<K, V>(
-  chain: ChainReads,
+  chain: ChainReader,
   space: Keyspace<K, V>,
   { after, limit, keyPrefix = new Uint8Array() }: PageQuery,
 ): Promise<EntryPage<K, V>> {
-  const number = Uint8Array.of(space.number >> 8, space.number & 255);
+  const number = firstKeyOf(space.number);
   const afterKey = after === undefined ? undefined : hexToBytes(after);
   if (after !== undefined && afterKey === undefined)
     throw new Problem("PARAMETER_INVALID", "`after` must be the `next` value of the previous page.");
@@ -73,12 +85,10 @@ export async function entryPage<K, V>(
   };
 }
 
-export interface EntityQuery {
+export interface EntityQuery extends PageQuery {
   /** Only return entities linked to this id, which can be of any kind. */
   readonly of: string | undefined;
   readonly status: string | undefined;
-  readonly after: string | undefined;
-  readonly limit: number;
 }
 
 type EntityPage = EntryPage<Id<IdKind>, unknown>;
@@ -92,7 +102,7 @@ function statusOf(record: unknown): unknown {
  * empty and still have a `next` cursor.
  */
 export async function entityPage(
-  chain: ChainReads,
+  chain: ChainReader,
   entity: LinkedEntity,
   { of, status, after, limit }: EntityQuery,
 ): Promise<EntityPage> {
@@ -110,10 +120,10 @@ function cursorOf(entity: LinkedEntity, { id }: EntityPage["items"][number]): st
 }
 
 async function linkedPage(
-  chain: ChainReads,
+  chain: ChainReader,
   entity: LinkedEntity,
   text: string,
-  { after, limit }: Pick<EntityQuery, "after" | "limit">,
+  { after, limit }: PageQuery,
 ): Promise<EntityPage> {
   const of = fromBech32m(text);
   if (isRejection(of) || of.bytes.length !== ID_BYTES)
@@ -152,7 +162,7 @@ export interface AsOf {
 
 /** Reads a record from the latest state, or from the state after `height`. */
 export async function recordAt<K, V>(
-  chain: ChainReads,
+  chain: ChainReader,
   space: Keyspace<K, V>,
   key: K,
   { height }: AsOf,

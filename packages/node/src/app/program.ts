@@ -6,11 +6,11 @@ import { Height } from "@touchmark/core";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { pino } from "pino";
 import { callRunningNode } from "../admin/admin-server.ts";
-import { auditHome, formatAuditSummary } from "../admin/audit/order-audit.ts";
 import { createBackup, restoreHome } from "../admin/backup.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
+import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";
-import { rollback } from "../admin/rollback.ts";
+import { rollback } from "../admin/replay.ts";
 import { importSnapshot } from "../admin/snapshot.ts";
 import { formatVerifySummary, verifyChain } from "../admin/verify.ts";
 import { parsePeerFlag } from "../config/config.ts";
@@ -249,10 +249,10 @@ interface Destination {
   readonly to: string;
 }
 
-/** Has the running node write to `to`. Returns undefined if no node is running. */
+/** Asks the running node to write a backup or snapshot to `to`. Returns undefined if no node is running. */
 async function writeViaNode(home: string, kind: "backup" | "snapshot", to: string): Promise<unknown> {
   const result = await callRunningNode(home, { kind, to: resolve(to) });
-  // A systemd service can have private directories that other processes do not see.
+  // Under systemd, the node may have written to a private directory that this process cannot see.
   if (result !== undefined && !existsSync(to)) throw new NodeError("DESTINATION_NOT_VISIBLE", { at: to });
   return result;
 }

@@ -22,10 +22,9 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { genesisSchema, initialStateOf } from "@touchmark/state";
-import { NodeError } from "../runtime/errors.ts";
+import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { signerPublicKey } from "../signer/remote-signer.ts";
-import { type Config, type ConfigOverrides, readConfig, renderConfig } from "./config.ts";
-import type { SettingName } from "./settings.ts";
+import { type Config, type ConfigOverrides, type ConfigSources, readConfig, renderConfig } from "./config.ts";
 
 /** N-11: The layout of a node's home directory. */
 export interface HomePaths {
@@ -33,16 +32,13 @@ export interface HomePaths {
   readonly config: string;
   readonly genesis: string;
   readonly validatorKey: string;
-  /** The libp2p identity. It can be replaced freely. */
+  /** The libp2p key. Peers identify a node by its validator key, so this one can be replaced freely. */
   readonly nodeKey: string;
   readonly data: string;
   readonly chain: string;
   readonly wal: string;
   readonly adminSocket: string;
-  /**
-   * S-3: A marker that this validator has signed. It is kept outside the WAL so that it survives the loss of
-   * the WAL.
-   */
+  /** S-3: A file that marks that this validator has signed. Being outside the WAL, it reveals a lost WAL. */
   readonly signed: string;
   readonly profile: string;
 }
@@ -67,11 +63,8 @@ export function homePaths(home: string): HomePaths {
 /** The directory in which the CLI keeps user keys. */
 const USER_KEYS_DIRECTORY = "keys";
 
-/** The flag, then TOUCHMARK_HOME, then `~/.touchmark`. */
-export function resolveHome(
-  flag: string | undefined,
-  env: Readonly<Record<string, string | undefined>>,
-): string {
+/** The home directory: the `--home` flag if given, else TOUCHMARK_HOME, else `~/.touchmark`. */
+export function resolveHome(flag: string | undefined, env: ConfigSources["env"]): string {
   return resolve(flag ?? env["TOUCHMARK_HOME"] ?? join(homedir(), ".touchmark"));
 }
 
@@ -108,7 +101,7 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     // Validate the generated configuration by reading it back.
     readConfig({ path: paths.config, flags: {}, env: {} });
     copyFileSync(options.genesisFile, paths.genesis);
-    await writeKeyFile(paths.nodeKey, secretKeyFromSeed("ed25519", randomBytes(32)), undefined);
+    await generateKeyFile(paths.nodeKey, undefined);
     const key = bytesToHex(await installValidatorKey(options, paths.validatorKey));
     if (exists) {
       // Move `config` last, because its presence marks the home as initialised.
@@ -132,7 +125,7 @@ async function installValidatorKey(
   const socket = settings["signer.socket"] ?? "";
   if (socket !== "") return await signerPublicKey(socket);
   if (validatorKeyFile === undefined) {
-    await writeKeyFile(path, secretKeyFromSeed("ed25519", randomBytes(32)), passphrase);
+    await generateKeyFile(path, passphrase);
   } else {
     await readPublicKey(validatorKeyFile);
     copyFileSync(validatorKeyFile, path);
@@ -140,9 +133,21 @@ async function installValidatorKey(
   return await readPublicKey(path);
 }
 
+export async function generateKeyFile(path: string, passphrase: string | undefined): Promise<void> {
+  await writeKeyFile(path, secretKeyFromSeed("ed25519", randomBytes(32)), passphrase);
+}
+
 export function toHomeError(error: unknown, at: string): unknown {
   const isSystem = error instanceof Error && "syscall" in error;
   return isSystem ? new NodeError("HOME_IO", { at, cause: error }) : error;
+}
+
+export function readJsonFile(path: string, code: NodeErrorCode, detail?: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, "utf8"));
+  } catch (cause) {
+    throw new NodeError(code, { at: path, detail, cause });
+  }
 }
 
 interface GenesisFile {
@@ -152,16 +157,7 @@ interface GenesisFile {
 
 /** L-20: Reads and validates a genesis file in its JSON form (W-12). */
 export function readGenesis(path: string): GenesisFile {
-  let json: unknown;
-  try {
-    json = JSON.parse(readFileSync(path, "utf8"));
-  } catch (cause) {
-    throw new NodeError("GENESIS_REFUSED", {
-      at: path,
-      detail: "the file is missing or is not valid JSON",
-      cause,
-    });
-  }
+  const json = readJsonFile(path, "GENESIS_REFUSED", "the file is missing or is not valid JSON");
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${genesis}` });
   const bytes = encode(genesisSchema, genesis);
@@ -180,9 +176,7 @@ export interface OpenedHome {
   readonly nodeKey: SecretKey;
 }
 
-export interface OpenHomeOptions {
-  readonly flags: Readonly<Partial<Record<SettingName, string>>>;
-  readonly env: Readonly<Record<string, string | undefined>>;
+export interface OpenHomeOptions extends Omit<ConfigSources, "path"> {
   /** Called only if a key file is encrypted. */
   passphrase(): Promise<string>;
 }

@@ -1,15 +1,16 @@
-import { closeSync, fsyncSync, openSync, readdirSync, renameSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** Atomically and durably writes a file with mode 0600, replacing any existing file. */
 export function writePrivateFile(path: string, text: string): void {
-  const tempPath = `${path}.new`;
-  const file = openSync(tempPath, "w", 0o600);
-  writeSync(file, text);
-  fsyncSync(file);
-  closeSync(file);
-  renameSync(tempPath, path);
+  writeAndSync(`${path}.new`, text);
+  renameSync(`${path}.new`, path);
   syncDirectoryOf(path);
+}
+
+/** Writes a file in place with mode 0600, and flushes it to disk. */
+export function writeAndSync(path: string, text: string): void {
+  writeFileSync(path, text, { mode: 0o600, flush: true });
 }
 
 /** A new or renamed file is durable only after its directory has been synced. */
@@ -23,7 +24,7 @@ export function syncTree(directory: string): void {
   syncPath(directory);
 }
 
-function syncPath(path: string): void {
+export function syncPath(path: string): void {
   const descriptor = openSync(path, "r");
   fsyncSync(descriptor);
   closeSync(descriptor);

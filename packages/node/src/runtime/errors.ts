@@ -111,7 +111,7 @@ export interface NodeErrorDetails {
   /** The path, address or peer that the error is about. */
   readonly at: string;
   /** Specifics that the code alone does not convey. */
-  readonly detail?: string;
+  readonly detail?: string | undefined;
   readonly cause?: unknown;
 }
 

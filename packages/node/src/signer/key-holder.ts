@@ -18,11 +18,11 @@ import { RemoteSigner } from "./remote-signer.ts";
 /** Access to the validator key, which is either local or held by a remote signer (N-102). */
 export interface KeyHolder {
   readonly signer: Signer;
-  /** Everything that is signed must be hashed with this hasher. */
+  /** Hash everything to be signed with this hasher, which captures the payload for a remote signer. */
   readonly hasher: Hasher;
   guard(wal: WalPort): WalPort;
-  /** Re-signs the messages in the WAL at startup. */
-  resign(chain: Chain, records: readonly WalEntry[]): void;
+  /** Signs the WAL's messages again at startup, so that a remote signer has a record of them. */
+  signAgain(chain: Chain, records: readonly WalEntry[]): void;
   close(): Promise<void>;
 }
 
@@ -32,7 +32,7 @@ export async function openKeyHolder(validatorKey: SecretKey | undefined, socket:
       signer: nativeSigner(validatorKey),
       hasher: nativeHasher,
       guard: (wal) => wal,
-      resign: () => undefined,
+      signAgain: () => undefined,
       close: () => Promise.resolve(),
     };
   }
@@ -41,7 +41,7 @@ export async function openKeyHolder(validatorKey: SecretKey | undefined, socket:
     signer,
     hasher: signer.hasher,
     guard: (wal) => signer.guard(wal),
-    resign: (chain, records) => resign(signer, chain, records),
+    signAgain: (chain, records) => signAgain(signer, chain, records),
     close: () => signer.close(),
   };
 }
@@ -50,10 +50,11 @@ export async function openKeyHolder(validatorKey: SecretKey | undefined, socket:
  * A signer that crashed may not have persisted the last messages in the node's WAL, which the node is about
  * to resend. Signing them again gets them persisted, and detects a WAL that conflicts with the signer.
  */
-function resign(signer: Signer, chain: Chain, records: readonly WalEntry[]): void {
+function signAgain(signer: Signer, chain: Chain, records: readonly WalEntry[]): void {
   for (const record of records) {
     if (record.kind === "sent") signer.sign(digestOf(chain, record.message));
-    // Copy the batch to bypass the digest cache. The remote signer needs to see the payload being hashed.
+    // Copy the batch so that its cached digest is not used. The remote signer is sent the bytes that were
+    // hashed last, so the batch must really be hashed here.
     else if (record.kind === "batch" && equalBytes(record.batch.lane, signer.publicKey))
       signer.sign(batchDigest(chain, { ...record.batch }));
   }

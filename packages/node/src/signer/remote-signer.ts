@@ -86,8 +86,8 @@ export class RemoteSigner implements Signer {
   }
 
   /**
-   * W-9: The signer needs the payload, not only its digest. Every payload is hashed just before it is signed,
-   * so this hasher remembers its latest input.
+   * W-9: The remote signer checks the payload itself, but `sign` is given only a digest. Every payload is
+   * hashed just before it is signed, so this hasher remembers its latest input for `sign` to send.
    */
   readonly hasher: Hasher = {
     sha256: (payload) => {
@@ -121,12 +121,12 @@ export class RemoteSigner implements Signer {
   }
 
   /**
-   * P-7: Wraps the WAL so that a message is sent only after the WAL is durable and the signer has persisted
-   * it. Signatures that are not in the WAL yet are not persisted: after a crash the node would sign something
-   * else for that slot, and the signer would reject it forever.
+   * P-7: Wraps the WAL so that a message is sent only after it is durable both in the WAL and in the signer's
+   * state. The signer persists only what the WAL already has. Otherwise, after a crash, the node could ask to
+   * sign a different message for the same slot, and the signer would reject it forever.
    */
   guard(wal: WalPort): WalPort {
-    // Signatures made so far were replayed from the WAL.
+    // All signatures so far were for messages recovered from the WAL, so they count as logged.
     this.loggedCount = this.signedCount;
     return {
       append: (record) => {

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { laneBatchBody } from "@touchmark/consensus";
-import { concatBytes, isRejection, u32ToBytes } from "@touchmark/core";
-import { FrameReader, joinFrames } from "../p2p/frames.ts";
+import { concatBytes, isRejection, packList, u32ToBytes } from "@touchmark/core";
+import { FrameReader } from "../p2p/frames.ts";
 import { waitForChange } from "../runtime/wait-for-change.ts";
 
 /**
@@ -11,11 +11,11 @@ import { waitForChange } from "../runtime/wait-for-change.ts";
 export const REQUEST = { sign: 1, persist: 2 } as const;
 export const RESPONSE = { key: 0, signed: 1, refused: 2, persisted: 3 } as const;
 
-/** The largest payload is a lane batch plus its domain header. */
+/** The largest payload is a lane batch, plus its header of type, chain id and epoch. */
 const FRAME_BYTES_MAX = laneBatchBody.maxBytes + 1_024;
 
 export function frameOf(kind: number, body: Uint8Array): Uint8Array {
-  return joinFrames([concatBytes(Uint8Array.of(kind), body)]);
+  return packList([concatBytes(Uint8Array.of(kind), body)]);
 }
 
 export function numberFrame(kind: number, number: number): Uint8Array {

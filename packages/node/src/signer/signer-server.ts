@@ -1,5 +1,5 @@
 import { chmodSync, existsSync, rmSync } from "node:fs";
-import { connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
@@ -15,8 +15,7 @@ import {
   RESPONSE,
   readFrames,
 } from "./signer-protocol.ts";
-import { parseSigningPayload } from "./signing-payload.ts";
-import { SigningState } from "./signing-state.ts";
+import { parseSigningPayload, SigningState } from "./signing-state.ts";
 
 interface SignerServerOptions {
   /** The socket path. */
@@ -29,88 +28,70 @@ interface SignerServerOptions {
   readonly onFailure: (error: NodeError) => void;
 }
 
-/** N-102: Serves one node at a time, and signs only what the signing state allows. */
-class SignerServer {
-  private readonly options: SignerServerOptions;
-  private readonly server: Server;
-  private node: Socket | undefined;
-
-  private constructor(options: SignerServerOptions) {
-    this.options = options;
-    this.server = createServer((socket) => this.accept(socket));
-  }
-
-  static async listen(options: SignerServerOptions): Promise<SignerServer> {
-    const { path, isGroupAccessible } = options;
-    if (await isListening(path)) throw new NodeError("SIGNER_RUNNING", { at: path });
-    // Remove a stale socket left by a crash.
-    if (existsSync(path)) rmSync(path);
-    const server = new SignerServer(options);
-    await new Promise<void>((resolve, reject) => {
-      server.server.once("error", (cause) => reject(new NodeError("SIGNER_LISTEN", { at: path, cause })));
-      // Set the umask so that the socket is never open to other users, even briefly.
-      const previousMask = process.umask(isGroupAccessible ? 0o117 : 0o177);
-      server.server.listen(path, resolve);
-      process.umask(previousMask);
-    });
-    chmodSync(path, isGroupAccessible ? 0o660 : 0o600);
-    return server;
-  }
-
-  async close(): Promise<void> {
-    this.node?.destroy();
-    await new Promise((resolve) => this.server.close(resolve));
-  }
-
-  private accept(socket: Socket): void {
-    const { log, signer, state } = this.options;
+/** N-102: Serves one node at a time. Returns a function that closes the server. */
+async function startSignerServer(options: SignerServerOptions): Promise<() => Promise<void>> {
+  const { path, isGroupAccessible, state, log } = options;
+  if (await isListening(path)) throw new NodeError("SIGNER_RUNNING", { at: path });
+  // Remove a stale socket left by a crash.
+  if (existsSync(path)) rmSync(path);
+  let node: Socket | undefined;
+  const server = createServer((socket) => {
     socket.on("error", () => socket.destroy());
-    if (this.node !== undefined) {
+    if (node !== undefined) {
       log.warn("rejected a second connection: another node may be using this validator key");
       socket.destroy();
       return;
     }
-    this.node = socket;
+    node = socket;
     log.info("node connected");
     socket.once("close", () => {
-      this.node = undefined;
+      node = undefined;
       state.discardPending();
       log.info("node disconnected");
     });
-    socket.write(frameOf(RESPONSE.key, signer.publicKey));
-    this.serve(socket);
-  }
+    serveNode(options, socket);
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", (cause) => reject(new NodeError("SIGNER_LISTEN", { at: path, cause })));
+    // Set the umask so that the socket is never open to other users, even briefly.
+    const previousMask = process.umask(isGroupAccessible ? 0o117 : 0o177);
+    server.listen(path, resolve);
+    process.umask(previousMask);
+  });
+  chmodSync(path, isGroupAccessible ? 0o660 : 0o600);
+  return async () => {
+    node?.destroy();
+    await new Promise((resolve) => server.close(resolve));
+  };
+}
 
-  private serve(socket: Socket): void {
-    let requestNumber = 0;
-    readFrames(socket, (frame) => {
-      if (frame[0] === REQUEST.sign) {
-        requestNumber += 1;
-        socket.write(this.sign(frame.slice(1), requestNumber));
-      } else if (frame[0] === REQUEST.persist && frame.length === PERSIST_FRAME_BYTES) {
-        this.persist(socket, numberOf(frame.slice(1)));
-      } else socket.destroy();
-    });
-  }
+function serveNode(options: SignerServerOptions, socket: Socket): void {
+  const { path, signer, state, onFailure } = options;
+  socket.write(frameOf(RESPONSE.key, signer.publicKey));
+  let requestNumber = 0;
+  readFrames(socket, (frame) => {
+    if (frame[0] === REQUEST.sign) {
+      requestNumber += 1;
+      socket.write(sign(options, frame.slice(1), requestNumber));
+    } else if (frame[0] === REQUEST.persist && frame.length === PERSIST_FRAME_BYTES) {
+      const number = numberOf(frame.slice(1));
+      state.persist(number).then(
+        () => void socket.write(numberFrame(RESPONSE.persisted, number)),
+        (cause: unknown) => onFailure(new NodeError("SIGNING_STATE_IO", { at: path, cause })),
+      );
+    } else socket.destroy();
+  });
+}
 
-  private sign(bytes: Uint8Array, number: number): Uint8Array {
-    const { signer, state, log } = this.options;
-    const payload = parseSigningPayload(bytes);
-    const digest = nativeHasher.sha256(bytes);
-    const rejection = payload === undefined ? "UNKNOWN_PAYLOAD" : state.reserve(payload, digest, number);
-    if (rejection === undefined) return frameOf(RESPONSE.signed, signer.sign(digest));
-    const slot = payload?.slot === undefined ? "" : `${payload.slot.type} ${payload.slot.at.join(" ")}`;
-    log.error("signing request rejected", { code: rejection, place: slot });
-    return frameOf(RESPONSE.refused, Buffer.from(`${rejection} ${slot}`.trim()));
-  }
-
-  private persist(socket: Socket, number: number): void {
-    this.options.state.persist(number).then(
-      () => void socket.write(numberFrame(RESPONSE.persisted, number)),
-      (cause: unknown) =>
-        this.options.onFailure(new NodeError("SIGNING_STATE_IO", { at: this.options.path, cause })),
-    );
-  }
+/** Signs only what the signing state allows. Returns the response frame. */
+function sign({ signer, state, log }: SignerServerOptions, bytes: Uint8Array, number: number): Uint8Array {
+  const payload = parseSigningPayload(bytes);
+  const digest = nativeHasher.sha256(bytes);
+  const rejection = payload === undefined ? "UNKNOWN_PAYLOAD" : state.reserve(payload, digest, number);
+  if (rejection === undefined) return frameOf(RESPONSE.signed, signer.sign(digest));
+  const slot = payload?.slot === undefined ? "" : `${payload.slot.type} ${payload.slot.at.join(" ")}`;
+  log.error("signing request rejected", { code: rejection, place: slot });
+  return frameOf(RESPONSE.refused, Buffer.from(`${rejection} ${slot}`.trim()));
 }
 
 function isListening(path: string): Promise<boolean> {
@@ -138,27 +119,18 @@ export interface RunSignerOptions {
 }
 
 /** N-102: Runs the signer process until it receives a signal. */
-export async function runSigner({
-  home,
-  isNew,
-  socket,
-  log,
-  passphrase,
-  onSignal,
-}: RunSignerOptions): Promise<void> {
+export async function runSigner(options: RunSignerOptions): Promise<void> {
+  const { home, isNew, socket, log, passphrase, onSignal } = options;
   const signer = nativeSigner(await readKeyFile(join(home, "validator_key.json"), passphrase));
   const state = await SigningState.open(join(home, "signed"), isNew);
-  let end: (error: NodeError | undefined) => void = () => undefined;
-  const ended = new Promise<NodeError | undefined>((resolve) => {
-    end = resolve;
-  });
+  const { promise: ended, resolve: end } = Promise.withResolvers<NodeError | undefined>();
   onSignal(() => end(undefined));
   const path = socket ?? join(home, "signer.sock");
   const isGroupAccessible = socket !== undefined;
-  const server = await SignerServer.listen({ path, isGroupAccessible, signer, state, log, onFailure: end });
+  const close = await startSignerServer({ path, isGroupAccessible, signer, state, log, onFailure: end });
   log.info("signing", { key: bytesToHex(signer.publicKey), at: path });
   const error = await ended;
-  await server.close();
+  await close();
   if (error !== undefined) throw error;
   await state.close();
 }

@@ -1,8 +1,8 @@
-import { closeSync, existsSync, fsyncSync, openSync, writeSync } from "node:fs";
-import { dirname } from "node:path";
+import { existsSync } from "node:fs";
 import type { PeerKey, WalRecord } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { WalPort } from "../consensus/ports.ts";
+import { syncDirectoryOf, writeAndSync } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 
 export interface SigningGuardOptions {
@@ -75,12 +75,7 @@ export class SigningGuard implements WalPort {
   }
 
   private writeMarker(): void {
-    const file = openSync(this.path, "w", 0o600);
-    writeSync(file, '{ "hasSigned": true }\n');
-    fsyncSync(file);
-    closeSync(file);
-    const directory = openSync(dirname(this.path), "r");
-    fsyncSync(directory);
-    closeSync(directory);
+    writeAndSync(this.path, '{ "hasSigned": true }\n');
+    syncDirectoryOf(this.path);
   }
 }

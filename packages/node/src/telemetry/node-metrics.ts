@@ -12,7 +12,7 @@ interface StatusSample {
   readonly networkHeight: Height | undefined;
 }
 
-/** N-23: In nanoseconds. */
+/** N-23: Clock measurements, in nanoseconds. */
 interface ClockSample {
   readonly uncertainty: number | undefined;
   readonly lanes: readonly { readonly key: Uint8Array; readonly offset: number }[];
@@ -21,7 +21,7 @@ interface ClockSample {
 const NANOS_PER_SECOND = 1e9;
 const NANOS_PER_MS = 1e6;
 const MICROS_PER_SECOND = 1e6;
-/** Each sample wakes the process. The default of 10 ms would dominate the CPU use of an idle node. */
+/** Event loop sampling interval. At the default of 10 ms, sampling would dominate an idle node's CPU use. */
 const DELAY_SAMPLE_MS = 50;
 
 /** N-77: The metrics of the consensus thread. N-103: deploy/grafana.json must show every one of them. */

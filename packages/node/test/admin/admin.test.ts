@@ -3,8 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Admin, type AdminCommand } from "../../src/admin/admin-commands.ts";
-import { callRunningNode, listenOnAdminSocket } from "../../src/admin/admin-server.ts";
+import {
+  Admin,
+  type AdminCommand,
+  callRunningNode,
+  listenOnAdminSocket,
+} from "../../src/admin/admin-server.ts";
 import { homePaths } from "../../src/config/home.ts";
 import { PeerManager } from "../../src/p2p/peer-manager.ts";
 import type { PeerAddress } from "../../src/p2p/transport.ts";

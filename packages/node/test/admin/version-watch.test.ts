@@ -1,7 +1,7 @@
 import { encode, Height } from "@touchmark/core";
 import { MemoryStore, SINGLETON_KEY, SUPPORTED_VERSION, storeKey, versions, viewOf } from "@touchmark/state";
 import { afterEach, expect, test, vi } from "vitest";
-import { VersionWatch } from "../../src/admin/version-watch.ts";
+import { watchLedgerVersion } from "../../src/admin/version-watch.ts";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -9,7 +9,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   vi.useFakeTimers();
   const store = new MemoryStore();
   const warnings: unknown[] = [];
-  const watch = new VersionWatch(viewOf(store), { warn: (_, fields) => warnings.push(fields) });
+  const watch = watchLedgerVersion(viewOf(store), { warn: (_, fields) => warnings.push(fields) });
   vi.advanceTimersByTime(3_600_000);
   expect(warnings).toEqual([]);
   const [height, required] = [Height.of(9_000), SUPPORTED_VERSION + 1];

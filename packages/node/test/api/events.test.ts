@@ -3,33 +3,10 @@ import { Amount, addNanos, Height, SECOND } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { EventFeed } from "../../src/api/event-feed.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
-import type { ChainReads } from "../../src/api/ports.ts";
+import type { ChainReader } from "../../src/execution/chain-reader.ts";
 import { FeedClient } from "./feed-client.ts";
 import { readAllWithDisconnects } from "./feed-scenario.ts";
 import { advanceTime, call, EUR, hexTxid, payment, problem, startNode } from "./node.ts";
-
-/** A plain object, so that a test can override single methods. */
-function readsOf(chain: ChainReads): ChainReads {
-  return {
-    height: chain.height,
-    first: chain.first,
-    view: chain.view,
-    earliestState: chain.earliestState,
-    entryAt: (key, height) => chain.entryAt(key, height),
-    block: (height) => chain.block(height),
-    outcome: (height) => chain.outcome(height),
-    receipts: (height) => chain.receipts(height),
-    events: (height, from) => chain.events(height, from),
-    thread: (unit, after, limit) => chain.thread(unit, after, limit),
-    receipt: (txid) => chain.receipt(txid),
-    transaction: (txid) => chain.transaction(txid),
-    timestamps: (txid) => chain.timestamps(txid),
-    finality: (height) => chain.finality(height),
-    setChanges: (from, limit) => chain.setChanges(from, limit),
-    linked: (link, range) => chain.linked(link, range),
-    entries: (range) => chain.entries(range),
-  };
-}
 
 test("N-73 subscribers that reconnect at random receive each of 5,000 events exactly once", {
   timeout: 60_000,
@@ -116,8 +93,7 @@ test("N-73 the feed ends at a missing or unreadable height instead of skipping i
     },
   });
   const failures: unknown[] = [];
-  const withGaps: ChainReads = {
-    ...readsOf(chain),
+  const withGaps: Pick<ChainReader, "outcome" | "events"> = {
     outcome: (height) => (height === 4 ? undefined : chain.outcome(height)),
     events: (height, from) => {
       if (height === 6) throw new Error("damaged");

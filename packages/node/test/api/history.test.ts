@@ -1,14 +1,14 @@
 import { bytesToKey, Height, idToText } from "@touchmark/core";
 import { KEYSPACE_NUMBERS } from "@touchmark/state";
 import { expect, test } from "vitest";
-import type { ChainReads } from "../../src/api/ports.ts";
+import type { ChainReader } from "../../src/execution/chain-reader.ts";
 import { history } from "../execution/test-chain.ts";
 import { call, EUR, GENESIS, payment, problem, startNode } from "./node.ts";
 
 const ENTRIES_MAX = 10_000;
 
 /** Every state entry by key. */
-async function entriesOf(chain: ChainReads): Promise<ReadonlyMap<string, Uint8Array>> {
+async function entriesOf(chain: ChainReader): Promise<ReadonlyMap<string, Uint8Array>> {
   const found = await Promise.all(
     KEYSPACE_NUMBERS.map((number) =>
       chain.entries({

@@ -16,10 +16,11 @@ import { decodeTransaction, envelopeSchema, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
 import { startMetricsServer } from "../../src/api/metrics-server.ts";
-import type { ChainReads, EntryProof, NodeLink, NodeStatus } from "../../src/api/ports.ts";
+import type { NodeLink, NodeStatus } from "../../src/api/node-link.ts";
 import { ApiServer } from "../../src/api/server.ts";
 import type { ClockReport } from "../../src/clock/clock-monitor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
+import type { EntryProof } from "../../src/execution/executor-thread.ts";
 import type { SubmitResult } from "../../src/mempool/ports.ts";
 import type { PeerReport } from "../../src/p2p/peer-manager.ts";
 import {
@@ -148,7 +149,7 @@ export class TestLoop implements NodeLink {
 export interface TestNode {
   readonly loop: TestLoop;
   readonly server: ApiServer;
-  readonly chain: ChainReads;
+  readonly chain: ChainReader;
   readonly url: string;
   readonly metricsUrl: string;
   readonly failures: unknown[];

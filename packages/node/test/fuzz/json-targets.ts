@@ -19,7 +19,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
-import { adminRequest } from "../../src/admin/admin-commands.ts";
+import { adminRequest } from "../../src/admin/admin-server.ts";
 import { dumpedChain } from "../../src/admin/debug.ts";
 import type { Target } from "./fuzz.ts";
 import { randomEncoding } from "./inputs.ts";

@@ -39,14 +39,14 @@ import { ClientAddressResolver } from "../../src/api/rate-limit.ts";
 import { parseParameters, Router } from "../../src/api/router.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";
-import { isCostlyToVerify, isSendersFault } from "../../src/consensus/message-checks.ts";
+import { isCostlyToVerify, isSendersFault } from "../../src/consensus/loop.ts";
 import { addressRecords } from "../../src/membership/address-book.ts";
 import { laneNumber } from "../../src/membership/signing-check.ts";
 import { submitResponse } from "../../src/mempool/forwarder.ts";
 import { bodiesRequest, bundle } from "../../src/mempool/ports.ts";
-import { FrameReader, joinFrames } from "../../src/p2p/frames.ts";
-import { HandshakeSigner } from "../../src/p2p/handshake-messages.ts";
-import { parseSigningPayload } from "../../src/signer/signing-payload.ts";
+import { FrameReader } from "../../src/p2p/frames.ts";
+import { HandshakeSigner } from "../../src/p2p/handshake.ts";
+import { parseSigningPayload } from "../../src/signer/signing-state.ts";
 import { snapshotRequest, snapshotResponse } from "../../src/sync/snapshot-protocol.ts";
 import { signingPayloads } from "../signer/payloads.ts";
 import type { Target } from "./fuzz.ts";
@@ -126,7 +126,7 @@ const FRAME_MAX = 200;
 const frames: Target = {
   name: "frames",
   sample: (prng) =>
-    joinFrames(Array.from({ length: prng.between(1, 5) }, () => prng.bytes(prng.between(1, FRAME_MAX)))),
+    packList(Array.from({ length: prng.between(1, 5) }, () => prng.bytes(prng.between(1, FRAME_MAX)))),
   accepts(bytes, prng) {
     const reader = new FrameReader();
     let acceptedBytes = 0;

@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { parseSigningPayload } from "../../src/signer/signing-payload.ts";
-import { SigningState } from "../../src/signer/signing-state.ts";
+import { parseSigningPayload, SigningState } from "../../src/signer/signing-state.ts";
 import { signingPayloads } from "./payloads.ts";
 
 const payloads = signingPayloads();

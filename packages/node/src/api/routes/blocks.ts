@@ -1,16 +1,10 @@
-import { type BlockSummary, blockResponse, blocksResponse, PAGE_MAX } from "@touchmark/client";
+import { type BlockSummary, blockResponse, blocksResponse } from "@touchmark/client";
 import { Height } from "@touchmark/core";
-import { PAGE_DEFAULT } from "../limits.ts";
 import { heightParameter, integerParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import type { Service } from "../service.ts";
-
-export const limit = integerParameter("Maximum number of items to return, from 1 to 1000.", {
-  min: 1,
-  max: PAGE_MAX,
-  defaultValue: PAGE_DEFAULT,
-});
+import { pageLimit } from "../state-queries.ts";
 
 function summaryOf(service: Service, height: Height): BlockSummary | undefined {
   const block = service.chain.block(height);
@@ -35,17 +29,15 @@ export const BLOCK_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/v1/blocks",
     description: "Lists blocks, newest first. Pass `next` as `before` to fetch the next page.",
-    parameters: {},
     query: {
       before: integerParameter("Only return blocks below this height.", {
         min: 1,
         max: Number.MAX_SAFE_INTEGER,
         defaultValue: undefined,
       }),
-      limit,
+      limit: pageLimit,
     },
     responses: { 200: json("A page of blocks.", blocksResponse) },
-    problems: [],
     handle(service, { query }) {
       const newest = Math.min(service.chain.height, (query.before ?? Number.MAX_SAFE_INTEGER) - 1);
       const items: BlockSummary[] = [];
@@ -70,7 +62,7 @@ export const BLOCK_ROUTES: readonly Route[] = [
         max: Number.MAX_SAFE_INTEGER,
         defaultValue: 0,
       }),
-      limit,
+      limit: pageLimit,
     },
     responses: { 200: json("The block.", blockResponse) },
     problems: ["HEIGHT_NOT_FOUND", "BLOCK_PRUNED"],

@@ -3,8 +3,7 @@ import { ENTITIES, isLinked, type LinkedEntity } from "@touchmark/state";
 import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
-import { AS_OF_PROBLEMS, asOf, entityPage, recordAt } from "../state-queries.ts";
-import { limit } from "./blocks.ts";
+import { AS_OF_PROBLEMS, asOf, entityPage, pageQuery, recordAt } from "../state-queries.ts";
 
 const query = {
   of: textParameter(
@@ -12,8 +11,7 @@ const query = {
     /^[a-z]{3,5}1[02-9ac-hj-np-z]{6,80}$/,
   ),
   status: textParameter("Only return entities with this status, in upper case.", /^[A-Z]{1,16}$/),
-  after: textParameter("The `next` value of the previous page.", /^(?:[0-9a-f]{2}){1,256}$/),
-  limit,
+  ...pageQuery,
 } as const;
 
 /** N-48: The list route and the single-record route of one entity kind. */
@@ -26,10 +24,8 @@ function routesOf(entity: LinkedEntity): readonly Route[] {
       method: "GET",
       path: `/v1/${path}`,
       description: `List ${path}, ordered by id, optionally filtered by a linked id or a status.`,
-      parameters: {},
       query,
       responses: { 200: json("A page of results.", page) },
-      problems: [],
       async handle({ chain }, { query: filter }) {
         return reply(page, await entityPage(chain, entity, filter));
       },

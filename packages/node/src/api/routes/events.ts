@@ -4,7 +4,7 @@ import { CURSOR_PATTERN, cursorFromText, toFeedEvent } from "../event-feed.ts";
 import { idParameter, textParameter } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
-import { limit } from "./blocks.ts";
+import { pageLimit } from "../state-queries.ts";
 
 export const EVENT_ROUTES: readonly Route[] = [
   route({
@@ -12,7 +12,6 @@ export const EVENT_ROUTES: readonly Route[] = [
     path: "/v1/events",
     description:
       "Streams the events of all final heights in order, as server-sent events. The id of each event is a cursor. Reconnect with the last cursor in `from` or Last-Event-ID to resume without gaps or duplicates. `0.0` starts at genesis. Without a cursor, the stream starts at the current height.",
-    parameters: {},
     query: { from: textParameter("A cursor in the form height.index.", CURSOR_PATTERN) },
     responses: {
       200: {
@@ -31,16 +30,16 @@ export const EVENT_ROUTES: readonly Route[] = [
       return { kind: "stream", start: (response) => feed.open(response, cursor, address) };
     },
   }),
-];
-
-export const UNIT_ROUTES: readonly Route[] = [
   route({
     method: "GET",
     path: "/v1/units/{id}/thread",
     description:
       "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1).",
     parameters: { id: idParameter("unit") },
-    query: { after: textParameter("The `next` value of the previous page.", CURSOR_PATTERN), limit },
+    query: {
+      after: textParameter("The `next` value of the previous page.", CURSOR_PATTERN),
+      limit: pageLimit,
+    },
     responses: { 200: json("A page of events.", threadResponse) },
     problems: ["RECORD_NOT_FOUND"],
     async handle({ chain }, { path: { id: unit }, query }) {

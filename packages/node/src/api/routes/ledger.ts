@@ -19,19 +19,24 @@ import {
   reputations,
   type Side,
 } from "@touchmark/state";
-import { idParameter, requiredText, textParameter } from "../parameters.ts";
-import type { ChainReads } from "../ports.ts";
+import type { ChainReader } from "../../execution/chain-reader.ts";
+import { idParameter, requiredText } from "../parameters.ts";
 import { Problem } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import { AS_OF_PROBLEMS, type AsOf, asOf, entryPage, type PageQuery, recordAt } from "../state-queries.ts";
-import { limit } from "./blocks.ts";
+import {
+  AS_OF_PROBLEMS,
+  type AsOf,
+  asOf,
+  entryPage,
+  type PageQuery,
+  pageQuery,
+  recordAt,
+} from "../state-queries.ts";
 
 const CURRENCY = /^[A-Z0-9](?:[A-Z0-9.-]{0,10}[A-Z0-9])?$/;
 const ID_OR_KEY = /^(?:acct1[02-9ac-hj-np-z]{6,80}|[0-9a-f]{64})$/;
-const after = textParameter("The `next` value of the previous page.", /^(?:[0-9a-f]{2}){1,256}$/);
-const page = { after, limit } as const;
-/** W-3: A balance key is encoded as a two-element array that starts with the account. */
+/** W-3: A balance key is the array [account, currency]. This byte is the header of a two-element array. */
 const BALANCE_KEY_PREFIX = Uint8Array.of(0x92);
 
 /** Resolves a participant id, or a public key that belonged to the participant at that height. */
@@ -46,14 +51,14 @@ async function participantOf({ chain }: Service, idOrKey: string, query: AsOf): 
 
 type BalanceQuery = AsOf & PageQuery;
 
-async function latestBalances(chain: ChainReads, account: Id<"acct">, query: BalanceQuery) {
-  const begins = concatBytes(BALANCE_KEY_PREFIX, encode(idSchema("acct"), account));
-  const { items, next } = await entryPage(chain, balances, { ...query, keyPrefix: begins });
+async function latestBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
+  const keyPrefix = concatBytes(BALANCE_KEY_PREFIX, encode(idSchema("acct"), account));
+  const { items, next } = await entryPage(chain, balances, { ...query, keyPrefix });
   return { items: items.map(({ id: { currency }, record }) => ({ currency, balance: record })), next };
 }
 
 /** N-115: Past balances have no index. Currencies are never deleted, so look up the balance in each one. */
-async function historicalBalances(chain: ChainReads, account: Id<"acct">, query: BalanceQuery) {
+async function historicalBalances(chain: ChainReader, account: Id<"acct">, query: BalanceQuery) {
   const currencyPage = await entryPage(chain, currencies, query);
   const found = await Promise.all(
     currencyPage.items.map(async ({ id: currency }) => {
@@ -70,10 +75,8 @@ function listRoute<K, V>(path: string, description: string, space: Keyspace<K, V
     method: "GET",
     path,
     description,
-    parameters: {},
-    query: page,
+    query: pageQuery,
     responses: { 200: json("A page of results.", response) },
-    problems: [],
     handle: async ({ chain }, { query }) => reply(response, await entryPage(chain, space, query)),
   });
 }
@@ -122,15 +125,12 @@ export const LEDGER_ROUTES: readonly Route[] = [
     description:
       "Lists the balances of a participant by currency. The list is empty for an unknown participant. With `height`, a page can be short or empty and still have a `next` cursor.",
     parameters: { id: idParameter("acct") },
-    query: { ...page, ...asOf },
+    query: { ...pageQuery, ...asOf },
     responses: { 200: json("A page of results.", balancesResponse) },
     problems: AS_OF_PROBLEMS,
     async handle({ chain }, { path: { id }, query }) {
-      const { items, next } = await (query.height === undefined ? latestBalances : historicalBalances)(
-        chain,
-        id,
-        query,
-      );
+      const read = query.height === undefined ? latestBalances : historicalBalances;
+      const { items, next } = await read(chain, id, query);
       return reply(balancesResponse, { account: id, items, next });
     },
   }),

@@ -23,13 +23,13 @@ function nanosOf(ms: number): Nanos {
   return Nanos.of(BigInt(Math.trunc(ms)) * MILLISECOND);
 }
 
-/** Returns undefined if the latest executed height does not get its own certificate in time. */
+/** Proves a key in the latest state. Undefined if no certificate for exactly that height arrives in time. */
 async function certifiedProof({ link, finality: tracker, limits }: Service, key: Uint8Array) {
   const proof = await link.prove(key);
   const { height } = proof;
   if (!(await tracker.waitForHeight(height, limits.linkMs))) return undefined;
   const finality = await tracker.certificate(height);
-  // The certificate of a later height signs a different state root, so it cannot anchor this proof.
+  // The certificate of a later height signs a different state root, so it cannot verify this proof.
   return finality?.height === height ? { ...proof, finality } : undefined;
 }
 
@@ -38,8 +38,6 @@ export const NODE_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/v1/status",
     description: "Returns the chain id, the current heights and the state of this node.",
-    parameters: {},
-    query: {},
     responses: { 200: json("The node status.", statusResponse) },
     problems: ["NODE_UNRESPONSIVE"],
     async handle({ link, finality: tracker, chain }) {
@@ -67,10 +65,7 @@ export const NODE_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/v1/validators",
     description: "Lists the validators of the current epoch, and those that are joining or leaving.",
-    parameters: {},
-    query: {},
     responses: { 200: json("The validators.", validatorsResponse) },
-    problems: [],
     handle({ chain: { view } }) {
       const { epoch, current, members } = must(view.get(validatorSet, SINGLETON_KEY), "the validator set");
       const isInSet = new Set(current.map((key) => bytesToHex(key)));
@@ -86,7 +81,6 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "/v1/validators/changes",
     description:
       "Lists validator set changes from an epoch on, each with its certificate. A client that trusts the set of that epoch can follow them to the current set. To continue, request the epoch after the last item. An empty list means that there are no more changes.",
-    parameters: {},
     query: {
       from: integerParameter("The first epoch to return.", { min: 0, max: Epoch.max, defaultValue: 0 }),
     },
@@ -102,8 +96,6 @@ export const NODE_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/v1/peers",
     description: "Lists connected peers with their penalty score (0 to 100), and active bans.",
-    parameters: {},
-    query: {},
     responses: { 200: json("The peers and bans.", peersResponse) },
     problems: ["NODE_UNRESPONSIVE"],
     async handle({ link }) {
@@ -120,8 +112,6 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "/v1/clocks",
     description:
       "Returns how many nanoseconds each validator's clock is ahead of this node's, measured from signed ping responses. Includes the uncertainty of the local clock if chrony reports it.",
-    parameters: {},
-    query: {},
     responses: { 200: json("The clock offsets.", clocksResponse) },
     problems: ["NODE_UNRESPONSIVE"],
     async handle({ link }) {
@@ -137,7 +127,6 @@ export const NODE_ROUTES: readonly Route[] = [
     parameters: {
       key: hexParameter("A store key in hex.", PROOF_KEY_MIN, PROOF_KEY_MAX),
     },
-    query: {},
     responses: { 200: json("The proof.", proofResponse) },
     problems: ["PROOF_PENDING", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { key } }) {

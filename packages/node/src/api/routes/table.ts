@@ -4,7 +4,7 @@ import { PROBLEMS, Problem, type ProblemEntry, problemEntry, problemList } from 
 import { json, type Route, reply, route } from "../router.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
 import { ENTITY_ROUTES } from "./entities.ts";
-import { EVENT_ROUTES, UNIT_ROUTES } from "./events.ts";
+import { EVENT_ROUTES } from "./events.ts";
 import { LEDGER_ROUTES } from "./ledger.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
@@ -18,7 +18,6 @@ export const ROUTES: readonly Route[] = [
   ...ENTITY_ROUTES,
   ...NODE_ROUTES,
   ...EVENT_ROUTES,
-  ...UNIT_ROUTES,
   ...metaRoutes(() => ROUTES),
 ];
 
@@ -30,12 +29,9 @@ function metaRoutes(all: () => readonly Route[]): readonly Route[] {
       method: "GET",
       path: "/v1/openapi.json",
       description: "Returns this OpenAPI document.",
-      parameters: {},
-      query: {},
       responses: {
         200: { description: "An OpenAPI 3.1 document.", type: "application/json", schema: undefined },
       },
-      problems: [],
       handle() {
         document ??= openApi(all());
         return { kind: "json", status: 200, json: document };
@@ -45,10 +41,7 @@ function metaRoutes(all: () => readonly Route[]): readonly Route[] {
       method: "GET",
       path: "/v1/problems",
       description: "Lists every error code with its title and advice.",
-      parameters: {},
-      query: {},
       responses: { 200: json("All error codes.", problemList) },
-      problems: [],
       handle() {
         return reply(problemList, [...PROBLEMS.values()].map(entryOf));
       },
@@ -58,7 +51,6 @@ function metaRoutes(all: () => readonly Route[]): readonly Route[] {
       path: "/v1/problems/{code}",
       description: "Describes one error code. The `type` of a problem document links here.",
       parameters: { code: requiredText("An error code in upper case.", /^[A-Z][A-Z0-9_]{0,63}$/) },
-      query: {},
       responses: { 200: json("The error code.", problemEntry) },
       problems: ["PROBLEM_NOT_FOUND"],
       handle(_, { path: { code } }) {

@@ -51,7 +51,7 @@ function parseBatch(packed: Uint8Array): readonly Uint8Array[] {
   return transactions;
 }
 
-/** One byte over the limit reaches the mempool, which rejects it with TRANSACTION_TOO_LONG. */
+/** One byte above the limit, so that a just oversized transaction gets the mempool's TRANSACTION_TOO_LONG. */
 const SINGLE_BYTES_MAX = TRANSACTION_BYTES_MAX + 1;
 
 export const SUBMIT_ROUTES: readonly Route[] = [
@@ -60,7 +60,6 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     path: "/v1/transactions",
     description:
       "Submits a signed transaction. The request is idempotent: resubmitting the same bytes returns the same outcome.",
-    parameters: {},
     query: { wait },
     body: {
       description: "The signed transaction, as raw bytes or as hex in JSON.",
@@ -88,7 +87,6 @@ export const SUBMIT_ROUTES: readonly Route[] = [
     method: "POST",
     path: "/v1/transactions/batch",
     description: "Submits up to 1000 signed transactions. The results are in the same order.",
-    parameters: {},
     query: { wait },
     body: {
       description: "Length-prefixed transactions as raw bytes, or a list of hex strings in JSON.",
@@ -129,7 +127,7 @@ function includedResponse(service: Service, txid: Txid, found: FoundTransaction)
     timestamps,
     transaction: transaction && envelopeOf(transaction),
   };
-  // Withhold the result until the block is certified, because until then it is only this node's opinion.
+  // Withhold the result until the block is final: before that, no quorum has confirmed this node's execution.
   if (!service.isFinal(found)) return { ...common, status: "received", failure: undefined, events: [] };
   const events = receipt.events.slice(0, TRANSACTION_EVENTS_MAX);
   const failure = receipt.refusal && failureOf(receipt.refusal);
@@ -164,7 +162,6 @@ export const TRANSACTION_ROUTES: readonly Route[] = [
     description:
       "Returns a transaction with its status, consensus timestamp and each validator's receive timestamp.",
     parameters: { txid: txidParameter },
-    query: {},
     responses: { 200: json("The transaction.", transactionResponse) },
     problems: ["TRANSACTION_NOT_FOUND", "NODE_UNRESPONSIVE"],
     async handle(service, { path: { txid } }) {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { addNanos, decode, Height, isRejection, must, Nanos, toDigest, toJson } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { auditOrder } from "../../../src/admin/audit/order-audit.ts";
+import { auditOrder } from "../../../src/admin/order-audit.ts";
 import { ChainReader } from "../../../src/execution/chain-reader.ts";
 import { type RecordSource, readRecord, recordWrite, tables } from "../../../src/execution/tables.ts";
 import { LevelStore } from "../../../src/storage/level-store.ts";

@@ -1,6 +1,6 @@
 import { Epoch, Height, must, Seq } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { LaneRoster } from "../../../src/admin/audit/lanes.ts";
+import { LaneRoster } from "../../../src/admin/order-audit.ts";
 import type { OutcomeRecord } from "../../../src/execution/tables.ts";
 import { batchOf, digestOf } from "../../execution/test-chain.ts";
 

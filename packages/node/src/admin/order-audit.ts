@@ -1,18 +1,34 @@
 /** Runs the order audit (`touchmark-node audit order`) over a range of heights. */
 import { existsSync } from "node:fs";
 import {
-  type Block,
+  batchDigest,
   blockHash,
+  Committee,
+  type Cut,
   cutDigest,
   defaultParams,
+  type LaneAdvance,
+  type LaneBatch,
   MessageVerifier,
   OrderEngine,
   type OrderPoint,
   type Params,
   TransactionTable,
+  type ValidatorKey,
   validatorsHash,
 } from "@touchmark/consensus";
-import { bytesToHex, type Digest, equalBytes, Height, isRejection, Nanos } from "@touchmark/core";
+import {
+  bytesToHex,
+  bytesToKey,
+  type Digest,
+  Epoch,
+  equalBytes,
+  Height,
+  isRejection,
+  Nanos,
+  Seq,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   chainSpace,
@@ -22,12 +38,12 @@ import {
   SINGLETON_KEY,
   toMetadata,
 } from "@touchmark/state";
-import { homePaths, readGenesis } from "../../config/home.ts";
-import { type ChainGenesis, readChainGenesis } from "../../execution/chain-genesis.ts";
-import { type ArchivedHeight, ChainReader } from "../../execution/chain-reader.ts";
-import type { BlockRecord, OutcomeRecord } from "../../execution/tables.ts";
-import { NodeError } from "../../runtime/errors.ts";
-import { type LanePath, LanePaths, LaneRoster } from "./lanes.ts";
+import { homePaths, readGenesis } from "../config/home.ts";
+import { equalKeyLists } from "../consensus/committees.ts";
+import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
+import { type ArchivedHeight, ChainReader } from "../execution/chain-reader.ts";
+import type { BlockRecord, OutcomeRecord } from "../execution/tables.ts";
+import { NodeError } from "../runtime/errors.ts";
 
 export interface AuditOptions {
   /** The directory of the chain database. */
@@ -46,11 +62,11 @@ export interface AuditListener {
 
 export interface AuditSummary {
   readonly from: Height;
-  /** The height of the certificate that covers the last requested height. */
-  readonly to: Height;
   /**
-   * The last height whose order was recomputed. Less than `to` if the stored data does not define an order.
+   * The last height to audit: the requested height, raised to the height of the certificate that covers it.
    */
+  readonly to: Height;
+  /** The last height whose order was recomputed. Less than `to` if inconsistent data stopped the audit. */
   readonly computed: Height;
   readonly transactions: number;
   readonly mismatches: number;
@@ -69,10 +85,8 @@ export async function auditHome(
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
-  return await auditOrder(
-    { path: paths.chain, genesis: readGenesis(paths.genesis).bytes, ...range },
-    listener,
-  );
+  const genesis = readGenesis(paths.genesis).bytes;
+  return await auditOrder({ path: paths.chain, genesis, ...range }, listener);
 }
 
 export function formatAuditSummary(summary: AuditSummary): string {
@@ -108,7 +122,7 @@ async function auditRange(
   const last = options.to ?? latest;
   if (last > latest || from > last)
     throw new NodeError("CHAIN_NOT_ARCHIVED", { at: path, detail: `heights 1 to ${latest} are archived` });
-  // A certificate can cover several heights, but only through the cut that it signs, so audit up to that cut.
+  // A certificate signs only the last of the heights that it covers, so extend the audit to that height.
   const certified = reader.archived(last)?.finality?.height ?? last;
   const to = Height.of(Math.min(Math.max(certified, last), latest));
   const audit = new OrderAudit(start, reader);
@@ -158,7 +172,7 @@ class OrderAudit {
   private readonly table = new TransactionTable();
   private readonly paths: LanePaths;
   private readonly roster: LaneRoster;
-  private readonly book: OrderEngine;
+  private readonly engine: OrderEngine;
   private readonly verifier: MessageVerifier;
   private last: { readonly digest: Digest; readonly blockHash: Digest };
   private verifiedCertificateHeight = 0;
@@ -172,7 +186,7 @@ class OrderAudit {
     this.paths = new LanePaths(start);
     this.roster = new LaneRoster(params, genesis.validators);
     const setting = { limits: params, table: this.table, hasher: chain.hasher };
-    this.book = OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
+    this.engine = OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
     const committeeOf = () => this.roster.committee;
     this.verifier = new MessageVerifier(chain, committeeOf, nativeVerifier);
     this.last = { digest: genesis.digest, blockHash: genesis.digest };
@@ -191,19 +205,19 @@ class OrderAudit {
     const { epoch } = this.roster.committee;
     const digest = cutDigest(this.start.chain, epoch, cut);
     if (cut.height !== height || !equalBytes(cut.parent, this.last.digest))
-      return this.abort("the cut does not extend the previous cut");
+      return this.report("the cut does not extend the previous cut");
     const { paths, errors } = this.paths.follow(this.roster.lanesAt(height), stored.archived);
     this.checkSignatures(stored);
     for (const error of errors) this.report(error);
     if (errors.length > 0) return undefined;
     const point = this.extend(height, paths);
-    if (isRejection(point)) return this.abort(`the cut does not define an order: ${point}`);
+    if (isRejection(point)) return this.report(`the cut does not define an order: ${point}`);
     if (point.horizon !== cut.horizon)
-      return this.abort(`the cut's horizon is ${cut.horizon}, but the lanes give ${point.horizon}`);
+      return this.report(`the cut's horizon is ${cut.horizon}, but the lanes give ${point.horizon}`);
     this.compare(stored, point, digest);
     this.checkFinality(stored, digest);
-    this.book.settle(point);
-    this.paths.settle(paths);
+    this.engine.settle(point);
+    this.paths.advance(paths);
     this.table.takeForgotten();
     this.roster.executed(stored.outcome);
     this.last = { digest, blockHash: stored.block.blockHash };
@@ -211,23 +225,17 @@ class OrderAudit {
   }
 
   private load(height: Height): StoredHeight | undefined {
-    const [archived, block, outcome] = [
-      this.reader.archived(height),
-      this.reader.block(height),
-      this.reader.outcome(height),
-    ];
+    const archived = this.reader.archived(height);
+    const block = this.reader.block(height);
+    const outcome = this.reader.outcome(height);
     if (archived === undefined) this.report("the height is not archived");
     else if (block === undefined || outcome === undefined) this.report("the block is missing");
     else return { archived, block, outcome };
     return undefined;
   }
 
-  private report(detail: string): void {
+  private report(detail: string): undefined {
     this.mismatches.push(detail);
-  }
-
-  private abort(detail: string): undefined {
-    this.report(detail);
   }
 
   private extend(height: Height, paths: readonly LanePath[]) {
@@ -242,18 +250,21 @@ class OrderAudit {
     });
     const { f } = this.roster.committee;
     const advance = { height, parentDigest: this.last.digest, f, lanes };
-    const parent = this.book.settled;
-    let extension = this.book.extend(parent, advance);
+    const parent = this.engine.settled;
+    let extension = this.engine.extend(parent, advance);
     while (!isRejection(extension) && "missing" in extension) {
       for (const record of extension.missing) this.loadBody(record);
-      extension = this.book.extend(parent, advance);
+      extension = this.engine.extend(parent, advance);
     }
-    // The order book holds its own references to the records that it keeps.
+    // The engine holds its own references to the records that it keeps.
     for (const record of used) this.table.release(record);
     return extension;
   }
 
-  /** O-2: A transaction that is in no block was never due while valid, so treat it as already expired. */
+  /**
+   * O-2: Only blocks store bodies. A transaction that is in no block was never ordered, so treat it as
+   * expired.
+   */
   private loadBody(record: TransactionRecord): void {
     const { txid } = record;
     const bytes = this.reader.body(txid);
@@ -270,40 +281,35 @@ class OrderAudit {
     const { transactions } = block;
     const { epoch } = this.roster.committee;
     const hash = blockHash(this.start.chain, epoch, digest, this.last.blockHash, point.transactions);
-    const actual = { ...block, ...hexOf(block) };
+    const { horizon, timersUntil } = point;
     const expected = {
-      ...hexOf({ digest, parentBlockHash: this.last.blockHash, blockHash: hash }),
       epoch,
-      horizon: point.horizon,
-      timersUntil: point.timersUntil,
+      digest,
+      horizon,
+      timersUntil,
+      parentBlockHash: this.last.blockHash,
+      blockHash: hash,
     };
     for (const name of ["epoch", "digest", "horizon", "timersUntil", "parentBlockHash", "blockHash"] as const)
-      if (actual[name] !== expected[name])
-        this.report(`${name} is stored as ${actual[name]}, but the lanes give ${expected[name]}`);
+      this.compareField(name, block[name], expected[name]);
     if (transactions.length !== point.transactions.length)
       this.report(
         `${transactions.length} transactions are stored, but the lanes give ${point.transactions.length}`,
       );
-    for (const [i, stored] of transactions.entries())
-      this.compareTransaction(i, stored, point.transactions[i]);
+    for (const [i, stored] of transactions.entries()) {
+      const computed = point.transactions[i];
+      if (computed === undefined || !this.compareField(`transaction ${i}`, stored.txid, computed.txid))
+        continue;
+      for (const name of ["time", "expired"] as const)
+        this.compareField(`${name} of transaction ${bytesToHex(stored.txid)}`, stored[name], computed[name]);
+    }
   }
 
-  private compareTransaction(
-    index: number,
-    stored: Block["transactions"][number],
-    computed: Block["transactions"][number] | undefined,
-  ): void {
-    if (computed === undefined) return;
-    const [txid, computedTxid] = [bytesToHex(stored.txid), bytesToHex(computed.txid)];
-    if (txid !== computedTxid) {
-      this.report(`transaction ${index} is stored as ${txid}, but the lanes give ${computedTxid}`);
-      return;
-    }
-    for (const name of ["time", "expired"] as const)
-      if (stored[name] !== computed[name])
-        this.report(
-          `${name} of transaction ${txid} is stored as ${stored[name]}, but the lanes give ${computed[name]}`,
-        );
+  /** Returns whether the values match, and reports a mismatch if they do not. */
+  private compareField(name: string, ...values: [stored: unknown, computed: unknown]): boolean {
+    const [stored, computed] = values.map((it) => (it instanceof Uint8Array ? bytesToHex(it) : it));
+    if (stored !== computed) this.report(`${name} is stored as ${stored}, but the lanes give ${computed}`);
+    return stored === computed;
   }
 
   private checkSignatures({ archived: { batches, finality } }: StoredHeight): void {
@@ -343,14 +349,172 @@ class OrderAudit {
   }
 }
 
-function hexOf({
-  digest,
-  parentBlockHash,
-  blockHash: hash,
-}: Pick<Block, "digest" | "parentBlockHash" | "blockHash">) {
-  return {
-    digest: bytesToHex(digest),
-    parentBlockHash: bytesToHex(parentBlockHash),
-    blockHash: bytesToHex(hash),
-  };
+// Lane reconstruction: which lanes exist at each height, and which batches each cut adds.
+
+/**
+ * A lane's last batch in the latest audited cut (`tip`), and the time that this batch reports up to (`head`).
+ */
+type LanePosition = Pick<LaneAdvance, "tip" | "head">;
+
+/** The batches that one cut adds to a lane. */
+export interface LanePath extends RosterLane, LanePosition {
+  readonly batches: readonly LaneBatch[];
+}
+
+interface FollowResult {
+  readonly paths: readonly LanePath[];
+  /** Inconsistencies in the archive. If there are any, the order of this height cannot be computed. */
+  readonly errors: readonly string[];
+}
+
+/** S-1, C-1: Follows every lane from genesis, batch by batch, to the last batch (tip) that each cut names. */
+export class LanePaths {
+  private readonly chain: ChainGenesis["chain"];
+  private readonly genesisPosition: LanePosition;
+  private readonly positions = new Map<string, LanePosition>();
+
+  constructor({ chain, genesis }: Pick<ChainGenesis, "chain" | "genesis">) {
+    this.chain = chain;
+    this.genesisPosition = { tip: { seq: Seq.min, digest: ZERO_DIGEST }, head: genesis.time };
+  }
+
+  /** Returns the batches that a height adds to each lane, or a description of each inconsistency. */
+  follow(lanes: readonly RosterLane[], { cut, batches }: ArchivedHeight): FollowResult {
+    const errors: string[] = [];
+    const byLane = new Map<string, LaneBatch[]>(lanes.map(({ key }) => [bytesToKey(key), []]));
+    for (const { digest, batch } of batches) {
+      const name = bytesToHex(digest);
+      const lane = batch && byLane.get(bytesToKey(batch.lane));
+      if (batch === undefined) errors.push(`batch ${name} is missing`);
+      else if (!equalBytes(batchDigest(this.chain, batch), digest))
+        errors.push(`batch ${name} does not match its digest`);
+      else if (lane === undefined) errors.push(`batch ${name} belongs to no lane of this height`);
+      else lane.push(batch);
+    }
+    if (cut.tips.length !== lanes.length)
+      errors.push(`the cut has ${cut.tips.length} tips, expected ${lanes.length}`);
+    if (errors.length > 0) return { paths: [], errors };
+    const paths = lanes.map((lane, i) =>
+      this.pathOf(lane, cut.tips[i], byLane.get(bytesToKey(lane.key)) ?? []),
+    );
+    return {
+      paths: paths.filter((it) => typeof it !== "string"),
+      errors: paths.filter((it) => typeof it === "string"),
+    };
+  }
+
+  private pathOf(
+    lane: RosterLane,
+    tip: Cut["tips"][number] | undefined,
+    batches: readonly LaneBatch[],
+  ): LanePath | string {
+    let { tip: at, head } = this.positions.get(bytesToKey(lane.key)) ?? this.genesisPosition;
+    for (const batch of batches) {
+      if (batch.seq !== at.seq + 1 || !equalBytes(batch.prev, at.digest) || !hasValidTimestamps(batch, head))
+        return `batch ${batch.seq} of lane ${bytesToHex(lane.key)} does not extend batch ${at.seq}`;
+      at = { seq: batch.seq, digest: batchDigest(this.chain, batch) };
+      head = batch.head;
+    }
+    if (tip === undefined || tip.seq !== at.seq || !equalBytes(tip.digest, at.digest))
+      return `the batches of lane ${bytesToHex(lane.key)} do not end at the cut's tip`;
+    return { ...lane, tip, head, batches };
+  }
+
+  /** Moves each lane to the end of its path. Called once the height has been audited. */
+  advance(paths: readonly LanePath[]): void {
+    for (const { key, tip, head } of paths) this.positions.set(bytesToKey(key), { tip, head });
+  }
+}
+
+/** S-1: Timestamps must increase strictly, from after the previous batch's head up to this batch's head. */
+function hasValidTimestamps({ sightings, head }: LaneBatch, previousHead: Nanos): boolean {
+  let last: bigint = previousHead;
+  for (const { timestamp } of sightings) {
+    if (timestamp <= last) return false;
+    last = timestamp;
+  }
+  return last <= head && head > previousHead;
+}
+
+/** E-1: Future validators, which run a lane from height `from` on but do not vote yet. */
+interface Joiners {
+  readonly from: number;
+  readonly keys: readonly ValidatorKey[];
+}
+
+/** A lane that exists at a given height. Lanes are listed in the same order as in the cut. */
+export interface RosterLane {
+  readonly key: ValidatorKey;
+  /** E-1: False for the lanes of joining and suspended validators, which do not affect the order. */
+  readonly counts: boolean;
+}
+
+/** E-1: Derives the validator set and the lanes of each height from the outcomes of earlier heights. */
+export class LaneRoster {
+  private readonly params: Pick<Params, "window" | "epochHeights">;
+  committee: Committee;
+  private epochEnd: number;
+  private joiners: readonly Joiners[] = [];
+  /** Every validator that has ever had a lane. */
+  private readonly admitted = new Set<string>();
+  private readonly suspendedLanes = new Set<string>();
+
+  constructor(params: Pick<Params, "window" | "epochHeights">, validators: readonly ValidatorKey[]) {
+    this.params = params;
+    this.committee = new Committee(Epoch.of(0), validators);
+    this.epochEnd = params.epochHeights;
+    this.admit(validators);
+  }
+
+  lanesAt(height: number): readonly RosterLane[] {
+    const joiners = this.joiners.findLast((it) => it.from <= height)?.keys ?? [];
+    const members = this.committee.keys.map((key) => ({
+      key,
+      counts: !this.suspendedLanes.has(bytesToKey(key)),
+    }));
+    return [...members, ...joiners.map((key) => ({ key, counts: false }))];
+  }
+
+  /** The validator set that votes after this height. */
+  nextSet({ height, nextValidators }: OutcomeRecord): readonly ValidatorKey[] {
+    return (height === this.epochEnd ? nextValidators : undefined) ?? this.committee.keys;
+  }
+
+  /** Applies the outcome of the next height. */
+  executed(outcome: OutcomeRecord): void {
+    const { height, nextValidators, suspends, joiners } = outcome;
+    // A pending set change ends the epoch after `window` more heights, unless it would end sooner anyway.
+    const isDue = suspends || nextValidators !== undefined;
+    if (isDue) this.epochEnd = Math.min(this.epochEnd, height + this.params.window);
+    this.admit(joiners);
+    this.join(height, joiners);
+    if (height === this.epochEnd) this.startNextEpoch(outcome);
+  }
+
+  private admit(keys: readonly ValidatorKey[]): void {
+    for (const key of keys) this.admitted.add(bytesToKey(key));
+  }
+
+  private join(height: number, keys: readonly ValidatorKey[]): void {
+    const nonMembers = this.nonMembers(keys);
+    const last = this.joiners.at(-1)?.keys ?? [];
+    if (equalKeyLists(last, nonMembers)) return;
+    this.joiners = [...this.joiners, { from: height + this.params.window, keys: nonMembers }];
+  }
+
+  private nonMembers(keys: readonly ValidatorKey[]): readonly ValidatorKey[] {
+    return keys.filter((key) => this.committee.indexOf(key) === undefined);
+  }
+
+  private startNextEpoch({ height, nextValidators, suspended }: OutcomeRecord): void {
+    const keys = nextValidators ?? this.committee.keys;
+    this.admit(keys);
+    for (const key of suspended)
+      if (this.admitted.has(bytesToKey(key))) this.suspendedLanes.add(bytesToKey(key));
+    this.committee = new Committee(Epoch.of(this.committee.epoch + 1), keys);
+    this.epochEnd = height + this.params.epochHeights;
+    // A validator that is still joining keeps its lane across the epoch boundary.
+    const joining = this.nonMembers(this.joiners.at(-1)?.keys ?? []);
+    this.joiners = joining.length === 0 ? [] : [{ from: 0, keys: joining }];
+  }
 }
