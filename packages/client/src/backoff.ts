@@ -2,13 +2,12 @@
 
 export interface RetryTimer {
   sleep(ms: number, signal: AbortSignal): Promise<void>;
-  /** A number from 0 to 1. */
   random(): number;
 }
 
 const BACKOFF_MIN_MS = 100;
 const BACKOFF_MAX_MS = 5_000;
-/** Caps a node's Retry-After. */
+/** The longest Retry-After that the client honours. */
 const RETRY_AFTER_MAX_MS = 30_000;
 
 export const systemTimer: RetryTimer = {

@@ -33,7 +33,6 @@ interface CursorPosition {
 
 const CURSOR = /^(0|[1-9]\d{0,15})\.(0|[1-9]\d{0,15})$/;
 
-/** Returns undefined if the string is not a cursor. */
 export function parseCursor(cursor: string): CursorPosition | undefined {
   const [, height, index] = CURSOR.exec(cursor) ?? [];
   const position = { height: Number(height), index: Number(index) };
@@ -90,7 +89,7 @@ class FeedTracker {
     return event;
   }
 
-  /** Handles an id without data, which advances the cursor over blocks that have no events. */
+  /** Handles a server-sent event that has only an id, which moves the cursor past blocks without events. */
   private skipTo(cursor: string): void {
     const position = parseCursor(cursor);
     if (position === undefined) throw new SseError("event id is not a cursor");

@@ -55,7 +55,7 @@ import { newKey, signerOf } from "./keys.ts";
 const ENTRIES_MAX = 1_024;
 const KEY_BYTES = 32;
 const FUND = "Community fund";
-/** A user-assigned ISO 3166 code. */
+/** An ISO 3166 code that belongs to no country, for the community fund. */
 const NO_COUNTRY = "ZZ";
 const key = binary(KEY_BYTES);
 
@@ -96,7 +96,7 @@ export interface DraftSignature {
   readonly state: "signed" | "missing" | "WRONG";
 }
 
-/** Duties that are recorded outside the participant's signed entry. The chain id covers them. */
+/** A participant's currency duties. Its signature does not cover them, but the chain id does. */
 export interface CurrencyDuties {
   /** Currencies that the participant issues, and currencies whose reserves it attests. */
   readonly issues?: readonly string[];
@@ -144,7 +144,6 @@ export class GenesisDraft {
     return draft;
   }
 
-  /** Parses a draft or a complete genesis. */
   static parse(json: unknown): GenesisDraft {
     const parsed = fromJson(draftSchema, json);
     if (isRejection(parsed)) throw invalid(`${parsed}`);

@@ -29,7 +29,6 @@ export interface ApiOptions {
   /** For example `http://127.0.0.1:7702`. */
   readonly url: string;
   readonly fetch?: Fetch;
-  /** The request timeout. */
   readonly timeoutMs?: number;
   /** The timeout for requests that wait for finality. */
   readonly waitTimeoutMs?: number;
@@ -69,7 +68,7 @@ interface OpenResponse {
 }
 
 const TIMEOUT_MS = 10_000;
-/** Longer than the 30 seconds after which a node responds with the status so far. */
+/** Longer than the 30 seconds that a node waits for finality before it reports the current status. */
 const WAIT_TIMEOUT_MS = 40_000;
 const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 const ERROR_BYTES_MAX = 16 * 1024;
@@ -317,7 +316,7 @@ export class Api {
     const retryAfterMs = parseRetryAfter(response.headers.get("retry-after"));
     if (type !== PROBLEM_TYPE) {
       await discard(response);
-      // Probably from a proxy. Treat its 5xx and 429 responses as retryable.
+      // An error in another format probably comes from a proxy. Treat 5xx and 429 as retryable.
       if (status < 500 && status !== 429)
         return this.malformed(`status ${status} with content type ${describeType(type)}`);
       return new ApiError(

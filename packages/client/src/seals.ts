@@ -18,7 +18,7 @@ export { type ChipResponse, counterDigest } from "@touchmark/state";
 export interface SealChip {
   readonly uid: Uint8Array;
   readonly chip: Exclude<Chip, { kind: "attested" }>;
-  /** Signs a 32-byte challenge. A counter chip increments its counter on every call. */
+  /** Signs a 32-byte challenge. A chip with a counter increments it on every call. */
   respond(chainId: string, digest: Uint8Array): Promise<ChipResponse>;
 }
 

@@ -27,7 +27,7 @@ export type Outcome =
 
 export interface SubmitOptions {
   readonly wait?: Wait;
-  /** How many nodes to send to at once. Earlier sightings by more validators order it sooner. */
+  /** How many nodes to send to at once. Reaching more validators directly can give an earlier position. */
   readonly spread?: number;
   readonly signal?: AbortSignal;
   /**
@@ -192,7 +192,7 @@ async function lookUp(
     return { kind: status, txid, code: failure?.code, title: failure?.title };
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== "TRANSACTION_NOT_FOUND") throw error;
-    // N-49: a node that has pruned the blocks of that period cannot tell.
+    // N-49: "not found" proves nothing if the node has pruned blocks from the validity period.
     const isCovered = prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
     const isExpired = horizon !== undefined && horizon > validUntil && isCovered;
     return isExpired ? { kind: "expired", txid, code: undefined, title: undefined } : undefined;

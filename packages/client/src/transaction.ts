@@ -78,9 +78,8 @@ function systemTime(): Nanos {
 }
 
 /**
- * N-82, L-4: a transaction is identified by its key and `at`, so `at` strictly increases within a process.
- * Across processes the random digits make a collision unlikely; if one happens, the second transaction is
- * refused.
+ * N-82, L-4: the ledger refuses a second transaction with the same sender and `at` (creation time), so `at`
+ * strictly increases within a process. Across processes, the random digits make a collision unlikely.
  */
 function nextAt(now: Nanos): Nanos {
   lastAt = now > lastAt ? now : lastAt + 1n;

@@ -17,7 +17,6 @@ import { sodium } from "./sodium.ts";
  */
 export type PairHash = Hasher["sha256Pairs"];
 
-/** The subset of @chainsafe/hashtree that we use. */
 export interface Hashtree {
   hashInto(level: Uint8Array, digests: Uint8Array): void;
 }
@@ -41,7 +40,7 @@ function hashtreePairs({ hashInto }: Hashtree): PairHash {
   };
 }
 
-/** Sizes around the SIMD vector widths. */
+/** Numbers of pairs to test, chosen around the SIMD vector widths. */
 const SELF_TEST_SIZES = [1, 2, 3, 4, 7, 8, 9, 16, 31, 33, 65] as const;
 
 /** W-29: an implementation that disagrees with the portable one must never compute a state root. */
@@ -64,8 +63,8 @@ export async function loadPairHash(load: () => Promise<Hashtree>): Promise<PairH
 const sha256Pairs: PairHash = await loadPairHash(() => import("@chainsafe/hashtree"));
 
 /**
- * libsodium has lower call overhead; OpenSSL uses the CPU's SHA instructions and is faster per byte. OpenSSL
- * wins once the padded input exceeds one SHA-256 block.
+ * Inputs up to this size (one padded SHA-256 block) go to libsodium, which has less call overhead. Longer
+ * ones go to OpenSSL, which is faster per byte.
  */
 const SODIUM_BYTES_MAX = 55;
 

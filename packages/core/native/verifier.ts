@@ -11,9 +11,9 @@ import {
 import { sodium } from "./sodium.ts";
 
 /**
- * Size of the FIFO cache of parsed public keys. Parsing dominates verification in node:crypto (P-256 needs a
- * square root). Long-lived key objects fragment OpenSSL's heap and slow every verification, and most chip
- * keys are seen only once, so a key object is created only on a key's second use (ADR 21).
+ * Size of the FIFO cache of parsed public keys. Parsing dominates verification in node:crypto. But long-lived
+ * key objects fragment OpenSSL's heap, and most seal chips' keys are seen only once, so a key is cached only
+ * on its second use (ADR 21).
  */
 export const PARSED_KEYS_MAX = 1_024;
 
@@ -63,10 +63,10 @@ const sodiumEd25519: SignatureEquation = (publicKey, message, signature) =>
 function openssl(digest: "sha256" | null, keys: ParsedKeys): SignatureEquation {
   return (publicKey, message, signature) => {
     try {
-      // Pooled Buffers are already off-heap; a small Uint8Array would have to be relocated first.
+      // Copy into Buffers: V8 would otherwise have to move a small Uint8Array off its heap, which is slower.
       return verify(digest, Buffer.from(message), keys.get(publicKey), Buffer.from(signature));
     } catch (error) {
-      // OpenSSL throws if the key is not on the curve. Any other error is a local failure, not a result.
+      // OpenSSL throws if the key is not on the curve. Other errors say nothing about the signature.
       if (error instanceof Error && "code" in error && String(error.code).startsWith("ERR_OSSL_"))
         return false;
       throw error;

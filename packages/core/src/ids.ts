@@ -34,7 +34,7 @@ export function idSchema<Kind extends IdKind>(kind: Kind): Schema<Id<Kind>> {
   return shaped(refine(binary(ID_BYTES), isId<Kind>), { kind: "id", of: kind, bytes: ID_BYTES });
 }
 
-/** W-10: cannot collide with a W-9 domain tag, which has a slash after the version. */
+/** W-10: differs from every digest tag (W-9), because those have a slash after the version. */
 const ID_TAG = lengthPrefixed("touchmark/v1-id");
 
 /**

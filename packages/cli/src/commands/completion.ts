@@ -29,7 +29,6 @@ type CompletionTable = ReadonlyMap<string, Candidates>;
 
 interface Completions {
   readonly table: CompletionTable;
-  /** The global flags. */
   readonly globalFlags: string;
 }
 

@@ -186,7 +186,6 @@ function chainIdOf(draft: GenesisDraft): string | undefined {
   return isRejection(chainId) ? undefined : chainId;
 }
 
-/** Explains each validation error. */
 const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
   GENESIS_MALFORMED: "it needs at least one validator, and an issuer and an attestor for each currency",
   GENESIS_DUPLICATE: "a key, role or currency appears twice",

@@ -77,9 +77,9 @@ function parseLimits({ p50, p99, failed }: LoadOptions): Limits {
   };
 }
 
-/** Default per node: enough to keep a small network busy without overloading it. */
+/** Default requests in flight per node: enough to keep a small network busy without overloading it. */
 const CONCURRENCY = 50;
-/** Default per node with --rate: close to a node's limit on concurrent requests from one address (N-73). */
+/** The same default with --rate: close to a node's limit on concurrent requests from one address (N-73). */
 const CONCURRENCY_AT_RATE = 500;
 const CONCURRENCY_MAX = 10_000;
 
@@ -112,7 +112,7 @@ function reportOf(run: LoadRun) {
     completed,
     succeeded,
     rate: run.rate === undefined ? undefined : Number(run.rate.toFixed(1)),
-    // Delayed by --concurrency, not by the network.
+    // Requests that were sent late because of --concurrency.
     delayed: delayed === 0 ? undefined : delayed,
     clientCpuPercent,
   };

@@ -16,7 +16,7 @@ import { parseInteger, withExample } from "../common/flags.ts";
 import { objectOf, type Row, rowsOf } from "../common/output.ts";
 import type { Session, SessionOf } from "../common/session.ts";
 
-/** N-126: the help for each of the ledger's nouns. */
+/** N-126: the help text for each noun, which is the first word of a command such as `order place`. */
 const NOUNS = new Map(MANIFESTS.flatMap((it) => Object.entries(it.commands)));
 
 export function describeNoun(name: string): string {

@@ -36,7 +36,7 @@ import type { Session, SessionOf } from "../common/session.ts";
 const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
 const KEY_BYTES = 32;
 const BLOCKS_MAX = 1_000;
-/** N-115: historical reads. */
+/** N-115: the flag that reads state as of a past height. */
 const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
 
 interface AsOf {
@@ -79,7 +79,6 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
   withExample(command, "block", "block 12");
 }
 
-/** Commands that query the chain and the node. */
 export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   const status = program
     .command("status")

@@ -58,8 +58,8 @@ export function promptHidden(
 const CLI_VARIABLES: readonly string[] = ["TOUCHMARK_NODE", "TOUCHMARK_NETWORK"];
 
 /**
- * The signal that stops a child node. A terminal often signals the whole process group, and a repeat of the
- * same signal would kill the node immediately, so this returns the other one.
+ * Picks the signal that stops a child node: the opposite of the one that the CLI received. The child may have
+ * received that one too, and a repeat of the same signal would kill it without a clean shutdown.
  */
 export function stopSignal({ interrupted }: Pick<Io, "interrupted">): "SIGINT" | "SIGTERM" {
   return interrupted.reason === "SIGTERM" ? "SIGINT" : "SIGTERM";

@@ -61,7 +61,6 @@ export class Output {
     this.isJson = isJson;
   }
 
-  /** Prints one record. */
   record(row: Row): void {
     if (this.isJson) return this.json(row);
     const width = Math.max(...Object.keys(row).map((it) => it.length));

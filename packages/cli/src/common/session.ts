@@ -101,7 +101,7 @@ export class Session {
     throw usageError("no genesis to verify against", "Pass the genesis file with --trust GENESIS.");
   }
 
-  /** Returns hex. Needs no passphrase. */
+  /** The public key in hex. Reading it needs no passphrase. */
   async publicKey(name: string | undefined): Promise<string> {
     return await this.keys.publicKey(this.keyName(name));
   }

@@ -39,7 +39,6 @@ export class Latencies {
     return this.longest;
   }
 
-  /** The upper bound of a bucket. */
   private upperBoundMs(bucket: number): number {
     return Math.min(this.longest, MIN_MS * Math.exp(bucket * LOG_BUCKET_RATIO));
   }

@@ -13,12 +13,11 @@ import { nativeSigner } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import type { RequestResult } from "./load-run.ts";
 
-/** The kinds of request in a load test. */
 const ACTIONS = ["pay", "hold", "read"] as const;
 type Action = (typeof ACTIONS)[number];
 
 const WEIGHT_MAX = 1_000;
-/** Longer than a transaction's validity, so that a hold that is ordered late is not refused. */
+/** How long a `pay.hold` lasts. It outlasts the transaction's validity, so a late one is not refused. */
 const HOLD_NANOS = 60_000_000_000n;
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 const ONE = Amount.of(1);
@@ -26,8 +25,7 @@ const ONE = Amount.of(1);
 const PREFLIGHT_CONCURRENCY = 64;
 
 /**
- * Irrational strides do not fall into step with any periodic mix, so every key performs every action through
- * every node.
+ * Steps through keys and nodes. They are irrational so that they never align with the repeating action mix.
  */
 const [KEY_STEP, NODE_STEP] = [(Math.sqrt(5) - 1) / 2, Math.SQRT2 - 1];
 
@@ -158,7 +156,7 @@ export class LoadMix {
     const from = itemAt(parties, keyIndex).id;
     const to = itemAt(parties, keyIndex + 1).id;
     const money = { currency, amount: ONE };
-    // A hold that nobody posts gives the money back by itself.
+    // The hold is never paid out, so the money returns to the payer at `until`.
     const until = Nanos.of(BigInt(Date.now()) * NANOS_IN_A_MILLISECOND + HOLD_NANOS);
     const operation =
       action === "pay"

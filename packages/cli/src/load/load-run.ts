@@ -37,7 +37,6 @@ const GRACE_FACTOR = 4;
 const WARM_UP = 0.1;
 const MICROSECONDS_IN_A_PERCENT = 10;
 
-/** Does not yield if the time is already due. */
 async function pause(ms: number, stopped: AbortSignal): Promise<void> {
   if (ms > 0) await systemTimer.sleep(ms, stopped);
 }
@@ -60,7 +59,7 @@ export class LoadRun {
   private readonly plan: LoadPlan;
   private readonly startedAt = performance.now();
   private readonly cpuBefore = process.cpuUsage();
-  /** How long sending lasted, and the number of successes in that time after the warm-up. */
+  /** How long sending lasted. `steadySuccesses` counts the successes in that time after the warm-up. */
   private sendingMs = 0;
   private steadySuccesses = 0;
   /** Wakes the scheduler when a request finishes. */
@@ -164,7 +163,7 @@ export class LoadRun {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** The first sender to finish ends the period of full load. */
+  /** Records the end of full load, which is when the first sender finishes. */
   private endSending(): void {
     if (this.sendingMs > 0) return;
     this.sendingMs = Math.min(this.now, this.plan.ms);
@@ -197,7 +196,7 @@ export class LoadRun {
   }
 }
 
-/** API and client errors are results. Anything else is an internal error. */
+/** Converts an API or client error to a result. Anything else is a bug and is rethrown. */
 function resultOfError(error: unknown): { readonly code: RequestResult; readonly retryMs: number } {
   if (error instanceof ApiError)
     return { code: error.code, retryMs: error.isRetryable ? (error.retryAfterMs ?? DEFAULT_RETRY_MS) : 0 };

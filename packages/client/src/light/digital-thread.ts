@@ -26,9 +26,7 @@ import type { ThreadResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
 import type { LightClient } from "./light-client.ts";
 
-/**
- * An event and the transaction or timer that caused it. The event may be withheld and given as its digest.
- */
+/** An event and the transaction or timer that caused it. To keep the event private, pass only its digest. */
 export interface ThreadEntry {
   readonly txid?: Digest | undefined;
   readonly timer?: Digest | undefined;
@@ -44,7 +42,7 @@ interface ChainContext {
 }
 
 /**
- * Checks events, from the unit's first onwards, against its entry. Events newer than the entry are ignored.
+ * Checks a unit's events, oldest first, against the count and hash in `expected`. Extra events are ignored.
  */
 export function verifyThread(
   { chainId, hasher = portableHasher }: ChainContext,
@@ -95,8 +93,8 @@ const EVENTS_MAX = 1_000_000;
 
 /**
  * N-123: reads and verifies a unit's digital thread through an untrusted node. The events are read before the
- * unit's entry, so an honest node never returns more events than the entry counts. That makes appended events
- * as detectable as omitted ones.
+ * unit's entry, so an honest node never returns more events than the entry counts. Any surplus is therefore
+ * forged.
  */
 export async function readThread(
   source: ThreadSource,

@@ -15,7 +15,7 @@ const CHANGES_MAX = 10_000;
 
 const proofFile = tuple({
   chainId: text(1, 64),
-  /** Each validator set signs its successor. */
+  /** Validator set changes, oldest first. Each is signed by the set that it replaces. */
   changes: list(setChange, 0, CHANGES_MAX),
   entry: proofResponse,
 });

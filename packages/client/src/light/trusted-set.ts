@@ -5,7 +5,7 @@
  * - A set change is valid if a valid certificate contains the hash of the new set.
  * - A state entry is valid if its proof leads to the state root in a valid certificate.
  *
- * A set stays in office until it changes, so epochs without a change need no step.
+ * A set stays trusted in later epochs until a change replaces it.
  */
 import {
   Committee,
@@ -34,7 +34,7 @@ import {
 } from "@touchmark/core";
 import { type ProofCode, type StateProof, toStateRoot, verifyProof } from "@touchmark/state";
 
-/** What a client stores between runs. It is only as trustworthy as its storage. */
+/** The trusted validator set, as stored between runs. Anyone who can alter it can deceive the client. */
 export const trustPoint = tuple({
   chainId: text(1, 64),
   /** The set's first epoch. */

@@ -130,7 +130,6 @@ export class Reader {
     return marker === mark.TRUE;
   }
 
-  /** Consumes a nil if one is next. */
   nil(): boolean {
     if (this.bytes[this.offset] !== mark.NIL) return false;
     this.steps++;

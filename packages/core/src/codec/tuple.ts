@@ -29,8 +29,8 @@ function requireObject(writer: Writer, value: unknown): RawObject {
 }
 
 /**
- * V8 switches an object to dictionary mode when more fields than this are added one by one under computed
- * names. Such an object is six times as large and permanently slower to read.
+ * V8 switches an object to a hash table ("dictionary mode") when more fields than this are added under
+ * computed names. Such an object is six times as large and permanently slower to read.
  */
 const FAST_PROPERTIES_MAX = 12;
 

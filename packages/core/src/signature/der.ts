@@ -10,9 +10,9 @@ import { SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
 const SEQUENCE = 0x30;
 const INTEGER = 0x02;
 const SIGN_BIT = 0x80;
-/** The sequence header plus two one-byte integers. */
+/** The shortest signature: a header and two one-byte integers. */
 const DER_BYTES_MIN = 8;
-/** Both integers have a leading zero. This is below 128, so every length fits in one byte. */
+/** The longest signature: two 33-byte integers. This is below 128, so every length fits in one byte. */
 const DER_BYTES_MAX = 72;
 
 /**

@@ -13,8 +13,8 @@ const GROUP_ORDER = curveConstant("edd3f55c1a631258d69cf7a2def9de140000000000000
 const FIELD_PRIME = curveConstant("edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f");
 
 /**
- * Every encoding of y for a point of order 1, 2, 4 or 8, with the sign bit cleared: 0, 1, the two of order 8,
- * -1, and the non-canonical p and p + 1. The first bytes differ, so a mismatch usually costs one comparison.
+ * The y coordinates of the points of order 1, 2, 4 or 8, which allow forgeries (W-21): 0, 1, two of order 8,
+ * -1, and the non-canonical p and p + 1. The sign bit is cleared.
  */
 const SMALL_ORDER_Y: readonly Uint8Array[] = [
   curveConstant("0000000000000000000000000000000000000000000000000000000000000000"),
@@ -45,7 +45,7 @@ function hasY(bytes: Uint8Array, y: Uint8Array): boolean {
   return (byteAt(bytes, TOP) & WITHOUT_SIGN) === y[TOP];
 }
 
-/** Checks the first 32 bytes, which are a public key or a signature's R. */
+/** Whether the first 32 bytes (a public key or a signature's R) encode a small-order point. */
 function startsWithSmallOrder(bytes: Uint8Array): boolean {
   for (const y of SMALL_ORDER_Y) if (hasY(bytes, y)) return true;
   return false;

@@ -13,7 +13,7 @@ import { isP256KeyWellFormed, isP256Scalar } from "./p256.ts";
 /** Checks whether a public key may be registered. Nodes use the native implementation. */
 export type KeyCheck = (algorithm: SignatureAlgorithm, publicKey: Uint8Array) => boolean;
 
-/** Noble throws on bytes that are not a curve point. */
+/** The @noble/curves library throws on bytes that are not a curve point. */
 function orUndefined<T>(decode: () => T): T | undefined {
   try {
     return decode();

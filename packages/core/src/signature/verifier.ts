@@ -23,7 +23,7 @@ export interface Signer {
   sign(message: Uint8Array): Uint8Array;
 }
 
-/** The curve arithmetic only. It is called only with well-formed input (W-21, W-23). */
+/** One algorithm's verification equation. Callers have already checked the encodings (W-21, W-23). */
 export type SignatureEquation = (
   publicKey: Uint8Array,
   message: Uint8Array,

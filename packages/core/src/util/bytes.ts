@@ -179,7 +179,7 @@ function utf8Point(bytes: Uint8Array, at: number, length: number): number {
   return isScalar && point >= (UTF8_MIN_CODE_POINT[length] ?? 0) ? point : -1;
 }
 
-/** Code units are converted in chunks, because each string concatenation allocates a 32-byte rope node. */
+/** Characters are converted in chunks, because every string concatenation allocates. */
 const DECODE_CHUNK_UNITS = 1024;
 
 /** Strict decoding: returns undefined for overlong forms, surrogates and code points above U+10FFFF. */

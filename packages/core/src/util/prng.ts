@@ -44,8 +44,8 @@ export class Prng {
   }
 
   /**
-   * Chains the inputs so that different triples give different states. The state is never all zeros, which
-   * xoshiro cannot leave: if c is 0, d is not.
+   * Mixes three seeds into the state. It is never all zeros, where xoshiro would be stuck: if c is 0, d is
+   * not.
    */
   private start(first: number, second: number, third: number): void {
     this.a = mix(first);
@@ -101,7 +101,6 @@ export class Prng {
     return itemAt(items, this.below(items.length));
   }
 
-  /** A shuffled copy. */
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = [...items];
     for (let last = shuffled.length - 1; last > 0; last--) {

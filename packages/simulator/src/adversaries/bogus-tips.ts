@@ -14,7 +14,7 @@ import { type Adversary, type AdversaryContext, isOutgoing, toEach } from "../wo
 const DIGEST_BYTES = 32;
 const MIN_GAP = 20_000_000;
 const MAX_GAP = 700_000_000;
-/** How many leader rotations ahead a bogus proposal may be. */
+/** A bogus proposal may be for a view up to this many leader rotations (of n views) ahead. */
 const ROUNDS_MAX = 3;
 /** How far a bogus tip's sequence number runs ahead of the real one. */
 const SEQ_JUMPS = [0, 1, 3, 100, 1_000, 1_000_000] as const;
@@ -24,18 +24,17 @@ function isProposal(effect: Effect): boolean {
 }
 
 /**
- * Signs PRE-PREPAREs whose tips refer to batches that do not exist, for current and future views that it
- * leads and for heights at both ends of the window. They get no votes. But a replica that took them as proof
- * of what the leader holds would stop sending offers and never enforce inclusion (V-2).
+ * Signs PRE-PREPAREs whose tips (the last batch of each lane) do not exist, for views that it leads now or
+ * later. They get no votes. But a replica that believed them would assume that the leader has those batches,
+ * stop offering them to it, and never reject a cut that omits them (V-2).
  */
 class BogusTips implements Adversary {
   private readonly world: AdversaryContext;
   /**
-   * Lies once per view, at the highest retained height so that its real proposals still succeed, and never
-   * requests batches.
+   * Sends one bogus proposal per view, at a height too far ahead to disturb its real ones. Never requests
+   * batches.
    */
   private readonly isStealthy: boolean;
-  /** Drops its real proposals. */
   private readonly dropsProposals: boolean;
   private liedIn = -1;
   private epoch = 0;
@@ -56,8 +55,7 @@ class BogusTips implements Adversary {
       if (isOutgoing(effect)) this.trackView(effect.message);
       else if (effect.kind === "final") this.final = effect.height;
     }
-    // Lie before the first real proposal: batches offered before the lie are still enforced against the
-    // leader.
+    // Send the bogus proposal first: peers still hold the leader to any batch they offered before it (V-2).
     if (this.isStealthy)
       return effects.some(isProposal)
         ? [...this.lie(), ...this.filterOutgoing(effects)]
@@ -109,7 +107,10 @@ class BogusTips implements Adversary {
     return toEach(recipients, this.sign(view, cut));
   }
 
-  /** P-6: replicas retain heights in (final, final + 2W]. This also probes one height outside each end. */
+  /**
+   * P-6: replicas keep messages for two windows of heights above the final one. Also tries one beyond each
+   * end.
+   */
   private bogusCut(lastCut: Cut): Cut {
     const { prng, params } = this.world;
     const heights = [1, 1, 2, params.window, 2 * params.window - 1, 2 * params.window, 2 * params.window + 1];

@@ -18,8 +18,9 @@ interface KnownBatch {
 }
 
 /**
- * Records every batch and cut it observes, so that it can derive a different valid cut from a proposal. It
- * moves tips back along their lanes, no further than the parent's tips, and recomputes the horizon (C-2).
+ * Records every batch and cut it observes, so that it can derive a different valid cut from a proposal. The
+ * new cut ends some lanes at an earlier batch (not before the parent cut does) and has a recomputed horizon
+ * (C-2).
  */
 export class CutForger {
   private readonly world: AdversaryContext;

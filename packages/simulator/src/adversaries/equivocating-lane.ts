@@ -9,7 +9,7 @@ import {
   toSelf,
 } from "../world/adversary.ts";
 
-/** Probability that a forked batch also violates S-1 on its own. */
+/** Probability that the conflicting batch is also invalid, because its head goes back in time (S-1). */
 const INVALID_SHARE = 0.1;
 
 /** Signs two different batches with one sequence number and sends each to a different group of peers. */
@@ -19,7 +19,7 @@ class LaneForker {
   private readonly informed: readonly ValidatorKey[];
   private readonly forkBySeq = new Map<number, LaneBatch>();
   private forkTip: Digest | undefined;
-  /** Broadcasts left before the first fork. */
+  /** How many batches it broadcasts honestly before it starts to equivocate. */
   private honestBatchesLeft: number;
 
   constructor(world: AdversaryContext) {

@@ -30,16 +30,13 @@ export function createJunkTxids(world: AdversaryContext): Adversary {
 }
 
 const OLD_MAX = 6;
-/**
- * How long the lane pauses, in nanoseconds. A pause keeps its head low, so that old timestamps remain usable.
- */
+/** Bounds in nanoseconds on a pause in the lane. Its head stays old meanwhile, which allows backdating. */
 const SHORTEST_SLEEP = 500_000_000;
 const LONGEST_SLEEP = 4_000_000_000;
 
 /**
- * Sights transactions again that were already ordered, and rebroadcasts their bodies. A lane with a current
- * head can only give them new timestamps, so in half of the runs it pauses and then uses timestamps from
- * before the pause.
+ * Sights already ordered transactions again, and rebroadcasts their bodies. Timestamps must exceed the lane's
+ * head, so in half of the runs it first pauses the lane and then backdates them to the start of the pause.
  */
 class Replayer {
   readonly lane: LaneRewriter;

@@ -46,12 +46,11 @@ const LIES: readonly ((time: bigint) => bigint)[] = [
   (time) => time + 2n * SECOND,
   (time) => time - 2n * SECOND,
 ];
-/** Probability that an erratic liar sends a true pong and then picks a new lie. */
+/** Probability that an erratic liar answers a ping truthfully and then switches to a new false reading. */
 const CHANGE_SHARE = 0.1;
 
 /**
- * Reports a false time in its pongs (S-7). Half of the runs use one lie for all peers, the others one per
- * peer.
+ * Reports a false time in its replies to clock pings (S-7). In half of the runs all peers get the same lie.
  */
 class Liar implements Adversary {
   private readonly world: AdversaryContext;

@@ -66,7 +66,7 @@ class ViewChangeForger {
     return effect;
   }
 
-  /** P-4: a NEW-VIEW that drops a height which its own VIEW-CHANGEs prove prepared. */
+  /** P-4: omits a height from the NEW-VIEW although the VIEW-CHANGEs inside it prove that height prepared. */
   private dropLastChosen(message: MessageOf<"newView">): Effect {
     const { chain, signer } = this.world;
     this.world.reportAttack("omitted a prepared height from a NEW-VIEW");

@@ -11,7 +11,7 @@ import { equalBytes, Seq, toDigest, View } from "@touchmark/core";
 import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";
 
 const DIGEST_BYTES = 32;
-/** Fake batch references per offer. A few offers are instead filled to the format's limit. */
+/** Most offers list at most this many fake batches. A few list as many as the message format allows. */
 const INVENTED_MAX = 4;
 const FULL_OFFERS_MAX = 4;
 const FULL_OFFER_SHARE = 0.02;
@@ -19,8 +19,8 @@ const FULL_OFFER_SHARE = 0.02;
 const AHEAD_MAX = 1_000;
 
 /**
- * Withholds its batches from the leader, offers them first (V-2) among fake references, and then ignores all
- * requests. A leader that waited for the first offerer would never include them in time.
+ * Is the first to offer (announce) its batches to the leader (V-2), among fake ones, but never sends them to
+ * it. A leader that requested them only from the first offerer would never include them in time.
  */
 class HiddenOffers implements Adversary {
   private readonly world: AdversaryContext;

@@ -7,11 +7,14 @@ import { LaneRewriter, type Rewrite } from "./lane-rewriter.ts";
 
 const BYTES = 100;
 const BATCH_MAX = 40;
-/** Enough to fill a short lane (S-6). */
+/** Enough to exhaust the reduced lane capacity (`liveMax`, S-6) that most runs with this adversary use. */
 const TRANSACTIONS_MAX = 512;
-/** Milliseconds from the batch until victims receive the bodies, so that they already see them in a lane. */
+/** Milliseconds by which the bodies follow the batch, so that victims first see the txids in this lane. */
 const REVEAL_DELAYS = [0, 8, 8, 30, 90] as const;
-/** S-2 (a): extra validity in milliseconds, meant to be enough for just one more lane. */
+/**
+ * Milliseconds added to a transaction's validity, so that the victims can just sight it but others cannot
+ * (S-2 a).
+ */
 const MARGINS = [1, 20, 70, 300] as const;
 /**
  * How the colluders choose transactions and victims:
@@ -28,9 +31,9 @@ interface PendingReveal {
 
 /**
  * Tries to exhaust the lane capacity of correct validators (S-6). It sights its own transactions with
- * timestamps so far ahead that they are never ordered, and sends the bodies to only f victims. A victim that
- * sights them holds them for a full TTL. Colluders can carry the same transactions so that f lanes vouch for
- * each (S-2 a).
+ * timestamps so far ahead that they are never ordered, and sends the bodies to only f victims. They then
+ * occupy a victim's lane for a full TTL. If colluders sight the same ones, victims require less remaining
+ * validity (S-2 a).
  */
 class LanePoison implements Adversary {
   private readonly world: AdversaryContext;
@@ -131,7 +134,6 @@ class LanePoison implements Adversary {
     return [...correct.slice(from), ...correct.slice(0, from)].slice(0, Math.max(1, f));
   }
 
-  /** Sends its own batches to the victims only. */
   private hide(effect: Effect): readonly Effect[] {
     const { world } = this;
     if (this.firstOwn === undefined || this.strategy === "around") return [effect];

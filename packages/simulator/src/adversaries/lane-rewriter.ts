@@ -14,8 +14,8 @@ export type LaneOwner = Pick<AdversaryContext, "chain" | "genesis" | "key" | "si
 export type Rewrite = (batch: LaneBatch, prevHead: Nanos) => Rewritten | "swallow" | undefined;
 
 /**
- * Rewrites a Byzantine validator's own batches, both in its WAL and in outgoing messages, into a hash chain
- * that still satisfies S-1. The wrapped replica receives the rewritten batches like any other peer.
+ * Rewrites a Byzantine validator's own batches, in its WAL and in outgoing messages, so that they still form
+ * a well-formed lane (S-1). The validator's own replica receives the rewritten batches, as its peers do.
  */
 export class LaneRewriter {
   private readonly world: LaneOwner;
@@ -66,10 +66,7 @@ export class LaneRewriter {
   }
 }
 
-/**
- * S-1: makes the smallest change that keeps timestamps ascending, above the previous head and at most the new
- * head.
- */
+/** S-1: adjusts timestamps minimally, so that they ascend from above `prevHead` up to the new head. */
 function enforceAscending(wanted: Rewritten, prevHead: Nanos): Rewritten {
   let last: bigint = prevHead;
   const sightings = wanted.sightings.map(({ txid, timestamp }) => {

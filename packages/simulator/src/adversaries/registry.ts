@@ -17,10 +17,10 @@ import {
   createWithheldBodies,
 } from "./withholding.ts";
 
-/** Needs a second host, so the plan treats it specially. */
+/** Two hosts that run the same validator key. `randomPlan` adds the second host. */
 export const TWINS = "twins";
 
-/** Needs lanes small enough to fill within one run, so the plan treats it specially. */
+/** `randomPlan` usually lowers the lane capacity for this adversary, so that one run can fill a lane. */
 export const LANE_POISON = "lane-poison";
 
 /** All adversaries by name. Seeds pick by position, so reordering this list changes every run. */

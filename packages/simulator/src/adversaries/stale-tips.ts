@@ -4,7 +4,9 @@ import { CutForger } from "./cut-forger.ts";
 
 const STEPS_MAX = 8;
 
-/** Proposes cuts that omit the recent batches of some lanes. The tips are the only choice a leader has. */
+/**
+ * Proposes cuts that omit the recent batches of some lanes. That is a leader's only influence on the order.
+ */
 class StaleTipsLeader {
   private readonly world: AdversaryContext;
   private readonly forger: CutForger;

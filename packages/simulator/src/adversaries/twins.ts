@@ -3,8 +3,8 @@ import { bytesToKey, equalBytes } from "@touchmark/core";
 import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";
 
 /**
- * Two hosts run correct replicas under the same key, which makes that key equivocate. In half of the runs
- * each twin sends to only part of the peers.
+ * Twins are two hosts that run correct replicas under the same key, which makes that key equivocate. In half
+ * of the runs each twin sends to only part of the peers.
  */
 export function createTwins(world: AdversaryContext): Adversary {
   return { intercept: (_input, effects) => effects.flatMap((effect) => route(world, effect)) };
@@ -20,7 +20,7 @@ function route(world: AdversaryContext, effect: Effect): readonly Effect[] {
   return [...toEach(recipients, message), toSelf(world, message)];
 }
 
-/** Derived from the shared key so that both twins agree. */
+/** Whether each twin sends to only part of the peers. Derived from the key, so both agree. */
 function isSplit(world: AdversaryContext): boolean {
   return (world.key[0] ?? 0) % 2 === 0;
 }
@@ -29,7 +29,9 @@ function sendsTo(world: AdversaryContext, peer: ValidatorKey): boolean {
   return equalBytes(peer, world.key) || (peer[0] ?? 0) % 2 === world.twinIndex % 2;
 }
 
-/** The slot that a correct validator signs at most once, and the value that this message signs for it. */
+/**
+ * What a message signs (`value`), and the position (`slot`) for which a correct validator signs only once.
+ */
 function statement(
   { chain }: AdversaryContext,
   message: Message,

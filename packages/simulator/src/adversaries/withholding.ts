@@ -30,7 +30,9 @@ export function createSilent(world: AdversaryContext): Adversary {
   };
 }
 
-/** Proposal delay as a fraction of the view timeout. The slow leader of P-8 stays just below 1. */
+/**
+ * Proposal delay as a fraction of the view timeout. Just below 1, only complaints (P-8) remove the leader.
+ */
 const TIMEOUT_FRACTIONS = [0.2, 0.5, 0.8, 0.95] as const;
 /** Maximum delay of all other messages, in thousandths of the view timeout. */
 const OTHERS_MAX = 400;
@@ -57,7 +59,8 @@ export function createSlow(world: AdversaryContext): Adversary {
 
 /**
  * Sends its newest batch to one peer and the previous batch to the rest, so that one peer can know more of
- * the lane than the leader. This exercises the offer condition of V-2.
+ * the lane than the leader. That peer must offer the batch to the leader before it may reject a cut without
+ * it (V-2).
  */
 export function createSelectiveLane(world: AdversaryContext): Adversary {
   const { prng } = world;

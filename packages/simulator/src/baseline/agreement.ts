@@ -25,7 +25,6 @@ export class Round {
   readonly prepares = new Ballot();
   readonly commits = new Ballot();
   readonly finals = new FinalBallot();
-  /** Keyed by view. */
   readonly proposals = new Map<number, MessageOf<"preprepare">>();
   /** The prepare certificate from the highest view. */
   prepared: Prepared | undefined;
@@ -52,13 +51,12 @@ export class Round {
 
 /** The baseline never changes its validator set. */
 export const EPOCH = Epoch.of(0);
-/** Votes for the height after the open one are retained, because peers may already be there. */
+/** Keeps votes for the current height and the next one, because peers may already be there. */
 const HEIGHTS_RETAINED = 2;
 
 /** The leader's policy: selects and orders pending transactions for the next block. */
 export type Arrange = (pending: readonly PendingTransaction[], now: Nanos) => readonly PendingTransaction[];
 
-/** The components of a baseline replica. */
 export interface LeaderParts {
   readonly config: ReplicaConfig;
   readonly committee: Committee;
@@ -120,7 +118,7 @@ export class LeaderAgreement {
     this.parts.out.persistAndBroadcast(message);
   }
 
-  /** Whether the leader has a reason to propose. */
+  /** Whether the leader has a reason to propose: a pending transaction or a due timer. */
   get isUseful(): boolean {
     return this.parts.chain.hasPending || this.isTimerDue;
   }
@@ -145,7 +143,7 @@ export class LeaderAgreement {
     this.propose();
   }
 
-  /** P-2 with a window of one: the previous height must be final and executed locally. */
+  /** P-2: a validator may vote only in an established view, after it has executed the previous height. */
   private get mayVote(): boolean {
     const executed = this.executed?.height ?? 0;
     return this.self !== undefined && this.parts.views.isEstablished && executed >= this.finalHeight;
@@ -195,13 +193,13 @@ export class LeaderAgreement {
     const digest = this.digestOf(cut);
     // If this height was already delivered, vote only for the delivered block.
     const isAcceptable =
-      round.block === undefined ? this.isTimely(round, cut) : equalBytes(round.block.digest, digest);
+      round.block === undefined ? this.fetchAndValidate(round, cut) : equalBytes(round.block.digest, digest);
     if (!isAcceptable || !views.allows(cut.height, digest)) return;
     round.preparedIn = views.view;
     this.vote("prepare", cut.height, digest);
   }
 
-  private isTimely(round: Round, cut: Cut): boolean {
+  private fetchAndValidate(round: Round, cut: Cut): boolean {
     if (!this.ensureAvailable(round, cut)) return false;
     const batch = this.parts.chain.batchForCut(cut);
     return batch !== undefined && this.parts.chain.isTimely(batch);

@@ -74,7 +74,8 @@ export function createLeaderBatch(
 }
 
 /**
- * Sequence number 0 marks a relay batch: a backup's list of pending transactions that the leader may lack.
+ * Sequence number 0 marks a relay batch, in which a validator lists pending transactions that the leader may
+ * lack.
  */
 export const RELAY: Seq = Seq.of(0);
 
@@ -90,7 +91,7 @@ export function createRelay(
   return { ...body, signature: signer.sign(batchDigest(chain, body)) };
 }
 
-/** Whether the cut and its batch validly extend the tip. */
+/** Whether the cut and its batch validly extend the last delivered block. */
 function follows(tip: ChainTip, cut: Cut, batch: LaneBatch): boolean {
   const keys = new Set(batch.sightings.map((it) => bytesToKey(it.txid)));
   return (
@@ -139,7 +140,6 @@ export interface FinalBlock {
   readonly finality: FinalityCertificate;
 }
 
-/** A replica's pending transactions, batches and delivered blocks. */
 export class LeaderChain {
   tip: ChainTip;
   readonly finals = new Map<number, FinalBlock>();
@@ -195,7 +195,7 @@ export class LeaderChain {
     return this.batches.get(bytesToKey(digest));
   }
 
-  /** The cut's batch, if it is available and validly extends the tip. */
+  /** The cut's batch, if it is available and validly extends the last delivered block. */
   batchForCut(cut: Cut): LaneBatch | undefined {
     const [only] = cut.tips;
     const batch = only === undefined ? undefined : this.batchOf(only.digest);
@@ -203,7 +203,6 @@ export class LeaderChain {
     return batch.sightings.some((it) => this.ordered.has(bytesToKey(it.txid))) ? undefined : batch;
   }
 
-  /** The txids in the batch that are neither pending nor ordered. */
   missingOf(batch: LaneBatch): readonly Txid[] {
     return batch.sightings
       .map((it) => it.txid)
@@ -213,7 +212,7 @@ export class LeaderChain {
   /** Appends the batch as the next block. All its transactions must be pending. */
   deliver(cut: Cut, digest: Digest, batch: LaneBatch): Block {
     const validUntil = (txid: Txid): Nanos =>
-      must(this.pending.get(bytesToKey(txid)), "a pending transaction for each txid in the batch").metadata
+      must(this.pending.get(bytesToKey(txid)), "the pending transaction for a txid in the batch").metadata
         .validUntil;
     const { block, tip } = orderBatch(this.config.chain, this.tip, cut, digest, batch, validUntil);
     this.tip = tip;
@@ -232,7 +231,6 @@ export class LeaderChain {
   }
 }
 
-/** The state recovered from the WAL. */
 export interface RecoveredState {
   readonly blocks: readonly Block[];
   readonly finality: FinalityCertificate | undefined;

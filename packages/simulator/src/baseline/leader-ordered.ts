@@ -22,11 +22,11 @@ import { createRelay, LeaderChain, RELAY, replayWal } from "./chain.ts";
 import { LeaderViews } from "./view-change.ts";
 
 /**
- * Leader-ordered PBFT, the baseline for comparisons and an example of a fork. The leader orders transactions
- * as it likes, one height at a time. Inputs, effects, messages and certificates are the same as for
- * `Replica`.
+ * Leader-ordered PBFT: the baseline for comparisons, and an example of plugging another protocol into the
+ * simulator. The leader orders transactions as it likes, one height at a time. Inputs, effects, messages and
+ * certificates are the same as for `Replica`.
  *
- * It has no lanes, clock checks, epochs or pipelining, and it never releases transaction bodies.
+ * It has no lanes, clock checks, epochs or pipelining, and it never frees transaction bodies.
  */
 export class LeaderOrdered implements StateMachine<Input, Effect> {
   private readonly config: ReplicaConfig;
@@ -110,14 +110,14 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
         this.onBatch(from, message.batch);
         break;
       case "preprepare":
-        if (!this.isBehind(from, message.cut.height, message.view)) this.onPreprepare(message);
+        if (!this.notifyIfBehind(from, message.cut.height, message.view)) this.onPreprepare(message);
         break;
       case "prepare":
       case "commit":
-        if (!this.isBehind(from, message.height, message.view)) this.onVote(message);
+        if (!this.notifyIfBehind(from, message.height, message.view)) this.onVote(message);
         break;
       case "final":
-        if (this.isBehind(from, message.height, this.views.view)) break;
+        if (this.notifyIfBehind(from, message.height, this.views.view)) break;
         this.agreement.roundAt(message.height)?.finals.add(message);
         break;
       case "viewChange":
@@ -144,8 +144,8 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
     }
   }
 
-  /** P-6: sends a lagging peer the latest finality certificate and NEW-VIEW, at most once per second. */
-  private isBehind(from: PeerKey, height: number, view: number): boolean {
+  /** P-6: if the message shows that its sender lags, helps the sender to catch up and returns true. */
+  private notifyIfBehind(from: PeerKey, height: number, view: number): boolean {
     if (height > this.agreement.finalHeight && view >= this.views.view) return false;
     this.sendStatus(from);
     return true;
@@ -268,8 +268,8 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
     for (const message of sentMessages) this.out.broadcast(message);
     if (finality !== undefined) this.out.broadcast({ kind: "finality", finality });
     if (self === undefined || !this.chain.hasPending) return;
-    // The leader may lack a long-pending transaction. Broadcast, because this replica may be wrong about who
-    // leads.
+    // Tell the leader about pending transactions that it may lack. Broadcast, because the view may have
+    // changed.
     const batch = createRelay(this.config, EPOCH, ownKey, this.chain.takeNext(), now);
     this.out.broadcast({ kind: "batch", batch });
   }
@@ -313,7 +313,7 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
       const cut = round?.cutOf(certificate.digest);
       if (round !== undefined && cut !== undefined) round.prepared = { cut, certificate };
     }
-    // S-3: a replica with a stale WAL neither signs nor resends.
+    // S-3: a replica that started from an outdated WAL only observes, so it resends nothing.
     if (agreement.self !== undefined) for (const message of restored.sent) this.restoreSent(message);
   }
 

@@ -19,7 +19,7 @@ import { Epoch, equalBytes, View } from "@touchmark/core";
 type ViewChangeMessage = MessageOf<"viewChange">;
 type NewViewMessage = MessageOf<"newView">;
 
-/** PBFT's view change, for a single open height. */
+/** PBFT's view change, for a protocol that votes on one height at a time. */
 export class LeaderViews {
   view: View = View.of(0);
   /** False between sending a VIEW-CHANGE and accepting the NEW-VIEW. */
@@ -73,7 +73,7 @@ export class LeaderViews {
     return claim !== undefined && claim > this.view ? View.of(claim) : undefined;
   }
 
-  /** Whether a quorum has requested this view or a later one, which starts the timer for its leader. */
+  /** Whether a quorum has requested this view or a later one. From then on, its leader can time out. */
   get hasViewChangeQuorum(): boolean {
     return (
       [...this.viewChanges.values()].filter((it) => it.view >= this.view).length >= this.committee.quorum
@@ -96,7 +96,7 @@ export class LeaderViews {
     return { kind: "newView", ...body, signature: signer.sign(newViewDigest(chain, body)) };
   }
 
-  /** Returns the NEW-VIEW's choice if the message is current and matches its own VIEW-CHANGEs. */
+  /** Returns the cuts that a NEW-VIEW carries over, unless it is outdated or contradicts its VIEW-CHANGEs. */
   validate(newView: NewViewMessage): ViewChoice | undefined {
     const isCurrent = newView.view > this.view || (newView.view === this.view && !this.isActive);
     if (!isCurrent) return undefined;

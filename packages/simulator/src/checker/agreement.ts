@@ -60,7 +60,7 @@ export class Agreement implements Property {
     );
   }
 
-  /** Y-1: the skipped heights are final, and the snapshot is certified. */
+  /** Y-1: a host that adopts a snapshot legitimately skips the heights up to it. */
   private adopted(host: number, height: number): void {
     this.cursors.set(host, { height, isFresh: false, mayStartAnywhere: false });
   }

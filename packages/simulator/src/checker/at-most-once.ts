@@ -6,9 +6,9 @@ import type { Property, PropertyName } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
 
 /**
- * O-2, O-4: a transaction is ordered at most once, even across hosts that disagree on the height. It is never
- * ordered after the horizon has reached its validUntil, so expiry is final. It is marked expired exactly when
- * its time is past its validUntil.
+ * O-2, O-4: checks that a transaction is ordered at most once across all correct hosts, and never after the
+ * horizon has reached its validUntil. It must be marked expired exactly when its time in the block is past
+ * its validUntil.
  */
 export class AtMostOnce implements Property {
   readonly name: PropertyName = "at-most-once";

@@ -77,7 +77,6 @@ export class Batches {
     this.chain = chain;
   }
 
-  /** Records all batches contained in a message. */
   addAll(message: Message): void {
     if (message.kind === "batch") this.add(message.batch);
     else if (message.kind === "block") for (const batch of message.batches) this.add(batch);
@@ -111,15 +110,13 @@ export class Batches {
       ?.find((it) => equalBytes(it.digest, digest));
   }
 
-  /**
-   * Finds the lane of a tip. Needed for joiners, whose keys cannot be derived from their position in a cut.
-   */
+  /** Finds the lane that contains a batch. A cut does not say which joiner a tip belongs to. */
   laneOf(seq: number, digest: Uint8Array): string | undefined {
     for (const lane of this.lanes.keys()) if (this.find(lane, seq, digest) !== undefined) return lane;
     return undefined;
   }
 
-  /** The lanes for which a correct owner sent batches, sorted by key. */
+  /** The lanes of correct validators that sent at least one batch, sorted by key. */
   get ownLanes(): readonly string[] {
     const isOwned = (lane: string): boolean => this.ownOf(lane).length > 0;
     return [...this.lanes.keys()].filter(isOwned).sort((a, b) => (a < b ? -1 : 1));
@@ -160,7 +157,7 @@ export function digestOfCut(chain: Chain, epoch: Epoch, cut: Cut): Digest {
   return domainDigest(chain.hasher, { type: "cut", chainId: chain.chainId, epoch }, encode(cutSchema, cut));
 }
 
-/** blockHash = H(d ‖ parent blockHash ‖ root of (txid, time)). */
+/** Recomputes a block hash from the cut digest, the parent's block hash and the (txid, time) pairs. */
 export function hashOfBlock(
   chain: Chain,
   block: Pick<Block, "epoch" | "transactions">,

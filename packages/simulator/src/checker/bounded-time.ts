@@ -15,7 +15,7 @@ const HEAD_SLACK = MICROSECOND;
  *   cut's.
  * - `timersUntil` is the later of the horizon and the last transaction's time.
  * - Transaction times strictly increase along the chain and exceed the parent's horizon and `timersUntil`.
- * - A time lies within `TimestampBounds`, unless the previous rule pushed it up by the minimum amount.
+ * - A transaction's time lies within `TimestampBounds`, unless it had to be raised to keep times increasing.
  * - A horizon is never ahead of simulated time by more than the largest clock error.
  */
 export function boundedTime(log: RunLog): Property {
@@ -73,7 +73,7 @@ class TimeCheck {
     if (time <= lowerBound) return `is not after ${lowerBound}`;
     if (set.byzantine > set.f) return undefined;
     const { early, late } = boundsOf(set, this.log.timestamps, bytesToKey(txid));
-    // A single validator can order a sighting whose batch was never sent because of a crash.
+    // With only one validator, a batch can be ordered although a crash kept it from being sent and observed.
     if (early === undefined) return set.n > 1 ? "is based on too few correct timestamps" : undefined;
     if (time < early) return `is below the lowest timestamp of correct validators, ${early}`;
     if (late === undefined || time <= late || time === lowerBound + 1n) return undefined;

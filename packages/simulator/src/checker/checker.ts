@@ -33,14 +33,13 @@ import { validity } from "./validity.ts";
  * events only to exempt the replica from an obligation, or to confirm that evidence was reported.
  */
 export class Checker {
-  /** The event kinds that the checker needs. */
   readonly kinds: ReadonlySet<RunEventKind>;
   private readonly log: RunLog;
   private readonly properties: readonly Property[];
   private readonly observers: ReadonlyMap<RunEventKind, readonly Property[]>;
   private isFinished = false;
 
-  /** Checks all properties by default. A fork can name just those it guarantees. */
+  /** Checks all properties by default. Another protocol can name just those it guarantees. */
   constructor(setup: RunSetup, names: readonly PropertyName[] = PROPERTY_NAMES) {
     this.log = new RunLog(setup);
     this.properties = createProperties(this.log).filter((it) => names.includes(it.name));
@@ -59,7 +58,7 @@ export class Checker {
 
   /** Returns the violations in the order of `PROPERTY_NAMES`. */
   finish(end: RunEnd): readonly Violation[] {
-    assert(!this.isFinished, "finish() is called once per checker");
+    assert(!this.isFinished, "finish() must be called only once per checker");
     this.isFinished = true;
     return this.properties.flatMap((property) =>
       property
@@ -87,7 +86,7 @@ function createProperties(log: RunLog): readonly Property[] {
   ];
   assert(
     properties.every((it, i) => it.name === PROPERTY_NAMES[i]),
-    "properties are created in the order of PROPERTY_NAMES",
+    "properties must be created in the order of PROPERTY_NAMES",
   );
   return properties;
 }

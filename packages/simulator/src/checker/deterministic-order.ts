@@ -18,14 +18,14 @@ import type { ValidatorSet } from "./validator-sets.ts";
 
 interface Selection {
   readonly horizon: bigint;
-  /** Sorted according to O-3. */
+  /** The block's transactions, in their final order (O-3). */
   readonly due: readonly Due[];
 }
 
 /**
- * The order is a pure function of the chain of cuts. Each delivered block is recomputed from the cut's tips
- * and the batches that were sent. Its horizon (C-2), transactions, times and expiry marks (O-1 to O-4),
- * digest and hash must all match. This also checks C-1, C-3 and the epoch boundaries of E-1.
+ * Checks that the cuts alone determine the order. Each delivered block is recomputed from its cut and the
+ * batches that were sent, and its horizon, transactions, times, expiry marks, digest and hash must match
+ * (C-2, O-1 to O-4). Cuts must be well formed (C-1, C-3) and in the right epoch (E-1).
  *
  * Only the first mismatch is reported, because later heights depend on it.
  */
@@ -45,8 +45,7 @@ export function deterministicOrder(log: RunLog): Property {
 
 class BlockReplay {
   /**
-   * A single validator can order a batch that it never sent because of a crash. The block then cannot be
-   * recomputed.
+   * Set if a cluster's only validator ordered a batch but crashed before sending it. The check then stops.
    */
   hasUnseenBatch = false;
   private readonly log: RunLog;
@@ -93,7 +92,9 @@ class BlockReplay {
     return undefined;
   }
 
-  /** E-1: an epoch ends after its fixed length, or W heights after a suspension or validator set change. */
+  /**
+   * E-1: an epoch ends after `epochHeights`, or `window` heights after a suspension or validator set change.
+   */
   private startEpoch(height: number): void {
     const { epochHeights, window } = this.log.setup.params;
     const before = this.log.deliveries.executedAt(height - 1);
@@ -123,7 +124,7 @@ class BlockReplay {
     return { horizon: this.horizon, due: [] };
   }
 
-  /** C-2: takes all transactions due by the (f + 1)-th smallest head, or as many as fit. */
+  /** C-2: selects the transactions due by `head`. If they do not fit in a block, lowers the horizon. */
   private fit(set: ValidatorSet, head: bigint): Selection {
     const { params } = this.log.setup;
     const all = this.order.due(set, head, this.horizon);
@@ -141,7 +142,7 @@ class BlockReplay {
     return sortByRank(due, this.digest, this.log.setup.chain.hasher);
   }
 
-  /** Assigns transaction times according to O-4. */
+  /** O-4: a transaction's time is its consensus timestamp `c`, raised if needed so that times increase. */
   private timesOf(due: readonly Due[]): readonly OrderedTransaction[] {
     let last = this.lastTime;
     return due.map(({ seen, c, validUntil }) => {
@@ -203,7 +204,9 @@ function invalidCut(reason: string): Result<never, CutCode> {
   return reject("CUT_BREAKS_RULES", { reason });
 }
 
-/** Follows the hash chain from the cut's tip back to the parent's tip (C-1), within the limit of C-3. */
+/**
+ * Follows a lane's hash chain from the cut's tip back to the parent's (C-1), for at most `batchesMax` (C-3).
+ */
 function walkLane(
   sent: Batches,
   lane: string,
@@ -230,10 +233,7 @@ function walkLane(
   return { position: { tip, head: batches.at(-1)?.head ?? from.head }, batches };
 }
 
-/**
- * Each lane's position along a chain of cuts. A lane starts at sequence number 0 with its head at the genesis
- * time.
- */
+/** How far the cuts so far cover each lane. Lanes start at sequence number 0 and the genesis time. */
 class LanePositions {
   private readonly sent: Batches;
   private readonly batchesMax: number;

@@ -36,8 +36,8 @@ interface Conflict {
  *
  * If a correct validator receives two different signed batches with the same lane and sequence number without
  * restarting in between, some correct host must report that lane within one resend interval (P-6). A batch
- * counts only once it links back to the start of the lane or to a delivered tip, because batches after a gap
- * need not be stored (S-3).
+ * counts only once the host also has its undelivered predecessors, because it may discard batches after a gap
+ * (S-3).
  */
 export class EvidenceIsReported implements Property {
   readonly name: PropertyName = "evidence";
@@ -57,7 +57,7 @@ export class EvidenceIsReported implements Property {
   private readonly reported = new Set<string>();
   private readonly reportedIndexes = new Set<number | undefined>();
   private readonly accused = new Set<string>();
-  /** Delivery time of each tip digest, filled lazily up to height `tipsUntil`. */
+  /** When each batch was first delivered as a cut's tip, by digest. Filled up to height `tipsUntil`. */
   private readonly tips = new Map<string, bigint>();
   private tipsUntil = 0;
 
@@ -83,7 +83,7 @@ export class EvidenceIsReported implements Property {
     }
   }
 
-  /** A stopped host loses the conflicts that it had no time to report. */
+  /** A host that stops is excused from reporting conflicts whose deadline has not passed yet. */
   private stopped({ host, at }: RunEventOf<"crashed" | "halted" | "adopted">): void {
     this.conflicts = this.conflicts.filter((it) => it.host !== host || this.isReportDue(it, at));
   }
@@ -94,14 +94,14 @@ export class EvidenceIsReported implements Property {
     return times.every((time) => time !== undefined && at >= time + resendInterval);
   }
 
-  /** The time at which the batch and all its ancestors down to the committed prefix had been received. */
+  /** When the host had both the batch and all its undelivered predecessors. Undefined if it never did. */
   private linkedAt(batches: ReceivedLane, received: Received): bigint | undefined {
     let { seen, at } = received;
     for (;;) {
       const { seq, prev } = seen.batch;
       if (seq === 1) return equalBytes(prev, ZERO_DIGEST) ? at : undefined;
       const before = batches.get(seq - 1)?.find((it) => equalBytes(it.seen.digest, prev));
-      // S-1: a batch that goes back behind the previous head is rejected on receipt and not stored.
+      // S-1: a replica discards a batch whose times are not after its predecessor's head.
       if (before !== undefined && !follows(before.seen.batch, seen.batch)) return undefined;
       const committedAt = this.committedAt(prev);
       if (committedAt !== undefined) return latest(at, committedAt);
@@ -167,7 +167,7 @@ export class EvidenceIsReported implements Property {
     return [...missing.values(), ...accusations];
   }
 
-  /** An equivocation event identifies the lane by its validator index at the time, or not at all. */
+  /** An equivocation event names the lane by validator index. One without an index counts for every lane. */
   private isReported(lane: string): boolean {
     if (this.reported.has(lane) || this.reportedIndexes.has(undefined)) return true;
     return this.log.sets.all.some(({ keys }) => this.reportedIndexes.has(keys.indexOf(lane)));

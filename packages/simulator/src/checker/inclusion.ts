@@ -6,9 +6,9 @@ import type { RunLog } from "./run-log.ts";
 import { Claims } from "./timestamps.ts";
 
 /**
- * Censorship resistance: if late(A) is at most a block's horizon (see `TimestampBounds`), A is in that block
- * or an earlier one. There are two exceptions:
- * - A had expired at the parent's horizon.
+ * Censorship resistance: once a block's horizon reaches the upper bound of a transaction's consensus
+ * timestamp (`TimestampBounds.late`), the transaction must be in that block or an earlier one, unless:
+ * - It had expired at the parent's horizon.
  * - The block is full (C-2): it advances the horizon by only 1 ns and cannot fit the largest pending
  *   transaction. `ordering-linearizability` checks that only earlier transactions filled it.
  */
@@ -24,7 +24,7 @@ function findOmitted(log: RunLog): readonly string[] {
     for (const { txid } of block.transactions) claims.markOrdered(bytesToKey(txid));
     const set = log.sets.of(block.epoch);
     const first = set === undefined ? undefined : claims.firstOpen(set, horizon);
-    // C-2: a block that does not advance the horizon is empty and adds no obligation.
+    // C-2: a block that does not advance the horizon must be empty, so it cannot omit anything.
     const isRequired = first !== undefined && block.horizon > horizon && first.late <= block.horizon;
     if (isRequired && !(block.horizon === horizon + 1n && isFull(log, block, claims))) {
       violations.push(

@@ -11,7 +11,6 @@ interface FirstSighting {
   readonly lanes: Set<string>;
 }
 
-/** Which hosts must sight a transaction, and the time bounds that apply. */
 interface SightingBounds {
   readonly hosts: readonly HostIncarnation[];
   /** By this time the cluster has recovered from all faults. */
@@ -56,7 +55,10 @@ export function findMissedSightings(
   return violations;
 }
 
-/** Correct hosts that belong to every validator set of the run and had no fault since the cluster settled. */
+/**
+ * Correct hosts in every validator set that have run since `settledAt` and never lost their WAL or paused
+ * their lane.
+ */
 function stableHosts(log: RunLog, settledAt: bigint): readonly HostIncarnation[] {
   return log.hosts.running.filter(
     ({ key, number, startedAt }) =>
@@ -95,7 +97,7 @@ function mustSight(
   // S-2 (c), (d): a host forwards what it sights, and peers fetch missing bodies from the lane's owner.
   const sharedAt = first + params.fetchAfter + PROPAGATION_ALLOWANCE + 3n * delayMax;
   const arrivedAt = arrival === undefined ? sharedAt : earliest(arrival.at, sharedAt);
-  // S-1, S-4: the body is verified and the batch that carries it has arrived.
+  // When the host must have verified the body (S-1) and received the other lane's batch (S-4).
   const readyAt = latest(arrivedAt + params.verifyTimeout, first + delayMax);
   if (readyAt + params.resendInterval > endAt) return false;
   return readyAt + clockErrorMax + validity + params.batchInterval < submitted.validUntil;

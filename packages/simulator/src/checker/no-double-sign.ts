@@ -6,7 +6,7 @@ import { nameOfKey, nameOfLane } from "./helpers.ts";
 import type { Property, PropertyName, RunEventOf } from "./property.ts";
 import type { HostIncarnation, RunLog } from "./run-log.ts";
 
-/** A value signed for a slot that a correct validator signs at most once. */
+/** What a message signs. A correct validator signs at most one `value` per `slot`. */
 interface Signed {
   /** The message kind together with its epoch, view and height. */
   readonly slot: string;
@@ -120,7 +120,7 @@ export class NoDoubleSign implements Property {
     return [...messages, ...this.batchesAfterWipe()];
   }
 
-  /** Validator indexes, and therefore signers, are known for certain only at the end of the run. */
+  /** Whether the sender is the signer. Checked at the end, when every epoch's validator indexes are known. */
   private isBySigner({ key, signed }: Suspect): boolean {
     const set = this.log.sets.of(signed.epoch);
     if (set === undefined) return true;
@@ -144,7 +144,7 @@ function voteOf(vote: MessageOf<"prepare" | "commit">, validator: number, value:
   return { slot, value, epoch, signer: { index: validator } };
 }
 
-/** The slot of a FINAL is its height alone, regardless of epoch. */
+/** A validator signs one FINAL per height, regardless of epoch. */
 function finalOf(message: MessageOf<"final">): Signed {
   const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash, validator } = message;
   const live = liveHash === undefined ? Uint8Array.of(0) : concatBytes(Uint8Array.of(1), liveHash);
@@ -161,7 +161,7 @@ function number(value: number): Uint8Array {
   return u64ToBytes(BigInt(value));
 }
 
-/** A VIEW-CHANGE signs what its certificates certify, but not their signers. */
+/** A VIEW-CHANGE's signature covers the contents of its certificates, but not who signed them. */
 function viewChangeValue({ finality, prepared }: Pick<ViewChange, "finality" | "prepared">): Uint8Array {
   const base = finality === undefined ? [] : [number(finality.height), finality.digest];
   const certificates = prepared.map(({ certificate: { height, digest, view } }) =>

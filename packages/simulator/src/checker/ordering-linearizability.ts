@@ -8,32 +8,27 @@ import { boundsOf, Claims, type TimestampOf } from "./timestamps.ts";
 import { ARRIVALS_MAX, type Arrival, type SeenTransaction } from "./transactions.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
 
-/**
- * Ordering linearizability over the timestamps of correct validators. See `findInversions` for the
- * definition.
- */
+/** Checks fair ordering, as `findInversions` defines it, against the timestamps in correct lanes. */
 export function orderingLinearizability(log: RunLog): Property {
   return atEnd("ordering-linearizability", () => findInversions(log, log.timestamps));
 }
 
 /**
- * Ordering linearizability over real arrival times. This catches bugs that the lanes' own timestamps hide,
- * such as timestamping after verification (S-1) or a joiner that assigns new timestamps to old transactions
- * (E-1).
+ * Checks fair ordering against real arrival times. This catches bugs that the lanes' own timestamps hide,
+ * such as timestamping after verification (S-1) or a joiner that gives old transactions new timestamps (E-1).
  */
 export function orderingLinearizabilityArrivals(log: RunLog): Property {
   return atEnd("ordering-linearizability-arrivals", () => findInversions(log, arrivalTimestamps(log)));
 }
 
 /**
- * Finds violations of ordering linearizability for the given timestamps. If late(A) < early(B) in the
- * validator set that ordered B (see `TimestampBounds`), then A precedes B, unless A had expired at the parent
- * of B's block.
+ * Finds violations of ordering linearizability: if correct validators all saw transaction A before any saw B,
+ * then A precedes B, unless A had expired at the parent of B's block. Precisely, the condition is late(A) <
+ * early(B) (see `TimestampBounds`).
  *
- * This holds because c(B) ≥ early(B) > late(A) ≥ c(A), where c is the consensus timestamp, and B's block has
- * a horizon of at least c(B). So A is due in that block at the latest, and O-3 sorts the smaller c first.
- *
- * One pass is enough: if B overtook any open claim, it overtook the earliest.
+ * The consensus timestamps c then satisfy c(A) ≤ late(A) < early(B) ≤ c(B). So A is due no later than B's
+ * block, and O-3 sorts it first. It is enough to compare each B with the unordered A that has the smallest
+ * `late`.
  */
 export function findInversions(log: RunLog, timestampOf: TimestampOf): readonly string[] {
   const claims = new Claims(log, timestampOf);
@@ -71,24 +66,23 @@ function findInversion(
 }
 
 /**
- * Each rejected transaction advances `last` by 1 ns without appearing in the lane. This tolerance covers
- * that.
+ * A rejected transaction uses up a 1 ns timestamp without appearing in the lane. This tolerance covers that.
  */
 const SLACK = MICROSECOND;
-/** A drifting clock can end the verification hold early, so nine tenths of it are enough. */
+/** A fast clock can end `verifyTimeout` early, so a body counts as timed out after nine tenths of it. */
 const HOLD_TENTHS = 9n;
 
 type OwnBatch = SeenBatch & { readonly own: OwnSend };
 
 /**
- * Returns the timestamps that correct lanes should have assigned under S-1, based on real arrival times. That
- * is the assigned timestamp, unless it is later than S-1 allows.
+ * Returns the timestamps that correct lanes should have assigned: the actual one, or the one implied by the
+ * real arrival time if the actual one is too late.
  *
- * For the first arrival since the host started, S-1 gives max(clock, last + 1), where `last` is the latest
- * timestamp or head. No event records when a head was set, so a timestamp directly after the previous batch's
- * head or the previous sighting is always accepted.
+ * S-1 gives a first arrival max(clock, last + 1), where `last` is the lane's latest timestamp or head. No
+ * event records when a head was set, so a timestamp directly after the previous head or sighting is always
+ * accepted.
  *
- * The assigned timestamp also stands if the first arrival does not count, because:
+ * The actual timestamp is also accepted if the first arrival does not count, because:
  * - it was lost in a crash before it became durable (S-3);
  * - it was outside the transaction's validity window (S-2 a);
  * - the host declined the transaction and sighted it later (S-2 b, S-6);
@@ -105,7 +99,7 @@ export function arrivalTimestamps(log: RunLog): TimestampOf {
 class LaneReplay {
   private readonly log: RunLog;
   private readonly timestamps = new Map<string, bigint>();
-  /** The `last` of S-1 as seen in the lane. Undefined after a gap of batches that were never sent. */
+  /** The lane's latest timestamp or head. Undefined after a gap of batches that were never sent. */
   private last: bigint | undefined;
   private seq = 0;
 
@@ -159,7 +153,7 @@ class LaneReplay {
   }
 
   /**
-   * Whether the timestamp belongs to a later arrival, and all earlier arrivals may have been dropped by then.
+   * Whether the timestamp matches a later arrival, and the earlier ones may have timed out in verification.
    */
   private matchesLaterArrival(
     arrivals: readonly Arrival[],

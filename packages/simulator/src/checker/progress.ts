@@ -8,13 +8,13 @@ import type { HostIncarnation, RunLog } from "./run-log.ts";
 import type { SeenTransaction } from "./transactions.ts";
 
 /**
- * Liveness after `healedAt`, for the correct hosts in the newest validator set:
+ * Liveness after all faults are healed (`healedAt`), within a `ProgressBound`. A *stable* host is correct, in
+ * the newest validator set, and has run for at least `within` at the end.
  * - At most `views` views fail before the first new height.
- * - Every stable host delivers each guaranteed transaction in time, unless it may have expired
- *   (`GuaranteedTransactions`).
+ * - Every stable host delivers each of the `GuaranteedTransactions` in time, unless it may have expired.
  * - All correct lanes sight what one of them has sighted (`findMissedSightings`).
  * - The chain does not stall while a transaction is in n − f lanes (`findStalls`).
- * - At the end, each stable host is at most `lag` or W heights behind.
+ * - At the end, each stable host is behind by at most the time `lag`, or by `window` heights.
  */
 export class Progress implements Property {
   readonly name: PropertyName = "progress";
@@ -50,13 +50,13 @@ export class Progress implements Property {
     const view = `${message.epoch} ${message.view}`;
     const requestedViews = this.requestedViews.get(host) ?? new Set<string>();
     this.requestedViews.set(host, requestedViews);
-    // P-6 resends the same VIEW-CHANGE every second.
+    // Count each view once, although its VIEW-CHANGE is resent every second (P-6).
     if (requestedViews.has(view)) return;
     requestedViews.add(view);
     if (isHealed) this.viewChangeCounts.set(host, (this.viewChangeCounts.get(host) ?? 0) + 1);
   }
 
-  /** Uses the (f + 1)-th highest count, because a few hosts alone may run ahead. */
+  /** Limits failed views. Uses the (f + 1)-th highest count, because f hosts alone cannot change the view. */
   private checkViews(): void {
     const epoch = this.log.deliveries.at(this.heightAtHealing)?.block.epoch ?? 0;
     const { f } = this.log.sets.of(epoch) ?? this.log.sets.newest;
@@ -143,8 +143,8 @@ const RESENDS = 5n;
 /**
  * The default liveness bound after faults that lasted `outage` in total.
  * - `views` is f + 2: the view in progress, one per faulty leader, and the one that succeeds.
- * - `within` is the sum of 10 s to settle, the doubling and capped timeouts of those views (P-5), the 1.25 Λ
- *   by which a Byzantine leader can delay a transaction (V-2), and twice the clock error.
+ * - `within` adds up 10 s to recover, the timeouts of those views (P-5), 1.25 inclusion delays by which a
+ *   Byzantine leader can hold back a transaction (V-2), and twice the clock error.
  * - `lag` is five resend intervals (P-6).
  */
 export function defaultProgress(setup: RunSetup, outage?: Nanos): ProgressBound {
@@ -164,7 +164,7 @@ function sumOfTimers({ viewTimeout, viewTimeoutMax }: Params, views: number, out
   return sum;
 }
 
-/** After k failed views the timeouts sum to viewTimeout · (2^k − 1), and Λ has grown to Λ0 · 2^k. */
+/** V-2: bounds the inclusion delay, which doubles with each view that fails during or after the outage. */
 function inclusionDelayAfter(params: Params, views: number, outage: bigint): bigint {
   const { inclusionDelay, inclusionDelayMax, viewTimeout } = params;
   return earliest(inclusionDelayMax, (inclusionDelay * (outage / viewTimeout + 1n)) << BigInt(views));
@@ -214,7 +214,6 @@ class GuaranteedTransactions {
     known.lanes++;
   }
 
-  /** The number of hosts that can vote and advance their lanes. */
   get signerCount(): number {
     return this.signers.length;
   }
@@ -233,7 +232,7 @@ class GuaranteedTransactions {
   }
 
   /**
-   * Declining, or losing the WAL, exempts only that host. Any other host with the body must still sight it.
+   * When the body had reached all stable hosts. Undefined if one lacks it or all that can sign declined it.
    */
   private reachedAllAt({ arrivals, declined }: SeenTransaction): bigint | undefined {
     if (this.signers.every(({ number }) => declined.has(number))) return undefined;
@@ -260,9 +259,8 @@ interface DeliveryGap {
  * Finds stalls after healing: n − f correct lanes carry an unordered transaction, yet no new height is
  * delivered.
  *
- * Expiry is measured against the horizon (O-2), so the transaction stays due during a stall, if only to be
- * marked expired (O-4). The per-transaction liveness check skips transactions that may have expired. Without
- * this check, a permanent stall would go unnoticed when all transactions are short-lived.
+ * `checkDelivery` skips transactions that may have expired, so it would miss a stall if all are short-lived.
+ * Here they still count: expiry is measured against the horizon (O-2), which does not move during a stall.
  */
 function findStalls(
   log: RunLog,
@@ -300,10 +298,7 @@ function deliveryGaps(log: RunLog, end: bigint): readonly DeliveryGap[] {
   return [...gaps, { ...last, until: end }];
 }
 
-/**
- * When the transaction was in all lanes, provided it is still unordered and unexpired at the start of the
- * gap.
- */
+/** When all lanes had sighted the transaction. Undefined if it was ordered or expired before the gap. */
 function sharedBefore(
   guaranteed: GuaranteedTransactions,
   heights: ReadonlyMap<string, number>,

@@ -23,7 +23,8 @@ export type PropertyName = (typeof PROPERTY_NAMES)[number];
 /** How quickly a cluster must recover after its faults are healed. */
 export interface ProgressBound {
   /**
-   * Maximum time from healing, or from when a transaction is guaranteed, until all correct hosts deliver it.
+   * Maximum time to deliver a transaction everywhere, from healing or, if later, from when delivery is
+   * guaranteed.
    */
   readonly within: Nanos;
   /** Maximum number of failed views between healing and the first new block. */
@@ -32,7 +33,6 @@ export interface ProgressBound {
   readonly lag: Nanos;
 }
 
-/** The configuration of a run, as the checker needs it. */
 export interface RunSetup {
   readonly chain: Chain;
   readonly params: Params;
@@ -65,7 +65,7 @@ export type RunEventOf<Kind extends RunEventKind> = Extract<RunEvent, { readonly
 /** A protocol property that is checked against the events of a run. */
 export interface Property {
   readonly name: PropertyName;
-  /** The event kinds it must observe live. It reads everything else from the `RunLog` at the end. */
+  /** The event kinds passed to `observe`. `finish` reads everything else from the `RunLog`. */
   readonly kinds: readonly RunEventKind[];
   observe(event: RunEvent): void;
   /** Returns a description of each violation. */
@@ -77,5 +77,5 @@ export function atEnd(name: PropertyName, finish: (end: RunEnd) => readonly stri
   return { name, kinds: [], observe: () => undefined, finish };
 }
 
-/** Violations reported per property. A failing run can violate one rule millions of times. */
+/** Maximum violations reported per property. A failing run can violate one rule millions of times. */
 export const DETAILS_MAX = 5;

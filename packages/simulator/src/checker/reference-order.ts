@@ -13,7 +13,9 @@ interface PendingTransaction {
   readonly seen: SeenTransaction;
   /** Its timestamps by lane, in lane order. */
   readonly timestamps: Map<string, bigint[]>;
-  /** Cached result of `vectorOf`. Valid until the epoch changes or a timestamp is added or ages out. */
+  /**
+   * Cached result of `vectorOf`. Valid until the epoch changes or a timestamp is added or becomes too old.
+   */
   vector: readonly bigint[] | undefined;
   vectorEpoch: number;
   /** The smallest timestamp that the cached vector depends on. */
@@ -24,13 +26,13 @@ export interface Due {
   readonly seen: SeenTransaction;
   /** O-1: the consensus timestamp. */
   readonly c: bigint;
-  /** O-3: the timestamps from the (f + 1)-th smallest onwards. */
+  /** O-3: the sort key, which is its timestamps in ascending order, starting at `c`. */
   readonly vector: readonly bigint[];
   readonly validUntil: bigint;
   readonly bytes: number;
 }
 
-/** A simple, slow reference implementation of O-1 and O-2. */
+/** A simple, slow implementation of consensus timestamps (O-1) and of which transactions are due (O-2). */
 export class ReferenceOrder {
   private readonly params: Params;
   private readonly transactions: Transactions;
@@ -88,10 +90,7 @@ function createPending(seen: SeenTransaction): PendingTransaction {
   return { seen, timestamps: new Map(), vector: undefined, vectorEpoch: -1, minTimestamp: 0n };
 }
 
-/**
- * O-1: each lane's smallest unexpired timestamp, sorted, from the (f + 1)-th onwards. Empty if too few lanes
- * have one.
- */
+/** O-1: takes each lane's smallest timestamp above `ignored`, sorts them and drops the f smallest. */
 function vectorOf(pending: PendingTransaction, set: ValidatorSet, ignored: bigint): readonly bigint[] {
   if (pending.vector !== undefined && pending.vectorEpoch === set.epoch && pending.minTimestamp > ignored) {
     return pending.vector;

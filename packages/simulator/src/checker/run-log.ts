@@ -21,7 +21,6 @@ export interface HostIncarnation {
   running: boolean;
 }
 
-/** The current incarnation of each host, and which keys have lost their WAL. */
 class HostTable {
   private readonly byNumber = new Map<number, HostIncarnation>();
   private readonly wiped = new Map<string, number>();
@@ -56,9 +55,7 @@ class HostTable {
       .sort((a, b) => a.number - b.number);
   }
 
-  /**
-   * S-3, P-7: the index of the event at which this key restarted without its WAL. It must never sign again.
-   */
+  /** S-3, P-7: the index of the event at which this key restarted without its WAL and had to stop signing. */
   wipedAt(key: string): number | undefined {
     return this.wiped.get(key);
   }

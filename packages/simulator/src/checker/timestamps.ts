@@ -37,12 +37,12 @@ function timestampsIn(set: ValidatorSet, timestampOf: TimestampOf, transaction: 
 
 /**
  * Bounds on a transaction's consensus timestamp c that no Byzantine lane can move: early ≤ c ≤ late. Let b be
- * the actual number of Byzantine validators.
+ * the actual number of Byzantine validators, and a correct timestamp one from a correct lane.
  *
  * - `early` is the (f + 1 − b)-th smallest correct timestamp, because at most b of the f + 1 smallest are
  *   Byzantine.
- * - `late` is the (2f + 1)-th smallest correct timestamp. At least n − f lanes reach the horizon, and they
- *   include at least f + 1 of any 2f + 1 correct lanes.
+ * - `late` is the (2f + 1)-th smallest correct timestamp. A cut may leave out f of those lanes, but f + 1
+ *   remain.
  *
  * With n = 3f + 1 and b = f these are the lowest and highest correct timestamps. Both are undefined if b > f.
  * `late` is also undefined if too few correct lanes sighted the transaction.
@@ -68,8 +68,8 @@ export interface Claim {
 
 /**
  * Tracks the transactions that any block with horizon ≥ `late` must contain, unless they are already ordered
- * or expired. A transaction has no claim if too few correct lanes sighted it, or if a correct lane violated
- * S-2 (a) for it. The `lane-integrity` property reports the latter.
+ * or expired. It skips those that too few correct lanes sighted, or that one sighted outside their validity
+ * window (S-2 a).
  */
 export class Claims {
   private readonly log: RunLog;
@@ -90,10 +90,7 @@ export class Claims {
     return this.ordered.has(key);
   }
 
-  /**
-   * The earliest claim that is still open, given the parent block's horizon. A closed claim never reopens, so
-   * the cursor visits each claim once.
-   */
+  /** The unordered, unexpired claim with the smallest `late`. Claims that it skips are never needed again. */
   firstOpen(set: ValidatorSet, parentHorizon: bigint): Claim | undefined {
     const claims = this.bySet.get(set.epoch) ?? { list: this.claimsFor(set), at: 0 };
     this.bySet.set(set.epoch, claims);

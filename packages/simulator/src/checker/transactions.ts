@@ -8,7 +8,9 @@ export interface Arrival {
   readonly order: number;
   readonly incarnation: number;
   readonly clock: bigint;
-  /** S-1: the timestamp implied by arrivals alone, max(clock, last + 1). */
+  /**
+   * S-1: the timestamp that it should get: the clock, or 1 ns after the previous arrival's if that is later.
+   */
   readonly expected: bigint;
 }
 
@@ -22,10 +24,7 @@ export interface SeenTransaction {
   firstArrival: number | undefined;
   /** The hosts that declined to sight it, with the indexes of those events (S-2 b, S-6). */
   readonly declined: Map<number, number[]>;
-  /**
-   * The hosts that declined for a reason other than its validity window, which depends on the lanes that
-   * carry it.
-   */
+  /** The hosts that declined it for a reason other than its validity period. They need never sight it. */
   readonly rejectedBy: Set<number>;
 }
 
@@ -105,15 +104,11 @@ export class Transactions {
     hostClock.frozenAt = { clock: latest(clock, frozenAt), incarnation };
   }
 
-  /**
-   * After a restart a transaction is timestamped with the current clock, which may have been set back since
-   * its arrival.
-   */
+  /** Whether the host's clock jumped between two events. A timestamp may then be earlier than the arrival. */
   clockSetBetween(host: number, from: number, to: number): boolean {
     return this.clockOf(host).setAt.some((order) => order > from && order < to);
   }
 
-  /** The highest clock reading observed on the host. */
   clockSeen(host: number): bigint {
     return this.clockOf(host).seen;
   }

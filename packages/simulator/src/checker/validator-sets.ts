@@ -9,7 +9,7 @@ export interface ValidatorSet {
   /** Sorted, as map keys. */
   readonly keys: readonly string[];
   readonly correct: ReadonlySet<string>;
-  /** E-1: the lanes that count, which excludes validators suspended before the epoch began. */
+  /** E-1: the lanes whose timestamps and heads count: all except those suspended before the epoch began. */
   readonly counting: readonly string[];
   readonly n: number;
   readonly f: number;

@@ -28,8 +28,8 @@ interface CutWithDigest {
 
 /**
  * A Byzantine leader of view 0. It has two cuts for height 1 and can send either, or nothing, to each
- * replica. It votes for every proposal, builds every certificate that its vote completes, and reveals any
- * subset of them in a view change.
+ * replica. It votes for every proposal, and in a view change it reveals any subset of the prepare
+ * certificates that it can build.
  */
 export class ByzantineLeader {
   readonly index = 0;
@@ -206,10 +206,7 @@ function proposalsOf(leader: LocalState, view = 0): readonly Cut[] {
   );
 }
 
-/**
- * A second valid cut, in which the last lane stops at its first batch. C-2: the horizon is the second lowest
- * head.
- */
+/** A second valid cut, in which the last lane stops at its first batch. The horizon is recomputed (C-2). */
 function shortened(fixture: Fixture, cut: Cut): Cut {
   const last = cut.tips.length - 1;
   const batches = fixture.batches.flat();

@@ -4,8 +4,8 @@ import { type DeliveryPhase, delivery, type Phase, viewChangePhases } from "./ph
 /**
  * A state space to explore. In view 0 each replica may receive any subset of each phase's messages.
  *
- * Large cases restrict the last view: its proposal arrives with the NEW-VIEW and all votes are delivered.
- * This loses little, because a replica that receives fewer votes there only delivers fewer blocks.
+ * To stay tractable, large cases lose no votes in the last view, and its proposal arrives with the NEW-VIEW.
+ * This hides few bugs, because a replica that misses votes there merely delivers fewer blocks.
  */
 export interface Case {
   readonly heights: number;
@@ -41,7 +41,7 @@ const LAST_VIEW_TWO_HEIGHTS: readonly Phase[] = [
   all(delivery(1, ["prepare", 2])),
   all(delivery(1, ["commit", 1], ["commit", 2])),
 ];
-/** All subsets of all phases, including FINAL. */
+/** Two views of one height, in which any message may be lost. */
 const FULL_ONE_HEIGHT: readonly Phase[] = [
   ...oneHeight(0),
   delivery(0, ["final", 1]),

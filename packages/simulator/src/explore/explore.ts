@@ -18,7 +18,7 @@ export interface Exploration {
   readonly schedules: number;
   /** Distinct states after the last phase. */
   readonly ends: number;
-  /** Sampled schedules that were replayed from the start and then healed. */
+  /** Sampled schedules that were replayed and delivered every height once messages flowed again. */
   readonly healed: number;
   readonly violation: string | undefined;
   /** The schedule that leads to the violation, one line per step. */
@@ -37,7 +37,7 @@ function explorerOf(
   );
 }
 
-/** Explores a case until the first violation, then replays and heals a sample of its schedules. */
+/** Explores a case until the first violation. If there is none, cross-checks `samples` random schedules. */
 export function explore(it: Case, plantedFault: PlantedFault | undefined, samples: number): Exploration {
   const explorer = explorerOf(it, plantedFault);
   explorer.run();

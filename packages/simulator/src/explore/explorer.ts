@@ -36,7 +36,9 @@ export interface FoundViolation {
   readonly description: string;
 }
 
-/** Maximum number of states per replica and layer. A cluster state is encoded as four digits in this base. */
+/**
+ * Maximum states per replica and phase. A cluster state is a number in this base, with one digit per replica.
+ */
 const BASE = 8_192;
 
 /** Enumerates all reachable cluster states breadth first, one phase at a time. */
@@ -336,7 +338,7 @@ function optionOf(next: LocalState): Option {
   return { next, count: 1, received: [] };
 }
 
-/** The Byzantine validator can use earlier PREPAREs to build certificates for later messages. */
+/** Whether the Byzantine leader could use this PREPARE in a certificate that it sends in `phase`. */
 function certifies(phase: Phase, message: Message): boolean {
   if (phase.kind !== "deliver" || message.kind !== "prepare") return false;
   return phase.slots.some((it) => it.kind === "viewChange" || it.kind === "preprepare");

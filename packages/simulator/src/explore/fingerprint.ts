@@ -27,13 +27,12 @@ import { simHasher } from "../world/crypto.ts";
  * Replica components that are ignored when comparing states, because they cannot affect a vote or certificate
  * in the explored schedules. Replaying sampled schedules tests this assumption.
  *
- * - Vote tallies and signer lists: a quorum's result is stored elsewhere, and a partial tally is never
- *   completed.
+ * - Vote tallies and signer lists: a quorum's result is stored elsewhere, and no later phase adds votes.
  * - Sending, requesting and archiving: those messages are not delivered here.
  * - Order and bodies: they follow from the cuts and lanes, which are compared.
  * - Recovery state: the WAL itself is compared whenever a restart is possible.
- * - V-2 and P-8: phases are less than Λ apart, and there are fewer than three heights.
- * - P-5 deadlines: every running timer fires before the next view.
+ * - Censorship and slow-leader checks (V-2, P-8): schedules are too short to trigger them.
+ * - View deadlines (P-5): every running timer fires before the next view.
  */
 const IGNORED_CLASSES = [
   Archive,
@@ -68,8 +67,8 @@ const IGNORED_FIELDS: ReadonlySet<string> = new Set([
   "wakeAt",
 ]);
 /**
- * Only the outcome of a view change matters. VIEW-CHANGEs are delivered in a single phase and are not used
- * afterwards.
+ * Fields that hold view change messages. Those arrive in one phase, and afterwards only their outcome
+ * matters.
  */
 const IGNORED_VIEW_FIELDS: ReadonlySet<string> = new Set([
   "accepted",
@@ -85,7 +84,7 @@ function isIgnored(value: object): boolean {
 /** Serializes a value canonically. Empty parts produce no output. */
 class Serializer {
   private readonly seen = new Set<object>();
-  /** Set from the replica's state, which is visited first. */
+  /** The replica's current view. Set when its `ReplicaState` is visited, which happens first. */
   private view = 0;
 
   text(value: unknown): string {
@@ -160,7 +159,7 @@ class Serializer {
 
   /** P-1: proposals and votes of earlier views no longer matter. Their certificates are stored separately. */
   private instanceText(name: string, field: unknown): string {
-    // The map key already holds the height, so an empty instance produces no output.
+    // Omit the height, which is already the map key, so that a height without votes produces no output.
     if (name === "height") return "";
     if (name === "preparedIn" || name === "committedIn") return field === this.view ? name : "";
     if (name !== "proposals" || !(field instanceof Map)) return this.text(field);
@@ -178,7 +177,7 @@ class Serializer {
     );
   }
 
-  /** A cut's digest determines all its other data. */
+  /** Writes only the digests of the cuts that are not final yet, because a digest determines its cut. */
   private openText(open: OpenChain): string {
     const cuts: string[] = [];
     for (const [name, field] of Object.entries<unknown>({ ...open })) {

@@ -47,9 +47,9 @@ const BATCH_INTERVAL_MINUTES = 60n;
 /**
  * The fixed starting point of all schedules in a case: keys, parameters, transactions and batches.
  *
- * Replicas 1 to 3 sight two transactions and broadcast their batches. The leader receives the batches before
- * the bodies, so its cut covers little of its own lane. A later leader has all of that lane and proposes a
- * different cut unless the view change constrains it. That exposes a view change that loses a certificate.
+ * Replicas 1 to 3 sight two transactions and broadcast their batches. The first leader proposes before its
+ * own lane is complete. A later leader has that whole lane, so it proposes a different cut unless the view
+ * change forbids it. A view change that loses a certificate therefore causes a visible conflict.
  */
 export class Fixture {
   readonly chain: Chain = { chainId: "exploration", hasher: simHasher };

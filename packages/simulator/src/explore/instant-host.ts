@@ -29,10 +29,10 @@ export class InstantHost {
   readonly fixture: Fixture;
   readonly records: WalRecord[] = [];
   incarnation = 1;
-  /** Batches that were created while lanes were frozen, for example by a restart. */
+  /** Batches created while `sendsBatches` was false. They are sent when the network heals. */
   readonly withheld: Message[] = [];
   /**
-   * Lanes are frozen during the phases. Otherwise a restarted leader would propose batches that no peer has.
+   * False during the explored phases. Otherwise a restarted leader would propose batches that no peer has.
    */
   sendsBatches = true;
   wakeAt: Nanos | undefined;
@@ -135,7 +135,7 @@ export class InstantHost {
         this.halt(effect.diagnosis, outputs);
         break;
       default:
-        // The remaining effects are events, or concern bodies, which every replica already has.
+        // The other effects only report events or manage transaction bodies, which every replica already has.
         break;
     }
   }

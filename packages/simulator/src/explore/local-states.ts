@@ -5,17 +5,13 @@ import type { Fixture } from "./fixture.ts";
 import { InstantHost, type Output } from "./instant-host.ts";
 import { MessageTable, type SentMessage } from "./messages.ts";
 
-/** A transition between two states of a replica. */
 type Transition =
   | { readonly kind: "initial" }
   | { readonly kind: "receive"; readonly now: Nanos; readonly received: readonly SentMessage[] }
   | { readonly kind: "tick"; readonly now: Nanos }
   | { readonly kind: "restart"; readonly now: Nanos; readonly keptRecords: number };
 
-/**
- * P-7: how many messages and blocks had been output when the WAL had `records` entries, during the last
- * transition.
- */
+/** P-7: a possible crash point in the last transition: the messages and blocks output at this WAL length. */
 interface Mark {
   readonly records: number;
   readonly sent: number;
@@ -48,7 +44,7 @@ export interface LocalState {
   readonly marks: readonly Mark[];
 }
 
-/** Live replicas to cache, so that most steps need no replay. */
+/** How many replica objects to cache, so that most steps need no replay. */
 const HOST_CACHE_SIZE = 1_000;
 
 export interface LocalStatesOptions {
@@ -87,8 +83,7 @@ export class LocalStates {
   }
 
   /**
-   * Also called with no messages, so that the state drops the sent messages that only this phase could
-   * deliver.
+   * Call this even with no messages, so that states which differ only in undeliverable messages are merged.
    */
   receive(local: LocalState, phase: number, now: Nanos, received: readonly SentMessage[]): LocalState {
     return this.follow(
@@ -241,7 +236,9 @@ export class LocalStates {
     return history;
   }
 
-  /** P-7: outputs that waited for lost records never happened, unless a planted fault skips the wait. */
+  /**
+   * The outputs that precede a transition. A crash undoes those that were waiting for lost WAL records (P-7).
+   */
   private before(
     from: LocalState | undefined,
     transition: Transition,
@@ -279,7 +276,7 @@ export class LocalStates {
   }
 }
 
-/** The part of a record that affects recovery. For view changes, only the view and the referenced cuts do. */
+/** Serializes only the part of a WAL record that affects recovery, so that more states can be merged. */
 function recordText(record: WalRecord): string {
   if (record.kind === "acceptedView") return newViewText(record.newView);
   if (record.kind !== "sent") return fingerprint(record);

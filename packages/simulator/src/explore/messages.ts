@@ -13,7 +13,7 @@ export interface SentMessage {
   readonly message: SignedOnce;
   /** The message after signature and certificate verification (M-2). */
   readonly verified: Verified;
-  /** M-1: a correct replica signs one value per slot. */
+  /** M-1: the message's kind, height and view. A correct replica signs one message per slot. */
   readonly slot: string;
   readonly signed: string;
   /** Description for violation reports. */

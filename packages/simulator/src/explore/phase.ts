@@ -9,7 +9,7 @@ export interface MessageSlot {
   readonly height: number;
 }
 
-/** A phase that delivers messages. Each replica receives its own, and a subset of the others'. */
+/** A phase that delivers messages. Each replica receives its own messages and a subset of its peers'. */
 export interface DeliveryPhase {
   readonly kind: "deliver";
   readonly name: string;
@@ -18,7 +18,7 @@ export interface DeliveryPhase {
   readonly view: number;
   /** The recipients: all replicas, only the view's leader, or all except the leader. */
   readonly recipients: "all" | "leader" | "others";
-  /** The sender subsets to explore. */
+  /** Which sets of senders a replica may hear from: any subset, all or none, or always all. */
   readonly subsets: "any" | "all or none" | "all";
 }
 
@@ -56,7 +56,7 @@ export function viewChangePhases(view: number, subsets: DeliveryPhase["subsets"]
   ];
 }
 
-/** FINAL has no view, and is resent in later views (P-6). */
+/** A FINAL matches in any view, because it names no view and is resent in later ones (P-6). */
 function matchesSlot({ kind, view, height }: MessageSlot, message: Message): boolean {
   if (message.kind !== kind) return false;
   switch (message.kind) {

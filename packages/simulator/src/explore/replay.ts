@@ -119,15 +119,12 @@ export class ScheduleReplay {
     });
   }
 
-  /**
-   * The sender's message in this replay. In an equivalent history its certificates may have different
-   * signers.
-   */
+  /** Finds this replay's version of a message, whose certificates may have different signers. */
   private actual({ sender, message }: SentMessage): { readonly sender: number; readonly message: Message } {
     if (sender === this.byzantineLeader) return { sender, message };
     return {
       sender,
-      message: must(this.sent[sender]?.get(nameOf(message)), "a sent message for each received one"),
+      message: must(this.sent[sender]?.get(nameOf(message)), "the original of a received message"),
     };
   }
 

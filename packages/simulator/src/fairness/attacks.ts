@@ -16,9 +16,7 @@ import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import type { Pair, PairTracker } from "./pairs.ts";
 import { MD } from "./plans.ts";
 
-/**
- * How long the baseline leader holds a transaction back. Far below the view timeout, so backups do not react.
- */
+/** How long the baseline leader holds a transaction back. Too short for the others to change view. */
 const BASELINE_HOLD = BigInt(15 * MD);
 
 function isMember(keys: readonly ValidatorKey[], config: ReplicaConfig): boolean {
@@ -77,9 +75,9 @@ function isReady(
 }
 
 /**
- * A colluding lane. It never sights the first transaction of a pair, and sends no batches until the second
- * arrives. Its head is then still old, so S-1 lets it backdate the second below every correct timestamp. The
- * new head is current, so the lane does not hold back the horizon (C-2).
+ * A colluder's lane. It never sights the first transaction of a pair, and sends no batches until the second
+ * arrives. Its head is then still old, so it can backdate the second below every correct timestamp (S-1). The
+ * same batch moves its head to the present, so the horizon can advance (C-2).
  */
 function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewriter {
   return new LaneRewriter(owner, ({ head, sightings }: LaneBatch, prevHead) => {
@@ -92,7 +90,7 @@ function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewri
 
 type BatchInput = Extract<Input, { readonly kind: "message" }> & { readonly message: { kind: "batch" } };
 
-/** How long to wait for the lanes to sight both transactions. V-2 allows at most Λ, which is 25 md. */
+/** How long to wait for the lanes to sight both transactions. V-2 tolerates 25 message delays (`MD`). */
 const HOLD = BigInt(15 * MD);
 
 /** One lane's timestamps for the two transactions of a pair. */
@@ -112,16 +110,16 @@ function isBatch(input: Input): input is BatchInput {
 }
 
 /**
- * The strongest reordering attack available to a leader. A leader chooses only the lane tips, and a correct
- * replica proposes all batches it has. So this wrapper controls which batches reach the wrapped replica.
+ * The strongest reordering attack available to a leader, which can choose only how much of each lane a cut
+ * covers. A correct replica proposes all batches it has, so this wrapper controls which batches reach one.
  *
  * It buffers batches until every correct lane has sighted both transactions of a pair. Let b be the lowest
- * correct timestamp of the second. With f colluding timestamps below it, b becomes its consensus timestamp
- * (O-1).
+ * timestamp that a correct lane gave the second. With f colluders' timestamps below b, b is its consensus
+ * timestamp (O-1).
  *
- * Up to f lanes may lag behind the horizon (C-2), so it withholds lanes that sighted the first transaction by
- * b. If at most f such lanes remain, the first is ordered after b and the attack succeeds. It fails exactly
- * when all 2f + 1 correct lanes sighted the first by b, which is the fairness guarantee.
+ * A cut may leave out f lanes (C-2), so the leader withholds lanes that sighted the first transaction by b.
+ * If at most f such lanes remain, the first is ordered after the second. The attack fails exactly when all 2f
+ * + 1 correct lanes sighted the first by b, which is the fairness guarantee.
  */
 class UnfairLeader implements StateMachine<Input, Effect> {
   private readonly inner: StateMachine<Input, Effect>;
@@ -133,7 +131,7 @@ class UnfairLeader implements StateMachine<Input, Effect> {
   private buffered: BufferedBatch[] = [];
   /** For each lane, the head of the last batch released to the wrapped replica. */
   private readonly releasedHeads = new Map<string, Nanos>();
-  private readonly settled = new Set<Pair>();
+  private readonly finishedPairs = new Set<Pair>();
   private readonly seen = new Map<Pair, Map<string, PairTimestamps>>();
   /** The pair under attack. Once `decided`, the attack is waiting for the wrapped replica to propose. */
   private target: { readonly pair: Pair; readonly since: Nanos; decided: boolean } | undefined;
@@ -167,7 +165,7 @@ class UnfairLeader implements StateMachine<Input, Effect> {
     for (const effect of this.inner.step(input)) {
       effects.push(effect);
       const isProposal = effect.kind === "broadcast" && effect.message.kind === "preprepare";
-      if (isProposal && this.target?.decided === true) this.settle(this.target.pair);
+      if (isProposal && this.target?.decided === true) this.endAttack(this.target.pair);
     }
   }
 
@@ -185,8 +183,8 @@ class UnfairLeader implements StateMachine<Input, Effect> {
     }
   }
 
-  private settle(pair: Pair): void {
-    this.settled.add(pair);
+  private endAttack(pair: Pair): void {
+    this.finishedPairs.add(pair);
     this.target = undefined;
   }
 
@@ -199,7 +197,7 @@ class UnfairLeader implements StateMachine<Input, Effect> {
       if (!target.decided && (isOver || this.knowsAll(pair))) {
         target.decided = true;
         this.decide(pair, now, effects);
-      } else if (isOver && target.decided) this.settle(pair);
+      } else if (isOver && target.decided) this.endAttack(pair);
     }
     // With no pair left to attack, release all buffered batches.
     if (this.target === undefined && this.openPair() === undefined && !this.isFirstAlone()) {
@@ -211,7 +209,7 @@ class UnfairLeader implements StateMachine<Input, Effect> {
     for (const { batch } of this.buffered) {
       for (const { txid } of batch.sightings) {
         const pair = this.pairTracker.of(bytesToKey(txid));
-        if (pair !== undefined && !this.settled.has(pair)) return pair;
+        if (pair !== undefined && !this.finishedPairs.has(pair)) return pair;
       }
     }
     return undefined;
@@ -245,18 +243,18 @@ class UnfairLeader implements StateMachine<Input, Effect> {
     });
     const [lowest, ...others] = seconds;
     if (lowest === undefined) {
-      this.settle(pair);
+      this.endAttack(pair);
       return;
     }
     const b = others.reduce((min, it) => (it.timestamp < min.timestamp ? it : min), lowest);
     const early = this.correct.filter((lane) => (lanes.get(lane)?.first ?? b.timestamp + 1n) <= b.timestamp);
     const withheld = new Set(early.filter((lane) => lane !== b.lane).slice(0, this.f));
     if (early.length - withheld.size > this.f) {
-      this.settle(pair);
+      this.endAttack(pair);
       return;
     }
-    // Release the lane with timestamp b first, so that the second transaction is due at any horizon the
-    // others complete.
+    // Pass on the lane with timestamp b first, so that the next proposal already includes the second
+    // transaction.
     this.release(({ lane }) => lane === b.lane && !this.isPast(lane, b.timestamp), now, effects);
     this.release(({ lane }) => !withheld.has(lane) && !this.isPast(lane, b.timestamp), now, effects);
   }

@@ -104,13 +104,13 @@ function countPairsOverSeeds(
 
 /** Returns how a protocol orders the pairs of one seed under a Byzantine leader. */
 export function orderPairsUnderAttack(protocol: string, options: PairsOptions): readonly OrderedPair[] {
-  const compared = must(COMPARED_PROTOCOLS.get(protocol), "a protocol listed in FAIRNESS_PROTOCOLS");
+  const compared = must(COMPARED_PROTOCOLS.get(protocol), "the protocol's entry in COMPARED_PROTOCOLS");
   const run = pairsRun(compared, options, compared.byzantine);
   return orderedPairs(recordPairs(run).log, run.pairTracker.pairs);
 }
 
 export function measureFairness(protocol: string, options: FairnessOptions): FairnessRow {
-  const compared = must(COMPARED_PROTOCOLS.get(protocol), "a protocol listed in FAIRNESS_PROTOCOLS");
+  const compared = must(COMPARED_PROTOCOLS.get(protocol), "the protocol's entry in COMPARED_PROTOCOLS");
   const { seed, validators, transactions } = options;
   const { honest, byzantine } = compared;
   const latency = measureLatency(singlesPlan(seed, validators), honest);

@@ -12,12 +12,11 @@ import type { CreateReplica } from "../world/host.ts";
 import { toDuration, toNanos } from "../world/time.ts";
 import { type PairTracker, positionsOf } from "./pairs.ts";
 
-/** Ordering outcomes for the pairs of one or more runs. */
 export interface PairCounts {
   readonly pairs: number;
   /** Pairs in which the second transaction was ordered first. */
   readonly flipped: number;
-  /** Pairs whose ranges of correct timestamps overlap. */
+  /** Pairs whose timestamps at correct validators overlap, so that either order is fair. */
   readonly overlapping: number;
   readonly overlappingFlipped: number;
   /** Violations of ordering linearizability over lane timestamps. Undefined for a protocol without lanes. */
@@ -39,8 +38,7 @@ export function addPairCounts(a: PairCounts, b: PairCounts): PairCounts {
 }
 
 /**
- * For a protocol without lanes: the timestamp that S-1 would assign to the first arrival at each correct
- * host.
+ * The time at which a transaction first reached each correct host. Replaces timestamps if there are no lanes.
  */
 function firstArrivals(log: RunLog, cluster: Cluster): TimestampOf {
   const numbers = new Map(cluster.hosts.map((it) => [bytesToKey(it.key), it.number]));
@@ -69,12 +67,11 @@ export interface PairsRun {
   readonly plan: Plan;
   readonly createReplica: CreateReplica;
   readonly pairTracker: PairTracker;
-  /** Validators with a lower number may be Byzantine. */
+  /** Validators 0 to `byzantine` − 1 are treated as Byzantine. */
   readonly byzantine: number;
   readonly hasLanes: boolean;
 }
 
-/** Runs the plan and returns its `RunLog`. */
 export function recordPairs({ plan, createReplica, pairTracker, byzantine }: PairsRun): {
   readonly log: RunLog;
   readonly cluster: Cluster;

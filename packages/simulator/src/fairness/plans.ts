@@ -3,10 +3,10 @@ import { type Plan, quietPlan, type Submission } from "../plan/plan.ts";
 import { maxFaulty } from "../plan/random-set-changes.ts";
 import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 
-/** The message delay (md) of all fairness runs. */
+/** The one-way message delay of all fairness runs. */
 export const MD: SimTime = 10 * MILLIS;
 
-/** Maximum gap within a pair, in md. This is about the time to deliver a transaction. */
+/** Maximum gap within a pair, in message delays: about the time to deliver a transaction. */
 const CONCURRENT_WITHIN = 5;
 /** Pairs are far enough apart not to affect each other. */
 const PAIR_EVERY = 300 * MILLIS;
@@ -46,8 +46,8 @@ function submit(at: SimTime, to: number): Submission {
 }
 
 /**
- * A sequence of concurrent pairs. The two transactions of a pair go to different correct validators, less
- * than 5 md apart. Validators 0 to f − 1 may be Byzantine, and validator 0 leads.
+ * A sequence of concurrent pairs. The two transactions of a pair go to different correct validators, within 5
+ * message delays. Validators 0 to f − 1 may be Byzantine, and validator 0 leads.
  */
 export function pairsPlan(seed: number, validators: number, pairs: number): Plan {
   const prng = new Prng(seed).fork("pairs");
@@ -68,7 +68,6 @@ export function singlesPlan(seed: number, validators: number): Plan {
   return planOf({ seed, validators, spread: 0, submissions });
 }
 
-/** A steady load of 1,000 transactions per second. */
 export function loadPlan(seed: number, validators: number, transactions: number): Plan {
   const every = SECONDS / LOAD_PER_SECOND;
   const submissions = Array.from({ length: transactions }, (_, at) =>

@@ -73,7 +73,7 @@ export interface Plan {
   /** The size of the initial validator set. */
   readonly validators: number;
   readonly joiners: number;
-  /** Host i runs key i. Twins come last. */
+  /** Validators, then joiners, then twins (second hosts that run an existing key). */
   readonly hosts: readonly HostTraits[];
   readonly links: LinkQuality;
   readonly setChanges: readonly PlannedSetChange[];
@@ -82,7 +82,7 @@ export interface Plan {
   /** No faults are active after this time, but adversaries continue. */
   readonly healedAt: SimTime;
   readonly deadline: SimTime;
-  /** Every reliable host must finalize this height before the run ends. */
+  /** Every correct validator with an intact WAL must finalize this height before the run ends. */
   readonly targetHeight: number;
   /** Whether messages are encoded and decoded in transit. */
   readonly encodes: boolean;

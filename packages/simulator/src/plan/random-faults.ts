@@ -2,7 +2,6 @@ import { assert, type Prng } from "@touchmark/core";
 import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 import type { Fault } from "./plan.ts";
 
-/** The hosts that faults can target. */
 export interface FaultTargets {
   readonly hosts: number;
   /** Only correct hosts crash, since Byzantine hosts already count as faulty. */
@@ -20,7 +19,7 @@ const NO_FAULTS_SHARE = 0.08;
 const HEALING_DELAY = 50 * MILLIS;
 const EARLIEST_HEALING = SECONDS;
 
-/** The traffic kinds that a bias can target. */
+/** The message kinds that a `Bias` can delay or drop. */
 const TRAFFIC = [
   "preprepare",
   "prepare",
@@ -138,7 +137,7 @@ function walLoss(episode: Episode): readonly Fault[] {
   const host = victim(episode);
   const keptRecords = prng.chance(0.6) ? 0 : prng.below(200);
   const [crash, restart] = downFor([host], at, until);
-  assert(crash !== undefined && restart !== undefined, "downFor returns a crash and a restart");
+  assert(crash !== undefined && restart !== undefined, "downFor must return a crash and a restart");
   return [crash, { kind: "wipe", host, keptRecords, at: at + 1 }, restart];
 }
 

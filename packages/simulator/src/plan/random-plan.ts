@@ -1,6 +1,5 @@
 /**
- * Derives a plan from a seed. Changing a fork label or the order of random draws changes the run of every
- * seed.
+ * Derives a plan from a seed. Changing a `prng.fork` label or the order of random draws changes every run.
  */
 import { checkParams, defaultParams, type Params } from "@touchmark/consensus";
 import { assert, must, type Nanos, Prng } from "@touchmark/core";
@@ -26,7 +25,7 @@ export interface PlanOptions {
   readonly adversary?: string;
   /** Whether some runs change the validator set. */
   readonly epochs: boolean;
-  /** P-2: the window W. */
+  /** P-2: how many heights may be in agreement at once. */
   readonly window?: number;
 }
 
@@ -46,7 +45,7 @@ function drawSize(prng: Prng, options: PlanOptions): number {
   return options.adversary !== undefined && size < 4 ? 4 : size;
 }
 
-/** Hosts are ordered as validators, joiners, then twins. */
+/** One role per host: validators, joiners, then twins (second hosts that run a Byzantine validator's key). */
 function drawRoles(prng: Prng, options: PlanOptions, validators: number, joiners: number): readonly Role[] {
   const names = options.adversary === undefined ? [...ADVERSARIES.keys()] : [options.adversary];
   const f = maxFaulty(validators);
@@ -81,7 +80,7 @@ function membersOf(
     .filter((it) => it.adversary !== undefined && it.twinIndex === 0)
     .map((it) => it.key);
   const wiped = faults.flatMap((it) => (it.kind === "wipe" ? [roles[it.host]?.key ?? it.host] : []));
-  // A joiner runs on a single host, so it cannot be a twin.
+  // Exclude the twins adversary: it needs two hosts with one key, and a joiner has only one.
   const names = (adversary === undefined ? [...ADVERSARIES.keys()] : [adversary]).filter(
     (it) => it !== TWINS,
   );
@@ -90,11 +89,10 @@ function membersOf(
 
 const NO_CHANGES: SetPlan = { changes: [], joiner: undefined };
 
-/** Generates the plan for a seed. The same seed and options always give the same plan. */
 export function randomPlan(seed: number, options: PlanOptions): Plan {
   assert(
     options.adversary === undefined || ADVERSARIES.has(options.adversary),
-    "the options name a known adversary",
+    `unknown adversary ${options.adversary}; see ADVERSARIES for the names`,
   );
   const prng = new Prng(seed);
   const validators = drawSize(prng.fork("size"), options);
@@ -149,7 +147,7 @@ interface Role {
   readonly adversary: string | undefined;
 }
 
-/** Hosts are similar within a run and vary between runs. */
+/** Draws clock, disk and execution speeds. Hosts are similar within a run and vary between runs. */
 function planHosts(prng: Prng, roles: readonly Role[]): readonly HostTraits[] {
   const offsetMax = prng.pick([1, 20, 20, 200]) * MILLIS;
   const diskMin = prng.pick([50 * MICROS, 200 * MICROS, MILLIS, 4 * MILLIS]);
@@ -210,7 +208,7 @@ function tightened(prng: Prng, params: Params): Params {
     ...params,
     ttl: maybe(() => nanosBetween(prng, 20 * SECONDS, 60 * SECONDS), params.ttl),
     idleInterval: maybe(() => nanosBetween(prng, SECONDS, 5 * SECONDS), params.idleInterval),
-    // S-4: with distant hosts, a shorter interval would fill the run with heartbeats.
+    // S-4: with a shorter interval, empty batches would dominate runs with slow links.
     batchInterval: nanosBetween(prng, 10 * MILLIS, 40 * MILLIS),
     blockTransactionsMax: maybe(() => prng.between(4, 16), params.blockTransactionsMax),
     batchSightingsMax: maybe(() => prng.between(2, 16), params.batchSightingsMax),

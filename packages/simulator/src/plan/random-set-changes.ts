@@ -46,8 +46,7 @@ export function drawSetChanges(prng: Prng, validators: number): readonly Planned
 }
 
 /**
- * Whether the set tolerates its faulty members under every subset of the changes, since any change may be
- * delayed.
+ * Whether at most f members are faulty under every subset of the changes, since any change may be delayed.
  */
 function staysWithinFaultBound(
   changes: readonly PlannedSetChange[],

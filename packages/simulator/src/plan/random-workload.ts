@@ -10,7 +10,7 @@ export interface Workload {
   readonly until: SimTime;
   /** C-2: bursts are limited to a few blocks, because larger ones would only test queueing. */
   readonly blockTransactionsMax: number;
-  /** S-6: a flood can fill a lane if this is small. */
+  /** S-6: the lane capacity. Floods are planned only if it is small enough to fill. */
   readonly liveMax: number;
   /** S-4: small batches delay sightings under load. */
   readonly batchSightingsMax: number;
@@ -23,20 +23,17 @@ const STEADY_SUBMISSIONS = 45;
 const BURST_MAX = 40;
 const BURST_BLOCKS_MAX = 3;
 const BYTES_MAX = 2_000;
-/**
- * S-6: runs with at most this lane capacity may get a flood of transactions that expire before they can
- * propagate.
- */
+/** S-6: runs with at most this lane capacity may get a flood of short-lived transactions. */
 const SHORT_LANE_MAX = 2_048;
 const FLOOD_SHARE = 0.1;
 const FLOOD_MAX = 900;
 const FLOOD_EVERY = MILLIS;
 const FLOOD_BYTES = 100;
 const FLOOD_VALIDITY_MAX_MS = 5;
-/** S-2: share of runs with high limits that get a large burst of transactions with barely enough validity. */
+/** Share of the runs with large lanes, blocks and batches that get a burst from `createShortLived` (S-2). */
 const BURST_OF_SHORT_SHARE = 0.08;
 const SHORT_LIVED_MAX = 1_800;
-/** Limit on a burst's verifications, summed over all hosts. */
+/** Limits that burst's size multiplied by the number of validators, to bound the run time. */
 const SHORT_LIVED_CHECKS = 8_000;
 const LARGE_BLOCK = 1_000;
 const LARGE_BATCH = 256;
@@ -45,8 +42,7 @@ const GAPS = [20 * MICROS, 50 * MICROS, 100 * MICROS] as const;
 /** Delay after healing by which the cluster has fully recovered. */
 const SETTLED_AFTER = 5_500 * MILLIS;
 /**
- * Validity stays below this fraction of the TTL, so that clock offsets cannot push validUntil beyond
- * timestamp + TTL.
+ * Maximum validity as a fraction of the TTL. The margin keeps hosts with slow clocks from declining (S-2 a).
  */
 const VALID_SHARE = 0.9;
 

@@ -17,8 +17,8 @@ export const FORGET_AT_EXPIRY: OrderRules = {
 };
 
 /**
- * O-2: also checks expiry against the transaction's own timestamps only, ignoring the parent's horizon. A
- * late lane can then get a transaction ordered that clients already saw as expired.
+ * O-2: like `FORGET_AT_EXPIRY`, and also ignores the parent's horizon when checking expiry. A late lane can
+ * then get a transaction ordered that clients already saw as expired.
  */
 export const ORDER_AFTER_EXPIRY: OrderRules = {
   ...FORGET_AT_EXPIRY,
@@ -31,13 +31,15 @@ export const TIME_BEFORE_TIMER: OrderRules = {
   time: (c, _parentHorizon, previousTime) => (c > previousTime ? c : previousTime + 1n),
 };
 
-/** E-1: a joiner's lane starts empty with its first epoch. */
+/** E-1: discards the sightings that a joiner made before it became a validator. */
 export const JOINER_LANE_RESET: OrderRules = { ...FAIR_ORDER, keepsUncounted: false };
 
 /** O-2: does not remember ordered transactions, so late sightings order them again. */
 const NO_DEDUPLICATION: OrderRules = { ...FAIR_ORDER, rememberedUntil: () => 0n };
 
-/** C-2: if the due transactions do not all fit at the lowest horizon, the block takes none. */
+/**
+ * C-2: if the due transactions do not fit even when the horizon advances by only 1 ns, the block takes none.
+ */
 const NO_PARTIAL_BLOCKS: OrderRules = { ...FAIR_ORDER, takesPrefix: false };
 
 /** C-2: only 2f lanes must reach the horizon. The f Byzantine ones among them can then hide a transaction. */
@@ -49,7 +51,6 @@ const SHORT_HORIZON_QUORUM: OrderRules = {
 /** C-2: every cut must advance the horizon, so a lane that is more than one cut behind never catches up. */
 const NO_CATCH_UP_CUTS: OrderRules = { ...FAIR_ORDER, catchesUp: false };
 
-/** The parts of a host's behaviour that a planted fault can override. */
 export interface HostBehaviour {
   /** P-7: whether effects wait until earlier WAL records are durable. */
   readonly waitsForDisk: boolean;
@@ -76,7 +77,7 @@ export const CORRECT_HOST: HostBehaviour = {
   quorum: (committee) => committee.quorum,
 };
 
-/** Violates P-7, which requires the certificate of every open height to survive a restart. */
+/** Violates P-7, which requires the certificates of all heights that are not final to survive a restart. */
 function withHighestCertificate(records: readonly WalRecord[]): readonly WalRecord[] {
   let highest = 0;
   for (const it of records) {

@@ -21,7 +21,6 @@ const ZOOMS: readonly (readonly [name: string, pixelsPerDelay: number])[] = [
 const WIDTH_MAX = 500_000;
 /** Maximum width of the initial zoom level. */
 const FIRST_WIDTH_MAX = 30_000;
-/** Maximum length of the list of notable events. */
 const NOTABLE_EVENTS_MAX = 300;
 const HIDDEN_BY_DEFAULT: ReadonlySet<string> = new Set(["batch", "final"]);
 

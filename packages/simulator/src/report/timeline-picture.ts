@@ -33,7 +33,7 @@ export interface Picture {
   readonly delay: number;
 }
 
-/** More lines would be unreadable and slow to render. */
+/** Maximum number of message lines. More would be unreadable and slow to render. */
 export const LINES_MAX = 15_000;
 /** Limit for arrival and sighting marks. Other marks are always drawn. */
 const DOTS_MAX = 10_000;

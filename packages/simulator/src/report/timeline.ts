@@ -14,7 +14,6 @@ import { timelinePage } from "./timeline-page.ts";
 import { drawTimeline } from "./timeline-picture.ts";
 import { messageToText, replicaEventToText, shortName } from "./trace.ts";
 
-/** The number of colours that views cycle through. */
 const VIEW_COLORS = 6;
 
 function toMillis(at: bigint): number {

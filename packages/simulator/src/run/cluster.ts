@@ -23,7 +23,7 @@ const KNOWN_LATER_MIN = 3;
 const KNOWN_LATER_MAX = 12;
 /** Interval of the filler transactions that drive the chain to its target height. */
 const FILLER_INTERVAL = 100 * MILLIS;
-/** Interval at which joiners repeat their ready declaration while faults are active. */
+/** How often joiners resubmit their ready transaction (E-2) while faults are active. */
 const READY_INTERVAL = 10 * FILLER_INTERVAL;
 const FILLER_BYTES = 200;
 /** Limit on pending filler transactions, so that they cannot overload a slow cluster. */
@@ -35,7 +35,7 @@ const HEIGHTS_FOR_BYZANTINE = 2;
 /** A run that exceeds this many scheduler entries is reported as a livelock. */
 const ENTRIES_MAX = 2_000_000;
 
-/** Executes a plan on a simulated cluster. The same plan and replica always produce the same events. */
+/** Executes a plan on a simulated cluster. The same plan and protocol always produce the same events. */
 export class Cluster {
   readonly plan: Plan;
   readonly world: World;
@@ -59,7 +59,7 @@ export class Cluster {
       const createAdversary = traits.adversary === undefined ? undefined : adversaries.get(traits.adversary);
       assert(
         createAdversary !== undefined || traits.adversary === undefined,
-        "the plan names a known adversary",
+        `unknown adversary ${traits.adversary} in the plan`,
       );
       return new Host(this.world, number, { traits, createReplica, createAdversary, plantedFault });
     });
@@ -125,11 +125,14 @@ export class Cluster {
     const { targetHeight } = this.plan;
     if (this.lowestFinal < targetHeight || this.isStalled) return true;
     const { height, ready } = this.newestState;
-    // E-1: a ready joiner enters W heights later, however long it took to catch up.
+    // E-1: once a joiner is ready, keep going until it enters the validator set, `window` heights later.
     return !this.hasEveryJoiner && (ready.length > 0 || height < HEIGHTS_TO_JOIN * targetHeight);
   }
 
-  /** Checked only after the last planned submission, since until then clients may still trigger a height. */
+  /**
+   * Whether no height was executed since healing. False until the last planned submission, which may cause
+   * one.
+   */
   private get isStalled(): boolean {
     const { targetHeight, submissions } = this.plan;
     if (this.now < (submissions.at(-1)?.at ?? 0)) return false;
@@ -151,8 +154,7 @@ export class Cluster {
   }
 
   /**
-   * Filler transactions keep the chain busy, so a run that reaches its deadline must have reached its target
-   * height.
+   * Reports a failure if the run reached its deadline below its target height although a quorum could vote.
    */
   private checkHeights(deadline: SimTime): void {
     const { running, plan } = this;
@@ -227,7 +229,6 @@ export class Cluster {
       scheduler.at(submission.at, () => this.submit(submission));
   }
 
-  /** Submits a transaction at the current time. */
   submit(submission: Submission, detail?: number): SimTransaction {
     const { world, prng } = this;
     const { events } = world;

@@ -11,7 +11,7 @@ export interface RunCounts {
   readonly attacks: ReadonlyMap<string, number>;
   /** Simulated nanoseconds. */
   readonly virtualTime: number;
-  /** Scheduler entries. */
+  /** The number of scheduler callbacks that ran. */
   readonly entries: number;
 }
 

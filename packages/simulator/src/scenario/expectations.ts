@@ -3,7 +3,6 @@ import { bytesToHex, bytesToKey } from "@touchmark/core";
 import type { RunEvent, RunEventKind, RunListener } from "../world/events.ts";
 import type { Expectation, ExpectedNumber } from "./scenario.ts";
 
-/** The observed state of one host. */
 export class ObservedHost {
   readonly blocks = new Map<number, string>();
   /** The txids that the host has delivered, in order. */
@@ -99,7 +98,6 @@ export class ScenarioObserver implements RunListener {
   }
 }
 
-/** The data that an expectation is evaluated against. */
 export interface Observations {
   readonly observer: ScenarioObserver;
   /** The hosts that the expectation applies to. */

@@ -33,7 +33,6 @@ const VIOLATION_NAMES: readonly ViolationName[] = [...PROPERTY_NAMES, "halt", "e
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Builds a scenario one statement at a time. */
 class ScenarioParser {
   readonly scenario: Mutable<Omit<Scenario, "validators">> & { validators: number | undefined };
   private readonly params = new Map<string, bigint | number>();
@@ -156,7 +155,7 @@ function parseExpectedFailure(tokens: Tokens): ExpectedFailure {
   return { plantedFault, violation };
 }
 
-/** Parses the language defined in docs/spec/scenarios.md. Syntax errors are returned, not thrown. */
+/** Syntax errors are returned, not thrown. */
 export function parseScenario(text: string): Scenario | ScenarioError {
   const parser = new ScenarioParser();
   try {
@@ -260,7 +259,7 @@ function parseTraffic(tokens: Tokens, maxHost: number): TrafficRule {
   throw tokens.error("unknown statement");
 }
 
-/** Matches one direction only. */
+/** Parses `HOSTS -> HOSTS`, which matches one direction only. */
 function parseLinks(tokens: Tokens, maxHost: number): TrafficFilter {
   const from = new Set(tokens.numbers("a host number", maxHost));
   tokens.expect("->");

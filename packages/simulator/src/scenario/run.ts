@@ -100,7 +100,6 @@ const BYTES = 200;
 
 type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
 
-/** Executes the steps of a scenario in simulated time. */
 class ScenarioRun {
   readonly cluster: Cluster;
   readonly observer = new ScenarioObserver();
@@ -213,8 +212,8 @@ class ScenarioRun {
   private propose({ host, view, height, ofView, to }: StepOf<"propose">): void {
     const adversary = this.scriptedAdversaries.get(host);
     const cut = this.observer.cutOf(height, ofView);
-    assert(adversary !== undefined, 'a scripted proposal comes from a host declared "byzantine"');
-    assert(cut !== undefined, "a scripted proposal reuses a cut that was proposed earlier");
+    assert(adversary !== undefined, `host ${host} must be declared "byzantine" to send a scripted proposal`);
+    assert(cut !== undefined, `no cut was proposed at height ${height} of view ${ofView}`);
     const keys = to.map((number) => this.host(number).key);
     adversary.propose(View.of(view), cut, keys);
   }

@@ -22,7 +22,7 @@ export interface AdversaryContext {
   readonly signer: DigestSigner;
   readonly prng: Prng;
   readonly pool: TransactionRegistry;
-  /** Index of this host among the hosts that run the same key. */
+  /** 0, or 1 for a twin (a second host that runs the same key). */
   readonly twinIndex: number;
   /** Memory shared by all hosts that run this key. */
   readonly shared: Map<string, string>;

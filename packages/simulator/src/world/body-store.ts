@@ -15,7 +15,7 @@ export interface BodyTiming {
   readonly checkMin: SimTime;
   /** Maximum additional verification time. */
   readonly checkSpread: SimTime;
-  /** How many peers a host forwards a verified body to when it was not the introducer. */
+  /** How many peers a host forwards a body to if it came from a peer rather than a client. */
   readonly forwardTo: number;
 }
 
@@ -32,11 +32,11 @@ export interface BodyStorePorts {
   input(input: BodyInput): void;
   arrived(transaction: SimTransaction): void;
   now(): Nanos;
-  /** S-2 (b): whether the newest state accepts the transaction's sender. */
+  /** S-2 (b): whether the newest executed state accepts the transaction's sender. */
   isKnown(transaction: SimTransaction): boolean;
   /** S-2 (a): whether the transaction could be sighted with the current time as its timestamp. */
   isTimely(transaction: SimTransaction): boolean;
-  /** The hosts that receive bundles. */
+  /** The hosts that bodies can be forwarded to. */
   peers(): readonly number[];
   hostsOf(key: ValidatorKey): readonly number[];
   send(to: number, transaction: SimTransaction, introducer: number): void;
@@ -45,7 +45,7 @@ export interface BodyStorePorts {
 
 export type BodyOrigin = "client" | "bundle" | "fetched";
 
-/** S-2 (c): the peer that sent a body, and the introducer that first received it and signed the bundle. */
+/** S-2 (c): the peer that sent a body, and its *introducer*: the host that received it from a client. */
 export interface BodySource {
   readonly peer: number;
   readonly introducer: number;
@@ -75,10 +75,10 @@ export class BodyStore {
   /** A planted fault sets this to false, so the replica learns of a body only after verification. */
   private readonly timestampsArrival: boolean;
   private readonly stored = new Map<string, SimTransaction>();
-  /** Bodies under verification, by ref. The result is ignored if the body is dropped in the meantime. */
+  /** Bodies under verification, by the reference number that the replica knows them by. */
   private readonly checking = new Map<number, QueuedBody<IncomingBody>>();
   private readonly checkingKeys = new Set<string>();
-  /** S-2 (c): bodies that are waiting for their introducer's turn. */
+  /** S-2 (c): bodies that wait in `reader`, which serves the introducers in turn. */
   private readonly queuedKeys = new Set<string>();
   private reader: FairReader<IncomingBody>;
   private readonly fetching = new Set<string>();
@@ -123,7 +123,7 @@ export class BodyStore {
       this.queuedKeys.add(key);
       this.drainQueue();
     } else if (!this.reader.mayRead(String(source.peer))) {
-      // S-1: backpressure leaves the body in the stream.
+      // S-1: the peer's queue is full. Retry later, as a real node would leave the body unread in the stream.
       this.ports.after(READ_RETRY_INTERVAL, () => this.arrive(transaction, origin, source));
     }
   }
@@ -151,7 +151,8 @@ export class BodyStore {
     this.checking.set(ref, unread);
     this.checkingKeys.add(key);
     this.ports.arrived(transaction);
-    // S-2 (c): evaluated at timestamp time, because peers need the body whenever this host sights it.
+    // S-2 (c): decide now whether to forward. If the replica sights the body at this time, peers will need
+    // it.
     const isTimely = this.ports.isTimely(transaction);
     if (this.timestampsArrival) this.ports.input({ kind: "arrived", refs: [ref] });
     const sample = this.ports.prng.fraction();
@@ -198,7 +199,7 @@ export class BodyStore {
     if (isTimely) this.forward(incoming);
   }
 
-  /** S-2 (c): the introducer forwards a verified body to all peers. Other hosts forward it to a few. */
+  /** S-2 (c): forwards a verified body to all peers if it came from a client, and otherwise to a few. */
   private forward({ transaction, origin, source }: IncomingBody): void {
     if (origin === "fetched") return;
     const peers = this.ports.peers();
@@ -225,7 +226,6 @@ export class BodyStore {
     }
   }
 
-  /** Whether a peer's request for the body can be served. */
   serves(transaction: SimTransaction): boolean {
     return this.holds(transaction) || this.inBlocks.has(transaction.key);
   }

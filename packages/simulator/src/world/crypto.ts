@@ -23,8 +23,8 @@ import {
  * The simulator uses a fast, non-cryptographic 256-bit hash, because portable SHA-256 would dominate the run
  * time. Simulated adversaries do not search for collisions.
  *
- * The state has eight 32-bit lanes. Each step is a bijection for a given input word, so a difference between
- * two inputs vanishes only if later words cancel it in three lanes at once.
+ * The state is eight 32-bit words, called lanes (unrelated to consensus lanes). Each input word changes three
+ * of them reversibly, which makes accidental collisions unlikely.
  */
 const LANES = 8;
 const WORD_BYTES = 4;

@@ -16,7 +16,7 @@ import { type Scheduler, type SimTime, toNanos } from "./time.ts";
 export type RunEvent = {
   /** Simulated time, which replicas cannot read. */
   readonly at: Nanos;
-  /** The host number. Twins are separate hosts with the same key. */
+  /** The host number. Two hosts may run the same key. */
   readonly host: number;
 } & (
   | {
@@ -60,7 +60,6 @@ export interface RunListener {
   observe(event: RunEvent): void;
 }
 
-/** Dispatches run events to listeners. */
 export class EventBus {
   private readonly scheduler: Scheduler;
   private readonly listeners: RunListener[] = [];

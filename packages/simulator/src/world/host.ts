@@ -51,9 +51,9 @@ import type { Endpoint, World } from "./world.ts";
 export type CreateReplica = (config: ReplicaConfig, rules: Rules) => StateMachine<Input, Effect>;
 
 export interface HostTraits {
-  /** Index into `World.keys`. Twins share a key. */
+  /** Index into `World.keys`. Two hosts with the same key are called twins. */
   readonly key: number;
-  /** Index of this host among the hosts that run the same key. */
+  /** 0, or 1 for the second of two twins. */
   readonly twinIndex: number;
   /** The adversary that controls the host, if any. */
   readonly adversary: string | undefined;
@@ -115,7 +115,7 @@ export class Host implements Endpoint {
     this.key = world.keyAt(traits.key);
     this.isCorrect = setup.createAdversary === undefined;
     if (!this.isCorrect) world.colluders.add(this.key);
-    // Fork labels feed the random streams: changing one changes every run.
+    // Changing a `prng.fork` label changes the random numbers of every run.
     this.prng = world.prng.fork(`machine ${number}`);
     this.clock = new Clock(traits.clock.offset, traits.clock.driftPpm);
     this.disk = new Disk(scheduler, this.prng.fork("disk"), traits.disk, behaviour.waitsForDisk);
@@ -258,7 +258,7 @@ export class Host implements Endpoint {
         this.bodies.fetch(effect.txids, effect.from);
         break;
       case "release":
-        // Wait for the WAL, or a restart could still need the released bodies.
+        // Free the bodies only once the WAL is durable, or a restart could still need them.
         disk.whenDurable(() => this.bodies.release(effect.txids));
         break;
       case "dropped":
@@ -317,7 +317,7 @@ export class Host implements Endpoint {
 
   private send(to: ValidatorKey, message: Message): void {
     for (const endpoint of this.world.endpointsOf(to)) {
-      // A message to the host's own key is not delivered to its twin.
+      // A message to the host's own key does not go to another host with that key.
       if (endpoint === this || endpoint.key !== this.key) this.world.transmit(this, endpoint, message);
     }
   }

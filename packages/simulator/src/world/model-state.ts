@@ -18,10 +18,10 @@ import { acceptsSender } from "./transactions.ts";
 export interface SetChange {
   /** The height at which the change is triggered. */
   readonly height: number;
-  /** Admitted at that height. It can declare itself ready once the horizon has advanced by one TTL. */
+  /** Becomes a joiner at `height`. It can declare itself ready once the horizon has advanced by one TTL. */
   readonly joiner: ValidatorKey | undefined;
   readonly leaver: ValidatorKey | undefined;
-  /** The block suspends a validator, which ends the epoch W heights later. */
+  /** The block suspends a validator, which ends the epoch `window` heights later. */
   readonly suspends: boolean;
 }
 
@@ -67,7 +67,7 @@ function compareTimers(a: Timer, b: Timer): number {
   return compareBytes(a.cause, b.cause);
 }
 
-/** O-4: absorbs the block's transactions and due timers into the mixer, and returns the remaining timers. */
+/** O-4: hashes the block's transactions and due timers into the state root. Returns the remaining timers. */
 function runTimers(parent: ModelState, block: Block, mixer: Mixer): readonly Timer[] {
   const timers = [...parent.timers];
   for (const { txid, time, expired } of block.transactions) {

@@ -16,7 +16,7 @@ export interface Packet {
 /** Intercepts packets before they enter a link. It may forward each one now, later or never. */
 export type Gate = (packet: Packet, forward: () => void) => void;
 
-/** Degrades one class of messages. Uniformly random schedules tend to miss deep bugs. */
+/** Delays or drops one class of messages, to provoke bugs that uniformly random faults tend to miss. */
 export interface Bias {
   readonly traffic: ReadonlySet<Traffic> | undefined;
   readonly from: ReadonlySet<number> | undefined;
@@ -101,7 +101,7 @@ export class Network {
     this.isHealed = true;
   }
 
-  /** Schedules delivery zero, one or two times. */
+  /** Calls `deliver` after a delay: never if the message is lost, and twice if it is duplicated. */
   send(from: number, to: number, traffic: Traffic, deliver: () => void, message?: Message): void {
     if (from === to) this.scheduler.after(0, deliver);
     else if (this.gate === undefined) this.transmit(from, to, traffic, deliver);

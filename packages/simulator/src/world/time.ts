@@ -2,8 +2,8 @@
 import { assert, must, Nanos } from "@touchmark/core";
 
 /**
- * Simulated time in nanoseconds since the start of the run. Replicas see only their host's clock. A number is
- * exact for 104 days and is much faster than a bigint in the scheduler.
+ * Simulated time in nanoseconds since the start of the run. Replicas see only their host's clock. A `number`
+ * holds 104 days exactly and is much faster than a bigint.
  */
 export type SimTime = number;
 
@@ -26,7 +26,7 @@ export function toNanos(at: SimTime): Nanos {
 }
 
 export function toDuration(length: SimTime): Nanos {
-  assert(length >= 0, "a duration is not negative");
+  assert(length >= 0, "a duration must not be negative");
   return inRange(BigInt(length));
 }
 
@@ -68,7 +68,7 @@ export class Scheduler {
   at(at: SimTime, run: () => void): void {
     assert(
       Number.isSafeInteger(at) && at >= this.time,
-      "an entry is scheduled in whole nanoseconds and not in the past",
+      "an entry must be scheduled in whole nanoseconds and not in the past",
     );
     this.order += 1;
     this.siftUp({ at, order: this.order, run });
@@ -157,7 +157,6 @@ export class Clock {
     return toNanos(at + this.ahead(at));
   }
 
-  /** Sets the clock forwards or backwards by `by` nanoseconds. */
   jump(at: SimTime, by: number): void {
     this.offset = this.ahead(at) + by;
     this.anchor = at;

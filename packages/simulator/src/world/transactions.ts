@@ -13,7 +13,7 @@ export interface SimTransaction {
 const TXID_BYTES = 32;
 const SENDER_BYTES = 4;
 
-/** S-2 (b): the first byte of a sender is an index into this list. */
+/** A sender's first byte is an index into this list, and tells the model state how to treat it (S-2 b). */
 const SENDER_KINDS = ["known", "known later", "unknown", "joiner", "accuser"] as const;
 export type SenderKind = (typeof SENDER_KINDS)[number];
 

@@ -39,15 +39,13 @@ type KnownCommittees = ReadonlyMap<number, Committee>;
 
 interface CachedVerification {
   readonly result: Result<Verified, VerifyCode>;
-  /**
-   * The committees that verification looked up. The result is reusable by any host that has the same ones.
-   */
+  /** The committees that verification looked up. */
   readonly committeesUsed: ReadonlyMap<Epoch, Committee | undefined>;
 }
 
 /**
- * Verifies each message once instead of once per recipient. Hosts share the message object and committees are
- * interned, so the result depends only on the committees that were looked up.
+ * Verifies each message once instead of once per recipient. A result can be reused by any recipient that
+ * knows the same committees, which are compared by identity.
  */
 class VerificationCache {
   private readonly cache = new WeakMap<Message, CachedVerification>();
@@ -162,9 +160,7 @@ export class World {
   readonly verification = new VerificationCache(this.chain, this.signatures);
   readonly ledger: ModelLedger;
   readonly failures: Failure[] = [];
-  /** The keys of all Byzantine hosts. */
   readonly colluders = new Set<ValidatorKey>();
-  /** The transactions created by Byzantine hosts. */
   readonly colluderTransactions: SimTransaction[] = [];
   /** S-5: submits evidence against a validator to the chain. */
   accuse: (by: number, accused: ValidatorKey) => void = () => undefined;
@@ -222,7 +218,7 @@ export class World {
     return must(this.endpoints[number], "a host with this number");
   }
 
-  /** Returns two endpoints for twins. */
+  /** The hosts that run a key. There are two if the key has twins. */
   endpointsOf(key: ValidatorKey): readonly Endpoint[] {
     const known = this.endpointsByObject.get(key);
     if (known !== undefined) return known;
@@ -251,7 +247,6 @@ export class World {
     return shared;
   }
 
-  /** Creates a transaction on behalf of a Byzantine host. */
   createColluderTransaction(
     prng: Prng,
     sender: Uint8Array,

@@ -122,7 +122,7 @@ interface KitSpec {
   readonly settings: Digest;
 }
 
-/** Otto makes and inspects a test unit, which a kit requires. */
+/** Publishes Otto's kit (tested print settings). He must first make and inspect a test unit. */
 async function publishKit(
   demo: Demo,
   workshop: Workshop,

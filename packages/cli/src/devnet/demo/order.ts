@@ -232,7 +232,7 @@ async function proveSeals(
   await demo.execute(prover, ...(await Promise.all(proofs)));
 }
 
-/** Ships the units and proves their receipt. The last proof settles the order. */
+/** Ships the units, and Cy proves their receipt. The last proof pays out the order. */
 export async function handOver(demo: Demo, order: Id<"ordr">, sealed: readonly SealedUnit[]): Promise<void> {
   await demo.execute("mia", op("order.ship", { order }));
   const acceptances = sealed.map(({ unit }) =>
