@@ -18,7 +18,7 @@ export interface DeliveryPhase {
   readonly view: number;
   /** The recipients: all replicas, only the view's leader, or all except the leader. */
   readonly recipients: "all" | "leader" | "others";
-  /** Which sets of senders a replica may hear from: any subset, all or none, or always all. */
+  /** Whose messages a replica may receive: any subset of senders, all or none, or always all. */
   readonly subsets: "any" | "all or none" | "all";
 }
 
