@@ -5,6 +5,7 @@
  * A closed participant cannot act. A suspended participant can only run operations marked `alwaysAllowed`, or
  * sign with its recovery key.
  */
+
 import { bytesToKey, equalBytes, type Id, type Nanos, type Result, reject } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
 import {
@@ -18,6 +19,7 @@ import {
   sessions,
 } from "../records/identity.ts";
 import type { StateView } from "../store/keyspace.ts";
+import { isSameId } from "./checks.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
 import type { Payer } from "./recent-transactions.ts";
 import { validators } from "./validators.ts";
@@ -51,10 +53,7 @@ const NON_DELEGABLE_GROUPS =
   /^(?:participant|session|delegation|credential|proposal|currency|validator|params)\./;
 const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set(["machine.rotate", "machine.offer"]);
 
-/**
- * L-8: key management and governance operations cannot run under a session or delegation, regardless of its
- * scope.
- */
+/** L-8: sessions and delegations cannot manage keys or take part in governance, whatever their scope. */
 export function isDelegable(operation: string): boolean {
   return !NON_DELEGABLE_GROUPS.test(operation) && !NON_DELEGABLE_OPERATIONS.has(operation);
 }
@@ -65,8 +64,8 @@ type ActorCode = Extract<
 >;
 
 /**
- * L-9: the quota that a key's transactions are charged to. A revoked or replaced key has no payer. Otherwise
- * a stolen key could keep draining its former owner's quota.
+ * L-9: the quota that a key's transactions are charged to. Undefined for a revoked or replaced key, so that a
+ * stolen key cannot keep draining its former owner's quota.
  */
 export function payerOf(state: StateView, sender: Uint8Array): Payer | undefined {
   const record = state.get(keys, sender);
@@ -102,25 +101,19 @@ function participantKeyKind(
   // I-13: the community fund's key cannot act.
   if (participant === undefined || participant.status === "FUND") return undefined;
   const { key, recoveryKey, previousKey } = participant;
-  if (isKey(key, sender)) return "key";
-  if (isKey(recoveryKey, sender)) return "recovery";
-  return isKey(previousKey, sender) ? "previous" : undefined;
+  if (isSameId(key, sender)) return "key";
+  if (isSameId(recoveryKey, sender)) return "recovery";
+  return isSameId(previousKey, sender) ? "previous" : undefined;
 }
 
-function isKey(key: Uint8Array | undefined, sender: Uint8Array): boolean {
-  return key !== undefined && equalBytes(key, sender);
-}
-
-/**
- * Key rotation and suspension revoke all of a participant's sessions by incrementing its session generation.
- */
+/** Key rotation and suspension revoke all sessions by incrementing the participant's session generation. */
 function isSessionCurrent(state: StateView, { grantor, generation, revoked }: Session): boolean {
   return !revoked && generation === state.get(participants, grantor)?.sessionGeneration;
 }
 
 /**
- * L-7: resolves the actor, or returns the refusal code. Only a participant's current key can use `for`, so a
- * delegation cannot be delegated again.
+ * L-7: resolves the actor, or returns the refusal code. Only a participant's current key can act for another
+ * participant (`actsFor`), so a delegate cannot pass its delegation on.
  */
 export function resolveActor(
   state: StateView,
@@ -131,19 +124,16 @@ export function resolveActor(
   const record = state.get(keys, sender);
   if (record === undefined)
     return actsFor === undefined ? unregisteredActor(sender) : reject("UNKNOWN_SENDER");
+  if (record.kind === "participant") return resolveParticipantKey(state, now, sender, record.id, actsFor);
+  if (record.kind === "seal") return reject("UNKNOWN_SENDER");
+  if (actsFor !== undefined) return reject("NOT_DELEGATED");
   switch (record.kind) {
-    case "participant":
-      return resolveParticipantKey(state, now, sender, record.id, actsFor);
     case "machine":
-      return actsFor === undefined ? resolveMachineKey(state, sender, record.id) : reject("NOT_DELEGATED");
+      return resolveMachineKey(state, sender, record.id);
     case "session":
-      return actsFor === undefined
-        ? resolveSessionKey(state, now, sender, record.id)
-        : reject("NOT_DELEGATED");
+      return resolveSessionKey(state, now, sender, record.id);
     case "validator":
-      return actsFor === undefined ? resolveValidatorKey(state, sender, record.id) : reject("NOT_DELEGATED");
-    default:
-      return reject("UNKNOWN_SENDER");
+      return resolveValidatorKey(state, sender, record.id);
   }
 }
 
@@ -192,10 +182,10 @@ function toActor(
 
 function viaOfKey(participant: Participant, sender: Uint8Array, now: Nanos): Via | undefined {
   const { key, recoveryKey, previousKey, previousKeyUntil } = participant;
-  if (isKey(key, sender)) return "key";
-  if (isKey(recoveryKey, sender)) return "recovery";
+  if (isSameId(key, sender)) return "key";
+  if (isSameId(recoveryKey, sender)) return "recovery";
   const mayObject = previousKeyUntil !== undefined && now <= previousKeyUntil;
-  return mayObject && isKey(previousKey, sender) ? "previous" : undefined;
+  return mayObject && isSameId(previousKey, sender) ? "previous" : undefined;
 }
 
 function resolveParticipantKey(
@@ -210,7 +200,6 @@ function resolveParticipantKey(
   if (participant === undefined || via === undefined) return reject("UNKNOWN_SENDER");
   if (actsFor === undefined) return toActor(sender, id, participant, { via });
   if (via !== "key") return reject("NOT_DELEGATED");
-  // A suspended participant cannot act as a delegate.
   if (participant.status === "SUSPENDED") return reject("SUSPENDED");
   if (participant.status === "CLOSED") return reject("CLOSED");
   const delegation = state.get(delegations, { from: actsFor, to: id });
@@ -228,7 +217,7 @@ function resolveMachineKey(state: StateView, sender: Uint8Array, id: Id<"mach">)
     : reject("UNKNOWN_SENDER");
 }
 
-/** A validator key stops acting once its membership record is removed. */
+/** A validator key can act only while it has an entry in the `validators` keyspace. */
 function resolveValidatorKey(state: StateView, sender: Uint8Array, id: Id<"acct">): Result<Actor, ActorCode> {
   const isMember = state.get(validators, sender) !== undefined;
   return isMember ? actorFor(state, sender, id, { via: "validator" }) : reject("UNKNOWN_SENDER");
@@ -260,8 +249,7 @@ export function checkPermission(
   fields: { readonly kind: string },
 ): "NOT_PERMITTED" | "OUT_OF_SCOPE" | "SUSPENDED" | undefined {
   if (!isAllowedVia(actor.via, operation)) return "NOT_PERMITTED";
-  // I-5: the recovery key works during a suspension. The owner can then replace a stolen key before the thief
-  // casts validator votes with it.
+  // I-5: a suspended participant can still vote, so its recovery key must be able to replace a stolen key.
   const isBlocked = actor.isSuspended && actor.via !== "recovery";
   if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
   if (actor.scopeRef === undefined) return undefined;

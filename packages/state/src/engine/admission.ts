@@ -36,10 +36,7 @@ function fingerprintOf<V>(
   ];
 }
 
-/**
- * The fields that `acceptsSender` reads, by keyspace number. Most writes to these records change other
- * fields.
- */
+/** The fields that `acceptsSender` reads, by keyspace number. Most writes change other fields. */
 const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map([
   [keys.number, bytesToKey],
   [parameters.number, bytesToKey],
@@ -54,10 +51,7 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
   fingerprintOf(sessions, ({ grantor, generation, revoked }) => [grantor, generation, revoked]),
 ]);
 
-/**
- * The store keys among `writes` that can change an admission decision. `before` must not contain the writes
- * yet.
- */
+/** The store keys whose writes can change `acceptsSender`. `before` is the state without the writes. */
 export function admissionChanges(before: Reader, writes: readonly Write[]): readonly Uint8Array[] {
   return writes.flatMap(({ key, value }) => {
     const fingerprint = FINGERPRINTS.get(numberOfKey(key));

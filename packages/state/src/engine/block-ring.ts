@@ -1,7 +1,4 @@
-/**
- * L-16: keeps the most recent blocks in the state, so that a signed statement can cite one to prove that it
- * is fresh.
- */
+/** L-16: keeps recent blocks in the state, so that a signed statement can cite one to prove it is fresh. */
 import { addNanos, digestSchema, Height, MINUTE, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace } from "../store/keyspace.ts";
@@ -16,7 +13,7 @@ const blockRecord = tuple({ hash: digestSchema, time: Nanos.schema, receiptsRoot
 export type BlockRecord = ValueOf<typeof blockRecord>;
 export const blocks = keyspace("blocks", ENGINE_KEYSPACES.blocks, Height.schema, blockRecord);
 
-/** Blocks removed per block added. More than one, so that the ring shrinks after a burst. */
+/** The most blocks removed per block added. More than one, so that the ring shrinks after a burst. */
 const EVICTIONS_MAX = 4;
 
 export class BlockRing {

@@ -45,11 +45,6 @@ export interface TimerChanges {
   readonly removed: number;
 }
 
-/** Timers have no sender or acting participant. Reading either from a timer is a bug. */
-function requireInTransaction<T>(value: T | undefined, what: string): T {
-  return must(value, `${what} (not available in a timer)`);
-}
-
 export class RunContext implements Context {
   readonly chain: Chain;
   height: Height = Height.of(0);
@@ -57,10 +52,7 @@ export class RunContext implements Context {
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
-  /**
-   * L-9: the cost so far. Each operation costs its base cost or the number of ids it created, whichever is
-   * higher.
-   */
+  /** L-9: the quota cost so far: per operation, its base cost or the number of ids created, if higher. */
   cost = 0;
   /** L-9: the number of state reads so far. */
   reads = 0;
@@ -117,11 +109,11 @@ export class RunContext implements Context {
   }
 
   get sender(): Uint8Array {
-    return requireInTransaction(this.actor, "the sender").sender;
+    return must(this.actor, "the sender (not available in a timer)").sender;
   }
 
   get acting(): Id<"acct"> {
-    return requireInTransaction(this.actor?.participant, "the acting participant");
+    return must(this.actor?.participant, "the acting participant (not available in a timer)");
   }
 
   get machine(): Id<"mach"> | undefined {
@@ -151,7 +143,7 @@ export class RunContext implements Context {
   }
 
   newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
-    // W-10: derived from the cause, the operation index and the number of ids this operation has created.
+    // W-10: the id depends on the txid or timer id, the operation index and a per-operation counter.
     return deriveId(this.chain.hasher, kind, this.cause, this.opIndex, this.idCount++);
   }
 
@@ -218,15 +210,11 @@ export class RunContext implements Context {
     return this.registry.operations.find((it) => it.number === number);
   }
 
+  /** L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again. */
   private timerEntry(name: string, due: Nanos, fields: object): { key: TimerKey; value: Named } {
     const value = { kind: name, ...fields };
-    return { key: { due, id: this.timerId(due, value) }, value };
-  }
-
-  /** L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again. */
-  private timerId(due: Nanos, value: Named): Digest {
-    const fields = concatBytes(u64ToBytes(due), encode(this.registry.timerSchema, value));
-    return chainDigest(this.chain, "timer", fields);
+    const bytes = concatBytes(u64ToBytes(due), encode(this.registry.timerSchema, value));
+    return { key: { due, id: chainDigest(this.chain, "timer", bytes) }, value };
   }
 }
 

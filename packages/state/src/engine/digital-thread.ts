@@ -1,7 +1,7 @@
 /**
  * U-1: digital threads. The state keeps one running hash over all events of a unit or job. Given that hash, a
- * client can verify that a list of events is complete, unchanged and in order. An event can be redacted to
- * its digest without breaking the chain.
+ * client can verify that a list of events is complete, unchanged and in order. To keep an event private, the
+ * list can give only its digest.
  */
 import { type Digest, digestSchema, integer, tuple, withEncoded, ZERO_DIGEST } from "@touchmark/core";
 import { type ChainHasher, chainDigest } from "./module.ts";

@@ -80,22 +80,15 @@ export interface ConsensusState {
   readonly admission: SenderAdmission;
 }
 
-/**
- * The result of a block. The host must store `writes` and `recentList` atomically before it applies the next
- * block.
- */
+/** The caller must store `writes` and `recentList` atomically before it applies the next block. */
 export interface AppliedBlock extends ConsensusState {
   readonly height: Height;
   readonly receipts: readonly Receipt[];
   readonly encodedReceipts: readonly Uint8Array[];
   readonly receiptsRoot: Digest;
-  /** In ascending key order. */
   readonly writes: readonly Write[];
   readonly stateRoot: Digest;
-  /**
-   * The block's recent-transaction list, which the engine needs again at startup. Undefined for an empty
-   * block.
-   */
+  /** The block's transaction list, which the engine needs at startup. Undefined for an empty block. */
   readonly recentList: Uint8Array | undefined;
   /** Heights whose recent-transaction lists can be deleted. */
   readonly expiredRecent: readonly Height[];
@@ -109,13 +102,11 @@ export interface EngineOptions {
   /** Returns the `recentList` that the block at this height produced. */
   readonly recentList: (height: Height) => Uint8Array | undefined;
   readonly cacheSize?: number;
-  /**
-   * Seeds the in-memory hash tables (see key-table.ts). Nodes use a random value. It does not affect results.
-   */
+  /** A random seed that protects the in-memory hash tables from flooding. It does not affect results. */
   readonly hashSecret?: HashSecret;
   /**
-   * L-24: receives the chip signatures that upcoming transactions are expected to verify, so that the host
-   * can verify them in parallel and answer `chain.verifier` from a cache. It does not affect results.
+   * L-24: receives the chip signatures that upcoming transactions are expected to verify. The node verifies
+   * them in parallel and caches the results for `chain.verifier`. It does not affect the block's outcome.
    */
   readonly preverify?: (items: readonly SignedItem[]) => void;
   /** L-11: the timer budget per block. Must be the same on every node of a chain. */
@@ -209,9 +200,7 @@ export class Engine {
     return this.endBlock(block, clock);
   }
 
-  /**
-   * Yields the transactions in order, preparing each batch while the previous one is still waiting to run.
-   */
+  /** L-24: yields the transactions in order, decoding and preverifying LOOKAHEAD transactions ahead. */
   private *withLookahead(transactions: BlockInput["transactions"]): Iterable<TimedTransaction> {
     let next = this.prepare(transactions.slice(0, LOOKAHEAD));
     for (let offset = LOOKAHEAD; next.length > 0; offset += LOOKAHEAD) {
@@ -232,7 +221,7 @@ export class Engine {
     return batch;
   }
 
-  /** Nodes validate a body before they report a sighting of it, so an ordered body always decodes. */
+  /** Validators decode a transaction before they submit it for ordering, so a failure here is a bug. */
   private decodeBody(txid: Txid, body: Uint8Array | Transaction): Transaction {
     if (!(body instanceof Uint8Array)) return body;
     const transaction = decodeTransaction(this.envelope, this.options.chain.hasher, body);

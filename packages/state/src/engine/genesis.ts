@@ -2,8 +2,8 @@
  * L-20: the genesis file and the initial state built from it.
  *
  * The chain id includes the digest of the genesis body, so every signature on the chain commits to the whole
- * body. Each key in the body proves possession by signing its own entry. Entries refer to participants by
- * key, because ids are derived from the digest.
+ * body. Each listed key signs its own entry to prove possession. Entries refer to participants by key,
+ * because participant ids are derived from the body's digest.
  */
 import {
   binary,
@@ -131,18 +131,15 @@ export const chainSpace = keyspace("chain", ENGINE_KEYSPACES.chain, SINGLETON_SC
 export function genesisEntryDigest(
   chain: Pick<Chain, "hasher">,
   name: string,
-  entry: { readonly kind: "participant"; readonly value: GenesisParticipant } | GenesisValidatorEntry,
+  entry:
+    | { readonly kind: "participant"; readonly value: GenesisParticipant }
+    | { readonly kind: "validator"; readonly value: ValueOf<typeof genesisValidator> },
 ): Digest {
   const bytes =
     entry.kind === "participant"
       ? encode(genesisParticipant, entry.value)
       : encode(genesisValidator, entry.value);
   return chainDigest({ hasher: chain.hasher, chainId: name }, `genesis-entry-${entry.kind}`, bytes);
-}
-
-interface GenesisValidatorEntry {
-  readonly kind: "validator";
-  readonly value: ValueOf<typeof genesisValidator>;
 }
 
 export function genesisDigest(chain: Pick<Chain, "hasher">, body: GenesisBody): Digest {
@@ -215,14 +212,12 @@ function validateReferences(body: GenesisBody): GenesisCode | undefined {
   if (!isUnique(codes) || !isUnique(body.arbiters.map(bytesToKey))) return "GENESIS_DUPLICATE";
   if (!body.participants.every((it) => isUnique(it.roles))) return "GENESIS_DUPLICATE";
   // A legal entity may operate only one validator.
-  const operators = body.validators.map((it) =>
-    bytesToKey(must(byKey.get(bytesToKey(it.participant)), "the operator of a validator").legalDigest),
-  );
+  const legalEntityOf = (key: Uint8Array) =>
+    bytesToKey(must(byKey.get(bytesToKey(key)), "a referenced participant").legalDigest);
+  const operators = body.validators.map((it) => legalEntityOf(it.participant));
   if (!isUnique(operators)) return "GENESIS_SHARED_OPERATOR";
   const hasRole = (key: Uint8Array, role: GenesisParticipant["roles"][number]) =>
     byKey.get(bytesToKey(key))?.roles.includes(role) === true;
-  const legalEntityOf = (key: Uint8Array) =>
-    bytesToKey(must(byKey.get(bytesToKey(key)), "a currency's issuer or attestor").legalDigest);
   const areLicensed = body.currencies.every(
     (it) =>
       hasRole(it.issuer, "issuer") &&
@@ -289,7 +284,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     ...body.currencies.flatMap((it) => [it.issuer, it.attestor]),
   ];
   for (const [i, entry] of body.participants.entries()) {
-    // W-10: the genesis digest is the cause of these ids.
+    // W-10: there is no txid, so the ids are derived from the genesis digest.
     const id = deriveId(hasher, "acct", digest, 0, i);
     ids.set(bytesToKey(entry.key), id);
     // I-12: the fund, currency issuers, attestors and arbiters cannot close their accounts.
@@ -319,10 +314,6 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
   overlay.put(validatorSet, SINGLETON_KEY, { epoch: Epoch.of(0), current, members: current });
   if (body.arbiters.length > 0)
     overlay.put(arbiterRoster, SINGLETON_KEY, body.arbiters.map(idOf).sort(compareBytes));
-  overlay.put(chainSpace, SINGLETON_KEY, {
-    genesis: digest,
-    name: body.name,
-    time: body.time,
-    fund: idOf(body.fund),
-  });
+  const { name, time, fund } = body;
+  overlay.put(chainSpace, SINGLETON_KEY, { genesis: digest, name, time, fund: idOf(fund) });
 }

@@ -6,7 +6,6 @@
  * rolls back its writes, so checks do not have to come first.
  */
 import {
-  addNanos,
   type Digest,
   domainDigest,
   Epoch,
@@ -22,7 +21,7 @@ import {
   type TupleOf,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
-import type { DurationName, ParameterName, ParameterValue } from "../records/parameters.ts";
+import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
@@ -34,7 +33,7 @@ export interface Chain {
   readonly chainId: string;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
-  /** W-26: checked once, when a key is registered. */
+  /** W-26: whether a public key is well-formed and safe. Checked once, when the key is registered. */
   readonly isRegistrableKey: KeyCheck;
 }
 
@@ -45,20 +44,20 @@ export function chainDigest({ chainId, hasher }: ChainHasher, type: string, byte
   return domainDigest(hasher, { type, chainId, epoch: NO_EPOCH }, bytes);
 }
 
-/** L-7: the capacity in which the signing key acts. */
+/** L-7: the kind of key that signed, which determines the operations it may send. */
 export type Via =
   /** The participant's current key. */
   | "key"
   /** The participant's recovery key, which is normally kept offline. */
   | "recovery"
-  /** The key replaced by the last rotation. For a limited time it can object to a recovery. */
+  /** The key replaced by the last rotation. It can briefly object to a recovery or a new recovery key. */
   | "previous"
   | "session"
-  /** Another participant's current key, with `for` set in the envelope. */
+  /** A delegate's current key. The transaction's `for` field names the delegator. */
   | "delegation"
   /** A machine's key, acting for the machine's owner. */
   | "machine"
-  /** The consensus key of a validator or joiner, for transactions that its node sends automatically. */
+  /** The consensus key of a current or future validator, for transactions that its node sends itself. */
   | "validator"
   /** A key that is not in the state. It can only register itself. */
   | "unregistered";
@@ -73,7 +72,7 @@ export interface Context {
   readonly epoch: Epoch;
   /** The transaction's consensus timestamp. In a timer, the due time, even if the timer runs late (L-10). */
   readonly now: Nanos;
-  /** The txid or the timer id. */
+  /** The id of the running transaction or timer. */
   readonly cause: Digest;
   /** The index of the operation in its transaction, or 0 in a timer. */
   readonly opIndex: number;
@@ -107,8 +106,8 @@ export interface Context {
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void;
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name>;
   /**
-   * L-8: charges a debit of `acting` against the limit of the session or delegation in use, and refuses if
-   * the limit is too low. The payments module calls this for every debit.
+   * L-8: deducts `amount` from the spending limit of the session or delegation in use, if any. Refuses if the
+   * limit is too low. The payments module calls this whenever it debits the acting participant.
    */
   spend(currency: string, amount: number): void;
   /**
@@ -116,15 +115,8 @@ export interface Context {
    * "dryRun" mode the step is always rolled back, and its events do not have to be declared.
    */
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
-  /**
-   * Looks up an operation by number. Check its `since` before relying on it: older binaries may not know it.
-   */
+  /** Older binaries lack newer operations, so callers must ignore one whose `since` is not active yet. */
   operationOf(number: number): Operation | undefined;
-}
-
-/** The current time plus the value of a duration parameter. */
-export function fromNow(ctx: Context, duration: DurationName): Nanos {
-  return addNanos(ctx.now, ctx.parameter(duration));
 }
 
 /** An event that operations and timers emit into receipts, for indexers and clients. */
@@ -142,11 +134,11 @@ export function event<const F extends Fields>(name: string, number: number, fiel
 
 interface Handler<F extends Fields> {
   readonly name: string;
-  /** From the module's range. Never changed or reused. */
+  /** The wire number, from the range assigned to the module. Never changed or reused. */
   readonly number: number;
   readonly fields: F;
   /** The preconditions and effects, in prose, for docs/reference/operations.md. */
-  readonly guard: string;
+  readonly description: string;
   /** Every code that `run` can refuse with, other than COMMON_CODES. */
   readonly codes: readonly RefusalCode[];
   readonly events: readonly EventDefinition[];
@@ -162,12 +154,11 @@ export interface Operation<F extends Fields = Fields> extends Handler<F> {
   /** L-18: the first ledger version that supports the operation. */
   readonly since: number;
   /**
-   * L-24: `run` verifies a chip signature and only reads state before it does, so the engine can find the
-   * signature with a dry run and have it verified in parallel. L-9: the operation costs ten times the base
-   * cost.
+   * L-24: `run` verifies a seal chip's signature and writes nothing before that, so the engine can find the
+   * signature with a dry run and have it verified in parallel. L-9: the operation costs 10 instead of 1.
    */
   readonly verifiesChip?: boolean;
-  /** L-8: the entities that the operation touches. A scope that lists objects must include all of them. */
+  /** L-8: the ids that the operation touches. A scope that restricts `objects` must list all of them. */
   objects?(fields: TupleOf<F>): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;
 }

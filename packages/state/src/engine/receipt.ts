@@ -1,7 +1,4 @@
-/**
- * L-15: receipts record the outcome of each transaction and timer. One Merkle root commits to a block's
- * receipts.
- */
+/** L-15: a receipt records the outcome of a transaction or timer. A Merkle root covers a block's receipts. */
 import {
   assert,
   binary,
@@ -60,9 +57,7 @@ type DataValue = ValueOf<typeof dataValue>;
 
 const refusalSchema = tuple({
   code: codeSchema,
-  /**
-   * The index of the refused operation. Undefined if the transaction was refused before any operation ran.
-   */
+  /** The refused operation. Undefined if the transaction was refused before any operation ran. */
   opIndex: optional(integer(0, OPS_MAX - 1)),
   data: list(tuple({ name: text(1, 32), value: dataValue }), 0, DATA_MAX),
 });

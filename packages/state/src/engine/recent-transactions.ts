@@ -3,7 +3,7 @@
  * quotas (L-9).
  *
  * The state holds only the digest of each block's transaction list, so the Merkle tree gains one entry per
- * block instead of one per transaction. The host stores the lists and passes them back at startup, where each
+ * block instead of one per transaction. The node stores the lists and passes them back at startup, where each
  * is checked against its digest (L-13).
  */
 import {
@@ -36,8 +36,8 @@ import { keyspace } from "../store/keyspace.ts";
 import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
 
 /**
- * L-9: each kind of key of a participant has its own quota. A stolen or delegated key therefore cannot starve
- * the key that would revoke it.
+ * L-9: identifies a quota. A participant has one per kind of key, so a stolen session key, for example,
+ * cannot use up the quota of the key that would revoke it.
  */
 const payer = tuple({
   account: acct,
@@ -53,7 +53,7 @@ const recentEntry = tuple({
   sender: binary(32),
   at: Nanos.schema,
   validUntil: Nanos.schema,
-  /** Undefined for an unregistered key. */
+  /** The quota that was charged. Undefined for an unregistered or inactive key. */
   charged: optional(payer),
   /** 0 if the transaction was refused for exceeding the quota. */
   cost: integer(0, COST_MAX),
@@ -72,7 +72,6 @@ export function recentListDigest(chain: ChainHasher, bytes: Uint8Array): Digest 
   return chainDigest(chain, "recent", bytes);
 }
 
-/** An encoded transaction list and its digest. */
 export interface RecentRecord {
   readonly bytes: Uint8Array;
   readonly digest: Digest;
@@ -102,7 +101,7 @@ export class RecentTransactions {
   private lastAt: Nanos | undefined;
   /** Markers from blocks below this height have expired. */
   private minHeight = 0;
-  /** The highest block whose markers are in the cache's old generation. */
+  /** The old generation of `markers` can be dropped once the block at this height has expired. */
   private oldGenerationHeight = 0;
   private blocks: MarkedBlock[] = [];
   private pending: RecentEntry[] = [];
@@ -163,7 +162,7 @@ export class RecentTransactions {
     const expired = this.blocks.slice(0, first < 0 ? this.blocks.length : first);
     if (expired.length === 0) return [];
     this.blocks = this.blocks.slice(expired.length);
-    // A marker that was replayed in a later block has that block's height, so it stays in force.
+    // A marker that a later block repeated is stored with that later height, so it does not expire yet.
     this.minHeight = must(expired.at(-1), "an expired block").height + 1;
     if (this.oldGenerationHeight < this.minHeight) {
       this.markers.rotate();
@@ -198,7 +197,7 @@ interface Charge {
   readonly time: Nanos;
 }
 
-/** Expired charges are removed from the array once there are at least this many. */
+/** Expired charges are removed from `entries` in bulk, once there are at least this many. */
 const COMPACT_AFTER = 4_096;
 const payerSchema = optional(payer);
 
@@ -225,8 +224,7 @@ class QuotaUsage {
   advance(now: Nanos): void {
     const from = subtractNanos(now, QUOTA_PERIOD);
     this.slide(from);
-    // A payer that was not looked up for a whole generation has no charges within the window, so it can be
-    // evicted.
+    // A payer not looked up since the last rotation has no charges in the window, so it can be evicted.
     if (from > this.rotatedAt) {
       this.spendings.rotate();
       this.rotatedAt = now;

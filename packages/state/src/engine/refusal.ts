@@ -6,10 +6,7 @@ export const COMMON_CODES: readonly RefusalCode[] = [
   ...REFUSALS.filter(({ number }) => number >= 20 && number < 100).map((it) => it.code),
 ];
 
-/**
- * Details recorded in the receipt next to the code. They are hashed, so keep them short. Pass ids and digests
- * as bytes.
- */
+/** Details are hashed into the receipt, so keep them short. Pass ids and digests as bytes. */
 export type RefusalDetails = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;
 
 const NO_DETAILS: RefusalDetails = Object.freeze({});
@@ -33,7 +30,6 @@ export function refuse(code: RefusalCode, data: RefusalDetails = NO_DETAILS): ne
   throw new Refusal(code, data);
 }
 
-/** Refuses with `code` unless the condition holds. */
 export function check(
   condition: boolean,
   code: RefusalCode,

@@ -53,9 +53,7 @@ function byNumber(a: Entry, b: Entry): number {
   return a.number - b.number;
 }
 
-/**
- * A variant needs at least one kind. This one is used for an empty list, such as a registry without timers.
- */
+/** Stands in for an empty list of entries, because a `variant` schema needs at least one kind. */
 const NO_KINDS: Kinds = { none: [0, {}] };
 
 export function schemaOf(entries: readonly Entry[]): Schema<Named> {

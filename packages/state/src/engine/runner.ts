@@ -1,4 +1,4 @@
-/** Runs one transaction or timer, from the admission checks to the receipt. */
+/** Runs one transaction or timer: checks it, executes it, charges its quota and builds its receipt. */
 import {
   addNanos,
   assert,
@@ -38,22 +38,19 @@ function baseCost({ verifiesChip }: Operation): number {
   return verifiesChip === true ? CHIP_VERIFICATION_COST : 1;
 }
 
-/** L-9: this many events take about as long as one transfer. Most events also extend a digital thread. */
+/** L-9: emitting this many events takes about as long as one transfer, which costs 1. */
 const EVENTS_PER_COST_UNIT = 8;
 
 export function costOfEvents({ length }: readonly unknown[]): number {
   return Math.floor(length / EVENTS_PER_COST_UNIT);
 }
 
-/** L-9: this many state reads take at least as long as one transfer. */
+/** L-9: this many state reads take at least as long as one transfer, which costs 1. */
 const READS_PER_COST_UNIT = 16;
 
 const NO_SIGNATURES: readonly SignedItem[] = [];
 
-/**
- * L-24: finds the first signature that an operation would verify, by running it up to that point and rolling
- * it back.
- */
+/** L-24: finds the first signature that an operation would verify, by dry-running it up to that point. */
 class SignatureCollector {
   readonly context: RunContext;
   private signatures: SignedItem[] = [];
@@ -201,15 +198,12 @@ export class Runner {
   private checkOperation(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
     const { overlay } = this.deps;
     if (operation.since > this.version) return "KIND_NOT_ACTIVE";
-    // L-18: withdrawing operations must never lock a participant in.
+    // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
     if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
     return checkPermission(overlay, actor, operation, op);
   }
 
-  /**
-   * L-10: runs a timer and removes it from the state. A refusal is recorded in its receipt and does not stop
-   * the block.
-   */
+  /** L-10: runs and removes a timer. A refusal goes into its receipt and does not stop the block. */
   runTimer(key: TimerKey): Receipt {
     const { context, overlay, registry, timers } = this.deps;
     const value = must(overlay.get(registry.timerSpace, key), "the state entry of a due timer");
@@ -224,10 +218,9 @@ export class Runner {
     else overlay.revert(mark);
     overlay.commit();
     const { id, due } = key;
-    if (refusal === undefined) {
-      return { kind: "timer", id, due, timer: value, refusal: undefined, events: context.events };
-    }
-    return { kind: "timer", id, due, timer: value, refusal: toRefusalRecord(refusal, undefined), events: [] };
+    const events = refusal === undefined ? context.events : [];
+    const record = refusal && toRefusalRecord(refusal, undefined);
+    return { kind: "timer", id, due, timer: value, refusal: record, events };
   }
 
   private applyTimerChanges(): void {

@@ -15,8 +15,8 @@ interface Part<Name> {
 }
 
 /**
- * L-21: the largest remainder method. Each share gets the whole units of its proportion. The leftover units
- * go one each to the largest remainders, so the parts always add up to the amount.
+ * L-21: the largest remainder method. Each share is rounded down. The leftover units go one each to the
+ * shares that lost most in rounding, so the parts always add up to the amount.
  *
  * Ties go to the earlier share. Callers list fixed recipients (such as the fund) first, then ids in byte
  * order. Uses bigint because an amount times a weight can exceed 53 bits.

@@ -35,10 +35,7 @@ import { recent, recentListDigest } from "./recent-transactions.ts";
 export const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
 export type StateHead = ValueOf<typeof stateHead>;
 
-/**
- * An unfinished snapshot import. `next` is the start of the next chunk, or undefined once all chunks have
- * arrived.
- */
+/** An unfinished snapshot import. `next` is the first key hash still missing, if there is one. */
 export const importProgress = tuple({ head: stateHead, next: optional(binary(DIGEST_BYTES)) });
 export type ImportProgress = ValueOf<typeof importProgress>;
 
@@ -86,7 +83,7 @@ export type StateCode =
   /** The entries do not match the stored root, or a recent-transaction list does not match its digest. */
   | "STATE_DAMAGED";
 
-/** A store whose contents have been verified against its head. */
+/** A store whose entries have been checked against its recorded state root. */
 export class StateStore {
   readonly store: SnapshotStore;
   readonly commitment: TreeCommitment;
@@ -134,7 +131,7 @@ export class StateStore {
   /** L-13: supplies the recent-transaction lists to a starting engine. */
   readonly recentList = (height: Height): Uint8Array | undefined => this.store.get(listKey(height));
 
-  /** Writes a block's results and the host's `extraWrites` in one atomic batch. */
+  /** Writes a block's results and the caller's `extraWrites` in one atomic batch. */
   write(
     { height, stateRoot, writes, recentList, expiredRecent }: AppliedBlock,
     extraWrites: readonly Write[] = [],

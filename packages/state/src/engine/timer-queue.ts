@@ -29,7 +29,7 @@ function fromHeapKey(name: HeapKey): TimerKey {
   return { due: Nanos.of(due), id: toDigest(copyBytes(bytes, DUE_BYTES, bytes.length)) };
 }
 
-/** The heap is rebuilt when its size exceeds twice the number of live timers by this much. */
+/** The heap is rebuilt when its size exceeds twice the number of pending timers by this much. */
 const STALE_ENTRIES_MAX = 1_024;
 
 export class TimerQueue {
@@ -60,7 +60,7 @@ export class TimerQueue {
     return undefined;
   }
 
-  /** Drops cancelled timers if they dominate the heap. */
+  /** Rebuilds the heap without the cancelled timers once they make up most of it. */
   compact(isLive: (key: TimerKey) => boolean): void {
     if (this.heap.length <= 2 * this.live + STALE_ENTRIES_MAX) return;
     const liveEntries = new Set(this.heap.filter((name) => isLive(fromHeapKey(name))));

@@ -44,7 +44,7 @@ export interface Envelope<Op extends Named = Named> {
   readonly sender: Uint8Array;
   /** The participant to act for under a delegation (L-8). */
   readonly for: Id<"acct"> | undefined;
-  /** The sender's timestamp in nanoseconds. Together with `sender` it acts as the nonce (L-4). */
+  /** The sender's timestamp. It is also the nonce: a sender can use each value only once (L-4). */
   readonly at: Nanos;
   readonly validUntil: Nanos;
   readonly ops: readonly Op[];
@@ -158,7 +158,6 @@ export function signedItemOf(hasher: Hasher, transaction: Transaction, bytes: Ui
 
 export type Unsigned<Op extends Named = Named> = Omit<Envelope<Op>, "sender" | "signature">;
 
-/** Encodes and signs a transaction. */
 export function signTransaction(
   schema: Schema<Envelope>,
   hasher: Hasher,

@@ -1,22 +1,22 @@
 /**
- * L-19: validator set membership. Governance operations call the functions in this file. The engine reports
- * the next set to consensus and switches to it in the first block of an epoch.
+ * L-19: validator set membership. Governance calls these functions, and the engine switches to the next set
+ * in the first block of an epoch. A joiner is a future validator that already runs its lane (its chain of
+ * receive timestamps) but does not vote yet. A member is any key with one of these statuses:
  *
- * WAITING → JOINING  when a joiner slot is free, which starts the key's lane
- * JOINING → READY    by `validator.ready`, after the lane has run for TIMESTAMP_TTL
- * READY → ACTIVE     at the next epoch
- * ACTIVE → LEAVING   by a vote; the record is removed at the next epoch
- * ACTIVE → SUSPENDED on evidence; the key still counts towards n until it is removed or replaced
+ * WAITING → JOINING   when a joiner slot is free, which starts the key's lane
+ * JOINING → READY     by `validator.ready`, after the lane has run for TIMESTAMP_TTL
+ * READY → ACTIVE      at the next epoch
+ * ACTIVE → LEAVING    by a vote; the record is removed at the next epoch
+ * ACTIVE → SUSPENDED  on evidence of misbehaviour; the key stays in the set until it is removed or replaced
  *
- * There are max(1, f) joiner slots. At most that many validators join, and at most that many leave, per
- * epoch.
+ * There are max(1, f) joiner slots. Per epoch, at most that many validators join and at most that many leave.
  */
+
 import {
   addNanos,
   assert,
   compareBytes,
   Epoch,
-  equalBytes,
   Height,
   list,
   must,
@@ -36,6 +36,7 @@ import {
   SINGLETON_SCHEMA,
   type StateView,
 } from "../store/keyspace.ts";
+import { includesId, isSameId, withoutId } from "./checks.ts";
 import { check, refuse } from "./refusal.ts";
 
 /** The maximum number of validators and joiners together. */
@@ -44,7 +45,7 @@ const MEMBERS_MAX = 64;
 const validatorRecord = tuple({
   participant: acct,
   status: choice(["JOINING", "READY", "ACTIVE", "LEAVING", "SUSPENDED", "WAITING"]),
-  /** The admission time. Joiners are served in this order. */
+  /** When the key was admitted. Earlier keys get a joiner slot first. */
   since: Nanos.schema,
   /** When the joiner got its slot and its lane started. */
   runsSince: optional(Nanos.schema),
@@ -55,9 +56,7 @@ const validatorRecord = tuple({
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
 export const validators = keyspace("validators", ENGINE_KEYSPACES.validators, publicKey, validatorRecord);
 
-/**
- * `current` is the epoch's validator set and `members` is every key with a record, both in ascending order.
- */
+/** `current` is the epoch's validator set and `members` is every key with a record. Both are sorted. */
 const setRecord = tuple({
   epoch: Epoch.schema,
   current: list(publicKey, 1, VALIDATORS_MAX),
@@ -98,18 +97,14 @@ export function maxChangesPerEpoch(n: number): number {
 }
 
 /**
- * New validators come before key rotations, which need no vote and could otherwise starve them. Ties are
- * broken by admission time, then by key.
+ * Queue order for joiner slots. Key rotations need no vote, so they come after new validators and cannot
+ * starve them. Ties are broken by admission time, then by key.
  */
 function byAdmission(a: Member, b: Member): number {
   const [isRotationA, isRotationB] = [a.replaces !== undefined, b.replaces !== undefined];
   if (isRotationA !== isRotationB) return isRotationA ? 1 : -1;
   if (a.since !== b.since) return a.since < b.since ? -1 : 1;
   return compareBytes(a.key, b.key);
-}
-
-function includesKey(keys: readonly Uint8Array[], key: Uint8Array): boolean {
-  return keys.some((it) => equalBytes(it, key));
 }
 
 /** The validator set of the next epoch if it started now, in ascending order. */
@@ -133,9 +128,9 @@ export function nextValidatorSet(state: StateView): readonly Uint8Array[] {
   for (const { key } of leaving) {
     if (removed.length === max) break;
     // The set must never become empty.
-    if (!includesKey(removed, key) && current.length - removed.length + added.length > 1) removed.push(key);
+    if (!includesId(removed, key) && current.length - removed.length + added.length > 1) removed.push(key);
   }
-  const staying = current.filter((key) => !includesKey(removed, key));
+  const staying = current.filter((key) => !includesId(removed, key));
   return [...staying, ...added.map((it) => it.key)].sort(compareBytes);
 }
 
@@ -152,9 +147,9 @@ function isJoining({ status }: ValidatorRecord): boolean {
 }
 
 /**
- * E-1, E-2: fills the joiner slots at the end of each block. A joiner is only known to have missed nothing
- * while its lane is in the cuts. Its waiting time therefore starts when it gets a slot, and restarts if a
- * smaller set takes the slot away.
+ * E-1, E-2: fills the joiner slots at the end of each block. A joiner's lane only counts while the joiner
+ * holds a slot. Its wait before `validator.ready` therefore starts when it gets a slot, and starts again if
+ * the validator set shrinks and the slot is taken away.
  *
  * `now` must be the block's time. A timer's due time can be far in the past (L-11).
  */
@@ -190,13 +185,13 @@ export function advanceEpoch(state: StateWriter, epoch: Epoch): void {
   const current = nextValidatorSet(state);
   const members: Uint8Array[] = [];
   for (const { key, ...record } of readMembers(state)) {
-    const hasLeft = includesKey(set.current, key) && !includesKey(current, key);
+    const hasLeft = includesId(set.current, key) && !includesId(current, key);
     if (hasLeft) {
       state.remove(validators, key);
       continue;
     }
     members.push(key);
-    const hasJoined = includesKey(current, key) && !includesKey(set.current, key);
+    const hasJoined = includesId(current, key) && !includesId(set.current, key);
     if (hasJoined) state.put(validators, key, { ...record, status: "ACTIVE", replaces: undefined });
   }
   state.put(validatorSet, SINGLETON_KEY, { epoch, current, members });
@@ -209,13 +204,12 @@ interface Admission {
   readonly replaces?: Uint8Array | undefined;
 }
 
-/** Admits a key as a future validator. */
 export function admitValidator(state: StateWriter, { key, participant, now, replaces }: Admission): void {
   const set = readValidatorSet(state);
   check(state.get(validators, key) === undefined, "DUPLICATE");
   check(set.members.length < MEMBERS_MAX, "TOO_MANY_OPEN");
   if (replaces !== undefined) {
-    check(includesKey(set.current, replaces), "NOT_FOUND");
+    check(includesId(set.current, replaces), "NOT_FOUND");
     check(replacementOf(state, replaces) === undefined, "DUPLICATE");
   }
   state.put(validators, key, {
@@ -231,7 +225,7 @@ export function admitValidator(state: StateWriter, { key, participant, now, repl
 
 /** The pending key that will replace this one, if any. */
 function replacementOf(state: StateView, replaced: Uint8Array): Member | undefined {
-  return readMembers(state).find((it) => it.replaces !== undefined && equalBytes(it.replaces, replaced));
+  return readMembers(state).find((it) => isSameId(it.replaces, replaced));
 }
 
 /** Implements `validator.ready`. The joiner must have followed the chain for TIMESTAMP_TTL. */
@@ -250,7 +244,7 @@ export function markReady(state: StateWriter, key: Uint8Array, now: Nanos): void
 export function removeValidator(state: StateWriter, key: Uint8Array): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   dropReplacement(state, key);
-  if (includesKey(readValidatorSet(state).current, key))
+  if (includesId(readValidatorSet(state).current, key))
     state.put(validators, key, { ...record, status: "LEAVING" });
   else dropMember(state, key);
 }
@@ -258,7 +252,7 @@ export function removeValidator(state: StateWriter, key: Uint8Array): void {
 function dropMember(state: StateWriter, key: Uint8Array): void {
   const set = readValidatorSet(state);
   state.remove(validators, key);
-  const members = set.members.filter((it) => !equalBytes(it, key));
+  const members = withoutId(set.members, key);
   state.put(validatorSet, SINGLETON_KEY, { ...set, members });
 }
 
@@ -268,13 +262,13 @@ function dropReplacement(state: StateWriter, key: Uint8Array): void {
 }
 
 /**
- * Suspends a validator on evidence of equivocation. Its lane stops at the next epoch. Any pending replacement
- * is dropped, so the operator can only return through a vote.
+ * Suspends a validator on evidence of misbehaviour. Its lane stops at the next epoch. Any pending replacement
+ * key is dropped, so the operator can only return through a vote.
  */
 export function suspendValidator(state: StateWriter, key: Uint8Array, height: Height): void {
   const record = state.get(validators, key) ?? refuse("NOT_FOUND");
   check(record.suspendedAt === undefined, "DUPLICATE");
-  if (!includesKey(readValidatorSet(state).current, key)) {
+  if (!includesId(readValidatorSet(state).current, key)) {
     removeValidator(state, key);
     return;
   }

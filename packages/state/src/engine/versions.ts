@@ -1,4 +1,6 @@
-/** L-18: the ledger version in force at each height, and the operations that governance has withdrawn. */
+/**
+ * L-18: the ledger version in force at each height, and the operations that a vote has withdrawn (disabled).
+ */
 
 import { Height, integer, list, tuple, type ValueOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
@@ -6,13 +8,10 @@ import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../st
 
 const VERSION_MAX = 65_535;
 
-/**
- * The newest ledger version that this binary supports. A node must not execute blocks of a newer version
- * (N-41).
- */
+/** The newest ledger version that this binary supports. It must not execute newer blocks (N-41). */
 export const SUPPORTED_VERSION = 1;
 
-/** One activation is in force. The others are scheduled. */
+/** The most version activations stored, counting the one in force and the scheduled ones. */
 export const ACTIVATIONS_MAX = 16;
 const WITHDRAWN_MAX = 1_024;
 

@@ -13,7 +13,7 @@ const INITIAL_CAPACITY = 1_024;
 export class ChangeList {
   /** One row per change: the key hash, then the value hash. Rows beyond `length` are stale. */
   rows: Uint8Array<ArrayBuffer> = new Uint8Array(INITIAL_CAPACITY * LEAF_BYTES);
-  /** A word view of `rows`. */
+  /** The same memory as `rows`, as 32-bit words. */
   words: Uint32Array = new Uint32Array(this.rows.buffer);
   /** 1 for each change that removes its key. */
   removals: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
@@ -35,7 +35,7 @@ export class ChangeList {
     this.removals[at] = 1;
   }
 
-  /** Adds a change from word offsets into other arrays. Undefined `values` means a removal. */
+  /** Adds a change, reading its hashes at word offsets `key` and `value`. Omit `values` to remove the key. */
   add(keys: Uint32Array, key: number, values: Uint32Array | undefined, value: number): void {
     const at = this.#allocate();
     copyDigest(this.words, at * WORDS_PER_ROW, keys, key);

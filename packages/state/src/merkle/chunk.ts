@@ -64,7 +64,7 @@ export type ChunkCode =
   | "CHUNK_PREFIX"
   /** The key hashes are not strictly ascending. */
   | "CHUNK_ORDER"
-  /** The proof contains a node that a canonical tree would have collapsed. */
+  /** The proof implies a node with fewer than two leaves below it, which a valid tree never has (T-3). */
   | "CHUNK_COLLAPSED"
   | "CHUNK_ROOT"
   /** The chunk leaves a gap after the previous one, or adds nothing. */
@@ -88,8 +88,8 @@ function isPrefix(prefix: Prefix): boolean {
 }
 
 /**
- * T-3: the digest of the canonical subtree that holds these leaves. The importer hashes the keys itself, so
- * paths diverge early. Even crafted key hashes would cost at most 256 digests per leaf.
+ * T-3: the digest of the subtree that holds these leaves. The recursion is shallow, because key hashes are
+ * random. Even crafted key hashes would cost at most 256 digests per leaf.
  */
 function subtreeDigest(
   hasher: Hasher,
@@ -121,10 +121,7 @@ function validateLeaves(prefix: Prefix, leaves: readonly Leaf[]): Result<true, C
   return true;
 }
 
-/**
- * T-3: a subtree with fewer than two leaves has a parent node only if its sibling brings the total to two or
- * more.
- */
+/** T-3: whether the chunk and its sibling hold fewer than two leaves, so that their parent cannot exist. */
 function isCollapsed(proof: ChunkProof, siblingDepth: number, leaves: number): boolean {
   if (proof.depth === 0 || leaves > 1) return false;
   if (siblingDepth < proof.depth) return true;

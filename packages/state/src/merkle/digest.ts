@@ -20,7 +20,6 @@ import {
 
 /** The SHA-256 of a key. It determines the leaf's position in the tree. */
 export type KeyHash = Brand<Digest, "KeyHash">;
-/** The SHA-256 of an encoded value. */
 export type ValueHash = Brand<Digest, "ValueHash">;
 /** The digest that commits to the whole state. */
 export type StateRoot = Brand<Digest, "StateRoot">;
@@ -73,10 +72,7 @@ export function valueHashOf(hasher: Hasher, value: Uint8Array): ValueHash {
 /** T-1: each level consumes one bit of the key hash, most significant first. */
 export const DEPTH_MAX = 8 * DIGEST_BYTES;
 
-/**
- * The branch that a key takes at this depth: 0 is left, 1 is right. `offset` is where the key hash starts in
- * `bytes`.
- */
+/** The branch that a key takes at this depth: 0 is left, 1 is right. The key hash starts at `offset`. */
 export function bitAt(bytes: Uint8Array, depth: number, offset = 0): number {
   return (byteAt(bytes, offset + (depth >> 3)) >> (7 - (depth & 7))) & 1;
 }

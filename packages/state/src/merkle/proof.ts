@@ -36,9 +36,9 @@ import {
 } from "./digest.ts";
 
 /**
- * T-7: the sibling digests along a path, starting at the root. Empty siblings are omitted. `filled` has one
- * bit per depth, most significant first, that is set if the sibling is present. Its trailing zero bytes are
- * omitted, so each path has exactly one encoding.
+ * T-7: the sibling digests along a path, starting at the root. Empty siblings are omitted. `filled` is a
+ * bitmap with one bit per depth, most significant first, that is set if the sibling is not empty. Its
+ * trailing zero bytes are omitted, so each path has exactly one encoding.
  */
 export interface Path {
   readonly filled: Uint8Array;
@@ -62,10 +62,7 @@ export function toPath(siblings: readonly Uint8Array[]): Path {
   return { filled: copyBytes(filled, 0, bytes), siblings: concatBytes(...present) };
 }
 
-/**
- * Checks that the path is canonical and returns its depth, which is one more than that of its deepest
- * sibling.
- */
+/** Checks that the path is canonical and returns its depth: one more than that of its deepest sibling. */
 export function validatePath({ filled, siblings }: Path): Result<number, "PROOF_FORM"> {
   if (filled.length > DEPTH_MAX / 8 || filled.at(-1) === 0)
     return reject("PROOF_FORM", { filledBytes: filled.length });
@@ -128,13 +125,13 @@ export type ProofCode =
   | "PROOF_OTHER_KIND"
   /** The leaf in an `occupied` proof is the key's own, or is not on the key's path. */
   | "PROOF_OTHER_LEAF"
-  /** The proof contains a node that a canonical tree would have collapsed. */
+  /** The proof implies a node with fewer than two leaves below it, which a valid tree never has (T-3). */
   | "PROOF_COLLAPSED"
   | "PROOF_ROOT";
 
 export interface Claim {
   readonly key: Uint8Array;
-  /** Undefined claims that the key is absent. */
+  /** The claimed value, or undefined to claim that the key is absent. */
   readonly value: Uint8Array | undefined;
 }
 

@@ -1,13 +1,13 @@
 import { assert, must } from "@touchmark/core";
 
 /**
- * The tree's memory layout. Each leaf and node is a 64-byte row that holds its hash preimage: the key hash
- * and value hash of a leaf, or the two child digests of a node. A node can therefore be hashed, and a sibling
- * read, without visiting the children.
+ * The tree's memory layout. Each leaf and node is a 64-byte row that holds the input to its hash: the key
+ * hash and value hash of a leaf, or the two child digests of a node. A node can therefore be hashed, and a
+ * sibling read, without visiting the children.
  *
- * A node row also has two child references: 0 for an empty subtree, a positive row number for a node, and a
- * negative number for a leaf (see `toLeafRow`). A slot is one half of a node row. Its reference is
- * `refs[slot]` and its digest starts at `words[slot * 8]`. The left slot of row 0 holds the root.
+ * A node row has two slots, one per child. A slot's digest starts at `words[slot * 8]`, and `refs[slot]`
+ * refers to the child: 0 for an empty subtree, a positive row number for a node, and a negative number for a
+ * leaf (see `toLeafRow`). The left slot of row 0 holds the root.
  */
 export const WORDS_PER_DIGEST = 8;
 export const WORDS_PER_ROW = 2 * WORDS_PER_DIGEST;
@@ -32,9 +32,7 @@ export function toLeafRow(ref: number): number {
 }
 
 export class Rows {
-  /**
-   * These three arrays are replaced when the pool grows. Call `reserve` before keeping a reference to one.
-   */
+  /** Growth replaces these three arrays. Call `reserve` before keeping a reference to one. */
   words = new Uint32Array(0);
   /** A byte view of `words`. */
   bytes = new Uint8Array(0);
@@ -101,7 +99,7 @@ export function refAt(refs: Int32Array, slot: number): number {
 
 /** Copies one digest. Both offsets are in words. */
 export function copyDigest(to: Uint32Array, toWord: number, from: Uint32Array, fromWord: number): void {
-  // Unrolled: this is a third of the update time, and a loop is 50% slower.
+  // Unrolled, because this copy takes a third of the update time and a loop is 50% slower.
   to[toWord] = from[fromWord] ?? 0;
   to[toWord + 1] = from[fromWord + 1] ?? 0;
   to[toWord + 2] = from[fromWord + 2] ?? 0;

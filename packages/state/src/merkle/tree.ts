@@ -1,6 +1,5 @@
 import { assert, copyBytes, DIGEST_BYTES, equalBytes, type Hasher, must } from "@touchmark/core";
 import { type ChangeList, sortedIndexes } from "./changes.ts";
-import { CHUNK_LEAVES_MAX, type Chunk, toPrefix } from "./chunk.ts";
 import {
   bitAt,
   type KeyHash,
@@ -20,20 +19,15 @@ import { Updater } from "./update.ts";
  * leaves (T-3, T-4). The tree is not persisted: it is rebuilt from the store at startup.
  */
 
-/** The tree is built from runs of this many sorted leaves, so that each subtree is contiguous in memory. */
+/** The tree is built this many sorted leaves at a time, so that each subtree is contiguous in memory. */
 const BUILD_RUN = 4_096;
 /** A tree of random keys has 1 / ln 2 = 1.4427 nodes per leaf. */
 const NODES_PER_LEAF = 1.45;
 
-/** The reference at the end of a key's path, and the sibling digests from the root down. */
+/** The leaf or empty subtree at the end of a key's path, and the sibling digests from the root down. */
 interface Descent {
   readonly ref: number;
   readonly siblings: readonly Uint8Array[];
-}
-
-/** A subtree that has yet to be split into chunks. */
-interface Subtree extends Descent {
-  readonly prefix: Uint8Array;
 }
 
 export class StateTree {
@@ -111,31 +105,13 @@ export class StateTree {
 
   /** Every leaf in key hash order. The tree must not be modified during iteration. */
   *leaves(): Generator<Leaf> {
-    yield* this.#leavesBelow(refAt(this.#nodes.refs, ROOT_SLOT));
-  }
-
-  /** T-9: splits the tree into chunks of at most `leavesMax` leaves, in key hash order. */
-  *chunks(leavesMax: number): Generator<Chunk> {
-    assert(
-      leavesMax >= 1 && leavesMax <= CHUNK_LEAVES_MAX,
-      `the chunk size must be between 1 and ${CHUNK_LEAVES_MAX} leaves`,
-    );
-    const root = refAt(this.#nodes.refs, ROOT_SLOT);
-    const pending: Subtree[] = [{ ref: root, prefix: new Uint8Array(DIGEST_BYTES), siblings: [] }];
-    for (let subtree = pending.pop(); subtree !== undefined; subtree = pending.pop()) {
-      const { ref, prefix, siblings } = subtree;
-      const depth = siblings.length;
-      if (ref > 0 && this.#hasMore(ref, leavesMax)) {
-        const { refs } = this.#nodes;
-        const right = prefix.slice();
-        right[depth >> 3] = (right[depth >> 3] ?? 0) | (0x80 >> (depth & 7));
-        const withSibling = (slot: number): Uint8Array[] => [...siblings, this.#digestAt(slot)];
-        pending.push({ ref: refAt(refs, 2 * ref + 1), prefix: right, siblings: withSibling(2 * ref) });
-        pending.push({ ref: refAt(refs, 2 * ref), prefix, siblings: withSibling(2 * ref + 1) });
-      } else {
-        const proof = { ...toPrefix(prefix, depth), ...toPath(siblings) };
-        yield { proof, leaves: [...this.#leavesBelow(ref)] };
-      }
+    const version = this.#version;
+    const pending = [refAt(this.#nodes.refs, ROOT_SLOT)];
+    while (pending.length > 0) {
+      assert(this.#version === version, "the tree was modified during iteration");
+      const ref = must(pending.pop(), "a tree reference");
+      if (ref < 0) yield this.#leafAt(ref);
+      if (ref > 0) pending.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
     }
   }
 
@@ -163,28 +139,5 @@ export class StateTree {
       ref = refAt(refs, slot);
     }
     return { ref, siblings };
-  }
-
-  *#leavesBelow(top: number): Generator<Leaf> {
-    const version = this.#version;
-    const pending = [top];
-    while (pending.length > 0) {
-      assert(this.#version === version, "the tree was modified during iteration");
-      const ref = must(pending.pop(), "a tree reference");
-      if (ref < 0) yield this.#leafAt(ref);
-      if (ref > 0) pending.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
-    }
-  }
-
-  /** Whether the subtree has more than `max` leaves. Stops counting at that limit. */
-  #hasMore(top: number, max: number): boolean {
-    const pending = [top];
-    let leaves = 0;
-    while (pending.length > 0 && leaves <= max) {
-      const ref = must(pending.pop(), "a tree reference");
-      if (ref < 0) leaves += 1;
-      if (ref > 0) pending.push(refAt(this.#nodes.refs, 2 * ref + 1), refAt(this.#nodes.refs, 2 * ref));
-    }
-    return leaves > max;
   }
 }

@@ -14,10 +14,7 @@ import {
   WORDS_PER_ROW,
 } from "./rows.ts";
 
-/**
- * Changes are applied in runs of this size, so that the rows visited on the way down are still cached on the
- * way up.
- */
+/** Changes are applied in runs of this many, so that the rows a run visits stay in the CPU cache. */
 const RUN_LENGTH = 256;
 
 /**
@@ -25,15 +22,13 @@ const RUN_LENGTH = 256;
  *
  * Applying changes one at a time would stall on a cache miss at every level and hash each node separately.
  * Instead, a sorted run of changes descends together, one level at a time, so that the CPU can overlap the
- * memory loads. A node is inserted wherever two keys meet. On the way back up, nodes with fewer than two
- * leaves are collapsed (T-3) and the rest of each level is hashed in bulk.
+ * memory loads. If two keys end up in the same slot, a node is inserted there to separate them. On the way
+ * back up, nodes with fewer than two leaves are removed (T-3) and the rest of each level is hashed in bulk.
  *
  * T-6: the root depends only on the leaves, so an update is undone by applying the inverse changes.
  */
 export class Updater {
-  /**
-   * Receives the prefetched values so that the compiler cannot remove the loads. The value is meaningless.
-   */
+  /** Prefetched values are written here so that the compiler cannot optimise the loads away. */
   prefetchSink = 0;
 
   readonly #nodes: Rows;
@@ -57,10 +52,7 @@ export class Updater {
     this.#batch = new PairBatch(hasher);
   }
 
-  /**
-   * T-4: applies the changes at `indexes`, which must be in key hash order. Returns the inverse changes
-   * (T-6).
-   */
+  /** T-4: applies the changes at `indexes`, which must be in key hash order. Returns the inverse (T-6). */
   apply(changes: ChangeList, indexes: Uint32Array): ChangeList {
     // Swap buffers, because `changes` may be the inverse that the previous call returned.
     [this.#inverse, this.#previousInverse] = [this.#previousInverse, this.#inverse];
@@ -136,8 +128,8 @@ export class Updater {
   }
 
   /**
-   * Loads the rows of a level before they are needed. This tight loop keeps about ten loads in flight,
-   * compared with two or three in the main loop.
+   * Pulls a level's rows into the CPU cache. This tight loop overlaps about ten loads, the main loop only
+   * three.
    */
   #prefetch(from: number, end: number): void {
     const { refs, words } = this.#nodes;
@@ -152,10 +144,7 @@ export class Updater {
     this.prefetchSink = mixed;
   }
 
-  /**
-   * Applies a single change to an empty slot or a leaf. Returns false if the slot holds a different key and
-   * needs a node.
-   */
+  /** Applies one change to an empty slot or a leaf. Returns false if another key is there. */
   #applyAtSlot(slot: number, ref: number, change: number): boolean {
     const isRemoval = this.#removals[change] === 1;
     const isOther = ref < 0 && !this.#isKeyOf(toLeafRow(ref), change);
@@ -260,9 +249,7 @@ export class Updater {
 
 const INITIAL_VISITS = 1_024;
 
-/**
- * The slots that one run of an update visits, level by level, with the range of sorted changes below each.
- */
+/** The slots that one run visits, level by level, with the range of sorted changes below each. */
 class VisitList {
   slots = new Int32Array(0);
   /** The half-open range of changes below each slot. */
@@ -336,7 +323,7 @@ class PairBatch {
   }
 
   /**
-   * `words` and `bytes` are views of the same buffer. The two masks set the kind bit of each digest (T-2).
+   * Hashes the batch into `words`, which `bytes` also views. The masks mark digests as leaf or node (T-2).
    */
   flush(words: Uint32Array, bytes: Uint8Array, andMask: number, orMask: number): void {
     const count = this.#count;

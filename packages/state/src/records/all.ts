@@ -71,7 +71,7 @@ export const KEYSPACES = MANIFESTS.flatMap((it) => it.keyspaces);
 /** In ascending order, which is the order of the keyspaces in a store. */
 export const KEYSPACE_NUMBERS: readonly number[] = KEYSPACES.map((it) => it.number).sort((a, b) => a - b);
 
-/** L-1: keyspace numbers that must not be assigned again, so that old entries are never misread. */
+/** L-1: numbers of removed keyspaces. They are never assigned again, so old entries cannot be misread. */
 export const RETIRED_NUMBERS: readonly number[] = [27, 28, 104, 143];
 
 export const ENTITIES: readonly Entity[] = KEYSPACES.filter((it): it is Entity => "noun" in it);

@@ -25,7 +25,7 @@ export const certificateId = idSchema("cert");
 
 /** A standard's name without its version, such as `ISO 9001`. */
 export const standardCode = text(1, 32);
-/** Increases with each version of a code, such as 2015 then 2026. */
+/** Increases with each edition of a standard, such as 2015 then 2026. */
 export const standardVersion = integer(1, Number.MAX_SAFE_INTEGER);
 /** A material class such as `PA12`, and its unit of measure such as `mg`. */
 export const className = text(1, 32);
@@ -59,7 +59,7 @@ const accreditation = tuple({
   holder: acct,
   office: officeSchema,
   until: Nanos.schema,
-  /** Kept after `until`, so that expiry does not clear a suspension. */
+  /** Set during a suspension. Unlike `status`, it survives expiry, so the certificates stay FLAGGED. */
   suspendedAt: optional(Nanos.schema),
   status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
 });
@@ -70,7 +70,7 @@ export const accreditations = entity(keyspace("accreditations", 31, accreditatio
   linkIndex: 15,
 });
 
-/** The latest accreditation per standard, holder and office. At most one is in force. */
+/** The latest accreditation per standard, holder and `office` (certifier, auditor or laboratory). */
 export const accreditationHolders = keyspace(
   "accreditationHolders",
   36,
@@ -96,7 +96,7 @@ const programme = tuple({
   decidedAt: optional(Nanos.schema),
   /** The time of the last failed audit. */
   failedAt: optional(Nanos.schema),
-  /** A certifier cannot lift a suspension imposed by the standard's body. */
+  /** Who suspended the programme. A certifier cannot lift a suspension imposed by the standards body. */
   suspendedBy: optional(acct),
   status: choice(["APPLIED", "ACTIVE", "SUSPENDED", "ENDED", "LAPSED", "REVOKED"]),
 });
@@ -130,11 +130,7 @@ export type CertificateSubject = ValueOf<typeof certificateSubject>;
 
 const VALUES_MAX = 32;
 export const certificateValues = list(
-  tuple({
-    code: text(1, 32),
-    value: measureSchema,
-    unit: text(0, 16),
-  }),
+  tuple({ code: text(1, 32), value: measureSchema, unit: text(0, 16) }),
   0,
   VALUES_MAX,
 );
@@ -184,7 +180,7 @@ export const certificationManifest = {
     standard: "Publish versioned standards",
     accreditation: "Accredit certifiers, auditors and laboratories",
     programme: "Manage certified production programmes",
-    audit: "Record programme audits, or audit the block order",
+    audit: "Record programme audits, or audit the transaction order",
     certificate: "Issue certificates against a standard",
   },
   refusals: {
@@ -198,10 +194,14 @@ export const certificationManifest = {
     AUDIT_PROGRAMME_MISMATCH: [203, "Audit is for another programme", "Use an audit of this programme."],
     AUDIT_FAILED: [204, "Audit failed, or a later audit did", "Pass a new audit."],
     AUDIT_TOO_OLD: [205, "Audit is older than the standard allows", "Pass a new audit."],
-    AUDIT_NOT_NEW: [206, "Audit predates the programme's last decision", "Pass a new audit."],
+    AUDIT_NOT_NEW: [206, "Audit predates the last certification or capacity increase", "Pass a new audit."],
     AUDIT_MISSING: [207, "This change requires an audit", "Include the id of a passed audit."],
     CAPACITY_BELOW_USED: [208, "Capacity is below the quantity already used", "Choose a higher capacity."],
-    CAPACITY_EXCEEDED: [209, "Programme has too little capacity left", "Register less, or have it raised."],
+    CAPACITY_EXCEEDED: [
+      209,
+      "Programme has too little capacity left",
+      "Register less, or raise the capacity.",
+    ],
     PROGRAMME_MISMATCH: [210, "Material does not match the programme", "Check its class and unit."],
     NOT_IN_PERIOD: [211, "Outside the programme's period", "Check the programme's `from` and `to`."],
     LIST_FULL: [212, "List has reached its maximum length", "Remove an item or use fewer."],

@@ -34,7 +34,7 @@ export const engineManifest = {
       "Sign with a current, registered key.",
     ],
     NOT_DELEGATED: [8, "Sender has no delegation from this participant", "Get one, or omit `for`."],
-    SUSPENDED: [9, "Participant is suspended", "Contact its registrar. Few operations remain available."],
+    SUSPENDED: [9, "Participant is suspended", "Ask its registrar to reinstate it."],
     CLOSED: [10, "Account is closed", "Use an open account."],
     SESSION_OVER: [11, "Session has expired or was revoked", "Grant a new session."],
     KIND_NOT_ACTIVE: [12, "Operation is not active yet", "Wait until its ledger version is activated."],
@@ -63,7 +63,7 @@ export const engineManifest = {
     ],
     DUPLICATE: [33, "Record or value already exists", "Use the existing one, or remove the duplicate."],
     KEY_USED: [34, "Key has already been registered", "Generate a new key. Keys cannot be reused."],
-    KEY_UNFIT: [35, "Key is not a valid public key", "Generate a new key with the required algorithm."],
+    KEY_INVALID: [35, "Key is not a valid public key", "Generate a new key with the required algorithm."],
     POSSESSION_UNPROVEN: [36, "Proof of possession is invalid", "Sign the proof with the new key."],
   },
 } as const satisfies Manifest;

@@ -1,7 +1,4 @@
-/**
- * G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
- * are part of the wire format: never change or reuse one.
- */
+/** Governance records: actions, proposals, votes, the list of arbiters and deposited evidence. */
 import {
   Amount,
   binary,
@@ -30,6 +27,9 @@ import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { type ParameterName, parameterValueSchema } from "./parameters.ts";
+
+// G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
+// are part of the wire format: never change or reuse one.
 
 const participant = { participant: acct } as const;
 const currency = { currency: currencyCode } as const;
@@ -68,7 +68,7 @@ export interface ActionRule {
   readonly threshold: "quorum" | "majority";
   /** The parameter holding the delay from passing to execution. Without one, execution is immediate. */
   readonly delay: (ParameterName & `${string}Delay`) | undefined;
-  /** Whether members can veto the action. */
+  /** G-3: whether verified participants ("members") can veto the action with `proposal.memberVote`. */
   readonly veto: boolean;
 }
 
@@ -130,8 +130,6 @@ export function openProposalKey(action: Action): { readonly action: number; read
   return { action: ACTION_KINDS[action.kind][0], target: targetOf(action) };
 }
 
-// Governance records: proposals, votes, the arbiter roster and deposited evidence.
-
 export const ARBITERS_MAX = 256;
 
 /** The participants that orders may name as arbiter, sorted by id. Absent if there are none. */
@@ -150,11 +148,11 @@ const proposal = tuple({
   executesAt: optional(Nanos.schema),
   /** Validators' votes, by participant, so that rotating a key does not add a vote. */
   votes: list(vote, 0, VALIDATORS_MAX),
-  /** Members' votes, one per legal entity, for actions that can be vetoed. */
+  /** Counts of `proposal.memberVote` votes, one per legal entity. They can veto some actions (G-3). */
   membersFor: countSchema,
   membersAgainst: countSchema,
   status: choice(PROPOSAL_STATUSES),
-  /** G-3: only participants verified before this time can vote as members. */
+  /** G-3: only participants verified before this time can send `proposal.memberVote`. */
   openedAt: Nanos.schema,
 });
 export type Proposal = ValueOf<typeof proposal>;
@@ -196,10 +194,14 @@ export const governanceManifest = {
     evidence: "Submit evidence of double signing",
   },
   refusals: {
-    NOT_A_VALIDATOR: [1000, "Participant does not operate a validator", "Use a validator's operator."],
+    NOT_A_VALIDATOR: [1000, "Participant does not operate a validator", "Send it as a validator's operator."],
     NOT_ENOUGH_VOTES: [1001, "Proposal no longer has enough votes", "Open a new proposal."],
     NOT_VETOABLE: [1002, "Members cannot veto this kind of proposal", "Only validators vote on it."],
-    ALREADY_VALIDATOR: [1003, "Legal entity already operates a validator", "Use another participant."],
+    ALREADY_VALIDATOR: [
+      1003,
+      "Legal entity already operates a validator",
+      "Choose another legal entity, or wait for a pending key rotation to finish.",
+    ],
     LAST_VALIDATOR: [1004, "Cannot remove the last validator", "Add another validator first."],
     PARAMETER_OUT_OF_BOUNDS: [1005, "Parameter value is out of bounds", "See docs/reference/operations.md."],
     PARAMETERS_CONFLICT: [1006, "Value conflicts with another parameter", "Change that parameter first."],

@@ -66,7 +66,7 @@ const participantSchema = tuple({
   /** ISO 3166-1 alpha-2 code. */
   country: text(2, 2),
   key: publicKey,
-  /** The key before the last rotation. It may object until `previousKeyUntil`. */
+  /** The key before the last rotation. Until `previousKeyUntil` it can send `participant.object` (I-6). */
   previousKey: optional(publicKey),
   previousKeyUntil: optional(Nanos.schema),
   recoveryKey: optional(publicKey),
@@ -84,18 +84,18 @@ const participantSchema = tuple({
   suspendedUntil: optional(Nanos.schema),
   /** The registrar cannot suspend the participant again until after this time. */
   suspensionBarredUntil: optional(Nanos.schema),
-  /** The number of open objects, capped by `openObjectsMax`. */
+  /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
   openObjects: countSchema,
-  /** Sessions from an earlier generation are revoked. */
+  /** Incremented to revoke all sessions at once: a session is valid only while its `generation` matches. */
   sessionGeneration: countSchema,
   recovery: optional(recovery),
   /** No new recovery can start until after this time. */
   recoveryBarredUntil: optional(Nanos.schema),
-  /** The number of balance entries. */
+  /** The number of currencies in which the participant has a balance. Must be zero to close the account. */
   balances: countSchema,
-  /** The number of entities that pay or rely on this participant. Must be zero to close. */
+  /** How many records need this account, such as holds payable to it. Must be zero to close the account. */
   dependents: countSchema,
-  /** When the participant was first verified. It may vote on proposals opened after that (G-3). */
+  /** When the participant was first verified. It can vote to veto proposals opened after that (G-3). */
   memberSince: optional(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
@@ -134,13 +134,13 @@ const machineSchema = tuple({
   key: publicKey,
   parent: optional(idSchema("mach")),
   calibratedUntil: optional(Nanos.schema),
-  /** The number of running jobs. Must be zero for key rotation, transfer and retirement. */
+  /** The number of jobs that have not ended. Must be zero for key rotation, transfer and retirement. */
   openJobs: countSchema,
-  /** The recipient of an open transfer offer. */
+  /** The participant that the machine is currently offered to. */
   offer: optional(acct),
   status: choice(MACHINE_STATUSES),
 });
-export type Equipment = ValueOf<typeof machineSchema>;
+export type Machine = ValueOf<typeof machineSchema>;
 export const machines = entity(keyspace("machines", 22, idSchema("mach"), machineSchema), {
   noun: "machine",
   columns: ["model", "serial", "status", "owner"],
@@ -159,7 +159,7 @@ const SCOPE_OPS_MAX = 32;
 const SCOPE_OBJECTS_MAX = 32;
 const SCOPE_LIMITS_MAX = 16;
 
-/** L-8: the scope of a session or delegation: operations, objects and a spending limit per currency. */
+/** L-8: what a session or delegation may do: its operations, the ids they may touch, and spending limits. */
 export const scopeFields = {
   ops: list(integer(1, 65_535), 1, SCOPE_OPS_MAX),
   objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
@@ -181,7 +181,7 @@ export const sessions = entity(keyspace("sessions", 23, idSchema("sess"), sessio
   noun: "session",
 });
 
-/** There is at most one delegation per (from, to) pair. */
+/** Keyed by delegator (`from`) and delegate (`to`), so each pair has at most one delegation. */
 const delegationSchema = tuple({
   id: idSchema("dlgt"),
   /** False while the delegation is only offered. */
@@ -190,7 +190,7 @@ const delegationSchema = tuple({
 });
 export const delegations = keyspace("delegations", 24, tuple({ from: acct, to: acct }), delegationSchema);
 
-/** A statement by one participant about another. A VALID credential past `until` is expired. */
+/** A statement by one participant about another. It expires after `until`, though `status` stays VALID. */
 const credentialSchema = tuple({
   issuer: acct,
   subject: acct,
@@ -206,7 +206,6 @@ export const credentials = entity(keyspace("credentials", 25, idSchema("cred"), 
 type NewParticipant = Pick<Participant, "legalDigest" | "name" | "country" | "key" | "status"> &
   Partial<Pick<Participant, "recoveryKey" | "roles" | "registrar" | "memberSince">>;
 
-/** Builds the initial record of a participant, for genesis or registration. */
 export function newParticipant(fields: NewParticipant): Participant {
   return {
     legalDigest: fields.legalDigest,
@@ -256,6 +255,10 @@ export const identityManifest = {
     CONSENT_UNPROVEN: [103, "The other party's consent is invalid", "Have it sign a new consent."],
     KEY_MISMATCH: [104, "Key differs from the one on record", "Read the record and use the key it names."],
     MACHINE_BUSY: [105, "Machine has open jobs", "Close or abort its jobs first."],
-    STILL_OPEN: [106, "Account is still in use", "Clear its balances, open records and offices first."],
+    STILL_OPEN: [
+      106,
+      "Account is still in use",
+      "Empty its balances and end its unfinished records and any validator, arbiter or currency duties.",
+    ],
   },
 } as const satisfies Manifest;

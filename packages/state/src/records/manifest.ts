@@ -20,11 +20,11 @@ interface EntityOptions<Field = string> {
   readonly noun: string;
   /** The API path segment. Defaults to the keyspace name. */
   readonly path?: string;
-  /** The fields that `list` shows. Set only if the API lists the entity. */
+  /** The fields that the CLI's `list` command shows. Set only if the API lists the entity. */
   readonly columns?: readonly Field[];
   /**
-   * N-48: a permanent number in the node's link index. If set, the node generates the entity's routes, with
-   * filters by related id and by status.
+   * N-48: the entity's permanent number in the node's index of links between records. If set, the node
+   * generates API routes for the entity, with filters by related id and by status.
    */
   readonly linkIndex?: number;
 }

@@ -31,11 +31,11 @@ const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
 
 const lot = tuple({
   owner: acct,
-  /** The registrant, or for a merged lot the merging owner and all producers of its parents. Sorted by id. */
+  /** Who registered the lot. For a merged lot, who merged it and its parents' producers. Sorted by id. */
   producers: list(acct, 1, PRODUCERS_MAX),
   class: className,
   unit: unitName,
-  /** B-1: registered = left + consumed + moved + lost, and reserved ≤ left. */
+  /** B-1: registered = left + consumed + moved (to other lots) + lost, and reserved ≤ left. */
   registered: Quantity.schema,
   left: Quantity.schema,
   reserved: Quantity.schema,
@@ -72,7 +72,7 @@ export const materialsManifest = {
   refusals: {
     QUANTITY_ZERO: [300, "Quantity is zero", "Use a positive quantity."],
     QUANTITY_EXCEEDED: [301, "Quantity exceeds what is available", "Use a smaller quantity."],
-    LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class and unit."],
+    LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit and programme."],
     LOT_RESERVED: [303, "Part of the lot is reserved for a job", "Wait until the job ends."],
     LOT_ALREADY_USED: [304, "Lot has already been used", "Only an unused lot can be withdrawn."],
     TERMS_CHANGED: [305, "Terms differ from the current offer", "Read the offer again and accept its terms."],

@@ -39,20 +39,11 @@ function duration(
   [min, max]: readonly [bigint, bigint],
   by: ChangedBy = "params.set",
 ): DurationParameter {
-  return {
-    number,
-    unit: "nanos",
-    defaultValue: Nanos.of(defaultValue),
-    min: Nanos.of(min),
-    max: Nanos.of(max),
-    by,
-  };
+  const bounds = { min: Nanos.of(min), max: Nanos.of(max) };
+  return { number, unit: "nanos", defaultValue: Nanos.of(defaultValue), ...bounds, by };
 }
 
-/**
- * How long consensus remembers a transaction. Validity periods must be shorter, or a transaction could run
- * twice.
- */
+/** How long consensus remembers a transaction. A transaction valid for longer could run twice. */
 export const TIMESTAMP_TTL: Nanos = Nanos.of(5n * MINUTE);
 
 /** L-9: the length of the sliding window over which quotas are counted. */
@@ -60,7 +51,7 @@ export const QUOTA_PERIOD: Nanos = Nanos.of(20n * SECOND);
 
 export const PARAMETERS = {
   // Transactions: 1 to 19.
-  /** The maximum time from `at` to `validUntil`. */
+  /** The maximum time from a transaction's `at` to its `validUntil`. */
   window: duration(1, 4n * MINUTE, [10n * SECOND, 4n * MINUTE]),
   /** How far a sender's clock may be ahead of consensus time. */
   skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
@@ -136,7 +127,6 @@ export function parameterOf(name: ParameterName): Parameter {
   return PARAMETERS[name];
 }
 
-/** A parameter value as stored in the state. */
 export const parameterValueSchema = variant({
   number: [1, { value: countSchema }],
   nanos: [2, { value: Nanos.schema }],
@@ -158,15 +148,13 @@ export function isParameterValue(name: ParameterName, stored: StoredParameter): 
   return stored.value >= parameter.min && stored.value <= parameter.max;
 }
 
-assert(
-  new Set(PARAMETER_NAMES.map((name) => parameterOf(name).number)).size === PARAMETER_NAMES.length,
-  "parameter numbers must be unique",
-);
+const NUMBERS = new Set(PARAMETER_NAMES.map((name) => parameterOf(name).number));
+assert(NUMBERS.size === PARAMETER_NAMES.length, "parameter numbers must be unique");
 for (const name of PARAMETER_NAMES) {
   const { defaultValue, min, max } = parameterOf(name);
   assert(defaultValue >= min && defaultValue <= max, `the default of ${name} must be within its bounds`);
 }
-// L-4: replay markers expire after TIMESTAMP_TTL, so no transaction may stay valid for longer.
+// L-4: replay protection lasts for TIMESTAMP_TTL, so no transaction may stay valid for longer.
 assert(
   PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL,
   "the maximum window plus the maximum skew must not exceed TIMESTAMP_TTL",
@@ -183,13 +171,12 @@ interface Constraint {
 }
 
 const CONSTRAINTS: readonly Constraint[] = [
-  // L-4: a transaction that outlived its replay marker could run twice.
   { name: "window + skew ≤ timestamp TTL", holds: (get) => get("window") + get("skew") <= TIMESTAMP_TTL },
   { name: "windowMin ≤ windowMax", holds: (get) => get("windowMin") <= get("windowMax") },
   // Otherwise no order or RFQ could be placed.
   { name: "windowMax ≤ deadlineMax", holds: (get) => get("windowMax") <= get("deadlineMax") },
   { name: "revealMin ≤ deadlineMax", holds: (get) => get("revealMin") <= get("deadlineMax") },
-  // The second stage of a recovery must be the slower one, because only the recovery key can stop it.
+  // Overruling an objection must not shorten the wait: the owner needs time to fetch the offline recovery key.
   {
     name: "recoveryDelay ≤ recoverySecondDelay",
     holds: (get) => get("recoveryDelay") <= get("recoverySecondDelay"),

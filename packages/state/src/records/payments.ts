@@ -37,7 +37,7 @@ export const currencies = entity(keyspace("currencies", 50, currencyCode, curren
 
 const balance = tuple({
   free: Amount.schema,
-  /** The total remaining in this account's holds. */
+  /** The total remaining in this account's holds. It is not part of `free` and cannot be spent. */
   held: Amount.schema,
   /** The digest of the legal order that froze the account, if any. */
   frozen: optional(digestSchema),
@@ -50,7 +50,7 @@ export const balances = keyspace("balances", 51, tuple({ account: acct, currency
 const holdOwner = variant({
   /** An entity of another module, such as an order. Only that module moves the money. */
   object: [1, { id: binary(20) }],
-  /** Created by `pay.hold`. The releaser pays the payee. */
+  /** Created by `pay.hold`. The releaser decides how much of the money goes to the payee. */
   parties: [2, { releaser: acct, payee: acct }],
   /** Created by `pay.redeem`. Waits for the issuer to pay out. */
   redemption: [3, { issuer: acct, payout: digestSchema }],
@@ -69,16 +69,8 @@ export type Hold = ValueOf<typeof hold>;
 export const holds = entity(keyspace("holds", 52, idSchema("hold"), hold), { noun: "hold" });
 
 export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
-  const zero = Amount.of(0);
-  return {
-    issuer,
-    decimals,
-    supply: zero,
-    attested: zero,
-    attestedUntil: Nanos.of(0n),
-    attestor,
-    paused: false,
-  };
+  const [supply, attested] = [Amount.of(0), Amount.of(0)];
+  return { issuer, decimals, supply, attested, attestedUntil: Nanos.of(0n), attestor, paused: false };
 }
 
 export const paymentsManifest = {

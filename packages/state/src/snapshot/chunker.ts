@@ -51,7 +51,7 @@ export interface ChunkLimits {
 /** A subtree that fits in one chunk. */
 interface SmallSubtree {
   readonly kind: "small";
-  /** The digest at `depth`. A single leaf has the same digest at every depth. */
+  /** The digest of the subtree when rooted at `depth`. A single leaf has the same digest at every depth. */
   readonly digest: Digest;
   readonly depth: number;
   readonly leaves: number;
@@ -59,7 +59,7 @@ interface SmallSubtree {
   readonly first: Uint8Array;
 }
 
-/** A node above the chunks. An undefined child is an empty subtree. */
+/** A subtree too large for one chunk. An undefined child is an empty subtree. */
 interface LargeSubtree {
   readonly kind: "large";
   readonly digest: Digest;
@@ -71,7 +71,7 @@ interface LargeSubtree {
 
 type Subtree = SmallSubtree | LargeSubtree;
 
-/** A finished left subtree whose right sibling is still open. Their parent is at depth `splitsAt`. */
+/** A finished left subtree whose right sibling is still being read. Their parent is at depth `splitsAt`. */
 interface PendingSubtree {
   readonly part: Subtree;
   readonly splitsAt: number;

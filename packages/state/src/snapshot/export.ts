@@ -2,8 +2,8 @@
  * T-11: creates and serves snapshots. A snapshot is a copy of the state at one height, kept in a separate
  * store in key hash order, so that peers can download it while the chain advances.
  *
- * The copy is made in small steps from a pinned view, and blocks can execute between steps. The head is
- * written last, so an interrupted copy is never mistaken for a snapshot.
+ * The copy is made in small steps from a point-in-time view, and blocks can execute between steps. The head
+ * (height and root) is written last, so an interrupted copy is never mistaken for a snapshot.
  */
 import {
   compareBytes,
@@ -123,10 +123,7 @@ function* planChunks(hasher: Hasher, copy: SnapshotStore, { limits, entriesPerSt
   return { root, chunks: writes };
 }
 
-/**
- * Copies one recent-transaction list per step. Returns the height of the first list that does not match its
- * digest.
- */
+/** Copies one recent-transaction list per step. Returns the height of the first damaged list, if any. */
 function* copyLists(
   chain: ChainHasher,
   from: PinnedReader,

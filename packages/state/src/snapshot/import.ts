@@ -3,8 +3,8 @@
  * certificate.
  *
  * Each verified chunk is written atomically with the import's progress, so the import resumes after a crash.
- * After the last chunk, the `recent` entries name the transaction lists still to fetch (L-13). The head is
- * written last. Rejected input changes nothing, so the caller can try another peer.
+ * After the last chunk, the importer fetches the transaction lists whose digests are in the `recent` keyspace
+ * (L-13), then writes the height and root. Rejected input changes nothing, so another peer can be tried.
  */
 
 import {
@@ -39,7 +39,7 @@ import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./c
 
 export type ImportCode =
   | ChunkCode
-  /** The store already has a state or stray entries. */
+  /** The store already has a state or part of one. */
   | "IMPORT_NOT_EMPTY"
   /** The store has an unfinished import of a different height or root. */
   | "IMPORT_OTHER"

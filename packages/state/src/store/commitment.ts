@@ -11,7 +11,7 @@ export interface Commitment {
   update(writes: readonly Write[]): Digest;
 }
 
-/** A commitment backed by the Merkle tree, which holds the hashes of keys and values. */
+/** Computes the state root with the Merkle tree, which holds the hashes of keys and values. */
 export class TreeCommitment implements Commitment {
   readonly tree: StateTree;
   private readonly hasher: Hasher;

@@ -12,7 +12,7 @@ import { assert, copyBytes, encodeTo, type Schema, Writer } from "@touchmark/cor
 const INITIAL_BUCKETS = 64;
 const INITIAL_WORDS = 1_024;
 const BYTES_PER_WORD = 4;
-/** Each row starts with the key's index and its length in bytes. */
+/** Each key is stored as a row of 32-bit words. The first two hold its index and its length in bytes. */
 const HEADER_WORDS = 2;
 
 /** Two 32-bit words that must not be predictable from outside the process. */
@@ -83,7 +83,6 @@ export class KeyTable {
   /** Two words per bucket: the hash and the row offset. Offsets start at 1, so 0 marks an empty bucket. */
   #buckets = new Uint32Array(2 * INITIAL_BUCKETS);
   #rows = new Uint32Array(INITIAL_WORDS);
-  /** A byte view of `#rows`. */
   #bytes = new Uint8Array(this.#rows.buffer);
   #rowsEnd = 1;
   /** The row offset of each index. */

@@ -32,9 +32,9 @@ class Table {
   lastIndex = -1;
   /** Incremented by every write and every rollback. */
   revision = 0;
-  /** The index of each entry written in this block, mapped to whether the store has that entry. */
+  /** Maps the index of each entry written in this block to whether the entry already exists in the store. */
   readonly changed = new Map<number, boolean>();
-  /** The indexes of the entries that this block loaded for the first time. */
+  /** The indexes of entries first loaded in this block. `evict` drops their decoded values. */
   firstLoads: number[] = [];
 
   constructor(space: Pick<Keyspace<unknown, unknown>, "value">) {
@@ -50,7 +50,6 @@ export class Overlay implements StateView {
   private readonly tables: (Table | undefined)[] = [];
   private readonly journal: UndoRecord[] = [];
   private readonly lookupKey: KeyBytes;
-  /** Whether the cache has ever been full. */
   private hasBeenFull = false;
 
   constructor(reader: Reader, cacheSize: number = DEFAULT_CACHE_SIZE, secret: HashSecret = NO_SECRET) {
@@ -117,8 +116,7 @@ export class Overlay implements StateView {
    * Evicts entries. Call between blocks, after the store has all writes.
    *
    * Once the cache has been full, an entry stays decoded only if a second block reads it. Most entries of a
-   * large ledger are read rarely, and medium-lived objects are the most expensive to garbage-collect (ADR
-   * 25).
+   * large ledger are read rarely, and keeping them for a while makes garbage collection expensive (ADR 25).
    */
   evict(): void {
     const young = this.tables.reduce((sum, table) => sum + (table?.entries.size ?? 0), 0);
@@ -194,7 +192,7 @@ function writesOf({ space, entries, changed }: Table): readonly Write[] {
   }));
 }
 
-/** The largest number of keys for which a rank and an index fit in one double. */
+/** The most keys for which a four-byte key prefix and the key's index fit exactly in one double. */
 const PRESORT_MAX = 0x10_0000;
 
 /**

@@ -22,7 +22,7 @@ export interface StoredEntry {
 
 /**
  * Read access to a key-value store. It is synchronous, because execution never waits in the middle of a
- * block. Neither side may modify the returned bytes.
+ * block. Neither the store nor the caller may modify the returned bytes.
  */
 export interface Reader {
   /** `key` includes the keyspace number. */
@@ -43,12 +43,11 @@ export interface PinnedReader extends Reader {
 
 /** A store that can be the source or the destination of a snapshot. */
 export interface SnapshotStore extends Store {
-  /** Starts at `from`, inclusive. */
+  /** Returns only the entries whose key is `from` or greater. */
   entries(number: number, from?: Uint8Array): Iterable<StoredEntry>;
   pin(): PinnedReader;
 }
 
-/** An in-memory store. */
 export class MemoryStore implements SnapshotStore, PinnedReader {
   private readonly values = new Map<string, Uint8Array>();
 

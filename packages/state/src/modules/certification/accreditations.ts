@@ -1,21 +1,23 @@
 /**
- * Q-2: accreditations record who may certify, audit or test under a standard.
- *
- * Findings made under a suspended or revoked accreditation stop counting, although their records do not
- * change. A suspension therefore outlasts expiry, and the standards body can still reinstate or revoke an
- * expired accreditation.
+ * Q-1: each standard belongs to the standards body that published it. New programmes need its current
+ * version. Existing programmes continue after their version is superseded or withdrawn.
  */
 import { digestSchema, type Id, Nanos } from "@touchmark/core";
-import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { fromNow } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
 import {
   type Accreditation,
   accreditationHolders,
   accreditationId,
   accreditations,
   officeSchema,
+  type Standard,
+  standardCode,
+  standardCodes,
   standardId,
   standards,
+  standardVersion,
 } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -24,9 +26,90 @@ import {
   isEligibleFor,
   openObject,
   requireIndependent,
+  requireRole,
   requireVerified,
 } from "../identity/guards.ts";
 import { requireStandardsBody } from "./standing.ts";
+
+const versionFields = { version: standardVersion, digest: digestSchema, auditMaxAge: Nanos.schema } as const;
+
+const standardPublished = event("standard.published", 200, {
+  standard: standardId,
+  body: acct,
+  code: standardCode,
+  ...versionFields,
+});
+const standardSuperseded = event("standard.superseded", 201, { standard: standardId, by: standardId });
+const standardWithdrawn = event("standard.withdrawn", 202, { standard: standardId });
+
+function addStandard(ctx: Context, fields: Omit<Standard, "body" | "status">): Id<"stnd"> {
+  const standard = ctx.newId("stnd");
+  const body = ctx.acting;
+  ctx.put(standards, standard, { ...fields, body, status: "CURRENT" });
+  ctx.put(standardCodes, fields.code, standard);
+  ctx.emit(standardPublished, { standard, body, ...fields });
+  return standard;
+}
+
+export const publishStandard = operation({
+  name: "standard.publish",
+  number: 200,
+  fields: { code: standardCode, ...versionFields },
+  who: "A standards body",
+  description: "Publish a standard under an unused code. The code belongs to you permanently.",
+  events: [standardPublished],
+  since: 1,
+  run(ctx, { code, version, digest, auditMaxAge }) {
+    requireRole(ctx, ctx.acting, "standards");
+    check(ctx.get(standardCodes, code) === undefined, "DUPLICATE");
+    addStandard(ctx, { code, version, digest, auditMaxAge });
+  },
+});
+
+export const supersedeStandard = operation({
+  name: "standard.supersede",
+  number: 201,
+  fields: { standard: standardId, ...versionFields },
+  who: "The standards body that published the standard",
+  description:
+    "Replace the current version of a standard with a higher version. Existing programmes continue under the old one.",
+  codes: ["VERSION_NOT_HIGHER"],
+  events: [standardPublished, standardSuperseded],
+  objects: (fields) => [fields.standard],
+  since: 1,
+  run(ctx, { standard: id, version, digest, auditMaxAge }) {
+    const standard = requireStandardsBody(ctx, id);
+    check(standard.status === "CURRENT", "WRONG_STATUS");
+    if (version <= standard.version) refuse("VERSION_NOT_HIGHER", { version: standard.version });
+    ctx.put(standards, id, { ...standard, status: "SUPERSEDED" });
+    const by = addStandard(ctx, { code: standard.code, version, digest, auditMaxAge });
+    ctx.emit(standardSuperseded, { standard: id, by });
+  },
+});
+
+export const withdrawStandard = operation({
+  name: "standard.withdraw",
+  number: 202,
+  fields: { standard: standardId },
+  who: "The standards body that published the standard",
+  description:
+    "Withdraw a current or superseded version of a standard. No new accreditations, programmes or certificates can use it.",
+  events: [standardWithdrawn],
+  objects: (fields) => [fields.standard],
+  since: 1,
+  run(ctx, { standard: id }) {
+    const standard = requireStandardsBody(ctx, id);
+    check(standard.status !== "WITHDRAWN", "WRONG_STATUS");
+    ctx.put(standards, id, { ...standard, status: "WITHDRAWN" });
+    ctx.emit(standardWithdrawn, { standard: id });
+  },
+});
+
+// Q-2: accreditations record who may certify, audit or test under a standard.
+//
+// Audits and certificates stop counting while the accreditation behind them is suspended or revoked. They
+// outlive the accreditation, so a suspension stays in effect after it expires, and the standards body can
+// still lift the suspension or revoke the accreditation.
 
 const grantFields = {
   standard: standardId,
@@ -53,7 +136,7 @@ export const accreditationExpires = timer({
   name: "accreditation.expires",
   number: 200,
   fields: { accreditation: accreditationId },
-  guard: "Mark an active or suspended accreditation as expired. A suspension stays on record.",
+  description: "Mark an active or suspended accreditation as expired. A suspension stays on record.",
   events: [accreditationExpired],
   run(ctx, { accreditation: id }) {
     expire(ctx, id, ctx.require(accreditations, id));
@@ -70,9 +153,9 @@ export const grant = operation({
   name: "accreditation.grant",
   number: 210,
   fields: grantFields,
-  who: "The standard's body",
-  guard:
-    "Accredit a certifier, auditor or laboratory for at most accreditationMax. The holder must be verified, independent of you, have the matching role and not already hold this accreditation.",
+  who: "The standards body that published the standard",
+  description:
+    "Accredit a certifier, auditor or laboratory until `until`, which must be within the `accreditationMax` parameter from now. The holder must be verified, independent of you and not already accredited for this. Certifiers and auditors need the role of that name.",
   codes: ["STANDARD_NOT_CURRENT"],
   events: [accreditationGranted, accreditationExpired],
   objects: (fields) => [fields.standard],
@@ -84,7 +167,7 @@ export const grant = operation({
     requireVerified(ctx, holder);
     check(isEligibleFor(ctx, holder, office, ctx.now), "ROLE_MISSING");
     requireIndependent(ctx, ctx.acting, holder);
-    check(!isAlreadyAccredited(ctx, { standard: id, holder, office }), "DUPLICATE");
+    expireOrRefuseExisting(ctx, { standard: id, holder, office });
     check(until <= fromNow(ctx, "accreditationMax"), "DEADLINE_OUT_OF_BOUNDS");
     openObject(ctx, ctx.acting);
     const accreditation = ctx.newId("accr");
@@ -98,24 +181,23 @@ export const grant = operation({
 
 type HolderKey = Pick<Accreditation, "standard" | "holder" | "office">;
 
-/** A suspended accreditation counts too, since granting a second one would bypass the suspension. */
-function isAlreadyAccredited(ctx: Context, key: HolderKey): boolean {
+/** Refuses if the holder's last accreditation is active or suspended, and expires it if it is overdue. */
+function expireOrRefuseExisting(ctx: Context, key: HolderKey): void {
   const id = ctx.get(accreditationHolders, key);
-  if (id === undefined) return false;
+  if (id === undefined) return;
   const record = ctx.require(accreditations, id);
-  if (!isLive(record)) return false;
-  if (ctx.now <= record.until) return true;
-  // It has expired, but its timer is deferred to a later block (L-11). Expire it now, before it is replaced.
+  if (!isActiveOrSuspended(record)) return;
+  check(ctx.now > record.until, "DUPLICATE");
+  // The expiry timer is running late (L-11). Do its work now, before the accreditation is replaced.
   ctx.cancelTimer(accreditationExpires, record.until, { accreditation: id });
   expire(ctx, id, record);
-  return false;
 }
 
-function isLive({ status }: Accreditation): boolean {
+function isActiveOrSuspended({ status }: Accreditation): boolean {
   return status === "ACTIVE" || status === "SUSPENDED";
 }
 
-/** Returns the accreditation if the acting participant is the body of its standard. */
+/** Returns the accreditation if the acting participant is the body that published its standard. */
 function requireGrantedAccreditation(ctx: Context, id: Id<"accr">): Accreditation {
   const record = ctx.require(accreditations, id);
   requireStandardsBody(ctx, record.standard);
@@ -126,8 +208,8 @@ export const suspend = operation({
   name: "accreditation.suspend",
   number: 211,
   fields: { accreditation: accreditationId, reason: digestSchema },
-  who: "The standard's body",
-  guard: "Suspend an active accreditation. Certificates issued under it are flagged.",
+  who: "The standards body that published the standard",
+  description: "Suspend an active accreditation. Certificates issued under it get the status FLAGGED.",
   events: [accreditationSuspended],
   objects: (fields) => [fields.accreditation],
   since: 1,
@@ -143,9 +225,9 @@ export const reinstate = operation({
   name: "accreditation.reinstate",
   number: 212,
   fields: { accreditation: accreditationId },
-  who: "The standard's body",
-  guard:
-    "Lift the suspension of an accreditation. If it has expired in the meantime, it stays expired but its certificates are no longer flagged.",
+  who: "The standards body that published the standard",
+  description:
+    "Lift the suspension of an accreditation. If it has expired in the meantime, it stays expired but its certificates are no longer FLAGGED.",
   events: [accreditationReinstated],
   objects: (fields) => [fields.accreditation],
   since: 1,
@@ -163,16 +245,16 @@ export const revoke = operation({
   name: "accreditation.revoke",
   number: 213,
   fields: { accreditation: accreditationId, reason: digestSchema },
-  who: "The standard's body",
-  guard:
-    "Revoke an accreditation permanently, even if it has expired. Certificates issued under it are flagged.",
+  who: "The standards body that published the standard",
+  description:
+    "Revoke an accreditation permanently, even if it has expired. Certificates issued under it get the status FLAGGED.",
   events: [accreditationRevoked],
   objects: (fields) => [fields.accreditation],
   since: 1,
   run(ctx, { accreditation: id, reason }) {
     const record = requireGrantedAccreditation(ctx, id);
     check(record.status !== "REVOKED", "WRONG_STATUS");
-    if (isLive(record)) {
+    if (isActiveOrSuspended(record)) {
       ctx.cancelTimer(accreditationExpires, record.until, { accreditation: id });
       closeObject(ctx, ctx.acting);
     }

@@ -2,7 +2,9 @@
  * Q-4: a certificate is a pass or fail verdict on one entity by an accredited certifier or laboratory. Its
  * status (VALID, FLAGGED, EXPIRED or REVOKED) is not stored: `certificateStatus` derives it.
  */
+
 import { digestSchema, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
+import { requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
@@ -22,10 +24,10 @@ import { acct, machines } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { CERTIFICATES_MAX, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
-import { requireAccredited, requireDistinct, requireIndependent } from "../identity/guards.ts";
+import { requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
-import { certified } from "../unit-lifecycle/unit-events.ts";
 import { requireStandardsBody } from "./standing.ts";
 
 const certificateIssued = event("certificate.issued", 230, {
@@ -56,7 +58,7 @@ export const issue = operation({
     until: optional(Nanos.schema),
   },
   who: "An accredited certifier or laboratory",
-  guard:
+  description:
     "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn.",
   codes: ["NOT_ACCREDITED", "STANDARD_NOT_CURRENT", "LIST_FULL"],
   events: [certificateIssued, certified],
@@ -82,8 +84,8 @@ export const revoke = operation({
   name: "certificate.revoke",
   number: 231,
   fields: { certificate: certificateId, reason: digestSchema },
-  who: "The certificate's issuer or the standard's body",
-  guard: "Revoke a certificate permanently.",
+  who: "The certificate's issuer or the standards body",
+  description: "Revoke a certificate permanently.",
   events: [certificateRevoked],
   objects: (fields) => [fields.certificate],
   since: 1,
@@ -120,7 +122,9 @@ function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct
   }
 }
 
-/** Links the certificate to its lot (for splits and merges) or unit (for the check before shipping). */
+/**
+ * Lists the certificate on its lot, for splits and merges to inherit, or on its unit, for shipping checks.
+ */
 function attachCertificate(
   ctx: Context,
   { subject, verdict: result }: Pick<Certificate, "subject" | "verdict">,

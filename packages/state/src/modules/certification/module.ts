@@ -2,22 +2,20 @@ import type { Module } from "../../engine/module.ts";
 import * as accreditations from "./accreditations.ts";
 import * as certificates from "./certificates.ts";
 import * as programmes from "./programmes.ts";
-import { recordAudit } from "./programmes.ts";
-import * as standards from "./standards.ts";
 
 /** Standards, accreditations, audits, programmes and certificates. */
 export const certificationModule = {
   name: "certification",
   operations: {
-    "standard.publish": standards.publishStandard,
-    "standard.supersede": standards.supersedeStandard,
-    "standard.withdraw": standards.withdrawStandard,
+    "standard.publish": accreditations.publishStandard,
+    "standard.supersede": accreditations.supersedeStandard,
+    "standard.withdraw": accreditations.withdrawStandard,
     "accreditation.grant": accreditations.grant,
     "accreditation.suspend": accreditations.suspend,
     "accreditation.reinstate": accreditations.reinstate,
     "accreditation.revoke": accreditations.revoke,
     "programme.apply": programmes.apply,
-    "audit.record": recordAudit,
+    "audit.record": programmes.recordAudit,
     "programme.certify": programmes.certify,
     "programme.amend": programmes.amend,
     "programme.suspend": programmes.suspend,

@@ -1,11 +1,13 @@
 /**
  * Q-3: a programme certifies a producer for one class of material, up to a capacity, over a period.
  *
- * Certifying a programme or raising its capacity requires a new, recent, passed audit, and the decider,
- * auditor and producer must be pairwise independent. Lowering, suspending and revoking need no audit.
+ * A decision (certifying a programme or raising its capacity) needs a new, recent, passed audit. The deciding
+ * party, the auditor and the producer must be independent of each other. Other changes need no audit.
  */
+
 import { addNanos, digestSchema, equalBytes, type Id, Nanos, optional, Quantity } from "@touchmark/core";
-import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import {
@@ -24,10 +26,8 @@ import {
 import { acct } from "../../records/identity.ts";
 import {
   closeObject,
-  isSameId,
   openObject,
   requireAccredited,
-  requireActing,
   requireIndependent,
   requireVerified,
 } from "../identity/guards.ts";
@@ -71,7 +71,7 @@ export const programmeLapses = timer({
   name: "programme.lapses",
   number: 201,
   fields: { programme: programmeId },
-  guard: "Mark an application that was not certified in time as lapsed.",
+  description: "Mark an application that was not certified in time as lapsed.",
   events: [programmeLapsed],
   run(ctx, { programme: id }) {
     endProgramme(ctx, id, "LAPSED");
@@ -83,7 +83,7 @@ export const programmeEnds = timer({
   name: "programme.ends",
   number: 202,
   fields: { programme: programmeId },
-  guard: "End an active or suspended programme at the end of its period.",
+  description: "End an active or suspended programme at the end of its period.",
   events: [programmeEnded],
   run(ctx, { programme: id }) {
     endProgramme(ctx, id, "ENDED");
@@ -102,8 +102,8 @@ export const apply = operation({
   number: 220,
   fields: applicationFields,
   who: "A verified producer",
-  guard:
-    "Apply for certification to produce a class of material under a current standard. The period lasts at most programmeMax and starts within programmeMax. The application lapses after applicationTerm.",
+  description:
+    "Apply for certification to produce a class of material under a current standard. The `programmeMax` parameter limits both the length of the period and how far ahead it starts. The application lapses unless it is certified within `applicationTerm`.",
   codes: ["STANDARD_NOT_CURRENT", "QUANTITY_ZERO"],
   events: [programmeApplied],
   objects: (fields) => [fields.standard],
@@ -139,8 +139,9 @@ export const apply = operation({
 });
 
 /**
- * A certifier whose accreditation merely expired still manages its programmes. One that was suspended or
- * revoked can only suspend them, which the body can undo. Otherwise it could revoke them all in retaliation.
+ * A certifier whose accreditation merely expired still manages its programmes. If it was suspended or
+ * revoked, the certifier could retaliate, so it may only suspend programmes, which the standards body can
+ * undo.
  */
 function requireGoodStanding(ctx: Context, standard: Id<"stnd">): void {
   const key = { standard, holder: ctx.acting, office: "certifier" } as const;
@@ -170,8 +171,8 @@ export const certify = operation({
   number: 222,
   fields: { programme: programmeId, audit: auditId },
   who: "An accredited certifier",
-  guard:
-    "Certify a programme application under a current standard. Requires a passed audit within auditMaxAge and no later failure. Certifier, auditor and producer must be independent of each other.",
+  description:
+    "Certify a programme application under a current standard. Requires a passed audit no older than the standard's `auditMaxAge`, and no later failed audit. Certifier, auditor and producer must be independent of each other.",
   codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT"],
   events: [programmeCertified],
   objects: (fields) => [fields.programme],
@@ -200,9 +201,9 @@ export const amend = operation({
   name: "programme.amend",
   number: 223,
   fields: { programme: programmeId, capacity: Quantity.schema, audit: optional(auditId) },
-  who: "The programme's certifier or the standard's body",
-  guard:
-    "Change the capacity of an active or suspended programme, never below the amount used. An increase requires a passed audit recorded after the last decision.",
+  who: "The programme's certifier or the standards body",
+  description:
+    "Change the capacity of an active or suspended programme, never below the amount used. An increase requires a passed audit recorded after the certification and any earlier increase.",
   codes: [...AUDIT_CODES, "AUDIT_NOT_NEW", "AUDIT_MISSING", "CAPACITY_BELOW_USED"],
   events: [programmeAmended],
   objects: (fields) => [fields.programme],
@@ -222,12 +223,8 @@ export const amend = operation({
       if (role === "certifier") requireGoodStanding(ctx, programme.standard);
       ctx.put(programmes, id, { ...programme, capacity });
     }
-    ctx.emit(programmeAmended, {
-      programme: id,
-      by: ctx.acting,
-      capacity,
-      audit: isIncrease ? audit : undefined,
-    });
+    const usedAudit = isIncrease ? audit : undefined;
+    ctx.emit(programmeAmended, { programme: id, by: ctx.acting, capacity, audit: usedAudit });
   },
 });
 
@@ -235,9 +232,9 @@ export const suspend = operation({
   name: "programme.suspend",
   number: 224,
   fields: { programme: programmeId, reason: digestSchema },
-  who: "The programme's certifier or the standard's body",
-  guard:
-    "Suspend an active programme, so that no lots can be registered against it. The standard's body can also take over a certifier's suspension.",
+  who: "The programme's certifier or the standards body",
+  description:
+    "Suspend an active programme, so that no lots can be registered against it. The standards body can also take over a certifier's suspension, which the certifier then cannot lift.",
   events: [programmeSuspended],
   objects: (fields) => [fields.programme],
   since: 1,
@@ -246,10 +243,8 @@ export const suspend = operation({
     const role = requireOverseer(ctx, programme);
     const status = programmeStatus(programme, ctx.now);
     const isOwnSuspension = isSameId(programme.suspendedBy, ctx.acting);
-    check(
-      status === "ACTIVE" || (status === "SUSPENDED" && role === "body" && !isOwnSuspension),
-      "WRONG_STATUS",
-    );
+    const isTakeover = status === "SUSPENDED" && role === "body" && !isOwnSuspension;
+    check(status === "ACTIVE" || isTakeover, "WRONG_STATUS");
     ctx.put(programmes, id, { ...programme, suspendedBy: ctx.acting, status: "SUSPENDED" });
     ctx.emit(programmeSuspended, { programme: id, by: ctx.acting, reason });
   },
@@ -259,8 +254,8 @@ export const reinstate = operation({
   name: "programme.reinstate",
   number: 225,
   fields: { programme: programmeId },
-  who: "The certifier that suspended the programme, or the standard's body",
-  guard: "Reactivate a suspended programme. A certifier must still be accredited.",
+  who: "The certifier that suspended the programme, or the standards body",
+  description: "Reactivate a suspended programme. A certifier must still be accredited.",
   codes: ["NOT_ACCREDITED"],
   events: [programmeReinstated],
   objects: (fields) => [fields.programme],
@@ -283,8 +278,8 @@ export const revoke = operation({
   name: "programme.revoke",
   number: 226,
   fields: { programme: programmeId, reason: digestSchema },
-  who: "The programme's certifier or the standard's body",
-  guard:
+  who: "The programme's certifier or the standards body",
+  description:
     "Revoke an active or suspended programme permanently. A certifier whose accreditation is suspended or revoked cannot do this.",
   codes: ["NOT_ACCREDITED"],
   events: [programmeRevoked],
@@ -301,7 +296,7 @@ export const revoke = operation({
   },
 });
 
-// Audits are never removed. A failed audit invalidates all earlier passes for later decisions.
+// Audits are never removed. After a failed audit, earlier passes can no longer support a decision.
 
 const auditRecorded = event("audit.recorded", 221, {
   audit: auditId,
@@ -316,7 +311,7 @@ export const recordAudit = operation({
   number: 221,
   fields: { programme: programmeId, verdict, digest: digestSchema },
   who: "An accredited auditor",
-  guard:
+  description:
     "Record the result of auditing a programme that is applied for, active or suspended. You must be independent of the producer.",
   codes: ["NOT_ACCREDITED"],
   events: [auditRecorded],
@@ -364,7 +359,7 @@ export function drawCapacity(
   ctx.put(programmes, id, { ...programme, used: Quantity.of(used + goods.quantity) });
 }
 
-/** Returns the capacity of a withdrawn lot, regardless of the programme's current status. */
+/** Gives a withdrawn lot's quantity back to the programme, whatever the programme's status. */
 export function returnCapacity(ctx: Context, id: Id<"prog">, quantity: Quantity): void {
   const programme = ctx.require(programmes, id);
   ctx.put(programmes, id, { ...programme, used: Quantity.of(programme.used - quantity) });

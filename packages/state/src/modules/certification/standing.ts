@@ -4,6 +4,7 @@
  */
 
 import type { Id, Nanos } from "@touchmark/core";
+import { isSameId, requireActing } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import {
   accreditations,
@@ -14,9 +15,9 @@ import {
 } from "../../records/certification.ts";
 import { participants } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { isSameId, requireActing, requireRole } from "../identity/guards.ts";
+import { requireRole } from "../identity/guards.ts";
 
-/** Returns the standard if the acting participant is its body and still has the `standards` role. */
+/** Returns the standard if the acting participant published it and still has the `standards` role. */
 export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {
   const standard = ctx.require(standards, id);
   requireActing(ctx, standard.body);
@@ -24,21 +25,21 @@ export function requireStandardsBody(ctx: Context, id: Id<"stnd">): Standard {
   return standard;
 }
 
-/** The acting participant's authority over the programme. Refuses with NOT_YOURS if it has none. */
+/** Whether the acting participant is the programme's certifier or standards body. Refuses if neither. */
 export function requireOverseer(ctx: Context, { certifier, standard }: Programme): "certifier" | "body" {
   if (isSameId(certifier, ctx.acting)) return "certifier";
   requireStandardsBody(ctx, standard);
   return "body";
 }
 
-/** Q-3: the programme's effective status at `now`. */
+/** Q-3: the programme's status at `now`, even if the timer that ends it has not run yet. */
 export function programmeStatus({ status, lapsesAt, to }: Programme, now: Nanos): Programme["status"] {
   if (status === "APPLIED") return now > lapsesAt ? "LAPSED" : status;
   const isRunning = status === "ACTIVE" || status === "SUSPENDED";
   return isRunning && now > to ? "ENDED" : status;
 }
 
-/** Whether findings made under this accreditation still count. Ordinary expiry does not affect them. */
+/** Whether audits and certificates issued under this accreditation still count. They do after it expires. */
 export function isInGoodStanding(state: StateView, id: Id<"accr">): boolean {
   const record = state.get(accreditations, id);
   if (record === undefined || record.status === "REVOKED" || record.suspendedAt !== undefined) return false;
@@ -47,7 +48,7 @@ export function isInGoodStanding(state: StateView, id: Id<"accr">): boolean {
 
 export type CertificateStatus = "VALID" | "FLAGGED" | "EXPIRED" | "REVOKED";
 
-/** Q-4: the certificate's effective status at `now`. FLAGGED if its issuer is not in good standing. */
+/** Q-4: the status at `now`. FLAGGED means the issuer or its accreditation is suspended or revoked. */
 export function certificateStatus(
   state: StateView,
   id: Id<"cert">,

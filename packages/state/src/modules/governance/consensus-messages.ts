@@ -26,7 +26,7 @@ import type { ChainHasher } from "../../engine/module.ts";
 import { choice } from "../../records/fields.ts";
 import { publicKey } from "../../records/identity.ts";
 
-/** The consensus limit per batch. Two full batches do not fit in one transaction. */
+/** The most sightings that consensus allows in a batch. Two such batches do not fit in one transaction. */
 const SIGHTINGS_MAX = 1_024;
 
 const body = {
@@ -75,7 +75,7 @@ export function voteDigest(
   return domainDigest(hasher, { type: phase, chainId, epoch }, fields);
 }
 
-/** S-1: timestamps must strictly increase and not exceed `head`. A signed violation is evidence. */
+/** S-1: timestamps must strictly increase and not exceed `head`. Signing any other batch is misbehaviour. */
 export function hasInvalidTimestamps({ sightings, head }: SignedBatch): boolean {
   return sightings.some(({ timestamp }, i) => {
     const previous = sightings[i - 1];

@@ -1,18 +1,33 @@
-/**
- * G-1: proposals and voting. Votes belong to participants, not keys, and are counted against the current
- * validator set at each vote, at `closesAt` and again at `executesAt`. Validators can change their votes
- * until execution.
- *
- * The action is validated when the proposal opens and again at execution. A junk proposal cannot block its
- * kind and target for long: the vote that rejects it and the right proposal fit in one transaction.
- */
-import { addNanos, boolean, bytesToKey, equalBytes, type Id, idSchema, Nanos, text } from "@touchmark/core";
-import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
+/** Proposals: their actions, voting and vote counting. */
+
+import {
+  Amount,
+  addNanos,
+  boolean,
+  bytesToKey,
+  compareBytes,
+  digestSchema,
+  equalBytes,
+  Height,
+  type Id,
+  idSchema,
+  integer,
+  Nanos,
+  text,
+} from "@touchmark/core";
+import { fromNow, includesId, withoutId } from "../../engine/checks.ts";
+import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
+import { ACTIVATIONS_MAX, isWithdrawn, versionAt, versions, withdrawn } from "../../engine/versions.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { currencyCode } from "../../records/fields.ts";
 import {
   ACTION_RULES,
+  type Action,
+  ARBITERS_MAX,
   actionSchema,
+  arbiterRoster,
   memberVotes,
   openProposalKey,
   openProposals,
@@ -21,9 +36,234 @@ import {
   type Vote,
 } from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
-import type { StateView } from "../../store/keyspace.ts";
-import { closeObject, openObject } from "../identity/guards.ts";
-import { EXECUTION_CODES, EXECUTION_EVENTS, execute } from "./execution.ts";
+import {
+  findParameterConflict,
+  isParameterValue,
+  PARAMETER_NAMES,
+  type ParameterName,
+  parameterOf,
+  parameters,
+  parameterValueSchema,
+  type StoredParameter,
+} from "../../records/parameters.ts";
+import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
+import { addDependent, closeObject, openObject, removeDependent, requireRole } from "../identity/guards.ts";
+import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";
+import {
+  confirmSuspension,
+  endSuspension,
+  executeRoleGrant,
+  executeRoleWithdraw,
+  participantReinstated,
+  participantSuspended,
+  roleGranted,
+  roleWithdrawn,
+} from "../identity/participants.ts";
+import {
+  currencyLicensed,
+  currencyPaused,
+  currencyResumed,
+  licenseCurrency,
+  pauseCurrency,
+  resumeCurrency,
+} from "../payments/currency.ts";
+import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
+import {
+  executeValidatorAdd,
+  executeValidatorRemove,
+  validatorAdmitted,
+  validatorDropped,
+  validatorLeaving,
+} from "./validators.ts";
+
+// G-5: executes the action of a passed proposal, validating it against the state at execution time.
+
+const parameterSet = event("parameter.set", 1020, {
+  parameter: integer(1, 65_535),
+  value: parameterValueSchema,
+});
+const versionActivated = event("version.activated", 1021, {
+  version: integer(1, 65_535),
+  height: Height.schema,
+});
+const kindWithdrawn = event("kind.withdrawn", 1022, { operation: integer(1, 65_535) });
+const kindRestored = event("kind.restored", 1023, { operation: integer(1, 65_535) });
+const fundSpent = event("fund.spent", 1024, {
+  currency: currencyCode,
+  amount: Amount.schema,
+  to: acct,
+  digest: digestSchema,
+});
+const arbiterAdded = event("arbiter.added", 1025, { participant: acct });
+const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct });
+
+function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
+  check(isParameterValue(name, value), "PARAMETER_OUT_OF_BOUNDS");
+  const { number, defaultValue } = parameterOf(name);
+  // L-17: a parameter at its default value has no state entry.
+  if (value.value === defaultValue) ctx.remove(parameters, number);
+  else ctx.put(parameters, number, value);
+  const conflict = findParameterConflict((it) => ctx.parameter(it));
+  if (conflict !== undefined) refuse("PARAMETERS_CONFLICT", { constraint: conflict });
+  ctx.emit(parameterSet, { parameter: number, value });
+}
+
+/** Executes `params.set`. Refuses parameters that are fixed at genesis or have their own kind of proposal. */
+function setParameter(ctx: Context, number: number, value: StoredParameter): void {
+  const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number) ?? refuse("NOT_FOUND");
+  check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
+  putParameter(ctx, name, value);
+}
+
+/**
+ * L-18: each activation needs a higher version and a later height. This deliberately does not check that the
+ * running binary supports the version, because old and new binaries must reach the same result.
+ */
+function activateVersion(ctx: Context, version: number, height: Height): void {
+  const activations = ctx.get(versions, SINGLETON_KEY) ?? [];
+  const last = activations.at(-1) ?? { version: 1, from: 0 };
+  check(version > last.version && height > last.from, "VERSION_ORDER");
+  check(height > ctx.height, "HEIGHT_PASSED");
+  // Prune superseded activations so that the list never fills up.
+  const inForce = activations.findLastIndex((it) => it.from <= ctx.height);
+  const retained = activations.slice(Math.max(inForce, 0));
+  check(retained.length < ACTIVATIONS_MAX, "TOO_MANY_OPEN");
+  ctx.put(versions, SINGLETON_KEY, [...retained, { version, from: height }]);
+  ctx.emit(versionActivated, { version, height });
+}
+
+function withdrawKind(ctx: Context, number: number): void {
+  const target = ctx.operationOf(number);
+  // Ignore operations of later versions: only some binaries know them, and all must get the same result.
+  if (target === undefined || target.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
+  check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
+  check(!isWithdrawn(ctx, number), "WRONG_STATUS");
+  const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);
+  ctx.put(withdrawn, SINGLETON_KEY, numbers);
+  ctx.emit(kindWithdrawn, { operation: number });
+}
+
+function restoreKind(ctx: Context, number: number): void {
+  check(isWithdrawn(ctx, number), "WRONG_STATUS");
+  const numbers = (ctx.get(withdrawn, SINGLETON_KEY) ?? []).filter((it) => it !== number);
+  if (numbers.length === 0) ctx.remove(withdrawn, SINGLETON_KEY);
+  else ctx.put(withdrawn, SINGLETON_KEY, numbers);
+  ctx.emit(kindRestored, { operation: number });
+}
+
+function spendFund(
+  ctx: Context,
+  { to, currency, amount, digest }: Extract<Action, { kind: "fund.spend" }>,
+): void {
+  const fund = fundAccount(ctx);
+  check(!equalBytes(fund, to), "SAME_PARTY");
+  transfer(ctx, { from: fund, to, currency, amount });
+  ctx.emit(fundSpent, { to, currency, amount, digest });
+}
+
+function addArbiter(ctx: Context, participant: Id<"acct">): void {
+  requireRole(ctx, participant, "arbiter");
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  check(!includesId(roster, participant), "DUPLICATE");
+  check(roster.length < ARBITERS_MAX, "TOO_MANY_OPEN");
+  ctx.put(arbiterRoster, SINGLETON_KEY, [...roster, participant].sort(compareBytes));
+  // I-12: orders rely on the arbiter's account staying open.
+  addDependent(ctx, participant);
+  ctx.emit(arbiterAdded, { participant });
+}
+
+function removeArbiter(ctx: Context, participant: Id<"acct">): void {
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  const remaining = withoutId(roster, participant);
+  check(remaining.length < roster.length, "NOT_FOUND");
+  if (remaining.length === 0) ctx.remove(arbiterRoster, SINGLETON_KEY);
+  else ctx.put(arbiterRoster, SINGLETON_KEY, remaining);
+  removeDependent(ctx, participant);
+  ctx.emit(arbiterRemoved, { participant });
+}
+
+const EXECUTION_EVENTS: readonly EventDefinition[] = [
+  validatorAdmitted,
+  validatorLeaving,
+  validatorDropped,
+  parameterSet,
+  versionActivated,
+  kindWithdrawn,
+  kindRestored,
+  fundSpent,
+  arbiterAdded,
+  arbiterRemoved,
+  roleGranted,
+  roleWithdrawn,
+  participantSuspended,
+  participantReinstated,
+  recoveryStopped,
+  currencyLicensed,
+  currencyPaused,
+  currencyResumed,
+];
+
+const EXECUTION_CODES: readonly RefusalCode[] = [
+  ...DEBIT_CODES,
+  "SAME_PARTY",
+  "ROLE_NOT_GRANTABLE",
+  "ALREADY_VALIDATOR",
+  "LAST_VALIDATOR",
+  "PARAMETER_OUT_OF_BOUNDS",
+  "PARAMETERS_CONFLICT",
+  "PARAMETER_NOT_SETTABLE",
+  "VERSION_ORDER",
+  "HEIGHT_PASSED",
+  "NOT_WITHDRAWABLE",
+];
+
+function execute(ctx: Context, action: Action): void {
+  switch (action.kind) {
+    case "validator.add":
+      return executeValidatorAdd(ctx, action);
+    case "validator.remove":
+      return executeValidatorRemove(ctx, action.participant);
+    case "params.set":
+      return setParameter(ctx, action.parameter, action.value);
+    case "role.grant":
+      return executeRoleGrant(ctx, action);
+    case "role.withdraw":
+      return executeRoleWithdraw(ctx, action.participant, action.role);
+    case "currency.license":
+      return licenseCurrency(ctx, { ...action, code: action.currency });
+    case "currency.pause":
+      return pauseCurrency(ctx, action.currency);
+    case "currency.resume":
+      return resumeCurrency(ctx, action.currency);
+    case "participant.suspend":
+      return confirmSuspension(ctx, action.participant);
+    case "participant.reinstate":
+      return endSuspension(ctx, action.participant);
+    case "recovery.stop":
+      return stopRecovery(ctx, action.participant);
+    case "version.activate":
+      return activateVersion(ctx, action.version, action.height);
+    case "kind.withdraw":
+      return withdrawKind(ctx, action.operation);
+    case "kind.restore":
+      return restoreKind(ctx, action.operation);
+    case "fund.spend":
+      return spendFund(ctx, action);
+    case "fundBps":
+      return putParameter(ctx, "fundBps", { kind: "number", value: action.bps });
+    case "arbiter.add":
+      return addArbiter(ctx, action.participant);
+    case "arbiter.remove":
+      return removeArbiter(ctx, action.participant);
+  }
+}
+
+// G-1: proposals and voting. Votes belong to participants, not keys. They are counted against the current
+// validator set at each vote, at `closesAt` and at `executesAt`, and can be changed until execution.
+//
+// The action is validated when the proposal opens and again at execution. Only one proposal per kind and
+// target can be pending. A spam proposal cannot keep that place, because a validator can cast the deciding
+// vote against it and open a new proposal in one transaction.
 
 const proposalId = idSchema("prop");
 
@@ -48,7 +288,7 @@ const proposalFailed = event("proposal.failed", 1007, { proposal: proposalId, co
 
 type ProposalId = Id<"prop">;
 
-/** Actions without a delay still run from a timer, one nanosecond later, so that no participant is acting. */
+/** Even an immediate action runs from a timer, 1 ns later, so that it does not run as the last voter. */
 const MIN_DELAY = Nanos.of(1n);
 
 function requireVoter(ctx: Context): void {
@@ -63,7 +303,7 @@ function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status
 }
 
 /** Stores the proposal after a vote or at `closesAt`, passing or rejecting it once that is decided. */
-function settle(ctx: Context, id: ProposalId, proposal: Proposal, isClosing: boolean): void {
+function updateOutcome(ctx: Context, id: ProposalId, proposal: Proposal, isClosing: boolean): void {
   const { isPassed, cannotPass } = tallyOf(ctx, proposal);
   if (isPassed) {
     const { delay } = ACTION_RULES[proposal.action.kind];
@@ -87,11 +327,11 @@ export const proposalCloses = timer({
   name: "proposal.closes",
   number: 1000,
   fields: { proposal: proposalId },
-  guard:
+  description:
     "Count the votes at the closing time against the current validator set. The proposal passes or is rejected.",
   events: [proposalPassed, proposalRejected],
   run(ctx, { proposal: id }) {
-    settle(ctx, id, ctx.require(proposals, id), true);
+    updateOutcome(ctx, id, ctx.require(proposals, id), true);
   },
 });
 
@@ -99,8 +339,8 @@ export const proposalExecutes = timer({
   name: "proposal.executes",
   number: 1001,
   fields: { proposal: proposalId },
-  guard:
-    "Execute a passed proposal. Nothing changes if members vetoed it, it no longer has enough votes, or its action is now refused.",
+  description:
+    "Execute a passed proposal. Nothing changes if the member vote vetoed it, it no longer has enough validator votes, or its action is now refused.",
   events: [...EXECUTION_EVENTS, proposalExecuted, proposalFailed, proposalVetoed],
   run(ctx, { proposal: id }) {
     const proposal = ctx.require(proposals, id);
@@ -124,8 +364,8 @@ export const openProposal = operation({
   number: 1000,
   fields: { action: actionSchema, closesAt: Nanos.schema },
   who: "A current validator that is not suspended for misbehaviour",
-  guard:
-    "Open a proposal and vote for it. Its action must be valid now, closesAt must be within proposalTerm, and no open proposal may have the same kind and target.",
+  description:
+    "Open a proposal and vote for it. Its action must be valid now, and no pending proposal may have the same kind and target. Voting ends at `closesAt`, which must be within the `proposalTerm` parameter from now.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
@@ -158,7 +398,7 @@ export const openProposal = operation({
       status: "OPEN",
       openedAt: ctx.now,
     };
-    settle(ctx, id, proposal, false);
+    updateOutcome(ctx, id, proposal, false);
   },
 });
 
@@ -183,7 +423,7 @@ export const vote = operation({
   number: 1001,
   fields: { proposal: proposalId, approves: boolean },
   who: "A current validator that is not suspended for misbehaviour",
-  guard:
+  description:
     "Vote on a proposal, or change your vote. Voting is open until the proposal closes or, if it has passed, until it executes.",
   codes: ["NOT_A_VALIDATOR"],
   events: [proposalVoted, proposalPassed, proposalRejected],
@@ -198,7 +438,7 @@ export const vote = operation({
     const next = { ...proposal, votes };
     // A passed proposal stays passed until the recount at execution.
     if (proposal.status === "PASSED") ctx.put(proposals, id, next);
-    else settle(ctx, id, next, false);
+    else updateOutcome(ctx, id, next, false);
   },
 });
 
@@ -207,11 +447,11 @@ export const memberVote = operation({
   number: 1002,
   fields: { proposal: proposalId, approves: boolean },
   who: "A participant verified before the proposal opened, once per legal entity",
-  guard:
-    "Vote as a member on a proposal about the community fund or the arbiter roster. More votes against than for will veto it.",
+  description:
+    "Vote as a verified participant on a proposal about the community fund or the list of arbiters. The proposal is vetoed if more of these votes are against it than for it.",
   codes: ["NOT_VETOABLE", "MEMBER_TOO_NEW"],
   events: [memberVoted],
-  // Otherwise members could be suspended to prevent a veto.
+  // Otherwise voters could be suspended to prevent a veto.
   alwaysAllowed: true,
   by: ["key"],
   since: 1,
@@ -220,7 +460,7 @@ export const memberVote = operation({
     check(memberSince !== undefined, "NOT_VERIFIED");
     const proposal = requireVotable(ctx, id);
     check(ACTION_RULES[proposal.action.kind].veto, "NOT_VETOABLE");
-    // G-3: otherwise a registrar could create enough members to swing the vote.
+    // G-3: otherwise a registrar could register enough new participants to swing the vote.
     check(memberSince < proposal.openedAt, "MEMBER_TOO_NEW");
     const voteKey = { proposal: id, legalDigest };
     check(ctx.get(memberVotes, voteKey) === undefined, "DUPLICATE");
@@ -232,8 +472,8 @@ export const memberVote = operation({
   },
 });
 
-// G-2: vote counting. Only current validators that are not suspended by evidence have a vote. The threshold
-// is computed over the whole set, so with f of n suspended the rest still form a quorum.
+// G-2: vote counting. Validators suspended for misbehaviour cannot vote, but the threshold is still computed
+// over all n validators. With up to f suspended, the rest can still reach a quorum.
 
 /** ⌈(n + f + 1) / 2⌉, the same quorum as in consensus. */
 export function quorumOf(n: number): number {
@@ -272,13 +512,10 @@ export function tallyOf(state: StateView, { action, votes }: Pick<Proposal, "act
   const needed = ACTION_RULES[action.kind].threshold === "quorum" ? quorumOf(n) : majorityOf(n);
   const counted = countedVotes(state, votes);
   const against = counted.filter((it) => !it.approves).length;
-  return {
-    isPassed: counted.length - against >= needed,
-    cannotPass: n - against < needed,
-  };
+  return { isPassed: counted.length - against >= needed, cannotPass: n - against < needed };
 }
 
-/** G-3: whether more members voted against the proposal than for it. */
+/** G-3: whether more verified participants (`proposal.memberVote`) voted against the proposal than for it. */
 export function isVetoed({ action, membersFor, membersAgainst }: Proposal): boolean {
   return ACTION_RULES[action.kind].veto && membersAgainst > membersFor;
 }

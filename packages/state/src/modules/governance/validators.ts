@@ -1,10 +1,11 @@
 /**
- * G-4: changes to the validator set. Each legal entity has at most one validator slot. Adding or removing a
+ * G-4: changes to the validator set. Each legal entity operates at most one validator. Adding or removing a
  * validator takes a proposal, but a validator can rotate its own key without one.
  *
- * Rotation cannot be used to escape a vote: removal names the participant, a joining replacement key is
- * dropped when its validator is removed or suspended, and no key can be registered twice.
+ * A validator cannot escape removal by rotating its key. The proposal names the participant, not the key, and
+ * a pending replacement key is dropped when the validator is removed or suspended.
  */
+
 import {
   addNanos,
   binary,
@@ -20,6 +21,7 @@ import {
   type SignedItem,
   variant,
 } from "@touchmark/core";
+import { includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -35,14 +37,7 @@ import {
 import { choice } from "../../records/fields.ts";
 import { deposits } from "../../records/governance.ts";
 import { acct, participants, publicKey } from "../../records/identity.ts";
-import {
-  closeObject,
-  hasRole,
-  includesId,
-  openObject,
-  requireActing,
-  requireVerified,
-} from "../identity/guards.ts";
+import { closeObject, hasRole, openObject, requireVerified } from "../identity/guards.ts";
 import { claimKey } from "../identity/key-registry.ts";
 import {
   batchDigest,
@@ -54,7 +49,7 @@ import {
   voteDigest,
 } from "./consensus-messages.ts";
 
-export const validatorFields = { key: publicKey, participant: acct } as const;
+const validatorFields = { key: publicKey, participant: acct } as const;
 
 export const validatorAdmitted = event("validator.admitted", 1010, {
   ...validatorFields,
@@ -92,7 +87,6 @@ function admit(ctx: Context, { participant, key, proof, replaces }: NewValidator
   ctx.emit(validatorAdmitted, { key, participant, replaces });
 }
 
-/** Executes `validator.add`. */
 export function executeValidatorAdd(ctx: Context, candidate: Omit<NewValidator, "replaces">): void {
   const participant = requireVerified(ctx, candidate.participant);
   const mayValidate = (["registrar", "certifier"] as const).some((it) => hasRole(participant, it, ctx.now));
@@ -138,7 +132,7 @@ export const joiningEnds = timer({
   name: "validator.joiningEnds",
   number: 1002,
   fields: { key: publicKey },
-  guard:
+  description:
     "Drop a joining validator that is not ready a day after its lane started. If its lane has not started, check again later.",
   events: [validatorDropped],
   run(ctx, { key }) {
@@ -156,9 +150,9 @@ export const declareValidatorReady = operation({
   name: "validator.ready",
   number: 1010,
   fields: { key: publicKey },
-  who: "The joining validator's participant, or the joining key itself",
-  guard:
-    "Declare a joining validator ready, so that it enters the set in the next epoch. Its lane must have run for the lifetime of a receive timestamp.",
+  who: "The participant that operates the joining validator, or the joining key itself",
+  description:
+    "Declare a joining validator ready, so that it enters the set in the next epoch. Its lane must have run for 5 minutes, so that any transaction it missed has expired.",
   codes: ["NOT_YET_VALID"],
   events: [validatorReady],
   alwaysAllowed: true,
@@ -167,7 +161,7 @@ export const declareValidatorReady = operation({
   run(ctx, { key }) {
     const { participant } = ctx.require(validators, key);
     requireActing(ctx, participant);
-    // E-2: only the joining node itself knows that it has caught up.
+    // E-2: the operator's other validator key may not do this. Only the joining node knows it has caught up.
     check(ctx.via !== "validator" || equalBytes(ctx.sender, key), "NOT_YOURS");
     markReady(ctx, key, ctx.now);
     ctx.emit(validatorReady, { key, participant });
@@ -178,8 +172,8 @@ export const rotateValidatorKey = operation({
   name: "validator.rotate",
   number: 1011,
   fields: { key: publicKey, newKey: publicKey, proof: binary(SIGNATURE_BYTES) },
-  who: "The validator's participant",
-  guard:
+  who: "The participant that operates the validator",
+  description:
     "Replace an active validator's key without a vote. The new key joins like any new validator and takes over in the epoch after it is ready.",
   codes: ["ALREADY_VALIDATOR"],
   events: [validatorAdmitted],
@@ -189,7 +183,7 @@ export const rotateValidatorKey = operation({
   run(ctx, { key, newKey, proof }) {
     const { participant, status } = ctx.require(validators, key);
     requireActing(ctx, participant);
-    // Otherwise a validator suspended by evidence could clear its record by rotating.
+    // Otherwise a validator suspended for misbehaviour could return without a vote by rotating its key.
     check(status === "ACTIVE", "WRONG_STATUS");
     if (validatorKeysOf(ctx, participant).length > 1) refuse("ALREADY_VALIDATOR");
     admit(ctx, { participant, key: newKey, proof, replaces: key });
@@ -199,8 +193,8 @@ export const rotateValidatorKey = operation({
 // G-6: evidence of validator misbehaviour. Any participant can submit it. Signatures cannot be forged, so
 // valid evidence suspends the validator without a vote.
 //
-// Two full batches do not fit in one transaction. The submitter deposits the first, whose digest is kept for
-// an hour, and then submits the second. Deposits are stored per submitter, so one cannot evict another's.
+// Two maximum-size batches do not fit in one transaction. The submitter deposits the first, whose digest is
+// kept for an hour, and then submits the second. Submitters cannot overwrite each other's deposits.
 //
 // Evidence against a key that has left the set is refused: a stolen key that was rotated out must not harm
 // its owner.
@@ -223,7 +217,7 @@ export const DEPOSIT_TERM: Nanos = HOUR;
 
 type Offence = (typeof OFFENCES)[number];
 
-/** Runs before signature verification, which is more expensive. */
+/** Call this before verifying signatures, so that repeated evidence is refused cheaply. */
 function requireUnsuspendedValidator(ctx: Context, key: Uint8Array): void {
   check(ctx.require(validators, key).suspendedAt === undefined, "DUPLICATE");
 }
@@ -253,7 +247,7 @@ export const depositEnds = timer({
   name: "evidence.depositEnds",
   number: 1003,
   fields: { lane: publicKey, by: acct },
-  guard: "Remove a deposited batch that was not used as evidence within an hour.",
+  description: "Remove a deposited batch that was not used as evidence within an hour.",
   run(ctx, depositKey) {
     ctx.remove(deposits, depositKey);
     closeObject(ctx, depositKey.by);
@@ -265,8 +259,8 @@ export const depositEvidence = operation({
   number: 1020,
   fields: { batch: signedBatch },
   who: "Any participant",
-  guard:
-    "Deposit a validator's signed batch for an hour, so that a conflicting batch can be submitted in a second transaction. Replaces your earlier deposit for that lane.",
+  description:
+    "Deposit a validator's signed batch for an hour, so that a conflicting batch can be submitted in a second transaction. Replaces your earlier deposit against that validator.",
   codes: ["EVIDENCE_UNSIGNED"],
   events: [evidenceDeposited],
   by: [...DEFAULT_VIA, "validator"],
@@ -289,7 +283,7 @@ export const depositEvidence = operation({
 export const evidenceSchema = variant({
   /** Two different batches with the same lane and sequence number, from any epochs. */
   batches: [1, { first: signedBatch, second: signedBatch }],
-  /** One batch that violates S-1 or conflicts with the submitter's deposit. */
+  /** One batch with invalid timestamps (S-1), or one that conflicts with the submitter's deposited batch. */
   batch: [2, { batch: signedBatch }],
   votes: [3, { votes: doubleVote }],
 });
@@ -340,8 +334,8 @@ export const submitEvidence = operation({
   number: 1021,
   fields: { proof: evidenceSchema },
   who: "Any participant",
-  guard:
-    "Submit signed proof of misbehaviour: two conflicting batches, two conflicting votes, or one invalid batch. A validator is suspended and a joining validator is dropped.",
+  description:
+    "Submit signed proof of misbehaviour: two conflicting batches, two conflicting votes, or one invalid batch. The offender is suspended, or dropped if it has not joined the validator set yet.",
   codes: ["EVIDENCE_INVALID", "EVIDENCE_UNSIGNED"],
   events: [validatorSuspended, validatorDropped],
   by: [...DEFAULT_VIA, "validator"],

@@ -2,11 +2,13 @@
  * I-11: credentials are statements about a participant, recorded by type and document digest. Expiry needs no
  * timer: readers compare `until` with the current time.
  */
+
 import { digestSchema, equalBytes, type Id, idSchema, Nanos, optional, text } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { acct, credentials, type Role } from "../../records/identity.ts";
-import { hasRole, requireActing, requireNotClosed, requireVerified } from "./guards.ts";
+import { hasRole, requireNotClosed, requireVerified } from "./guards.ts";
 
 const credentialIssued = event("credential.issued", 160, {
   credential: idSchema("cred"),
@@ -26,10 +28,8 @@ const ISSUER_ROLES: readonly Role[] = ["registrar", "certifier", "standards", "a
 
 function requireCredentialIssuer(ctx: Context, id: Id<"acct">): void {
   const participant = requireVerified(ctx, id);
-  check(
-    ISSUER_ROLES.some((role) => hasRole(participant, role, ctx.now)),
-    "ROLE_MISSING",
-  );
+  const mayIssue = ISSUER_ROLES.some((role) => hasRole(participant, role, ctx.now));
+  check(mayIssue, "ROLE_MISSING");
 }
 
 export const issue = operation({
@@ -37,8 +37,8 @@ export const issue = operation({
   number: 160,
   fields: { subject: acct, type: text(1, 64), digest: digestSchema, until: optional(Nanos.schema) },
   who: "A registrar, certifier, standards body or auditor",
-  guard:
-    "Issue a credential about another participant, recorded by type and document digest. The subject must not be closed, and until must be in the future.",
+  description:
+    "Issue a credential about another participant, recorded by type and document digest. The subject's account must not be closed. The optional expiry, `until`, must be in the future.",
   codes: ["SAME_PARTY"],
   events: [credentialIssued],
   by: ["key"],
@@ -60,7 +60,7 @@ export const revoke = operation({
   number: 161,
   fields: { credential: idSchema("cred") },
   who: "The credential's issuer, even after losing its role",
-  guard: "Revoke a credential that is valid and has not expired.",
+  description: "Revoke a credential that is valid and has not expired.",
   events: [credentialRevoked],
   by: ["key"],
   since: 1,

@@ -1,19 +1,15 @@
 /**
- * I-9: a delegation lets one participant act for another within a scope (L-8). It is accepted by id, so the
- * offer cannot be swapped for one with a different scope. Delegations do not chain: the delegate must sign
- * with its own key (L-7).
+ * I-9: a delegation lets one participant act for another within a scope (L-8). The delegate accepts it by id,
+ * so the offer cannot be swapped for one with a different scope. The delegate must sign with its own key, so
+ * it cannot pass the delegation on (L-7).
  */
+
 import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
+import { requireActing, withoutId } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { AFFILIATES_MAX, acct, delegations, participants, scopeFields } from "../../records/identity.ts";
-import {
-  requireActing,
-  requireNotClosed,
-  requireValidScope,
-  updateParticipant,
-  withoutId,
-} from "./guards.ts";
+import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
 
 const delegationFields = { delegation: idSchema("dlgt"), from: acct, to: acct } as const;
 const delegationOffered = event("delegation.offered", 150, { ...delegationFields, until: Nanos.schema });
@@ -21,28 +17,24 @@ const delegationAccepted = event("delegation.accepted", 151, delegationFields);
 export const delegationRevoked = event("delegation.revoked", 152, delegationFields);
 const delegationExpired = event("delegation.expired", 153, delegationFields);
 
-interface DelegationKey {
-  readonly from: Id<"acct">;
-  readonly to: Id<"acct">;
-}
-
 export const delegationExpires = timer({
   name: "delegation.expires",
   number: 105,
   fields: { from: acct, to: acct },
-  guard: "Remove a delegation, whether offered or accepted.",
+  description: "Remove a delegation, whether offered or accepted.",
   events: [delegationExpired],
-  run(ctx, pair) {
-    endDelegation(ctx, pair, delegationExpired);
+  run(ctx, { from, to }) {
+    endDelegation(ctx, from, to, delegationExpired);
   },
 });
 
 function endDelegation(
   ctx: Context,
-  pair: DelegationKey,
-  outcome: EventDefinition<typeof delegationExpired.fields>,
+  from: Id<"acct">,
+  to: Id<"acct">,
+  outcome: typeof delegationExpired,
 ): void {
-  const { from, to } = pair;
+  const pair = { from, to };
   const { id, until } = ctx.require(delegations, pair);
   ctx.cancelTimer(delegationExpires, until, pair);
   ctx.remove(delegations, pair);
@@ -53,8 +45,7 @@ function endDelegation(
 
 /** Revokes all delegations offered or granted by `from`. Emits `delegationRevoked`. */
 export function revokeDelegationsOf(ctx: Context, from: Id<"acct">): void {
-  for (const to of ctx.require(participants, from).delegates)
-    endDelegation(ctx, { from, to }, delegationRevoked);
+  for (const to of ctx.require(participants, from).delegates) endDelegation(ctx, from, to, delegationRevoked);
 }
 
 export const offer = operation({
@@ -62,8 +53,8 @@ export const offer = operation({
   number: 150,
   fields: { to: acct, ...scopeFields },
   who: "The delegating participant",
-  guard:
-    "Offer another participant the right to act for you within a scope. It expires at until, at most sessionMax ahead. You can have 16 delegations, one per delegate.",
+  description:
+    "Offer another participant the right to act for you within a scope. The delegation expires at `until`, which must be within the `sessionMax` parameter from now. You can have 16 delegations, one per delegate.",
   codes: ["SAME_PARTY"],
   events: [delegationOffered],
   by: ["key"],
@@ -90,7 +81,7 @@ export const accept = operation({
   number: 151,
   fields: { from: acct, delegation: idSchema("dlgt") },
   who: "The delegate",
-  guard: "Accept a delegation that was offered to you and has not expired.",
+  description: "Accept a delegation that was offered to you and has not expired.",
   events: [delegationAccepted],
   by: ["key"],
   since: 1,
@@ -110,12 +101,12 @@ export const revoke = operation({
   number: 152,
   fields: { from: acct, to: acct },
   who: "Either party to the delegation",
-  guard: "Remove a delegation, whether offered or accepted.",
+  description: "Remove a delegation, whether offered or accepted.",
   events: [delegationRevoked],
   by: ["key"],
   since: 1,
-  run(ctx, pair) {
-    requireActing(ctx, pair.from, pair.to);
-    endDelegation(ctx, { from: pair.from, to: pair.to }, delegationRevoked);
+  run(ctx, { from, to }) {
+    requireActing(ctx, from, to);
+    endDelegation(ctx, from, to, delegationRevoked);
   },
 });

@@ -1,10 +1,11 @@
 /**
- * I-10: factory machines (fabricators, instruments and readers), each with its own key. A machine with a
- * running job cannot be rekeyed, transferred or retired.
+ * I-10: factory machines (fabricators, instruments and readers), each with its own key. A machine with an
+ * unfinished job cannot be rekeyed, transferred or retired.
  */
 
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
-import { event, fromNow, operation } from "../../engine/module.ts";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
 import {
@@ -19,7 +20,6 @@ import {
   closeObject,
   openObject,
   requireAccredited,
-  requireActing,
   requireIdle,
   requireIndependent,
   requireOwnMachine,
@@ -65,8 +65,8 @@ export const register = operation({
     parent: optional(mach),
   },
   who: "A verified participant, who becomes the owner",
-  guard:
-    "Register a machine with a new key and a proof of possession. You must not have used the model and serial before. A parent must be your own, unretired machine.",
+  description:
+    "Register a machine with a new key and a proof of possession. You can register each model and serial number only once. The optional `parent` must be a machine that you own and have not retired.",
   events: [machineRegistered],
   since: 1,
   objects: ({ parent }) => (parent === undefined ? [] : [parent]),
@@ -74,7 +74,7 @@ export const register = operation({
     const owner = ctx.acting;
     const { model, serial, key, parent, site, region, tags } = fields;
     requireVerified(ctx, owner);
-    // I-10: serials are unique per registrant, so registering someone else's serial cannot block them.
+    // I-10: serials are unique per registrant, so nobody can block a machine by registering its serial first.
     const serialKey = { registrant: owner, model, serial };
     check(ctx.get(machineSerials, serialKey) === undefined, "DUPLICATE");
     if (parent !== undefined) requireOwnMachine(ctx, parent);
@@ -106,7 +106,7 @@ export const update = operation({
   number: 121,
   fields: { machine: mach, ...locationFields },
   who: "The owner",
-  guard: "Change the site, region and tags of a machine that is not retired.",
+  description: "Change the site, region and tags of a machine that is not retired.",
   events: [machineUpdated],
   since: 1,
   objects: ({ machine }) => [machine],
@@ -121,8 +121,8 @@ export const rotate = operation({
   number: 122,
   fields: { machine: mach, key: publicKey, proof: proofSchema },
   who: "The owner",
-  guard:
-    "Replace a machine's key with a new key, given a proof of possession. The machine must have no running job.",
+  description:
+    "Replace a machine's key with a new key, given a proof of possession. The machine must have no unfinished job.",
   codes: ["MACHINE_BUSY"],
   events: [machineRotated],
   by: ["key"],
@@ -142,7 +142,7 @@ export const suspend = operation({
   number: 123,
   fields: { machine: mach },
   who: "The owner",
-  guard: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
+  description: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
   events: [machineSuspended],
   since: 1,
   objects: ({ machine }) => [machine],
@@ -159,7 +159,7 @@ export const resume = operation({
   number: 124,
   fields: { machine: mach },
   who: "The owner",
-  guard: "Resume a suspended machine.",
+  description: "Resume a suspended machine.",
   events: [machineResumed],
   since: 1,
   objects: ({ machine }) => [machine],
@@ -176,8 +176,8 @@ export const retire = operation({
   number: 125,
   fields: { machine: mach },
   who: "The owner",
-  guard:
-    "Retire a machine permanently and cancel any offer to transfer it. The machine must have no running job.",
+  description:
+    "Retire a machine permanently and cancel any offer to transfer it. The machine must have no unfinished job.",
   codes: ["MACHINE_BUSY"],
   events: [machineRetired],
   since: 1,
@@ -196,8 +196,8 @@ export const calibrate = operation({
   number: 129,
   fields: { machine: mach, standard: idSchema("stnd"), until: Nanos.schema, digest: digestSchema },
   who: "An auditor accredited for the standard",
-  guard:
-    "Record a machine's calibration. The auditor must be independent of the owner. The new expiry must be later than the current one and at most calibrationMax ahead.",
+  description:
+    "Record a machine's calibration. You must be independent of the owner. The new expiry, `until`, must be later than the current one and within the `calibrationMax` parameter from now.",
   codes: ["NOT_ACCREDITED"],
   events: [machineCalibrated],
   by: ["key"],
@@ -217,8 +217,8 @@ export const calibrate = operation({
   },
 });
 
-// Transfer of ownership. The machine keeps its key, which the previous owner may know. To prevent that, the
-// new owner sends `machine.rotate` after `machine.accept` in the same transaction.
+// Transfer of ownership. The machine keeps its key, which the previous owner may know. To replace the key at
+// once, the new owner sends `machine.rotate` after `machine.accept` in the same transaction.
 
 const machineOffered = event("machine.offered", 126, { machine: mach, to: acct });
 const machineAccepted = event("machine.accepted", 127, { machine: mach, from: acct, to: acct });
@@ -229,8 +229,8 @@ export const offer = operation({
   number: 126,
   fields: { machine: mach, to: acct },
   who: "The owner",
-  guard:
-    "Offer to transfer a machine to another participant. The machine must have no running job and no other open offer.",
+  description:
+    "Offer to transfer a machine to another participant. The machine must have no unfinished job and no other pending offer.",
   codes: ["SAME_PARTY", "MACHINE_BUSY"],
   events: [machineOffered],
   by: ["key"],
@@ -251,8 +251,8 @@ export const accept = operation({
   number: 127,
   fields: { machine: mach },
   who: "The verified recipient of the offer",
-  guard:
-    "Accept a machine offered to you. It must have no running job. Its parent and calibration are cleared, but it keeps its key until you rotate it.",
+  description:
+    "Accept a machine offered to you. It must have no unfinished job. Its parent and calibration are cleared, but it keeps its key until you rotate it.",
   codes: ["MACHINE_BUSY"],
   events: [machineAccepted],
   since: 1,
@@ -278,7 +278,7 @@ export const rescind = operation({
   number: 128,
   fields: { machine: mach },
   who: "The owner or the recipient of the offer",
-  guard: "Cancel or decline an offer to transfer a machine.",
+  description: "Cancel or decline an offer to transfer a machine.",
   events: [machineRescinded],
   since: 1,
   objects: ({ machine }) => [machine],

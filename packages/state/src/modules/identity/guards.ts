@@ -1,6 +1,8 @@
 /** Checks and updates on participants and machines that all modules share. */
-import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { type Context, fromNow } from "../../engine/module.ts";
+
+import { bytesToKey, type Id, type Nanos } from "@touchmark/core";
+import { fromNow, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
+import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
   type Accreditation,
@@ -10,7 +12,7 @@ import {
 } from "../../records/certification.ts";
 import {
   delegations,
-  type Equipment,
+  type Machine,
   machines,
   type Participant,
   participants,
@@ -32,17 +34,11 @@ export function requireRole(ctx: Context, id: Id<"acct">, role: Role): Participa
 }
 
 /**
- * L-8: requires the participant's own key. Use it for commitments that let another party move money later: no
- * spending limit applies then, so a session or delegate could commit more than it may spend.
+ * L-8: refuses sessions and delegates. Use it for operations that let another party debit the account later.
+ * No spending limit applies to that debit, so a session or delegate could otherwise exceed its limit.
  */
 export function requireOwnKey(ctx: Context): void {
   check(ctx.via === "key", "NOT_PERMITTED");
-}
-
-/** Refuses with NOT_YOURS unless the acting participant is one of `parties`. */
-export function requireActing(ctx: Context, ...parties: readonly (Id<"acct"> | undefined)[]): void {
-  for (const party of parties) if (isSameId(party, ctx.acting)) return;
-  refuse("NOT_YOURS");
 }
 
 export function requireNotClosed(ctx: Context, id: Id<"acct">): Participant {
@@ -57,7 +53,7 @@ export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
   return participant;
 }
 
-/** Counts an open object. `openObjectsMax` bounds the state that one participant can accumulate. */
+/** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
 export function openObject(ctx: Context, id: Id<"acct">): void {
   const participant = requireNotClosed(ctx, id);
   check(participant.openObjects < ctx.parameter("openObjectsMax"), "TOO_MANY_OPEN");
@@ -69,7 +65,7 @@ export function closeObject(ctx: Context, id: Id<"acct">): void {
   ctx.put(participants, id, { ...participant, openObjects: participant.openObjects - 1 });
 }
 
-/** I-12: counts an entity that pays or relies on the participant, which prevents it from closing. */
+/** I-12: counts one more record that needs the account to stay open, such as a hold payable to it. */
 export function addDependent(ctx: Context, id: Id<"acct">): void {
   const participant = requireNotClosed(ctx, id);
   ctx.put(participants, id, { ...participant, dependents: participant.dependents + 1 });
@@ -80,7 +76,7 @@ export function removeDependent(ctx: Context, id: Id<"acct">): void {
   ctx.put(participants, id, { ...participant, dependents: participant.dependents - 1 });
 }
 
-/** The participant, its affiliates and its active delegates. See also `sharesLegalEntity`. */
+/** The participant's group for independence checks: itself, its affiliates and its active delegates. */
 function groupOf(state: StateView, id: Id<"acct">, now: Nanos): readonly Id<"acct">[] {
   const participant = state.get(participants, id);
   if (participant === undefined) return [id];
@@ -92,9 +88,8 @@ function groupOf(state: StateView, id: Id<"acct">, now: Nanos): readonly Id<"acc
 }
 
 /**
- * I-4: whether the groups of two participants are disjoint. A group also includes every participant with the
- * same legal digest. Comparing each member's digest with the other participant's digest covers those without
- * an index.
+ * I-4: two participants are independent if their groups do not overlap and neither group has a member that is
+ * the same legal entity as the other participant.
  */
 export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, now: Nanos): boolean {
   const [groupA, groupB] = [groupOf(state, a, now), groupOf(state, b, now)];
@@ -121,36 +116,19 @@ export function requireIndependent(ctx: Context, a: Id<"acct">, b: Id<"acct">): 
   check(isIndependent(ctx, a, b, ctx.now), "NOT_INDEPENDENT");
 }
 
-export function includesId(ids: readonly Uint8Array[], id: Uint8Array): boolean {
-  return ids.some((it) => equalBytes(it, id));
-}
-
-export function withoutId<T extends Uint8Array>(ids: readonly T[], id: T): readonly T[] {
-  return ids.filter((it) => !equalBytes(it, id));
-}
-
-/** Whether both ids are present and equal. */
-export function isSameId(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
-  return a !== undefined && b !== undefined && equalBytes(a, b);
-}
-
-export function requireDistinct(values: readonly (string | number)[]): void {
-  check(new Set(values).size === values.length, "DUPLICATE");
-}
-
 /** Returns the machine if the acting participant owns it and it is not retired. */
-export function requireOwnMachine(ctx: Context, id: Id<"mach">): Equipment {
+export function requireOwnMachine(ctx: Context, id: Id<"mach">): Machine {
   const machine = ctx.require(machines, id);
   requireActing(ctx, machine.owner);
   check(machine.status !== "RETIRED", "WRONG_STATUS");
   return machine;
 }
 
-export function requireIdle(machine: Equipment): void {
+export function requireIdle(machine: Machine): void {
   check(machine.openJobs === 0, "MACHINE_BUSY");
 }
 
-/** Adjusts the machine's count of running jobs. Called by the fabrication module. */
+/** Adjusts the machine's count of unfinished jobs. Called by the fabrication module. */
 export function adjustJobCount(ctx: Context, id: Id<"mach">, change: 1 | -1): void {
   const machine = ctx.require(machines, id);
   ctx.put(machines, id, { ...machine, openJobs: machine.openJobs + change });
@@ -168,8 +146,8 @@ export function revokeSessions(ctx: Context, id: Id<"acct">): void {
 }
 
 /**
- * L-8: validates the scope of a new session or delegation. The engine rejects operations that cannot be
- * delegated when they are used, and `setTimer` refuses an expiry in the past.
+ * L-8: validates the scope of a new session or delegation. Two checks happen elsewhere: the engine refuses a
+ * non-delegable operation when it is sent, and `setTimer` refuses an expiry in the past.
  */
 export function requireValidScope(ctx: Context, { ops, limits, until }: Scope): void {
   check(until <= fromNow(ctx, "sessionMax"), "DEADLINE_OUT_OF_BOUNDS");
@@ -178,15 +156,15 @@ export function requireValidScope(ctx: Context, { ops, limits, until }: Scope): 
   requireDistinct(limits.map((it) => it.currency));
 }
 
-// Accreditation lookups. They are here, below `certification`, because machine calibration needs them.
+// Machine calibration needs these accreditation lookups, and `identity` cannot import `certification`.
 
-/** Q-2: the accreditation's effective status at `now`. */
+/** Q-2: the accreditation's status at `now`, even if its expiry timer has not run yet. */
 export function accreditationStatus({ status, until }: Accreditation, now: Nanos): Accreditation["status"] {
   const isExpired = now > until && status !== "REVOKED";
   return isExpired ? "EXPIRED" : status;
 }
 
-/** Laboratories need no role, only verification. */
+/** The role needed for each kind of accreditation ("office"). A laboratory only has to be verified. */
 const ROLE_BY_OFFICE = { certifier: "certifier", auditor: "auditor", lab: undefined } as const;
 
 export function isEligibleFor(state: StateView, holder: Id<"acct">, office: Office, now: Nanos): boolean {
@@ -208,7 +186,7 @@ export function accreditationOf(
   return isEligibleFor(state, key.holder, key.office, now) ? id : undefined;
 }
 
-/** The acting participant's accreditation for the first of `offices` it holds, or NOT_ACCREDITED. */
+/** The acting participant's accreditation as any of `offices`, tried in order. Refuses if it has none. */
 export function requireAccredited(
   ctx: Context,
   standard: Id<"stnd">,

@@ -1,4 +1,4 @@
-/** I-2: key registration. A key must be valid, never used before, and have a proof of possession. */
+/** I-2: key registration. A key must be valid and new, and its holder must prove possession by signing. */
 import {
   binary,
   concatBytes,
@@ -33,11 +33,10 @@ interface KeyRegistration {
   readonly record: ValueOf<(typeof keys)["value"]>;
 }
 
-/** Registers a key. The caller checks possession. Refuses with KEY_USED or KEY_UNFIT. */
+/** Registers a key. The caller checks possession. Refuses with KEY_USED or KEY_INVALID. */
 export function addKey(ctx: Context, { algorithm, key, record }: KeyRegistration): void {
   check(ctx.get(keys, key) === undefined, "KEY_USED");
-  // W-26: the key is validated only here, at registration.
-  check(ctx.chain.isRegistrableKey(algorithm, key), "KEY_UNFIT");
+  check(ctx.chain.isRegistrableKey(algorithm, key), "KEY_INVALID");
   ctx.put(keys, key, record);
 }
 
@@ -72,7 +71,7 @@ export function firstKeyBinding(legalDigest: Uint8Array, registrar: Id<"acct"> |
 /** Part of the signed bytes: do not change. */
 const RECOVERY_KEY_SUFFIX = utf8ToBytes("cold");
 
-/** I-2: the suffix keeps proofs for recovery keys and signing keys from being interchangeable. */
+/** I-2: the proof binding for a recovery key. The suffix stops the proof being reused for a signing key. */
 export function recoveryKeyBinding(id: Id<"acct">): Uint8Array {
   return concatBytes(id, RECOVERY_KEY_SUFFIX);
 }

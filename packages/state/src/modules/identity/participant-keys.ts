@@ -1,13 +1,14 @@
 /**
  * A participant's own keys: rotation and the recovery key (I-6), and recovery through a registrar (I-7).
  *
- * After a rotation the previous key can only object, for `rotationObjection`. A second rotation in that
- * window changes neither the previous key nor the window. A thief therefore cannot remove the owner's right
- * to object by rotating twice, or extend its own.
+ * For `rotationObjection` after a rotation, the previous key can object to a recovery or a new recovery key.
+ * Rotating again in that period changes neither the previous key nor the deadline, so a thief cannot use a
+ * second rotation to take away the owner's right to object, or to extend its own.
  */
 
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
-import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
 import { acct, type Participant, participants, publicKey, type Recovery } from "../../records/identity.ts";
@@ -34,13 +35,12 @@ export const previousKeyExpires = timer({
   name: "participant.previousKeyExpires",
   number: 101,
   fields: { participant: acct },
-  guard: "End the period in which the previous key may object.",
+  description: "End the period in which a replaced key may object to a recovery or a new recovery key.",
   run(ctx, { participant: id }) {
     updateParticipant(ctx, id, { previousKey: undefined, previousKeyUntil: undefined });
   },
 });
 
-/** Clears the previous key, if any, and cancels its timer. */
 export function clearPreviousKey(ctx: Context, id: Id<"acct">): void {
   const { previousKeyUntil } = ctx.require(participants, id);
   if (previousKeyUntil === undefined) return;
@@ -53,8 +53,8 @@ export const rotateKey = operation({
   number: 108,
   fields: { key: publicKey, proof: proofSchema },
   who: "The participant, with its current key or its recovery key",
-  guard:
-    "Replace your signing key with a new key, given a proof of possession. All sessions are revoked. The previous key can only object, for rotationObjection.",
+  description:
+    "Replace your signing key with a new key, given a proof of possession. All sessions are revoked. For the period in the `rotationObjection` parameter, the old key can still send `participant.object`, but nothing else.",
   events: [keyRotated],
   by: ["key", "recovery"],
   since: 1,
@@ -82,7 +82,7 @@ export const recoveryKeyActivates = timer({
   name: "participant.recoveryKeyActivates",
   number: 102,
   fields: { participant: acct },
-  guard: "Activate a pending recovery key that drew no objection, replacing the old recovery key.",
+  description: "Activate a pending recovery key that drew no objection, replacing the old recovery key.",
   events: [recoveryKeySet],
   run(ctx, { participant: id }) {
     const { pendingRecoveryKey } = ctx.require(participants, id);
@@ -97,8 +97,8 @@ export const setRecoveryKey = operation({
   number: 109,
   fields: { key: publicKey, proof: proofSchema },
   who: "The participant",
-  guard:
-    "Name a new recovery key, given a proof of possession. It activates after recoveryKeyDelay unless you object. Refused while another is pending or a recovery is in progress.",
+  description:
+    "Name a new recovery key, given a proof of possession. It activates after the `recoveryKeyDelay` parameter unless you object. Refused while another recovery key is pending or a recovery is in progress.",
   events: [recoveryKeyPending],
   by: ["key"],
   since: 1,
@@ -115,7 +115,6 @@ export const setRecoveryKey = operation({
   },
 });
 
-/** Discards the pending recovery key, if any, and cancels its timer. */
 export function dropPendingRecoveryKey(ctx: Context, id: Id<"acct">): void {
   const { pendingRecoveryKey } = ctx.require(participants, id);
   if (pendingRecoveryKey === undefined) return;
@@ -123,11 +122,11 @@ export function dropPendingRecoveryKey(ctx: Context, id: Id<"acct">): void {
   updateParticipant(ctx, id, { pendingRecoveryKey: undefined });
 }
 
-// I-7: recovery after a key is lost or stolen. It must withstand both a dishonest registrar and a thief.
+// I-7: a registrar can give a participant a new key after the old one is lost or stolen.
 //
-// A thief may hold the signing key, so an objection to the first stage only forces a second registrar to
-// confirm. The recovery key is kept offline, so only its objection stops the second stage. A single registrar
-// cannot take over an account whose owner checks it once per `recoveryDelay`.
+// The registrar may be dishonest, so the participant has `recoveryDelay` to object. The objection may come
+// from a thief, so a second registrar can overrule it. Only the recovery key, which is kept offline, can stop
+// the recovery after that.
 //
 // Recovery discards whatever a thief may have set up: a pending recovery key when it starts, and the previous
 // key, sessions and delegations when it completes.
@@ -158,7 +157,7 @@ export const recoveryDue = timer({
   name: "participant.recoveryDue",
   number: 103,
   fields: { participant: acct },
-  guard:
+  description:
     "Complete a recovery that drew no objection or was confirmed by a second registrar, if its registrars still hold the role. Otherwise cancel it.",
   events: [recovered, recoveryStopped, delegationRevoked],
   run(ctx, { participant: id }) {
@@ -194,7 +193,7 @@ function advanceRecovery(ctx: Context, id: Id<"acct">, next: Recovery): void {
   ctx.setTimer(recoveryDue, next.due, { participant: id });
 }
 
-/** The cooldown applies to failed recoveries too, since each attempt discards a pending recovery key. */
+/** Starts the cooldown, so a registrar cannot keep discarding pending recovery keys by trying again. */
 function abandonRecovery(ctx: Context, id: Id<"acct">): void {
   updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil: fromNow(ctx, "recoveryCooldown") });
   ctx.emit(recoveryStopped, { participant: id });
@@ -212,8 +211,8 @@ export const recover = operation({
   number: 110,
   fields: { participant: acct, key: publicKey, proof: proofSchema },
   who: "A registrar other than the participant",
-  guard:
-    "Start recovering a participant's account with a new key, which takes effect after recoveryDelay unless the participant objects. Refused during another recovery and for recoveryCooldown after one.",
+  description:
+    "Start recovering a participant's account with a new key. The key takes effect after the `recoveryDelay` parameter unless the participant objects. Refused during another recovery, and within `recoveryCooldown` after one.",
   codes: ["SAME_PARTY", "COOLDOWN"],
   events: [recoveryStarted],
   by: ["key"],
@@ -229,7 +228,7 @@ export const recover = operation({
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
     const due = fromNow(ctx, "recoveryDelay");
-    // A recovery key set by a thief would survive the recovery and could stop its second stage.
+    // A recovery key set by a thief would survive the recovery and could overrule the second registrar.
     dropPendingRecoveryKey(ctx, id);
     advanceRecovery(ctx, id, { key, registrar: ctx.acting, second: undefined, due, objected: false });
     ctx.emit(recoveryStarted, { participant: id, key, by: ctx.acting, due });
@@ -241,8 +240,8 @@ export const raiseObjection = operation({
   number: 111,
   fields: { to: choice(OBJECTION_TARGETS) },
   who: "The participant, with its current, previous or recovery key",
-  guard:
-    "Object to a pending recovery key, which discards it, or to a recovery, which then needs a second registrar. Only the recovery key can stop a confirmed recovery.",
+  description:
+    "Object to a pending recovery key or to a recovery of your account. The pending key is discarded. The recovery continues only if a second registrar confirms it, and then only your recovery key can stop it.",
   events: [objected, recoveryStopped],
   alwaysAllowed: true,
   by: ["key", "previous", "recovery"],
@@ -281,8 +280,8 @@ export const recoverSecond = operation({
   number: 112,
   fields: { participant: acct, key: publicKey },
   who: "A second registrar, independent of the first and other than the participant",
-  guard:
-    "Confirm a recovery that the participant objected to, naming the same key before the deadline. The key takes effect after recoverySecondDelay.",
+  description:
+    "Confirm a recovery that the participant objected to. You must name the same key as the first registrar, within the `recoveryCooldown` parameter of the objection. The key takes effect after `recoverySecondDelay`.",
   codes: ["SAME_PARTY", "KEY_MISMATCH"],
   events: [recoverySeconded],
   by: ["key"],

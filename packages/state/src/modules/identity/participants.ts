@@ -13,8 +13,10 @@ import {
   text,
   tuple,
   u64ToBytes,
+  type ValueOf,
   where,
 } from "@touchmark/core";
+import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
@@ -32,15 +34,12 @@ import {
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   hasRole,
-  includesId,
-  requireActing,
   requireIndependent,
   requireNotClosed,
   requireRole,
   requireVerified,
   revokeSessions,
   updateParticipant,
-  withoutId,
 } from "./guards.ts";
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { clearPreviousKey, dropPendingRecoveryKey } from "./participant-keys.ts";
@@ -66,8 +65,8 @@ export const registerParticipant = operation({
     name: optional(text(1, 64)),
     country: countryCode,
   },
-  who: "A registrar, or the new key itself if selfRegistration is enabled",
-  guard:
+  who: "A registrar, or the new key itself if the `selfRegistration` parameter is 1",
+  description:
     "Register a participant with a new key and a proof of possession. It is verified if a registrar registers it, and unverified if it registers itself.",
   codes: ["REGISTRATION_CLOSED"],
   events: [participantRegistered],
@@ -98,7 +97,7 @@ export const verifyParticipant = operation({
   number: 101,
   fields: { participant: acct },
   who: "A registrar",
-  guard:
+  description:
     "Verify a self-registered participant and become its registrar. You must be independent of the participant.",
   events: [participantVerified],
   by: ["key"],
@@ -187,7 +186,7 @@ export const grantRole = operation({
   number: 102,
   fields: { participant: acct, role: roleSchema, until: optional(Nanos.schema) },
   who: "A registrar",
-  guard:
+  description:
     "Grant the role designer, maker, supplier, carrier, financier or auditor, optionally until a given time. The participant must be verified and independent of you.",
   codes: ["ROLE_NOT_GRANTABLE"],
   events: [roleGranted],
@@ -207,7 +206,7 @@ export const withdrawRole = operation({
   number: 103,
   fields: { participant: acct, role: roleSchema },
   who: "The registrar that granted the role, or the participant's registrar",
-  guard: "Withdraw a designer, maker, supplier, carrier, financier or auditor role from a participant.",
+  description: "Withdraw a designer, maker, supplier, carrier, financier or auditor role from a participant.",
   codes: ["ROLE_NOT_GRANTABLE"],
   events: [roleWithdrawn],
   by: ["key"],
@@ -223,8 +222,8 @@ export const withdrawRole = operation({
   },
 });
 
-// I-4: affiliates count as one group in independence checks. Only a registrar can separate them, so two
-// parties cannot become independent just for the day of an audit. Consent is a signature carried in the
+// I-4: affiliates are never independent of each other. Only a registrar can separate them, so two parties
+// cannot become independent just for the day of an audit. The other party's consent is a signature in the
 // operation, so no pending request is stored.
 
 const affiliated = event("participant.affiliated", 104, { participant: acct, other: acct, by: acct });
@@ -232,11 +231,6 @@ const separated = event("participant.separated", 105, { participant: acct, other
 
 /** The longest time for which a consent signature may be valid. */
 const CONSENT_VALIDITY_MAX = Nanos.of(7n * DAY);
-
-interface AffiliatePair {
-  readonly participant: Id<"acct">;
-  readonly other: Id<"acct">;
-}
 
 /** The digest that `consenter` signs to agree to an affiliation. The consent expires at `until`. */
 export function consentDigest(
@@ -250,6 +244,7 @@ export function consentDigest(
 }
 
 const consentSchema = tuple({ until: Nanos.schema, signature: proofSchema });
+type Consent = ValueOf<typeof consentSchema>;
 
 /** A closed participant keeps its existing affiliates but cannot gain new ones. */
 function addAffiliate(ctx: Context, id: Id<"acct">, to: Id<"acct">): void {
@@ -268,8 +263,8 @@ export const affiliate = operation({
   number: 104,
   fields: { participant: acct, other: acct, consent: optional(consentSchema) },
   who: "Either participant with the other's consent, or a registrar",
-  guard:
-    "Record two participants as affiliates, which makes them not independent. The consent must be signed by the other participant and expire within 7 days.",
+  description:
+    "Record two participants as affiliates, so that they no longer count as independent. Unless you are a third-party registrar, include a `consent` that the other participant signed and that expires within 7 days.",
   codes: ["SAME_PARTY", "CONSENT_UNPROVEN"],
   events: [affiliated],
   by: ["key"],
@@ -278,7 +273,8 @@ export const affiliate = operation({
     check(!equalBytes(participant, other), "SAME_PARTY");
     const { affiliates } = ctx.require(participants, participant);
     ctx.require(participants, other);
-    if (includesId([participant, other], ctx.acting)) requireConsent(ctx, { participant, other }, consent);
+    if (equalBytes(ctx.acting, participant)) requireConsent(ctx, other, consent);
+    else if (equalBytes(ctx.acting, other)) requireConsent(ctx, participant, consent);
     else requireRole(ctx, ctx.acting, "registrar");
     check(!includesId(affiliates, other), "DUPLICATE");
     addAffiliate(ctx, participant, other);
@@ -287,18 +283,14 @@ export const affiliate = operation({
   },
 });
 
-function requireConsent(
-  ctx: Context,
-  { participant, other }: AffiliatePair,
-  consent: { readonly until: Nanos; readonly signature: Uint8Array } | undefined,
-): void {
+function requireConsent(ctx: Context, consenter: Id<"acct">, consent: Consent | undefined): void {
   check(consent !== undefined, "CONSENT_UNPROVEN");
   const { until, signature } = consent;
   check(ctx.now <= until, "DEADLINE_PASSED");
   check(until <= addNanos(ctx.now, CONSENT_VALIDITY_MAX), "DEADLINE_OUT_OF_BOUNDS");
-  const consenter = equalBytes(ctx.acting, participant) ? other : participant;
+
   const { key, status } = ctx.require(participants, consenter);
-  // Suspended participants are limited to always-allowed operations, which do not include consenting.
+  // A suspended participant may not create an affiliation, so it may not consent to one either.
   check(status !== "SUSPENDED", "NOT_VERIFIED");
   const message = consentDigest(ctx.chain, ctx.acting, consenter, until);
   const isSigned = ctx.chain.verifier.verify({ algorithm: "ed25519", publicKey: key, message, signature });
@@ -310,7 +302,7 @@ export const separate = operation({
   number: 105,
   fields: { participant: acct, other: acct },
   who: "A registrar other than the two participants",
-  guard: "End the affiliation between two participants.",
+  description: "End the affiliation between two participants.",
   events: [separated],
   by: ["key"],
   since: 1,
@@ -340,7 +332,7 @@ export const participantReinstated = event("participant.reinstated", 107, {
   by: optional(acct),
 });
 
-function requireOwnRegistrant(ctx: Context, id: Id<"acct">): Participant {
+function requireActingRegistrarOf(ctx: Context, id: Id<"acct">): Participant {
   requireRole(ctx, ctx.acting, "registrar");
   const participant = ctx.require(participants, id);
   requireActing(ctx, participant.registrar);
@@ -359,7 +351,7 @@ export const suspensionEnds = timer({
   name: "participant.suspensionEnds",
   number: 100,
   fields: { participant: acct },
-  guard: "Reinstate a participant when its suspension expires, unless a proposal made it indefinite.",
+  description: "Reinstate a participant when its suspension expires, unless a proposal made it indefinite.",
   events: [participantReinstated],
   run(ctx, { participant: id }) {
     liftSuspension(ctx, id, undefined);
@@ -384,14 +376,14 @@ export const suspendParticipant = operation({
   number: 106,
   fields: { participant: acct },
   who: "The participant's registrar",
-  guard:
-    "Suspend a verified participant for suspensionTerm and revoke its sessions. Refused until suspensionTerm has passed since the scheduled end of its last suspension.",
+  description:
+    "Suspend a verified participant for the period in the `suspensionTerm` parameter and revoke its sessions. You cannot suspend it again until the same period has passed after the scheduled end.",
   codes: ["COOLDOWN"],
   events: [participantSuspended],
   by: ["key"],
   since: 1,
   run(ctx, { participant: id }) {
-    const { status, suspensionBarredUntil } = requireOwnRegistrant(ctx, id);
+    const { status, suspensionBarredUntil } = requireActingRegistrarOf(ctx, id);
     check(status === "VERIFIED", "WRONG_STATUS");
     // Otherwise back-to-back suspensions would amount to an indefinite one without a proposal.
     const isCooledDown = suspensionBarredUntil === undefined || ctx.now > suspensionBarredUntil;
@@ -409,13 +401,13 @@ export const reinstateParticipant = operation({
   number: 107,
   fields: { participant: acct },
   who: "The participant's registrar",
-  guard:
+  description:
     "Lift a participant's suspension early. A suspension imposed or confirmed by a proposal can only be lifted by a proposal.",
   events: [participantReinstated],
   by: ["key"],
   since: 1,
   run(ctx, { participant: id }) {
-    const { suspendedUntil } = requireOwnRegistrant(ctx, id);
+    const { suspendedUntil } = requireActingRegistrarOf(ctx, id);
     check(suspendedUntil !== undefined, "WRONG_STATUS");
     ctx.cancelTimer(suspensionEnds, suspendedUntil, { participant: id });
     liftSuspension(ctx, id, ctx.acting);
@@ -443,7 +435,7 @@ export function endSuspension(ctx: Context, id: Id<"acct">): void {
   liftSuspension(ctx, id, undefined);
 }
 
-// I-12: closing is permanent, so it requires that nothing still refers to the account.
+// I-12: closing is permanent, so no money or unfinished business may be left on the account.
 
 const participantClosed = event("participant.closed", 116, { participant: acct });
 
@@ -452,8 +444,8 @@ export const closeParticipant = operation({
   number: 113,
   fields: {},
   who: "The participant",
-  guard:
-    "Close your account permanently and revoke its delegations. It must have no balances, open objects, dependents, validator slot or recovery in progress.",
+  description:
+    "Close your account permanently and revoke its delegations. You must have no balances, unfinished records, validator or recovery in progress. No other record, such as a hold payable to you, may depend on the account.",
   codes: ["STILL_OPEN"],
   events: [participantClosed, delegationRevoked],
   by: ["key"],

@@ -2,7 +2,9 @@
  * I-8: a session is a temporary key limited to a scope, for example for an ERP gateway. Rotation, suspension
  * and recovery end all of a participant's sessions by incrementing its session generation (L-8).
  */
+
 import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {
@@ -14,7 +16,7 @@ import {
   scopeFields,
   sessions,
 } from "../../records/identity.ts";
-import { closeObject, openObject, requireActing, requireValidScope } from "./guards.ts";
+import { closeObject, openObject, requireValidScope } from "./guards.ts";
 import { claimKey, proofSchema } from "./key-registry.ts";
 
 const sess = idSchema("sess");
@@ -32,7 +34,7 @@ export const sessionExpires = timer({
   name: "session.expires",
   number: 104,
   fields: { session: sess },
-  guard: "End a session at its expiry time.",
+  description: "End a session at its expiry time.",
   events: [sessionExpired],
   run(ctx, { session: id }) {
     const { grantor } = endSession(ctx, id);
@@ -54,8 +56,8 @@ export const grant = operation({
   number: 140,
   fields: { key: publicKey, ...scopeFields, proof: proofSchema },
   who: "The participant",
-  guard:
-    "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession, and expire within sessionMax.",
+  description:
+    "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession. It expires at `until`, which must be within the `sessionMax` parameter from now.",
   events: [sessionGranted],
   by: ["key"],
   since: 1,
@@ -78,7 +80,7 @@ export const revoke = operation({
   number: 141,
   fields: { session: sess },
   who: "The grantor, or the session itself regardless of its scope",
-  guard: "Revoke a session that has not ended yet.",
+  description: "Revoke a session that has not ended yet.",
   events: [sessionRevoked],
   by: ["key", "session"],
   since: 1,

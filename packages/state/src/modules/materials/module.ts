@@ -1,19 +1,576 @@
-import type { Module } from "../../engine/module.ts";
-import {
-  accept,
-  block,
-  lose,
-  merge,
-  offer,
-  offerExpires,
-  register,
-  rescind,
-  split,
-  unblock,
-  withdraw,
-} from "./lots.ts";
+/**
+ * Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging, blocking, transfers
+ * and reservations.
+ */
 
-/** Lots of material and their mass balance. */
+import {
+  bytesToKey,
+  compareBytes,
+  digestSchema,
+  equalBytes,
+  type Id,
+  list,
+  must,
+  Nanos,
+  optional,
+  Quantity,
+  subtractNanos,
+} from "@touchmark/core";
+import { fromNow, includesId, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
+import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import type { RefusalCode } from "../../records/all.ts";
+import { className, type Programme, programmeId, programmes, unitName } from "../../records/certification.ts";
+import { acct } from "../../records/identity.ts";
+import {
+  CERTIFICATES_MAX,
+  type Lot,
+  lotId,
+  lots,
+  PARENTS_MAX,
+  PARTS_MAX,
+  PRODUCERS_MAX,
+  type Price,
+  priceSchema,
+} from "../../records/materials.ts";
+import { currencies } from "../../records/payments.ts";
+import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
+import { requireOverseer } from "../certification/standing.ts";
+import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
+import { HOLDING_CODES, transfer } from "../payments/money.ts";
+import { transferred } from "../payments/transfers.ts";
+
+/** `by` is the owner, the recipient, or the certifier that blocked the lot. */
+const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct });
+export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId });
+
+const offerExpires = timer({
+  name: "lot.offerExpires",
+  number: 300,
+  fields: { lot: lotId },
+  description: "Cancel an offer that was not accepted in time. The lot stays with its owner.",
+  events: [offerLapsed],
+  run(ctx, { lot: id }) {
+    lapseOffer(ctx, id, ctx.require(lots, id));
+  },
+});
+
+function lapseOffer(ctx: Context, id: Id<"lot">, lot: Lot): Lot {
+  const open: Lot = { ...lot, offer: undefined, status: "OPEN" };
+  ctx.put(lots, id, open);
+  ctx.emit(offerLapsed, { lot: id });
+  return open;
+}
+
+/**
+ * Returns the lot, first cancelling its offer if that has expired and the timer is running late (L-11).
+ * Callers must list `offerLapsed` in their events.
+ */
+function requireLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = ctx.require(lots, id);
+  if (lot.offer === undefined || ctx.now <= lot.offer.until) return lot;
+  ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
+  return lapseOffer(ctx, id, lot);
+}
+
+function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireLot(ctx, id);
+  requireActing(ctx, lot.owner);
+  return lot;
+}
+
+function requireOpenLot(ctx: Context, id: Id<"lot">): Lot {
+  const lot = requireOwnLot(ctx, id);
+  if (lot.status !== "OPEN") refuse("WRONG_STATUS", { lot: id });
+  return lot;
+}
+
+/** Writes a lot whose quantity has decreased, marking it EXHAUSTED if nothing is left. */
+function putReducedLot(ctx: Context, id: Id<"lot">, lot: Lot): void {
+  if (lot.left > 0) {
+    ctx.put(lots, id, lot);
+    return;
+  }
+  ctx.put(lots, id, { ...lot, status: "EXHAUSTED" });
+  closeObject(ctx, lot.owner);
+}
+
+function requirePositiveQuantity(quantity: Quantity): void {
+  if (quantity === 0) refuse("QUANTITY_ZERO");
+}
+
+function requireUnreserved(lot: Lot, quantity: Quantity): void {
+  const free = lot.left - lot.reserved;
+  if (quantity > free) refuse("QUANTITY_EXCEEDED", { free, quantity });
+}
+
+/** Adds two quantities. Refuses with OVERFLOW rather than lose precision. */
+function addQuantities(a: Quantity, b: Quantity): Quantity {
+  const sum = a + b;
+  return Quantity.is(sum) ? sum : refuse("OVERFLOW");
+}
+
+/** The caller must have checked that `b` does not exceed `a`. */
+function subtractQuantities(a: Quantity, b: Quantity): Quantity {
+  return Quantity.of(a - b);
+}
+
+const registrationFields = {
+  class: className,
+  unit: unitName,
+  quantity: Quantity.schema,
+  programme: optional(programmeId),
+  producedAt: Nanos.schema,
+  bestBefore: optional(Nanos.schema),
+  digest: digestSchema,
+} as const;
+const lotRegistered = event("lot.registered", 300, { lot: lotId, owner: acct, ...registrationFields });
+const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, quantity: Quantity.schema });
+const lotWithdrawn = event("lot.withdrawn", 308, {
+  lot: lotId,
+  programme: optional(programmeId),
+  quantity: Quantity.schema,
+});
+
+export const register = operation({
+  name: "lot.register",
+  number: 300,
+  fields: registrationFields,
+  who: "A supplier",
+  description:
+    "Register a lot of material that has already been produced. If you name a programme, it must be yours, active, match the class and unit, and have enough capacity left.",
+  codes: [...CAPACITY_CODES, "QUANTITY_ZERO"],
+  events: [lotRegistered],
+  objects: ({ programme }) => (programme === undefined ? [] : [programme]),
+  since: 1,
+  run(ctx, fields) {
+    const { quantity, programme, producedAt, bestBefore } = fields;
+    const owner = ctx.acting;
+    requireRole(ctx, owner, "supplier");
+    requirePositiveQuantity(quantity);
+    check(producedAt <= ctx.now, "DEADLINE_OUT_OF_BOUNDS");
+    check(bestBefore === undefined || producedAt < bestBefore, "DEADLINE_OUT_OF_BOUNDS");
+    if (programme !== undefined) drawCapacity(ctx, programme, fields);
+    const { class: materialClass, unit, digest } = fields;
+    const description = { class: materialClass, unit, programme, producedAt, bestBefore, digest };
+    const provenance = { producers: [owner], parents: [], certificates: [], findings: [] };
+    const lot = addLot(ctx, quantity, { ...description, ...provenance });
+    ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
+  },
+});
+
+const lose = operation({
+  name: "lot.lose",
+  number: 306,
+  fields: { lot: lotId, quantity: Quantity.schema },
+  who: "The owner",
+  description:
+    "Write off some of the unreserved quantity of a lot whose status is OPEN or BLOCKED. The programme's capacity is not restored.",
+  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [lotLost, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, quantity }) {
+    const lot = requireOwnLot(ctx, id);
+    // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
+    check(lot.status === "OPEN" || lot.status === "BLOCKED", "WRONG_STATUS");
+    requirePositiveQuantity(quantity);
+    requireUnreserved(lot, quantity);
+    putReducedLot(ctx, id, {
+      ...lot,
+      left: subtractQuantities(lot.left, quantity),
+      lost: addQuantities(lot.lost, quantity),
+    });
+    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity });
+  },
+});
+
+export const withdraw = operation({
+  name: "lot.withdraw",
+  number: 307,
+  fields: { lot: lotId },
+  who: "The participant that registered the lot",
+  description:
+    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no failed certificate. The `lotWithdrawal` parameter limits its age.",
+  codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
+  events: [lotWithdrawn, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id }) {
+    const lot = requireOpenLot(ctx, id);
+    check(lot.reserved === 0, "LOT_RESERVED");
+    // A lot that failed a test cannot be withdrawn, or its capacity could be reused to register it again.
+    const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+    check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
+    const age = subtractNanos(ctx.now, lot.registeredAt);
+    check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
+    const { programme, registered: quantity } = lot;
+    if (programme !== undefined) returnCapacity(ctx, programme, quantity);
+    ctx.put(lots, id, { ...lot, status: "WITHDRAWN" });
+    closeObject(ctx, lot.owner);
+    ctx.emit(lotWithdrawn, { lot: id, programme, quantity });
+  },
+});
+
+// B-2: splitting and merging conserve mass and never improve certification. A merged lot keeps the passed
+// certificates that all sources share, and every failed one (`findings`). All sources must have the same
+// programme, so its certifier can still block the result.
+
+/** Emitted once per part. */
+const lotSplit = event("lot.split", 301, { lot: lotId, owner: acct, part: lotId, quantity: Quantity.schema });
+/** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
+const lotMerged = event("lot.merged", 302, {
+  lot: lotId,
+  owner: acct,
+  quantity: Quantity.schema,
+  digest: digestSchema,
+});
+const lotMovedInto = event("lot.movedInto", 314, { lot: lotId, into: lotId, quantity: Quantity.schema });
+
+const ZERO = Quantity.of(0);
+
+type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
+/** The fields that a new lot takes from its registration or its parents. */
+type LotAttributes = Omit<Lot, Quantities | "owner" | "registeredAt" | "transferred" | "offer" | "status">;
+
+/** Creates an open lot owned by the acting participant, with all of `quantity` left. */
+function addLot(ctx: Context, quantity: Quantity, attributes: LotAttributes): Id<"lot"> {
+  const owner = ctx.acting;
+  openObject(ctx, owner);
+  const lot = ctx.newId("lot");
+  ctx.put(lots, lot, {
+    ...attributes,
+    owner,
+    registered: quantity,
+    left: quantity,
+    reserved: ZERO,
+    consumed: ZERO,
+    moved: ZERO,
+    lost: ZERO,
+    registeredAt: ctx.now,
+    transferred: false,
+    offer: undefined,
+    status: "OPEN",
+  });
+  return lot;
+}
+
+function moveOut(ctx: Context, id: Id<"lot">, lot: Lot, quantity: Quantity): void {
+  putReducedLot(ctx, id, {
+    ...lot,
+    left: subtractQuantities(lot.left, quantity),
+    moved: addQuantities(lot.moved, quantity),
+  });
+}
+
+const split = operation({
+  name: "lot.split",
+  number: 301,
+  fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX) },
+  who: "The owner",
+  description:
+    "Split new lots off an OPEN lot. They inherit its programme and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity.",
+  codes: ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [lotSplit, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, quantities }) {
+    const lot = requireOpenLot(ctx, id);
+    for (const quantity of quantities) requirePositiveQuantity(quantity);
+    const total = quantities.reduce(addQuantities, ZERO);
+    requireUnreserved(lot, total);
+    moveOut(ctx, id, lot, total);
+    for (const quantity of quantities) {
+      const part = addLot(ctx, quantity, { ...lot, parents: [id] });
+      ctx.emit(lotSplit, { lot: id, owner: ctx.acting, part, quantity });
+    }
+  },
+});
+
+const merge = operation({
+  name: "lot.merge",
+  number: 302,
+  fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
+  who: "The owner of all the lots",
+  description:
+    "Merge OPEN, unreserved lots of the same class, unit and programme. The new lot keeps the passed certificates that all share, every failed certificate, and the earliest production and best-before dates.",
+  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
+  events: [lotMerged, lotMovedInto, offerLapsed],
+  objects: (fields) => fields.lots,
+  since: 1,
+  run(ctx, { lots: ids, digest }) {
+    requireDistinct(ids.map(bytesToKey));
+    const parts = ids.map((id) => ({ id, lot: requireOpenLot(ctx, id) }));
+    const sources = parts.map((it) => it.lot);
+    const attributes = mergeAttributes(ctx.acting, sources);
+    const quantity = parts.reduce((sum, it) => addQuantities(sum, it.lot.left), ZERO);
+    for (const it of parts) moveOut(ctx, it.id, it.lot, it.lot.left);
+    const lot = addLot(ctx, quantity, { ...attributes, parents: ids, digest });
+    ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
+    for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
+  },
+});
+
+function mergeAttributes(
+  owner: Id<"acct">,
+  parts: readonly Lot[],
+): Omit<LotAttributes, "parents" | "digest"> {
+  const first = must(parts[0], "the first lot to merge");
+  const others = parts.slice(1);
+  for (const lot of parts) check(lot.reserved === 0, "LOT_RESERVED");
+  for (const lot of others) check(isSameMaterial(first, lot), "LOTS_MISMATCH");
+  const commonCertificates = first.certificates.filter((id) =>
+    others.every((it) => includesId(it.certificates, id)),
+  );
+  const findings = parts.flatMap((it) => it.findings);
+  const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
+  return {
+    class: first.class,
+    unit: first.unit,
+    programme: first.programme,
+    // List the owner as a producer, so that its own laboratory cannot certify the mixture after a sale.
+    producers: union([owner, ...parts.flatMap((it) => it.producers)], PRODUCERS_MAX),
+    certificates: union(commonCertificates, CERTIFICATES_MAX),
+    findings: union(findings, CERTIFICATES_MAX),
+    producedAt: parts.map((it) => it.producedAt).reduce(earlier),
+    bestBefore: bestBeforeDates.length === 0 ? undefined : bestBeforeDates.reduce(earlier),
+  };
+}
+
+function isSameMaterial(a: Lot, b: Lot): boolean {
+  const isSameProgramme = a.programme === b.programme || isSameId(a.programme, b.programme);
+  return a.class === b.class && a.unit === b.unit && isSameProgramme;
+}
+
+/** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
+function union<T extends Uint8Array>(ids: readonly T[], max: number): readonly T[] {
+  const byKey = new Map(ids.map((id) => [bytesToKey(id), id]));
+  if (byKey.size > max) refuse("LIST_FULL", { max });
+  return [...byKey.values()].sort(compareBytes);
+}
+
+function earlier(a: Nanos, b: Nanos): Nanos {
+  return a < b ? a : b;
+}
+
+const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema });
+const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct });
+
+/** A lot without a programme has no certifier, so it cannot be blocked. */
+function programmeOf(ctx: Context, { programme }: Lot): Programme {
+  return programme === undefined ? refuse("NOT_YOURS") : ctx.require(programmes, programme);
+}
+
+const block = operation({
+  name: "lot.block",
+  number: 308,
+  fields: { lot: lotId, reason: digestSchema },
+  who: "The certifier of the lot's programme",
+  description:
+    "Block an OPEN or OFFERED lot and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged.",
+  events: [lotBlocked, lotRescinded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, reason }) {
+    const lot = requireLot(ctx, id);
+    const { certifier } = programmeOf(ctx, lot);
+    requireActing(ctx, certifier);
+    requireRole(ctx, ctx.acting, "certifier");
+    check(lot.status === "OPEN" || lot.status === "OFFERED", "WRONG_STATUS");
+    // Cancel any offer, so that the recipient cannot accept a blocked lot unknowingly.
+    if (lot.offer !== undefined) {
+      ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
+      ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
+    }
+    ctx.put(lots, id, { ...lot, offer: undefined, status: "BLOCKED" });
+    ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
+  },
+});
+
+const unblock = operation({
+  name: "lot.unblock",
+  number: 309,
+  fields: { lot: lotId },
+  // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
+  who: "The certifier of the lot's programme, or the standards body",
+  description: "Unblock a blocked lot.",
+  events: [lotUnblocked, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id }) {
+    const lot = requireLot(ctx, id);
+    requireOverseer(ctx, programmeOf(ctx, lot));
+    check(lot.status === "BLOCKED", "WRONG_STATUS");
+    ctx.put(lots, id, { ...lot, status: "OPEN" });
+    ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
+  },
+});
+
+// B-3: transferring a lot to another owner, with or without payment. Money and goods change hands atomically.
+// The recipient repeats the quantity and price when accepting, so the terms cannot change unnoticed.
+
+const lotOffered = event("lot.offered", 303, {
+  lot: lotId,
+  owner: acct,
+  to: acct,
+  quantity: Quantity.schema,
+  price: priceSchema,
+  until: Nanos.schema,
+});
+const lotAccepted = event("lot.accepted", 304, {
+  lot: lotId,
+  from: acct,
+  to: acct,
+  quantity: Quantity.schema,
+  price: priceSchema,
+});
+
+const offer = operation({
+  name: "lot.offer",
+  number: 303,
+  fields: { lot: lotId, to: acct, price: priceSchema, until: Nanos.schema },
+  who: "The owner",
+  description:
+    "Offer an OPEN lot to another participant, optionally for a price. No job may have reserved any of it. The offer expires at `until`, which must be within the `deadlineMax` parameter from now.",
+  codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
+  events: [lotOffered, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, to, price, until }) {
+    const lot = requireOpenLot(ctx, id);
+    check(lot.reserved === 0, "LOT_RESERVED");
+    checkTransferOffer(ctx, to, price, until);
+    ctx.setTimer(offerExpires, until, { lot: id });
+    ctx.put(lots, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
+    ctx.emit(lotOffered, { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
+  },
+});
+
+/** The checks shared by offers of lots, designs and units. */
+export function checkTransferOffer(ctx: Context, to: Id<"acct">, price: Price, until: Nanos): void {
+  check(!equalBytes(to, ctx.acting), "SAME_PARTY");
+  requireNotClosed(ctx, to);
+  if (price !== undefined) {
+    check(price.amount > 0, "AMOUNT_ZERO");
+    ctx.require(currencies, price.currency);
+  }
+  check(until <= fromNow(ctx, "deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
+}
+
+/** Pays an offer's price, if any, from the acting participant. Emits `transferred`. */
+export function payPrice(ctx: Context, seller: Id<"acct">, price: Price): void {
+  if (price === undefined) return;
+  const payment = { ...price, from: ctx.acting, to: seller };
+  transfer(ctx, payment);
+  ctx.emit(transferred, payment);
+}
+
+export function isSamePrice(a: Price, b: Price): boolean {
+  return a?.currency === b?.currency && a?.amount === b?.amount;
+}
+
+export const accept = operation({
+  name: "lot.accept",
+  number: 304,
+  fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema },
+  who: "The recipient of the offer",
+  description:
+    "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer.",
+  // AMOUNT_ZERO cannot occur, because `lot.offer` refuses a zero price.
+  codes: ["TERMS_CHANGED", ...HOLDING_CODES],
+  events: [lotAccepted, transferred, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id, quantity, price }) {
+    const lot = requireLot(ctx, id);
+    const { offer: terms, owner: from } = lot;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    const to = ctx.acting;
+    requireActing(ctx, terms.to);
+    check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
+    payPrice(ctx, from, price);
+    closeObject(ctx, from);
+    openObject(ctx, to);
+    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
+    ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined, status: "OPEN" });
+    ctx.emit(lotAccepted, { lot: id, from, to, quantity, price });
+  },
+});
+
+const rescind = operation({
+  name: "lot.rescind",
+  number: 305,
+  fields: { lot: lotId },
+  who: "The owner or the recipient of the offer",
+  description: "Cancel or decline an offer. The lot stays with its owner.",
+  events: [lotRescinded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  since: 1,
+  run(ctx, { lot: id }) {
+    const lot = requireLot(ctx, id);
+    const { offer: terms, owner } = lot;
+    if (terms === undefined) return refuse("WRONG_STATUS");
+    requireActing(ctx, owner, terms.to);
+    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
+    ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
+    ctx.emit(lotRescinded, { lot: id, by: ctx.acting });
+  },
+});
+
+// B-4: stock reservations for the fabrication module. A job reserves material, consumes from its reservation
+// and releases the rest, so two jobs can never use the same material.
+
+const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
+export const lotReserved = event("lot.reserved", 311, stockFields);
+export const lotReleased = event("lot.released", 312, stockFields);
+export const lotConsumed = event("lot.consumed", 313, stockFields);
+
+/** The refusal codes that callers of these functions must declare. */
+export const STOCK_CODES: readonly RefusalCode[] = ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"];
+
+interface LotQuantity {
+  readonly lot: Id<"lot">;
+  readonly quantity: Quantity;
+}
+
+/** Reserves material from an open lot that belongs to `owner`. */
+export function reserveLot(
+  ctx: Context,
+  { lot: id, quantity, owner }: LotQuantity & { readonly owner: Id<"acct"> },
+): void {
+  const lot = requireLot(ctx, id);
+  check(equalBytes(lot.owner, owner), "NOT_YOURS");
+  check(lot.status === "OPEN", "WRONG_STATUS");
+  requirePositiveQuantity(quantity);
+  requireUnreserved(lot, quantity);
+  ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
+  ctx.emit(lotReserved, { lot: id, owner, quantity });
+}
+
+/** Releases a reservation, even on a blocked lot, so that a timer that ends a job is never refused. */
+export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
+  if (quantity === 0) return;
+  const lot = ctx.require(lots, id);
+  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
+  ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
+  ctx.emit(lotReleased, { lot: id, owner: lot.owner, quantity });
+}
+
+/** Consumes reserved material. Refuses if the lot is blocked. */
+export function consumeLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
+  const lot = ctx.require(lots, id);
+  check(lot.status === "OPEN", "WRONG_STATUS");
+  requirePositiveQuantity(quantity);
+  if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
+  putReducedLot(ctx, id, {
+    ...lot,
+    left: subtractQuantities(lot.left, quantity),
+    reserved: subtractQuantities(lot.reserved, quantity),
+    consumed: addQuantities(lot.consumed, quantity),
+  });
+  ctx.emit(lotConsumed, { lot: id, owner: lot.owner, quantity });
+}
+
 export const materialsModule = {
   name: "materials",
   operations: {

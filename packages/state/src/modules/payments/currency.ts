@@ -4,7 +4,8 @@
  */
 
 import { Amount, digestSchema, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
@@ -13,7 +14,6 @@ import {
   addDependent,
   closeObject,
   openObject,
-  requireActing,
   requireIndependent,
   requireRole,
 } from "../identity/guards.ts";
@@ -56,8 +56,8 @@ export const attest = operation({
   number: 500,
   fields: { currency: currencyCode, amount: Amount.schema, until: Nanos.schema, digest: digestSchema },
   who: "The currency's attestor",
-  guard:
-    "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires within attestationMax.",
+  description:
+    "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires at `until`, which must be within the `attestationMax` parameter from now.",
   events: [attested],
   by: ["key"],
   since: 1,
@@ -79,7 +79,7 @@ export const mint = operation({
   number: 501,
   fields: { currency: currencyCode, to: acct, amount: Amount.schema },
   who: "The currency's issuer",
-  guard:
+  description:
     "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves.",
   codes: ["AMOUNT_ZERO", "CURRENCY_PAUSED", "ATTESTATION_EXPIRED", "RESERVES_EXCEEDED"],
   events: [minted],
@@ -103,7 +103,7 @@ export const burn = operation({
   number: 502,
   fields: { currency: currencyCode, amount: Amount.schema },
   who: "The currency's issuer",
-  guard: "Destroy money from your own free balance, reducing the supply.",
+  description: "Destroy money that is in your own account and not on hold, reducing the supply.",
   codes: DEBIT_CODES,
   events: [burned],
   by: ["key"],
@@ -121,7 +121,7 @@ export const honour = operation({
   number: 503,
   fields: { hold: idSchema("hold") },
   who: "The currency's issuer",
-  guard:
+  description:
     "Confirm that a redemption was paid off-chain before its deadline. The held money is destroyed, reducing the supply.",
   codes: ["HOLD_OWNED"],
   events: [honoured],
@@ -172,7 +172,6 @@ export function pauseCurrency(ctx: Context, code: string): void {
   ctx.emit(currencyPaused, { currency: code });
 }
 
-/** Executes `currency.resume`. */
 export function resumeCurrency(ctx: Context, code: string): void {
   const currency = ctx.require(currencies, code);
   check(currency.paused, "WRONG_STATUS");
@@ -198,7 +197,8 @@ export const redemptionExpires = timer({
   name: "pay.redemptionExpires",
   number: 501,
   fields: { hold: idSchema("hold") },
-  guard: "Return the money of a redemption that was not honoured in time, and record the issuer's default.",
+  description:
+    "Return the money of a redemption that was not honoured in time, and record the issuer's default.",
   events: [issuerDefaulted],
   run(ctx, { hold }) {
     const { payer, currency } = ctx.require(holds, hold);
@@ -213,8 +213,8 @@ export const redeem = operation({
   number: 524,
   fields: { currency: currencyCode, amount: Amount.schema, payout: digestSchema },
   who: "The account holder",
-  guard:
-    "Ask the issuer to pay out money off-chain. It is held meanwhile, and returned to you if the issuer does not honour the request within redemptionTerm.",
+  description:
+    "Ask the issuer to pay out money off-chain. The money is put on hold, and returned to you if the issuer does not confirm the payout within the `redemptionTerm` parameter.",
   codes: DEBIT_CODES,
   events: [redemptionRequested],
   alwaysAllowed: true,

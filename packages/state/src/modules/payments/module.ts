@@ -2,7 +2,7 @@ import type { Module } from "../../engine/module.ts";
 import { attest, burn, honour, mint, redeem, redemptionExpires } from "./currency.ts";
 import { freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./transfers.ts";
 
-/** Currencies, transfers and two-phase holds. */
+/** Currencies, transfers and holds. */
 export const paymentsModule = {
   name: "payments",
   operations: {

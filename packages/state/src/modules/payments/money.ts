@@ -2,9 +2,9 @@
  * L-22: the only code that writes balances and holds. All modules move money through these functions, so
  * conservation of money can be reviewed in this one file.
  *
- * Every debit of free money requires an unpaused currency, an unfrozen account, sufficient funds and, in a
- * session or delegation, a sufficient spending limit. Credits and existing holds are not affected by pauses
- * and freezes.
+ * Money is "free" if it is not in a hold. Debiting it requires an unpaused currency, an unfrozen account and,
+ * in a session or delegation, a sufficient spending limit. Pauses and freezes do not affect credits or
+ * existing holds.
  */
 
 import { Amount, assert, equalBytes, type Id, type Nanos } from "@touchmark/core";
@@ -35,7 +35,7 @@ export const DEBIT_CODES: readonly RefusalCode[] = [
   "AMOUNT_ZERO",
 ];
 
-/** Refusal codes of a hold that is skipped when its amount is zero. */
+/** DEBIT_CODES for an operation that never debits zero, for example because it skips an empty hold. */
 export const HOLDING_CODES: readonly RefusalCode[] = DEBIT_CODES.filter((it) => it !== "AMOUNT_ZERO");
 
 const EMPTY_BALANCE: Balance = { free: Amount.of(0), held: Amount.of(0), frozen: undefined };
@@ -91,8 +91,7 @@ function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balanc
   const balance = balanceAt(ctx, key);
   if (balance.frozen !== undefined) refuse("FROZEN");
   if (balance.free < amount) refuse("INSUFFICIENT_FUNDS", { free: balance.free, amount });
-  // L-8: spending limits do not apply to timers or other parties' operations, which move money committed
-  // earlier.
+  // L-8: a debit by a timer or another party was authorised earlier, so no spending limit applies.
   if (ctx.via !== "timer" && equalBytes(ctx.acting, account)) ctx.spend(currency, amount);
   return balance;
 }
@@ -110,7 +109,7 @@ export function credit(ctx: Context, account: Id<"acct">, currency: string, amou
   if (amount === 0) return;
   const key = { account, currency };
   const balance = balanceAt(ctx, key);
-  // I-12: a closed account never has a balance, so only new balances need this check.
+  // I-12: a closed account has no balances, so an existing balance proves that the account is open.
   if (balance === EMPTY_BALANCE) requireNotClosed(ctx, account);
   putBalance(ctx, key, balance, { ...balance, free: addAmounts(balance.free, amount) });
 }
@@ -141,7 +140,7 @@ export interface NewHold {
   readonly until?: Nanos;
 }
 
-/** Moves free money into a new hold. Other modules pass `owner: { kind: "object", id }`. */
+/** Moves free money into a new hold. To escrow money for a record, pass `owner: { kind: "object", id }`. */
 export function takeHold(ctx: Context, { payer, currency, amount, owner, until }: NewHold): Id<"hold"> {
   if (amount === 0) refuse("AMOUNT_ZERO");
   moveToHeld(ctx, { account: payer, currency }, amount);
@@ -190,7 +189,7 @@ export function releaseHold(ctx: Context, id: Id<"hold">, amount?: Amount): Amou
   return released;
 }
 
-/** Moves money into an existing or a new hold without making it spendable. Returns that hold's id. */
+/** Moves money from one hold into another, existing or new. Returns the id of the receiving hold. */
 export function moveHold(
   ctx: Context,
   id: Id<"hold">,

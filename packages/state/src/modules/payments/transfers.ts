@@ -1,7 +1,8 @@
-/** Payments between participants: direct transfers, two-phase holds, and account freezes by the issuer. */
+/** Payments between participants: transfers, holds that are paid out later, and freezes by the issuer. */
 
 import { Amount, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
-import { type Context, event, fromNow, operation, timer } from "../../engine/module.ts";
+import { fromNow } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
@@ -39,8 +40,8 @@ export const transfer = operation({
   number: 520,
   fields: { to: acct, currency: currencyCode, amount: Amount.schema },
   who: "The account holder",
-  guard:
-    "Transfer money to another participant. You need enough free funds, your account must not be frozen and the currency must not be paused.",
+  description:
+    "Transfer money to another participant. You need enough money that is not on hold, your account must not be frozen and the currency must not be paused.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
   events: [transferred],
   since: 1,
@@ -56,7 +57,7 @@ export const holdExpires = timer({
   name: "pay.holdExpires",
   number: 500,
   fields: { hold: idSchema("hold") },
-  guard: "Return the money left in a hold to the payer.",
+  description: "Return the money left in a hold to the payer.",
   events: [holdReleased],
   run(ctx, { hold: id }) {
     refundHold(ctx, id, ctx.require(holds, id));
@@ -73,16 +74,10 @@ function refundHold(ctx: Context, id: Id<"hold">, { payer, currency, owner }: Ho
 export const hold = operation({
   name: "pay.hold",
   number: 521,
-  fields: {
-    currency: currencyCode,
-    amount: Amount.schema,
-    releaser: acct,
-    payee: acct,
-    until: Nanos.schema,
-  },
+  fields: { currency: currencyCode, amount: Amount.schema, releaser: acct, payee: acct, until: Nanos.schema },
   who: "The payer",
-  guard:
-    "Set money aside for a payee, to be paid out by the releaser. Whatever is left returns to you at until, at most holdMax ahead.",
+  description:
+    "Set money aside for a payee, to be paid out by the participant named in `releaser`. Whatever is left returns to you at `until`, which must be within the `holdMax` parameter from now.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
   events: [holdCreated],
   since: 1,
@@ -117,8 +112,8 @@ export const post = operation({
   name: "pay.post",
   number: 522,
   fields: { hold: idSchema("hold"), amount: Amount.schema },
-  who: "The hold's releaser",
-  guard: "Pay all or part of a hold to its payee before the hold expires.",
+  who: "The participant that the hold names as `releaser`",
+  description: "Pay all or part of a hold to its payee before the hold expires.",
   codes: ["HOLD_OWNED", "NOT_RELEASER", "AMOUNT_ZERO", "INSUFFICIENT_FUNDS"],
   events: [holdPosted],
   alwaysAllowed: true,
@@ -144,7 +139,7 @@ export const voidHold = operation({
   number: 523,
   fields: { hold: idSchema("hold") },
   who: "The payee, a releaser other than the payer, or the payer after expiry",
-  guard: "Return the money left in a hold to the payer.",
+  description: "Return the money left in a hold to the payer.",
   codes: ["HOLD_OWNED", "NOT_RELEASER", "HOLD_NOT_DUE"],
   events: [holdReleased],
   alwaysAllowed: true,
@@ -153,9 +148,9 @@ export const voidHold = operation({
   run(ctx, { hold: id }) {
     const record = requirePaymentHold(ctx, id);
     const { owner, until, payer } = record;
-    // This applies even if the payer is the releaser: the payee may have delivered in reliance on the hold.
+    // Even a payer that is the releaser must wait for expiry, because the payee may already have delivered.
     if (equalBytes(payer, ctx.acting)) {
-      // The expiry timer may be deferred to a later block, so the payer can reclaim an expired hold directly.
+      // The expiry timer can run late (L-11), so an expired hold may still exist.
       check(ctx.now > until, "HOLD_NOT_DUE");
     } else {
       const mayVoid = equalBytes(owner.releaser, ctx.acting) || equalBytes(owner.payee, ctx.acting);
@@ -177,8 +172,8 @@ export const freeze = operation({
   number: 525,
   fields: { currency: currencyCode, account: acct, order: digestSchema },
   who: "The currency's issuer",
-  guard:
-    "Freeze an account in your currency, citing the digest of a legal order. Its free money cannot be debited. Credits and existing holds are unaffected.",
+  description:
+    "Freeze an account in your currency, citing the digest of a legal order. The account can no longer be debited. Credits and existing holds are unaffected.",
   codes: ["FROZEN"],
   events: [accountFrozen],
   by: ["key"],
@@ -196,7 +191,7 @@ export const unfreeze = operation({
   number: 526,
   fields: { currency: currencyCode, account: acct },
   who: "The currency's issuer",
-  guard: "Unfreeze a frozen account in your currency.",
+  description: "Unfreeze a frozen account in your currency.",
   codes: ["NOT_FROZEN"],
   events: [accountUnfrozen],
   by: ["key"],

@@ -1,7 +1,7 @@
 import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
-import { type Equipment, machines } from "../../../src/records/identity.ts";
+import { type Machine, machines } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import {
@@ -28,11 +28,11 @@ function registerMachine(ledger: Ledger, owner: string, key: string): Id<"mach">
   return toId("mach", createdId(ledger.send(owner, machineRegistration(ledger, owner, key)), "machine"));
 }
 
-function machineOf(ledger: Ledger, id: Id<"mach">): Equipment {
+function machineOf(ledger: Ledger, id: Id<"mach">): Machine {
   return must(ledger.view.get(machines, id), "a machine");
 }
 
-function change(ledger: Ledger, id: Id<"mach">, changes: Partial<Equipment>): void {
+function change(ledger: Ledger, id: Id<"mach">, changes: Partial<Machine>): void {
   ledger.plant(machines, id, { ...machineOf(ledger, id), ...changes });
 }
 

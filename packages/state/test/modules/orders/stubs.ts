@@ -12,24 +12,24 @@ import { JOB_OVERDUE } from "../../../src/modules/job-lifecycle/transitions.ts";
 import * as hooks from "../../../src/modules/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../../src/modules/orders/lifecycle.ts";
 import { addUnit, changeUnit } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
+import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/events.ts";
 import { offerExpires } from "../../../src/modules/unit-lifecycle/transitions.ts";
-import { CUSTODY_EVENTS } from "../../../src/modules/unit-lifecycle/unit-events.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { choice } from "../../../src/records/fields.ts";
-import { acct, type Equipment, machines } from "../../../src/records/identity.ts";
+import { acct, type Machine, machines } from "../../../src/records/identity.ts";
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId } from "../../../src/records/units.ts";
 
 const common = {
   who: "Any participant",
-  guard: "Test stub.",
+  description: "Test stub.",
   codes: ["QUANTITY_EXCEEDED"],
   events: [...ORDER_HOOK_EVENTS, ...CUSTODY_EVENTS],
   since: 1,
 } as const;
 
-const PRINTER: Omit<Equipment, "owner" | "key"> = {
+const PRINTER: Omit<Machine, "owner" | "key"> = {
   kind: "fabricator",
   model: "printer",
   serial: "1",
@@ -226,7 +226,7 @@ const TIMERS = new Set(MODULES.flatMap((it) => it.timers.map(({ name }) => name)
 const jobOverdue = timer({
   ...JOB_OVERDUE,
   number: 60_101,
-  guard: "",
+  description: "",
   codes: [],
   events: [],
   run: () => undefined,

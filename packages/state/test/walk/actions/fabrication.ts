@@ -3,7 +3,7 @@ import type { fabricationModule } from "../../../src/modules/fabrication/module.
 import { standards } from "../../../src/records/certification.ts";
 import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
-import { type Equipment, machines } from "../../../src/records/identity.ts";
+import { type Machine, machines } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { type Lot, lots } from "../../../src/records/materials.ts";
@@ -20,14 +20,14 @@ const SETTINGS: readonly Digest[] = [1, 2, 3].map((it) => toDigest(new Uint8Arra
 export function ownMachine(
   world: World,
   owner: Id<"acct">,
-  kind: Equipment["kind"],
-): Entry<Id<"mach">, Equipment> | undefined {
-  const isUsable = (it: Equipment) => it.kind === kind && it.status === "ACTIVE" && isSame(it.owner, owner);
+  kind: Machine["kind"],
+): Entry<Id<"mach">, Machine> | undefined {
+  const isUsable = (it: Machine) => it.kind === kind && it.status === "ACTIVE" && isSame(it.owner, owner);
   return world.pickMatching(machines, isUsable);
 }
 
 /** Registers a machine of this kind for the owner. */
-export function registerMachine(world: World, owner: Id<"acct">, type: Equipment["kind"]): WalkAction {
+export function registerMachine(world: World, owner: Id<"acct">, type: Machine["kind"]): WalkAction {
   return world.by(owner, {
     kind: "machine.register",
     type,

@@ -1,20 +1,20 @@
 import type { Id } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { type Equipment, MACHINE_KINDS, machines } from "../../../src/records/identity.ts";
+import { MACHINE_KINDS, type Machine, machines } from "../../../src/records/identity.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { accreditedHolder } from "./certification.ts";
 
-type MachineEntry = Entry<Id<"mach">, Equipment>;
+type MachineEntry = Entry<Id<"mach">, Machine>;
 
-function machineWith(world: World, matches: (it: Equipment) => boolean): MachineEntry | undefined {
+function machineWith(world: World, matches: (it: Machine) => boolean): MachineEntry | undefined {
   return world.pickLikely(machines, (it) => it.status !== "RETIRED" && matches(it));
 }
 
 function byOwner(
   world: World,
-  matches: (it: Equipment) => boolean,
-  op: (id: Id<"mach">, it: Equipment) => Op,
+  matches: (it: Machine) => boolean,
+  op: (id: Id<"mach">, it: Machine) => Op,
 ): WalkAction | undefined {
   const found = machineWith(world, matches);
   return found && world.by(found[1].owner, op(...found));
