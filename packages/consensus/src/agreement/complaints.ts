@@ -11,13 +11,13 @@ const SLOW_HEIGHTS = 3;
 const SLOW_WINDOW = 40n;
 
 /**
- * P-8: detects a leader that avoids the view timeout but still delays transactions. Each validator tracks the
- * age of its oldest due transaction and complains after repeated slow heights. f + 1 complaints start a view
- * change.
+ * P-8: detects a leader that avoids the view timeout but still delays transactions. A height is slow if, at
+ * its delivery, a transaction that f + 1 lanes have sighted has waited over two inclusion delays. A validator
+ * complains after repeated slow heights, and f + 1 complaints start a view change.
  */
 export class Complaints {
   private readonly context: ReplicaContext;
-  /** When each transaction was first known to be due in this view. */
+  /** When each pending transaction reached f + 1 lanes, or the start of this view if that is later. */
   private readonly dueSince = new Map<TransactionRecord, Nanos>();
   private readonly complainers = new Map<ValidatorIndex, View>();
   /** Delivery times of the most recent slow heights, oldest first. */
@@ -39,7 +39,7 @@ export class Complaints {
     this.slowAt = [];
   }
 
-  /** Excludes time with a closed window. That delay is caused by execution, not by the leader. */
+  /** Stops the clock while voting waits for execution or finality (P-2), which is not the leader's fault. */
   tick(): void {
     const { state } = this.context;
     const isOpen =
@@ -77,7 +77,7 @@ export class Complaints {
     else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
     for (const record of this.dueSince.keys()) if (this.isResolved(record)) this.dueSince.delete(record);
     this.lastDelivery = state.now;
-    // Only time clears slow heights. Otherwise a leader could alternate slow and fast heights forever.
+    // Slow heights expire only with age. If a fast one cleared them, a leader could alternate the two.
     const since = state.now - SLOW_WINDOW * inclusionDelay;
     if (this.slowAt.filter((at) => at >= since).length === SLOW_HEIGHTS) this.complain();
   }

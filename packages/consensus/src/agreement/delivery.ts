@@ -10,7 +10,7 @@ import type { Instance } from "./instance.ts";
 import type { OpenCut } from "./open-chain.ts";
 import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
-/** Y-1: beyond this many heights above the delivered one, only the highest certificate is stored. */
+/** Y-1: finality certificates are stored this many heights ahead. Beyond that, only the highest is. */
 const CERTIFICATES_AHEAD = 64;
 
 export interface DeliveryListener {
@@ -39,7 +39,6 @@ export class Delivery {
     this.splits = new SplitDetector(context.state);
   }
 
-  /** Delivers every consecutive height that is decided and whose order can be computed. */
   deliverReady(): void {
     while (!this.context.state.halted && this.deliverNext());
   }
@@ -62,7 +61,7 @@ export class Delivery {
     }
   }
 
-  /** Prefers a nearby certificate, because the highest one may be thousands of heights away. */
+  /** The closest finality certificate above a height. The highest may be thousands of heights away. */
   private nearestCertificate(above: Height): FinalityCertificate | undefined {
     const { highestFinality: highest } = this.context.state;
     const last = Math.min(above + CERTIFICATES_AHEAD, highest?.height ?? 0);
@@ -142,17 +141,17 @@ export class Delivery {
   }
 
   /** Records an execution result and signs FINAL. Returns false unless the result is for the next height. */
-  onExecuted(onExecuted: ExecutionResult): boolean {
+  onExecuted(result: ExecutionResult): boolean {
     const { state } = this.context;
-    if (onExecuted.height !== state.executedHeight + 1) return false;
-    state.executedHeight = onExecuted.height;
-    state.executed.set(onExecuted.height, onExecuted);
-    this.setEpochEnd(onExecuted);
-    this.admitJoiners(onExecuted);
-    this.context.checkpoints.executed(onExecuted.height);
-    if (onExecuted.height === state.finalHeight) this.checkAdoptedState(onExecuted);
-    const instance = this.context.instances.at(onExecuted.height);
-    const body = this.finalBodyAt(onExecuted.height);
+    if (result.height !== state.executedHeight + 1) return false;
+    state.executedHeight = result.height;
+    state.executed.set(result.height, result);
+    this.setEpochEnd(result);
+    this.admitJoiners(result);
+    this.context.checkpoints.executed(result.height);
+    if (result.height === state.finalHeight) this.checkAdoptedState(result);
+    const instance = this.context.instances.at(result.height);
+    const body = this.finalBodyAt(result.height);
     instance.body = body;
     if (body !== undefined) this.splits.compare(body);
     this.checkFinality(instance);
@@ -174,33 +173,33 @@ export class Delivery {
    * E-1: a suspension or a pending validator change ends the epoch W heights later. Voting at that height
    * requires this execution result (P-2), so no replica votes past the end.
    */
-  private setEpochEnd(onExecuted: ExecutionResult): void {
+  private setEpochEnd(result: ExecutionResult): void {
     const { state } = this.context;
-    if (!onExecuted.suspends && onExecuted.nextValidators === undefined) return;
-    const end = onExecuted.height + state.params.window;
+    if (!result.suspends && result.nextValidators === undefined) return;
+    const end = result.height + state.params.window;
     if (end < state.epochEnd) state.epochEnd = Height.of(end);
   }
 
-  private admitJoiners(onExecuted: ExecutionResult): void {
+  private admitJoiners(result: ExecutionResult): void {
     const { state, lanes } = this.context;
-    for (const key of onExecuted.joiners) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
-    state.admitJoiners(onExecuted.height, onExecuted.joiners);
+    for (const key of result.joiners) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
+    state.admitJoiners(result.height, result.joiners);
   }
 
   private finalBodyAt(height: Height): FinalBody | undefined {
     const { state } = this.context;
     const block = this.blocks.get(height);
-    const onExecuted = state.executed.get(height);
-    if (block === undefined || onExecuted === undefined) return undefined;
-    // Y-1: FINAL signs the next height's validators, so any certificate identifies later signers.
+    const result = state.executed.get(height);
+    if (block === undefined || result === undefined) return undefined;
+    // Y-1: FINAL signs the next height's validators, so each certificate proves who may sign next.
     const isLast = height === state.epochEnd;
-    const next = (isLast ? onExecuted.nextValidators : undefined) ?? state.committee.keys;
+    const next = (isLast ? result.nextValidators : undefined) ?? state.committee.keys;
     return {
       epoch: block.epoch,
       height,
       digest: block.digest,
       blockHash: block.blockHash,
-      stateRoot: onExecuted.stateRoot,
+      stateRoot: result.stateRoot,
       nextValidatorsHash: validatorsHash(state.chain, block.epoch, next),
       liveHash: this.context.checkpoints.digestAt(height),
     };
@@ -216,7 +215,7 @@ export class Delivery {
     state.out.persistAndBroadcast(message);
   }
 
-  /** P-3: compares a FINAL vote with earlier ones for its height, even if that is already final. */
+  /** P-3: checks a FINAL vote for a state divergence, even if its height is already final. */
   compare(finalVote: FinalBody): void {
     if (finalVote.epoch === this.context.state.committee.epoch) this.splits.compare(finalVote);
   }
@@ -224,7 +223,7 @@ export class Delivery {
   /** Returns true if the vote completes a quorum. */
   onFinal(message: MessageOf<"final">): boolean {
     const { finalHeight, params } = this.context.state;
-    // P-6: only heights in (final, final + 2W] are buffered.
+    // P-6: to bound memory, votes more than two windows above the final height are dropped.
     if (message.height > finalHeight + 2 * params.window) return false;
     const instance = this.context.instances.at(message.height);
     return instance.finals.add(message) && this.countFinals(instance);
@@ -251,7 +250,7 @@ export class Delivery {
   adoptFinality(finality: FinalityCertificate): void {
     const { state } = this.context;
     if (finality.height <= state.finalHeight || finality.epoch !== state.committee.epoch) return;
-    // Y-1: the highest certificate already implies this one.
+    // Y-1: too far ahead to store, and the highest certificate already proves this height final.
     if (finality.height > this.maxStoredHeight && finality.height < state.highestFinalHeight) return;
     const instance = this.context.instances.at(finality.height);
     if (instance.finality === undefined) {
@@ -316,7 +315,7 @@ export class Delivery {
     }
   }
 
-  /** P-7: no future checkpoint can be at or below this height, so a long journal can be compacted now. */
+  /** P-7: trims the in-memory copy of the WAL. No future checkpoint needs records up to this height. */
   private compactJournal(height: Height): void {
     const { state } = this.context;
     const block = state.out.journal.needsCompaction ? this.blocks.get(height) : undefined;
@@ -330,9 +329,9 @@ export class Delivery {
   /** A height without its own certificate is final through the certificate of a later height. */
   private emitFinal(height: number, above: FinalityCertificate): readonly FinalSnapshot[] {
     const finality = this.context.instances.find(height)?.finality ?? above;
-    this.context.archive.final(height, finality);
+    this.context.archive.markFinal(height, finality);
     this.context.state.out.push({ kind: "final", height: Height.of(height), finality });
-    return this.context.checkpoints.final(height, finality);
+    return this.context.checkpoints.markFinal(height, finality);
   }
 
   private forgetFinal(height: Height): void {

@@ -15,7 +15,7 @@ interface Offered {
   readonly at: Nanos;
 }
 
-/** A cached result, with the versions and the roster it was computed from. */
+/** The cached time of the next offer, with the inputs that it was computed from. */
 interface NextOffer {
   readonly at: bigint | undefined;
   readonly lanes: number;
@@ -34,14 +34,14 @@ interface LaneOffers {
 }
 
 /**
- * V-2: censorship resistance. A validator offers each batch it holds to the leader and, one inclusion delay
- * (Λ) later, rejects cuts that omit it. The offer is required because a Byzantine lane could otherwise hide a
- * batch from the leader and make an honest leader look unfair.
+ * V-2: censorship resistance. A validator offers the leader each batch that it holds, by sending the batch's
+ * id. One inclusion delay (Λ) later, it rejects cuts that omit the batch. Without the offer, a Byzantine lane
+ * could hide a batch from an honest leader and make that leader look unfair.
  */
 export class Inclusion {
   private readonly context: ReplicaContext;
   private readonly offersByLane = new Map<Lane, LaneOffers>();
-  /** Λ. It doubles after each failed view and halves every `backoffDecayHeights` heights. */
+  /** The inclusion delay. Doubles after each failed view, and halves every `backoffDecayHeights` heights. */
   private delay: Nanos;
   /** Incremented on every change that invalidates `nextOfferCache`. */
   private version = 0;
@@ -58,7 +58,7 @@ export class Inclusion {
     this.delay = context.state.params.inclusionDelay;
   }
 
-  /** P-9: Λ plus an allowance for local lag. */
+  /** P-9: the inclusion delay, extended while this replica's host is overloaded. */
   get inclusionDelay(): Nanos {
     const { lag, now } = this.context.state;
     return Nanos.of(this.delay + lag.grace(now));
@@ -159,7 +159,6 @@ export class Inclusion {
     return lane.beyond(lane.settled).filter((held) => held.batch.seq > known && held.heldAt <= heldBefore);
   }
 
-  /** When the next batch becomes old enough to be offered. */
   get nextOffer(): Nanos | undefined {
     const { state, lanes } = this.context;
     const known = this.nextOfferCache;
@@ -180,14 +179,14 @@ export class Inclusion {
 
   private oldestUnoffered(): bigint | undefined {
     const { state, lanes } = this.context;
-    let nextOfferCache: bigint | undefined;
+    let earliest: bigint | undefined;
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined || lane.forked) continue;
       const at = this.firstUnoffered(lane);
-      if (at !== undefined && (nextOfferCache === undefined || at < nextOfferCache)) nextOfferCache = at;
+      if (at !== undefined && (earliest === undefined || at < earliest)) earliest = at;
     }
-    return nextOfferCache;
+    return earliest;
   }
 
   private firstUnoffered(lane: Lane): bigint | undefined {
@@ -198,7 +197,7 @@ export class Inclusion {
     return first === undefined ? undefined : first.heldAt + this.delay / 4n;
   }
 
-  /** V-2: finds a lane whose tip omits a batch held and offered Λ before the proposal arrived. */
+  /** V-2: finds a lane of which the cut omits a batch offered at least Λ before the proposal arrived. */
   findOmittedLane(open: OpenCut, point: OrderPoint, arrivedAt: Nanos): ValidatorKey | undefined {
     const { state, lanes } = this.context;
     if (point.full || state.delivered.height < this.waivedUntil) return undefined;
@@ -207,7 +206,7 @@ export class Inclusion {
       const lane = lanes.get(key);
       const tip = open.cut.tips[i];
       const from = open.from[i];
-      // Joiners' lanes (E-1) and forked lanes are exempt.
+      // Exempt: the lanes of future validators (E-1) and of validators proven faulty.
       if (lane === undefined || tip === undefined || from === undefined) return false;
       if (lane.forked || i >= state.committee.n) return false;
       if (this.dueBefore(lane, before) <= tip.seq) return false;

@@ -13,11 +13,11 @@ import { isSameState } from "./state-split.ts";
 export interface Proposal {
   readonly message: MessageOf<"preprepare">;
   readonly digest: Digest;
-  /** V-2: inclusion is evaluated as of this time. */
+  /** V-2: the cut is checked for omitted batches as of this time. */
   readonly arrivedAt: Nanos;
   /** P-8: the last time a batch or body that the cut depends on was found missing. */
   incompleteAt: Nanos | undefined;
-  /** V-2: set at most once. A rejected proposal is never reconsidered. */
+  /** V-2: why this replica rejected the proposal. A rejected proposal is never reconsidered. */
   rejection: string | undefined;
 }
 
@@ -33,12 +33,12 @@ export class Instance {
   /** The commit certificate: a quorum of COMMIT votes in one view. */
   committed: MessageOf<"committed"> | undefined;
   finality: FinalityCertificate | undefined;
-  /** Y-1: the parent digest of the decided cut at the next height. */
+  /** Y-1: the cut decided here, as inferred from the parent digest of the next height's decided cut. */
   implied: Digest | undefined;
   /** The views of this replica's last PREPARE and COMMIT. They are restored after a restart (P-7). */
   preparedIn: View | undefined;
   committedIn: View | undefined;
-  /** The FINAL body computed from local execution since the last start. */
+  /** The fields that FINAL signs, from local execution. Not restored after a restart. */
   body: FinalBody | undefined;
   finalSent: MessageOf<"final"> | undefined;
 
@@ -72,7 +72,7 @@ export class Instance {
   }
 }
 
-/** P-6: instances for the heights in (final, final + 2W], created on demand. */
+/** P-6: the consensus state of each height that is not yet final, created on demand. */
 export class Instances {
   private readonly byHeight = new Map<number, Instance>();
 
@@ -225,15 +225,14 @@ export class Certificates {
   }
 
   /**
-   * P-4: of the views below `view`, only the highest certificate is still needed. Later certificates stay.
-   * Creating one takes a quorum, so Byzantine validators cannot flood this map.
+   * P-4: drops the certificates of views below `view`, except the highest, which a view change needs. Later
+   * views need no limit, because each certificate takes a quorum to create.
    */
   forgetBelow(view: number): void {
     const highest = this.highestBelow(view)?.view;
     for (const known of this.byView.keys()) if (known < view && known !== highest) this.byView.delete(known);
   }
 
-  /** Whether any view certified this digest. */
   references(digest: Digest): boolean {
     for (const certificate of this.byView.values()) if (equalBytes(certificate.digest, digest)) return true;
     return false;

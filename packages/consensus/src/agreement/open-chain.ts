@@ -17,19 +17,19 @@ import type { BatchId, Cut, Tip } from "../protocol/messages.ts";
 import { cutDigest } from "../protocol/signing.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 
-/** A cut above the delivered height, with its order once that can be computed. */
+/** A cut that is proposed but not yet delivered, with the results of validating it. */
 export interface OpenCut {
   readonly cut: Cut;
   readonly digest: Digest;
   readonly key: string;
-  /** Set once the cut is found valid, together with the three fields below. */
+  /** The cut's block and order state. Set, with the three fields below, once the cut is found valid. */
   point: OrderPoint | undefined;
   positions: readonly LanePosition[];
   /** Lane positions at the parent cut. */
   from: readonly LanePosition[];
-  /** V-3: the largest advance of any lane, as a fraction of the C-3 limit. */
+  /** V-3: the largest advance of any lane, as a fraction of the most that one cut may add (C-3). */
   tipsAdvance: number;
-  /** The last incomplete evaluation. It stays valid until the version string `since` changes. */
+  /** Caches the last evaluation that lacked data. `since` identifies the inputs that it was based on. */
   missing: { readonly since: string; readonly evaluation: Evaluation } | undefined;
   /** The rule that the cut violates. Every correct replica reaches the same result. */
   invalid: string | undefined;
@@ -151,11 +151,11 @@ export class OpenChain {
 
   private validate(open: OpenCut): Evaluation {
     const { cut } = open;
-    // E-1: the roster of a height is known only after executing the height W below it.
+    // E-1: which lanes a cut contains is known only after executing the block `window` heights below it.
     if (this.state.executedHeight < cut.height - this.state.params.window) return { kind: "needsParent" };
     const parent = this.parentOf(cut.height, cut.parent);
     if (parent === undefined) return { kind: "needsParent" };
-    // C-1: exactly one tip per roster lane, in roster order.
+    // C-1: a cut lists exactly one tip (last covered batch) for each lane.
     const roster = this.state.rosterAt(cut.height);
     if (cut.tips.length !== roster.length) return this.reject(open, "C-1 TIPS");
     const advances = this.advances(roster, parent, cut.tips);
@@ -199,7 +199,7 @@ export class OpenChain {
       const from = this.positionAtParent(parent, key, i);
       const lane = this.lanes.get(key);
       if (tip === undefined || lane === undefined) return;
-      // C-3: reject by sequence number alone, before requesting any batch.
+      // C-3: the lane advances too far. Checking this first avoids requesting batches for an invalid cut.
       if (tip.seq > from.seq + this.state.params.laneAheadBatches) {
         reason = "C-3 AHEAD";
         return;
@@ -207,7 +207,7 @@ export class OpenChain {
       const path = lane.path(from, tip);
       if (path === undefined) {
         const id = tip.seq > from.seq ? lane.markNeeded(tip) : undefined;
-        // C-1: no batch is missing, so the tip can never extend the parent's tip.
+        // C-1: with no batch left to fetch, the tip is behind the parent's tip or on another branch.
         if (id === undefined) reason = "C-1 CHAIN";
         else missing.push(id);
         return;
@@ -244,11 +244,11 @@ export class OpenChain {
       const from = this.positionAtParent(parent, key, i);
       return tipAt(this.allowedPath(key, from).at(-1), from);
     });
-    const full = this.candidateOf(parent, height, tips);
-    if (full === undefined || "length" in full || !this.tooManyLive(full.point)) return full;
-    this.discard(full.point);
-    // C-3: shorten each lane that exceeds the live sighting limit.
-    const { liveCounts } = full.point;
+    const longest = this.candidateOf(parent, height, tips);
+    if (longest === undefined || "length" in longest || !this.tooManyLive(longest.point)) return longest;
+    this.discard(longest.point);
+    // C-3: cover fewer batches of each lane that would have more than `liveMax` pending sightings.
+    const { liveCounts } = longest.point;
     const shorter = roster.map((key, i) => {
       const from = this.positionAtParent(parent, key, i);
       return this.tipWithinLiveLimit(key, from, parent.point, liveCounts[i] ?? 0);
@@ -258,8 +258,7 @@ export class OpenChain {
 
   /**
    * O-5: builds a shorter cut that stops before the batches containing `missing` transactions. Returns
-   * undefined if that would omit a batch held before `requiredBefore`, because validators may reject such a
-   * cut (V-2).
+   * undefined if that omits a batch held before `requiredBefore`, which validators may reject (V-2).
    */
   candidateBefore(
     missing: readonly TransactionRecord[],
@@ -285,7 +284,7 @@ export class OpenChain {
     return undefined;
   }
 
-  /** Moves the tip back until the lane's live sightings fit the limit. */
+  /** Drops batches from the end until the lane has at most `liveMax` pending sightings. */
   private tipWithinLiveLimit(key: ValidatorKey, from: LanePosition, parent: OrderPoint, live: number): Tip {
     const path = this.allowedPath(key, from);
     let excess = live - this.state.params.liveMax;
@@ -367,7 +366,6 @@ export class OpenChain {
     for (const [key, other] of this.cuts) if (other.cut.height <= open.cut.height) this.cuts.delete(key);
   }
 
-  /** Called at the end of an epoch. */
   clear(): void {
     this.cuts.clear();
     this.lanes.trim(() => []);
@@ -384,35 +382,34 @@ interface Advances {
   readonly positions: readonly LanePosition[];
   readonly missing: readonly BatchId[] | undefined;
   readonly reason: string | undefined;
-  /** V-3: see `OpenCut.tipsAdvance`. */
   readonly farthest: number;
 }
 
-/** V-3: an empty block is useful if it advances a lane by this fraction of the C-3 limit. */
+/** V-3: an empty block is allowed if it advances some lane by this fraction of the per-cut limit. */
 const CATCH_UP_FRACTION = 1 / 4;
 
-/** V-3: whether any state from the last final height on has a timer due in (from, to]. */
+/** V-3: whether a ledger timer is due in (from, to], after the last final block or any later one. */
 function timerDue(state: ReplicaState, parentHeight: number, from: bigint, to: bigint): boolean {
-  // A timer still overdue in the parent's state exceeded that block's budget and runs in the next block.
+  // A timer that did not fit in the parent's block is overdue, so it counts even if due before `from`.
   return state.timersDue.some(
     ({ height, due }) => height >= state.finalHeight && due <= to && (due > from || height === parentHeight),
   );
 }
 
 /**
- * V-3: an empty block needs a reason, or a leader could fill the chain with empty blocks. `tipsAdvance` is
- * the largest advance of any lane, as a fraction of the C-3 limit.
+ * V-3: whether a block is worth voting for. An empty block must serve a purpose, such as running a ledger
+ * timer. Otherwise a leader could fill the chain with empty blocks.
  */
 export function isUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
   if (isPermanentlyUseful(state, point, tipsAdvance)) return true;
   return timerDue(state, point.height - 1, point.parentHorizon, point.horizon);
 }
 
-/** V-3: the reasons that hold for a given parent regardless of later inputs or execution. */
+/** V-3: like `isUseful`, but ignores ledger timers, so later execution cannot change the result. */
 export function isPermanentlyUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
-  // C-2: a full block may be empty and still be needed to advance the horizon.
+  // C-2: `full` means that size limits held the horizon back. Even if empty, such a block advances it.
   if (point.transactions.length > 0 || point.full) return true;
   if (point.horizon - point.parentHorizon >= state.params.idleInterval) return true;
-  // After an outage, transactions at the end of a long lane backlog would otherwise never be reached.
+  // After an outage, it can take several empty blocks to reach the transactions in a lane's backlog.
   return state.rules.agreement.acceptsLaneCatchUp && tipsAdvance >= CATCH_UP_FRACTION;
 }

@@ -6,10 +6,9 @@ import type { Instances } from "./instance.ts";
 import { isPermanentlyUseful, isUseful, type OpenChain } from "./open-chain.ts";
 
 /**
- * How long a cached `Prospect` stays valid: until the next delivery, the next execution or finality, any
- * change, or the arrival of the listed bodies. A pending state timer may run, and a missing body may turn out
- * to be expired. Caching those results until the next delivery would time out honest leaders over a block
- * that is not needed.
+ * What invalidates a cached `Prospect`: the next delivery, the next execution or finality ("states"), any
+ * change, or the arrival of the listed bodies. Pending work can vanish before the next delivery, for example
+ * when a missing body turns out to be expired. A stale result would then time out an honest leader.
  */
 type ValidUntil = "delivery" | "states" | "anything" | readonly TransactionRecord[];
 
@@ -19,12 +18,12 @@ interface Prospect {
 }
 
 /**
- * Computing a prospect costs as much as ordering a block, so under load it is done at most once per this
- * fraction of the view timeout. A working leader delivers the next block sooner than that.
+ * Computing a `Prospect` costs as much as ordering a block, so under load it is done at most this many times
+ * per view timeout. A working leader delivers the next block sooner than that.
  */
 const CHECKS_PER_TIMEOUT = 16n;
 
-/** Up to this many unsettled batches per lane, a prospect is cheap enough to compute on every input. */
+/** With at most this many undelivered batches per lane, a `Prospect` is computed on every input. */
 const CHEAP_BATCHES = 8;
 
 const NO_PROSPECT: Prospect = { isUseful: false, until: "anything" };
@@ -32,7 +31,7 @@ const NO_PROSPECT: Prospect = { isUseful: false, until: "anything" };
 /** Monotonic counters of everything that a prospect depends on. */
 interface Versions {
   readonly epoch: number;
-  readonly onDelivered: number;
+  readonly delivered: number;
   readonly bodies: number;
   readonly executed: number;
   readonly final: number;
@@ -40,8 +39,8 @@ interface Versions {
 }
 
 /**
- * P-5: the view timer. It runs only while a useful block is pending and the window is open, so neither an
- * idle network nor slow execution causes a view change.
+ * P-5: the view timer. It runs only while there is work for a block and voting is not waiting for execution
+ * (P-2), so neither an idle network nor slow execution causes a view change.
  */
 export class Pacemaker {
   private readonly context: ReplicaContext;
@@ -65,10 +64,9 @@ export class Pacemaker {
     return this.deadline;
   }
 
-  /** The next time at which the pacemaker needs a tick. */
   get nextAt(): Nanos | undefined {
     const { now, viewActive } = this.context.state;
-    // Recheck a running timer too, or later work would inherit the deadline of finished work.
+    // Wake for the next check even while the timer runs, so that it stops once the pending work is gone.
     const isNext = this.deadline === undefined || this.nextCheckAt < this.deadline;
     return viewActive && now < this.nextCheckAt && isNext ? Nanos.of(this.nextCheckAt) : this.deadline;
   }
@@ -77,7 +75,7 @@ export class Pacemaker {
     if (this.deadline !== undefined) this.deadline = this.newDeadline();
   }
 
-  /** P-9: the timeout is extended by an allowance for local lag. */
+  /** P-9: the timeout is extended while this replica's host is overloaded. */
   private newDeadline(): Nanos {
     const { lag, now } = this.context.state;
     return Nanos.of(now + this.timeout + lag.grace(now));
@@ -118,7 +116,7 @@ export class Pacemaker {
     return state.now >= this.deadline;
   }
 
-  /** Whether a due transaction, a state timer or an idle block is waiting for the leader. */
+  /** Whether the leader should be proposing: for a transaction, a ledger timer or `idleInterval`. */
   get hasPendingWork(): boolean {
     return this.isIdleBlockDue || this.isTimerDue || this.hasProspect;
   }
@@ -132,7 +130,7 @@ export class Pacemaker {
     );
   }
 
-  /** Uses peers' clocks: the local clock may be wrong, and lane heads stand still on an idle chain. */
+  /** Whether `idleInterval` has passed since the last block, by peers' clocks. The local one may be wrong. */
   get isIdleBlockDue(): boolean {
     const { state, clocks } = this.context;
     const { f, n } = state.committee;
@@ -141,7 +139,7 @@ export class Pacemaker {
     return reference !== undefined && reference - state.delivered.horizon >= state.params.idleInterval;
   }
 
-  /** The local clock is not trusted while S-7 has paused the lane. */
+  /** Whether a ledger timer is due. Always false while the local clock is too far ahead of peers' (S-7). */
   get isTimerDue(): boolean {
     const { state, clocks } = this.context;
     const due = state.timerDueAt(state.executedHeight);
@@ -151,7 +149,7 @@ export class Pacemaker {
   /** Whether this replica could itself propose a useful cut on the last delivered height. */
   private get hasProspect(): boolean {
     const { state } = this.context;
-    // V-3: a cut that this replica voted for in this view is useful.
+    // V-3: this replica has already voted for a cut at the next height, so a useful one exists.
     if (this.instances.find(state.delivered.height + 1)?.preparedIn === state.view) return true;
     const known = this.prospect;
     if (known !== undefined && this.isCacheValid(known.until, known.versions)) return known.isUseful;
@@ -162,7 +160,6 @@ export class Pacemaker {
     return prospect.isUseful;
   }
 
-  /** The cost of computing a prospect grows with the number of unsettled batches. */
   private get isCheckExpensive(): boolean {
     const { state, lanes } = this.context;
     let batches = 0;
@@ -177,7 +174,7 @@ export class Pacemaker {
     const { state, lanes } = this.context;
     return {
       epoch: state.committee.epoch,
-      onDelivered: state.delivered.height,
+      delivered: state.delivered.height,
       bodies: state.table.bodyVersion,
       executed: state.executedHeight,
       final: state.finalHeight,
@@ -187,7 +184,7 @@ export class Pacemaker {
 
   private isCacheValid(until: ValidUntil, cached: Versions): boolean {
     const { state, lanes } = this.context;
-    if (state.committee.epoch !== cached.epoch || state.delivered.height !== cached.onDelivered) return false;
+    if (state.committee.epoch !== cached.epoch || state.delivered.height !== cached.delivered) return false;
     if (until === "delivery") return true;
     if (typeof until === "object") return until.some(isBodyMissing);
     const sameBodies = state.table.bodyVersion === cached.bodies;
@@ -199,7 +196,7 @@ export class Pacemaker {
     const { state } = this.context;
     const candidate = this.open.candidate(height, digest);
     if (candidate === undefined) return NO_PROSPECT;
-    // f + 1 lanes have sighted a transaction whose body is missing. Assume that it is due.
+    // f + 1 lanes sighted a transaction whose body is missing. Assume that it needs a block.
     if (!("cut" in candidate))
       return candidate.length > 0 ? { isUseful: true, until: candidate } : NO_PROSPECT;
     const { point, tipsAdvance } = candidate;

@@ -74,8 +74,9 @@ export class Proposer {
   private candidate(slot: Slot): Candidate | undefined {
     const { state } = this.context;
     if (state.now < this.pausedUntil || this.isWaitingForBodies(slot)) return undefined;
-    const full = this.context.open.candidate(slot.height, slot.parent);
-    const candidate = full === undefined || "cut" in full ? full : this.candidateWithout(full, slot);
+    const longest = this.context.open.candidate(slot.height, slot.parent);
+    const candidate =
+      longest === undefined || "cut" in longest ? longest : this.candidateWithout(longest, slot);
     if (candidate === undefined) return undefined;
     const { point, tipsAdvance } = candidate;
     if (isUseful(state, point, tipsAdvance) && this.isTime(slot.height, point.full)) return candidate;
@@ -103,20 +104,19 @@ export class Proposer {
     return this.context.state.now < missing.until && missing.records.some(isBodyMissing);
   }
 
-  /** P-9: a lagging leader pauses between proposals. */
+  /** P-9: an overloaded leader pauses between proposals until this time. */
   private get pausedUntil(): bigint {
     const { lag, now, params } = this.context.state;
     return this.lastAt === undefined ? 0n : this.lastAt + lag.pause(params.proposalInterval, now);
   }
 
-  /** O-5: the proposal interval applies only while a height is open and the block is not full. */
+  /** O-5: waits for `proposalInterval`, unless all lower heights are delivered or the block is full. */
   private isTime(height: number, isFull: boolean): boolean {
     const { state } = this.context;
     if (height === state.delivered.height + 1 || isFull || this.lastAt === undefined) return true;
     return state.now >= this.pausedUntil + state.params.proposalInterval;
   }
 
-  /** O-5: the next time at which the proposer needs a tick. */
   get nextAt(): Nanos | undefined {
     const { state } = this.context;
     if (!state.isLeader || !state.viewActive) return undefined;

@@ -17,7 +17,7 @@ interface LastResponse {
  */
 export class Resend {
   private readonly context: AgreementContext;
-  /** This replica's votes and proposals at open heights, by kind and height. */
+  /** This replica's votes and proposals for heights that are not yet final, by kind and height. */
   private readonly votes = new Map<string, { readonly height: number; readonly message: Message }>();
   private newestBatch: LaneBatch | undefined;
   private lastAt: Nanos;
@@ -31,7 +31,7 @@ export class Resend {
 
   /** Tracks a sent message for retransmission, replacing an earlier one of the same kind and height. */
   track(message: Message): void {
-    // S-3: an observer's WAL may be incomplete, so it never retransmits the signed messages found there.
+    // S-3: a replica with a lost or outdated WAL must not send signed messages, not even old ones.
     if (this.context.state.observing) return;
     if (message.kind === "batch") this.newestBatch = message.batch;
     else if (message.kind === "preprepare") this.trackVote(message, message.cut.height);
@@ -57,7 +57,7 @@ export class Resend {
     // Votes at final heights are obsolete. The WAL can hold thousands of them after a restart.
     for (const [key, { height }] of this.votes)
       if (height <= state.highestFinalHeight) this.votes.delete(key);
-    // A follower is never quiet: its retransmitted certificate is how it polls for newer ones.
+    // A follower always retransmits its latest certificate, because peers respond with any newer one.
     const isQuiet = state.self !== undefined && state.viewActive && this.votes.size === 0 && !isBusy();
     if (isQuiet && !this.isNewEpoch) return false;
     this.isNewEpoch = false;
@@ -81,7 +81,7 @@ export class Resend {
     const nonce = this.sendsPings ? clocks.pingDue(state.now) : undefined;
     if (nonce === undefined) return;
     const { epoch } = state.committee;
-    // During a view change, report the previous view.
+    // During a view change, report the previous view, so that peers respond with the NEW-VIEW.
     const view = state.viewActive ? state.view : View.of(state.view - 1);
     const height = Height.of(state.highestFinalHeight);
     state.out.broadcast({ kind: "ping", nonce, epoch, view, height });
@@ -125,7 +125,7 @@ export class Resend {
       state.out.send(peer, accepted);
   }
 
-  /** E-1: sends immediately, so that a replica several epochs behind quickly learns the next end. */
+  /** E-1: retransmits at once in a new epoch, so that peers respond with its end if that has passed too. */
   reset(): void {
     this.votes.clear();
     this.lastAt = Nanos.of(0n);
@@ -135,8 +135,8 @@ export class Resend {
 
 /**
  * P-6: sends commit certificates to validators whose FINAL votes are overdue. A validator that missed a
- * PRE-PREPARE and a faulty peer's COMMIT cannot reach a quorum on its own. The others would fill the window
- * and wait for its FINAL forever, because view timers stop while the window is closed.
+ * PRE-PREPARE and a faulty peer's COMMIT cannot commit on its own. The others could wait for its FINAL
+ * forever, because their view timers stop once they may not vote on further heights (P-2).
  */
 export class Stragglers {
   private readonly context: AgreementContext;

@@ -32,7 +32,7 @@ export function splitDiagnosis(ours: FinalBody, theirs: FinalBody): string {
  */
 export class SplitDetector {
   private readonly state: ReplicaState;
-  /** P-6: covers (final - LATE_HEIGHTS, final + 2W]. Undefined once a split was reported. */
+  /** P-6: the first result seen for each recent height, or undefined once a difference was reported. */
   private readonly first = new Map<Height, FinalBody | undefined>();
 
   constructor(state: ReplicaState) {

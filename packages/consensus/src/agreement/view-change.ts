@@ -21,7 +21,7 @@ export interface ViewListener {
 export class ViewChanger {
   private readonly context: AgreementContext;
   private readonly listener: ViewListener;
-  /** P-5: each validator's VIEW-CHANGE for the highest view. */
+  /** P-5: the highest-view VIEW-CHANGE received from each validator. */
   private readonly claims = new Map<ValidatorIndex, ViewChange>();
   private chosen = new Map<number, Digest>();
   /** The NEW-VIEW of the current view. View 0 has none. */
@@ -52,7 +52,6 @@ export class ViewChanger {
     return this.countRequesting(state.view) >= state.committee.quorum;
   }
 
-  /** Leaves the current view for a later one. */
   leaveFor(view: View, reason: string): void {
     const { state } = this.context;
     if (view <= state.view || state.halted) return;
@@ -84,7 +83,7 @@ export class ViewChanger {
     const known = this.claims.get(message.validator);
     if (known !== undefined && known.view >= message.view) return;
     this.claims.set(message.validator, message);
-    // P-5: f + 1 requests include a correct validator's, so the jump needs no limit.
+    // P-5: follow f + 1 validators to a higher view, however distant, because one of them is correct.
     const claim = highestViewClaimedBy(
       [...this.claims.values()].map((it) => it.view),
       state.committee.f + 1,

@@ -23,7 +23,7 @@ export class Voting {
     this.rules = context.state.rules.agreement;
   }
 
-  /** P-6: only heights in (final, final + 2W] are buffered. */
+  /** P-6: to bound memory, only messages up to two windows above the final height are stored. */
   private isBuffered(height: number): boolean {
     const { finalHeight, params } = this.context.state;
     return height > finalHeight && height <= finalHeight + 2 * params.window;
@@ -96,9 +96,9 @@ export class Voting {
   }
 
   /**
-   * S-4: the time until which heartbeats are suppressed. They are unnecessary once this replica has voted for
-   * a next block with at least `sharedCount` transactions, the number that f + 1 lanes carry. The pause is
-   * limited because other validators may not have received that proposal.
+   * S-4: the time until which this replica sends no heartbeats (empty batches). They are unnecessary once it
+   * has voted for a next block with room for all `sharedCount` pending transactions that f + 1 lanes have
+   * sighted. The pause is limited because other validators may not have received that proposal.
    */
   heartbeatsPausedUntil(sharedCount: number): Nanos | undefined {
     const { state } = this.context;
@@ -162,13 +162,13 @@ export class Voting {
       this.reject(proposal, "P-4 NOT THE CHOSEN CUT");
       return;
     }
-    if (!this.isAcceptable(open, proposal, chosen !== undefined)) return;
+    if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
     this.persistCut(cut, open.key);
     instance.preparedIn = state.view;
     this.sign("prepare", instance, proposal.digest);
   }
 
-  private isAcceptable(open: OpenCut, proposal: Proposal, isChosen: boolean): boolean {
+  private checkProposal(open: OpenCut, proposal: Proposal, isChosen: boolean): boolean {
     const { height } = open.cut;
     // P-4: a height that is delivered but not final is voted on again after a view change.
     if (height <= this.context.state.delivered.height) {
@@ -176,8 +176,8 @@ export class Voting {
     }
     const point = this.validate(open, proposal);
     if (point === undefined) return false;
-    // A cut chosen by the view change already passed V-2 and V-3 at a quorum of validators.
-    return isChosen || this.isFairAndUseful(open, point, proposal);
+    // A quorum already found a re-proposed cut complete (V-2) and useful (V-3) in an earlier view.
+    return isChosen || this.checkFairAndUseful(open, point, proposal);
   }
 
   private reject(proposal: Proposal, reason: string): void {
@@ -186,7 +186,7 @@ export class Voting {
     this.context.state.out.observe({ kind: "rejectedCut", view, height: cut.height, reason });
   }
 
-  /** Checks C-1 to C-3 and V-1. Missing data is requested from the leader first. */
+  /** Validates the cut (C-1 to C-3). Requests any missing data (V-1), from the leader first. */
   private validate(open: OpenCut, proposal: Proposal): OrderPoint | undefined {
     const { state, requests, sightings } = this.context;
     const leader = state.leaderKey;
@@ -210,8 +210,8 @@ export class Voting {
     }
   }
 
-  /** Checks V-2 and V-3. */
-  private isFairAndUseful(open: OpenCut, point: OrderPoint, proposal: Proposal): boolean {
+  /** Rejects a cut that omits an offered batch (V-2), and withholds the vote from a useless one (V-3). */
+  private checkFairAndUseful(open: OpenCut, point: OrderPoint, proposal: Proposal): boolean {
     const { state } = this.context;
     const lane = this.context.inclusion.findOmittedLane(open, point, proposal.arrivedAt);
     if (lane !== undefined) this.reject(proposal, `V-2 lane ${state.committee.indexOf(lane)}`);
@@ -264,7 +264,7 @@ export class Voting {
     state.out.persistAndBroadcast({ kind, ...at, validator: self, signature });
   }
 
-  /** P-4: for each open height, the highest prepare certificate below the current view, with its cut. */
+  /** P-4: for VIEW-CHANGE, each non-final height's highest prepare certificate of an earlier view. */
   get prepared(): readonly { cut: Cut; certificate: PrepareCertificate }[] {
     const { state } = this.context;
     // Start at the highest finality certificate. After a restart, execution may be far behind it.

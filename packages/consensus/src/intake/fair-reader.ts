@@ -8,7 +8,7 @@ export interface QueuedBody<T> {
   readonly bytes: number;
   /** The transport peer that sent it. */
   readonly peer: string;
-  /** The node that first submitted it to the network. It may differ from the peer. */
+  /** The node that first submitted it to the network. The peer may only have relayed it. */
   readonly introducer: string;
   /** S-2 (b): whether the ledger state accepts the sender. */
   readonly isKnown: boolean;
@@ -19,7 +19,7 @@ export interface ReaderLimits {
   readonly peerBytesMax: number;
   /** The limit on bytes under verification, so that verification ends within `verifyTimeout`. */
   readonly checkingBytesMax: number;
-  /** The maximum number of queues. */
+  /** The maximum number of queues. Each introducer has one. */
   readonly introducersMax: number;
   /** S-2 (c): the rate limit per introducer for transactions from unknown senders. */
   readonly unknownPerSecond: number;
@@ -56,12 +56,13 @@ class Queue<T> {
 }
 
 /**
- * S-2 (c), S-1: decides which transaction body is read next, by deficit round robin over introducers.
+ * S-2 (c), S-1: decides which transaction body is read next, by deficit round robin over introducers (the
+ * nodes that first submitted the bodies).
  *
  * Reading assigns timestamps, so an introducer that monopolises it delays all other transactions. A FIFO
  * queue would allow that, and so would a queue per peer, because one introducer can send through many peers.
- * Each round therefore gives every introducer credit for one maximum-size transaction. Memory is bounded per
- * peer by backpressure. Unknown senders cost nothing to create, so they have a separate low rate limit.
+ * Memory is bounded per peer by backpressure. Unknown senders cost nothing to create, so they have a separate
+ * low rate limit.
  */
 export class FairReader<T> {
   private readonly limits: ReaderLimits;
@@ -101,7 +102,7 @@ export class FairReader<T> {
     const peerBytes = (this.byPeer.get(peer) ?? 0) + bytes;
     if (peerBytes > this.limits.peerBytesMax || bytes > this.limits.transactionBytesMax) return false;
     const queue = this.queues.get(introducer) ?? new Queue<T>();
-    if (!this.queues.has(introducer) && !this.hasQueueCapacity()) return false;
+    if (!this.queues.has(introducer) && !this.tryFreeQueueSlot()) return false;
     if (!isKnown && queue.unknown.length >= this.limits.unknownWaitingMax) return false;
     if (queue.isEmpty) this.turns.push(introducer);
     this.queues.set(introducer, queue);
@@ -110,8 +111,8 @@ export class FairReader<T> {
     return true;
   }
 
-  /** Keys are free to create, so at the limit, idle queues with no pending rate limit are evicted. */
-  private hasQueueCapacity(): boolean {
+  /** Returns whether another queue fits. At the limit, first evicts idle queues that are not rate limited. */
+  private tryFreeQueueSlot(): boolean {
     if (this.queues.size < this.limits.introducersMax) return true;
     for (const [name, queue] of this.queues) {
       if (queue.isEmpty && queue.unknownAt <= this.lastTakeAt && !this.reserved.has(name))
@@ -154,7 +155,6 @@ export class FairReader<T> {
     if (!next.isKnown) queue.unknownAt = now + SECOND / BigInt(this.limits.unknownPerSecond);
     this.checkingBytes += next.bytes;
     if (!queue.isEmpty) return;
-    // An empty queue does not accumulate credit.
     queue.credit = 0;
     this.turns = this.turns.filter((it) => it !== introducer);
   }

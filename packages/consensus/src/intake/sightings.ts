@@ -17,22 +17,25 @@ interface Waiting {
   readonly reason: "sender" | "capacity" | "validity";
 }
 
-/** S-4: when heartbeats are sent. */
+/** S-4: when to send heartbeats, the empty batches that only advance a lane's head. */
 export type HeartbeatMode = "always" | "forTransactions" | "never";
 
 const WAITING_CODES = { sender: "SENDER", capacity: "CAPACITY", validity: "WINDOW" } as const;
 
-/** Decides what enters this replica's lane (S-2, S-6) and when its batches are sent (S-4). */
+/**
+ * Decides which transactions this replica sights, that is, records in its lane (S-2, S-6), and when it sends
+ * its batches (S-4). A lane "carries" the transactions that it has sighted.
+ */
 export class Sightings {
   private readonly context: ReplicaContext;
   private readonly own: OwnLane;
-  /** S-2 (b): replaced by the `start` input. */
+  /** S-2 (b): the ledger's check of senders. Rejects everyone until the host supplies it at startup. */
   private admission: Admission = { accepts: () => false };
   /** Transactions in the local lane or queued for it. Each enters the lane once. */
   private readonly sighted = new Set<TransactionRecord>();
   /** S-6: local sightings that no delivered cut covers yet, with their timestamps. */
   private readonly uncovered = new Map<TransactionRecord, bigint>();
-  /** S-6: local live sightings that delivered cuts cover. Expired ones count until the order ignores them. */
+  /** S-6: how many of this lane's sightings in delivered cuts still count towards `liveMax`. */
   coveredLive = 0;
   private readonly waiting = new Map<TransactionRecord, Waiting>();
   private readonly carriers: Carriers;
@@ -69,7 +72,7 @@ export class Sightings {
   checked({ ref, transaction: metadata }: CheckedBody): void {
     const { state } = this.context;
     const timestamp = this.own.finishVerification(ref);
-    // S-1: an arrival without a timestamp has timed out.
+    // S-1: the body is invalid, or its verification timed out and its timestamp was discarded.
     if (metadata === undefined || timestamp === undefined) return;
     const record = state.table.use(metadata.txid);
     if (record.metadata === undefined && record.orderedAt === undefined) {
@@ -85,12 +88,12 @@ export class Sightings {
     if (!this.sighted.has(record)) this.consider(record, this.own.timestamp(this.context.state.now));
   }
 
-  /** Applies S-2 (a), S-2 (b) and S-6. */
+  /** Sights, defers or declines a transaction, by validity (S-2 (a)), sender (S-2 (b)) and capacity (S-6). */
   private consider(record: TransactionRecord, timestamp: Nanos): void {
     const { metadata } = record;
     if (metadata === undefined || this.sighted.has(record) || record.orderedAt !== undefined) return;
     if (!this.context.state.runsLane) return;
-    // O-2: a finished transaction may already be in a part of this lane that a checkpoint pruned.
+    // O-2: an ordered or expired transaction may have been sighted before, in a batch since pruned.
     if (
       this.context.state.isFinished(record) ||
       !this.isTimely(metadata, timestamp, this.context.state.committee.n)
@@ -100,7 +103,7 @@ export class Sightings {
     }
     const carriers = this.carriers.countOf(record);
     if (!this.isTimely(metadata, timestamp, carriers)) {
-      // S-2 (a): a batch that carries the transaction is usually about to arrive.
+      // S-2 (a): wait, because the required validity drops with each further lane that carries it.
       this.wait(record, "validity");
       return;
     }
@@ -156,15 +159,12 @@ export class Sightings {
   }
 
   /** Records a new batch's sightings. Returns the transactions that just reached f + 1 lanes. */
-  onBatchHeld(
-    lane: Lane,
-    onBatchHeld: Pick<HeldBatch, "records" | "timestamps">,
-  ): readonly TransactionRecord[] {
+  onBatchHeld(lane: Lane, batch: Pick<HeldBatch, "records" | "timestamps">): readonly TransactionRecord[] {
     const { f } = this.context.state.committee;
     const newlyShared: TransactionRecord[] = [];
     const isOwn = this.context.state.isSelf(lane.key);
-    onBatchHeld.records.forEach((record, i) => {
-      const timestamp = onBatchHeld.timestamps[i] ?? Nanos.max;
+    batch.records.forEach((record, i) => {
+      const timestamp = batch.timestamps[i] ?? Nanos.max;
       if (isOwn) this.noteUncovered(record, timestamp);
       if (this.context.state.isFinished(record)) return;
       if (isOwn) this.markSighted(record);
@@ -172,7 +172,7 @@ export class Sightings {
       if (isShared === undefined) return;
       if (isShared) newlyShared.push(record);
       const waiting = this.waiting.get(record);
-      // S-2 (b): f + 1 carriers override the sender check. S-6: one carrier unlocks the reserved capacity.
+      // Sight it if f + 1 lanes now override the sender check (S-2 (b)), or capacity now allows it (S-6).
       const isEligible =
         waiting !== undefined && (waiting.reason !== "sender" || this.carriers.countOf(record) > f);
       if (isEligible && this.hasCapacityFor(record)) this.sightWaiting(record);
@@ -187,7 +187,6 @@ export class Sightings {
     this.retryWaiting();
   }
 
-  /** S-4: new work resets the heartbeat backoff. */
   private resetBackoff(): void {
     this.heartbeats = 0;
     this.heartbeatGap = this.context.state.params.batchInterval;
@@ -207,7 +206,7 @@ export class Sightings {
     record.refCount++;
   }
 
-  /** C-3: local timestamps up to this one are either in `coveredLive` or ignored (O-2). */
+  /** C-3: local sightings up to this time are covered by a delivered cut or too old to count (O-2). */
   private settledUntil(): bigint {
     const { state, lanes } = this.context;
     const covered = lanes.get(this.own.key)?.settled.head ?? 0n;
@@ -280,7 +279,7 @@ export class Sightings {
     );
   }
 
-  /** The lowest of the local arrival time and the timestamps from counting lanes. */
+  /** The earliest time at which this replica or a current validator's lane saw the transaction. */
   private lowestTimestamp(record: TransactionRecord): bigint {
     return minTime(record.arrived ?? Nanos.max, this.carriers.lowestOf(record));
   }
@@ -300,7 +299,7 @@ export class Sightings {
     const measured = clocks.ahead(state.committee.f, state.now);
     const ahead = state.rules.lanes.clockAhead(measured, state.now - this.foreignHead());
     if (ahead !== undefined) {
-      // S-7: a head in the future would force late timestamps on all later transactions.
+      // S-7: the local clock is too fast. Signing a future head would make all later timestamps too late.
       if (!this.stoppedAhead) state.out.observe({ kind: "clockAhead", by: ahead });
       this.stoppedAhead = true;
       return undefined;
@@ -314,7 +313,7 @@ export class Sightings {
     return sealed.batch;
   }
 
-  /** Y-1: discards pending arrivals when the incarnation ends. */
+  /** Y-1: discards bodies under verification, before the replica restarts from a snapshot. */
   abandon(): void {
     const refs = this.own.abandon();
     if (refs.length > 0) this.context.state.out.push({ kind: "dropped", refs });
@@ -342,7 +341,7 @@ export class Sightings {
     return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last);
   }
 
-  /** S-4: the batch interval δ, extended under lag (P-9). */
+  /** S-4: the batch interval, extended while the host is overloaded (P-9). */
   private get interval(): bigint {
     const { lag, now, params } = this.context.state;
     return params.batchInterval + lag.pause(params.batchInterval, now);
@@ -353,7 +352,7 @@ export class Sightings {
     return maxTime(last + maxTime(this.heartbeatGap, interval), this.suppressedAt + interval);
   }
 
-  /** S-4: a lane far ahead of the delivered cuts sends no heartbeats. Peers would have to fetch them. */
+  /** S-4: a lane far ahead of the delivered cuts sends no heartbeats, which would only add to its backlog. */
   private wantsHeartbeat(mode: HeartbeatMode): boolean {
     if (mode === "never" || (mode === "forTransactions" && !this.hasUnordered)) return false;
     const { state, lanes } = this.context;
@@ -384,7 +383,7 @@ export class Sightings {
     return heads[state.committee.f] ?? Nanos.of(0n);
   }
 
-  /** Unordered transactions that f + 1 lanes carry. They become due once the horizon passes them. */
+  /** Unordered transactions that f + 1 lanes carry. They can be ordered once the horizon passes them. */
   get dueSoon(): ReadonlySet<TransactionRecord> {
     return this.carriers.widelyCarried;
   }
@@ -393,9 +392,9 @@ export class Sightings {
 /** The lanes that carry a transaction. */
 interface CarrierEntry {
   readonly lanes: Set<Lane>;
-  /** How many of the lanes count (O-1). Joiners' lanes and dead lanes do not (E-1). */
+  /** How many of the lanes belong to current validators that are not suspended (O-1, E-1). */
   counting: number;
-  /** S-6: the lowest timestamp from a counting lane. */
+  /** S-6: the lowest timestamp from one of those validators. */
   lowest: bigint;
 }
 
@@ -403,14 +402,14 @@ interface CarrierEntry {
 class Carriers {
   private readonly context: ReplicaContext;
   private readonly entries = new Map<TransactionRecord, CarrierEntry>();
-  /** Transactions carried by at least f + 1 counting lanes. They will become due. */
+  /** Transactions carried by the lanes of at least f + 1 validators, which is enough to order them. */
   readonly widelyCarried = new Set<TransactionRecord>();
 
   constructor(context: ReplicaContext) {
     this.context = context;
   }
 
-  /** Returns whether this is the (f + 1)-th counting sighting, or undefined if it does not count. */
+  /** Returns whether the lane is the (f + 1)-th carrier, or undefined if it is a repeat or does not count. */
   add(lane: Lane, record: TransactionRecord, timestamp: bigint): boolean | undefined {
     const entry = this.entries.get(record) ?? { lanes: new Set<Lane>(), counting: 0, lowest: Nanos.max };
     this.entries.set(record, entry);
@@ -424,7 +423,7 @@ class Carriers {
     return isShared;
   }
 
-  /** O-1, E-1: joiners and validators proven faulty cannot contribute to the f + 1. */
+  /** O-1, E-1: the lanes of future and suspended validators do not count towards the f + 1. */
   private counts(lane: Lane): boolean {
     return !lane.dead && this.context.state.committee.indexOf(lane.key) !== undefined;
   }
@@ -452,7 +451,6 @@ class Carriers {
     }
   }
 
-  /** Removes transactions that are finished or no longer referenced. */
   forget(isFinished: (record: TransactionRecord) => boolean): void {
     for (const record of this.entries.keys()) {
       if (!isFinished(record) && record.refCount > 0) continue;

@@ -59,7 +59,7 @@ export class LaneSet {
 
   forget(key: ValidatorKey): void {
     this.byKey.delete(bytesToKey(key));
-    // Several objects may represent the same key, so the whole identity cache is reset.
+    // The cache may hold this lane under several key objects and cannot be searched, so reset it.
     this.byObject = new WeakMap();
   }
 
@@ -86,7 +86,7 @@ export class LaneSet {
       this.fork(lane, { first: batch, second: undefined });
       return { kind: "invalid", reason: "INVALID_TIMESTAMPS" };
     }
-    // S-5: equivocation is detected even against a settled batch. It does not affect delivered blocks.
+    // S-5: a conflict with an already delivered batch is evidence too, but changes no block.
     const other = lane.firstAt(batch.seq)?.batch ?? lane.contradictedBy(batch, info.key);
     if (other !== undefined) this.fork(lane, { first: other, second: batch });
     if (batch.seq <= lane.settled.seq) return { kind: "known" };
@@ -94,7 +94,7 @@ export class LaneSet {
     if (!isOwn && !lane.hasCapacityFor(info)) return { kind: "invalid", reason: "LANE_FULL" };
     const added = this.link(lane, batch, info, now);
     if (added.kind === "held") this.linkSuccessors(lane, added.held, now, isOwn);
-    // V-1: a cut needs this batch, so it must be re-evaluated to request the predecessor.
+    // V-1: a cut needs this batch. Trigger its re-evaluation, which requests the missing predecessor.
     else if (added.kind === "unlinked" && lane.isNeeded(info.key)) this.version++;
     return added;
   }
@@ -166,12 +166,12 @@ export class LaneSet {
     return held;
   }
 
-  /** Settles the lane up to a delivered tip and releases the transaction records of the removed batches. */
+  /** Removes the batches that a delivered cut covers, and releases their transaction records. */
   settle(key: ValidatorKey, tip: Tip): void {
     this.release(this.get(key)?.settle(tip) ?? []);
   }
 
-  /** S-5: shrinks forked lanes to their capacity plus the batches that open cuts still need. */
+  /** S-5: shrinks faulty owners' lanes to their capacity, plus the batches that undelivered cuts need. */
   trim(tipsOf: (lane: Lane) => readonly Tip[]): void {
     for (const lane of this.byKey.values()) {
       lane.forgetNeeds();

@@ -15,20 +15,22 @@ export interface HeldBatch extends BatchInfo, SightedBatch {
 /** The limit per lane on batches waiting for a predecessor. The highest are evicted first. */
 export const UNLINKED_MAX = 1_024;
 
-/** S-5: one lane may use at most `retainedBytes` divided by this for its settled batches. */
+/** S-5: one lane may keep at most `retainedBytes` divided by this of already delivered batches. */
 const SETTLED_BYTES_DIVISOR = 8;
 
 /** Memory limits for one lane, so that its owner cannot exhaust other replicas' memory. */
 export interface LaneCapacity {
-  /** Limits on unsettled batches across all branches. Unlinked batches have a separate budget of `bytes`. */
+  /**
+   * Limits on undelivered batches across all branches. Unlinked batches have a separate budget of `bytes`.
+   */
   readonly batches: number;
   readonly bytes: number;
-  /** S-5: limits on the settled batches retained to detect late equivocation. */
+  /** S-5: limits on the delivered batches that are retained to detect late equivocation. */
   readonly heights: number;
   readonly settledBytes: number;
 }
 
-/** Covers W + 1 maximal cuts (C-3). Own batches and those an open cut needs (V-1) may exceed it. */
+/** Enough for `window` + 1 maximal cuts (C-3). Own batches and those a cut needs (V-1) may exceed it. */
 export function laneCapacity(params: Params): LaneCapacity {
   const { window, laneAheadBatches, laneAheadBytes, retainedHeights, retainedBytes } = params;
   const heights = window + 1;
@@ -47,7 +49,6 @@ export function positionOf(held: HeldBatch): LanePosition {
   return { seq: held.batch.seq, digest: held.digest, key: held.key, head: held.batch.head };
 }
 
-/** The result of adding a batch to a lane. */
 export type AddResult =
   | { readonly kind: "held"; readonly held: HeldBatch }
   | { readonly kind: "known" }
@@ -63,7 +64,8 @@ interface Unlinked {
 
 /**
  * The local copy of one validator's lane. The batches form a tree, because a Byzantine owner may sign two
- * with the same sequence number. The root is the settled position, fixed by delivered cuts.
+ * with the same sequence number. The root is the last "settled" batch, meaning covered by a delivered cut. A
+ * batch is "held" once it is linked into the tree, and "unlinked" while its predecessor is missing.
  */
 export class Lane {
   readonly key: ValidatorKey;
@@ -79,12 +81,12 @@ export class Lane {
   /** S-3: batches waiting for a predecessor, indexed by the predecessor's digest and by their own. */
   private readonly unlinked = new Map<string, Unlinked>();
   private readonly unlinkedByKey = new Map<string, LaneBatch>();
-  /** V-1: the digests and sequence numbers of batches that open cuts depend on. Bounded by C-3. */
+  /** V-1: the digests and sequence numbers of the batches that undelivered cuts depend on. */
   private readonly needed = new Map<string, number>();
   private readonly capacity: LaneCapacity;
   private heldBytes = 0;
   private waitingBytes = 0;
-  /** An upper bound on the sequence numbers of evictable unlinked batches. */
+  /** No evictable unlinked batch has a higher sequence number. Lets eviction skip its search. */
   private farthestWaiting = 0;
   private readonly settledBatches: SettledBatches;
   /** The path from the settled position to the newest batch. Without a fork, it contains every held batch. */
@@ -133,7 +135,6 @@ export class Lane {
     return this.settledBatches.contradictedBy(batch, key);
   }
 
-  /** V-1: whether an open cut depends on this batch. */
   isNeeded(key: string): boolean {
     return this.needed.has(key);
   }
@@ -143,7 +144,7 @@ export class Lane {
     return this.byKey.size < this.capacity.batches && this.heldBytes + bytes <= this.capacity.bytes;
   }
 
-  /** S-3: gaps are filled only while this holds. Otherwise most fetched batches would be dropped. */
+  /** S-3: missing batches are requested only while at least half the capacity is free to store them. */
   get isHalfFree(): boolean {
     return 2 * this.byKey.size <= this.capacity.batches && 2 * this.heldBytes <= this.capacity.bytes;
   }
@@ -224,7 +225,6 @@ export class Lane {
     return this.pathOnMainBranch(from, to) ?? this.walk(from, to);
   }
 
-  /** Fast path for two tips on the main branch. */
   private pathOnMainBranch(from: Tip, to: Tip): readonly HeldBatch[] | undefined {
     const start = from.seq - this.settled.seq;
     const end = to.seq - this.settled.seq;
@@ -313,7 +313,7 @@ export class Lane {
     const dropped = this.forked ? this.obsoleteBatches(tip) : covered;
     for (const held of dropped) this.remove(held);
     for (const [prevKey, { batch }] of this.unlinked) {
-      // The batch at tip + 1 is still unlinked, so it belongs to a conflicting branch.
+      // It would have linked by now if it followed the tip, so it is obsolete or on another branch.
       if (batch.seq <= tip.seq + 1) this.takeSuccessor(prevKey);
     }
     const isPrefix = covered.every((held, i) => this.mainBranch[i] === held);

@@ -79,7 +79,7 @@ export class OwnLane {
     return timestamp;
   }
 
-  /** S-1: discards arrivals whose verification timed out, so that they cannot hold back the head. */
+  /** S-1: discards arrivals whose verification timed out, so that the lane's head can advance past them. */
   dropOverdue(now: Nanos): readonly number[] {
     const overdue: number[] = [];
     for (const [ref, timestamp] of this.pending) {

@@ -12,7 +12,7 @@ interface Offset {
 /** A slower round trip gives too imprecise an offset. */
 const ROUND_TRIP_MAX = 2_000_000_000n;
 
-/** S-7: estimates peers' clocks from signed pongs. Lane heads cannot serve: they stop on an idle chain. */
+/** S-7: estimates peers' clocks from signed pongs. Batch times would not do: an idle chain sends none. */
 export class PeerClocks {
   private readonly params: Params;
   private readonly offsets = new Map<string, Offset>();
@@ -36,7 +36,7 @@ export class PeerClocks {
     return this.lastPing === undefined ? Nanos.of(0n) : Nanos.of(this.lastPing + this.params.pingInterval);
   }
 
-  /** E-1: drops the samples of validators that left, because the new f does not account for them. */
+  /** E-1: drops the samples of former validators, which could add to the f faulty ones tolerated. */
   keepOnly(keys: readonly ValidatorKey[]): void {
     const members = new Set(keys.map(bytesToKey));
     for (const key of this.offsets.keys()) if (!members.has(key)) this.offsets.delete(key);
@@ -54,7 +54,7 @@ export class PeerClocks {
     this.offsets.set(key, { offset: time + roundTrip / 2n - now, measuredAt: now });
   }
 
-  /** The (f + 1)-th highest fresh peer clock. Some correct clock is at least this high. */
+  /** The (f + 1)-th highest recently measured peer clock. Some correct clock is at least this high. */
   reference(f: number, now: Nanos): Nanos | undefined {
     const offset = this.referenceOffset(f, now);
     if (offset === undefined) return undefined;
@@ -85,7 +85,7 @@ export class PeerClocks {
     return offset;
   }
 
-  /** How far the local clock is ahead of the reference, if that exceeds the S-7 limit. */
+  /** How far the local clock is ahead of `reference`, if that exceeds `clockAheadMax` (S-7). */
   ahead(f: number, now: Nanos): Nanos | undefined {
     const reference = this.reference(f, now);
     if (reference === undefined || now <= reference + this.params.clockAheadMax) return undefined;

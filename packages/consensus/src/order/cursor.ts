@@ -26,7 +26,7 @@ export interface LaneStep {
   added: number;
 }
 
-/** A transaction that stops being live, because it is ordered or can never be ordered. */
+/** A transaction that leaves the pending set, because it is ordered or can never be ordered. */
 export interface Departure {
   readonly entry: Entry;
   /** Its `validUntil`, if the block contains it. */
@@ -41,7 +41,7 @@ export class Step {
   readonly parentHorizon: bigint;
   readonly lanes: readonly LaneStep[];
   departures: readonly Departure[] = [];
-  /** While the step is undone: one entry reference for each of its sightings, to keep the entries alive. */
+  /** While the step is undone, holds its sightings' references so that their entries are not freed. */
   parked: Entry[] = [];
 
   constructor(parentHorizon: bigint, lanes: readonly LaneStep[]) {
@@ -51,9 +51,9 @@ export class Step {
 }
 
 /**
- * Holds the order state at one point at a time. Moving to another point undoes and replays the steps in
- * between. Normally the cursor only moves forward. It moves back when a candidate is dropped or two cuts
- * compete for a height.
+ * Holds the order state as of one cut (a "point") at a time. Moving to another point undoes and replays the
+ * steps in between. Normally the cursor only moves forward. It moves back when a candidate cut is dropped or
+ * two cuts compete for a height.
  */
 export class Cursor {
   readonly sightings: SightingPool;
@@ -118,7 +118,7 @@ export class Cursor {
   // runs only once per cut.
   private enterBatch(step: LaneStep, { records, timestamps }: SightedBatch, pass: Pass): void {
     for (let i = 0; i < records.length; i++) {
-      // O-2: a timestamp ignored now is ignored by every later cut.
+      // O-2: skip timestamps that are too old to count. No later cut will count them either.
       if ((timestamps[i] ?? 0n) > pass.ignoredUpTo)
         this.enterOne(step, must(records[i], "record"), timestamps, i, pass);
     }
@@ -140,7 +140,7 @@ export class Cursor {
     pass.sighted.push(entry);
   }
 
-  /** O-2: whether an earlier block contains the transaction and it is still remembered at this horizon. */
+  /** O-2: whether an earlier block contains the transaction and its replay protection is still in force. */
   isRemembered({ orderedUntil }: Entry, horizon: bigint): boolean {
     return orderedUntil !== undefined && horizon < this.rules.rememberedUntil(orderedUntil, this.ttl);
   }
@@ -148,12 +148,12 @@ export class Cursor {
   private replay(step: Step): void {
     this.enter(step);
     this.unpark(step);
-    // The point's live counts are already known, so these are discarded.
+    // The point already stores its sighting counts, so the recomputed ones are discarded.
     const uncounted = new Int32Array(LANE_IDS_MAX);
     for (const departure of step.departures) this.depart(departure, uncounted, 0n);
   }
 
-  /** Detaches the transaction's sightings and subtracts them from `live`. */
+  /** Detaches the transaction's sightings, and subtracts them from the per-lane counts in `live`. */
   depart(departure: Departure, live: Int32Array, ignoredUpTo: bigint): void {
     const { entry, orderedUntil } = departure;
     departure.newest = entry.newest;
@@ -163,7 +163,6 @@ export class Cursor {
     if (orderedUntil !== undefined) entry.orderedUntil = orderedUntil;
   }
 
-  /** Undoes a step, last change first. */
   undo(step: Step): void {
     for (const { entry, newest, orderedBefore } of step.departures) {
       entry.newest = newest;

@@ -22,7 +22,7 @@ export interface ExtenderLimits extends BlockLimits {
 interface OrderJob {
   readonly from: Point;
   readonly advance: CutAdvance;
-  /** The horizon that the tips allow, before block limits apply. */
+  /** The horizon that the lanes' heads allow, before block size limits apply. */
   readonly tipsHorizon: bigint;
   readonly step: Step;
   readonly ranked: Ranked;
@@ -33,7 +33,7 @@ interface BlockChoice extends HorizonChoice {
   readonly included: Int32Array;
 }
 
-/** The ranked transactions within the tips' horizon, as indexes into `Ranked`. */
+/** The transactions eligible for the block before size limits apply, as indexes into `Ranked`. */
 class DueSet {
   readonly due: Int32Array;
   count = 0;
@@ -53,7 +53,7 @@ interface Leftover {
   readonly stillDue: number;
 }
 
-/** Computes one cut's horizon, its block and the sightings that stay live (C-2, O-1 to O-4). */
+/** Computes one cut's horizon, its block and the sightings that remain pending (C-2, O-1 to O-4). */
 export class Extender {
   private readonly limits: ExtenderLimits;
   private readonly rules: OrderRules;
@@ -102,7 +102,7 @@ export class Extender {
     return [...from.timestamped.filter(({ visitedBy }) => visitedBy !== first.visitedBy), ...sighted];
   }
 
-  /** E-1: if the counting lanes or f changed, every consensus timestamp must be recomputed. */
+  /** E-1: all transactions with stored sightings, for re-ranking after the validator set changes. */
   private everyEntry(lanes: readonly NewLane[]): readonly Entry[] {
     const { sightings } = this.cursor;
     const visit = this.cursor.nextVisit();
@@ -129,13 +129,13 @@ export class Extender {
     const bytesAt = (position: number): number => dueSet.bytes[order[position] ?? NONE] ?? 0;
     const timestampAt = (position: number): bigint => timestamps[order[position] ?? NONE] ?? 0n;
     const list = { length: order.length, timestampAt, bytesAt };
-    // C-2: if the horizon cannot advance, the block is empty, because too few lanes may be complete up to it.
+    // C-2: if the horizon cannot advance, order nothing: too few lanes may have reported up to it.
     const choice =
       tipsHorizon > from.horizon
         ? chooseHorizon(list, from.horizon, tipsHorizon, this.limits)
         : { horizon: tipsHorizon, due: 0, full: false };
-    // V-1: whether a transaction is due depends on its body. More due transactions could only lower the
-    // horizon, so bodies beyond the chosen horizon are not needed.
+    // V-1: a body is needed to tell whether its transaction is due. Bodies beyond the chosen horizon are not
+    // needed, because more due transactions could only lower that horizon.
     const missing = dueSet.unknown.filter((i) => must(timestamps[i], "timestamp") <= choice.horizon);
     if (missing.length > 0) return { missing: missing.map((i) => must(entries[i], "entry").record) };
     this.ranking.breakTies(ranked, order, choice.due, advance.parentDigest);
@@ -144,7 +144,6 @@ export class Extender {
     return { ...choice, included };
   }
 
-  /** O-2: classifies a transaction as due, not due or unknown. */
   private classify(
     { entries, timestamps }: Ranked,
     index: number,
@@ -203,7 +202,7 @@ export class Extender {
     return transactions;
   }
 
-  /** S-6: an unordered transaction within the horizon stays live only if it is still due. */
+  /** S-6: of the transactions left out of the block, keeps those that a later block could still contain. */
   private leftover({ entries, timestamps }: Ranked, chosen: BlockChoice, departures: Departure[]): Leftover {
     const { horizon, included } = chosen;
     const isIncluded = new Uint8Array(entries.length);
@@ -213,7 +212,7 @@ export class Extender {
     let stillDue = 0;
     entries.forEach((entry, i) => {
       if (isIncluded[i] === 1) return;
-      // Ignoring more timestamps can only make the consensus timestamp later.
+      // A consensus timestamp beyond the horizon stays beyond it when old timestamps are ignored.
       const timestamp =
         must(timestamps[i], "timestamp") > horizon ? undefined : this.ranking.consensusTimestamp(entry);
       if (timestamp === undefined || timestamp > horizon) {
@@ -237,7 +236,7 @@ export class Extender {
     return live;
   }
 
-  /** S-6: subtracts the sightings that are now ordered, dead or ignored from the live counts. */
+  /** S-6: stops counting the sightings that are too old, or whose transaction is ordered or never can be. */
   private depart(
     from: Point,
     horizon: bigint,
@@ -264,7 +263,7 @@ interface BlockLimits {
   readonly blockBytesMax: number;
 }
 
-/** C-2: the time up to which at least n − f lanes are complete. f slow lanes cannot hold it back. */
+/** C-2: the time up to which n − f lanes have reported all sightings. f slow lanes cannot hold it back. */
 export function horizonOf(lanes: readonly LaneAdvance[], f: number, rules: OrderRules): bigint {
   const heads = new BigUint64Array(lanes.filter(({ counts }) => counts).map(({ head }) => head));
   assert(heads.length > f, "C-2: more than f lanes must count");
@@ -280,12 +279,11 @@ interface DueList {
 
 interface HorizonChoice {
   readonly horizon: bigint;
-  /** The length of the list prefix that is due at that horizon. */
+  /** How many transactions at the start of the list are due at that horizon. */
   readonly due: number;
   readonly full: boolean;
 }
 
-/** The length of the longest prefix that fits in a block. */
 function prefixThatFits(length: number, bytesAt: (position: number) => number, limits: BlockLimits): number {
   let bytes = 0;
   for (let position = 0; position < length; position++) {
@@ -296,9 +294,9 @@ function prefixThatFits(length: number, bytesAt: (position: number) => number, l
 }
 
 /**
- * C-2: chooses the horizon deterministically. It is the tips' horizon if all due transactions fit in a block,
- * and otherwise the largest horizon at which they do. If even the parent's horizon + 1 has too many, that
- * value is used and the block takes the prefix that fits (O-3).
+ * C-2: chooses the horizon. It is `tipsHorizon` if all due transactions fit in a block, and otherwise the
+ * largest horizon at which they do. The horizon must advance by at least 1 ns. If even that makes too many
+ * transactions due, the block takes as many as fit, in order (O-3).
  */
 function chooseHorizon(
   list: DueList,

@@ -44,15 +44,15 @@ export interface OrderOptions {
 }
 
 /**
- * Computes the transaction order as a pure function of the chain of cuts (docs/spec/order.md).
+ * Computes the transaction order as a pure function of the chain of cuts (docs/spec/order.md). A "point" is
+ * the result after one cut. It is "open" until the cut is delivered, and "settled" afterwards.
  *
- * Up to W cuts can be open at once, and any of them may be replaced. Copying the state for each would be too
+ * Several cuts can be open at once, and any of them may be replaced. Copying the state for each would be too
  * slow, so it is stored once, at the point that the `Cursor` is on. Each cut is a reversible `Step`. The cost
  * of a cut is proportional to the sightings it adds plus the transactions that have a consensus timestamp.
  *
  * Memory is freed only when a point settles. The settled state holds at most `liveMax` sightings per lane
- * (C-3) and one entry per transaction ordered or expired within the last 2 TTL. Each open point adds its
- * cut's sightings.
+ * (C-3) and one entry per transaction ordered or expired within the last 2 TTL.
  */
 export class OrderEngine {
   private readonly limits: ExtenderLimits;
@@ -61,7 +61,7 @@ export class OrderEngine {
   private readonly cursor: Cursor;
   private readonly extender: Extender;
   private settledPoint: Point;
-  /** Lanes that have left the settled point but whose sightings open points still hold. */
+  /** Lanes of former validators whose sightings cannot be freed yet, because open points refer to them. */
   private leaving: readonly OrderLane[] = [];
 
   private constructor(options: OrderOptions, initialize: (stores: OrderStores) => Point) {
@@ -93,7 +93,7 @@ export class OrderEngine {
     return new OrderEngine(options, (stores) => importState(stores, options.table, state));
   }
 
-  /** Y-1: the remembered chunks that will not change any more, newest first. */
+  /** Y-1: the snapshot chunks of recently ordered txids that will not change any more, newest first. */
   get completeChunks(): Iterable<RememberedChunk> {
     return this.stores.remembered.completeChunks();
   }
@@ -104,7 +104,7 @@ export class OrderEngine {
     return exportState(this.stores, this.settledPoint, id);
   }
 
-  /** Moves the cursor to the settled point, so that only its live sightings remain. */
+  /** Undoes all open points and frees old sightings, so that the stores hold exactly the settled state. */
   private moveToSettled(): void {
     this.cursor.moveTo(this.settledPoint);
     this.freeIgnored(this.settledPoint);
@@ -177,7 +177,7 @@ export class OrderEngine {
     return new Step(parent.horizon, steps);
   }
 
-  /** C-3: counts the sightings in these batches that would be live at the point. */
+  /** C-3: counts the sightings in these batches that would count towards `liveMax` at the point. */
   countLive(point: OrderPoint, batches: readonly SightedBatch[]): number {
     assert(isPoint(point) && this.isOpen(point), "the point must be open in this order engine");
     this.cursor.moveTo(point);
@@ -233,7 +233,7 @@ export class OrderEngine {
     point.link = undefined;
   }
 
-  /** Releases the parked entries of a point and its descendants. The cursor must not be on any of them. */
+  /** Frees the undone steps of a point and its descendants. The cursor must not be on any of them. */
   private release(point: Point): void {
     for (const child of point.children) this.release(child);
     if (point.link !== undefined) this.cursor.unpark(point.link.step);
@@ -249,14 +249,13 @@ export interface SettledId {
   readonly isDead?: (lane: ValidatorKey) => boolean;
 }
 
-/** The data structures of an order engine. */
 interface OrderStores {
   readonly sightings: SightingPool;
   readonly entries: Entries;
   readonly remembered: Remembered;
 }
 
-/** Y-1, S-6: each lane's live sightings in lane order, with lanes in tip order. */
+/** Y-1, S-6: each lane's pending sightings, oldest first. Lanes are in the same order as in the cut. */
 function liveLanes(
   { sightings }: OrderStores,
   settled: Point,

@@ -16,11 +16,11 @@ export interface SightedBatch {
 export interface LaneAdvance {
   readonly key: ValidatorKey;
   readonly tip: Tip;
-  /** The head of the tip's batch, or the genesis time for an empty lane. */
+  /** The time up to which the lane has reported all sightings, as of this tip. */
   readonly head: Nanos;
   /** The batches after the parent's tip, up to and including this tip. */
   readonly batches: readonly SightedBatch[];
-  /** E-1: false for joiners' lanes and dead lanes, which do not affect the order. */
+  /** E-1: false for the lanes of future and suspended validators, which do not affect the order. */
   readonly counts: boolean;
 }
 
@@ -31,7 +31,7 @@ export interface CutAdvance {
   readonly parentDigest: Uint8Array;
   /** The maximum number of faulty lanes. */
   readonly f: number;
-  /** A lane of the parent that is absent here has left, and its sightings no longer count. */
+  /** A lane that the parent has but this list lacks has left, and its sightings no longer count. */
   readonly lanes: readonly LaneAdvance[];
 }
 
@@ -46,13 +46,13 @@ export interface OrderPoint {
   readonly transactions: readonly OrderedTransaction[];
   /** O-4: the time of the last transaction in the chain. */
   readonly lastTime: Nanos;
-  /** O-4: state timers due up to this time run in this block. */
+  /** O-4: ledger timers due up to this time run in this block. */
   readonly timersUntil: Nanos;
   /** Due transactions left for later blocks. Zero at genesis and for an imported state. */
   readonly stillDue: number;
-  /** C-3: per lane, the live sightings up to its tip, evaluated in the parent's state. */
+  /** C-3: per lane, the live (still pending) sightings, including this cut's, before its block is removed. */
   readonly liveCounts: readonly number[];
-  /** S-6: per lane, the live sightings after this point. */
+  /** S-6: per lane, the live sightings that remain after this block. */
   readonly liveAfter: readonly number[];
 }
 
@@ -62,31 +62,30 @@ export interface MissingBodies {
 }
 
 type ExtendCode =
-  /** C-1, C-2: the lanes do not reach past the parent's horizon. */
+  /** C-1, C-2: the cut advances neither the horizon nor any lane. */
   | "HORIZON_NOT_LATER"
   /** The parent conflicts with a cut that has since been delivered. */
   | "PARENT_GONE";
 
 export type Extension = OrderPoint | MissingBodies | Rejection<ExtendCode>;
 
-/** A lane's state at a point. */
 export interface PointLane {
   readonly lane: OrderLane;
   readonly tip: Tip;
   readonly head: Nanos;
   readonly counts: boolean;
-  /** S-6: the number of live sightings. */
+  /** S-6: the number of the lane's sightings that are still pending. */
   readonly live: number;
 }
 
-/** A lane of a new point, before its live count is known. */
+/** A lane of a new point, before its pending sightings are counted. */
 export type NewLane = Omit<PointLane, "live">;
 
 export interface PointResult extends Omit<OrderPoint, "liveAfter"> {
   readonly lanes: readonly PointLane[];
   /** The fault threshold of this point's cut. Undefined at genesis and for an imported state. */
   readonly f: number | undefined;
-  /** The live transactions that have a consensus timestamp. Undefined whenever `f` is. */
+  /** The pending transactions that f + 1 lanes have sighted. Undefined whenever `f` is. */
   readonly timestamped: readonly Entry[] | undefined;
 }
 
@@ -107,7 +106,6 @@ export function isPoint(point: OrderPoint): point is Point {
   return "children" in point;
 }
 
-/** Whether `point` is `ancestor` or a descendant of it. */
 export function descendsFrom(point: Point, ancestor: Point): boolean {
   let at: Point | undefined = point;
   while (at !== undefined && at.height > ancestor.height) at = at.link?.parent;
@@ -141,7 +139,7 @@ function isResultOf(point: Point, { parentDigest, f, lanes }: CutAdvance): boole
   });
 }
 
-/** C-2, O-1: whether f or the counting lanes differ, so that any consensus timestamp may have changed. */
+/** C-2, O-1: whether f or the lanes that count have changed, which may change any consensus timestamp. */
 export function countsDifferently(point: Point, f: number, lanes: readonly NewLane[]): boolean {
   if (point.f !== f || point.lanes.length !== lanes.length) return true;
   return point.lanes.some(({ lane, counts }, i) => lane !== lanes[i]?.lane || counts !== lanes[i].counts);

@@ -41,7 +41,7 @@ export class Ranking {
     this.hasher = hasher;
   }
 
-  /** Sets the counting lanes, the fault threshold and the cutoff for ignored timestamps. */
+  /** Selects the lanes whose timestamps count, and the time up to which timestamps are too old to count. */
   setUp(lanes: readonly OrderLane[], f: number, ignoredUpTo: bigint): void {
     this.counts.fill(0);
     for (const lane of lanes) this.counts[lane.id] = 1;
@@ -76,7 +76,7 @@ export class Ranking {
 
   /** Loads the entry's timestamps into `sorted`. Returns the index of its consensus timestamp, or -1. */
   private locateConsensusTimestamp(entry: Entry): number {
-    // An entry has at most `refCount` sightings, which rules out most rarely sighted transactions cheaply.
+    // Fast path: an entry has at most `refCount` sightings, which may already be too few.
     if (this.rules.timestampsBelow(entry.refCount, this.f) >= entry.refCount) return -1;
     this.gather(entry);
     const at = this.rules.timestampsBelow(this.present, this.f);
@@ -144,7 +144,7 @@ export class Ranking {
     return members.map(({ index }) => index);
   }
 
-  /** O-3: the sort key: the timestamps from the consensus timestamp upwards. */
+  /** O-3: the transaction's timestamps in ascending order, starting at its consensus timestamp. */
   private sortKey(entry: Entry): BigUint64Array {
     const at = this.locateConsensusTimestamp(entry);
     return this.sorted.slice(at, this.present);

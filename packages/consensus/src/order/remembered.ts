@@ -5,7 +5,7 @@ import { maxTime } from "../protocol/time.ts";
 import type { Departure } from "./cursor.ts";
 import type { Entries, Entry } from "./sighting-pool.ts";
 
-/** The transactions that stopped being live with one block. */
+/** The transactions that one block ordered, or made impossible to order. */
 interface Group {
   readonly ordered: readonly Entry[];
   /** Transactions that can no longer be ordered. Peers may still request their bodies. */
@@ -17,7 +17,7 @@ interface Group {
 /** Small blocks share a chunk. Otherwise a leader could create more chunks than a manifest can list. */
 const CHUNK_ENTRIES_MIN = 1_024;
 
-/** Y-1: a chunk appears unchanged in every snapshot until its last transaction is forgotten. */
+/** Y-1: a chunk of ordered txids. It appears in every snapshot until the horizon reaches `until`. */
 interface TimedChunk {
   readonly chunk: RememberedChunk;
   readonly until: bigint;
@@ -25,8 +25,8 @@ interface TimedChunk {
 
 /**
  * O-2: replay protection. An ordered transaction is remembered until every timestamp that a correct lane
- * could have given it is ignored. A dead transaction is retained too, because a slow lane may still report it
- * and peers then need its body.
+ * could have given it is too old to count. A transaction that can no longer be ordered is retained too,
+ * because a slow lane may still report it and peers then need its body.
  *
  * Groups are released in block order, at most 2 TTL after their block. The timing of the release does not
  * affect the order, because every lookup specifies the horizon it applies to.
@@ -44,7 +44,7 @@ export class Remembered {
     this.ttl = ttl;
   }
 
-  /** Adds the departures of a settled block. */
+  /** Adds the transactions that a delivered block ordered or made impossible to order. */
   add(departures: readonly Departure[], horizon: bigint): void {
     this.extendChunks(this.hold(departures, horizon), horizon);
   }
@@ -54,7 +54,7 @@ export class Remembered {
     this.chunks.push(this.timed(this.hold(departures, horizon)));
   }
 
-  /** Retains the departed entries and returns the ordered ones. */
+  /** Keeps these transactions' entries in memory, and returns the ones that were ordered. */
   private hold(departures: readonly Departure[], horizon: bigint): RememberedChunk {
     const ordered: Entry[] = [];
     const dead: Entry[] = [];
@@ -75,7 +75,7 @@ export class Remembered {
     return transactions;
   }
 
-  /** Y-1: boundaries must depend only on the chain. Snapshots omit expired chunks, so none is extended. */
+  /** Y-1: all replicas must form the same chunks. An expired one is never extended: snapshots omit it. */
   private extendChunks(transactions: RememberedChunk, horizon: bigint): void {
     if (transactions.length === 0) return;
     const last = this.chunks[this.chunks.length - 1];
@@ -101,7 +101,6 @@ export class Remembered {
     }
   }
 
-  /** Releases everything that has expired at this horizon. */
   forget(horizon: bigint): void {
     const firstUnexpired = this.groups.findIndex(({ until }) => until > horizon);
     for (const { ordered, dead } of this.groups.splice(

@@ -10,9 +10,9 @@ export class Entry {
   readonly record: TransactionRecord;
   /** The index of its newest sighting, which links to the older ones. */
   newest = NONE;
-  /** O-2: its `validUntil`, if a block contains it. Valid only while the transaction is remembered. */
+  /** O-2: its `validUntil`, if a block contains it. Check `Cursor.isRemembered` before relying on it. */
   orderedUntil: Nanos | undefined;
-  /** References from sightings (active or parked) and from `Remembered`. The entry is removed at zero. */
+  /** References from sightings, undone steps and `Remembered`. The entry is removed at zero. */
   refCount = 0;
   /** The number of the last traversal that visited it. */
   visitedBy = 0;
@@ -67,7 +67,7 @@ export class Entries {
   }
 }
 
-/** The maximum number of lanes at once, including departed lanes that still have sightings. */
+/** The maximum number of lanes at once, including former validators' lanes that still have sightings. */
 export const LANE_IDS_MAX = 256;
 
 const INITIAL_CAPACITY = 1_024;
@@ -99,7 +99,7 @@ export class SightingPool {
   laneIds = new Uint8Array(INITIAL_CAPACITY);
   /** The next older sighting of the same transaction. For a free slot, the next free slot. */
   older = new Int32Array(INITIAL_CAPACITY);
-  /** 1 if the transaction stopped being live at an unsettled point on the cursor's path. */
+  /** 1 if a cut that is applied but not yet delivered has ordered the transaction or ruled it out. */
   departed = new Uint8Array(INITIAL_CAPACITY);
   private beforeInLane = new Int32Array(INITIAL_CAPACITY);
   private afterInLane = new Int32Array(INITIAL_CAPACITY);
@@ -217,7 +217,7 @@ export class SightingPool {
     for (let at = newest; at !== NONE; at = this.olderOf(at)) this.departed[at] = 0;
   }
 
-  /** Counts the lane's live sightings with timestamps in (from, to]. */
+  /** Counts the lane's sightings with timestamps in (from, to], except departed ones. */
   countBetween(lane: OrderLane, from: bigint, to: bigint): number {
     let count = 0;
     for (let at = lane.oldest; at !== NONE; at = this.nextInLane(at)) {
@@ -241,8 +241,8 @@ export class SightingPool {
   }
 
   /**
-   * Frees the lane's sightings up to `timestamp`. Departed sightings are skipped because an open point owns
-   * them. They are freed when that point settles, or by a later call if it is dropped.
+   * Frees the lane's sightings up to `timestamp`. Departed sightings are skipped, because the undelivered cut
+   * that removed them may be undone. They are freed when it is delivered, or by a later call otherwise.
    */
   freeUpTo(lane: OrderLane, timestamp: bigint, entries: Entries): void {
     let at = lane.oldest;

@@ -28,7 +28,7 @@ export interface Block {
   readonly parentBlockHash: Digest;
   readonly blockHash: Digest;
   readonly horizon: Nanos;
-  /** O-4: state timers due up to this time run in this block. */
+  /** O-4: ledger timers due up to this time run in this block. */
   readonly timersUntil: Nanos;
   readonly transactions: readonly OrderedTransaction[];
 }
@@ -65,9 +65,9 @@ export interface ExecutionResult {
   readonly nextValidators: readonly ValidatorKey[] | undefined;
   /** E-1: future validators whose lanes are already admitted. */
   readonly joiners: readonly ValidatorKey[];
-  /** E-1: this block suspended a validator, so the epoch ends W heights later. */
+  /** E-1: this block suspended a validator, so the epoch ends at most `window` heights later. */
   readonly suspends: boolean;
-  /** S-5, E-1: validators with evidence on chain. Their lanes are dead from the next epoch on. */
+  /** S-5, E-1: validators proven faulty on chain. Their lanes stop counting in the next epoch. */
   readonly suspended: readonly ValidatorKey[];
   readonly admission: Admission;
 }

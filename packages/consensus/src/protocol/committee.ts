@@ -31,7 +31,6 @@ export function isValidatorSet(keys: readonly ValidatorKey[]): boolean {
 export class Committee {
   readonly epoch: Epoch;
   readonly keys: readonly ValidatorKey[];
-  /** The number of validators. */
   readonly n: number;
   /** The maximum number of Byzantine validators: ⌊(n − 1) / 3⌋. */
   readonly f: number;

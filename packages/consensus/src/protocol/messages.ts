@@ -32,7 +32,7 @@ import { BATCH_SIGHTINGS_FORMAT_MAX, VALIDATORS_MAX, WINDOW_FORMAT_MAX } from ".
  * The consensus wire messages. Each schema defines the encoding, the bounds and the TypeScript type. See
  * `signing.ts` for what each signature covers.
  */
-/** The format limit on joiners: max(1, f) for the largest committee. */
+/** The wire format's limit on joiners (future validators): the f of the largest committee. */
 export const JOINERS_MAX = 10;
 export const LANES_MAX = VALIDATORS_MAX + JOINERS_MAX;
 /** The maximum number of batch ids in one request or offer. */
@@ -60,7 +60,7 @@ const laneBatchFields = {
   head: Nanos.schema,
   sightings: list(sighting, 0, BATCH_SIGHTINGS_FORMAT_MAX),
 };
-/** S-1: a link in a lane's hash chain. The lane has reported all its sightings up to `head`. */
+/** S-1: a batch without its signature. The lane has reported all its sightings up to the time `head`. */
 export const laneBatchBody = tuple(laneBatchFields);
 export const laneBatch = tuple({ ...laneBatchFields, signature });
 export type LaneBatch = ValueOf<typeof laneBatch>;
@@ -87,7 +87,7 @@ export const CHUNKS_PER_REQUEST_MAX = 256;
 /** Y-1: the maximum number of validator set changes that a snapshot can prove. */
 export const SET_CHANGES_MAX = 128;
 
-/** Y-1: one lane's sightings with their timestamps, or ordered transactions with their `validUntil`. */
+/** Y-1: part of a snapshot. `at` is a sighting's timestamp, or an ordered transaction's `validUntil`. */
 export const chunk = list(tuple({ txid: txidSchema, at: Nanos.schema }), 1, CHUNK_ENTRIES_MAX);
 export type Chunk = ValueOf<typeof chunk>;
 
@@ -224,9 +224,9 @@ export const message = variant({
     },
   ],
   complaint: [8, { epoch: Epoch.schema, view: View.schema, validator: validatorIndex, signature }],
-  /** S-5: two different batches with one lane and sequence number, or one that violates S-1. */
+  /** S-5: two different batches with the same lane and sequence number, or one with invalid timestamps. */
   evidence: [9, { first: laneBatch, second: optional(laneBatch) }],
-  /** V-2: batches that the sender offers to the view's leader. */
+  /** V-2: tells the leader which batches the sender holds and expects the next cuts to cover. */
   offer: [10, { epoch: Epoch.schema, view: View.schema, batches: list(batchId, 1, BATCH_IDS_MAX) }],
   /** S-3: requests each batch `id` and its ancestors with sequence numbers greater than `above`. */
   getBatches: [11, { batches: list(tuple({ above: Seq.schema, id: batchId }), 1, BATCH_IDS_MAX) }],

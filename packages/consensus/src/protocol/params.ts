@@ -5,43 +5,43 @@ import { maxTime } from "./time.ts";
 export interface Params {
   /** S-4 (δ): the interval between batches under load. */
   readonly batchInterval: Nanos;
-  /** S-4: the number of consecutive heartbeats before their interval starts doubling. */
+  /** S-4: the number of consecutive heartbeats (empty batches) before their interval starts doubling. */
   readonly heartbeatsBeforeBackoff: number;
   /** S-4: the maximum interval between heartbeats while work is pending. */
   readonly heartbeatGapMax: Nanos;
   readonly batchSightingsMax: number;
   readonly batchBytesMax: number;
-  /** O-2: how long a timestamp counts. Also the maximum validity of a transaction. */
+  /** O-2: the maximum validity of a transaction, and the age at which a sighting stops counting. */
   readonly ttl: Nanos;
-  /** S-2 (a): the minimum remaining validity of a transaction that no lane carries yet. */
+  /** S-2 (a): how long a transaction must remain valid for the first lane to sight it. */
   readonly minValidity: Nanos;
   /** C-3: how far one cut may advance a lane. */
   readonly laneAheadBatches: number;
   readonly laneAheadBytes: number;
-  /** S-6: the maximum number of live sightings per lane. */
+  /** S-6: the maximum number of sightings per lane whose transactions are still waiting to be ordered. */
   readonly liveMax: number;
   readonly blockTransactionsMax: number;
   readonly blockBytesMax: number;
   readonly transactionBytesMax: number;
-  /** V-3: an empty block is useful after this long without a block. */
+  /** V-3: after this long without a block, validators accept an empty one. */
   readonly idleInterval: Nanos;
-  /** S-1: an arrival loses its timestamp if verification takes longer than this. */
+  /** S-1: a transaction body loses its receive timestamp if its verification takes longer than this. */
   readonly verifyTimeout: Nanos;
   /** S-2 (d): how long a body may be missing before it is fetched. */
   readonly fetchAfter: Nanos;
   /** V-2 (Λ): a batch offered to the leader this long ago must be in its cut. */
   readonly inclusionDelay: Nanos;
   readonly inclusionDelayMax: Nanos;
-  /** P-5: how long useful work may wait before a view change. */
+  /** P-5: how long the leader may leave work pending before a view change starts. */
   readonly viewTimeout: Nanos;
   readonly viewTimeoutMax: Nanos;
   /** V-2, P-5: delays doubled by failures halve after this many delivered heights. */
   readonly backoffDecayHeights: number;
   /** P-6: the retransmission interval. */
   readonly resendInterval: Nanos;
-  /** O-5: the minimum interval between proposals while a height is open. */
+  /** O-5: the minimum interval between proposals while an earlier one is still undelivered. */
   readonly proposalInterval: Nanos;
-  /** P-2 (W): the maximum number of open heights above the last final one. */
+  /** P-2 (W): how many heights above the last final one may be voted on at once. */
   readonly window: number;
   /** S-7: a replica pauses its lane if its clock is this far ahead of its peers. */
   readonly clockAheadMax: Nanos;
@@ -61,7 +61,7 @@ export interface Params {
 export const VALIDATORS_MAX = 31;
 /** The wire format's limit on sightings per batch. */
 export const BATCH_SIGHTINGS_FORMAT_MAX = 1_024;
-/** The wire format's limit on open heights in a view change. */
+/** The wire format's limit on `window`, and so on the cuts in a VIEW-CHANGE. */
 export const WINDOW_FORMAT_MAX = 16;
 
 /** The default parameters for `n` validators. */

@@ -18,9 +18,9 @@ const NO_CARRIERS: Carried = { carriers: 0, f: 0 };
  * S-2 (a): whether a transaction's validity period allows it to be sighted at `timestamp`.
  *
  * A transaction that expires before reaching f + 1 lanes is never ordered or paid for, yet uses lane capacity
- * for a whole TTL (S-6). It must therefore stay valid long enough to spread. The requirement drops by one
- * step for each lane that carries it, to zero at f + 1. A step is longer than a batch takes to arrive, so if
- * one correct lane accepts the transaction, the next one does too.
+ * for a whole TTL (S-6). It must therefore stay valid long enough to spread. The required time drops by an
+ * equal step for each lane that has sighted it, to zero at f + 1. A step is longer than a batch takes to
+ * arrive, so if one correct lane accepts the transaction, the next one does too.
  */
 export function mayBeSighted(
   validUntil: bigint,
@@ -34,9 +34,9 @@ export function mayBeSighted(
 }
 
 interface LaneRules {
-  /** S-7: the local clock's excessive lead, if any, given its lead over peers' clocks and lane heads. */
+  /** S-7: how far the local clock is too fast, if at all, given its lead over peers' clocks and heads. */
   clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
-  /** S-6: above this many live sightings, a lane accepts only transactions that another lane carries. */
+  /** S-6: above this many pending sightings, a lane sights only what another lane has already sighted. */
   unsharedCapacity(liveMax: number): number;
   /** S-2 (a): the minimum and maximum validity of a transaction. */
   validity(params: Validity): Validity;
@@ -45,30 +45,30 @@ interface LaneRules {
 const LANE_RULES: LaneRules = {
   // S-7: heads do not advance while the chain is idle, so every clock would appear to be ahead of them.
   clockAhead: (measured) => measured,
-  // S-6: if lanes filled up with unshared transactions, none would ever collect f + 1 timestamps.
+  // S-6: if each lane filled up with transactions that no other has, none would reach f + 1 lanes.
   unsharedCapacity: (liveMax) => liveMax / 2,
   validity: (params) => params,
 };
 
 /** Replaceable ordering rules. `c` is a transaction's consensus timestamp. */
 export interface OrderRules {
-  /** O-1: how many sorted timestamps precede c. If there are no others, c is infinite. */
+  /** O-1: the index of c among the `present` sorted timestamps. If it is out of range, c is infinite. */
   timestampsBelow(present: number, f: number): number;
   /** O-2: timestamps up to the returned value are ignored. */
   ignoredUpTo(parentHorizon: bigint, ttl: bigint): bigint;
   /** O-2: whether a transaction with c within the horizon may be ordered. */
   isInTime(c: bigint, parentHorizon: bigint, validUntil: bigint, ttl: bigint): boolean;
-  /** O-2: an ordered transaction is remembered while the horizon is below the returned value. */
+  /** O-2: the horizon at which an ordered transaction's replay protection ends. */
   rememberedUntil(validUntil: bigint, ttl: bigint): bigint;
   /** O-4: the transaction's time in the block. */
   time(c: bigint, parentHorizon: bigint, previousTime: bigint): bigint;
-  /** C-2: how many counting lanes may have heads below the horizon. */
+  /** C-2: how many validators' lanes may be incomplete at the horizon. */
   lanesBehind(lanes: number, f: number): number;
   /** C-2: whether an empty cut may keep its parent's horizon while slower lanes catch up. */
   readonly catchesUp: boolean;
-  /** C-2: whether a block takes a prefix of the due transactions when they do not fit at any horizon. */
+  /** C-2: whether a block takes as many due transactions as fit when no horizon makes them all fit. */
   readonly takesPrefix: boolean;
-  /** E-1: whether the sightings of a lane are stored before the lane counts. */
+  /** E-1: whether a future validator's sightings are stored, so that they count once it joins. */
   readonly keepsUncounted: boolean;
 }
 
@@ -79,15 +79,15 @@ export const FAIR_ORDER: OrderRules = {
   // O-2: the first clause makes expiry permanent, so no late sighting revives a transaction.
   isInTime: (c, parentHorizon, validUntil, ttl) =>
     parentHorizon < validUntil && c <= validUntil && validUntil - c <= ttl,
-  // O-2: by then, every timestamp that a correct lane could have given it is ignored.
+  // O-2: by then, every timestamp that a correct lane could have given the transaction is too old.
   rememberedUntil: (validUntil, ttl) => validUntil + ttl,
   // O-4: later than every timer in the parent's block and every earlier transaction.
   time: (c, parentHorizon, previousTime) => maxTime(c, maxTime(parentHorizon, previousTime) + 1n),
   // C-2: f lanes may have failed permanently. The other n − f include f + 1 correct ones.
   lanesBehind: (_lanes, f) => f,
-  // C-2: f lanes may have failed at the horizon while another is more than one cut (C-3) behind it.
+  // C-2: with f lanes down, the horizon waits for a slow lane, which may need several cuts to catch up.
   catchesUp: true,
-  // C-2: a slow lane's backlog can put more than one block below the parent's horizon.
+  // C-2: a slow lane's backlog can make more than a block's worth of old transactions due at once.
   takesPrefix: true,
   keepsUncounted: true,
 };
@@ -113,7 +113,7 @@ export interface AgreementRules {
   isFreshEnough(age: bigint): boolean;
   /** V-3: whether an empty block is useful if it covers a large backlog of one lane. */
   readonly acceptsLaneCatchUp: boolean;
-  /** P-4: the same choice for the heights that VIEW-CHANGE carries. */
+  /** P-4: whether VIEW-CHANGE carries the heights above the highest finality certificate, as for votes. */
   readonly carriesAboveHighestFinality: boolean;
   /** P-5: the view to move to when f + 1 validators have requested `claim` or higher. */
   viewOnClaims(claim: number, view: View): number;
@@ -125,11 +125,11 @@ export interface AgreementRules {
   readonly repeatsNewView: boolean;
   /** P-6: whether a peer in a past epoch is sent that epoch's last certificate. */
   readonly respondsToPastEpochs: boolean;
-  /** P-8: whether a slow height counts. `isLate`: proposed more than Λ after the previous delivery. */
+  /** P-8: whether a slow height is blamed on the leader. `isLate`: the proposal itself arrived late. */
   countsAgainstLeader(isFull: boolean, isLate: boolean): boolean;
   /** P-8: whether a fast height clears the count of slow ones. */
   readonly resetsAfterFastHeight: boolean;
-  /** P-8: whether time with a closed window is excluded from the leader's delay. */
+  /** P-8: whether time spent waiting for execution or finality (P-2) is excluded from the leader's delay. */
   readonly excludesClosedWindow: boolean;
 }
 
@@ -140,11 +140,11 @@ const AGREEMENT_RULES: AgreementRules = {
   isChained: true,
   votesAboveHighestFinality: true,
   blamesAfterOffer: true,
-  // C-2: after an outage, C-3 makes lanes catch up in several cuts with old horizons.
+  // C-2: old horizons must be allowed, because after an outage lanes need several cuts to catch up (C-3).
   isFreshEnough: () => true,
   acceptsLaneCatchUp: true,
   carriesAboveHighestFinality: true,
-  // P-5: f + 1 requests include a correct validator's, so the jump needs no limit.
+  // P-5: at least one of the f + 1 is correct, so the replica follows them however far ahead they are.
   viewOnClaims: (claim) => claim,
   isResent: () => true,
   sendsCommitCertificates: true,
@@ -157,8 +157,8 @@ const AGREEMENT_RULES: AgreementRules = {
 };
 
 /**
- * The rules that a protocol fork can replace. The simulator plants faults by replacing single rules, to show
- * that its checker and scenarios detect the result.
+ * The rules that a modified protocol can replace. The simulator plants faults by replacing single rules, to
+ * show that its checker and scenarios detect the result.
  */
 export interface Rules {
   readonly lanes: LaneRules;

@@ -101,7 +101,7 @@ export function finalDigest(chain: Chain, body: FinalBody): Digest {
   return digestOf(chain, "final", body.epoch, encode(finalBody, body));
 }
 
-/** Covers only what each certificate certifies. The certificates carry their own signatures. */
+/** Signs each certificate's height and digest, but not its signatures, which are verified separately. */
 export function viewChangeDigest(
   chain: Chain,
   message: Pick<ViewChange, "epoch" | "view" | "finality" | "prepared">,
@@ -177,7 +177,7 @@ export function validatorsHash(chain: Chain, epoch: Epoch, keys: readonly Uint8A
 const NO_EPOCH = Epoch.of(0);
 
 export function chunkDigest(chain: Chain, entries: Chunk): Digest {
-  // The domain tag is part of the wire format, so it differs from the message name.
+  // Chunks are hashed under the tag "piece". Changing it would change the wire format.
   return digestOf(chain, "piece", NO_EPOCH, encode(chunkSchema, entries));
 }
 

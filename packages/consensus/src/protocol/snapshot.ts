@@ -11,7 +11,7 @@ import {
 } from "./messages.ts";
 import { type Chain, chunkDigest, manifestDigest } from "./signing.ts";
 
-/** Y-1: a lane's tip and its live sightings, in lane order. */
+/** Y-1: a lane's position and its sightings that are still waiting to be ordered, oldest first. */
 export interface LaneState extends LaneEnd {
   readonly live: readonly Sighting[];
 }
@@ -41,7 +41,7 @@ export interface SnapshotData {
   readonly epochEnd: Height;
   /** E-1: the joiners whose lanes are part of later cuts. */
   readonly joiners: readonly JoinersFrom[];
-  /** E-1: the tips of lanes that have left the roster, sorted by key. */
+  /** E-1: the last positions of former validators' lanes, sorted by key. */
   readonly past: readonly LaneEnd[];
 }
 
@@ -60,7 +60,7 @@ export interface FinalSnapshot extends Snapshot {
   readonly finality: FinalityCertificate;
 }
 
-/** More chunks than the largest block produces. */
+/** Chunks hashed per call of `prepare`. Even the largest block produces fewer, so no backlog builds up. */
 const PREPARED_AT_ONCE = 4;
 
 /** Builds snapshots. Each chunk of remembered transactions is hashed once and reused in later snapshots. */

@@ -6,7 +6,6 @@ export function maxTime<T extends bigint>(a: T, b: T): T {
   return a > b ? a : b;
 }
 
-/** A comparator for ascending order. */
 export function compareTimes(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -261,9 +261,9 @@ class SignatureCollector {
   }
 
   /**
-   * Y-1: the certificate must sign the manifest, and its signers must follow from a known committee. Each
-   * change names the next validator set under a quorum of the previous one. An unchanged set may sign for any
-   * later epoch.
+   * Y-1: the certificate must sign the manifest, and its signers must be traceable to a known committee. In
+   * each change, a quorum of the previous validator set signs the next one. A set that has not changed may
+   * sign for any later epoch.
    */
   private snapshot({ knownEpoch, changes, finality, manifest }: MessageOf<"snapshot">): Failure {
     const matches =

@@ -14,16 +14,16 @@ import { BLOCKS_AHEAD } from "../sync/catch-up.ts";
 import { estimateBytes, PeerQuota } from "../sync/server.ts";
 import type { Incarnation } from "./replica.ts";
 
-/** The maximum number of small batches in one response. It matches the default C-3 limit. */
+/** The maximum number of small batches in one response: by default, what one cut can add to a lane. */
 const SERVED_BATCHES_MAX = 512;
-/** Each group of this many sightings counts as one extra batch. */
+/** A large batch counts as one extra batch against that limit for each this many sightings. */
 const SERVED_SIGHTINGS = 128;
 /** The maximum number of ancestors visited for one requested batch. */
 const SERVED_WALK_MAX = 1_024;
 /** S-7: the rate limit per peer for pongs, each of which costs a signature. */
 const PONGS_PER_SECOND = 4;
 
-/** Exceeds the request window, because a peer may respond with a later block than was requested. */
+/** Exceeds `BLOCKS_AHEAD`, because a peer may respond with a later block than was requested. */
 const BLOCKS_ACCEPTED_AHEAD = 2 * BLOCKS_AHEAD;
 
 /** Routes each verified message to the component that handles it, and responds to peers that are behind. */
@@ -37,21 +37,21 @@ export class Inbox {
     this.state = parts.state;
   }
 
-  /** Returns false if nothing can follow from the message, such as a vote that completes no quorum. */
+  /** Returns false if the message enables no further work, such as a vote that completes no quorum. */
   receive(from: PeerKey, message: Verified): boolean {
     // P-6: the replica's own messages arrive once they are durable, and are then tracked for retransmission.
     if (this.state.isSelf(from)) this.parts.resend.track(message);
     switch (message.kind) {
       case "prepare":
-        if (!this.isCurrent(from, message.epoch, message.height, message.view)) return false;
+        if (!this.checkSenderProgress(from, message.epoch, message.height, message.view)) return false;
         return this.parts.voting.onVote(message);
       case "commit":
         // P-6: COMMITs from an earlier view still count. The other validators may have delivered the height
         // and be waiting only for this replica's FINAL, with their view timers stopped.
-        this.isCurrent(from, message.epoch, message.height, message.view);
+        this.checkSenderProgress(from, message.epoch, message.height, message.view);
         return message.epoch === this.state.committee.epoch && this.parts.voting.onVote(message);
       case "final": {
-        const isCounted = this.isCurrent(from, message.epoch, message.height, undefined);
+        const isCounted = this.checkSenderProgress(from, message.epoch, message.height, undefined);
         const isQuorum = isCounted && this.parts.delivery.onFinal(message);
         this.parts.delivery.compare(message);
         return isQuorum;
@@ -67,11 +67,11 @@ export class Inbox {
   private receiveOther(from: PeerKey, message: Verified): void {
     switch (message.kind) {
       case "preprepare":
-        if (this.isCurrent(from, message.epoch, message.cut.height, message.view))
+        if (this.checkSenderProgress(from, message.epoch, message.cut.height, message.view))
           this.parts.voting.onPreprepare(message);
         break;
       case "committed":
-        if (this.isCurrent(from, message.epoch, message.height, undefined))
+        if (this.checkSenderProgress(from, message.epoch, message.height, undefined))
           this.parts.voting.onCommitted(from, message);
         break;
       case "viewChange":
@@ -147,7 +147,12 @@ export class Inbox {
     }
   }
 
-  private isCurrent(from: PeerKey, epoch: number, height: number, view: number | undefined): boolean {
+  private checkSenderProgress(
+    from: PeerKey,
+    epoch: number,
+    height: number,
+    view: number | undefined,
+  ): boolean {
     const { state } = this.parts;
     if (epoch > state.committee.epoch) return false;
     const isBehind =
@@ -170,7 +175,7 @@ export class Inbox {
   private onBatch(from: PeerKey, batch: LaneBatch): boolean {
     const { state, lanes, requests } = this.parts;
     const { version } = lanes;
-    // P-9: the loopback delay of the replica's own batch measures host lag.
+    // P-9: the time that the replica's own batch takes to come back shows how overloaded the host is.
     if (state.isSelf(from)) state.lag.onBatchReturned(batch.seq, state.now);
     const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
     if (added.kind === "invalid")
@@ -208,8 +213,8 @@ export class Inbox {
         run.push(batch);
         key = bytesToKey(batch.prev);
       }
-      // S-5: send a forked lane newest first. The receiver may be at capacity, and accepts a batch only once
-      // it is known to be needed.
+      // S-5: send a faulty owner's batches newest first. A receiver at capacity accepts only batches that it
+      // knows a cut needs, and it learns that of each batch from its successor.
       const isForked = this.parts.lanes.get(id.lane)?.forked === true;
       for (const batch of isForked ? run : run.reverse()) {
         if (budget <= 0 || !this.parts.server.sendBatch(from, batch)) return;

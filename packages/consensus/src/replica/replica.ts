@@ -172,7 +172,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     return wakeAt === undefined || this.state.now >= wakeAt || this.resend.nextAt < wakeAt;
   }
 
-  /** Returns false if nothing can follow from the input. */
+  /** Returns false if the input enables no further work. */
   private handle(input: Input): boolean {
     switch (input.kind) {
       case "message":
@@ -229,7 +229,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   /** S-5: persists and broadcasts evidence. The host submits it to the chain. */
   private reportEvidence(lane: Lane, evidence: Evidence): void {
     const message: MessageOf<"evidence"> = { kind: "evidence", ...evidence };
-    // A restart reports it again until it is on chain.
+    // Persisted so that a restart reports the evidence again, until it is on chain.
     if (!this.recovery.isReplaying) this.state.out.persist({ kind: "evidence", evidence: message });
     this.state.out.observe({ kind: "equivocation", lane: this.state.committee.indexOf(lane.key) });
     this.state.out.push({ kind: "evidence", against: lane.key, evidence: message });
@@ -342,7 +342,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     return state.self !== undefined && state.viewActive && !state.isLeader;
   }
 
-  /** S-4: undefined unless heartbeats are currently suppressed. */
+  /** S-4: when the current pause in heartbeats ends, or undefined if there is none. */
   private get quietUntil(): Nanos | undefined {
     const until = this.voting.heartbeatsPausedUntil(this.sightings.dueSoon.size);
     return until !== undefined && until > this.state.now ? until : undefined;

@@ -95,7 +95,7 @@ export class WalRecovery {
     state.out.push({ kind: "adopt", finality, validators: data.validators });
   }
 
-  /** S-2, S-4: rebuilds which lanes carry each live transaction. */
+  /** S-2, S-4: rebuilds the record of which lanes have sighted each pending transaction. */
   private restoreCarriers(laneStates: readonly LaneState[]): void {
     const { state, lanes, sightings } = this.parts;
     for (const { key, live } of laneStates) {
@@ -119,7 +119,7 @@ export class WalRecovery {
     if (!state.runsLane) return;
     const message = { kind: "batch", batch: newest } as const;
     resend.track(message);
-    // P-7: resend the identical batch.
+    // P-7: resend the stored batch. Signing a new one with its sequence number would be equivocation.
     state.out.broadcast(message);
   }
 

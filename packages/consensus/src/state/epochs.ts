@@ -29,7 +29,6 @@ export class Epochs {
     return this.ends.find((it) => it.finality.epoch === epoch)?.finality;
   }
 
-  /** The stored epoch ends. */
   get known(): readonly SetChange[] {
     return this.ends.map(({ finality, validators }) => ({ finality, validators }));
   }
@@ -80,7 +79,7 @@ export class Epochs {
     const keys = executed.nextValidators ?? committee.keys;
     this.record({ finality, validators: keys }, !isSameSet(committee.keys, keys));
     for (const key of keys) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
-    // S-5: only on-chain evidence kills a lane. Local evidence differs between replicas.
+    // S-5: only on-chain evidence stops a lane from counting. Local evidence differs between replicas.
     for (const key of executed.suspended) {
       const lane = lanes.get(key);
       if (lane !== undefined) lane.dead = true;

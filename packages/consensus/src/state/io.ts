@@ -57,13 +57,11 @@ export interface StateMachine<I, E> {
 /**
  * An action that the replica requires of its host. The host must preserve these guarantees:
  *
- * - `persist` appends to the WAL. A `send`, `broadcast`, `adopt` or `deliver` takes effect only after every
- *   record persisted before it is durable.
- * - Records before a checkpoint may be deleted once that checkpoint and the state at its height are durable
- *   (Y-1).
- * - `broadcast` goes to every validator and joiner, and also returns to this replica as a message. A
- *   replica's
- *   own vote therefore counts only once it is durable, through the same path as all other votes.
+ * - `persist` appends to the WAL. A `send`, `broadcast`, `adopt` or `deliver` takes effect only after all
+ *   earlier records are durable.
+ * - Records before a checkpoint may be deleted once it and the state at its height are durable (Y-1).
+ * - `broadcast` goes to every validator and joiner, and also returns to this replica as a message.
+ *   A replica's own vote therefore counts only once it is durable.
  * - `wake` schedules a `tick` input and replaces any earlier `wake`.
  */
 export type Effect =

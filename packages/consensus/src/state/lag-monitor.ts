@@ -7,7 +7,7 @@ const LAG_MAX = 250n * MILLISECOND;
 const NORMAL_JITTER = 10n * MILLISECOND;
 /** A pause is at most this multiple of the interval it extends. */
 const PAUSE_FACTOR_MAX = 3n;
-/** Lag applies four times: a message and its response are each written once and read once. */
+/** Timeouts grow by four times the lag: a request and its response are each delayed at both ends. */
 const GRACE_FACTOR = 4n;
 
 /** The maximum delay in the current and the previous second. */
@@ -58,7 +58,9 @@ export class LagMonitor {
     this.inFlight = undefined;
   }
 
-  /** The extra time allowed to a leader. */
+  /**
+   * The time to add to the view timeout and the inclusion delay, so that local lag is not blamed on peers.
+   */
   grace(now: Nanos): bigint {
     return GRACE_FACTOR * this.at(now);
   }
@@ -69,7 +71,7 @@ export class LagMonitor {
     return Nanos.of(minTime(worst, LAG_MAX));
   }
 
-  /** Extra time for a send interval. Ignores WAL lag, since pausing does not help a slow disk. */
+  /** The time to add to a send interval. Ignores WAL delays, since pausing does not help a slow disk. */
   pause(interval: Nanos, now: Nanos): bigint {
     const lag = this.wakes.at(now);
     return lag <= NORMAL_JITTER ? 0n : minTime((lag - NORMAL_JITTER) / 2n, PAUSE_FACTOR_MAX * interval);

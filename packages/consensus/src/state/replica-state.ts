@@ -36,7 +36,7 @@ export class ReplicaState {
   readonly lag = new LagMonitor();
 
   now: Nanos;
-  /** P-7, S-3: the replica follows the chain but signs nothing. */
+  /** P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. */
   observing = false;
   halted = false;
 
@@ -138,9 +138,8 @@ export class ReplicaState {
   }
 
   /**
-   * The lanes in the cut at a height, in tip order: the committee, then joiners admitted at least W heights
-   * earlier. Voting at a height requires executing the height W below it (P-2), so all voters agree on the
-   * roster.
+   * The lanes in the cut at a height: the committee, then the joiners admitted at least `window` heights
+   * earlier. Every voter has executed that earlier height (P-2), so all voters compute the same list.
    */
   rosterAt(height: number): readonly ValidatorKey[] {
     const admitted = this.joiners.findLast((it) => it.from <= height)?.keys ?? [];
@@ -157,7 +156,7 @@ export class ReplicaState {
     const from = Height.of(height + this.params.window);
     const last = this.joiners[this.joiners.length - 1]?.keys ?? [];
     if (last.length === outside.length && outside.every((key, i) => equalBytes(last[i] ?? key, key))) return;
-    // Entries superseded at or below the first open height are no longer needed.
+    // Drop the lists of joiners that apply only to heights that are already final.
     const inForce = this.joiners.findLast((it) => it.from <= this.finalHeight + 1)?.from ?? 0;
     this.joiners = [...this.joiners.filter((it) => it.from >= inForce), { from, keys: outside }];
   }
@@ -187,7 +186,7 @@ export class ReplicaState {
     return this.executed.get(height)?.nextTimerDue ?? genesisTimer;
   }
 
-  /** V-3: the earliest timer of each retained state. */
+  /** V-3: when the earliest ledger timer is due after each executed height, from the last final one on. */
   get timersDue(): readonly { readonly height: number; readonly due: Nanos }[] {
     const heights = this.finalHeight === 0 ? new Set([0, ...this.executed.keys()]) : this.executed.keys();
     return [...heights].flatMap((height) => {

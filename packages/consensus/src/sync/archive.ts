@@ -27,7 +27,7 @@ export class Archive {
   private readonly context: ReplicaContext;
   private readonly byHeight = new Map<number, RetainedHeight>();
   private readonly batchByKey = new Map<string, LaneBatch>();
-  /** Unordered transactions whose bodies are still retained, by the height at which they were released. */
+  /** Never-ordered transactions whose bodies peers may need. Each list is freed when its height is pruned. */
   private readonly expired = new Map<number, readonly Txid[]>();
   private releasable: Txid[] = [];
   /** The lowest height not yet pruned. */
@@ -38,7 +38,7 @@ export class Archive {
     this.context = context;
   }
 
-  /** Must be called before the lanes settle the cut and drop its batches. */
+  /** Retains a delivered cut. Must be called before the lanes drop the batches that it covers. */
   add(open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] }): void {
     const { state, lanes } = this.context;
     const batches = new Map<string, LaneBatch>();
@@ -60,7 +60,7 @@ export class Archive {
     this.prune(cut.height);
   }
 
-  /** The byte limit bounds memory against oversized lanes. The last 2W heights always stay. */
+  /** Drops the oldest heights beyond `retainedHeights` or `retainedBytes`. Two windows always stay. */
   private prune(height: number): void {
     const { retainedHeights, retainedBytes, window } = this.context.state.params;
     this.oldest ??= height - 1;
@@ -84,9 +84,9 @@ export class Archive {
   }
 
   /**
-   * Returns the bodies that the host can now delete. An ordered body is stored with its block. A body that a
-   * cut covers but no block contains is retained until its height is pruned, because a peer that is catching
-   * up needs its `validUntil` to see that it is not due (O-2).
+   * Returns the txids whose bodies the host can now drop. An ordered body is already stored with its block. A
+   * body that a cut covers but no block contains is retained until the current height is pruned, because a
+   * peer that is catching up needs its `validUntil` to see that it does not belong in a block (O-2).
    */
   release(forgotten: readonly TransactionRecord[]): readonly Txid[] {
     const { releasable } = this;
@@ -100,7 +100,7 @@ export class Archive {
   }
 
   /** Records the certificate that makes a height final, which may be that of a later height. */
-  final(height: number, finality: FinalityCertificate): void {
+  markFinal(height: number, finality: FinalityCertificate): void {
     const retained = this.byHeight.get(height);
     if (retained === undefined) return;
     retained.finality = finality;
@@ -163,7 +163,7 @@ export function serveFromArchive(store: ArchiveStore, request: ArchiveRequest): 
       const found = store.block(request.height);
       if (found === undefined) return [];
       const { cut, finality } = found;
-      // Only a certificate for this height reveals the digest. The requester always checks it.
+      // The digest can be checked here only if this height has its own certificate. The requester rechecks.
       const isOther = finality.height === request.height && !equalBytes(finality.digest, request.digest);
       return isOther ? [] : [{ kind: "cut", epoch: finality.epoch, cut }];
     }

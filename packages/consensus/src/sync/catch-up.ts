@@ -34,7 +34,7 @@ export class CatchUp {
   }
 
   onBlock(height: Height, bytes: number): void {
-    // A speculative request succeeded, so there may be more.
+    // The block is newer than any known to be final, so peers may have further ones.
     if (height > this.state.highestFinalHeight) this.isBehind = true;
     this.averageBytes += (bytes - this.averageBytes) / SIZE_SMOOTHING;
   }

@@ -17,9 +17,9 @@ interface Draft {
   readonly past: readonly LaneEnd[];
 }
 
-/** The newest snapshots are always served. */
+/** This many of the newest snapshots are always served. */
 const NEWEST_SERVED = 2;
-/** Older snapshots are still served if a peer fetched from them within `FETCHED_WITHIN`. */
+/** Up to this many older snapshots stay served if a peer fetched from them within `FETCHED_WITHIN`. */
 const FETCHED_SERVED = 2;
 const FETCHED_WITHIN = 5_000_000_000n;
 
@@ -54,8 +54,8 @@ export class Checkpoints {
   }
 
   /**
-   * The tips of lanes that have left the roster. Empty lanes are omitted, since unknown lanes start empty.
-   * Beyond the limit, the oldest are dropped here too, to match a replica that starts from this snapshot.
+   * The last positions of former lanes. Empty lanes are omitted, since unknown lanes start empty. The oldest
+   * beyond `PAST_LANES_MAX` are also forgotten locally, to match a replica that starts from this snapshot.
    */
   private pastLanes(running: ReadonlySet<string>): readonly LaneEnd[] {
     const { lanes } = this.context;
@@ -83,7 +83,7 @@ export class Checkpoints {
   }
 
   /** Returns the snapshot of a height that has just become final, if there is one. */
-  final(height: number, finality: FinalityCertificate): readonly FinalSnapshot[] {
+  markFinal(height: number, finality: FinalityCertificate): readonly FinalSnapshot[] {
     const snapshot = this.pending.get(height);
     this.pending.delete(height);
     // Only the height's own certificate signs the snapshot. Without it, wait for the next snapshot height.

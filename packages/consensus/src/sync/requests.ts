@@ -10,7 +10,7 @@ const RETRY_TIMEOUT = 200_000_000n;
 const RETRY_DOUBLINGS_MAX = 4;
 /** Attempts per offering validator. Offers are repeated, and may refer to batches that do not exist. */
 const OFFERED_ATTEMPTS_MAX = 2;
-/** The first timeout for data that blocks a height. After it, f + 1 peers are tried at once. */
+/** The first timeout for data that a vote is waiting for. After it, f + 1 peers are tried at once. */
 const URGENT_TIMEOUT = 50_000_000n;
 /** The limit on pending requests caused by one validator's offers, or by one lane's sightings. */
 const PENDING_PER_VALIDATOR_MAX = 1_024;
@@ -18,7 +18,7 @@ const PENDING_PER_VALIDATOR_MAX = 1_024;
 const NEXT_BLOCK_ATTEMPTS_MAX = 2;
 /** Send times are rounded up to this granularity, so that requests can share a message. */
 const SEND_GRANULARITY = 10_000_000n;
-/** Attempts before a body is considered junk. */
+/** Attempts before giving up on a body, whose txid a Byzantine lane may have invented. */
 const BODY_ATTEMPTS_MAX = 64;
 /** The limit on pending requests of one kind. Further requests are dropped until they are made again. */
 const PENDING_MAX = 4_096;
@@ -56,7 +56,7 @@ function attemptsMax({ target, peers, isFinalData }: PendingRequest): number {
   return target.kind === "offered" ? OFFERED_ATTEMPTS_MAX * peers.length : Number.POSITIVE_INFINITY;
 }
 
-/** Budgets are per kind, and per validator for unconfirmed data, so junk crowds out nothing else. */
+/** Limits are per kind, and per validator for data it may have invented, so junk cannot block the rest. */
 function budgetOf(target: RequestTarget): { readonly name: string; readonly max: number } {
   const source = target.kind === "offered" ? target.by : target.kind === "body" ? target.lane : undefined;
   if (source === undefined) return { name: target.kind, max: PENDING_MAX };
@@ -73,7 +73,7 @@ function batchOf(target: RequestTarget): BatchId | undefined {
   return target.kind === "batch" || target.kind === "offered" ? target.id : undefined;
 }
 
-/** V-1, V-2: small data that blocks a height. */
+/** V-1, V-2: whether the data is small and a vote or a proposal is waiting for it. */
 function isUrgent({ kind }: RequestTarget): boolean {
   return kind === "batch" || kind === "offered" || kind === "cut";
 }
@@ -140,7 +140,7 @@ export class Requests {
     }
   }
 
-  /** V-2: adds a source. The first validator may withhold the batch to get the leader blamed. */
+  /** V-2: adds another source, since the first may withhold the batch to get the leader blamed. */
   private addOfferer(known: PendingRequest, by: ValidatorKey): void {
     if (includesKey(known.peers, by)) return;
     known.attempts = Math.min(known.attempts, known.peers.length);
@@ -165,7 +165,7 @@ export class Requests {
   block(height: Height, isFinal: boolean): void {
     const key = `h${height}`;
     const known = this.pending.get(key);
-    // Restart a speculative request once the block is final. Peers could not respond before that.
+    // The block is now known to be final, so start afresh. Earlier attempts may have come too soon.
     if (isFinal && known?.isFinalData === false) this.close(key);
     else if (known !== undefined && !isFinal) known.attempts = 0;
     this.add(key, { kind: "block", height }, [], 0n, isFinal);
@@ -334,7 +334,7 @@ export class Requests {
       for (const part of splitInto(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
   }
 
-  /** S-3, Y-1: a replica that is far behind receives the batches with the blocks instead. */
+  /** S-3, Y-1: whether to request a lane's missing batches. A replica far behind gets them with blocks. */
   private mayFill(lane: Lane): boolean {
     return lane.isHalfFree && !this.context.state.isFarBehind;
   }
@@ -355,7 +355,7 @@ export class Requests {
     else if (target.kind === "block") out.send(to, { kind: "getBlock", height: target.height });
   }
 
-  /** How far the lane is already held. A missing batch below the newest one is on another branch. */
+  /** The sequence number above which to request batches. Falls back to the last delivered one on a fork. */
   private heldUpTo({ lane: key, seq }: Pick<BatchId, "lane" | "seq">): Seq {
     const lane = this.context.lanes.get(key);
     if (lane === undefined) return Seq.of(0);

@@ -6,7 +6,7 @@ import type { ReplicaContext } from "../state/replica-state.ts";
 import type { Archive } from "./archive.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 
-/** P-6: the quota per peer. */
+/** P-6: how many bytes of sync data each peer is served per second. */
 const BYTES_PER_SECOND = 16 * 1024 * 1024;
 /** Approximate encoded sizes, for quota accounting. */
 const CUT_BYTES = 2_048;

@@ -44,7 +44,7 @@ import type { SignedOnce, WalEntry, WalRecord } from "./records.ts";
  * previous one, so its record holds only the manifest (Y-1). The chunks are stored next to the WAL, by
  * digest. The records that a checkpoint retains follow it, and its header gives their number.
  */
-/** Senders are opaque to consensus. */
+/** Consensus never interprets a transaction's sender, so it only limits the length. */
 const SENDER_BYTES_MAX = 64;
 const TRANSACTION_BYTES_MAX = 16 * 1024 * 1024;
 /** The maximum number of records that a checkpoint can retain. */

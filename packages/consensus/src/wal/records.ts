@@ -34,7 +34,7 @@ export type SignedOnce = MessageOf<"preprepare" | "prepare" | "commit" | "final"
 /**
  * A point from which a replica can restart. The host may delete all earlier records once the checkpoint and
  * the state at its height are durable. `retained` holds the earlier records that are still needed (P-7, S-3).
- * A body without a remaining record is either in a block or no longer needed.
+ * A transaction body with no retained record is either in a block or no longer needed.
  */
 export interface Checkpoint extends FinalSnapshot {
   /** The ends of past epochs, for peers that are still in them. */
@@ -93,8 +93,8 @@ export interface JournalPoint {
 const GROWTH_MAX = 256;
 
 /**
- * An in-memory copy of the WAL records that may still be needed. A checkpoint retains its records from here,
- * so it includes messages that were signed but have not yet looped back to the replica.
+ * An in-memory copy of the WAL records that may still be needed. A checkpoint takes its retained records from
+ * here, so it also includes messages that are signed but not yet durable.
  */
 export class Journal {
   private records: WalEntry[] = [];
@@ -135,7 +135,7 @@ export class Journal {
             record.batch === newest || record.batch.seq > (tips.get(bytesToKey(record.batch.lane)) ?? -1)
           );
         case "evidence":
-          // S-5: evidence is resent until the chain has marked the lane as dead.
+          // S-5: evidence is resent until the validator's suspension has taken effect.
           return !dead.has(bytesToKey(record.evidence.first.lane));
         case "cut":
           return record.cut.height > height;
@@ -186,7 +186,7 @@ export class Journal {
 
 interface RecordSlot {
   readonly name: string;
-  /** Undefined for view messages. */
+  /** Undefined for VIEW-CHANGE and NEW-VIEW. */
   readonly height: number | undefined;
   readonly view: { readonly epoch: number; readonly view: number };
 }

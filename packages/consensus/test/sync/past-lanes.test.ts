@@ -43,7 +43,7 @@ test("Y-1, E-1 a snapshot retains the last 4,096 former lanes, and a restart res
   checkpoints.delivered(state.delivered, engine);
   checkpoints.executed(1);
   const finality = { ...world.finality(1), height: core.Height.of(1) };
-  const [finalSnapshot] = checkpoints.final(1, finality);
+  const [finalSnapshot] = checkpoints.markFinal(1, finality);
   const { past } = core.must(finalSnapshot, "snapshot").data;
   expect(past.length).toBe(consensus.PAST_LANES_MAX);
   expect(past.map(({ key }) => core.bytesToHex(key))).toEqual(keys.slice(2).map(core.bytesToHex).sort());
