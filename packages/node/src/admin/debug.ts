@@ -49,10 +49,7 @@ export interface RuntimeDiagnostics {
   readonly lines: readonly string[];
 }
 
-/**
- * N-114: Collects the diagnostics for a bug report as JSON. Settings hold no secrets, and keys are never
- * included.
- */
+/** N-114: Collects diagnostics for a bug report as JSON. The result contains no keys or other secrets. */
 export function createDump(
   paths: HomePaths,
   reader: ChainReader,
@@ -137,9 +134,7 @@ export interface NodesDiff {
 const ENTRIES_SHOWN = 100;
 const KEYSPACE_NAMES = new Map<number, string>(KEYSPACES.map((it) => [it.number, it.name]));
 
-/**
- * N-114: Finds where two nodes diverge. Each argument is a dump file or the home directory of a stopped node.
- */
+/** N-114: Finds where two nodes diverge. Each argument is a dump file or a stopped node's home. */
 export async function diffNodes(a: string, b: string): Promise<NodesDiff> {
   const sources: DiffSource[] = [];
   try {

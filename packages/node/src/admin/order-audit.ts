@@ -62,9 +62,7 @@ export interface AuditListener {
 
 export interface AuditSummary {
   readonly from: Height;
-  /**
-   * The last height to audit: the requested height, raised to the height of the certificate that covers it.
-   */
+  /** The last height to audit: that of the certificate that covers the requested height. */
   readonly to: Height;
   /** The last height whose order was recomputed. Less than `to` if inconsistent data stopped the audit. */
   readonly computed: Height;
@@ -261,10 +259,7 @@ class OrderAudit {
     return extension;
   }
 
-  /**
-   * O-2: Only blocks store bodies. A transaction that is in no block was never ordered, so treat it as
-   * expired.
-   */
+  /** O-2: Only blocks store bodies. A transaction in no block was never ordered, so treat it as expired. */
   private loadBody(record: TransactionRecord): void {
     const { txid } = record;
     const bytes = this.reader.body(txid);
@@ -331,9 +326,7 @@ class OrderAudit {
       );
   }
 
-  /**
-   * P-3: The certificate must sign the recomputed block, the stored state root and the next validator set.
-   */
+  /** P-3: The certificate must sign the recomputed block, stored state root and next validator set. */
   private checkFinality({ archived: { finality }, block, outcome }: StoredHeight, digest: Digest): void {
     const { height } = block;
     if (finality === undefined || finality.height < height) this.report("no certificate covers this height");
@@ -351,9 +344,7 @@ class OrderAudit {
 
 // Lane reconstruction: which lanes exist at each height, and which batches each cut adds.
 
-/**
- * A lane's last batch in the latest audited cut (`tip`), and the time that this batch reports up to (`head`).
- */
+/** A lane's last audited batch (`tip`), and the time that this batch reports up to (`head`). */
 type LanePosition = Pick<LaneAdvance, "tip" | "head">;
 
 /** The batches that one cut adds to a lane. */

@@ -99,8 +99,7 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     const { checkpoint, isStranded } = await salvage(paths.chain, chain, [paths.wal, newWal]);
     rmSync(newWal, { recursive: true, force: true });
     if (checkpoint !== undefined) await createCheckpointWal(newWal, chain, checkpoint);
-    // Without a WAL, the has-signed marker (N-12) stops the old key from starting. The marker is removed
-    // last.
+    // With no WAL, the has-signed marker (N-12) stops the old key from starting, so it is removed last.
     rmSync(paths.wal, { recursive: true, force: true });
     if (isStranded) renameSync(paths.chain, `${paths.chain}.${previousKey.slice(0, 16)}`);
     copyFileSync(paths.validatorKey, join(home, "config", `validator_key.${previousKey.slice(0, 16)}.json`));

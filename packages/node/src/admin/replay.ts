@@ -45,9 +45,7 @@ export class Replay {
     this.engine = new Engine({ registry, chain, reader, commitment, recentList });
   }
 
-  /**
-   * Starts from the state in `chunks`, or from genesis. Deletes whatever an earlier run left in `directory`.
-   */
+  /** Starts from the state in `chunks`, or from genesis. Empties `directory` first. */
   static async start(
     start: ChainGenesis,
     directory: string,
@@ -239,9 +237,7 @@ function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
   throw new NodeError("STATE_DIVERGED", { at: source.path, detail });
 }
 
-/**
- * N-115: Deletes the state history above `to`. A history that began above `to` restarts at the next start.
- */
+/** N-115: Deletes the state history above `to`. If it all lies above, the next start begins a new one. */
 function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
   const { history, earliestState } = tables;
   const historyStart = readRecord(source, earliestState, SINGLETON_KEY);

@@ -60,10 +60,7 @@ export interface ExportedSnapshot {
 const RETRY_MS = 200;
 const SET_CHANGES_MAX = 128;
 
-/**
- * N-113: Exports the state at the latest checkpoint, fetching chunks from the running node as a peer would
- * (N-46).
- */
+/** N-113: Exports the latest checkpoint, requesting its state from the node as a peer would (N-46). */
 export async function exportSnapshot(
   home: string,
   to: string,
@@ -179,10 +176,7 @@ export async function nextChunk(
   return chunk === undefined && of !== undefined ? { kind: "list", of, bytes } : { kind: "chunk", bytes };
 }
 
-/**
- * T-12: Imports a state into an empty store. Each chunk is verified against the root, and an invalid one
- * throws.
- */
+/** T-12: Imports a state into an empty store. Throws if a chunk does not match the state root. */
 export async function importChunks(
   chain: Pick<Chain, "hasher" | "chainId">,
   store: Store,
@@ -207,9 +201,7 @@ const LENGTH_BYTES = 4;
 /** Limit on one entry of the file. The largest entries are lists of recent transactions. */
 const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
 
-/**
- * Lets an export simulate an import cheaply: keeps only the entries that name the recent-transaction lists.
- */
+/** Lets an export dry-run an import: keeps only the entries that name the recent-transaction lists. */
 class ListIndexStore extends MemoryStore {
   override write(batch: readonly Write[]): void {
     super.write(batch.filter(({ key }) => [0, recent.number].includes(numberOfKey(key))));
@@ -258,9 +250,7 @@ export async function writeSnapshotFile(
   }
 }
 
-/**
- * Verifies the header's certificate, following the validator set changes from genesis to find its signers.
- */
+/** Verifies the header's certificate against the validator set, traced through its changes from genesis. */
 function verifyHeader({ chain, genesis }: ChainGenesis, header: SnapshotMessage, at: string): void {
   const committeeOf = (epoch: SnapshotMessage["knownEpoch"]) =>
     epoch === header.knownEpoch && epoch === 0 ? new Committee(epoch, genesis.validators) : undefined;

@@ -60,9 +60,7 @@ function toSseMessage(stored: IndexedEvent): string {
 export class EventPageCache {
   private readonly chain: EventStore;
   private readonly pages = new Map<string, readonly string[]>();
-  /**
-   * The iterator of the last page read. Reusing it avoids scanning the block from its start for each page.
-   */
+  /** The iterator of the last page read. Reusing it avoids rescanning the block for each page. */
   private scan: Scan | undefined;
 
   constructor(chain: EventStore) {

@@ -71,9 +71,7 @@ export class FinalTxidFilter {
 }
 
 type WaitResult =
-  /**
-   * `receipt` is set if it has already been read with the rest of the block. Otherwise the caller reads it.
-   */
+  /** `receipt` is set if it was read with the rest of the block. Otherwise the caller reads it. */
   | { readonly kind: "final"; readonly height: Height; readonly receipt: Receipt | undefined }
   | { readonly kind: "expired" }
   | { readonly kind: "late" };

@@ -16,9 +16,7 @@ export interface ApiLimits {
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
-  /**
-   * N-68: While an overloading address has a batch that has waited this long, its new batches are rejected.
-   */
+  /** N-68: New batches from an overloading address are rejected once an earlier one waits this long. */
   readonly batchShedMs: number;
   /** Total size of all request bodies held in memory. */
   readonly bodyBytes: number;

@@ -21,10 +21,7 @@ export interface NodeStatus {
   readonly peers: number;
   /** The size of the validator set. */
   readonly validators: number;
-  /**
-   * A height that at least one honest validator reports as final. Undefined until enough validators have
-   * reported.
-   */
+  /** A height that an honest validator reports as final. Undefined until f + 1 have reported. */
   readonly networkHeight: Height | undefined;
   /** The reason the node halted, if it has. */
   readonly halted: string | undefined;
@@ -66,9 +63,7 @@ export interface ApiMethods {
   close(): Promise<void>;
 }
 
-/**
- * Creates the API thread's end of the channel. A failed call throws a `Problem`, which the client receives.
- */
+/** Creates the API thread's end of the channel. A failed call throws a `Problem` for the client. */
 export function connectToNode(
   port: MessagePort,
   timeoutMs: number,

@@ -36,10 +36,7 @@ export interface ApiServerOptions extends ApiSettings {
   readonly onFailure: (error: unknown) => void;
 }
 
-/**
- * N-70: The HTTP server for the route table. It applies CORS, rate limits and body limits before calling a
- * route.
- */
+/** N-70: The API's HTTP server. It applies CORS, rate limits and body limits before calling a route. */
 export class ApiServer {
   readonly finality: FinalityTracker;
   readonly metrics: Metrics = new Metrics();
@@ -157,9 +154,7 @@ export class ApiServer {
 
   private readonly released = new WeakSet<ServerResponse>();
 
-  /**
-   * Safe to call twice. An event stream frees its slot as soon as it starts, as the feed has its own limit.
-   */
+  /** Safe to call twice. An event stream frees its slot when it starts, as the feed has its own limit. */
   private releaseSlot(address: string, response: ServerResponse): void {
     if (this.released.has(response)) return;
     this.released.add(response);

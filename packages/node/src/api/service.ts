@@ -65,10 +65,7 @@ export class Service {
     return isRejection(transaction) ? undefined : transaction;
   }
 
-  /**
-   * N-71: Returns one result per transaction. Final blocks are checked first, which makes submission
-   * idempotent.
-   */
+  /** N-71: Returns one result per transaction. One that is already final gets its existing outcome. */
   async submit(
     transactions: readonly Uint8Array[],
     wait: WaitMode,
@@ -89,19 +86,13 @@ export class Service {
     return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
 
-  /**
-   * N-68: Only batches are shed. A single transaction always reaches the mempool, which is fair to each
-   * sender.
-   */
+  /** N-68: Only batches are shed. A single transaction always gets to wait for its sender's turn. */
   private sendToMempool(pending: readonly Submission[], address: string): Promise<readonly SubmitResult[]> {
     const send = () => this.link.submit(pending.map((it) => it.bytes));
     return pending.length === 1 ? send() : this.shedder.submit(address, send);
   }
 
-  /**
-   * N-68: Reads only the header, because under overload most transactions are rejected and decoding would be
-   * wasted.
-   */
+  /** N-68: Reads only the header. Full decoding is wasted on transactions rejected under overload. */
   private parseHeader(bytes: Uint8Array): Submission {
     return { bytes, txid: toTxid(this.hasher.sha256(bytes)), validUntil: validUntilOf(bytes) };
   }
@@ -152,9 +143,7 @@ export class Service {
       : undefined;
   }
 
-  /**
-   * O-2: Remembers that the transaction expired, so that later lookups report this instead of "not found".
-   */
+  /** O-2: Remembers that the transaction expired, so that later lookups do not report "not found". */
   private markExpired(txid: Txid): SubmitResponse {
     const oldest = this.expired.size < EXPIRED_CACHE_SIZE ? undefined : this.expired.keys().next().value;
     if (oldest !== undefined) this.expired.delete(oldest);

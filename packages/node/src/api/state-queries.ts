@@ -1,6 +1,4 @@
-/**
- * State queries behind the ledger routes: paginated lists, filtered entity lists and reads at a past height.
- */
+/** State queries for the ledger routes: pages, filtered entity lists and reads at a past height. */
 
 import { PAGE_MAX } from "@touchmark/client";
 import {

@@ -10,11 +10,10 @@ import {
 import { bytesToHex, equalBytes, type Height, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { firstUnsupportedVersion } from "@touchmark/state";
-import { Admin } from "../admin/admin-commands.ts";
-import { AdminServer } from "../admin/admin-server.ts";
-import { VersionWatch } from "../admin/version-watch.ts";
+import { Admin, startAdminServer } from "../admin/admin-server.ts";
+import { watchLedgerVersion } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
-import type { NodeStatus } from "../api/ports.ts";
+import type { NodeStatus } from "../api/node-link.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -62,7 +61,7 @@ class ResourceStack {
 const VERSION = "0.1.0";
 const RETRY_DELAY_MS = 2_000;
 const CHUNK_TIMEOUT_MS = 10_000;
-/** For archive nodes, which never skip blocks by state sync. */
+/** Logged by archive nodes, which need every block and so cannot catch up by state sync. */
 const BLOCK_UNAVAILABLE_WARNING =
   "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
 
@@ -81,16 +80,17 @@ interface StartOptions extends NodeOptions {
  * order, and stops them in reverse order.
  */
 export class TouchmarkNode {
+  private readonly outcome = Promise.withResolvers<NodeError | undefined>();
   /** Resolves when the node has stopped, to the error that stopped it if there was one. */
-  readonly ended: Promise<NodeError | undefined>;
+  readonly ended: Promise<NodeError | undefined> = this.outcome.promise;
   readonly chainId: string;
+  private readonly executor: ExecutorThread;
   private readonly resources: ResourceStack;
   private readonly log: Log;
   private readonly metrics = new NodeMetrics();
   private readonly key: ValidatorKey;
-  /** Set if the node stopped to restart in place: after state sync (N-47), or as a new member (N-64). */
+  /** Set if the node stopped to be started again in this process, such as after state sync (N-47). */
   wantsRestart = false;
-  private resolveEnded: (error: NodeError | undefined) => void = () => undefined;
   private stopping: Promise<void> | undefined;
   private readonly finalHeights: FinalHeights;
   private halted: string | undefined;
@@ -102,6 +102,7 @@ export class TouchmarkNode {
   private api: ApiThread | undefined;
 
   private constructor(executor: ExecutorThread, key: ValidatorKey, log: Log, resources: ResourceStack) {
+    this.executor = executor;
     this.resources = resources;
     this.log = log;
     this.key = key;
@@ -109,9 +110,6 @@ export class TouchmarkNode {
     this.finalHeights = new FinalHeights(executor.height, (height, finality) => {
       this.metrics.final(height);
       this.api?.final(height, finality);
-    });
-    this.ended = new Promise((resolve) => {
-      this.resolveEnded = resolve;
     });
   }
 
@@ -122,16 +120,17 @@ export class TouchmarkNode {
       const { publicKey: key } = holder.signer;
       if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: home.paths.validatorKey });
       const { paths, config, genesis } = home;
-      const {
-        "storage.sync": sync,
-        "storage.history": keepsHistory,
-        "storage.retention-days": days,
-      } = config;
-      const storage = { path: paths.chain, keepsHistory, ...retentionOf(days) };
-      const started = await ExecutorThread.start({ genesis: genesis.bytes, sync, ...storage });
-      const executor = resources.add(started);
+      const executor = resources.add(
+        await ExecutorThread.start({
+          path: paths.chain,
+          genesis: genesis.bytes,
+          sync: config["storage.sync"],
+          keepsHistory: config["storage.history"],
+          ...retentionOf(config["storage.retention-days"]),
+        }),
+      );
       const node = new TouchmarkNode(executor, key, log, resources);
-      await node.startServices(home, executor, holder, options);
+      await node.startServices(home, holder, options);
       return node;
     } catch (error) {
       await resources.close();
@@ -148,7 +147,7 @@ export class TouchmarkNode {
   }
 
   private shutDown(error: NodeError | undefined): Promise<void> {
-    this.stopping ??= this.resources.close().then(() => this.resolveEnded(error));
+    this.stopping ??= this.resources.close().then(() => this.outcome.resolve(error));
     return this.stopping;
   }
 
@@ -157,14 +156,10 @@ export class TouchmarkNode {
     void this.shutDown(error);
   }
 
-  private async startServices(
-    home: OpenedHome,
-    executor: ExecutorThread,
-    holder: KeyHolder,
-    { previous, createReplica }: StartOptions,
-  ): Promise<void> {
+  private async startServices(home: OpenedHome, holder: KeyHolder, options: StartOptions): Promise<void> {
+    const { previous, createReplica } = options;
     const { paths, config } = home;
-    const { resources, key } = this;
+    const { executor, resources, key } = this;
     const { signer, hasher } = holder;
     const chain = { chainId: executor.chainId, hasher };
     const onFailure = (error: NodeError): void => this.fail(error);
@@ -174,7 +169,7 @@ export class TouchmarkNode {
     const { records, bodies } = wal.takeRecovered();
     const isMember = membersIn(executor.reader.view).some((it) => equalBytes(it, key));
     const guard = new SigningGuard(wal, { path: paths.signed, records, isValidator: isMember });
-    holder.resign(chain, startingPoint({ records, stateHeight: executor.height }).records);
+    holder.signAgain(chain, startingPoint({ records, stateHeight: executor.height }).records);
     const guardedWal = holder.guard(guard);
     const horizon = executor.reader.block(executor.height)?.horizon;
     const clock = resources.add(NodeClock.startWithLog(this.log, horizon));
@@ -187,7 +182,7 @@ export class TouchmarkNode {
     const clockOptions = { now: () => clock.now(), tracking: queryChrony, committee, log: this.log };
     const clocks = resources.add(new ClockMonitor(clockOptions));
     this.clocks = clocks;
-    resources.add(new VersionWatch(executor.reader.view, this.log));
+    resources.add(watchLedgerVersion(executor.reader.view, this.log));
     const telemetry = { log: this.log, metrics: this.metrics, now: Date.now };
     const bans = previous?.peerManager?.report.bans ?? [];
     const peerManager = resources.add(new PeerManager({ transport, allowed, bans, committee, ...telemetry }));
@@ -197,17 +192,8 @@ export class TouchmarkNode {
     const replica: ReplicaConfig = { chain, params, genesis: executor.genesis, signer, ...archives };
     const listener = this.createListener(config);
     const stores = { wal, guardedWal, bodies, executor };
-    const protocol = createProtocol({
-      replica,
-      createReplica,
-      key,
-      clock,
-      pool,
-      transport,
-      listener,
-      stages: this.metrics.stages,
-      ...stores,
-    });
+    const services = { clock, pool, transport, listener, stages: this.metrics.stages };
+    const protocol = createProtocol({ replica, createReplica, key, ...stores, ...services });
     const { loop, mempool, rateLimiter } = protocol;
     this.transport = transport;
     this.loop = loop;
@@ -217,16 +203,16 @@ export class TouchmarkNode {
     resources.add(transport);
     const logPeerChange = (message: string): void =>
       this.log.info(message, { peers: transport.peers.length });
-    executor.onStateMissing = (height, needs) => void this.syncState(executor, height, needs);
-    const members = this.createMembership(home, { executor, holder, guard, clock, protocol });
+    executor.onStateMissing = (height, needs) => void this.syncState(height, needs);
+    const members = this.createMembership(home, holder, protocol, { executor, guard, clock });
     this.membership = resources.add(members);
     await transport.start(members.handlers(createPeerHandlers(protocol, executor, listener, logPeerChange)));
     members.announce();
-    this.api = resources.add(await this.startApi(home, executor, protocol));
+    this.api = resources.add(await this.startApi(home, protocol));
     const stop = (): void => void this.stop();
     const admin = new Admin({ log: this.log, peers: peerManager, profilePath: paths.profile, stop });
-    const sources = { status: () => this.status(executor), metrics: () => this.renderMetrics(executor) };
-    resources.add(await AdminServer.start({ paths, executor, admin, log: this.log, ...sources }));
+    const sources = { status: () => this.status(), metrics: () => this.renderMetrics() };
+    resources.add(await startAdminServer({ paths, executor, admin, log: this.log, ...sources }));
     this.log.info("started", { chain: chain.chainId, height: executor.height, api: this.api.apiPort });
     // Resume an interrupted import only on the first start. If no peer has that snapshot any more, the
     // in-place restart must look for a newer one.
@@ -239,21 +225,15 @@ export class TouchmarkNode {
 
   private createMembership(
     home: OpenedHome,
-    {
-      holder,
-      protocol,
-      ...services
-    }: Pick<MembershipOptions, "executor" | "guard" | "clock"> & {
-      readonly holder: KeyHolder;
-      readonly protocol: Protocol;
-    },
+    { signer, hasher }: KeyHolder,
+    { loop, mempool }: Protocol,
+    services: Pick<MembershipOptions, "executor" | "guard" | "clock">,
   ): Membership {
-    const { loop, mempool } = protocol;
     return new Membership({
       ...services,
       home,
-      signer: holder.signer,
-      hasher: holder.hasher,
+      signer,
+      hasher,
       transport: must(this.transport, "the transport"),
       admit: (peers) => this.peerManager?.admit(peers),
       onBecameMember: () => this.restart("this node's key is now a validator key; restarting"),
@@ -265,7 +245,7 @@ export class TouchmarkNode {
     });
   }
 
-  /** N-64: starts the replica once peers confirm that the WAL has all that this validator signed. */
+  /** N-64: starts the replica once peers confirm that the WAL lacks no batch that this validator signed. */
   private async startConsensus(members: Membership, start: LoopStart): Promise<void> {
     try {
       await members.maySign;
@@ -286,8 +266,8 @@ export class TouchmarkNode {
   }
 
   /** N-47: runs state sync, then restarts from the new state, or from the old one if it failed. */
-  private async syncState(executor: ExecutorThread, height: Height, needs: ImportNeeds): Promise<void> {
-    const { log, metrics } = this;
+  private async syncState(height: Height, needs: ImportNeeds): Promise<void> {
+    const { executor, log, metrics } = this;
     const transport = must(this.transport, "the transport");
     const peerManager = must(this.peerManager, "the peer manager");
     log.info("local state is too far behind; starting state sync", { height, localHeight: executor.height });
@@ -362,11 +342,7 @@ export class TouchmarkNode {
     });
   }
 
-  private startApi(
-    { paths, config }: OpenedHome,
-    executor: ExecutorThread,
-    { mempool, submit }: Protocol,
-  ): Promise<ApiThread> {
+  private startApi({ paths, config }: OpenedHome, { mempool, submit }: Protocol): Promise<ApiThread> {
     const peerManager = must(this.peerManager, "the peer manager");
     const clocks = must(this.clocks, "the clock monitor");
     return ApiThread.start({
@@ -380,33 +356,33 @@ export class TouchmarkNode {
       host: {
         submit,
         pendingTransaction: (txid) => Promise.resolve(mempool.bodyOf(txid)),
-        status: () => Promise.resolve(this.status(executor)),
+        status: () => Promise.resolve(this.status()),
         peers: () => Promise.resolve(peerManager.report),
         clocks: () => Promise.resolve(clocks.report),
-        metrics: () => this.renderMetrics(executor),
-        prove: (key) => executor.prove(key),
+        metrics: () => this.renderMetrics(),
+        prove: (key) => this.executor.prove(key),
       },
       onInternalError: (stack) => this.log.error("internal error in an API request", { stack }),
       onFailure: (error) => this.fail(error),
     });
   }
 
-  private renderMetrics(executor: ExecutorThread): Promise<string> {
-    const { metrics, clocks } = this;
+  private renderMetrics(): Promise<string> {
+    const { executor, metrics, clocks } = this;
     if (clocks !== undefined)
       metrics.updateClocks(clocks.report, (key) => this.loop?.committees.current.indexOf(key));
     const { first, view } = executor.reader;
-    metrics.updateStatus(this.status(executor), first, firstUnsupportedVersion(view)?.from);
+    metrics.updateStatus(this.status(), first, firstUnsupportedVersion(view)?.from);
     return metrics.toText();
   }
 
-  private status(executor: ExecutorThread): NodeStatus {
+  private status(): NodeStatus {
     const { committees, peerHeights } = must(this.loop, "the consensus loop");
     const { epoch, keys } = committees.current;
     return {
       key: this.key,
       chainId: this.chainId,
-      genesis: executor.genesis.digest,
+      genesis: this.executor.genesis.digest,
       version: VERSION,
       isValidator: keys.some((it) => equalBytes(it, this.key)),
       epoch,
@@ -418,16 +394,13 @@ export class TouchmarkNode {
     };
   }
 
-  /** N-102: halts. If the signer is only unreachable, waits for it and then restarts. */
+  /** N-102: halts the node. If the signer was only unreachable, restarts the node once it is back. */
   private async handleSignerFailure(error: NodeError, socket: string): Promise<void> {
     this.halt(error.message);
     if (error.code !== "SIGNER_UNAVAILABLE") return;
     while (this.stopping === undefined && !(await isSignerAvailable(socket)))
       await setTimeout(RETRY_DELAY_MS);
-    if (this.stopping !== undefined) return;
-    this.log.info("the signer is reachable again; restarting");
-    this.wantsRestart = true;
-    await this.shutDown(undefined);
+    if (this.stopping === undefined) this.restart("the signer is reachable again; restarting");
   }
 
   /** The replica stops permanently. The API stays up and reports the diagnosis. */

@@ -3,7 +3,7 @@ import type { PeerKey, ReplicaConfig } from "@touchmark/consensus";
 import { decode, isRejection } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { Clock } from "../clock/clock.ts";
-import { FallbackPeers, FollowerNotifier } from "../consensus/followers.ts";
+import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener, WalPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
@@ -48,7 +48,7 @@ export interface Protocol {
   submit(bytes: Uint8Array): Promise<SubmitResult>;
 }
 
-/** N-3 */
+/** N-3: creates the consensus loop, the mempool and the peer rate limiter, and wires them together. */
 export function createProtocol(options: ProtocolOptions): Protocol {
   const { replica, key, clock, guardedWal, bodies, executor, pool, transport, listener } = options;
   const fallback = new FallbackPeers(transport);
@@ -84,7 +84,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         listener.executed(report);
       },
       final(height, finality) {
-        notifier.final(height, finality);
+        notifyFollowers(followers, height, finality);
         listener.final(height, finality);
       },
     },
@@ -96,12 +96,12 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     resume: (peer) => transport.resume(peer, "consensus"),
     flooded: (peer) => listener.fault(peer, "FLOOD"),
   });
-  const notifier = new FollowerNotifier({
+  const followers: FollowerLinks = {
     ownKey: key,
     committees: loop.committees,
     peers: () => transport.peers.map((it) => it.key),
     send: (to, bytes) => void transport.send(to, "consensus", bytes),
-  });
+  };
   const forwarder = new Forwarder({
     validators: () =>
       transport.peers.map((it) => it.key).filter((it) => loop.committees.current.indexOf(it) !== undefined),
@@ -168,7 +168,7 @@ export function createPeerHandlers(
       if (channel === "consensus") {
         rateLimiter.consume(from, bytes.length);
         loop.receive(from, bytes);
-        // A stopped replica would never release these bodies. It fetches what it needs later.
+        // A stopped replica would never free these bodies, so ignore them. It can fetch them later.
       } else if (loop.isRunning && !mempool.receiveBundle(from, bytes)) {
         rejected(from, "BUNDLE");
         fault(from, "MALFORMED");
@@ -176,7 +176,7 @@ export function createPeerHandlers(
     },
     request(from, name, body) {
       if (name === SUBMIT_REQUEST) {
-        // N-67: never forward twice. The sender is not penalised, and tries the next validator.
+        // N-67: never forward it a second time. The follower is not penalised, and tries another validator.
         if (!loop.isRunning || !loop.committees.hasLane)
           return Promise.reject(new Error("this node is not an active validator"));
         return serveSubmit(body, (bytes) => mempool.submit(bytes, from));

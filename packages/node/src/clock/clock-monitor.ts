@@ -37,7 +37,7 @@ export function queryChrony(): Promise<Tracking | undefined> {
 /** N-23: the latest measurement of a validator's clock. */
 export interface LaneClock {
   readonly key: PeerKey;
-  /** Nanoseconds by which it is ahead of this node's clock. Negative if it is behind. */
+  /** Nanoseconds by which the validator's clock is ahead of this node's. Negative if it is behind. */
   readonly offset: number;
   readonly measuredAt: Nanos;
 }
@@ -61,7 +61,7 @@ const CHECK_INTERVAL_MS = 10_000;
 /** Querying chrony starts a process, so it is done only every three minutes. */
 const CHECKS_PER_CHRONY_QUERY = 18;
 const WARNING_INTERVAL_MS = 600_000;
-/** Significant compared with the limits of S-1 and S-7. Synchronised clocks differ by about 50 µs. */
+/** A skew of 50 ms starts to affect timestamps (S-1, S-7). Synchronised clocks differ by about 50 µs. */
 const SKEW_WARNING_NANOS = 50_000_000;
 const UNCERTAINTY_WARNING_SECONDS = 0.01;
 const NANOS_PER_SECOND = 1e9;
@@ -92,7 +92,7 @@ export class ClockMonitor {
     const roundTrip = now - nonce;
     if (roundTrip < 0n || roundTrip > ROUND_TRIP_MAX) return;
     const offset = Number(time + roundTrip / 2n - now);
-    // A Byzantine validator can report any time.
+    // Clamp the offset, because a Byzantine validator can report any time.
     const bounded = Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, offset));
     this.clocks.set(bytesToKey(key), { key, offset: bounded, measuredAt: now });
   }
@@ -137,7 +137,7 @@ export class ClockMonitor {
     }
   }
 
-  /** Current validators only: a former validator has no influence on consensus time. */
+  /** The clocks of the current validators. Former validators no longer influence consensus time. */
   private get lanes(): readonly LaneClock[] {
     const keys = this.options.committee()?.keys ?? [];
     return keys.flatMap((key) => this.clocks.get(bytesToKey(key)) ?? []);

@@ -1,5 +1,5 @@
 import { uptime } from "node:os";
-import { must, Nanos } from "@touchmark/core";
+import { MILLISECOND, must, Nanos, SECOND } from "@touchmark/core";
 import type { Log } from "../telemetry/log.ts";
 
 /** N-20: nanoseconds since the Unix epoch. Never decreases. */
@@ -17,14 +17,16 @@ export interface TimeSources {
   uptime(): number;
 }
 
-export const NANOS_PER_MS = 1_000_000n;
 /** If no millisecond boundary occurs within this time, the wall clock is coarse or the process was paused. */
-const EDGE_TIMEOUT = 3n * NANOS_PER_MS;
-/** Readings further apart mean that the process was preempted, so the sample is discarded. */
+const EDGE_TIMEOUT = 3n * MILLISECOND;
+/** A sample is discarded if its two readings are further apart, as the process was then preempted. */
 const EDGE_WIDTH_MAX = 20_000n;
 const [STARTUP_SAMPLES, STARTUP_ATTEMPTS] = [7, 21];
 
-/** N-20: wall time minus monotonic time, to tens of nanoseconds, sampled at a millisecond boundary. */
+/**
+ * N-20: wall time minus monotonic time. Wall time has only millisecond resolution, so this waits for it to
+ * tick over (an "edge"), which gives the offset to tens of nanoseconds.
+ */
 function preciseWallOffset({ monotonic, wall }: TimeSources): bigint | undefined {
   const first = wall();
   let before = monotonic();
@@ -34,16 +36,16 @@ function preciseWallOffset({ monotonic, wall }: TimeSources): bigint | undefined
     const after = monotonic();
     if (ms !== first) {
       const isEdge = ms === first + 1 && after - before <= EDGE_WIDTH_MAX;
-      return isEdge ? BigInt(ms) * NANOS_PER_MS - (before + after) / 2n : undefined;
+      return isEdge ? BigInt(ms) * MILLISECOND - (before + after) / 2n : undefined;
     }
     before = after;
   }
   return undefined;
 }
 
-/** The same offset without waiting, accurate to a millisecond. */
+/** Wall time minus monotonic time, without waiting for an edge. Accurate to a millisecond. */
 function coarseWallOffset({ monotonic, wall }: TimeSources): bigint {
-  return BigInt(wall()) * NANOS_PER_MS + NANOS_PER_MS / 2n - monotonic();
+  return BigInt(wall()) * MILLISECOND + MILLISECOND / 2n - monotonic();
 }
 
 /** The median of several boundary samples. Falls back to millisecond accuracy if none succeeds. */
@@ -65,14 +67,13 @@ export interface ClockListener {
   suspended(nanos: bigint): void;
 }
 
-const SECOND = 1_000n * NANOS_PER_MS;
 const CHECK_EVERY_MS = 10_000;
-/** Maximum slew rate: 0.5 ms per second. */
+/** Drift is corrected by running the clock fast or slow (slewing), by at most 0.5 ms per second. */
 const SLEW_MAX = 500e-6;
 /** Smaller differences are measurement noise and are not corrected. */
 const GAP_MIN = 1_000n;
 /** Drift cannot reach this between two checks, so the wall clock must have been stepped. */
-const JUMP_MIN = 100n * NANOS_PER_MS;
+const JUMP_MIN = 100n * MILLISECOND;
 const SUSPENSION_MIN = 2n * SECOND;
 
 const SYSTEM_SOURCES: TimeSources = {
@@ -94,7 +95,7 @@ export class NodeClock implements Clock {
   private readonly listener: ClockListener;
   /** Node time minus monotonic time at the last check. */
   private offset: bigint;
-  /** The rate at which `gap` nanoseconds are being corrected since that check. */
+  /** The slew rate in use since the last check. It applies until `gap` nanoseconds have been corrected. */
   private slewRate = 0;
   private gap = 0;
   /** The sum of the wall clock steps since startup. */
@@ -109,15 +110,17 @@ export class NodeClock implements Clock {
     this.sources = sources;
     const minOffset = notBefore - sources.monotonic();
     const wallOffset = initialWallOffset(sources);
-    // If `notBefore` wins, the next check reports the difference as a step.
+    // If wall time is before `notBefore`, start there instead. The next check logs the difference as a step.
     this.offset = wallOffset > minOffset ? wallOffset : minOffset;
     this.checkedAt = sources.monotonic();
     this.lastUptime = sources.uptime();
-    this.timer = setInterval(() => this.check(), CHECK_EVERY_MS);
-    this.timer.unref();
+    this.timer = setInterval(() => this.check(), CHECK_EVERY_MS).unref();
   }
 
-  /** `notBefore` is a time that the chain has reached. On a clock behind it, no timer would fire. */
+  /**
+   * Starts no earlier than `notBefore`, the chain's latest time, even if the wall clock is behind. Otherwise
+   * consensus deadlines, which derive from the chain's time, would lie far in this clock's future.
+   */
   static start(listener: ClockListener, notBefore = 0n, sources: TimeSources = SYSTEM_SOURCES): NodeClock {
     return new NodeClock(listener, sources, notBefore);
   }
@@ -141,7 +144,7 @@ export class NodeClock implements Clock {
     return Nanos.of(this.last);
   }
 
-  /** Compares with the wall clock. Busy-waits for the next millisecond boundary. */
+  /** Corrects this clock against the wall clock. Busy-waits for the next millisecond boundary. */
   check(): void {
     const { sources } = this;
     const slept = this.detectSuspension();
@@ -152,7 +155,7 @@ export class NodeClock implements Clock {
     this.offset = offset;
     this.checkedAt = monotonic;
     this.slewRate = 0;
-    // Excludes the suspension, which only the wall clock has counted.
+    // Time asleep was counted by the wall clock alone, and must not be mistaken for a step.
     const step = lag - slept;
     if (abs(step) >= JUMP_MIN) {
       this.offset += slept;
@@ -161,18 +164,18 @@ export class NodeClock implements Clock {
     } else if (slept > 0n) this.offset += lag;
     else if (edge !== undefined && abs(lag) >= GAP_MIN) {
       this.gap = Number(lag);
-      const rate = this.gap / (CHECK_EVERY_MS * Number(NANOS_PER_MS));
+      const rate = this.gap / (CHECK_EVERY_MS * Number(MILLISECOND));
       this.slewRate = Math.max(-SLEW_MAX, Math.min(SLEW_MAX, rate));
     }
   }
 
-  /** N-21: returns how long the host slept. A paused process is reported too, but has missed no time. */
+  /** N-21: reports any long pause, and returns how long the host slept (0 if only the process was paused). */
   private detectSuspension(): bigint {
     const elapsed = this.sources.monotonic() - this.checkedAt;
     const up = this.sources.uptime();
     const slept = BigInt(Math.round((up - this.lastUptime) * Number(SECOND))) - elapsed;
     this.lastUptime = up;
-    const late = elapsed - BigInt(CHECK_EVERY_MS) * NANOS_PER_MS;
+    const late = elapsed - BigInt(CHECK_EVERY_MS) * MILLISECOND;
     const missed = slept >= SUSPENSION_MIN ? slept : 0n;
     const suspension = missed > 0n ? missed : late;
     if (suspension >= SUSPENSION_MIN) this.listener.suspended(suspension);

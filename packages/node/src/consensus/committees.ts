@@ -2,7 +2,7 @@ import { Committee, type PeerKey, type ValidatorKey } from "@touchmark/consensus
 import { bytesToKey, Epoch, equalBytes, Height, must } from "@touchmark/core";
 import type { ExecutedReport } from "./ports.ts";
 
-/** Certificates from epochs older than this can no longer be verified. */
+/** The number of epochs whose committees are kept. Older certificates can no longer be verified. */
 const EPOCHS_RETAINED = 130;
 
 /** The validator sets that this node knows, and the recipients of broadcasts. */
@@ -11,7 +11,7 @@ export class CommitteeRegistry {
   private readonly committees = new Map<number, Committee>();
   /** The committee of the latest executed height. */
   current: Committee;
-  /** The other validators and the joiners (E-1). */
+  /** The recipients of broadcasts: all validators and joiners (E-1) except this node. */
   others: readonly ValidatorKey[] = [];
   /** Whether this node is a validator or a joiner. */
   hasLane = false;
@@ -40,7 +40,7 @@ export class CommitteeRegistry {
 
   register(epoch: Epoch, validators: readonly ValidatorKey[]): Committee {
     const known = this.committees.get(epoch);
-    if (known !== undefined && isSameSet(known.keys, validators)) return known;
+    if (known !== undefined && equalKeyLists(known.keys, validators)) return known;
     const committee = new Committee(epoch, validators);
     this.committees.set(epoch, committee);
     this.committees.delete(epoch - EPOCHS_RETAINED);
@@ -53,7 +53,7 @@ export class CommitteeRegistry {
   }
 }
 
-function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
+export function equalKeyLists(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
   return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? new Uint8Array()));
 }
 

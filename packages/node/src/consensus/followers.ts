@@ -3,7 +3,7 @@ import { bytesToKey, encode, equalBytes, type Height } from "@touchmark/core";
 import type { Transport } from "../p2p/transport.ts";
 import type { CommitteeRegistry } from "./committees.ts";
 
-export interface FollowerNotifierOptions {
+export interface FollowerLinks {
   readonly ownKey: PeerKey;
   readonly committees: Pick<CommitteeRegistry, "current" | "others">;
   /** The connected peers. */
@@ -15,24 +15,16 @@ export interface FollowerNotifierOptions {
  * N-65: pushes finality certificates to followers, which otherwise poll only once a second (P-6). A rotating
  * group of f + 1 validators sends each certificate, so at least one sender is honest.
  */
-export class FollowerNotifier {
-  private readonly options: FollowerNotifierOptions;
-
-  constructor(options: FollowerNotifierOptions) {
-    this.options = options;
-  }
-
-  final(height: Height, finality: FinalityCertificate): void {
-    const { ownKey, committees, peers, send } = this.options;
-    const { n, f } = committees.current;
-    const index = committees.current.indexOf(ownKey);
-    if (index === undefined || (height + index) % n > f) return;
-    const members = new Set(committees.others.map(bytesToKey));
-    const followers = peers().filter((key) => !members.has(bytesToKey(key)));
-    if (followers.length === 0) return;
-    const bytes = encode(message, { kind: "finality", finality });
-    for (const key of followers) send(key, bytes);
-  }
+export function notifyFollowers(links: FollowerLinks, height: Height, finality: FinalityCertificate): void {
+  const { ownKey, committees, peers, send } = links;
+  const { n, f } = committees.current;
+  const index = committees.current.indexOf(ownKey);
+  if (index === undefined || (height + index) % n > f) return;
+  const members = new Set(committees.others.map(bytesToKey));
+  const followers = peers().filter((key) => !members.has(bytesToKey(key)));
+  if (followers.length === 0) return;
+  const bytes = encode(message, { kind: "finality", finality });
+  for (const key of followers) send(key, bytes);
 }
 
 /**
@@ -47,7 +39,7 @@ export class FallbackPeers {
     this.transport = transport;
   }
 
-  /** Returns the peer if it is connected or no peer is, and otherwise a connected one. */
+  /** Returns `peer` if it is connected, and otherwise the next connected peer, if there is one. */
   choose(peer: PeerKey): PeerKey {
     const { peers } = this.transport;
     if (peers.some((it) => equalBytes(it.key, peer))) return peer;

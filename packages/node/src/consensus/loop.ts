@@ -2,6 +2,7 @@ import {
   type Admission,
   type Block,
   type Effect,
+  type FinalityCertificate,
   type Input,
   type Message,
   MessageVerifier,
@@ -23,14 +24,14 @@ import {
   encode,
   type Height,
   isRejection,
+  MILLISECOND,
   must,
   type Nanos,
   type SignatureVerifier,
 } from "@touchmark/core";
-import { type Clock, NANOS_PER_MS } from "../clock/clock.ts";
+import type { Clock } from "../clock/clock.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { CommitteeRegistry, PeerHeights } from "./committees.ts";
-import { isCostlyToVerify, isSendersFault } from "./message-checks.ts";
 import type {
   AsyncMessageVerifier,
   ExecutedReport,
@@ -67,6 +68,9 @@ export interface LoopStart {
 
 type InputBody = Input extends infer I ? (I extends unknown ? Omit<I, "now"> : never) : never;
 
+/** Longer waits are split, because the node's clock may be adjusted in the meantime. */
+const WAIT_MAX_MS = 10_000;
+
 /** A checkpoint that replaces the WAL records before it, once the state at its height is durable. */
 interface Truncation {
   readonly height: Height;
@@ -81,11 +85,11 @@ export class ConsensusLoop {
   private readonly options: ConsensusLoopOptions;
   private readonly replica: StateMachine<Input, Effect>;
   private readonly messages: MessageVerifier;
-  private readonly wake: WakeTimer;
   readonly committees: CommitteeRegistry;
   readonly peerHeights = new PeerHeights();
   private readonly ownKey: PeerKey;
   private truncation: Truncation | undefined;
+  private wakeTimer: NodeJS.Timeout | undefined;
   private executedHeight = 0;
   private running = false;
 
@@ -99,7 +103,6 @@ export class ConsensusLoop {
       (epoch) => this.committees.committeeOf(epoch),
       options.verifier,
     );
-    this.wake = new WakeTimer(options.clock, () => this.step({ kind: "tick" }));
   }
 
   /** True from `start` until `stop`, or until the replica halts. */
@@ -111,7 +114,7 @@ export class ConsensusLoop {
     this.running = true;
     this.executedHeight = recovered.stateHeight;
     const missing = this.options.mempool.restore(startingPoint(recovered).records);
-    // S-2: the replica must serve every body that it has a record of, so drop the records of missing bodies.
+    // S-2: a "body" record tells the replica that the body is stored, so omit those whose body was deleted.
     const records = recovered.records.filter(
       (it) => it.kind !== "body" || !missing.has(bytesToKey(it.transaction.txid)),
     );
@@ -121,7 +124,7 @@ export class ConsensusLoop {
   /** Nothing is sent after this call. Records already appended to the WAL still become durable. */
   stop(): void {
     this.running = false;
-    this.wake.cancel();
+    clearTimeout(this.wakeTimer);
   }
 
   step(input: InputBody): void {
@@ -129,7 +132,7 @@ export class ConsensusLoop {
     for (const effect of this.effectsOf(input)) this.perform(effect);
   }
 
-  /** N-102: if the signer fails, the step has no effects. A restart replays it from the WAL. */
+  /** N-102: runs one replica step. If signing fails, the loop stops and the step has no effects. */
   private effectsOf(input: InputBody): readonly Effect[] {
     try {
       return this.replica.step({ ...input, now: this.options.clock.now() });
@@ -171,7 +174,7 @@ export class ConsensusLoop {
     else this.step({ kind: "message", from, message: message as Verified });
   }
 
-  /** S-2 (b): always evaluated against the latest executed state. */
+  /** S-2 (b): tells the replica which senders the latest executed state accepts. */
   private get admission(): Admission {
     const { executor } = this.options;
     return { accepts: (sender) => executor.accepts(sender) };
@@ -206,7 +209,7 @@ export class ConsensusLoop {
         wal.whenDurable(() => this.broadcast(effect.message));
         break;
       case "wake":
-        this.wake.set(effect.at);
+        this.wakeAt(effect.at);
         break;
       case "fetch":
         mempool.fetch(effect.txids, effect.from);
@@ -252,6 +255,17 @@ export class ConsensusLoop {
     }
   }
 
+  /** Sends a tick at a time on the node's clock. Each call replaces the previous deadline. */
+  private wakeAt(deadline: Nanos): void {
+    const { clock } = this.options;
+    const wait = deadline - clock.now();
+    // Round up: an early tick would find nothing to do and request another.
+    const ms = wait <= 0n ? 0 : Number((wait + MILLISECOND - 1n) / MILLISECOND);
+    const fire = () => (clock.now() < deadline ? this.wakeAt(deadline) : this.step({ kind: "tick" }));
+    clearTimeout(this.wakeTimer);
+    this.wakeTimer = setTimeout(fire, Math.min(ms, WAIT_MAX_MS));
+  }
+
   private persist(record: WalRecord): void {
     const { wal } = this.options;
     const position = wal.append(record);
@@ -275,7 +289,7 @@ export class ConsensusLoop {
     });
   }
 
-  /** Collects the bodies now, before they can be released. Blocks executed earlier need none. */
+  /** Passes a block to the executor. Bodies are collected now, before a later effect can delete them. */
   private deliver(block: Block): void {
     const { wal, mempool, executor, listener } = this.options;
     const isNew = block.height > this.executedHeight;
@@ -309,47 +323,58 @@ export class ConsensusLoop {
   }
 }
 
-/** Longer waits are split, because the node's clock may be slewed in the meantime. */
-const WAIT_MAX_MS = 10_000;
+/** Messages with more signatures are verified on another thread. One signature takes about 50 µs. */
+const SIGNATURES_MAX = 4;
 
-/** Fires at a time on the node's clock. Each call to `set` replaces the previous deadline. */
-class WakeTimer {
-  private readonly clock: Clock;
-  private readonly tick: () => void;
-  private timer: NodeJS.Timeout | undefined;
-  private deadline: bigint | undefined;
-
-  constructor(clock: Clock, tick: () => void) {
-    this.clock = clock;
-    this.tick = tick;
+/** N-2: whether verifying the message inline would block the consensus loop for too long. */
+export function isCostlyToVerify(message: Message): boolean {
+  switch (message.kind) {
+    case "preprepare":
+      return (message.parentCertificate?.signers.length ?? 0) >= SIGNATURES_MAX;
+    case "committed":
+      return message.signers.length > SIGNATURES_MAX;
+    case "finality":
+      return message.finality.signers.length > SIGNATURES_MAX;
+    case "viewChange":
+      return message.finality !== undefined || message.prepared.length > 0;
+    case "newView":
+    case "block":
+    case "snapshot":
+      return true;
+    default:
+      return false;
   }
+}
 
-  set(deadline: Nanos): void {
-    this.deadline = deadline;
-    this.arm();
-  }
+/**
+ * N-56: whether the sender is to blame for a message with an invalid signature or certificate. Honest nodes
+ * verify what they relay. But the next epoch's committee is only a prediction until the current epoch ends,
+ * so a peer that is ahead may send valid messages that fail here.
+ */
+export function isSendersFault(message: Message, code: string, currentEpoch: Epoch): boolean {
+  return code !== "UNKNOWN_EPOCH" && epochsOf(message).every((epoch) => epoch <= currentEpoch);
+}
 
-  cancel(): void {
-    this.deadline = undefined;
-    clearTimeout(this.timer);
+/** The epochs whose committees are needed to verify the message. A batch names its own signer's key. */
+function epochsOf(message: Message): readonly Epoch[] {
+  switch (message.kind) {
+    case "batch":
+    case "evidence":
+      return [];
+    case "block":
+    case "finality":
+      return [message.finality.epoch];
+    case "snapshot":
+      return [message.knownEpoch];
+    case "viewChange":
+      return [message.epoch, ...epochOf(message.finality)];
+    case "newView":
+      return [message.epoch, ...message.viewChanges.flatMap(({ finality }) => epochOf(finality))];
+    default:
+      return "epoch" in message ? [message.epoch] : [];
   }
+}
 
-  private arm(): void {
-    if (this.deadline === undefined) return;
-    clearTimeout(this.timer);
-    const wait = this.deadline - this.clock.now();
-    // Round up: an early tick would find nothing to do and request another.
-    const ms = wait <= 0n ? 0 : Number((wait + NANOS_PER_MS - 1n) / NANOS_PER_MS);
-    this.timer = setTimeout(() => this.fire(), Math.min(ms, WAIT_MAX_MS));
-  }
-
-  private fire(): void {
-    if (this.deadline === undefined) return;
-    if (this.clock.now() < this.deadline) {
-      this.arm();
-      return;
-    }
-    this.deadline = undefined;
-    this.tick();
-  }
+function epochOf(finality: FinalityCertificate | undefined): readonly Epoch[] {
+  return finality === undefined ? [] : [finality.epoch];
 }

@@ -28,7 +28,7 @@ export interface WalPort {
   truncateBefore(position: number): void;
 }
 
-/** The result of executing a block. Sender admission is queried separately, through `ExecutorPort`. */
+/** The result of executing a block. To learn whether a sender is accepted, call `ExecutorPort.accepts`. */
 export type ExecutedReport = Omit<ExecutionResult, "admission"> & {
   readonly epoch: Epoch;
   /** The validator set of the block's epoch. */
@@ -42,7 +42,7 @@ export type ExecutedReport = Omit<ExecutionResult, "admission"> & {
 /** N-41: executes blocks in order, each as one durable write. A repeated block returns its stored result. */
 export interface ExecutorPort {
   execute(block: Block, bodies: readonly Uint8Array[]): void;
-  /** Y-1: continues from the state at this final height. */
+  /** Y-1: skips ahead to the state at this final height, starting state sync if the node does not have it. */
   adopt(finality: FinalityCertificate): void;
   final(height: Height, finality: FinalityCertificate): void;
   archive(block: ArchivedBlock): void;
@@ -50,7 +50,7 @@ export interface ExecutorPort {
   allowPruning(below: Height): void;
   /** Calls `run` once all earlier requests are durable. */
   whenDurable(run: () => void): void;
-  /** Returns encoded messages, ready to send. */
+  /** Reads archived blocks or batches for a peer. Returns encoded messages, ready to send. */
   readArchive(request: ArchiveRequest): Promise<readonly Uint8Array[]>;
   /** S-2 (b): whether the latest executed state accepts the sender. */
   accepts(sender: Uint8Array): boolean;
@@ -58,7 +58,7 @@ export interface ExecutorPort {
 
 /** S-1, S-2: the store of transaction bodies. */
 export interface MempoolPort {
-  /** Loads the bodies that the WAL records refer to. Returns the keys of those that were already released. */
+  /** Loads the bodies that the WAL records refer to. Returns the txids of those already deleted. */
   restore(records: readonly WalEntry[]): ReadonlySet<string>;
   bodyOf(txid: Txid): Uint8Array | undefined;
   fetch(txids: readonly Txid[], from: readonly PeerKey[]): void;

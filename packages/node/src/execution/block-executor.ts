@@ -13,7 +13,8 @@ import {
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
-import { type ChainGenesis, readChainGenesis, toValidatorKeys } from "./chain-genesis.ts";
+import { consensusFieldsOf } from "./block-records.ts";
+import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
 import { ChainStore, type ChainStoreOptions } from "./chain-store.ts";
 import { Pruner, type Retention } from "./pruner.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
@@ -32,7 +33,7 @@ export interface ExecutorOptions extends ChainStoreOptions {
 
 export interface BlockResult {
   readonly outcome: OutcomeRecord;
-  /** Changed state entries that can affect whether a sender is accepted. */
+  /** The keys of changed state entries that can affect whether a sender is accepted. */
   readonly admissionChanges: readonly Uint8Array[];
   /** Duration of the disk write. */
   readonly writeMs: number;
@@ -48,15 +49,14 @@ export class BlockExecutor {
   readonly pruner: Pruner | undefined;
   private readonly engine: Engine;
 
-  private constructor(
-    start: ChainGenesis,
-    store: ChainStore,
-    { snapshots, pruner }: Pick<BlockExecutor, "snapshots" | "pruner">,
-  ) {
+  private constructor(start: ChainGenesis, store: ChainStore, options: ExecutorOptions) {
     this.start = start;
     this.store = store;
-    this.snapshots = snapshots;
-    this.pruner = pruner;
+    this.snapshots = new SnapshotServer(start.chain, store.state.store, {
+      directory: `${options.path}.copies`,
+      interval: options.snapshotInterval ?? defaultParams(start.genesis.validators.length).snapshotEvery,
+    });
+    this.pruner = options.retention && new Pruner(store, this.snapshots, options.retention);
     const { store: reader, commitment, recentList } = store.state;
     this.engine = new Engine({
       registry,
@@ -69,22 +69,11 @@ export class BlockExecutor {
     });
   }
 
-  static async open({
-    genesis,
-    snapshotInterval,
-    retention,
-    ...options
-  }: ExecutorOptions): Promise<BlockExecutor> {
-    const start = readChainGenesis(genesis);
-    const store = await ChainStore.open(options, start);
-    const { snapshotEvery } = defaultParams(start.genesis.validators.length);
-    const snapshots = new SnapshotServer(start.chain, store.state.store, {
-      directory: `${options.path}.copies`,
-      interval: snapshotInterval ?? snapshotEvery,
-    });
-    await snapshots.restore();
-    const pruner = retention && new Pruner(store, snapshots, retention);
-    return new BlockExecutor(start, store, { snapshots, pruner });
+  static async open(options: ExecutorOptions): Promise<BlockExecutor> {
+    const start = readChainGenesis(options.genesis);
+    const executor = new BlockExecutor(start, await ChainStore.open(options, start), options);
+    await executor.snapshots.restore();
+    return executor;
   }
 
   /** Executes the next block. For a height that is already executed, returns the stored outcome. */
@@ -128,10 +117,10 @@ export class BlockExecutor {
   prove(key: Uint8Array) {
     const { commitment, head, store } = this.store.state;
     const proof = commitment.tree.prove(keyHashOf(this.start.chain.hasher, key));
-    return { head, value: store.get(key), proof };
+    return { height: head.height, stateRoot: head.root, value: store.get(key), proof };
   }
 
-  /** L-18: an older version would compute a different state root, which this node would sign. */
+  /** L-18: stops at an unsupported ledger version, where this binary would sign a wrong state root. */
   private requireVersion(height: Height): void {
     const version = versionAt(viewOf(this.store.state.store), height);
     if (version <= SUPPORTED_VERSION) return;
@@ -150,20 +139,8 @@ export class BlockExecutor {
 }
 
 function outcomeOf({ height, epoch, blockHash }: BlockRecord, applied: AppliedBlock): OutcomeRecord {
-  const { stateRoot, receiptsRoot, receipts, nextTimerDue, nextValidators, suspends } = applied;
-  return {
-    height,
-    epoch,
-    blockHash,
-    stateRoot,
-    receiptsRoot,
-    receipts: receipts.length,
-    events: receipts.reduce((sum, { events }) => sum + events.length, 0),
-    nextTimerDue,
-    validators: toValidatorKeys(applied.validators),
-    nextValidators: nextValidators && toValidatorKeys(nextValidators),
-    joiners: toValidatorKeys(applied.joiners),
-    suspends,
-    suspended: toValidatorKeys(applied.suspended),
-  };
+  const { stateRoot, receiptsRoot, receipts } = applied;
+  const events = receipts.reduce((sum, it) => sum + it.events.length, 0);
+  const counts = { receipts: receipts.length, events };
+  return { height, epoch, blockHash, stateRoot, receiptsRoot, ...counts, ...consensusFieldsOf(applied) };
 }

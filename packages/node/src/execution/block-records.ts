@@ -1,8 +1,18 @@
 /** N-40: the records and indexes that are written with each block, and deleted with it. */
 import type { LaneBatch } from "@touchmark/consensus";
-import { bytesToKey, type Height, must, type Txid, toId } from "@touchmark/core";
-import { type AppliedBlock, type Receipt, receiptSchema, registry, type Write } from "@touchmark/state";
-import { linksOf } from "./links.ts";
+import { bytesToKey, type Fields, type Height, must, type Shape, type Txid, toId } from "@touchmark/core";
+import {
+  type AppliedBlock,
+  ENTITIES,
+  type Engine,
+  isLinked,
+  type Named,
+  type Receipt,
+  receiptSchema,
+  registry,
+  type Write,
+} from "@touchmark/state";
+import { toValidatorKeys } from "./chain-genesis.ts";
 import {
   type BlockRecord,
   chunkKeys,
@@ -36,6 +46,18 @@ export function blockWrites(
   ];
 }
 
+/** The fields of an outcome record that consensus needs: the next timer and the validator sets. */
+export function consensusFieldsOf(state: ReturnType<Engine["consensusState"]>) {
+  return {
+    nextTimerDue: state.nextTimerDue,
+    validators: toValidatorKeys(state.validators),
+    nextValidators: state.nextValidators && toValidatorKeys(state.nextValidators),
+    joiners: toValidatorKeys(state.joiners),
+    suspends: state.suspends,
+    suspended: toValidatorKeys(state.suspended),
+  };
+}
+
 function locationWrites(
   { height, transactions }: BlockRecord,
   receipts: readonly Receipt[],
@@ -62,7 +84,7 @@ function threadWrites(height: Height, receipts: readonly Receipt[]): readonly Wr
   );
 }
 
-/** Indexes each lane's timestamp per transaction. Of two sightings, the earlier counts (O-1). */
+/** Indexes each lane's timestamp for each transaction. If a lane gave two, the earlier counts (O-1). */
 export function timestampWrites(height: Height, batches: readonly LaneBatch[]): readonly Write[] {
   const byTxid = new Map<string, { readonly txid: Txid; readonly byLane: Map<string, LaneTimestamp> }>();
   for (const { lane, sightings } of batches) {
@@ -89,7 +111,7 @@ export function pruneWrites(source: RecordSource, height: Height): readonly Writ
   return [...rollbackWrites(source, height), ...agreed.map((key) => ({ key, value: undefined }))];
 }
 
-/** N-111: deletes the results of executing a height, and keeps what consensus decided. */
+/** N-111: deletes a height's block, receipts and indexes, but keeps its certificate and archived batches. */
 export function rollbackWrites(source: RecordSource, height: Height): readonly Write[] {
   const block = readRecord(source, tables.blocks, height);
   const outcome = readRecord(source, tables.outcomes, height);
@@ -116,4 +138,58 @@ function archivedKeys(source: RecordSource, height: Height): readonly Uint8Array
     ...digests.map((digest) => tableKey(tables.batches, digest)),
     ...timestampWrites(height, batches).map(({ key }) => key),
   ];
+}
+
+// N-48: a secondary index built from events. An event that mentions an entity and another id links the two.
+// This finds an account's orders, for example, without scanning all orders.
+
+const LINK_INDEXES = new Map(ENTITIES.filter(isLinked).map((it) => [it.idKind, it.linkIndex]));
+
+export interface Link {
+  /** The id, of any kind, that the entity is linked to. */
+  readonly of: Uint8Array;
+  /** The number that stands for the entity's kind in the index (`linkIndex`). */
+  readonly kind: number;
+  readonly entity: Uint8Array;
+}
+
+interface FoundId {
+  readonly kind: string;
+  readonly id: Uint8Array;
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null;
+}
+
+/** Yields every id in a value, guided by its shape. */
+function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
+  if (shape.kind === "id" && value instanceof Uint8Array) yield { kind: shape.of, id: value };
+  else if (shape.kind === "optional" && value !== undefined) yield* idsIn(shape.of, value);
+  else if (shape.kind === "list" && Array.isArray(value)) for (const it of value) yield* idsIn(shape.of, it);
+  else if (shape.kind === "tuple" && isRecord(value))
+    for (const [name, of] of Object.entries(shape.fields)) yield* idsIn(of, value[name]);
+  else if (shape.kind === "variant" && isRecord(value))
+    for (const [name, of] of Object.entries(shape.kinds[String(value["kind"])] ?? {}))
+      yield* idsIn(of, value[name]);
+}
+
+const FIELDS: ReadonlyMap<string, Fields> = new Map(registry.events.map((it) => [it.name, it.fields]));
+
+/** Links each entity in a top-level field of an event to every other id in that event. */
+export function linksOf(events: Iterable<Named>): readonly Link[] {
+  const links = new Map<string, Link>();
+  for (const event of events) {
+    const fields = Object.entries(FIELDS.get(event.kind) ?? {});
+    const ids = fields.flatMap(([name, { shape }]) => [...idsIn(shape, event[name])]);
+    for (const [name, { shape }] of fields) {
+      const { kind, id: entity } = [...idsIn(shape, event[name])][0] ?? {};
+      const linked = LINK_INDEXES.get(kind ?? "");
+      if (linked === undefined || entity === undefined || shape.kind === "list") continue;
+      for (const { id: of } of ids) {
+        if (of !== entity) links.set(`${bytesToKey(of)}${bytesToKey(entity)}`, { of, kind: linked, entity });
+      }
+    }
+  }
+  return [...links.values()];
 }

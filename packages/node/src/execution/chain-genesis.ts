@@ -15,7 +15,7 @@ import { NodeError } from "../runtime/errors.ts";
 /** The initial state of a chain, for both execution and consensus. */
 export interface ChainGenesis {
   readonly chain: Chain;
-  /** For `ReplicaConfig`. */
+  /** The part of the genesis that the replica needs. */
   readonly genesis: Genesis;
   /** The state entries at height 0. */
   readonly writes: readonly Write[];
@@ -27,11 +27,7 @@ export function toValidatorKeys(keys: readonly Uint8Array[]): readonly Validator
 
 /** L-20: decodes and validates a genesis. */
 export function readChainGenesis(bytes: Uint8Array): ChainGenesis {
-  const ports = {
-    hasher: nativeHasher,
-    verifier: nativeVerifier,
-    isRegistrableKey: nativeIsRegistrableKey,
-  };
+  const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const start = initialStateOf(ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
   const { chainId, digest, time, validators, writes } = start;

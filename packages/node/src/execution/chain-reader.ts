@@ -27,8 +27,7 @@ import {
 import { isBlocksPruned, NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "../storage/level-client.ts";
 import { attachLevel, type Database, toPlainBytes } from "../storage/open-level.ts";
-import { receiptRecord } from "./block-records.ts";
-import type { Link } from "./links.ts";
+import { type Link, receiptRecord } from "./block-records.ts";
 import {
   type BlockRecord,
   decodeRecord,
@@ -40,6 +39,7 @@ import {
   readItem,
   readItems,
   readRecord,
+  type Table,
   tableKey,
   tables,
 } from "./tables.ts";
@@ -52,7 +52,7 @@ export interface FoundTransaction {
   readonly time: Nanos;
   readonly body: Uint8Array;
   readonly receipt: Receipt;
-  /** Each lane's timestamp, ascending. Empty unless this node archives. */
+  /** The timestamp that each lane gave the transaction, ascending. Empty unless this node archives. */
   readonly timestamps: readonly LaneTimestamp[];
 }
 
@@ -87,10 +87,8 @@ interface PageRange {
 
 type Snapshot = ReturnType<Database["snapshot"]>;
 
-interface EntryRange {
+interface EntryRange extends PageRange {
   readonly prefix: Uint8Array;
-  readonly after: Uint8Array | undefined;
-  readonly limit: number;
 }
 
 const INDEX_MAX = 0xffff_ffff;
@@ -116,21 +114,14 @@ export class ChainReader {
   /** Another thread of this process must already have the database open. */
   static async open(directory: string): Promise<ChainReader> {
     const path = resolve(directory);
-    const db = attachLevel(path);
-    try {
-      await db.open();
-      return new ChainReader(db, path);
-    } catch (error) {
-      await db.close();
-      throw toStoreError(path, error);
-    }
+    return new ChainReader(await attachLevel(path), path);
   }
 
   get height(): Height {
     return headIn((key) => this.read(key), this.source.path).height;
   }
 
-  /** N-49: the lowest height whose block is stored, or will be. */
+  /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */
   get first(): Height {
     return firstStoredHeight(this.source);
   }
@@ -140,17 +131,13 @@ export class ChainReader {
     return readRecord(this.source, tables.earliestState, SINGLETON_KEY);
   }
 
-  entry(key: Uint8Array): Uint8Array | undefined {
-    return this.read(key);
-  }
-
   /** N-115: the value of an entry after the given height, which must be within the kept history. */
   async entryAt(key: Uint8Array, height: Height): Promise<Uint8Array | undefined> {
-    // Read the current value first, so that a concurrent change shows up in the history.
+    // Read the current value first. If a block changes it in between, the history then has the old value.
     const current = this.read(key);
-    const keyAt = (at: number) => tableKey(tables.history, { key, height: Height.of(at) });
-    const [found] = await this.list({ gte: keyAt(height + 1), lte: keyAt(Height.max), limit: 1 });
-    return found === undefined ? current : decodeRecord(tables.history, found, this.source.path);
+    const next = { key, height: Height.of(height + 1) };
+    const changes = await this.scan(tables.history, next, { key, height: Height.max }, { limit: 1 });
+    return changes.length === 0 ? current : changes[0];
   }
 
   /** Runs `use` on a consistent view of the latest state. */
@@ -223,7 +210,7 @@ export class ChainReader {
     return found && { height, index, time, ...found, timestamps: await this.timestamps(txid) };
   }
 
-  /** Much faster than `transaction`, which also reads the timestamps. */
+  /** Finds a transaction's receipt. Much faster than `transaction`, which also reads the timestamps. */
   receipt(txid: Txid): Pick<FoundTransaction, "height" | "receipt"> | undefined {
     const location = readRecord(this.source, tables.locations, txid);
     if (location === undefined) return undefined;
@@ -241,13 +228,15 @@ export class ChainReader {
     );
   }
 
-  /** Each lane's timestamp, ascending, even for a transaction in no block. Archive nodes only. */
+  /** Each lane's timestamp for a transaction, ascending, even if it is in no block. Archive nodes only. */
   async timestamps(txid: Txid): Promise<readonly LaneTimestamp[]> {
-    const keyAt = (height: Height) => tableKey(tables.timestamps, { txid, height });
-    const range = { gte: keyAt(Height.min), lte: keyAt(Height.max), limit: TIMESTAMP_RECORDS_MAX };
-    const found = await this.list(range);
+    const [first, last] = [
+      { txid, height: Height.min },
+      { txid, height: Height.max },
+    ];
+    const found = await this.scan(tables.timestamps, first, last, { limit: TIMESTAMP_RECORDS_MAX });
     const byLane = new Map<string, LaneTimestamp>();
-    for (const it of found.flatMap((bytes) => decodeRecord(tables.timestamps, bytes, this.source.path))) {
+    for (const it of found.flat()) {
       const before = byLane.get(bytesToKey(it.lane));
       if (before === undefined || it.timestamp < before.timestamp) byLane.set(bytesToKey(it.lane), it);
     }
@@ -256,30 +245,20 @@ export class ChainReader {
 
   /** The certificate that proves this height final: its own, or the next higher one. */
   async finality(height: Height): Promise<FinalityCertificate | undefined> {
-    const keyAt = (at: Height) => tableKey(tables.finalities, at);
-    const [found] = await this.list({ gte: keyAt(height), lte: keyAt(Height.max), limit: 1 });
-    return found && decodeRecord(tables.finalities, found, this.source.path);
+    return (await this.scan(tables.finalities, height, Height.max, { limit: 1 }))[0];
   }
 
   /**
-   * N-86: the validator set changes at the end of this epoch and later ones, ascending. Undefined if this
-   * node started from a later snapshot.
+   * N-86: the validator set changes from the end of epoch `from` on, ascending. Undefined if this node
+   * started from a snapshot of a later epoch.
    */
   async setChanges(from: Epoch, limit: number): Promise<readonly SetChange[] | undefined> {
-    const adoptedAt = (height: Height) => tableKey(tables.adopted, height);
-    const [adopted] = await this.list({
-      gte: adoptedAt(Height.min),
-      lte: adoptedAt(Height.max),
-      limit: 1,
-    });
-    const firstEpoch = adopted && decodeRecord(tables.adopted, adopted, this.source.path).epoch;
-    if (firstEpoch !== undefined && from < firstEpoch) return undefined;
-    const keyAt = (epoch: Epoch) => tableKey(tables.setChanges, epoch);
-    const found = await this.list({ gte: keyAt(from), lte: keyAt(Epoch.max), limit });
-    return found.flatMap((bytes) => {
-      const { height, validators } = decodeRecord(tables.setChanges, bytes, this.source.path);
+    const [adopted] = await this.scan(tables.adopted, Height.min, Height.max, { limit: 1 });
+    if (adopted !== undefined && from < adopted.epoch) return undefined;
+    const changes = await this.scan(tables.setChanges, from, Epoch.max, { limit });
+    return changes.flatMap(({ height, validators }) => {
       const finality = readRecord(this.source, tables.finalities, height);
-      // A certificate that is not written yet appears in a later query.
+      // Skip a change whose certificate is not written yet. A later query returns it.
       return finality === undefined ? [] : [{ finality, validators }];
     });
   }
@@ -289,14 +268,10 @@ export class ChainReader {
     { of, kind }: Pick<Link, "of" | "kind">,
     { after, limit }: PageRange,
   ): Promise<readonly Uint8Array[]> {
-    const keyAt = (entity: Uint8Array) => tableKey(tables.links, { of, kind, entity });
-    const first = after ?? new Uint8Array(ID_BYTES);
-    const last = new Uint8Array(ID_BYTES).fill(0xff);
-    const found = await this.list({ gte: keyAt(first), lte: keyAt(last), limit: limit + 1 });
-    return found
-      .map((bytes) => decodeRecord(tables.links, bytes, this.source.path))
-      .filter((id) => after === undefined || !equalBytes(id, after))
-      .slice(0, limit);
+    const first = { of, kind, entity: after ?? new Uint8Array(ID_BYTES) };
+    const last = { of, kind, entity: new Uint8Array(ID_BYTES).fill(0xff) };
+    const ids = await this.scan(tables.links, first, last, { limit: limit + 1 });
+    return ids.filter((id) => after === undefined || !equalBytes(id, after)).slice(0, limit);
   }
 
   archived(height: Height): ArchivedHeight | undefined {
@@ -309,12 +284,10 @@ export class ChainReader {
     return { cut: record.cut, finality, batches };
   }
 
-  /** Undefined if this node does not archive. */
+  /** The highest archived height. Undefined if this node does not archive. */
   async latestArchived(): Promise<Height | undefined> {
-    const keyAt = (height: Height) => tableKey(tables.archived, height);
-    const range = { gte: keyAt(Height.min), lte: keyAt(Height.max), limit: 1, reverse: true };
-    const [found] = await this.list(range);
-    return found && decodeRecord(tables.archived, found, this.source.path).cut.height;
+    const [latest] = await this.scan(tables.archived, Height.min, Height.max, { limit: 1, reverse: true });
+    return latest?.cut.height;
   }
 
   /** Up to `limit` state entries whose store keys have the prefix, ascending, starting after `after`. */
@@ -334,8 +307,16 @@ export class ChainReader {
     return decodeRecord(receiptRecord, bytes, this.source.path);
   }
 
-  private async list(range: { gte: Uint8Array; lte: Uint8Array; limit: number; reverse?: boolean }) {
-    return (await this.wrapErrors(() => this.db.values(range).all())).map(toPlainBytes);
+  /** The records with keys from `first` to `last`, inclusive. */
+  private async scan<K, V>(
+    table: Table<K, V>,
+    first: K,
+    last: K,
+    options: { limit: number; reverse?: true },
+  ) {
+    const range = { gte: tableKey(table, first), lte: tableKey(table, last), ...options };
+    const found = await this.wrapErrors(() => this.db.values(range).all());
+    return found.map((bytes) => decodeRecord(table, toPlainBytes(bytes), this.source.path));
   }
 
   private async wrapErrors<T>(read: () => Promise<T>): Promise<T> {

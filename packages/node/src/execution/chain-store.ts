@@ -5,7 +5,7 @@ import {
   type FinalityCertificate,
   type LaneBatch,
 } from "@touchmark/consensus";
-import { bytesToKey, concatBytes, type Digest, equalBytes, Height, must, type Nanos } from "@touchmark/core";
+import { type Digest, equalBytes, Height, must, type Nanos } from "@touchmark/core";
 import {
   type AppliedBlock,
   chainSpace,
@@ -14,8 +14,9 @@ import {
   viewOf,
   type Write,
 } from "@touchmark/state";
+import { equalKeyLists } from "../consensus/committees.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { LevelStore, openState } from "../storage/level-store.ts";
+import { firstKeyOf, LevelStore, openState } from "../storage/level-store.ts";
 import { blockWrites, pruneWrites, timestampWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import {
@@ -52,10 +53,10 @@ export class ChainStore implements ArchiveStore {
   private readonly store: LevelStore;
   private readonly start: ChainGenesis;
   private readonly keepsHistory: boolean;
-  /** Writes that are deferred to the next batch. */
+  /** Writes that wait for the next block or `flush`. */
   private pending: Write[] = [];
   private firstHeight: Height | undefined;
-  /** N-115: deferred to the next block, so an accidental start without history loses nothing. */
+  /** N-115: ends the history with the next block, so a mere start without history loses nothing. */
   private endOfHistory: readonly Write[] = [];
 
   private constructor(store: LevelStore, start: ChainGenesis, keepsHistory: boolean) {
@@ -63,16 +64,19 @@ export class ChainStore implements ArchiveStore {
     this.state = openChainState(store, start);
     this.start = start;
     this.keepsHistory = keepsHistory;
-    if (keepsHistory) this.pending.push(...beginHistory(store, this.height));
-    else this.endOfHistory = endHistory(store);
+    if (keepsHistory && !hasHistory(store))
+      this.pending.push(recordWrite(tables.earliestState, SINGLETON_KEY, this.height));
+    // A single block without history would leave a gap, so the history must end.
+    if (!keepsHistory && hasHistory(store))
+      this.endOfHistory = [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }];
     this.flush();
   }
 
   static async open(
-    { keepsHistory = false, ...options }: ChainStoreOptions,
+    { path, sync, keepsHistory = false }: ChainStoreOptions,
     start: ChainGenesis,
   ): Promise<ChainStore> {
-    const store = await LevelStore.open({ ...options, cacheEntries: true });
+    const store = await LevelStore.open({ path, sync, cacheEntries: true });
     try {
       await deleteEndedHistory(store);
       return new ChainStore(store, start, keepsHistory);
@@ -90,7 +94,7 @@ export class ChainStore implements ArchiveStore {
     return this.state.head.height;
   }
 
-  /** N-49: the lowest height whose block is stored, or will be. */
+  /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */
   get first(): Height {
     this.firstHeight ??= firstStoredHeight(this.store);
     return this.firstHeight;
@@ -106,7 +110,7 @@ export class ChainStore implements ArchiveStore {
     return height >= this.first || readRecord(this.store, tables.adopted, height) !== undefined;
   }
 
-  /** The height must be executed and stored. */
+  /** The outcome of an executed height. Throws if it is not stored. */
   outcome(height: Height): OutcomeRecord {
     const outcome =
       readRecord(this.store, tables.outcomes, height) ?? readRecord(this.store, tables.adopted, height);
@@ -126,22 +130,20 @@ export class ChainStore implements ArchiveStore {
     this.endOfHistory = [];
   }
 
-  /** The first block of a new validator set records the change under the previous epoch. */
+  /** For the first block of a new validator set, records the change under the epoch that just ended. */
   private setChange({ height, epoch, validators }: OutcomeRecord): readonly Write[] {
     if (height === 1) return [];
     const last = this.outcome(Height.of(height - 1));
-    const isSame =
-      last.epoch === epoch ||
-      bytesToKey(concatBytes(...last.validators)) === bytesToKey(concatBytes(...validators));
+    const isSame = last.epoch === epoch || equalKeyLists(last.validators, validators);
     return isSame ? [] : [recordWrite(tables.setChanges, last.epoch, { height: last.height, validators })];
   }
 
-  /** Stored under its own height. One that covers several heights may be written repeatedly. */
+  /** Stores a certificate under the height that it signs. Storing the same one again is harmless. */
   storeFinality(finality: FinalityCertificate): void {
     this.pending.push(recordWrite(tables.finalities, finality.height, finality));
   }
 
-  /** N-44 */
+  /** N-44: stores the cut, certificate and batches of a final height. */
   archive({ cut, finality, batches }: ArchivedBlock): void {
     const { height } = cut;
     const digests = batches.map((batch) => batchDigest(this.start.chain, batch));
@@ -152,7 +154,7 @@ export class ChainStore implements ArchiveStore {
       this.pending.push(recordWrite(tables.batches, must(digests[i], "the digest of a batch"), batch));
   }
 
-  /** N-49: deletes the lowest stored height and its indexes with the next batch. */
+  /** N-49: deletes the lowest stored height and its indexes with the next write. */
   removeFirst(): void {
     const first = this.first;
     this.pending.push(
@@ -212,15 +214,15 @@ export class ChainStore implements ArchiveStore {
 }
 
 /** L-20, L-23: opens the stored state, or creates the genesis state in an empty database. */
-function openChainState(store: LevelStore, { chain, genesis, writes }: ChainGenesis): StateStore {
+function openChainState(store: LevelStore, start: ChainGenesis): StateStore {
   const { path } = store;
   const origin = viewOf(store).get(chainSpace, SINGLETON_KEY);
-  if (origin !== undefined && !equalBytes(origin.genesis, genesis.digest))
+  if (origin !== undefined && !equalBytes(origin.genesis, start.genesis.digest))
     throw new NodeError("GENESIS_MISMATCH", {
       at: path,
       detail: `the database belongs to chain ${origin.name}`,
     });
-  const state = openOrCreateState(store, chain, writes);
+  const state = openOrCreateState(store, start);
   const { height, root } = state.head;
   const finality = readRecord(store, tables.finalities, height);
   if (finality !== undefined && !equalBytes(finality.stateRoot, root))
@@ -231,11 +233,7 @@ function openChainState(store: LevelStore, { chain, genesis, writes }: ChainGene
   return state;
 }
 
-function openOrCreateState(
-  store: LevelStore,
-  chain: ChainGenesis["chain"],
-  writes: readonly Write[],
-): StateStore {
+function openOrCreateState(store: LevelStore, { chain, writes }: ChainGenesis): StateStore {
   try {
     return openState(chain, store);
   } catch (error) {
@@ -248,11 +246,7 @@ function openOrCreateState(
 // one recorded at the first change above that height, or the current value if there is none. Only nodes with
 // `storage.history` pay for this, with one read and one write per changed entry.
 
-export function historyWrites(
-  source: RecordSource,
-  height: Height,
-  changes: readonly Write[],
-): readonly Write[] {
+function historyWrites(source: RecordSource, height: Height, changes: readonly Write[]): readonly Write[] {
   return changes.map(({ key }) => recordWrite(tables.history, { key, height }, source.get(key)));
 }
 
@@ -260,21 +254,11 @@ function hasHistory(source: RecordSource): boolean {
   return readRecord(source, tables.earliestState, SINGLETON_KEY) !== undefined;
 }
 
-/** Starts the history at this height, unless it has already started. */
-export function beginHistory(source: RecordSource, height: Height): readonly Write[] {
-  return hasHistory(source) ? [] : [recordWrite(tables.earliestState, SINGLETON_KEY, height)];
-}
-
-/** Ends the history. A single block without history would leave a gap. */
-export function endHistory(source: RecordSource): readonly Write[] {
-  return hasHistory(source) ? [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }] : [];
-}
-
 /** Deletions per write. */
 const DELETE_BATCH_SIZE = 10_000;
 
 /** Deletes a history that has ended, and reclaims its disk space. */
-export async function deleteEndedHistory(store: LevelStore): Promise<void> {
+async function deleteEndedHistory(store: LevelStore): Promise<void> {
   const { number } = tables.history;
   if (hasHistory(store)) return;
   let hasAny = false;
@@ -288,6 +272,5 @@ export async function deleteEndedHistory(store: LevelStore): Promise<void> {
     hasAny = true;
     store.write(batch);
   }
-  const [from, before] = [number, number + 1].map((it) => Uint8Array.of(it >> 8, it & 255));
-  if (hasAny && from !== undefined && before !== undefined) await store.compact(from, before);
+  if (hasAny) await store.compact(firstKeyOf(number), firstKeyOf(number + 1));
 }

@@ -51,7 +51,7 @@ const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
 const openPaths = new Set<string>();
 
 /** A state entry, or its absence, with a Merkle proof. */
-interface EntryProof {
+export interface EntryProof {
   readonly height: Height;
   readonly stateRoot: Digest;
   readonly value: Uint8Array | undefined;
@@ -70,30 +70,22 @@ export class ExecutorThread implements ExecutorPort {
   /** For occasional reads on the main thread. Heavy readers open their own on another thread. */
   readonly reader: ChainReader;
   onExecuted: (report: ExecutedReport) => void = ignore;
-  /** N-47: the state of an adopted height is missing. The listener fetches it and imports it chunk by chunk. */
+  /** N-47: called when the node lacks the state that it must skip to. The listener then runs state sync. */
   onStateMissing: (height: Height, needs: ImportNeeds) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
   onFailure: (error: NodeError) => void = ignore;
   private readonly worker: Worker;
   private readonly rpc: WorkerRpc<ExecutorApi, ExecutorEvents>;
   private readonly database: Database;
-  private readonly path: string;
   private readonly senders: SenderCache;
   /** Set once the thread has failed or is closing. */
   private stopReason: NodeError | undefined;
   private closing: Promise<void> | undefined;
   private hasExited = false;
 
-  private constructor(
-    worker: Worker,
-    info: ExecutorInfo,
-    reader: ChainReader,
-    database: Database,
-    path: string,
-  ) {
+  private constructor(worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
     this.worker = worker;
     this.database = database;
-    this.path = path;
     this.height = info.height;
     this.chainId = info.chainId;
     this.genesis = info.genesis;
@@ -128,7 +120,7 @@ export class ExecutorThread implements ExecutorPort {
       const [message]: Startup[] = await once(worker, "message");
       const startup = must(message, "the executor's startup message");
       if ("error" in startup) throw deserializeError(startup.error);
-      return new ExecutorThread(worker, startup, await ChainReader.open(path), database, path);
+      return new ExecutorThread(worker, startup, await ChainReader.open(path), database);
     } catch (error) {
       await worker?.terminate();
       await database?.close();
@@ -183,7 +175,7 @@ export class ExecutorThread implements ExecutorPort {
     return response.catch(() => encode(snapshotResponse, { kind: "unknown" }));
   }
 
-  /** N-47: wait for the result before sending the next chunk. Never settles if the thread fails. */
+  /** N-47: imports a chunk. Await the result before sending the next. Stays pending if the thread fails. */
   importChunk(chunk: ImportChunk): Promise<ImportProgress> {
     return new Promise((done) => void this.call("importChunk", [chunk]).then(done, ignore));
   }
@@ -192,7 +184,7 @@ export class ExecutorThread implements ExecutorPort {
     return this.senders.accepts(sender);
   }
 
-  /** Completes all earlier requests first. */
+  /** Stops the thread after it has completed all earlier requests. */
   close(): Promise<void> {
     this.closing ??= this.shutDown();
     return this.closing;
@@ -208,10 +200,10 @@ export class ExecutorThread implements ExecutorPort {
     }
     await this.reader.close();
     await this.database.close();
-    openPaths.delete(this.path);
+    openPaths.delete(this.database.location);
   }
 
-  /** Byte array arguments are transferred, so each must own its buffer. */
+  /** Sends a one-way call. Byte arrays are transferred to the thread, so each must own its whole buffer. */
   private send<Name extends keyof ExecutorApi>(method: Name, args: Parameters<ExecutorApi[Name]>): void {
     const values: readonly unknown[] = args;
     if (this.stopReason !== undefined) return;

@@ -10,7 +10,7 @@ import {
   message,
   serveFromArchive,
 } from "@touchmark/consensus";
-import { type Digest, encode, type Height, must, packList, unpackList } from "@touchmark/core";
+import { encode, type Height, must, packList, unpackList } from "@touchmark/core";
 import { type ImportCode, stateProof } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import {
@@ -30,10 +30,11 @@ import {
   snapshotResponse,
 } from "../sync/snapshot-protocol.ts";
 import { BlockExecutor, type BlockResult } from "./block-executor.ts";
+import type { EntryProof } from "./executor-thread.ts";
 import { StateImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
-/** Records cross the thread boundary encoded, and lists packed, so that their buffers can be transferred. */
+/** The executor's calls. Records and lists are passed as bytes, which can be moved without copying. */
 export interface ExecutorApi {
   useVerifiers(ports: readonly MessagePort[]): void;
   execute(block: Uint8Array, bodies: Uint8Array): void;
@@ -43,12 +44,7 @@ export interface ExecutorApi {
   allowPruning(below: Height): void;
   flush(): void;
   readArchive(request: ArchiveRequest): readonly Uint8Array[];
-  prove(key: Uint8Array): {
-    height: Height;
-    stateRoot: Digest;
-    value: Uint8Array | undefined;
-    proof: Uint8Array;
-  };
+  prove(key: Uint8Array): Omit<EntryProof, "proof"> & { readonly proof: Uint8Array };
   serveSnapshot(request: Uint8Array): Uint8Array;
   importChunk(chunk: ImportChunk): ImportProgress;
   close(): void;
@@ -91,7 +87,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
   private stateImport: StateImport | undefined;
-  /** N-47: chain updates are dropped from now on. The replica delivers them again after the restart. */
+  /** N-47: set during state sync. Chain updates are ignored, and are repeated after the restart. */
   private isStateMissing = false;
 
   constructor(executor: BlockExecutor) {
@@ -122,16 +118,15 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.updateChain(() => this.executor.store.storeFinality(decodeTrusted(finalityCertificate, finality)));
   }
 
-  archive(encodedCut: Uint8Array, finality: Uint8Array, batches: Uint8Array): void {
-    this.updateChain(() =>
+  archive(encodedCut: Uint8Array, finality: Uint8Array, packedBatches: Uint8Array): void {
+    this.updateChain(() => {
+      const batches = must(unpackList(packedBatches), "the packed list of batches");
       this.executor.store.archive({
         cut: decodeTrusted(cut, encodedCut),
         finality: decodeTrusted(finalityCertificate, finality),
-        batches: must(unpackList(batches), "the packed list of batches").map((it) =>
-          decodeTrusted(laneBatch, it),
-        ),
-      }),
-    );
+        batches: batches.map((it) => decodeTrusted(laneBatch, it)),
+      });
+    });
   }
 
   allowPruning(below: Height): void {
@@ -156,24 +151,19 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   prove(key: Uint8Array) {
     return this.respond(() => {
-      const { head, value: stored, proof } = this.executor.prove(key);
+      const { value, proof, ...head } = this.executor.prove(key);
       const bytes = encode(stateProof, proof);
       // Copied because the value is a view of a larger buffer, all of which would be cloned.
-      const value = stored && new Uint8Array(stored);
-      return new Transfer(
-        { height: head.height, stateRoot: head.root, value, proof: bytes },
-        buffersOf([bytes]),
-      );
+      const result = { ...head, value: value && new Uint8Array(value), proof: bytes };
+      return new Transfer(result, buffersOf([bytes]));
     });
   }
 
   serveSnapshot(request: Uint8Array) {
     return this.respond(() => {
-      const response = encode(
-        snapshotResponse,
-        this.executor.snapshots.serve(decodeTrusted(snapshotRequest, request)),
-      );
-      return new Transfer(response, buffersOf([response]));
+      const response = this.executor.snapshots.serve(decodeTrusted(snapshotRequest, request));
+      const bytes = encode(snapshotResponse, response);
+      return new Transfer(bytes, buffersOf([bytes]));
     });
   }
 
@@ -223,7 +213,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     }
   }
 
-  /** Like `attempt`, but rejects the call if there is no result. */
+  /** Like `attempt`, but throws if the executor has stopped or the action failed. */
   private respond<T>(action: () => T): T {
     const outcome = this.attempt(action);
     if (outcome === undefined) throw new NodeError(ORIGIN.code, { at: ORIGIN.at });

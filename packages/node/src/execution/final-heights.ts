@@ -19,7 +19,7 @@ export class FinalHeights {
     this.announce = announce;
   }
 
-  /** Finds the latest stored certificate. Execution may be a few heights ahead of finality. */
+  /** Sets `latest` at startup to the highest certified height, which may be below the executed one. */
   async restore({ height, reader }: Pick<ExecutorThread, "height" | "reader">): Promise<void> {
     for (let at = height; at > 0; at = Height.of(at - 1)) {
       if ((await reader.finality(at)) === undefined) continue;

@@ -14,11 +14,11 @@ import type { ChainStore } from "./chain-store.ts";
 import type { SnapshotServer } from "./snapshot-server.ts";
 import { tableKey, tables } from "./tables.ts";
 
-/** A height is pruned only if it is outside both limits. */
+/** A height is pruned only if it is older than both limits. */
 export interface Retention {
-  /** Y-1: the number of recent heights that peers may request. */
+  /** Y-1: the number of latest heights to keep, so that lagging peers can still request them. */
   readonly heights: number;
-  /** A duration in consensus time. */
+  /** How long to keep blocks, in nanoseconds of consensus time. */
   readonly time: bigint;
 }
 
@@ -70,7 +70,7 @@ export class Pruner {
   private readonly retention: Retention;
   /** The lowest height to keep. */
   private end: Height = Height.min;
-  /** Deleted heights that are not compacted yet: all below `below`, deleted when the chain was at `at`. */
+  /** The heights below `below` were deleted when the chain was at height `at`, and still await compaction. */
   private uncompacted: { readonly below: Height; readonly at: Height } | undefined;
   /** Heights deleted since a hash range was last compacted. */
   private removed = 0;
@@ -119,13 +119,13 @@ export class Pruner {
     this.isStopped = true;
   }
 
-  /** Compacts the heights that were deleted before the oldest pinned snapshot was taken. */
+  /** Frees the disk space of deleted heights, once no snapshot from before the deletion is pinned. */
   async reclaimSpace(): Promise<void> {
     const { store, uncompacted, snapshots } = this;
     if (uncompacted === undefined || (snapshots.oldestPinned ?? store.height) < uncompacted.at) return;
     this.uncompacted = undefined;
     for (const keyAt of BY_HEIGHT) await this.compact(keyAt(Height.min), keyAt(uncompacted.below));
-    // Each range is compacted once per turnover of the retained heights.
+    // Deletions are spread over the hash-keyed tables, so compact as large a share as was deleted.
     const ranges = Math.min(
       HASH_RANGES,
       Math.floor((HASH_RANGES * this.removed) / (store.height - store.first + 1)),

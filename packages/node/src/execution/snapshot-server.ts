@@ -6,7 +6,7 @@ import { type Chain, copySnapshot, type PinnedReader, Snapshot, type SnapshotSto
 import { LevelStore } from "../storage/level-store.ts";
 import { BOUNDARIES_MAX, type SnapshotRequest, type SnapshotResponse } from "../sync/snapshot-protocol.ts";
 
-/** Y-1: matches the number of checkpoints that consensus serves. */
+/** Y-1: consensus offers peers its latest two checkpoints, and each needs its snapshot. */
 const SNAPSHOTS_RETAINED = 2;
 /** An outdated snapshot is kept until no peer has read it for this long. */
 const IDLE_TIMEOUT_MS = 60_000;
@@ -18,9 +18,9 @@ interface Copy {
 }
 
 /**
- * N-46: serves snapshots for state sync. At each checkpoint height the store is pinned, which is almost free.
- * The snapshot is copied (T-11) only when a peer first requests it, in small steps between blocks. Until the
- * copy is complete, the response is "preparing".
+ * N-46: serves snapshots for state sync. At each checkpoint height it pins the store (takes a cheap LevelDB
+ * snapshot). The pinned state is copied into chunks (T-11) only when a peer first requests it, in small steps
+ * between blocks. Until the copy is complete, the response is "preparing".
  */
 export class SnapshotServer {
   private readonly chain: Pick<Chain, "hasher" | "chainId">;
@@ -60,7 +60,7 @@ export class SnapshotServer {
     await this.removeOutdated();
   }
 
-  /** Call after a block's state changes are written. */
+  /** Pins the store if this is a checkpoint height. Call after the block's state changes are written. */
   written(height: Height): void {
     if (height % this.interval !== 0) return;
     this.pinned.set(height, this.source.pin());
@@ -72,7 +72,7 @@ export class SnapshotServer {
     void this.removeOutdated();
   }
 
-  /** Data that is overwritten or deleted after this height still occupies disk space. */
+  /** The oldest pinned height. LevelDB cannot free data that was overwritten or deleted after it. */
   get oldestPinned(): Height | undefined {
     const heights = [...this.pinned.keys(), ...(this.preparing === undefined ? [] : [this.preparing])];
     return heights.length === 0 ? undefined : Height.of(Math.min(...heights));

@@ -14,34 +14,34 @@ import {
 } from "@touchmark/state";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
-import { type ChainGenesis, toValidatorKeys } from "./chain-genesis.ts";
+import { consensusFieldsOf } from "./block-records.ts";
+import type { ChainGenesis } from "./chain-genesis.ts";
 import { recordWrite, tables } from "./tables.ts";
 
-/** Maximum number of lists requested at a time. */
+/** Maximum number of recent-transaction lists to request at a time. */
 const LISTS_MAX = 32;
 
 /** Directory suffixes of an import in progress and of a complete one. */
 const [IN_PROGRESS, COMPLETE] = [".import", ".next"];
+
+interface ImportTarget {
+  /** The directory of the chain database. */
+  readonly path: string;
+  readonly start: ChainGenesis;
+  readonly finality: FinalityCertificate;
+}
 
 /**
  * N-47: imports a snapshot into a separate directory. The chain database stays intact until the import is
  * complete, because the WAL depends on it. The next start swaps the directories.
  */
 export class StateImport {
-  private readonly start: ChainGenesis;
-  private readonly path: string;
-  private readonly finality: FinalityCertificate;
+  private readonly target: ImportTarget;
   private readonly store: LevelStore;
   private readonly chunks: SnapshotImport;
 
-  private constructor(
-    { path, start, finality }: { path: string; start: ChainGenesis; finality: FinalityCertificate },
-    store: LevelStore,
-    chunks: SnapshotImport,
-  ) {
-    this.path = path;
-    this.start = start;
-    this.finality = finality;
+  private constructor(target: ImportTarget, store: LevelStore, chunks: SnapshotImport) {
+    this.target = target;
     this.store = store;
     this.chunks = chunks;
   }
@@ -79,29 +79,23 @@ export class StateImport {
 
   /** Stores the outcome of the snapshot's height, and marks the directory as complete. */
   async finish(): Promise<void> {
-    const { store, finality, start } = this;
+    const { store } = this;
+    const { path, start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
     const state = openState(start.chain, store);
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
     const block = must(viewOf(store).get(blocks, height), "L-16: the last block's record in its state");
     assert(equalBytes(block.hash, blockHash), "the imported block hash must match the certificate");
-    const { validators, nextValidators, joiners, suspended, ...rest } = engine.consensusState();
-    const outcome = {
-      ...{ height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot },
-      ...{ nextTimerDue: rest.nextTimerDue, suspends: rest.suspends, receipts: 0, events: 0 },
-      validators: toValidatorKeys(validators),
-      nextValidators: nextValidators && toValidatorKeys(nextValidators),
-      joiners: toValidatorKeys(joiners),
-      suspended: toValidatorKeys(suspended),
-    };
+    const results = { height, epoch, blockHash, stateRoot, receiptsRoot: block.receiptsRoot };
+    const outcome = { ...results, receipts: 0, events: 0, ...consensusFieldsOf(engine.consensusState()) };
     store.write([
       recordWrite(tables.adopted, height, outcome),
       recordWrite(tables.finalities, height, finality),
       recordWrite(tables.first, SINGLETON_KEY, Height.of(height + 1)),
     ]);
     await store.close();
-    renameSync(this.path + IN_PROGRESS, this.path + COMPLETE);
+    renameSync(path + IN_PROGRESS, path + COMPLETE);
   }
 
   close(): Promise<void> {
@@ -114,7 +108,7 @@ export function discardImport(path: string): void {
   rmSync(path + IN_PROGRESS, { recursive: true, force: true });
 }
 
-/** The certificate of an interrupted import. Peers keep its snapshot for a while (N-46). */
+/** The certificate of an interrupted import, which can resume while peers have its snapshot (N-46). */
 export function interruptedImport(
   path: string,
   records: readonly WalRecord[],

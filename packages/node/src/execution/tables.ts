@@ -42,14 +42,14 @@ import {
 import { NodeError } from "../runtime/errors.ts";
 
 /** N-40: a kind of record that the chain database stores next to the state entries. */
-interface Table<K, V> {
+export interface Table<K, V> {
   readonly name: string;
   readonly number: number;
   readonly key: Schema<K>;
   readonly value: Schema<V>;
 }
 
-/** Stores a block's items in groups, so that one item can be read without reading all. */
+/** Stores a block's bodies or receipts in groups, so that reading one does not load them all. */
 type ChunkTable = Omit<Table<ValueOf<typeof chunkKey>, never>, "value">;
 
 export interface RecordSource {
@@ -134,7 +134,7 @@ export const tables = {
   finalities: { name: "finality", number: 0x8006, key: Height.schema, value: finalityCertificate },
   archived: { name: "archived block", number: 0x8007, key: Height.schema, value: archivedRecord },
   batches: { name: "batch", number: 0x8008, key: digestSchema, value: laneBatch },
-  /** A transaction's timestamps from one archived height. A later height may add more. */
+  /** The lanes' timestamps for a transaction, from the batches of one height. Later heights may add more. */
   timestamps: {
     name: "timestamps",
     number: 0x8009,
@@ -148,7 +148,7 @@ export const tables = {
     key: tuple({ of: binary(ID_BYTES), kind: integer(1, 65_535), entity: binary(ID_BYTES) }),
     value: binary(ID_BYTES),
   },
-  /** E-1: the last height of an epoch after which the validator set changes, and the new set. */
+  /** E-1: for each epoch that ended with a validator set change, its last height and the new set. */
   setChanges: {
     name: "validator set change",
     number: 0x800b,
@@ -166,7 +166,7 @@ export const tables = {
   },
   /** N-49: the lowest stored height. Absent if blocks are stored from height 1. */
   first: { name: "first block", number: 0x800d, key: chainSpace.key, value: Height.schema },
-  /** N-115: an entry's value before this height changed it. Undefined if it did not exist. */
+  /** N-115: the value that a state entry had before this height changed it. Undefined if it did not exist. */
   history: {
     name: "entry history",
     number: 0x800e,
@@ -217,7 +217,7 @@ export function recordWrite<K, V>(table: Table<K, V>, key: K, value: V): Write {
   return { key: tableKey(table, key), value: encode(table.value, value) };
 }
 
-/** The lowest height whose block is stored, or will be. */
+/** The lowest stored height. If no block is stored yet, the height of the next block. */
 export function firstStoredHeight(source: RecordSource): Height {
   return readRecord(source, tables.first, SINGLETON_KEY) ?? Height.of(1);
 }

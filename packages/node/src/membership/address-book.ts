@@ -101,8 +101,8 @@ export class AddressBook {
   }
 
   /**
-   * Stores the records that are newer than the known ones, and returns whether there were any. Stops at the
-   * first invalid record, because an honest peer verifies what it relays.
+   * Stores the records that are newer than the known ones, and returns whether there were any. Returns a
+   * rejection at the first invalid record, since an honest peer relays only records that it has verified.
    */
   merge(bytes: Uint8Array): boolean | Rejection<"ADDRESSES"> {
     const records = decode(addressRecords, bytes);
@@ -116,7 +116,7 @@ export class AddressBook {
       hasChanged = true;
     }
     if (hasChanged) this.writeFile();
-    // A node that lost its home starts at number 1 again. Once it receives its old record, it supersedes it.
+    // A node that lost its data numbers from 1 again. If its old record just arrived, publish a higher one.
     if (this.announced !== undefined) this.announce(this.announced);
     return hasChanged;
   }

@@ -32,7 +32,7 @@ export interface MembershipOptions {
   admit(peers: readonly PeerAddress[]): void;
   readonly guard: SigningGuard;
   readonly clock: Clock;
-  /** Called when this node's key becomes a member. */
+  /** Called when this node's key becomes that of a joining or active validator. */
   onBecameMember(): void;
   isCaughtUp(): boolean;
   submit(transaction: Uint8Array): void;
@@ -80,7 +80,7 @@ export class Membership {
     });
     const { epoch, current } = must(view.get(validatorSet, SINGLETON_KEY), "L-19: the validator set");
     const isUp = (peer: PeerKey): boolean => transport.peers.some((it) => equalBytes(it.key, peer));
-    // A follower signs nothing. It restarts when it becomes a member.
+    // A follower signs no batches or votes, so it needs no signing check. On becoming a member, it restarts.
     if (!this.members.isMember) return;
     this.check = new SigningCheck({
       ownSeq: guard.latestSeqOf(key),
@@ -91,15 +91,13 @@ export class Membership {
     const { chainId } = executor;
     const { clock, isCaughtUp, submit, log } = options;
     this.slowCheckTimer = setTimeout(() => log(STILL_WAITING), SLOW_CHECK_MS);
-    void this.check.passed.then(
-      () => clearTimeout(this.slowCheckTimer),
-      () => clearTimeout(this.slowCheckTimer),
-    );
+    const cancelWarning = () => clearTimeout(this.slowCheckTimer);
+    void this.check.passed.then(cancelWarning, cancelWarning);
     const signing = { chainId, hasher, signer, view, clock };
     this.duties = new ValidatorDuties({ ...signing, isCaughtUp, submit, log });
   }
 
-  /** Call once the transport is listening. */
+  /** Publishes this node's addresses to its peers. Call once the transport is listening. */
   announce(): void {
     const { home, transport } = this.options;
     const configured = home.config["p2p.announce"];
@@ -122,28 +120,18 @@ export class Membership {
   /** Extends the given handlers with the membership requests. */
   handlers(handlers: TransportHandlers): TransportHandlers {
     return {
-      frame: (from, channel, bytes) => handlers.frame(from, channel, bytes),
+      ...handlers,
       request: (from, name, body) => {
-        const response = this.serve(from, name, body);
-        return response === undefined ? handlers.request(from, name, body) : Promise.resolve(response);
+        if (name === ADDRESSES_REQUEST) return Promise.resolve(this.members.serveExchange(from, body));
+        if (name !== LANE_REQUEST) return handlers.request(from, name, body);
+        return Promise.resolve(encodeLaneResponse(this.options.guard.latestSeqOf(from)));
       },
       peerUp: (key) => {
-        this.peerUp(key);
+        if (this.members.isAdmitted(key)) this.check?.peerUp(key);
+        this.members.peerUp(key);
         handlers.peerUp(key);
       },
-      peerDown: (key) => handlers.peerDown(key),
     };
-  }
-
-  private peerUp(key: PeerKey): void {
-    if (this.members.isAdmitted(key)) this.check?.peerUp(key);
-    this.members.peerUp(key);
-  }
-
-  /** Returns undefined if the request is not a membership request. */
-  private serve(from: PeerKey, name: string, body: Uint8Array): Uint8Array | undefined {
-    if (name === ADDRESSES_REQUEST) return this.members.serveExchange(from, body);
-    return name === LANE_REQUEST ? encodeLaneResponse(this.options.guard.latestSeqOf(from)) : undefined;
   }
 
   close(): void {

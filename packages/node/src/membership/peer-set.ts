@@ -1,7 +1,8 @@
-import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
-import { assert, bytesToKey } from "@touchmark/core";
+import type { PeerKey } from "@touchmark/consensus";
+import { bytesToKey } from "@touchmark/core";
 import { keys, SINGLETON_KEY, type StateView, validatorSet } from "@touchmark/state";
 import type { ConfiguredPeer } from "../config/config.ts";
+import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { PeerAddress, Transport } from "../p2p/transport.ts";
 import type { AddressBook } from "./address-book.ts";
 
@@ -27,13 +28,10 @@ export interface PeerSetOptions {
 
 /** L-19: the keys of the active, joining and leaving validators. */
 export function membersIn(view: StateView): readonly PeerKey[] {
-  return (view.get(validatorSet, SINGLETON_KEY)?.members ?? []).map((key) => {
-    assert(isValidatorKey(key), "L-19: a member's key must be an Ed25519 key");
-    return key;
-  });
+  return toValidatorKeys(view.get(validatorSet, SINGLETON_KEY)?.members ?? []);
 }
 
-/** N-55: admits the chain's members, and the configured peers that are not former validators. */
+/** N-55: decides which peers may connect: members, and configured peers other than former validators. */
 export class PeerSet {
   private readonly options: PeerSetOptions;
   private members: ReadonlyMap<string, PeerKey> = new Map();
@@ -132,7 +130,7 @@ export class PeerSet {
     for (const { key } of this.options.transport.peers) if (bytesToKey(key) !== name) void this.exchange(key);
   }
 
-  /** Repairs lost updates by exchanging with one peer at a time. */
+  /** Exchanges addresses with the next peer in rotation, in case an earlier update was lost. */
   private exchangeInTurn(): void {
     const { peers } = this.options.transport;
     this.turn += 1;

@@ -2,7 +2,7 @@ import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToKey, decode, encode, integer, isRejection } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
 
-/** N-64: the request by which a node asks how much of its own lane a peer knows. */
+/** N-64: the request that asks a peer for the latest batch that it has from this node's lane. */
 export const LANE_REQUEST = "lane";
 
 const REQUEST_TIMEOUT_MS = 2_000;
@@ -26,24 +26,20 @@ export interface SigningCheckOptions {
 }
 
 /**
- * N-64, S-3: checks at startup that the WAL contains everything this validator has signed. The check passes
- * when a quorum, including this node, knows no later batch of its lane than the WAL does. It fails when f + 1
- * validators know a later one, which means that the WAL is lost or stale.
+ * N-64, S-3: checks at startup that the WAL contains every batch that this validator has signed. Other
+ * validators report the latest batch that they have from this node. The check passes when a quorum, counting
+ * this node, has none beyond the WAL. It fails when f + 1 have a later one, which means that the WAL is lost
+ * or stale.
  */
 export class SigningCheck {
-  readonly passed: Promise<void>;
+  private readonly result = Promise.withResolvers<void>();
+  readonly passed: Promise<void> = this.result.promise;
   private readonly options: SigningCheckOptions;
   private readonly reported = new Map<string, number>();
   private isDone = false;
-  private pass: () => void = () => undefined;
-  private fail: (error: NodeError) => void = () => undefined;
 
   constructor(options: SigningCheckOptions) {
     this.options = options;
-    this.passed = new Promise((resolve, reject) => {
-      this.pass = resolve;
-      this.fail = reject;
-    });
     // The check may fail before anything awaits it.
     this.passed.catch(() => undefined);
     this.evaluate();
@@ -83,10 +79,10 @@ export class SigningCheck {
     if (higher.length > committee.f) {
       this.isDone = true;
       const detail = `other validators know ${Math.min(...higher)} batches of this node's lane, but its WAL has only ${ownSeq}`;
-      this.fail(new NodeError("WAL_LOST", { at: "the WAL", detail }));
+      this.result.reject(new NodeError("WAL_LOST", { at: "the WAL", detail }));
     } else if (numbers.length - higher.length >= committee.quorum - 1) {
       this.isDone = true;
-      this.pass();
+      this.result.resolve();
     }
   }
 }

@@ -30,7 +30,7 @@ const POLL_INTERVAL_MS = 1_000;
 /** A transaction that had no effect is submitted again after this time. */
 const RESUBMIT_AFTER = 30n * SECOND;
 const VALID_FOR = Nanos.of(25n * SECOND);
-/** Validators submit evidence in turn, so that normally only one transaction is needed. */
+/** Validators submit evidence this far apart, in set order, so that normally only the first has to. */
 const TURN_INTERVAL = 3n * SECOND;
 /** The size of an evidence transaction apart from its two batches. */
 const ENVELOPE_BYTES = 512;
@@ -90,9 +90,9 @@ export class ValidatorDuties {
     const now = clock.now();
     const record = view.get(validators, signer.publicKey);
     if (record === undefined || !isCaughtUp()) return;
-    const hasRunLong =
+    const hasLaneRunLongEnough =
       record.status === "JOINING" && record.runsSince !== undefined && now > record.runsSince + TIMESTAMP_TTL;
-    if (hasRunLong && now >= this.nextReadyAt) {
+    if (hasLaneRunLongEnough && now >= this.nextReadyAt) {
       this.nextReadyAt = now + RESUBMIT_AFTER;
       this.submitOperation("submitted validator.ready", { kind: "validator.ready", key: signer.publicKey });
     }
@@ -123,7 +123,7 @@ export class ValidatorDuties {
   }
 }
 
-/** G-6: two batches that do not fit into one transaction are submitted separately. */
+/** G-6: the operations that submit evidence. Batches too large for one transaction are sent separately. */
 function operationsOf({ first, second }: Evidence): readonly Op[] {
   if (second === undefined) return [{ kind: "evidence.submit", proof: { kind: "batch", batch: first } }];
   const bytes = encode(signedBatch, first).length + encode(signedBatch, second).length;

@@ -19,19 +19,19 @@ const QUEUE_BYTES_MAX = 1_024 * 1_024;
 /** Small transactions from senders with few queued may fill the queue to twice its normal capacity. */
 const [LIGHT_SENDER_MAX, SMALL_BYTES] = [4, 4_096];
 
-/** All senders that the state does not know share one sub-queue, because new keys cost nothing. */
+/** The sub-queue that all unknown senders share, so that creating keys gains an attacker no turns. */
 export const UNKNOWN_SENDERS = "";
 
-/** The queue of one node's clients, with a sub-queue per claimed (still unverified) sender. */
+/** The queue of one source of clients. Senders, as named in the still unverified transactions, take turns. */
 class AdmissionQueue {
   /** By txid, oldest first. */
   readonly entries = new Map<string, QueueEntry>();
   /** The txids of each sender, oldest first. */
   private readonly bySender = new Map<string, Set<string>>();
-  /** Senders that have not had a turn, and senders that have. Both sets are in turn order. */
+  /** In turn order: `fresh` senders are waiting for their first turn, `served` senders have had one. */
   private readonly fresh = new Set<string>();
   private readonly served = new Set<string>();
-  /** Fresh senders, without those whose turn was refunded, so forgeries cannot block new senders. */
+  /** Fresh senders other than refunded ones, so that forgeries cannot get new senders rejected. */
   private readonly untried = new Set<string>();
   /** Consecutive turns that went to fresh senders. */
   private freshInARow = 0;
@@ -43,11 +43,11 @@ class AdmissionQueue {
     return must(first, "the oldest entry of a non-empty queue");
   }
 
-  /** Returns false if the queue is full or too slow. */
+  /** Returns false if the queue is full, or if the transaction would have to wait too long. */
   put(txid: string, entry: QueueEntry): boolean {
     const { senderKey, bytes } = entry.item;
     const txids = this.bySender.get(senderKey) ?? new Set();
-    // A new sender queues behind those that have not had a turn yet.
+    // Estimate the wait from the sender's oldest transaction. A new sender uses the first untried sender's.
     const [ahead = senderKey] = txids.size === 0 ? this.untried : [];
     const [first = ""] = this.bySender.get(ahead) ?? [];
     const since = this.entries.get(first)?.since ?? entry.since;
@@ -95,7 +95,7 @@ class AdmissionQueue {
  * over the queues, and within a queue over the senders, so a heavy sender delays only itself.
  */
 export class AdmissionQueues {
-  /** By source, in turn order. */
+  /** The queues by source (local clients or a follower), in turn order. */
   private readonly bySource = new Map<string, AdmissionQueue>();
 
   findIn(source: string, txid: string): QueueEntry | undefined {
@@ -111,7 +111,7 @@ export class AdmissionQueues {
     return undefined;
   }
 
-  /** Returns false if the queue is full or too slow. */
+  /** Returns false if the queue is full, or if the transaction would have to wait too long. */
   put(source: string, txid: string, entry: QueueEntry): boolean {
     const queue = this.bySource.get(source) ?? new AdmissionQueue();
     const isQueued = queue.put(txid, entry);
@@ -139,7 +139,7 @@ export class AdmissionQueues {
     this.bySource.get(source)?.refundTurn(senderKey);
   }
 
-  /** Removes the transactions that are admitted now, and those that have timed out. */
+  /** Removes and yields the transactions that there is capacity to admit, and those that timed out. */
   *drain(
     now: Nanos,
     hasCapacity: () => boolean,
@@ -164,7 +164,7 @@ export class AdmissionQueues {
   }
 }
 
-/** Added to the limit, so that a validator can claim its share of the blocks even after an idle period. */
+/** The minimum in-flight limit, so that a validator with no recent throughput can still admit some. */
 const HEADROOM = 64;
 /** Target latency from admission to execution. Above it, the in-flight limit shrinks. */
 const TARGET_LATENCY = 750n * MILLISECOND;
@@ -174,9 +174,9 @@ const WINDOW_FACTOR = 2;
 const STALE_AFTER = 4_000n * MILLISECOND;
 
 /**
- * N-68: limits the client transactions between admission and execution, by Little's law. If a node admits
- * more than the network can execute, validators wait for each other's bodies and honest leaders appear unfair
- * (V-2).
+ * N-68: limits the client transactions between admission and execution to recent throughput times the target
+ * latency (Little's law). If a node admits more than the network can execute, validators fall behind in
+ * receiving bodies, and honest leaders appear to be leaving transactions out (V-2).
  */
 export class InFlightLimit {
   /** Admission times of the transactions that are not in a block yet, oldest first. */
@@ -188,8 +188,8 @@ export class InFlightLimit {
   private recentlyExecuted = 0;
 
   /**
-   * A deep pipeline hides network latency, but on an overloaded host it only causes bursts that make leaders
-   * appear late. The limit is halved there (docs/performance.md).
+   * Whether another transaction may be admitted. An overloaded host gets about half the limit, because more
+   * would only cause bursts of work that make leaders appear late (docs/performance.md).
    */
   hasCapacity(now: Nanos, isOverloaded = false): boolean {
     const { unordered, executions } = this;
@@ -216,7 +216,7 @@ export class InFlightLimit {
     this.unordered.delete(key);
   }
 
-  /** `keys` may include transactions that other validators admitted. */
+  /** Marks a block's transactions as ordered. Those that this node did not admit are ignored. */
   ordered(height: Height, keys: readonly string[]): void {
     this.unexecuted.set(height, keys.filter((key) => this.unordered.delete(key)).length);
   }

@@ -10,7 +10,7 @@ const BYTES_MAX = 240 * 1024;
 const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
 const REQUEST_TIMEOUT_MS = 3_000;
-/** The validator responds by then even if results are pending, as for unknown senders (S-2). */
+/** The validator responds within this time, with "busy" for any transaction that still has no result. */
 const RESPONSE_DEADLINE_MS = 2_500;
 const CODE_CHARS_MAX = 64;
 
@@ -37,8 +37,8 @@ export interface ForwarderOptions {
 }
 
 /**
- * N-67: forwards client transactions, because a follower has no lane in which to sight them. Clients get the
- * validator's result, so "received" means durable on that validator.
+ * N-67: forwards client transactions to a validator, because a follower has no lane in which to record them.
+ * Clients get the validator's result, so "received" means durable on that validator.
  */
 export class Forwarder {
   private readonly options: ForwarderOptions;
@@ -81,10 +81,8 @@ export class Forwarder {
   /** Tries each validator until one responds. Resending is idempotent (L-4). */
   private async forward(batch: readonly QueuedTransaction[]): Promise<void> {
     this.inFlight += 1;
-    const body = encode(
-      bundle,
-      batch.map(({ bytes }) => bytes),
-    );
+    const transactions = batch.map(({ bytes }) => bytes);
+    const body = encode(bundle, transactions);
     const validators = this.options.validators();
     this.turn += 1;
     let results: readonly SubmitResult[] | undefined;
@@ -121,16 +119,12 @@ export async function serveSubmit(
   const deadline = new Promise<SubmitResult>((resolve) => {
     timer = setTimeout(() => resolve({ status: "busy" }), RESPONSE_DEADLINE_MS);
   });
-  // One slow transaction must not cost the others their results.
+  // Apply the deadline to each transaction, so that a slow one does not hold back the others' results.
   const results = await Promise.all(transactions.map((bytes) => Promise.race([submit(bytes), deadline])));
   clearTimeout(timer);
-  return encode(
-    submitResponse,
-    results.map((it) => {
-      if (it.status === "received") return { kind: "received", txid: it.txid } as const;
-      return it.status === "busy"
-        ? ({ kind: "busy" } as const)
-        : ({ kind: "refused", code: it.code } as const);
-    }),
-  );
+  const items = results.map((it) => {
+    if (it.status === "received") return { kind: it.status, txid: it.txid };
+    return it.status === "busy" ? { kind: it.status } : { kind: it.status, code: it.code };
+  });
+  return encode(submitResponse, items);
 }

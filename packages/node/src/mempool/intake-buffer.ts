@@ -1,7 +1,8 @@
 import { FairReader, type Params, type PeerKey, type QueuedBody, readerLimits } from "@touchmark/consensus";
 import { bytesToKey, type Height, type Nanos, type Txid } from "@touchmark/core";
+import type { DeliveredBlock } from "../telemetry/stages.ts";
 import { AdmissionQueues, InFlightLimit } from "./admission.ts";
-import type { DeliveredBlock, Incoming, MempoolPeers, StageTracker, SubmitResult } from "./ports.ts";
+import type { Incoming, MempoolPeers, StageTracker, SubmitResult } from "./ports.ts";
 
 export function createIncoming(
   it: Pick<Incoming, "bytes" | "txid" | "origin" | "senderKey" | "from">,
@@ -15,10 +16,10 @@ interface Backlog {
   readonly waiting: QueuedBody<Incoming>[];
 }
 
-/** Sources in the fair reader besides peers: local clients, and bodies that the replica requested. */
+/** Besides peers, two sources take turns: local clients, and bodies that the replica requested. */
 const CLIENTS = "clients";
 const REQUESTED = "requested";
-/** N-67: clients of followers, which have already taken turns in the admission queues. */
+/** N-67: all followers share one source, because the admission queues have already made them take turns. */
 const FORWARDED = "forwarded";
 const CLIENT_SOURCES = [CLIENTS, FORWARDED] as const;
 
@@ -33,12 +34,11 @@ export interface IntakeBufferOptions {
 }
 
 /**
- * S-1, S-2: holds transactions from arrival until verification, and decides which to read next. Client
- * transactions pass admission control first.
+ * S-1, S-2: holds transactions from arrival until verification, and decides which to "read" next, that is, to
+ * timestamp and verify. Client transactions pass admission control first.
  */
 export class IntakeBuffer {
-  private readonly peers: IntakeBufferOptions["peers"];
-  private readonly stages: IntakeBufferOptions["stages"];
+  private readonly options: IntakeBufferOptions;
   private readonly reader: FairReader<Incoming>;
   private readonly inFlight = new InFlightLimit();
   private readonly queues = new AdmissionQueues();
@@ -47,17 +47,16 @@ export class IntakeBuffer {
   /** S-1: transactions that a peer sent beyond its quota. Its stream is paused while it has a backlog. */
   private readonly backlogs = new Map<string, Backlog>();
 
-  constructor({ params, peers, stages }: IntakeBufferOptions) {
-    this.peers = peers;
-    this.stages = stages;
-    this.reader = new FairReader(readerLimits(params), [CLIENTS, FORWARDED, REQUESTED]);
+  constructor(options: IntakeBufferOptions) {
+    this.options = options;
+    this.reader = new FairReader(readerLimits(options.params), [CLIENTS, FORWARDED, REQUESTED]);
   }
 
   find(txid: Txid): Incoming | undefined {
     return this.admitted.get(bytesToKey(txid));
   }
 
-  /** Searches only the submitter's own admission queue, so that it never waits in another source's queue. */
+  /** Finds a duplicate in the submitter's own queue only, so that it never waits in a slower queue. */
   findQueued(txid: Txid, from: PeerKey | undefined): Incoming | undefined {
     return this.queues.findIn(queueNameOf(from), bytesToKey(txid))?.item;
   }
@@ -82,13 +81,13 @@ export class IntakeBuffer {
   }
 
   private rejectAsBusy({ txid, waiters }: Incoming): void {
-    this.stages.forget(txid);
+    this.options.stages.forget(txid);
     for (const onResult of waiters) onResult({ status: "busy" });
   }
 
   /** N-68: admits client transactions up to the in-flight limit. */
   private admitClients(now: Nanos, isOverloaded: boolean): void {
-    // An admitted transaction must also fit into the fair reader.
+    // Admit only while the reader's buffers for clients have capacity too.
     const hasCapacity = () =>
       this.inFlight.hasCapacity(now, isOverloaded) &&
       CLIENT_SOURCES.every((name) => this.reader.mayRead(name));
@@ -97,7 +96,7 @@ export class IntakeBuffer {
       // S-2: unknown senders are read slowly, and must not fill the buffer reserved for known senders.
       const buffer = isKnown ? name : `unknown ${name}`;
       if (!isAdmitted || !this.admit(this.toUnread(item, buffer, name, isKnown))) this.rejectAsBusy(item);
-      // S-2: unknown senders have their own rate limit and may be read much later, so they are not counted.
+      // S-2: unknown senders have their own rate limit and may wait long, so they do not count as in flight.
       else if (isKnown) this.inFlight.add(bytesToKey(item.txid), now);
     }
   }
@@ -117,7 +116,7 @@ export class IntakeBuffer {
     return true;
   }
 
-  /** V-1: reads a transaction that a cut needs out of turn. Returns false if it must be fetched. */
+  /** V-1: lets a transaction that a cut needs skip its queue. Returns false if it must be fetched. */
   prioritise(txid: Txid): boolean {
     const item = this.find(txid) ?? this.queues.find(bytesToKey(txid))?.item;
     if (item === undefined) return false;
@@ -178,14 +177,14 @@ export class IntakeBuffer {
     const backlog = this.backlogs.get(unread.peer);
     if (backlog !== undefined) {
       backlog.waiting.push(unread);
-      // The peer may have reconnected as a new peer since it was paused.
-      this.peers.pause(from);
+      // Pause again, because the transport forgets the pause if the peer was removed and admitted again.
+      this.options.peers.pause(from);
       return;
     }
-    // If the peer has capacity, the unknown sender limit was hit: drop the transaction (S-2).
+    // The peer is within its quota, so the limit on unknown senders was hit: drop the transaction (S-2).
     if (this.reader.mayRead(unread.peer)) return;
     this.backlogs.set(unread.peer, { peer: from, waiting: [unread] });
-    this.peers.pause(from);
+    this.options.peers.pause(from);
   }
 
   private drainBacklogs(): void {
@@ -198,7 +197,7 @@ export class IntakeBuffer {
       }
       if (next !== undefined) continue;
       this.backlogs.delete(name);
-      this.peers.resume(peer);
+      this.options.peers.resume(peer);
     }
   }
 }

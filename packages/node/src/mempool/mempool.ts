@@ -15,13 +15,15 @@ import {
   type Height,
   isRejection,
   keyToBytes,
+  MILLISECOND,
   must,
   type Nanos,
   type Txid,
   toTxid,
 } from "@touchmark/core";
 import { senderOf, transactionPrefix } from "@touchmark/state";
-import { type Clock, NANOS_PER_MS } from "../clock/clock.ts";
+import type { Clock } from "../clock/clock.ts";
+import type { DeliveredBlock } from "../telemetry/stages.ts";
 import type { VerificationResult } from "../verify/verifier-pool.ts";
 import { UNKNOWN_SENDERS } from "./admission.ts";
 import { createIncoming, IntakeBuffer } from "./intake-buffer.ts";
@@ -31,7 +33,6 @@ import {
   BUNDLE_MAX,
   bodiesRequest,
   bundle,
-  type DeliveredBlock,
   type Incoming,
   type MempoolInput,
   type MempoolPeers,
@@ -60,9 +61,9 @@ export interface MempoolOptions {
 /** A transaction that has a timestamp and is being verified. */
 interface Verification {
   readonly unread: QueuedBody<Incoming>;
-  /** The time of its timestamp, or slightly earlier. */
+  /** When it was read. The replica's timestamp for it is this time or slightly later. */
   readonly at: Nanos;
-  /** S-1: verification took too long, so the timestamp is void. */
+  /** S-1: verification took too long, so the replica has discarded the timestamp. */
   isOverdue: boolean;
 }
 
@@ -74,15 +75,15 @@ interface FinishedVerification extends Pick<Verification, "at" | "isOverdue"> {
 
 /** Maximum number of submissions that can wait for the result of one transaction. */
 const WAITERS_MAX = 16;
-/** N-56: codes that prove misbehaviour. A decoding error may just mean a newer version. */
+/** N-56: the codes that count against a peer. Decoding errors do not, as its version may be newer. */
 const PENALISED_CODES: ReadonlySet<string> = new Set(["BAD_SIGNATURE", "WRONG_CHAIN"]);
 /** Maximum size of a response to a request for bodies. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * N-61: the mempool. Each transaction is read in its source's turn (S-2), timestamped at that moment (S-1),
- * verified on another thread, and then stored in memory and in the WAL. The node acknowledges or sights it
- * only once it is durable.
+ * N-61: the mempool. Sources of transactions take turns (S-2). In its turn a transaction is "read": it gets
+ * its timestamp (S-1) and is verified on another thread. It is then stored in memory and in the WAL. Only
+ * once it is durable does the node acknowledge it to the client or publish it in its lane.
  */
 export class Mempool {
   private readonly options: MempoolOptions;
@@ -181,7 +182,7 @@ export class Mempool {
     );
   }
 
-  /** The replica asks only for bodies that it does not have, so a stored body must be passed to it again. */
+  /** If the replica requests a body that is stored here, it has forgotten the body, so pass it in again. */
   private offerAgain(txid: Txid): boolean {
     const bytes = this.bodyOf(txid);
     if (bytes === undefined) return false;
@@ -209,7 +210,7 @@ export class Mempool {
     this.options.wal.deleteBodies(txids);
   }
 
-  /** S-1: these were not verified in time, and count as not received until they are. */
+  /** S-1: verification was too slow, so the replica discarded these timestamps. New ones follow later. */
   dropped(refs: readonly number[]): void {
     for (const ref of refs) {
       const verification = this.verifying.get(ref);
@@ -226,7 +227,7 @@ export class Mempool {
     this.scheduleRead();
   }
 
-  /** The client gets the reason only if the replica declines in the step that passed it in. */
+  /** The replica declined a transaction. Its client learns why only if this is during `passToReplica`. */
   declined(txid: Txid, reason: string): void {
     this.intake.abandon(txid);
     this.declineReasons?.set(bytesToKey(txid), reason);
@@ -252,11 +253,11 @@ export class Mempool {
     const txid = this.txidOf(bytes);
     const incoming = this.intake.find(txid) ?? (onResult && this.intake.findQueued(txid, from));
     if (incoming !== undefined) {
-      // Beyond the limit, a repeated submission gets "busy" until the transaction is stored.
+      // Join the earlier submission's wait for a result. Beyond `WAITERS_MAX` waiters, respond "busy".
       if (incoming.waiters.length < WAITERS_MAX && onResult !== undefined) incoming.waiters.push(onResult);
       else onResult?.({ status: "busy" });
     } else if (this.bodies.has(bytesToKey(txid))) {
-      // A body from a peer may be stored but not durable yet.
+      // Already stored, but perhaps not durable yet, so wait for the WAL before acknowledging.
       if (onResult !== undefined) this.options.wal.whenDurable(() => onResult({ status: "received", txid }));
     } else {
       const isKnown = this.options.accepts(sender);
@@ -286,33 +287,28 @@ export class Mempool {
     if (this.isStopped) return;
     const { clock } = this.options;
     const now = clock.now();
-    const refs: number[] = [];
+    const taken = new Map<number, Incoming>();
     const mayRead = () => this.verificationLimit.hasCapacity(this.verifying.size);
     for (const unread of this.intake.take(now, mayRead, this.verificationLimit.isOverloaded)) {
       this.lastRef += 1;
-      refs.push(this.lastRef);
+      taken.set(this.lastRef, unread.item);
       this.verifying.set(this.lastRef, { unread, at: now, isOverdue: false });
     }
-    if (refs.length > 0) this.verify(refs);
+    if (taken.size > 0) this.verify(taken);
     const { nextAt } = this.intake;
     clearTimeout(this.timer);
     if (nextAt === undefined) return;
     const wait = nextAt - clock.now();
-    const ms = wait <= 0n ? 1 : Number(wait / NANOS_PER_MS) + 1;
+    const ms = wait <= 0n ? 1 : Number(wait / MILLISECOND) + 1;
     this.timer = setTimeout(() => this.readAvailable(), ms);
   }
 
-  private verify(refs: readonly number[]): void {
+  private verify(itemsByRef: ReadonlyMap<number, Incoming>): void {
     const { stages, step, verifier } = this.options;
-    const items = refs.map(
-      (ref) => must(this.verifying.get(ref), "a transaction that was just read").unread.item,
-    );
-    for (const { txid } of items) stages.passed(txid, "arrive");
-    step({ kind: "arrived", refs });
-    for (const [i, item] of items.entries()) {
-      const ref = must(refs[i], "the reference of a transaction");
-      verifier.verifyTransaction(item.bytes, (result) => this.onVerified(ref, result));
-    }
+    for (const { txid } of itemsByRef.values()) stages.passed(txid, "arrive");
+    step({ kind: "arrived", refs: [...itemsByRef.keys()] });
+    for (const [ref, { bytes }] of itemsByRef)
+      verifier.verifyTransaction(bytes, (result) => this.onVerified(ref, result));
   }
 
   /** A verifier thread returns many results at once. They are collected into one replica step. */
@@ -356,7 +352,7 @@ export class Mempool {
     assert(equalBytes(metadata.txid, item.txid), "the verification result must belong to this transaction");
     this.bodies.set(bytesToKey(item.txid), item.bytes);
     stages.passed(item.txid, "verify");
-    // Same event loop iteration as its WAL record, so both become durable together.
+    // The replica's record for this body is appended in the same iteration, so both become durable together.
     wal.storeBody(item.txid, item.bytes);
   }
 
@@ -375,7 +371,7 @@ export class Mempool {
         for (const onResult of item.waiters) onResult({ status: "refused", code: result.code });
         continue;
       }
-      // S-2 (c): evaluated at its timestamp, because peers need every body that this node sights.
+      // S-2 (c): gossip if it was valid when timestamped, as peers need every body that enters this lane.
       const isTimely = mayBeSighted(result.metadata.validUntil, isOverdue ? now : at, params);
       if (item.origin === "client" && isTimely) this.bundler.add(item.bytes);
       const submitResult = submitResultFor(declineReasons.get(bytesToKey(item.txid)), item.txid);
@@ -388,7 +384,7 @@ export class Mempool {
   }
 }
 
-/** S-2, S-6: a transaction that is only waiting for its sender or for capacity counts as received. */
+/** S-2, S-6: the client's result. A transaction that the replica only deferred counts as "received". */
 function submitResultFor(reason: string | undefined, txid: Txid): SubmitResult {
   if (reason === "WINDOW") return { status: "refused", code: "OUTSIDE_WINDOW" };
   return reason === "BUSY" ? { status: "busy" } : { status: "received", txid };
@@ -432,7 +428,7 @@ class Bundler {
 }
 
 const [CONCURRENCY_MIN, CONCURRENCY_MAX] = [64, 8_192];
-/** A verifier with a core to itself handles more than this within a quarter of `verifyTimeout`. */
+/** A limit below this indicates overload: a verifier with a core to itself sustains a higher one. */
 const OVERLOADED_BELOW = 256;
 
 /**

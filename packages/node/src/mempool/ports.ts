@@ -1,8 +1,10 @@
 /** The interfaces and wire formats of the mempool. */
 import type { Input, PeerKey } from "@touchmark/consensus";
-import { binary, type Height, list, type Txid, txidSchema } from "@touchmark/core";
+import { binary, list, type Txid, txidSchema } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
-import type { VerificationResult } from "../verify/verifier-pool.ts";
+import type { Wal } from "../storage/wal/wal.ts";
+import type { StageTimes } from "../telemetry/stages.ts";
+import type { VerifierPool } from "../verify/verifier-pool.ts";
 
 type InputOf<Kind extends Input["kind"]> = Omit<Extract<Input, { readonly kind: Kind }>, "now">;
 
@@ -10,15 +12,9 @@ type InputOf<Kind extends Input["kind"]> = Omit<Extract<Input, { readonly kind: 
 export type MempoolInput = InputOf<"arrived"> | InputOf<"checked">;
 
 /** The part of the WAL that stores transaction bodies. */
-export interface BodyWal {
-  storeBody(txid: Txid, bytes: Uint8Array): void;
-  deleteBodies(txids: readonly Txid[]): void;
-  whenDurable(run: () => void): void;
-}
+export type BodyWal = Pick<Wal, "storeBody" | "deleteBodies" | "whenDurable">;
 
-export interface TransactionVerifier {
-  verifyTransaction(bytes: Uint8Array, onResult: (result: VerificationResult) => void): void;
-}
+export type TransactionVerifier = Pick<VerifierPool, "verifyTransaction">;
 
 /** The other validators. */
 export interface MempoolPeers {
@@ -38,21 +34,11 @@ export interface BlockBodies {
 }
 
 /** N-77: records the progress of a transaction for latency metrics. */
-export interface StageTracker {
-  begin(txid: Txid): void;
-  passed(txid: Txid, stage: "arrive" | "verify"): void;
-  /** The transaction was dropped. */
-  forget(txid: Txid): void;
-}
-
-export interface DeliveredBlock {
-  readonly height: Height;
-  readonly transactions: readonly { readonly txid: Txid }[];
-}
+export type StageTracker = Pick<StageTimes, "begin" | "passed" | "forget">;
 
 /** The result of a submission. */
 export type SubmitResult =
-  /** The transaction is durable on this node and will be sighted, or already was. */
+  /** The transaction is durable on this node, and is in its lane or waiting to enter it. */
   | { readonly status: "received"; readonly txid: Txid }
   | { readonly status: "refused"; readonly code: string }
   | { readonly status: "busy" };
@@ -78,7 +64,7 @@ export interface Incoming {
   /** The peer that sent or forwarded it, if any. */
   readonly from: PeerKey | undefined;
   readonly waiters: ((result: SubmitResult) => void)[];
-  /** Also queued as requested by the replica, so the reader may return it twice. */
+  /** Set if it was queued a second time because the replica requested it. `isRead` prevents a second read. */
   isRequested: boolean;
   isRead: boolean;
 }

@@ -1,7 +1,7 @@
 import type { Stream, StreamMessageEvent } from "@libp2p/interface";
-import { isRejection } from "@touchmark/core";
-import { type FrameCode, FrameReader, joinFrames } from "./frames.ts";
-import { batchWindowUpdates } from "./libp2p-tuning.ts";
+import { isRejection, packList } from "@touchmark/core";
+import { type FrameCode, FrameReader } from "./frames.ts";
+import { batchWindowUpdates } from "./libp2p-node.ts";
 
 export interface FrameLimits {
   readonly lengthMax: number;
@@ -26,11 +26,11 @@ class StreamEnded extends Error {
 }
 
 /**
- * Frames over a libp2p stream. The handshake and requests read single frames with `next`. Channels then
- * `attach` a sink for all further frames.
+ * Sends and receives frames over a libp2p stream. The handshake and requests read single frames with `next`.
+ * After the handshake, a channel calls `attach` to receive all further frames.
  *
  * Backpressure works in both directions. Nothing is written while the stream is full, so data waits in the
- * bounded send queue (N-52). Nothing is read while paused, so the sender's window fills (N-53).
+ * bounded send queue (N-52). Nothing is read while paused, which makes the sender stop too (N-53).
  */
 export class FrameStream {
   /** Counts the frames delivered to the sink. */
@@ -41,7 +41,7 @@ export class FrameStream {
   private sink: FrameSink | undefined;
   private source: ChunkSource | undefined;
   private lengthMax = 0;
-  private awaited: { resolve(bytes: Uint8Array): void; reject(error: Error): void } | undefined;
+  private awaited: PromiseWithResolvers<Uint8Array> | undefined;
   private frameMs = 0;
   /** N-53: limits how long a partial frame can occupy memory. */
   private frameTimer: NodeJS.Timeout | undefined;
@@ -59,24 +59,16 @@ export class FrameStream {
   /** Reads one frame. Only valid before `attach`. */
   next(lengthMax: number, signal: AbortSignal): Promise<Uint8Array> {
     this.lengthMax = lengthMax;
-    return new Promise((resolve, reject) => {
-      const onAbort = () => this.rejectAwaited(new StreamEnded("timed out waiting for a frame"));
-      const done = () => signal.removeEventListener("abort", onAbort);
-      this.awaited = {
-        resolve: (bytes) => {
-          done();
-          resolve(bytes);
-        },
-        reject: (error) => {
-          done();
-          reject(error);
-        },
-      };
-      signal.addEventListener("abort", onAbort);
-      this.deliver();
-      if (signal.aborted) onAbort();
-      else if (!this.isReadable) this.onEnd();
-    });
+    const awaited = Promise.withResolvers<Uint8Array>();
+    this.awaited = awaited;
+    const onAbort = () => this.rejectAwaited(new StreamEnded("timed out waiting for a frame"));
+    const stopListening = () => signal.removeEventListener("abort", onAbort);
+    awaited.promise.then(stopListening, stopListening);
+    signal.addEventListener("abort", onAbort);
+    this.deliver();
+    if (signal.aborted) onAbort();
+    else if (!this.isReadable) this.onEnd();
+    return awaited.promise;
   }
 
   /** Delivers all further frames to the sink. Buffered frames are delivered asynchronously. */
@@ -107,7 +99,7 @@ export class FrameStream {
 
   /** Writes one frame immediately, bypassing the source. */
   write(frame: Uint8Array): void {
-    if (this.isWritable) this.stream.send(joinFrames([frame]));
+    if (this.isWritable) this.stream.send(packList([frame]));
   }
 
   pause(): void {
@@ -174,7 +166,8 @@ export class FrameStream {
         return;
       }
       if (this.sink === undefined) {
-        this.resolveAwaited(frame);
+        this.awaited?.resolve(frame);
+        this.awaited = undefined;
         continue;
       }
       this.framesIn += 1;
@@ -198,15 +191,8 @@ export class FrameStream {
     this.frameTimer = undefined;
   }
 
-  private resolveAwaited(frame: Uint8Array): void {
-    const { awaited } = this;
-    this.awaited = undefined;
-    awaited?.resolve(frame);
-  }
-
   private rejectAwaited(error: Error): void {
-    const { awaited } = this;
+    this.awaited?.reject(error);
     this.awaited = undefined;
-    awaited?.reject(error);
   }
 }

@@ -1,31 +1,11 @@
 import { assert, concatBytes, type Rejection, reject } from "@touchmark/core";
 
-/** N-50: a frame is a 4-byte big-endian length followed by that many bytes. Empty frames are invalid. */
+/** N-50: a frame is a 4-byte big-endian length and that many bytes (see `packList`). It is never empty. */
 export const FRAME_HEADER_BYTES = 4;
-
-export function frameHeader(length: number): Uint8Array {
-  const header = new Uint8Array(FRAME_HEADER_BYTES);
-  new DataView(header.buffer).setUint32(0, length);
-  return header;
-}
-
-/** Concatenates frames, each with its header. */
-export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
-  const length = frames.reduce((sum, frame) => sum + FRAME_HEADER_BYTES + frame.length, 0);
-  const joined = new Uint8Array(length);
-  const view = new DataView(joined.buffer);
-  let at = 0;
-  for (const frame of frames) {
-    view.setUint32(at, frame.length);
-    joined.set(frame, at + FRAME_HEADER_BYTES);
-    at += FRAME_HEADER_BYTES + frame.length;
-  }
-  return joined;
-}
 
 export type FrameCode = "FRAME_TOO_LONG" | "FRAME_EMPTY" | "FRAME_LATE";
 
-/** A run of `SMALL_PARTS_MAX` parts below this size is merged into one. */
+/** `SMALL_PARTS_MAX` consecutive buffers below this size are merged into one. */
 const SMALL_BYTES = 1_024;
 const SMALL_PARTS_MAX = 64;
 
@@ -35,10 +15,10 @@ const SMALL_PARTS_MAX = 64;
  */
 export class FrameReader {
   private readonly buffers: Uint8Array[] = [];
-  /** The read offset in the first part. */
+  /** The read offset in the first buffer. */
   private start = 0;
   private length = 0;
-  /** The number of consecutive small parts at the end. */
+  /** The number of consecutive small buffers at the end. */
   private smallParts = 0;
   /** The length of the current frame, once its header is complete. */
   private frameLength: number | undefined;
@@ -48,12 +28,10 @@ export class FrameReader {
     return this.length;
   }
 
-  /** Whether part of a frame has arrived. */
   get hasPartialFrame(): boolean {
     return this.frameLength !== undefined || this.length > 0;
   }
 
-  /** The number of buffers in use. */
   get bufferCount(): number {
     return this.buffers.length;
   }
@@ -70,7 +48,7 @@ export class FrameReader {
   take(lengthMax: number): Uint8Array | undefined | Rejection<FrameCode> {
     if (this.frameLength === undefined) {
       if (this.length < FRAME_HEADER_BYTES) return undefined;
-      this.frameLength = this.takeLength();
+      this.frameLength = new DataView(this.takeBytes(FRAME_HEADER_BYTES).buffer).getUint32(0);
     }
     const length = this.frameLength;
     if (length === 0) return reject("FRAME_EMPTY");
@@ -78,11 +56,6 @@ export class FrameReader {
     if (this.length < length) return undefined;
     this.frameLength = undefined;
     return this.takeBytes(length);
-  }
-
-  private takeLength(): number {
-    const header = this.takeBytes(FRAME_HEADER_BYTES);
-    return new DataView(header.buffer).getUint32(0);
   }
 
   private takeBytes(length: number): Uint8Array {
@@ -106,7 +79,7 @@ export class FrameReader {
     return taken;
   }
 
-  /** N-53: otherwise a peer that sends single bytes would cost one object per byte. */
+  /** N-53: merges small buffers, or a peer that sends single bytes would cost one object per byte. */
   private joinSmallParts(): void {
     const count = this.smallParts;
     const includesFirst = count === this.buffers.length;

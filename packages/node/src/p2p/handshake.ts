@@ -1,13 +1,34 @@
 import type { Connection, Stream } from "@libp2p/interface";
-import type { PeerKey } from "@touchmark/consensus";
-import { compareBytes, equalBytes, isRejection } from "@touchmark/core";
-import { FrameStream } from "./frame-stream.ts";
+import { isValidatorKey, type PeerKey, validatorKey } from "@touchmark/consensus";
 import {
-  encodeRejection,
-  HANDSHAKE_BYTES_MAX,
-  type HandshakeSigner,
-  type Hello,
-} from "./handshake-messages.ts";
+  assert,
+  binary,
+  compareBytes,
+  concatBytes,
+  type Digest,
+  decode,
+  domainDigest,
+  Epoch,
+  encode,
+  equalBytes,
+  type Hasher,
+  integer,
+  isRejection,
+  lengthPrefixed,
+  type Rejection,
+  reject,
+  SIGNATURE_BYTES,
+  type SignatureVerifier,
+  type Signer,
+  text,
+  tuple,
+  u32ToBytes,
+  u64,
+  u64ToBytes,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { FrameStream } from "./frame-stream.ts";
 import type { Peer, Session } from "./peer.ts";
 import type { Channel, ConnectionRejection, RejectionCode, TransportLimits } from "./transport.ts";
 
@@ -22,9 +43,9 @@ export interface HandshakeHost {
   readonly signer: HandshakeSigner;
   /** Whether this key may connect. Checked before its signature is verified. */
   isAllowed(key: PeerKey): boolean;
-  /** The key must be allowed. */
+  /** The peer with this key. Call only for a key that passes `isAllowed`. */
   peerOf(key: PeerKey): Peer;
-  connected(peer: Peer, parts: Session): void;
+  connected(peer: Peer, session: Session): void;
   rejected(notice: ConnectionRejection): void;
 }
 
@@ -41,7 +62,7 @@ interface InboundHandshake {
 const CLOSE_TIMEOUT_MS = 1_000;
 
 class ConnectionAborted extends Error {
-  override readonly name = "Refused";
+  override readonly name = "ConnectionAborted";
 }
 
 /** Closes a connection after sending what is buffered. */
@@ -85,7 +106,7 @@ export class Handshaker {
     this.host = host;
   }
 
-  /** The dialler's side. */
+  /** Runs the handshake as the side that dialled. */
   async initiate(peer: Peer, connection: Connection, signal: AbortSignal): Promise<void> {
     const { signer } = this.host;
     peer.outboundHandshake = connection;
@@ -96,12 +117,8 @@ export class Handshaker {
       const result = signer.verifyHello(remoteHello, connection.remotePeer.toString(), isPeer);
       if (isRejection(result)) return this.reject(connection, consensus, result.code);
       if (result.kind === "rejected") return this.handleRejection(connection, result.code, peer.key);
-      const [content, proof] = await this.exchange(
-        connection,
-        "content",
-        signer.createProof(remoteHello, localHello),
-        signal,
-      );
+      const localProof = signer.createProof(remoteHello, localHello);
+      const [content, proof] = await this.exchange(connection, "content", localProof, signal);
       const rejection = signer.verifyProof(proof, { key: peer.key, remoteHello, localHello });
       if (rejection !== undefined) return this.reject(connection, content, rejection.code);
       if (peer.outboundHandshake !== connection)
@@ -112,14 +129,11 @@ export class Handshaker {
     }
   }
 
-  /** The listener's side. The connection's handshake timeout ends a stalled handshake. */
+  /** Responds to a dialler's hello. If the dialler then stalls, the handshake timeout disconnects it. */
   async onConsensus(stream: Stream, connection: Connection): Promise<void> {
     const { signer } = this.host;
     const consensus = new FrameStream(stream);
-    const remoteHello = await consensus.next(
-      HANDSHAKE_BYTES_MAX,
-      AbortSignal.timeout(this.host.limits.handshakeMs),
-    );
+    const remoteHello = await this.readFirstFrame(consensus);
     const id = connection.remotePeer.toString();
     const result = signer.verifyHello(remoteHello, id, (key) => this.host.isAllowed(key));
     if (isRejection(result)) return this.reject(connection, consensus, result.code);
@@ -143,7 +157,7 @@ export class Handshaker {
 
   async onContent(stream: Stream, connection: Connection): Promise<void> {
     const content = new FrameStream(stream);
-    const proof = await content.next(HANDSHAKE_BYTES_MAX, AbortSignal.timeout(this.host.limits.handshakeMs));
+    const proof = await this.readFirstFrame(content);
     const inbound = this.inbound.get(connection);
     if (inbound === undefined) return this.reject(connection, content, "HELLO_MALFORMED");
     const { peer, hello, remoteHello, localHello, consensus } = inbound;
@@ -154,6 +168,10 @@ export class Handshaker {
     peer.inboundHandshake = undefined;
     content.write(this.host.signer.createProof(remoteHello, localHello));
     this.host.connected(peer, { connection, hello, streams: { consensus, content } });
+  }
+
+  private readFirstFrame(stream: FrameStream): Promise<Uint8Array> {
+    return stream.next(HANDSHAKE_BYTES_MAX, AbortSignal.timeout(this.host.limits.handshakeMs));
   }
 
   private mayConnect(peer: Peer, hello: Hello): boolean {
@@ -167,11 +185,11 @@ export class Handshaker {
   private async exchange(
     connection: Connection,
     channel: Channel,
-    localHello: Uint8Array,
+    frame: Uint8Array,
     signal: AbortSignal,
   ): Promise<readonly [FrameStream, Uint8Array]> {
     const stream = new FrameStream(await connection.newStream([protocolOf(channel)], { signal }));
-    stream.write(localHello);
+    stream.write(frame);
     return [stream, await stream.next(HANDSHAKE_BYTES_MAX, signal)];
   }
 
@@ -188,5 +206,164 @@ export class Handshaker {
       this.host.rejected({ code, by: "them", address: connection.remoteAddr.toString(), key });
     }
     await closeGracefully(connection);
+  }
+}
+
+/**
+ * N-51: the handshake messages. libp2p authenticates the node key, and a signed "hello" message binds a
+ * validator key to it. The signature covers both node ids, so a hello cannot be replayed to a third node or
+ * to its sender. Each side then signs both hellos (the "proof"), which an attacker with a stolen node key and
+ * recorded hellos cannot do.
+ */
+const PROTOCOL_VERSION = 1;
+
+const CHAIN_ID_BYTES_MAX = 255;
+
+const helloSchema = tuple({
+  chainId: text(1, CHAIN_ID_BYTES_MAX),
+  version: integer(0, 0xffff),
+  key: validatorKey,
+  /** Random for each start, so a new session shows that the peer has restarted. */
+  session: u64,
+  /** Increases with each hello of a session, to order them. */
+  number: integer(0, Number.MAX_SAFE_INTEGER),
+  signature: binary(SIGNATURE_BYTES),
+});
+export type Hello = ValueOf<typeof helloSchema>;
+
+const WIRE_CODES: readonly RejectionCode[] = [
+  "WRONG_CHAIN",
+  "WRONG_VERSION",
+  "UNKNOWN_KEY",
+  "BAD_SIGNATURE",
+  "OWN_KEY",
+  "HELLO_MALFORMED",
+  "HELLO_LATE",
+  "DUPLICATE",
+];
+
+/** The first frame in each direction: a hello on the consensus stream, a proof on the content stream. */
+const handshakeMessage = variant({
+  hello: [1, { hello: helloSchema }],
+  /** `code` is an index into `WIRE_CODES`. */
+  rejection: [2, { code: integer(0, WIRE_CODES.length - 1) }],
+  proof: [3, { signature: binary(SIGNATURE_BYTES) }],
+});
+
+export const HANDSHAKE_BYTES_MAX: number = handshakeMessage.maxBytes;
+
+export interface HandshakeSignerOptions {
+  readonly chainId: string;
+  readonly hasher: Hasher;
+  readonly verifier: SignatureVerifier;
+  /** Signs with the validator key. */
+  readonly signer: Signer;
+  /** This node's libp2p peer id. */
+  readonly nodeId: string;
+  readonly session: bigint;
+}
+
+const NO_EPOCH = Epoch.of(0);
+
+function helloDigest(hasher: Hasher, it: Omit<Hello, "signature">, fromId: string, toId: string): Digest {
+  const fields = concatBytes(
+    u32ToBytes(it.version),
+    it.key,
+    u64ToBytes(it.session),
+    u64ToBytes(BigInt(it.number)),
+    lengthPrefixed(fromId),
+    lengthPrefixed(toId),
+  );
+  return domainDigest(hasher, { type: "hello", chainId: it.chainId, epoch: NO_EPOCH }, fields);
+}
+
+/** Every hello is unique, so this digest cannot have been signed in advance. */
+function proofDigest(
+  hasher: Hasher,
+  chainId: string,
+  signerHello: Uint8Array,
+  otherHello: Uint8Array,
+): Digest {
+  const fields = concatBytes(hasher.sha256(signerHello), hasher.sha256(otherHello));
+  return domainDigest(hasher, { type: "hello-answer", chainId, epoch: NO_EPOCH }, fields);
+}
+
+export function encodeRejection(code: RejectionCode): Uint8Array {
+  return encode(handshakeMessage, { kind: "rejection", code: Math.max(0, WIRE_CODES.indexOf(code)) });
+}
+
+/** The remote side's first message: its hello, or its reason for rejecting this node. */
+export type HelloResult =
+  | { readonly kind: "hello"; readonly hello: Hello }
+  | { readonly kind: "rejected"; readonly code: RejectionCode };
+
+interface HelloExchange {
+  /** The key that the remote side claims. */
+  readonly key: PeerKey;
+  readonly remoteHello: Uint8Array;
+  readonly localHello: Uint8Array;
+}
+
+/** Creates and verifies the signed handshake messages. */
+export class HandshakeSigner {
+  private readonly options: HandshakeSignerOptions;
+  private count = 0;
+
+  constructor(options: HandshakeSignerOptions) {
+    this.options = options;
+  }
+
+  createHello(toId: string): Uint8Array {
+    const { chainId, session, signer, hasher, nodeId } = this.options;
+    this.count += 1;
+    const key = signer.publicKey;
+    assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
+    const fields = { chainId, version: PROTOCOL_VERSION, key, session, number: this.count };
+    const signature = signer.sign(helloDigest(hasher, fields, nodeId, toId));
+    return encode(handshakeMessage, { kind: "hello", hello: { ...fields, signature } });
+  }
+
+  /** Proves that this node has the validator key now. The remote hello serves as the challenge. */
+  createProof(remoteHello: Uint8Array, localHello: Uint8Array): Uint8Array {
+    const { hasher, chainId, signer } = this.options;
+    const signature = signer.sign(proofDigest(hasher, chainId, localHello, remoteHello));
+    return encode(handshakeMessage, { kind: "proof", signature });
+  }
+
+  /** Checks that the remote side has the key and has received this node's hello. */
+  verifyProof(
+    bytes: Uint8Array,
+    { key, remoteHello, localHello }: HelloExchange,
+  ): Rejection<RejectionCode> | undefined {
+    const { hasher, chainId, verifier } = this.options;
+    const proof = decode(handshakeMessage, bytes);
+    if (isRejection(proof) || proof.kind !== "proof") return reject("HELLO_MALFORMED");
+    const message = proofDigest(hasher, chainId, remoteHello, localHello);
+    const { signature } = proof;
+    const isValid = verifier.verify({ algorithm: "ed25519", publicKey: key, message, signature });
+    return isValid ? undefined : reject("BAD_SIGNATURE");
+  }
+
+  /** `isKnown` is checked first, so that unknown keys cost no signature verification. */
+  verifyHello(
+    bytes: Uint8Array,
+    fromId: string,
+    isKnown: (key: PeerKey) => boolean,
+  ): HelloResult | Rejection<RejectionCode> {
+    const { chainId, hasher, verifier, signer, nodeId } = this.options;
+    const decoded = decode(handshakeMessage, bytes);
+    if (isRejection(decoded)) return reject("HELLO_MALFORMED");
+    if (decoded.kind === "rejection")
+      return { kind: "rejected", code: WIRE_CODES[decoded.code] ?? "HELLO_MALFORMED" };
+    if (decoded.kind === "proof") return reject("HELLO_MALFORMED");
+    const { hello } = decoded;
+    if (hello.chainId !== chainId) return reject("WRONG_CHAIN");
+    if (hello.version !== PROTOCOL_VERSION) return reject("WRONG_VERSION");
+    if (equalBytes(hello.key, signer.publicKey)) return reject("OWN_KEY");
+    if (!isKnown(hello.key)) return reject("UNKNOWN_KEY");
+    const message = helloDigest(hasher, hello, fromId, nodeId);
+    const { key: publicKey, signature } = hello;
+    const isValid = verifier.verify({ algorithm: "ed25519", publicKey, message, signature });
+    return isValid ? { kind: "hello", hello } : reject("BAD_SIGNATURE");
   }
 }

@@ -2,11 +2,10 @@ import { noise } from "@chainsafe/libp2p-noise";
 import { yamux } from "@chainsafe/libp2p-yamux";
 import { generateKeyPairFromSeed } from "@libp2p/crypto/keys";
 import { identify } from "@libp2p/identify";
-import type { Libp2p } from "@libp2p/interface";
+import type { ConnectionProtector, Libp2p, MessageStream, Stream } from "@libp2p/interface";
 import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { createLibp2p } from "libp2p";
-import { joinWrites } from "./libp2p-tuning.ts";
 import type { TransportLimits } from "./transport.ts";
 
 export interface Libp2pNodeOptions {
@@ -19,7 +18,7 @@ export interface Libp2pNodeOptions {
   readonly limits: TransportLimits;
 }
 
-/** Two channels, identify and ping, plus spare capacity for streams that are closing. */
+/** Streams besides requests: two channels, identify, ping, and spares for streams that are closing. */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
 /** Long enough that a node that is busy for a few seconds is not disconnected. */
@@ -49,7 +48,7 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
         maxOutboundStreams: streamsMax,
         streamOptions: {
           maxStreamWindowSize: limits.windowBytesMax,
-          // N-53: only a sender that ignores the window fills this buffer, and loses its stream.
+          // N-53: only a sender that ignores flow control can overflow this buffer, which resets its stream.
           maxReadBufferLength: 2 * limits.windowBytesMax,
         },
       }),
@@ -75,4 +74,63 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
     // Responds to identify but never initiates it. Peers are identified by the handshake (N-51).
     services: { identify: identify({ runOnConnectionOpen: false }), ping: ping() },
   });
+}
+
+// Workarounds for two behaviours of noise and yamux that double the cost of a small frame. Both patch public
+// methods, and do nothing if a later library version removes the method.
+
+/** A message as noise passes it to the socket: length, ciphertext and tag. */
+interface MessageParts extends Iterable<Uint8Array> {
+  subarray(): Uint8Array;
+}
+
+interface SocketStream {
+  sendData(data: Iterable<Uint8Array>): unknown;
+}
+
+function isSocketStream(stream: object): stream is SocketStream {
+  return "sendData" in stream && typeof stream.sendData === "function";
+}
+
+/** Joins the parts into one write. With TCP_NODELAY, each part would be a separate system call and packet. */
+function joinParts(stream: MessageStream): void {
+  if (!isSocketStream(stream)) return;
+  const sendData = stream.sendData.bind(stream);
+  stream.sendData = (data: MessageParts) => sendData([data.subarray()]);
+}
+
+/** Applies `joinParts` to each new connection, using libp2p's "protector" purely as a hook. */
+export function joinWrites(): ConnectionProtector {
+  return {
+    protect: (connection) => {
+      joinParts(connection);
+      return Promise.resolve(connection);
+    },
+  };
+}
+
+/** A quarter of a stream's initial window. */
+const UPDATE_BYTES = 64 * 1_024;
+
+interface WindowedStream {
+  sendWindowUpdate(): void;
+}
+
+function isWindowed(stream: object): stream is WindowedStream {
+  return "sendWindowUpdate" in stream && typeof stream.sendWindowUpdate === "function";
+}
+
+/**
+ * Yamux sends a window update after every frame, which doubles the packet count. One update per quarter
+ * window is enough to keep the sender going.
+ */
+export function batchWindowUpdates(stream: Stream, bytesIn: () => number): void {
+  if (!isWindowed(stream)) return;
+  const sendWindowUpdate = stream.sendWindowUpdate.bind(stream);
+  let acknowledged = bytesIn();
+  stream.sendWindowUpdate = () => {
+    if (bytesIn() - acknowledged < UPDATE_BYTES) return;
+    acknowledged = bytesIn();
+    sendWindowUpdate();
+  };
 }

@@ -13,11 +13,17 @@ import {
 } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
 import { hostOf } from "./addresses.ts";
-import { abortConnection, closeGracefully, type HandshakeHost, Handshaker, protocolOf } from "./handshake.ts";
-import { HandshakeSigner } from "./handshake-messages.ts";
+import {
+  abortConnection,
+  closeGracefully,
+  type HandshakeHost,
+  Handshaker,
+  HandshakeSigner,
+  protocolOf,
+} from "./handshake.ts";
 import { createNode, type Libp2pNodeOptions } from "./libp2p-node.ts";
 import { Dialler, Link, Peer, type Session } from "./peer.ts";
-import { Requests, requestProtocolOf } from "./requests.ts";
+import { type Requester, Requests, requestProtocolOf } from "./requests.ts";
 import {
   CHANNELS,
   type Channel,
@@ -26,6 +32,7 @@ import {
   DEFAULT_LIMITS,
   type PeerAddress,
   type PeerStatus,
+  type RejectionCode,
   type Transport,
   type TransportHandlers,
   type TransportLimits,
@@ -46,7 +53,7 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly isBarred?: (address: string) => boolean;
   /** N-56: whether to reject this key, even as a follower. */
   readonly isBanned?: (key: PeerKey) => boolean;
-  /** N-65: how many peers may connect without being admitted. Defaults to 0. */
+  /** N-65: how many peers that were not passed to `admit` may connect as followers. Defaults to 0. */
   readonly followersMax?: number;
   readonly limits?: Partial<TransportLimits>;
 }
@@ -76,7 +83,7 @@ export class Libp2pTransport implements Transport {
     this.ownKey = key;
     this.limits = { ...DEFAULT_LIMITS, ...options.limits };
     checkLimits(this.limits);
-    this.rejections = new RejectionLog(options.onRejection, options.onEveryRejection ?? (() => undefined));
+    this.rejections = new RejectionLog(options);
     this.dialler = new Dialler(key, this.limits, (peer) => this.connect(peer));
   }
 
@@ -120,11 +127,11 @@ export class Libp2pTransport implements Transport {
       this.disconnect(peer);
     }
     for (const [name, { key, addresses }] of wanted) {
-      const untrack = this.byKey.get(name);
-      if (untrack !== undefined) {
-        untrack.addresses = addresses;
-        if (untrack.isFollower) this.dialler.add(untrack);
-        untrack.isFollower = false;
+      const known = this.byKey.get(name);
+      if (known !== undefined) {
+        known.addresses = addresses;
+        if (known.isFollower) this.dialler.add(known);
+        known.isFollower = false;
         continue;
       }
       const peer = new Peer(key, addresses, this.limits.queueBytesMax);
@@ -155,14 +162,14 @@ export class Libp2pTransport implements Transport {
   }
 
   pause(peer: PeerKey, channel: Channel): void {
-    const untrack = this.byKey.get(bytesToKey(peer));
-    untrack?.paused.add(channel);
-    untrack?.link?.session.streams[channel].pause();
+    const known = this.byKey.get(bytesToKey(peer));
+    known?.paused.add(channel);
+    known?.link?.session.streams[channel].pause();
   }
 
   resume(peer: PeerKey, channel: Channel): void {
-    const untrack = this.byKey.get(bytesToKey(peer));
-    if (untrack?.paused.delete(channel) === true) untrack.link?.session.streams[channel].resume();
+    const known = this.byKey.get(bytesToKey(peer));
+    if (known?.paused.delete(channel) === true) known.link?.session.streams[channel].resume();
   }
 
   async close(): Promise<void> {
@@ -196,7 +203,7 @@ export class Libp2pTransport implements Transport {
       isAllowed: (key) =>
         this.byKey.has(bytesToKey(key)) || (this.hasFollowerCapacity && !this.isBanned(key)),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),
-      connected: (peer, parts) => this.up(peer, parts),
+      connected: (peer, established) => this.up(peer, established),
       rejected: (notice) => this.rejections.report(notice),
     };
   }
@@ -231,28 +238,21 @@ export class Libp2pTransport implements Transport {
           .call(handshaker, stream, connection)
           .catch((error: unknown) => abortConnection(connection, reasonOf(error)));
     };
-    // Two, because a stream counts until both sides have closed it.
+    // Two per channel, because an old stream counts towards the limit until both sides have closed it.
     const channelLimits = { maxInboundStreams: 2, maxOutboundStreams: 2 };
     await node.handle(protocolOf("consensus"), abortOnError(handshaker.onConsensus), channelLimits);
     await node.handle(protocolOf("content"), abortOnError(handshaker.onContent), channelLimits);
-    const requestStreamsMax = 2 * this.limits.requestsMax;
-    for (const name of this.options.requests) {
-      await node.handle(
-        requestProtocolOf(name),
-        (stream, connection) => requests.serve(name, stream, connection),
-        {
-          maxInboundStreams: requestStreamsMax,
-          maxOutboundStreams: requestStreamsMax,
-        },
-      );
-    }
+    const streamsMax = 2 * this.limits.requestsMax;
+    const requestLimits = { maxInboundStreams: streamsMax, maxOutboundStreams: streamsMax };
+    for (const name of this.options.requests)
+      await node.handle(requestProtocolOf(name), requests.serve.bind(requests, name), requestLimits);
   }
 
   private async connect(peer: Peer): Promise<void> {
     const node = must(this.node, "a started libp2p node");
     const handshaker = must(this.handshaker, "a started libp2p node");
     for (const address of peer.addresses) {
-      const connection = await this.dial(node, address);
+      const connection = await this.dial(node, address).catch(() => undefined);
       if (connection === undefined) continue;
       // N-55: never start a handshake while a connection is established or about to be.
       if (peer.link !== undefined || peer.inboundHandshake !== undefined) return closeGracefully(connection);
@@ -264,36 +264,32 @@ export class Libp2pTransport implements Transport {
     }
   }
 
-  private async dial(node: Libp2p, address: string): Promise<Connection | undefined> {
-    try {
-      return await node.dial(multiaddr(address), {
-        signal: AbortSignal.timeout(this.limits.dialMs),
-        force: true,
-      });
-    } catch {
-      return undefined;
-    }
+  private async dial(node: Libp2p, address: string): Promise<Connection> {
+    return await node.dial(multiaddr(address), {
+      signal: AbortSignal.timeout(this.limits.dialMs),
+      force: true,
+    });
   }
 
   private onOpen(connection: Connection): void {
     if (this.unauthenticated.size >= this.limits.unauthenticatedMax && connection.direction === "inbound") {
       const inbound = [...this.unauthenticated.keys()].filter((it) => it.direction === "inbound");
       const evicted = chooseEviction([...inbound, connection], (it) => hostOf(it.remoteAddr.toString()));
-      this.rejections.report({
-        code: "TOO_MANY_UNAUTHENTICATED",
-        by: "us",
-        address: evicted.remoteAddr.toString(),
-      });
+      this.reportRejection(evicted, "TOO_MANY_UNAUTHENTICATED");
       this.untrack(evicted);
       abortConnection(evicted, "too many unauthenticated connections");
       if (evicted === connection) return;
     }
     const timer = setTimeout(() => {
       this.unauthenticated.delete(connection);
-      this.rejections.report({ code: "HELLO_LATE", by: "us", address: connection.remoteAddr.toString() });
+      this.reportRejection(connection, "HELLO_LATE");
       abortConnection(connection, "handshake timed out");
     }, this.limits.handshakeMs);
     this.unauthenticated.set(connection, timer);
+  }
+
+  private reportRejection({ remoteAddr }: Connection, code: RejectionCode): void {
+    this.rejections.report({ code, by: "us", address: remoteAddr.toString() });
   }
 
   private untrack(connection: Connection): void {
@@ -312,17 +308,16 @@ export class Libp2pTransport implements Transport {
     }
   }
 
-  /** N-53: libp2p would keep a record of every past peer for hours. */
+  /** N-53: deletes libp2p's record of a disconnected peer, which it would otherwise keep for hours. */
   private forget(id: PeerId): void {
     const { node } = this;
     if (node === undefined || this.isClosed || node.getConnections(id).length > 0) return;
-    node.peerStore.delete(id).catch(() => {
-      // There was no record.
-    });
+    // Fails if there is no record.
+    node.peerStore.delete(id).catch(() => undefined);
   }
 
-  private up(peer: Peer, parts: Session): void {
-    const { connection } = parts;
+  private up(peer: Peer, session: Session): void {
+    const { connection } = session;
     if (this.isClosed || this.byKey.get(bytesToKey(peer.key)) !== peer || connection.status !== "open") {
       abortConnection(connection, "the peer or the transport is gone");
       return;
@@ -330,7 +325,7 @@ export class Libp2pTransport implements Transport {
     if (peer.link !== undefined) this.down(peer, peer.link);
     this.untrack(connection);
     this.established.set(connection, peer);
-    const link = new Link(parts, peer.queue);
+    const link = new Link(session, peer.queue);
     peer.link = link;
     this.rejections.forget(peer.key);
     this.handlers?.peerUp(peer.key);
@@ -377,10 +372,8 @@ export class Libp2pTransport implements Transport {
   }
 
   private disconnect(peer: Peer): void {
-    if (peer.outboundHandshake !== undefined)
-      abortConnection(peer.outboundHandshake, "the peer is no longer admitted");
-    if (peer.inboundHandshake !== undefined)
-      abortConnection(peer.inboundHandshake, "the peer is no longer admitted");
+    for (const connection of [peer.outboundHandshake, peer.inboundHandshake])
+      if (connection !== undefined) abortConnection(connection, "the peer is no longer admitted");
     if (peer.link === undefined) return;
     this.closeLink(peer, peer.link);
     queueMicrotask(() => {
@@ -388,7 +381,7 @@ export class Libp2pTransport implements Transport {
     });
   }
 
-  private requesterOf(connection: Connection): { readonly key: PeerKey; readonly link: Link } | undefined {
+  private requesterOf(connection: Connection): Requester | undefined {
     const peer = this.established.get(connection);
     return peer?.link === undefined ? undefined : { key: peer.key, link: peer.link };
   }
@@ -402,19 +395,16 @@ const LOGGED_MAX = 1_024;
 const LOG_INTERVAL_MS = 600_000;
 
 /** N-51: throttles the logging of repeated rejections, so that a retrying peer cannot flood the log. */
-export class RejectionLog {
+class RejectionLog {
   private readonly loggedAt = new Map<string, number>();
-  private readonly log: (report: ConnectionRejection) => void;
-  private readonly observe: (report: ConnectionRejection) => void;
+  private readonly listeners: Pick<Libp2pTransportOptions, "onRejection" | "onEveryRejection">;
 
-  /** `log` is throttled, and `observe` is called for every rejection. */
-  constructor(log: (report: ConnectionRejection) => void, observe: (report: ConnectionRejection) => void) {
-    this.log = log;
-    this.observe = observe;
+  constructor(listeners: RejectionLog["listeners"]) {
+    this.listeners = listeners;
   }
 
   report(report: ConnectionRejection): void {
-    this.observe(report);
+    this.listeners.onEveryRejection?.(report);
     const source = report.key === undefined ? hostOf(report.address) : bytesToHex(report.key);
     const name = `${report.by} ${report.code} ${source}`;
     const now = performance.now();
@@ -422,7 +412,7 @@ export class RejectionLog {
     if (loggedAt !== undefined && now - loggedAt < LOG_INTERVAL_MS) return;
     if (this.loggedAt.size >= LOGGED_MAX) this.loggedAt.clear();
     this.loggedAt.set(name, now);
-    this.log(report);
+    this.listeners.onRejection(report);
   }
 
   /** Call when a peer connects, so that its next rejection is logged. */
@@ -432,7 +422,7 @@ export class RejectionLog {
   }
 }
 
-/** N-53: picks the newest connection of the busiest host, so a flood displaces only itself. */
+/** N-53: picks the newest connection of the host that has the most, so a flood evicts only itself. */
 export function chooseEviction<T>(all: readonly T[], getHost: (one: T) => string): T {
   const [first, ...others] = Map.groupBy(all, getHost).values();
   const largest = others.reduce((a, b) => (b.length > a.length ? b : a), must(first, "at least one host"));

@@ -15,7 +15,7 @@ import type { ConnectionRejection, PeerAddress, PeerStatus, Transport } from "./
 
 export interface PeerManagerOptions {
   readonly transport: Pick<Transport, "admit" | "peers">;
-  /** Hexadecimal keys and hosts that only the operator can ban. */
+  /** Keys (in hex) and hosts that are never banned automatically. The operator can still ban them. */
   readonly allowed: readonly Offender[];
   /** Bans carried over from before an in-place restart. */
   readonly bans: readonly Ban[];
@@ -78,7 +78,7 @@ export class PeerManager {
     const isVoter = this.options.committee()?.indexOf(from) !== undefined;
     // A validator is rate limited (N-57) but never penalised for load, because its votes are needed.
     if (fault === "FLOOD" && isVoter) return;
-    // N-65: a follower's key costs nothing, so penalise its host, unless an admitted peer shares it.
+    // N-65: a follower can change keys freely, so penalise its host, unless an admitted peer shares it.
     const host = this.hostOfFollower(from);
     const blamesHost = host !== undefined && !this.hostsAdmittedPeer(host);
     this.scores.penalise(blamesHost ? host : bytesToHex(from), fault);
@@ -141,7 +141,7 @@ export class PeerManager {
     this.apply();
   }
 
-  /** Undefined if the key is admitted or not connected. */
+  /** The host of a connected follower. Undefined if the key is admitted or not connected. */
   private hostOfFollower(key: PeerKey): Offender | undefined {
     if (this.trusted.has(bytesToHex(key))) return undefined;
     const connected = this.options.transport.peers.find((it) => equalBytes(it.key, key));
@@ -167,7 +167,7 @@ export class PeerManager {
     return false;
   }
 
-  /** An attacker that shares a validator's host or NAT must not be able to get that host banned. */
+  /** Such a host is never banned, or an attacker behind the same NAT could get a validator banned. */
   private hostsAdmittedPeer(host: string): boolean {
     const connected = this.options.transport.peers.filter(({ key }) => this.trusted.has(bytesToHex(key)));
     const addresses = [...this.admitted.flatMap((it) => it.addresses), ...connected.map((it) => it.address)];

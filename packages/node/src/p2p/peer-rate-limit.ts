@@ -36,7 +36,6 @@ export class PeerRateLimiter {
     this.options = options;
   }
 
-  /** The number of tracked peers. */
   get size(): number {
     return this.buckets.size;
   }
@@ -63,8 +62,8 @@ export class PeerRateLimiter {
 
   private bucketOf(peer: PeerKey, now: number): Bucket {
     const name = bytesToKey(peer);
-    const size = this.buckets.get(name);
-    if (size !== undefined) return size;
+    const known = this.buckets.get(name);
+    if (known !== undefined) return known;
     this.dropFullBuckets(now);
     const bucket = { tokens: BURST_FRAMES, updatedAt: now, timer: undefined };
     this.buckets.set(name, bucket);

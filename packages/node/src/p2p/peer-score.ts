@@ -32,7 +32,7 @@ const BAN_HISTORY_MS = 24 * 3_600_000;
 /** Bounds memory, because an attacker can have many hosts and any number of keys. */
 const RECORDS_MAX = 4_096;
 
-/** A hexadecimal validator key, or a host. */
+/** What a score or ban applies to: a validator key in hex, or a host. */
 export type Offender = string;
 
 export function isKey(target: Offender): boolean {

@@ -2,7 +2,7 @@ import type { Connection } from "@libp2p/interface";
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey, compareBytes } from "@touchmark/core";
 import type { FrameStream } from "./frame-stream.ts";
-import type { Hello } from "./handshake-messages.ts";
+import type { Hello } from "./handshake.ts";
 import { FrameChunker, SendQueue } from "./send-queue.ts";
 import type { Channel, PeerStatus, TransportLimits } from "./transport.ts";
 
@@ -55,7 +55,7 @@ export class Link {
 /** An admitted peer, connected or not, or a connected follower. */
 export class Peer {
   readonly key: PeerKey;
-  /** N-65: neither a member nor configured. It is never dialled, and is forgotten when it disconnects. */
+  /** N-65: neither a member nor a configured peer. Never dialled, and forgotten when it disconnects. */
   isFollower = false;
   readonly queue: SendQueue;
   readonly paused = new Set<Channel>();
@@ -73,7 +73,7 @@ export class Peer {
   }
 }
 
-/** Extra redial intervals that the larger key waits, so that both sides rarely dial at once. */
+/** The node with the larger key waits this many extra redial intervals, so that both rarely dial at once. */
 const LARGER_KEY_DELAY = 4;
 /** A connection that lasted this long resets the backoff. */
 const STABLE_MS = 10_000;
@@ -100,9 +100,8 @@ export class Dialler {
 
   /** Keeps dialling the peer until `forget`. */
   add(peer: Peer): void {
-    const isFirst = compareBytes(this.ownKey, peer.key) < 0;
     this.attempts.set(bytesToKey(peer.key), { failures: 0, timer: undefined });
-    this.schedule(peer, isFirst ? 0 : LARGER_KEY_DELAY * this.limits.redialMs);
+    this.schedule(peer, 0);
   }
 
   forget(peer: Peer): void {
@@ -115,8 +114,7 @@ export class Dialler {
     const attempt = this.attempts.get(bytesToKey(peer.key));
     if (attempt === undefined) return;
     if (ageMs >= STABLE_MS) attempt.failures = 0;
-    this.schedule(peer, this.wait(peer, attempt));
-    attempt.failures += 1;
+    this.backOff(peer, attempt);
   }
 
   close(): void {
@@ -125,18 +123,18 @@ export class Dialler {
     this.attempts.clear();
   }
 
-  private wait(peer: Peer, { failures }: Attempt): number {
+  private backOff(peer: Peer, attempt: Attempt): void {
     const { redialMs, redialMsMax } = this.limits;
-    const isFirst = compareBytes(this.ownKey, peer.key) < 0;
-    const wait = Math.min(redialMsMax, redialMs * 2 ** Math.min(failures, 16));
-    return isFirst ? wait : wait + LARGER_KEY_DELAY * redialMs;
+    this.schedule(peer, Math.min(redialMsMax, redialMs * 2 ** Math.min(attempt.failures, 16)));
+    attempt.failures += 1;
   }
 
   private schedule(peer: Peer, ms: number): void {
     const attempt = this.attempts.get(bytesToKey(peer.key));
     if (attempt === undefined || this.isClosed) return;
     clearTimeout(attempt.timer);
-    attempt.timer = setTimeout(() => this.dial(peer, attempt), ms);
+    const extraMs = compareBytes(this.ownKey, peer.key) < 0 ? 0 : LARGER_KEY_DELAY * this.limits.redialMs;
+    attempt.timer = setTimeout(() => this.dial(peer, attempt), ms + extraMs);
   }
 
   private dial(peer: Peer, attempt: Attempt): void {
@@ -144,8 +142,7 @@ export class Dialler {
     const retry = () => {
       // In the meantime, the peer may have been removed or may have dialled this node.
       if (peer.link !== undefined || this.attempts.get(bytesToKey(peer.key)) !== attempt) return;
-      this.schedule(peer, this.wait(peer, attempt));
-      attempt.failures += 1;
+      this.backOff(peer, attempt);
     };
     this.connect(peer).then(retry, retry);
   }

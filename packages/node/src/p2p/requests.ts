@@ -7,11 +7,7 @@ import type { Link } from "./peer.ts";
 import type { TransportHandlers, TransportLimits } from "./transport.ts";
 
 /** N-54: the first byte of a response. */
-const RESPONSE_STATUS: Readonly<Record<"ok" | "busy" | "failed", number>> = {
-  ok: 0,
-  busy: 1,
-  failed: 2,
-};
+const RESPONSE_STATUS = { ok: 0, busy: 1, failed: 2 } as const;
 
 /** The libp2p protocol name of a request. */
 export function requestProtocolOf(name: string): string {
@@ -30,11 +26,7 @@ export class Requests {
   /** Undefined for a connection that has not completed the handshake. Its requests are not read. */
   private readonly requesterOf: (connection: Connection) => Requester | undefined;
 
-  constructor(
-    limits: TransportLimits,
-    handlers: TransportHandlers,
-    requesterOf: (connection: Connection) => Requester | undefined,
-  ) {
+  constructor(limits: TransportLimits, handlers: TransportHandlers, requesterOf: Requests["requesterOf"]) {
     this.limits = limits;
     this.handlers = handlers;
     this.requesterOf = requesterOf;

@@ -1,5 +1,5 @@
-import { assert } from "@touchmark/core";
-import { FRAME_HEADER_BYTES, frameHeader, joinFrames } from "./frames.ts";
+import { assert, packList, u32ToBytes } from "@touchmark/core";
+import { FRAME_HEADER_BYTES } from "./frames.ts";
 import type { Channel } from "./transport.ts";
 
 /** A queue with amortised constant-time removal. */
@@ -49,7 +49,8 @@ export class SendQueue {
     content: new Fifo(),
   };
   private readonly weights: Record<Channel, number> = { consensus: 0, content: 0 };
-  private droppedFrames = 0;
+  /** The number of content frames dropped. */
+  dropped = 0;
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax + FRAME_OVERHEAD_BYTES;
@@ -59,18 +60,13 @@ export class SendQueue {
     return this.weights.consensus + this.weights.content;
   }
 
-  /** The number of content frames dropped. */
-  get dropped(): number {
-    return this.droppedFrames;
-  }
-
   push(channel: Channel, bytes: Uint8Array): boolean {
     assert(bytes.length > 0, "N-50: a frame must not be empty");
     const weight = bytes.length + FRAME_OVERHEAD_BYTES;
     if (this.weights.consensus + weight > this.bytesMax) return false;
     while (this.weight + weight > this.bytesMax) {
       this.take("content");
-      this.droppedFrames += 1;
+      this.dropped += 1;
     }
     this.frames[channel].push(bytes);
     this.weights[channel] += weight;
@@ -88,7 +84,7 @@ export class SendQueue {
   }
 
   clear(): void {
-    this.droppedFrames = 0;
+    this.dropped = 0;
     for (const channel of ["consensus", "content"] as const) {
       this.frames[channel].clear();
       this.weights[channel] = 0;
@@ -96,7 +92,7 @@ export class SendQueue {
   }
 }
 
-/** Maximum bytes per write. Written data can no longer be dropped, and this is a stream's initial window. */
+/** Maximum bytes per write: one stream window. The rest stays in the queue, where it can still be dropped. */
 const CHUNK_BYTES = 256 * 1_024;
 
 /**
@@ -134,11 +130,11 @@ export class FrameChunker {
       this.framesOut += 1;
       if (bytes > CHUNK_BYTES) {
         this.rest = frame;
-        return frameHeader(frame.length);
+        return u32ToBytes(frame.length);
       }
       frames.push(frame);
     }
-    return frames.length === 0 ? undefined : joinFrames(frames);
+    return frames.length === 0 ? undefined : packList(frames);
   }
 
   private slice(rest: Uint8Array): Uint8Array {

@@ -21,7 +21,7 @@ export interface Transport {
   send(to: PeerKey, channel: Channel, bytes: Uint8Array): boolean;
   /** N-54: sends a request to a connected peer. Rejects with a `NodeError` on failure. */
   request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
-  /** Sets the peers to accept and dial, and disconnects the others. The own key is ignored. */
+  /** Sets the peers to accept and dial, and disconnects the others. This node's own key is ignored. */
   admit(peers: readonly PeerAddress[]): void;
   /** S-1: stops reading a peer's channel until `resume`, even across reconnections. */
   pause(peer: PeerKey, channel: Channel): void;
@@ -38,7 +38,7 @@ export const CHANNELS: readonly Channel[] = ["consensus", "content"];
 
 export interface PeerAddress {
   readonly key: PeerKey;
-  /** Multiaddrs. A `/p2p/` suffix pins the node key. If there are none, the peer must dial. */
+  /** Multiaddrs to dial, if any. With a `/p2p/` suffix, the remote node must have that node key. */
   readonly addresses: readonly string[];
 }
 
@@ -56,7 +56,7 @@ export interface PeerStatus {
   readonly direction: "inbound" | "outbound";
   /** When the connection was established, in milliseconds since the Unix epoch. */
   readonly since: number;
-  /** The counters cover the current connection. */
+  /** This counter and the next three start at zero with each connection. */
   readonly bytesIn: number;
   readonly bytesOut: number;
   readonly framesIn: number;

@@ -58,19 +58,19 @@ export interface ErrorOrigin {
 
 /** A `NodeError` as plain data, because structured cloning drops custom properties of errors. */
 export interface SerializedError extends ErrorOrigin {
-  readonly what: string | undefined;
+  readonly detail: string | undefined;
   /** The stack trace in the thread that threw. */
   readonly cause: string;
 }
 
 export function serializeError(error: unknown, origin: ErrorOrigin): SerializedError {
   const cause = error instanceof Error ? `${error.stack}` : String(error);
-  if (error instanceof NodeError) return { code: error.code, at: error.at, what: error.detail, cause };
-  return { ...origin, what: undefined, cause };
+  if (error instanceof NodeError) return { code: error.code, at: error.at, detail: error.detail, cause };
+  return { ...origin, detail: undefined, cause };
 }
 
-export function deserializeError({ code, at, what, cause }: SerializedError): NodeError {
-  return new NodeError(code, what === undefined ? { at, cause } : { at, detail: what, cause });
+export function deserializeError({ code, ...details }: SerializedError): NodeError {
+  return new NodeError(code, details);
 }
 
 export interface RpcOptions<Local extends Methods<Local>> {

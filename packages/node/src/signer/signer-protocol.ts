@@ -35,9 +35,7 @@ const WORDS = 2;
 /** The result of a signing request. */
 export const OUTCOME = { none: 0, signed: 1, refused: 2, disconnected: 3 } as const;
 
-/**
- * N-102: Shared memory through which the worker thread hands one response to the blocked consensus thread.
- */
+/** N-102: Shared memory in which the worker thread passes a response to the blocked consensus thread. */
 export class ResponseBuffer {
   readonly buffer: SharedArrayBuffer;
   private readonly words: Int32Array;

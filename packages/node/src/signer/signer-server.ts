@@ -106,9 +106,7 @@ function isListening(path: string): Promise<boolean> {
 }
 
 export interface RunSignerOptions {
-  /**
-   * The signer's directory, with `validator_key.json`, the signing state `signed`, and by default the socket.
-   */
+  /** The signer's directory: `validator_key.json`, the state file `signed`, and by default the socket. */
   readonly home: string;
   readonly isNew: boolean;
   /** A socket path that the signer's group can also open, for a node that runs as another user. */

@@ -140,9 +140,7 @@ export class SigningState {
   private readonly slotsMax: number;
   private readonly persisted = new Map<string, Entry>();
   private readonly pending = new Map<string, Pending>();
-  /**
-   * For each message type, the latest slot that has been forgotten. Slots up to it can no longer be signed.
-   */
+  /** For each message type, the latest forgotten slot. Slots up to it can no longer be signed. */
   private readonly evictedUpTo = new Map<string, readonly number[]>();
   private readonly views = new Map<number, number>();
   private chainId: string | undefined;
@@ -172,9 +170,7 @@ export class SigningState {
     await this.file.close();
   }
 
-  /**
-   * Reserves the payload's slot under the request number, or returns the reason why it must not be signed.
-   */
+  /** Reserves the payload's slot under the request number, or returns why it must not be signed. */
   reserve(
     { chainId, slot }: SigningPayload,
     digest: Uint8Array,

@@ -25,7 +25,7 @@ const SLAB_BYTES = 16 * 1_024;
 export class EntryCache {
   private readonly ring: Uint8Array;
   private readonly hashes: Uint32Array;
-  /** The position of each entry, counted from 1. Zero means empty, so unused memory is never touched. */
+  /** Each entry's position, from 1. Zero means empty, so the table needs no initialisation. */
   private readonly starts: Float64Array;
   private readonly mask: number;
   private end = 1;
@@ -69,7 +69,7 @@ export class EntryCache {
     this.starts[slot] = this.append(key, value);
   }
 
-  /** Applies a write to a cached entry. Other entries are not added, because most are never read. */
+  /** Updates the entry only if it is already cached, because most written entries are never read. */
   update(key: Uint8Array, value: Uint8Array | undefined): void {
     const slot = this.find(key, hashOf(key));
     if (slot === NOT_FOUND) return;
@@ -121,7 +121,7 @@ export class EntryCache {
   }
 
   private offsetOf(slot: number): number {
-    // Masking is correct beyond 2³², and `%` on such numbers would call into the C library.
+    // Equals the position modulo the ring length, even beyond 2³², where `%` would be much slower.
     return (this.starts[slot] ?? 0) & (this.ring.length - 1);
   }
 

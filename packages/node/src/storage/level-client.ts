@@ -50,6 +50,7 @@ export function levelCodes(error: unknown): readonly string[] {
 }
 
 export function toStoreError(path: string, error: unknown, codes = levelCodes(error)): NodeError {
+  if (error instanceof NodeError) return error;
   const details = { at: path, cause: error };
   if (codes.includes("LEVEL_LOCKED")) return new NodeError("STORE_LOCKED", details);
   if (codes.includes("LEVEL_CORRUPTION")) return new NodeError("STORE_CORRUPT", details);
@@ -64,37 +65,29 @@ export class BlockingLevelClient {
   private readonly path: string;
   private readonly worker: Worker;
   private readonly port: MessagePort;
-  private readonly signal: Int32Array<SharedArrayBuffer>;
+  private readonly signal = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   /** After a failure the stored state is unknown, so all further calls fail. */
   private failure: NodeError | undefined;
   /** The signal's value before the pending request, if there is one. */
   private pendingSignal: number | undefined;
 
-  private constructor(
-    path: string,
-    worker: Worker,
-    { port, signal }: Pick<LevelThreadData, "port" | "signal">,
-  ) {
+  private constructor({ path, sync }: LevelClientOptions) {
+    const { port1, port2: port } = new MessageChannel();
+    const data: LevelThreadData = { path, sync, port, signal: this.signal };
     this.path = path;
-    this.worker = worker;
-    this.port = port;
-    this.signal = signal;
+    this.port = port1;
+    this.worker = startWorker(new URL("./level-worker.ts", import.meta.url), "database", data, [port]);
   }
 
-  static async start({ path, sync }: LevelClientOptions): Promise<BlockingLevelClient> {
-    const { port1, port2 } = new MessageChannel();
-    const signal = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-    const workerData: LevelThreadData = { path, sync, port: port2, signal };
-    const worker = startWorker(new URL("./level-worker.ts", import.meta.url), "database", workerData, [
-      port2,
-    ]);
-    const client = new BlockingLevelClient(path, worker, { port: port1, signal });
+  static async start(options: LevelClientOptions): Promise<BlockingLevelClient> {
+    const client = new BlockingLevelClient(options);
+    const { path, worker } = client;
     try {
       const [opened]: LevelReply[] = await once(worker, "message");
       if (opened?.kind === "failed") throw toStoreError(path, opened.error, opened.codes);
     } catch (error) {
       await client.terminate();
-      throw error instanceof NodeError ? error : toStoreError(path, error);
+      throw toStoreError(path, error);
     }
     // The worker need not keep the process alive, because exiting without `close` loses no data.
     worker.unref();
@@ -128,12 +121,12 @@ export class BlockingLevelClient {
     this.pendingSignal = undefined;
     waitForChange(this.signal, pendingSignal, CALL_TIMEOUT_MS);
     const reply: LevelReply | undefined = receiveMessageOnPort(this.port)?.message;
-    if (reply === undefined)
-      throw this.fail(
-        new NodeError("STORE_IO", { at: this.path, cause: "the database thread did not respond" }),
-      );
-    if (reply.kind === "failed") throw this.fail(toStoreError(this.path, reply.error, reply.codes));
-    return reply;
+    if (reply !== undefined && reply.kind !== "failed") return reply;
+    this.failure =
+      reply === undefined
+        ? new NodeError("STORE_IO", { at: this.path, cause: "the database thread did not respond" })
+        : toStoreError(this.path, reply.error, reply.codes);
+    throw this.failure;
   }
 
   /** Terminates the thread even after a failure. */
@@ -148,11 +141,6 @@ export class BlockingLevelClient {
   private async terminate(): Promise<void> {
     await this.worker.terminate();
     this.port.close();
-  }
-
-  private fail(error: NodeError): NodeError {
-    this.failure = error;
-    return error;
   }
 }
 

@@ -30,7 +30,7 @@ export interface LevelStoreOptions {
 }
 
 const BLOCK_CACHE_BYTES = 8 * 1024 * 1024;
-/** Enough for payments among 300,000 accounts. */
+/** Large enough to hold the state entries that payments among 300,000 accounts read. */
 const ENTRY_CACHE_BYTES = 128 * 1024 * 1024;
 const NUMBER_BYTES = 2;
 const NUMBER_MAX = 0xffff;
@@ -56,7 +56,7 @@ function isStateEntry(key: Uint8Array): boolean {
 }
 
 /** A lower bound for all keys of a keyspace. */
-function firstKeyOf(number: number): Uint8Array {
+export function firstKeyOf(number: number): Uint8Array {
   assert(
     Number.isInteger(number) && number > 0 && number <= NUMBER_MAX,
     "a keyspace number must be between 1 and 65535",
@@ -125,7 +125,7 @@ export class LevelStore implements SnapshotStore {
     }
   }
 
-  /** Returns a consistent view. LevelDB keeps overwritten data until it is released. */
+  /** Returns a view of the store as it is now. LevelDB keeps overwritten data until the view is released. */
   pin(): PinnedReader {
     this.checkUsable();
     const reply = this.client.call({ kind: "pin" });
@@ -160,7 +160,7 @@ export class LevelStore implements SnapshotStore {
     return { entries, next: reply.next };
   }
 
-  /** Atomic. After a failure, the store is unusable until it is reopened. */
+  /** Writes the batch atomically. After a failure, the store is unusable until it is reopened. */
   write(batch: readonly Write[]): void {
     this.checkUsable();
     for (const { key } of batch)

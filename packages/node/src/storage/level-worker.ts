@@ -21,7 +21,7 @@ const NO_END = new Uint8Array();
 const pinned = new Map<number, ReturnType<Database["snapshot"]>>();
 let lastSnapshotId = 0;
 
-/** The batch methods underneath the library's encodings, hooks and events. */
+/** classic-level's internal batch methods, which skip its encodings, hooks and events. */
 interface RawBatch {
   _put(key: Uint8Array, value: Uint8Array): void;
   _del(key: Uint8Array): void;
@@ -64,10 +64,10 @@ interface Continuation {
 let continuation: Continuation | undefined;
 
 async function readPage(db: Database, { from, before, pinned: id }: PageRequest): Promise<Page> {
-  const range = before === undefined ? { gte: from } : { gte: from, lt: before };
   const snapshot = id === undefined ? undefined : pinned.get(id);
-  const read = { ...range, limit: PAGE_ENTRIES };
-  const found = await db.iterator(snapshot === undefined ? read : { ...read, snapshot }).all();
+  const found = await db
+    .iterator({ gte: from, ...(before && { lt: before }), limit: PAGE_ENTRIES, snapshot })
+    .all();
   const packed = pack(found.map(([key, value]) => ({ key, value })));
   const last = found.length < PAGE_ENTRIES ? undefined : found.at(-1)?.[0];
   // The smallest key greater than `last`.
@@ -126,8 +126,7 @@ function failureOf(error: unknown): LevelReply {
 
 /** Handles one request at a time, because the client blocks until the signal changes. */
 async function serve({ path, sync, port, signal }: LevelThreadData): Promise<void> {
-  const db = attachLevel(path);
-  await db.open();
+  const db = await attachLevel(path);
   port.on("message", (request: LevelRequest) => {
     void handle(db, sync, request)
       .catch(failureOf)

@@ -1,8 +1,9 @@
 import { lstatSync, readdirSync } from "node:fs";
-import { open, readdir } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { bytesToHex } from "@touchmark/core";
+import { equalBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
+import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { toStoreError } from "./level-client.ts";
 
@@ -16,7 +17,7 @@ export interface OpenLevelOptions {
   readonly cacheBytes: number;
 }
 
-const LEVEL_OPTIONS = { keyEncoding: "view", valueEncoding: "view", multithreading: true } as const;
+export const LEVEL_OPTIONS = { keyEncoding: "view", valueEncoding: "view", multithreading: true } as const;
 
 /** Sorts before all other keys, so no iteration reaches it. */
 const FORMAT_KEY = Uint8Array.of(0);
@@ -51,18 +52,8 @@ async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Pr
     const [firstKey] = await db.keys({ limit: 1 }).all();
     if (firstKey !== undefined) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
     await db.put(FORMAT_KEY, format, { sync: true });
-  } else if (bytesToHex(found) !== bytesToHex(format)) {
+  } else if (!equalBytes(found, format)) {
     throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
-  }
-}
-
-/** Flushes a directory, so that its entries survive a power failure. */
-export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }
 
@@ -78,11 +69,11 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   try {
     await db.open();
     await checkFormat(db, options);
-    if (isNew) for (const directory of [path, dirname(path)]) await syncDirectory(directory);
+    if (isNew) for (const directory of [path, dirname(path)]) syncPath(directory);
     return db;
   } catch (error) {
     await db.close();
-    throw error instanceof NodeError ? error : toStoreError(path, error);
+    throw toStoreError(path, error);
   }
 }
 
@@ -99,7 +90,14 @@ export function toPlainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Ui
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
-/** An unopened handle on an existing database. The library shares one instance among the threads of a process. */
-export function attachLevel(path: string): Database {
-  return new ClassicLevel(path, { ...LEVEL_OPTIONS, createIfMissing: false });
+/** Opens another handle on an existing database. The threads of a process share one LevelDB instance. */
+export async function attachLevel(path: string): Promise<Database> {
+  const db: Database = new ClassicLevel(path, { ...LEVEL_OPTIONS, createIfMissing: false });
+  try {
+    await db.open();
+    return db;
+  } catch (error) {
+    await db.close();
+    throw toStoreError(path, error);
+  }
 }

@@ -9,7 +9,7 @@ const keyHash = binary(DIGEST_BYTES);
 export const snapshotRequest = variant({
   /** T-11: the chunk that contains this key hash. */
   chunk: [1, { height: Height.schema, at: keyHash }],
-  /** L-13: the list of recent transactions of one height. */
+  /** L-13: the list of the transactions of height `of`, which the state needs to detect replays. */
   list: [2, { height: Height.schema, of: Height.schema }],
   /** The start of each chunk from this key hash on. An untrusted hint that allows parallel downloads. */
   boundaries: [3, { height: Height.schema, from: keyHash }],
@@ -17,7 +17,7 @@ export const snapshotRequest = variant({
 export type SnapshotRequest = ValueOf<typeof snapshotRequest>;
 
 export const BOUNDARIES_MAX = 4_096;
-/** The longest list of recent transactions is longer than the longest chunk. */
+/** Must also fit a list of recent transactions, which can be larger than any state chunk. */
 const CHUNK_BYTES_MAX: number = 8 * SNAPSHOT_CHUNK_BYTES_MAX;
 
 export const snapshotResponse = variant({

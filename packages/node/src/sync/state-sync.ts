@@ -16,7 +16,7 @@ import {
   snapshotResponse,
 } from "./snapshot-protocol.ts";
 
-/** Chunks in flight in total, and lists in flight per peer. A connection allows twice as many requests. */
+/** How many chunks (in total) or lists (per peer) to request at once. Half of a connection's limit. */
 const PREFETCH = 8;
 const RETRY_DELAY_MS = 500;
 /** Preparing a large snapshot takes minutes, but unresponsive peers must not stall the sync forever. */
@@ -27,7 +27,7 @@ export interface StateSyncOptions {
   readonly peers: () => readonly PeerKey[];
   /** Rejects if the peer does not respond in time. */
   readonly request: (peer: PeerKey, body: Uint8Array) => Promise<Uint8Array>;
-  /** Resolves to the rejection code, if any, and to what is needed next, if anything. */
+  /** Resolves to the rejection code, if the chunk is invalid, and to what the import still needs. */
   readonly importChunk: (chunk: ImportChunk) => Promise<{
     readonly rejection: string | undefined;
     readonly needs: ImportNeeds | undefined;
@@ -93,11 +93,12 @@ export class StateSync {
   }
 
   private async fetchChunk(at: Uint8Array): Promise<Download> {
+    const { height } = this;
     // Key hashes are uniformly distributed, so the start of a chunk shows the progress.
     this.options.listener.progress((byteAt(at, 0) * 256 + byteAt(at, 1)) / 65_536);
-    if (!this.hints.some((it) => compareBytes(it, at) > 0)) await this.fetchBoundaries(at);
+    if (!this.hints.some((it) => compareBytes(it, at) > 0))
+      this.hints = (await this.requestAny({ kind: "boundaries", height, from: at }, "boundaries")).at;
     const upcoming = [at, ...this.hints.filter((it) => compareBytes(it, at) > 0)].slice(0, PREFETCH);
-    const { height } = this;
     return this.fetchFirst(upcoming.map((it) => ({ kind: "chunk", height, at: it })));
   }
 
@@ -109,7 +110,7 @@ export class StateSync {
     for (const name of this.prefetched.keys()) if (!upcoming.has(name)) this.prefetched.delete(name);
     for (const [name, request] of upcoming) {
       if (this.prefetched.has(name)) continue;
-      const download = this.download(request);
+      const download = this.requestAny(request, "chunk");
       // A failure is handled when the response is awaited.
       download.catch(() => undefined);
       this.prefetched.set(name, download);
@@ -119,16 +120,6 @@ export class StateSync {
     if (!download) throw new SnapshotUnavailable("the import is incomplete but needs no chunk");
     this.prefetched.delete(name);
     return download;
-  }
-
-  private async fetchBoundaries(from: Uint8Array): Promise<void> {
-    const response = await this.requestAny({ kind: "boundaries", height: this.height, from }, "boundaries");
-    this.hints = response.at;
-  }
-
-  private async download(request: SnapshotRequest): Promise<Download> {
-    const { from, bytes } = await this.requestAny(request, "chunk");
-    return { from, bytes };
   }
 
   /** Tries the peers in turn until one gives a response of the expected kind. */

@@ -1,6 +1,7 @@
 /**
- * N-62: parallel verification of chip signatures. Each thread claims the next unclaimed signature and writes
- * the result to shared memory. No thread waits for another, so the executor also works without help.
+ * N-62: parallel verification of the signatures made by secure chips. Each thread claims the next unclaimed
+ * signature and writes the result to shared memory. No thread waits for another, so the executor also works
+ * alone.
  */
 import type { MessagePort } from "node:worker_threads";
 import {
@@ -21,7 +22,7 @@ import { nativeVerifier } from "@touchmark/core/native";
 import { choice } from "@touchmark/state";
 import { decodeTrusted } from "../runtime/worker-rpc.ts";
 
-/** The maximum number of operations in the engine's look-ahead window. */
+/** The most signatures that the engine can announce at once, one per upcoming operation. */
 const ITEMS_MAX = 16_384;
 /** The key and signature sizes that chips use (SE-2). */
 const itemsSchema = list(
@@ -100,8 +101,8 @@ function isSame(a: SignedItem, b: SignedItem): boolean {
 }
 
 /**
- * Runs on the executor thread. Uses a shared result only if all inputs match, and verifies the signature
- * itself if it was not announced or another thread is still working on it.
+ * The executor thread's verifier. It uses another thread's result only if all inputs match. It verifies a
+ * signature itself if that was not passed to `preverify`, or if another thread is still working on it.
  */
 export class SharedVerifier implements SignatureVerifier {
   private helpers: readonly MessagePort[] = [];

@@ -35,8 +35,8 @@ const BATCH_MAX = 256;
 const ORIGIN = { code: "VERIFIER_FAILED", at: "verifier" } as const;
 
 /**
- * N-60: verifies signatures on worker threads. Transactions that arrive in the same event loop iteration are sent as
- * a batch, because a round trip to a thread costs about a quarter of a signature.
+ * N-60: verifies signatures on worker threads. Transactions that arrive in the same event loop iteration are
+ * sent as a batch, because a round trip to a thread takes about a quarter as long as verifying one signature.
  */
 export class VerifierPool {
   private readonly threads: readonly VerifierThread[];

@@ -5,7 +5,9 @@ import { levelCodes, toStoreError } from "../level-client.ts";
 import type { Database } from "../open-level.ts";
 import {
   BODIES,
+  type BodiesChecksum,
   CHUNKS,
+  ChunkRefCounts,
   type CommitEntry,
   checkChecksum,
   chunkKey,
@@ -19,8 +21,8 @@ import {
   type Head,
   type KeyRange,
   keySuffix,
+  StoredBodies,
 } from "./wal-format.ts";
-import { type BodiesChecksum, ChunkRefCounts, StoredBodies } from "./wal-index.ts";
 
 export interface RecoveredWal {
   readonly records: readonly WalRecord[];
@@ -31,7 +33,7 @@ export interface RecoveredWal {
 /** Everything that `Wal` needs to continue after recovery. */
 export interface RecoveryResult {
   readonly head: Head;
-  /** The first position of each live commit. */
+  /** The position of the first record of each commit, from the head on. */
   readonly positions: readonly number[];
   readonly nextPosition: number;
   readonly chunks: ChunkRefCounts;
@@ -40,13 +42,11 @@ export interface RecoveryResult {
   readonly recovered: RecoveredWal;
 }
 
-/** Entries per read. */
-const PAGE_SIZE = 1_000;
 const WRONG_CHECKSUM = "checksum mismatch";
 
 /**
- * N-31: WAL recovery. Reads and checks the whole WAL at startup. LevelDB truncates a tail that a crash has
- * torn, which is safe because it was never acknowledged. It also skips damage in the middle silently. That
+ * N-31: Reads and checks the whole WAL at startup. LevelDB drops a last write that a crash left incomplete,
+ * which is safe because it was never acknowledged. But LevelDB also silently skips damage in the middle. That
  * leaves a gap in the commits, which recovery reports with its position.
  */
 export class WalRecovery {
@@ -117,7 +117,7 @@ export class WalRecovery {
     });
   }
 
-  /** Yields the live records with their positions. */
+  /** Yields the records from the head on, with their positions. */
   private *entriesFrom(head: Head, onCommit: (entry: CommitEntry) => void) {
     let expected: number | undefined;
     for (let number = head.commit; ; number++) {
@@ -151,22 +151,11 @@ export class WalRecovery {
 
   private async readBodies(expected: BodiesChecksum): Promise<ReadonlyMap<string, Uint8Array>> {
     const bodies = new Map<string, Uint8Array>();
-    const iterator = this.db.iterator(BODIES);
-    try {
-      for (
-        let page = await iterator.nextv(PAGE_SIZE);
-        page.length > 0;
-        page = await iterator.nextv(PAGE_SIZE)
-      ) {
-        for (const [key, stored] of page) {
-          const txid = keySuffix(key);
-          const bytes = checkChecksum(key, stored);
-          if (bytes === undefined) throw this.corruptionError(`body ${bytesToHex(txid)}`, WRONG_CHECKSUM);
-          bodies.set(bytesToKey(txid), bytes);
-        }
-      }
-    } finally {
-      await iterator.close();
+    for await (const [key, stored] of this.db.iterator(BODIES)) {
+      const txid = keySuffix(key);
+      const bytes = checkChecksum(key, stored);
+      if (bytes === undefined) throw this.corruptionError(`body ${bytesToHex(txid)}`, WRONG_CHECKSUM);
+      bodies.set(bytesToKey(txid), bytes);
     }
     const { count, xor } = new StoredBodies(bodies.keys()).checksum;
     if (count === expected.count && xor === expected.xor) return bodies;

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Chain, type WalChunk, WalCodec, type WalRecord } from "@touchmark/consensus";
-import { assert, bytesToHex, bytesToKey, type Txid } from "@touchmark/core";
+import { assert, bytesToKey, type Txid } from "@touchmark/core";
 import type { WalPort } from "../../consensus/ports.ts";
 import { NodeError } from "../../runtime/errors.ts";
 import { toStoreError } from "../level-client.ts";
@@ -8,16 +8,16 @@ import { type Database, openLevel } from "../open-level.ts";
 import {
   addChecksum,
   bodyKey,
-  checkChecksum,
+  type ChunkRefCounts,
   chunkKey,
   commitKey,
   encodeCommit,
   encodeHead,
   HEAD_KEY,
+  StoredBodies,
   type StoredRecord,
   WAL_FORMAT,
 } from "./wal-format.ts";
-import { type ChunkRefCounts, StoredBodies } from "./wal-index.ts";
 import { type RecoveredWal, type RecoveryResult, WalRecovery } from "./wal-recovery.ts";
 
 /** A group commit: data that becomes durable together, and the callbacks that wait for it. */
@@ -62,8 +62,8 @@ const FLUSH_DELAY_MS = 20;
  * N-30: the write-ahead log, with group commit. One fsynced write is in progress at a time, and everything
  * appended meanwhile forms the next.
  *
- * Truncation first makes the new head durable and then deletes obsolete keys in small steps, so a crash never
- * leaves a gap.
+ * The head record says where the log starts. Truncation first makes a new head durable and then deletes the
+ * keys before it in small steps, so a crash never leaves a gap.
  */
 export class Wal implements WalPort {
   readonly path: string;
@@ -73,7 +73,7 @@ export class Wal implements WalPort {
   private recovered: RecoveredWal | undefined;
   /** The head on disk, or being written. */
   private head: RecoveryResult["head"];
-  /** The first position of each live commit. */
+  /** The position of the first record of each commit, from the head on. */
   private readonly positions: number[];
   private nextPosition: number;
   /** The position to which the next write moves the head. */
@@ -83,12 +83,12 @@ export class Wal implements WalPort {
   private readonly storedBodies: StoredBodies;
   /** Commits from this one up to the head are obsolete and not deleted yet. */
   private oldestCommit: number;
-  /** Collects new data. */
+  /** The commit that collects new data for the next write. */
   private open = new Commit();
   /** The commit that is being written. */
   private inFlight: Commit | undefined;
   private writing: Promise<void> | undefined;
-  /** Runs while the open commit has data that no callback waits for. */
+  /** Set while the open commit has data that no callback waits for. Forces a write after `FLUSH_DELAY_MS`. */
   private timer: NodeJS.Timeout | undefined;
   private isOverdue = false;
   private failure: NodeError | undefined;
@@ -112,7 +112,7 @@ export class Wal implements WalPort {
   static async open(options: WalOptions): Promise<Wal> {
     const { path, chain } = options;
     if (openPaths.has(path)) throw new NodeError("STORE_LOCKED", { at: path });
-    // N-112: a backup reads the same database from another thread.
+    // N-112: opened for use by several threads, so that a backup can read it while the node runs.
     const db = await openLevel({ path, format: WAL_FORMAT, cacheBytes: CACHE_BYTES });
     try {
       const format = new WalCodec(chain);
@@ -194,19 +194,6 @@ export class Wal implements WalPort {
       this.open.bodies.delete(key);
       this.open.deleted.set(key, txid);
     }
-  }
-
-  /** Returns a stored body, whether or not it is durable yet. */
-  bodyOf(txid: Txid): Uint8Array | undefined {
-    this.checkOpen();
-    const name = bytesToKey(txid);
-    const pending = this.open.bodies.get(name) ?? this.inFlight?.bodies.get(name);
-    if (this.open.deleted.has(name) || !(this.storedBodies.has(name) || pending)) return undefined;
-    if (pending !== undefined) return pending.bytes;
-    const key = bodyKey(txid);
-    const bytes = checkChecksum(key, this.db.getSync(key) ?? new Uint8Array());
-    if (bytes !== undefined) return bytes;
-    throw new NodeError("WAL_CORRUPT", { at: `${this.path}, body ${bytesToHex(txid)}` });
   }
 
   /** Waits until all data is durable and all callbacks have run. Returns at once after a disk failure. */
