@@ -145,7 +145,7 @@ describe("pnpm bench", () => {
       { cwd: ROOT, encoding: "utf8" },
     );
     expect({ failed: status !== 0, stdout }).toEqual({ failed: true, stdout: "" });
-    expect(stderr).toContain("native self-test: SHA-256 of abc is wrong");
+    expect(stderr).toContain("native self-test: wrong SHA-256 of abc");
   });
 
   test("compare uses ratios, and --html plots a run", () => {

@@ -54,7 +54,7 @@ test("N-13, N-32 a full disk stops the node with an error and loses no acknowled
   await network.healthy(VICTIM);
   while (!hasExited) await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map(() => payAll(4, VICTIM)));
   expect(await exited).toBe(4);
-  expect(network.outputOf(VICTIM)).toMatch(/STORE_IO: .*can't be read or written/);
+  expect(network.outputOf(VICTIM)).toMatch(/STORE_IO: Cannot read or write/);
   network.start(VICTIM);
   await network.healthy(VICTIM);
   await payAll(1, VICTIM);

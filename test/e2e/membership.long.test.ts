@@ -1,4 +1,4 @@
-import { Api, type Op, op, Statements } from "@touchmark/client";
+import { Api, type Op, op, ProofBuilder } from "@touchmark/client";
 import { bytesToHex, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { Cluster, NODES } from "./cluster.ts";
@@ -70,7 +70,7 @@ test("E-2, N-55 validators join, leave and rotate keys under load without losing
     );
   };
   const proofOfPossession = async (node: number, by: Id<"acct">) =>
-    new Statements(genesis.chainId).validatorKey(await network.currentSignerOf(node), by);
+    new ProofBuilder(genesis.chainId).validatorKey(await network.currentSignerOf(node), by);
   await new Promise((resolve) => setTimeout(resolve, 20_000));
   report(`before: longest pause ${seconds(load.takeGapMs())}`);
 

@@ -29,7 +29,7 @@ test("N-13 a port that is in use is reported, and the node starts once it is fre
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(network.portOf(0) + portOffset, "127.0.0.1", resolve));
     expect(await network.runUntilExit(0)).toBe(5);
-    expect(network.outputOf(0)).toMatch(/LISTEN: .*another program may have the port/);
+    expect(network.outputOf(0)).toMatch(/LISTEN: .*Check that the port is free/);
     await new Promise((resolve) => other.close(resolve));
   }
   network.start(0);
@@ -82,7 +82,7 @@ test("N-12, S-3 a validator that has signed and lost its WAL refuses to start", 
 
 test("N-13 an invalid flag and an unreadable configuration give an error message and an exit code", async () => {
   expect(await network.runUntilExit(0, "--log-level", "loud")).toBe(3);
-  expect(network.outputOf(0)).toContain("--log-level: it is one of");
+  expect(network.outputOf(0)).toContain("--log-level: expected one of");
   const config = join(network.homeOf(0), "config", "config.toml");
   rmSync(config);
   mkdirSync(config);

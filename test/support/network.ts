@@ -108,10 +108,10 @@ export class TestNetwork {
   }
 
   async init(peerPortOffset = P2P_PORT_OFFSET): Promise<void> {
-    for (const [i, node] of this.nodes.entries()) {
-      const peers = this.nodes.filter((it) => it !== node).map((it) => this.nodes.indexOf(it));
-      await this.initNode(i, { peers, peerPortOffset });
-    }
+    const all = [...this.nodes.keys()];
+    await Promise.all(
+      all.map((i) => this.initNode(i, { peers: all.filter((it) => it !== i), peerPortOffset })),
+    );
   }
 
   signerOf(i: number): Signer {
@@ -128,7 +128,8 @@ export class TestNetwork {
     const keyFile = join(this.directory, `key-${i}.json`);
     rmSync(keyFile, { force: true });
     await writeKeyFile(keyFile, node.key, undefined);
-    this.command(i, "init", ...this.homeFlags(node, { peers, peerPortOffset }), "--validator-key", keyFile);
+    const flags = this.homeFlags(node, { peers, peerPortOffset });
+    await this.run("init", "--home", node.home, ...flags, "--validator-key", keyFile);
   }
 
   /** Adds a follower with a new key and the given peers. Returns its index. */

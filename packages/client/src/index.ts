@@ -52,9 +52,9 @@ export { LightClient, type LightSource, type Proven, trustGenesis } from "./ligh
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/trusted-set.ts";
 export * from "./operation-text.ts";
+export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey } from "./state-entries.ts";
-export { Statements } from "./statements.ts";
 export * from "./submit.ts";
 export * from "./transaction.ts";

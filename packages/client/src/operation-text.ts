@@ -80,7 +80,6 @@ export interface OperationField {
   readonly name: string;
   /** The expected format, in words. */
   readonly format: string;
-  /** An example value. */
   readonly sample: string;
   readonly isOptional: boolean;
 }
@@ -88,16 +87,16 @@ export interface OperationField {
 export interface OperationText {
   readonly name: string;
   readonly who: string;
-  readonly guard: string;
+  readonly description: string;
   readonly fields: readonly OperationField[];
 }
 
 /** Every ledger operation, in order of its number. */
 export const OPERATIONS: readonly OperationText[] = registry.operations.map(
-  ({ name, who, guard, fields }) => ({
+  ({ name, who, description, fields }) => ({
     name,
     who,
-    guard,
+    description,
     fields: Object.entries(fields).map(([field, { shape }]) => ({
       name: field,
       format: describeShape(shape),

@@ -206,9 +206,9 @@ export function addLoadCommand(
 /** Latencies cover the last second, so that a slowdown is visible. The failure count is cumulative. */
 function progressOf(run: LoadRun): string {
   const { seconds, completed, succeeded } = run;
-  const workload = [...run.takeRecent()].map(([action, recent]) => {
-    const [p50, concurrency] = [0.5, 0.99].map((fraction) => recent.quantile(fraction).toFixed(0));
-    return `${recent.count} ${action}, p50 ${p50} ms, p99 ${concurrency} ms; `;
+  const summaries = [...run.takeRecent()].map(([action, recent]) => {
+    const [p50, p99] = [0.5, 0.99].map((fraction) => recent.quantile(fraction).toFixed(0));
+    return `${recent.count} ${action}, p50 ${p50} ms, p99 ${p99} ms; `;
   });
-  return `${seconds.toFixed(0)} s: ${workload.join("")}${completed - succeeded} failed\n`;
+  return `${seconds.toFixed(0)} s: ${summaries.join("")}${completed - succeeded} failed\n`;
 }

@@ -148,12 +148,16 @@ function verbsOf(noun: string): readonly OperationText[] {
   return OPERATIONS.filter((it) => it.name.startsWith(`${noun}.`));
 }
 
-function addVerb(noun: Command, { name, who, guard, fields }: OperationText, sessionOf: SessionOf): void {
+function addVerb(
+  noun: Command,
+  { name, who, description, fields }: OperationText,
+  sessionOf: SessionOf,
+): void {
   const verb = name.slice(name.indexOf(".") + 1);
   const command = noun
     .command(verb)
-    .description(`${guard}\n\nSubmitted by: ${who}`)
-    .summary(guard.replace(/\.(?:\s.*)?$/s, ""));
+    .description(`${description}\n\nSubmitted by: ${who}`)
+    .summary(description.replace(/\.(?:\s.*)?$/s, ""));
   for (const field of fields) {
     const flags = `${flagOf(field.name)} <value>`;
     if (field.isOptional) command.option(flags, field.format);

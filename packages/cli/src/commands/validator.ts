@@ -1,4 +1,4 @@
-import { bytesToHex, idToText, op, Statements, signerOf } from "@touchmark/client";
+import { bytesToHex, idToText, op, ProofBuilder, signerOf } from "@touchmark/client";
 import type { Command } from "commander";
 import { CliError, EXIT } from "../common/errors.ts";
 import { subcommand, withExample } from "../common/flags.ts";
@@ -16,7 +16,7 @@ import {
 async function proveValidatorKey(session: Session, file: string, options: SubmitFlags) {
   const { chainId, by } = await resolveActor(session, options);
   const signer = signerOf(await session.keys.readFile(file));
-  return { by, key: signer.publicKey, proof: new Statements(chainId).validatorKey(signer, by) };
+  return { by, key: signer.publicKey, proof: new ProofBuilder(chainId).validatorKey(signer, by) };
 }
 
 export function addValidatorCommands(program: Command, sessionOf: SessionOf): void {

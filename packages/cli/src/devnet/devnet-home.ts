@@ -101,8 +101,8 @@ function loadDevnet({ directory, validators, portBase }: DevnetPlan): Devnet {
       `${join(directory, FILE)} is corrupt`,
       "Delete the directory, or choose another with --home.",
     );
-  const conflicts = (requested: number | undefined, summary: number) =>
-    requested !== undefined && requested !== summary;
+  const conflicts = (requested: number | undefined, actual: number) =>
+    requested !== undefined && requested !== actual;
   if (conflicts(validators, found.validators) || conflicts(portBase, found.portBase)) {
     const summary = `${found.validators} validators and port base ${found.portBase}`;
     throw usageError(

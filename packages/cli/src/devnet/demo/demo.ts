@@ -7,10 +7,10 @@ import {
   Nanos,
   newKey,
   type Op,
+  ProofBuilder,
   portableHasher,
   type SignedTransaction,
   type Signer,
-  Statements,
   Submitter,
   signerOf,
   TransactionBuilder,
@@ -35,8 +35,8 @@ export class Demo {
   readonly apis: readonly Api[];
   readonly out: Output;
   readonly signal: AbortSignal;
-  readonly statements: Statements;
-  /** The slowest transaction so far, used to scale deadlines on a slow host. */
+  readonly statements: ProofBuilder;
+  /** Latency of the slowest transaction so far, used to scale deadlines on a slow host. */
   slowestMs = 0;
   private nextNode = 0;
   private readonly signers = new Map<string, Signer>();
@@ -47,7 +47,7 @@ export class Demo {
     this.apis = apis;
     this.out = out;
     this.signal = signal;
-    this.statements = new Statements(devnet.chainId);
+    this.statements = new ProofBuilder(devnet.chainId);
   }
 
   api(node = 0): Api {
@@ -148,7 +148,6 @@ export function digestOf(text: string): Digest {
   return portableHasher.sha256(new TextEncoder().encode(text));
 }
 
-/** A duration in days. */
 export function days(count: number): Nanos {
   return Nanos.of(BigInt(count * DAY_MS) * NANOS_IN_A_MILLISECOND);
 }

@@ -7,7 +7,7 @@ import { bidCommitment, claimDigest, firstKeyBinding, possessionDigest } from "@
 
 type Bid = Parameters<typeof bidCommitment>[1];
 
-export class Statements {
+export class ProofBuilder {
   private readonly chain: { readonly chainId: string; readonly hasher: typeof portableHasher };
 
   constructor(chainId: string) {

@@ -1,10 +1,10 @@
 import { Amount, Nanos, portableHasher, portableVerifier, toId, utf8ToBytes } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { keyFromSeed, Statements, signerOf } from "../src/index.ts";
+import { keyFromSeed, ProofBuilder, signerOf } from "../src/index.ts";
 
 const CHAIN = { chainId: "mint-0123456789abcdef", hasher: portableHasher };
-const statements = new Statements(CHAIN.chainId);
+const statements = new ProofBuilder(CHAIN.chainId);
 const signer = signerOf(keyFromSeed(new Uint8Array(32).fill(7)));
 const digestOf = (text: string) => portableHasher.sha256(utf8ToBytes(text));
 const ada = toId("acct", digestOf("Ada").slice(0, 20));

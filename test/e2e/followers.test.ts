@@ -1,20 +1,58 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Api } from "@touchmark/client";
-import { bytesToHex, Height } from "@touchmark/core";
-import { afterEach, expect, test } from "vitest";
-import { Cluster } from "./cluster.ts";
+import { bytesToHex, Height, must } from "@touchmark/core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { Cluster, NODES } from "./cluster.ts";
 import { itemAt, Load } from "./load.ts";
 
-afterEach(() => Cluster.stopAll());
+/** The tests in this file share one cluster and run in order. */
+let cluster: Cluster;
+
+beforeAll(async () => {
+  cluster = await Cluster.start("--p2p-max-followers", "4");
+  await cluster.mint();
+});
+
+afterAll(() => Cluster.stopAll());
+
+test("N-65, N-67 a follower syncs from one peer, forwards transactions and reaches the same state", async () => {
+  const { network } = cluster;
+  const node = network.add([0]);
+  network.start(node);
+  await network.healthy(node);
+  const api = new Api({ url: network.urlOf(node) });
+  const outcomes = Array.from({ length: 20 }, (_, i) =>
+    cluster.submitTo(api, cluster.payment(i % 4, (i + 1) % 4, 1)),
+  );
+  expect(new Set(await Promise.all(outcomes))).toEqual(new Set(["ok"]));
+  const all = [...cluster.apis, api];
+  await cluster.until("equal heights", async () => {
+    const heights = await Promise.all(all.map(async (it) => (await it.status()).finalHeight));
+    return new Set(heights).size === 1;
+  });
+  await cluster.until("a connection to every validator", async () => (await api.status()).peers === NODES);
+  const { finalHeight, isValidator } = await api.status();
+  expect(isValidator).toBe(false);
+  const roots = await Promise.all(all.map(async (it) => bytesToHex((await it.block(finalHeight)).stateRoot)));
+  expect(new Set(roots).size).toBe(1);
+  // A follower can resync after losing its WAL or all of its data.
+  for (const lost of ["data/wal", "data"]) {
+    await network.kill(node);
+    rmSync(`${network.homeOf(node)}/${lost}`, { recursive: true });
+    network.start(node);
+    expect(await cluster.submit(cluster.payment(0, 1, 1), 0)).toBe("ok");
+    const { finalHeight: latest } = await must(cluster.apis[0], "api").status();
+    await cluster.until("the follower to catch up", async () => (await api.status()).finalHeight >= latest);
+  }
+  await network.kill(node, "SIGTERM");
+});
 
 interface BackupResult {
   readonly height: number;
 }
 
 test("N-112, N-114 a backup taken under load verifies, matches the certified state and can be started as a node", async () => {
-  const cluster = await Cluster.start("--p2p-max-followers", "1");
-  await cluster.mint();
   const { network } = cluster;
   const [backup, restored, dump] = ["backup", "restored", "dump.json"].map((it) =>
     join(network.directory, it),
