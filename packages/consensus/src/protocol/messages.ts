@@ -86,6 +86,8 @@ export const PAST_LANES_MAX = 4_096;
 export const CHUNKS_PER_REQUEST_MAX = 256;
 /** Y-1: the maximum number of validator set changes that a snapshot can prove. */
 export const SET_CHANGES_MAX = 128;
+/** How many recent epoch ends are stored. Those that changed the validator set are stored longer. */
+export const RECENT_ENDS_MAX = 64;
 
 /** Y-1: part of a snapshot. `at` is a sighting's timestamp, or an ordered transaction's `validUntil`. */
 export const chunk = list(tuple({ txid: txidSchema, at: Nanos.schema }), 1, CHUNK_ENTRIES_MAX);

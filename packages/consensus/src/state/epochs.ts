@@ -1,11 +1,13 @@
 import { equalBytes } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
-import { type FinalityCertificate, SET_CHANGES_MAX, type SetChange } from "../protocol/messages.ts";
+import {
+  type FinalityCertificate,
+  RECENT_ENDS_MAX,
+  SET_CHANGES_MAX,
+  type SetChange,
+} from "../protocol/messages.ts";
 import type { ReplicaContext } from "./replica-state.ts";
-
-/** How many recent epoch ends are stored. Those that changed the validator set are stored longer. */
-const RECENT_ENDS_MAX = 64;
 
 interface EpochEnd extends SetChange {
   readonly changesSet: boolean;

@@ -32,6 +32,7 @@ import {
   manifest,
   message,
   prepareCertificate,
+  RECENT_ENDS_MAX,
   SET_CHANGES_MAX,
   setChange,
 } from "../protocol/messages.ts";
@@ -58,6 +59,9 @@ const SIGNED_ONCE: ReadonlySet<Message["kind"]> = new Set([
   "viewChange",
   "newView",
 ]);
+
+/** The stored set changes and recent ends, plus the set changes that arrive with a snapshot. */
+const EPOCH_ENDS_MAX = 2 * SET_CHANGES_MAX + RECENT_ENDS_MAX;
 
 function messageOfKind<M extends Message>(is: (it: Message) => it is M): Schema<M> {
   return refine(message, is);
@@ -87,7 +91,7 @@ const storedRecord = variant({
     {
       finality: finalityCertificate,
       manifest,
-      ends: list(setChange, 0, SET_CHANGES_MAX),
+      ends: list(setChange, 0, EPOCH_ENDS_MAX),
       retained: integer(0, RETAINED_MAX),
     },
   ],

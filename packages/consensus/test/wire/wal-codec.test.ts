@@ -85,6 +85,17 @@ describe("WAL records", () => {
     expect(stored.decode(...encoded.flatMap(([, bytes]) => bytes))).toEqual(Object.values(RECORDS));
   });
 
+  test("Y-1 a checkpoint holds the recent epoch ends in addition to every stored validator set change", () => {
+    const length = consensus.SET_CHANGES_MAX + 64;
+    const epochEnds = Array.from({ length }, () => ({ finality, validators: [lane.key] }));
+    const record: consensus.WalRecord = {
+      kind: "checkpoint",
+      checkpoint: { ...snapshot, finality, epochEnds, retained: [] },
+    };
+    const stored = new Stored();
+    expect(stored.decode(...stored.encode(record))).toEqual([record]);
+  });
+
   test("Y-1 a checkpoint with a missing or altered chunk is rejected", () => {
     const stored = new Stored();
     const records = stored.encode(core.must(RECORDS["checkpoint"], "checkpoint"));
