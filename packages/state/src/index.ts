@@ -66,7 +66,7 @@ export { majorityOf, quorumOf } from "./modules/governance/proposals.ts";
 export { firstKeyBinding, possessionDigest, recoveryKeyBinding } from "./modules/identity/key-registry.ts";
 export { consentDigest } from "./modules/identity/participants.ts";
 export { NO_REPUTATION } from "./modules/reputation/counters.ts";
-export { bidCommitment } from "./modules/rfqs/bids.ts";
+export { bidCommitment } from "./modules/rfqs/module.ts";
 export {
   type ChipReading,
   type ChipResponse,
@@ -74,7 +74,7 @@ export {
   counterDigest,
   verifyChipResponse,
 } from "./modules/seals/chip.ts";
-export { bindingDigest, deviceAttestationContext } from "./modules/seals/lifecycle.ts";
+export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose } from "./modules/seals/proofs.ts";
 export { type Holders, holdersOf } from "./modules/unit-lifecycle/transitions.ts";
 export * from "./records/all.ts";

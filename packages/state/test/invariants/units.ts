@@ -1,6 +1,6 @@
 /** State invariants of units (U-2, U-3, U-5). */
 import { bytesToHex } from "@touchmark/core";
-import { isSameId } from "../../src/modules/identity/guards.ts";
+import { isSameId } from "../../src/engine/checks.ts";
 import { isOrderOpen } from "../../src/modules/orders/hooks.ts";
 import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { ASSEMBLY_DEPTH_MAX, type Unit, unitSerials, units } from "../../src/records/units.ts";

@@ -1,5 +1,5 @@
 import { DAY, type Id, must } from "@touchmark/core";
-import { type RefusalCode } from "../../src/records/all.ts";
+import type { RefusalCode } from "../../src/records/all.ts";
 import { type Participant, participants } from "../../src/records/identity.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { later, proofOf, sendOk } from "../modules/identity/world.ts";
@@ -82,7 +82,7 @@ const SMALL_ORDER_KEY = new Uint8Array(32).with(0, 1);
 export function keyRefusals<World>(send: (world: World, key: Uint8Array) => unknown) {
   return {
     KEY_USED: (world: World) => send(world, keyOf("Otto")),
-    KEY_UNFIT: (world: World) => send(world, SMALL_ORDER_KEY),
+    KEY_INVALID: (world: World) => send(world, SMALL_ORDER_KEY),
     POSSESSION_UNPROVEN: (world: World) => send(world, keyOf("nobody's")),
   };
 }

@@ -37,7 +37,7 @@ const PROVISION = casesOf(setUp, {
       it.provision(newChip());
       it.code("SealIss", { ...it.provisionOp(newChip()), uid: digestOf("another").slice(0, 7) });
     },
-    KEY_UNFIT: (it) => {
+    KEY_INVALID: (it) => {
       const key = new Uint8Array(32).with(0, 1);
       it.code("SealIss", {
         ...it.provisionOp(newChip()),

@@ -10,6 +10,7 @@ import {
   ENTRY_VALUE_BYTES_MAX,
   type PlannedChunk,
 } from "../../src/snapshot/chunker.ts";
+import { referenceChunks } from "../merkle/reference-chunks.ts";
 import { type Change, drawHash, drawKey, toHex, treeOf } from "../merkle/world.ts";
 
 function chunksOf(
@@ -45,7 +46,7 @@ test("T-10 the streaming chunker produces the same chunks as the tree", () => {
       const max = prng.pick([1, 3, 20, 1_000]);
       const { root, chunks } = chunksOf(leaves, { leaves: max, bytes: 1_000_000 }, () => 100);
       expect(toHex(root)).toBe(toHex(tree.root));
-      const expected = [...tree.chunks(max)].map((it) =>
+      const expected = referenceChunks(tree, max).map((it) =>
         textOf({ proof: it.proof, leaves: it.leaves.length }),
       );
       expect(chunks.map(textOf)).toEqual(expected);

@@ -5,7 +5,7 @@
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
 import { blocks } from "../../src/engine/block-ring.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
-import { bindingDigest, deviceAttestationContext } from "../../src/modules/seals/lifecycle.ts";
+import { bindingDigest, deviceAttestationContext } from "../../src/modules/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../src/modules/seals/proofs.ts";
 import { TestChip } from "../modules/seals/chips.ts";
 import type { Ledger } from "../support/ledger.ts";

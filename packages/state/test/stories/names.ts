@@ -20,7 +20,7 @@ import {
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
-import { bidCommitment } from "../../src/modules/rfqs/bids.ts";
+import { bidCommitment } from "../../src/modules/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
 import { doubleVote, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";

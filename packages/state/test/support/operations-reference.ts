@@ -39,8 +39,8 @@ function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed }: Operation): string {
   return notes.length === 0 ? who : `${who} (${notes.join("; ")})`;
 }
 
-function outcomeOf({ guard, codes, events }: Operation | TimerDefinition): Row {
-  return [guard, code(...codes), code(...events.map((it) => it.name))];
+function outcomeOf({ description, codes, events }: Operation | TimerDefinition): Row {
+  return [description, code(...codes), code(...events.map((it) => it.name))];
 }
 
 /** An event is listed under the module whose operations have the nearest numbers at or below its own. */

@@ -24,7 +24,7 @@ export function probeRegistry(
     number: 65_000,
     fields: { body: digestSchema },
     who: "a test",
-    guard: "–",
+    description: "–",
     codes,
     events,
     since: 1,

@@ -186,7 +186,7 @@ export function accreditationOf(
   return isEligibleFor(state, key.holder, key.office, now) ? id : undefined;
 }
 
-/** The acting participant's accreditation as any of `offices`, tried in order. Refuses if it has none. */
+/** The acting participant's accreditation for the first of `offices` it holds. Refuses if it has none. */
 export function requireAccredited(
   ctx: Context,
   standard: Id<"stnd">,

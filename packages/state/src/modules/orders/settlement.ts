@@ -319,7 +319,7 @@ function isSuspectOrRecalled(ctx: Context, { status, suspendedBy }: Seal, maker:
 }
 
 /** whether shipping is blocked only for reasons outside the maker's control. */
-export function isBlockedByThirdParty(obstacles: ReadonlySet<Obstacle>): boolean {
+function isBlockedByThirdParty(obstacles: ReadonlySet<Obstacle>): boolean {
   return obstacles.size > 0 && [...obstacles].every((it) => THIRD_PARTY_OBSTACLES.has(it));
 }
 

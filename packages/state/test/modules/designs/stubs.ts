@@ -2,8 +2,12 @@ import { Amount, boolean, idSchema, integer, optional } from "@touchmark/core";
 import { type Module, operation } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import { royaltiesPaid, royaltiesWithheld } from "../../../src/modules/designs/events.ts";
-import { postRoyalties, royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
+import {
+  postRoyalties,
+  royaltiesPaid,
+  royaltiesWithheld,
+  royaltyPerUnit,
+} from "../../../src/modules/designs/royalty-split.ts";
 import { feePaid, postKitFee } from "../../../src/modules/kits/module.ts";
 import {
   RESERVE_QUOTA_CODES,
@@ -11,7 +15,7 @@ import {
   reserveQuota,
   USE_QUOTA_CODES,
   useQuota,
-} from "../../../src/modules/licences/quota.ts";
+} from "../../../src/modules/licences/module.ts";
 import { DEBIT_CODES, multiplyAmount, takeHold } from "../../../src/modules/payments/money.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
@@ -21,7 +25,7 @@ import { kits } from "../../../src/records/kits.ts";
  * and jobs. Their numbers are far from those of real operations.
  */
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const common = { who: "maker", guard: "Test stub.", since: 1 } as const;
+const common = { who: "maker", description: "Test stub.", since: 1 } as const;
 
 /** Pays royalties for a number of units, using the version's current table. */
 const pay = operation({

@@ -157,7 +157,7 @@ describe("joining", () => {
     expect(code({ ...good, participant: ledger.id("Ben") } as typeof good)).toBe("POSSESSION_UNPROVEN");
     expect(code({ ...good, key: keyOf("Cy") } as typeof good)).toBe("KEY_USED");
     expect(code({ ...good, key: validatorKey("Reg") } as typeof good)).toBe("KEY_USED");
-    expect(code({ ...good, key: new Uint8Array(32) } as typeof good)).toBe("KEY_UNFIT");
+    expect(code({ ...good, key: new Uint8Array(32) } as typeof good)).toBe("KEY_INVALID");
     expect(code(good)).toBe("ok");
   });
 

@@ -92,7 +92,7 @@ test("L-7 claimKey requires a new, valid key and a proof bound to its purpose an
     );
   const proof = prove("participant", cy);
   expect(claim(keyOf("Mia"), proof)).toBe("KEY_USED");
-  expect(claim(new Uint8Array(32), proof)).toBe("KEY_UNFIT");
+  expect(claim(new Uint8Array(32), proof)).toBe("KEY_INVALID");
   expect(claim(keyOf("new"), prove("machine", cy))).toBe("POSSESSION_UNPROVEN");
   expect(claim(keyOf("new"), prove("participant", mia))).toBe("POSSESSION_UNPROVEN");
   expect(claim(keyOf("new"), proof)).toBe("ok");

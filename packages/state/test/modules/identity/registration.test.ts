@@ -83,7 +83,7 @@ test("I-2 a small-order key is refused", () => {
   const ledger = new Ledger();
   const identity = new Uint8Array(32);
   identity[0] = 1;
-  expect(code(ledger, "Reg", { ...registration(ledger, "Nia", "Reg"), key: identity })).toBe("KEY_UNFIT");
+  expect(code(ledger, "Reg", { ...registration(ledger, "Nia", "Reg"), key: identity })).toBe("KEY_INVALID");
 });
 
 test("I-2 a proof names its registrar, so another registrar cannot replay it", () => {

@@ -4,17 +4,17 @@ import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import {
   consumeLot,
+  lotConsumed,
+  lotReleased,
+  lotReserved,
   offerLapsed,
   releaseLot,
   reserveLot,
   STOCK_CODES,
-  stockConsumed,
-  stockReleased,
-  stockReserved,
-} from "../../../src/modules/materials/lots.ts";
+} from "../../../src/modules/materials/module.ts";
 import { lotId } from "../../../src/records/materials.ts";
 
-const STOCK_EVENTS = [stockReserved, stockReleased, stockConsumed, offerLapsed];
+const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed, offerLapsed];
 
 /**
  * A test module that exposes the stock functions as operations, without the fabrication module's rules. Its
@@ -24,7 +24,7 @@ const stockFields = { lot: lotId, quantity: Quantity.schema } as const;
 const common = {
   fields: stockFields,
   who: "maker",
-  guard: "Call the stock function of the same name.",
+  description: "Call the stock function of the same name.",
   codes: STOCK_CODES,
   events: STOCK_EVENTS,
   since: 1,
@@ -54,7 +54,7 @@ const jobEnds = timer({
   name: "workshop.over",
   number: 60_001,
   fields: stockFields,
-  guard: "Release the reservation.",
+  description: "Release the reservation.",
   codes: STOCK_CODES,
   events: STOCK_EVENTS,
   run: (ctx, { lot, quantity }) => releaseLot(ctx, { lot, quantity }),

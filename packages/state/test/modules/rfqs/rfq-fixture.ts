@@ -2,7 +2,7 @@ import { DAY, type Digest, HOUR, type Id, must, Nanos, portableHasher } from "@t
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { bidCommitment } from "../../../src/modules/rfqs/bids.ts";
+import { bidCommitment } from "../../../src/modules/rfqs/module.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
 import { rfqViolations } from "../../invariants/rfqs.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";

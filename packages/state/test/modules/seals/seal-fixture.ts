@@ -4,7 +4,7 @@ import { blocks } from "../../../src/engine/block-ring.ts";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { bindingDigest, deviceAttestationContext } from "../../../src/modules/seals/lifecycle.ts";
+import { bindingDigest, deviceAttestationContext } from "../../../src/modules/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../../src/modules/seals/proofs.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { type Seal, seals } from "../../../src/records/seals.ts";

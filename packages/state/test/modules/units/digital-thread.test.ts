@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { appendToThread, EMPTY_THREAD, eventDigest } from "../../../src/engine/digital-thread.ts";
 import type { Context } from "../../../src/engine/module.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
-import { noted, offerLapsed } from "../../../src/modules/unit-lifecycle/unit-events.ts";
+import { noted, offerLapsed } from "../../../src/modules/unit-lifecycle/events.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -1,7 +1,6 @@
 import { Amount, bytesToHex, DAY, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
-import { bidCommitment } from "../../../src/modules/rfqs/bids.ts";
-import type { rfqsModule } from "../../../src/modules/rfqs/module.ts";
+import { bidCommitment, type rfqsModule } from "../../../src/modules/rfqs/module.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { type Bid, type BidResources, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";

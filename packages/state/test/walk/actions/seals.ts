@@ -3,8 +3,11 @@ import { blocks } from "../../../src/engine/block-ring.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type ChipResponse, counterDigest } from "../../../src/modules/seals/chip.ts";
-import { bindingDigest, deviceAttestationContext } from "../../../src/modules/seals/lifecycle.ts";
-import type { sealsModule } from "../../../src/modules/seals/module.ts";
+import {
+  bindingDigest,
+  deviceAttestationContext,
+  type sealsModule,
+} from "../../../src/modules/seals/module.ts";
 import { challengeDigest, type ProofPurpose } from "../../../src/modules/seals/proofs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { orders } from "../../../src/records/orders.ts";
