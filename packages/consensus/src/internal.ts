@@ -21,7 +21,7 @@ export { Lane } from "./lanes/lane.ts";
 export { PeerClocks } from "./lanes/peer-clocks.ts";
 export { TransactionRecord } from "./order/transaction-table.ts";
 export { FAIR_ORDER, type OrderRules } from "./protocol/rules.ts";
-export { WalRecovery } from "./replica/wal-recovery.ts";
+export { WalRecovery } from "./replica/restore.ts";
 export { Outbox } from "./state/io.ts";
 export { ReplicaState } from "./state/replica-state.ts";
 export { Archive } from "./sync/archive.ts";

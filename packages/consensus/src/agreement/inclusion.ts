@@ -210,7 +210,7 @@ export class Inclusion {
       if (lane === undefined || tip === undefined || from === undefined) return false;
       if (lane.forked || i >= state.committee.n) return false;
       if (this.dueBefore(lane, before) <= tip.seq) return false;
-      return !this.atLimit(lane, from, tip, point.liveCounts[i] ?? 0);
+      return !this.atLimit(lane, from, tip, point.liveBefore[i] ?? 0);
     });
   }
 

@@ -185,7 +185,7 @@ export class OpenChain {
   }
 
   private tooManyLive(point: OrderPoint): boolean {
-    return point.liveCounts.some((count) => count > this.state.params.liveMax);
+    return point.liveBefore.some((count) => count > this.state.params.liveMax);
   }
 
   private advances(roster: readonly ValidatorKey[], parent: Parent, tips: readonly Tip[]): Advances {
@@ -248,7 +248,7 @@ export class OpenChain {
     if (longest === undefined || "length" in longest || !this.tooManyLive(longest.point)) return longest;
     this.discard(longest.point);
     // C-3: cover fewer batches of each lane that would have more than `liveMax` pending sightings.
-    const { liveCounts } = longest.point;
+    const { liveBefore: liveCounts } = longest.point;
     const shorter = roster.map((key, i) => {
       const from = this.positionAtParent(parent, key, i);
       return this.tipWithinLiveLimit(key, from, parent.point, liveCounts[i] ?? 0);

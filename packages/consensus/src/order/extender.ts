@@ -180,7 +180,7 @@ export class Extender {
       lastTime: last ?? from.lastTime,
       timersUntil: last !== undefined && last > horizon ? last : horizon,
       stillDue,
-      liveCounts,
+      liveBefore: liveCounts,
       lanes: lanes.map((it) => ({ ...it, live: live[it.lane.id] ?? 0 })),
       f: advance.f,
       timestamped,

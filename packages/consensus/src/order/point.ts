@@ -51,7 +51,7 @@ export interface OrderPoint {
   /** Due transactions left for later blocks. Zero at genesis and for an imported state. */
   readonly stillDue: number;
   /** C-3: per lane, the live (still pending) sightings, including this cut's, before its block is removed. */
-  readonly liveCounts: readonly number[];
+  readonly liveBefore: readonly number[];
   /** S-6: per lane, the live sightings that remain after this block. */
   readonly liveAfter: readonly number[];
 }

@@ -31,7 +31,7 @@ import { SyncServer } from "../sync/server.ts";
 import { type FetchedSnapshot, SnapshotFetch } from "../sync/snapshot-fetch.ts";
 import { type Checkpoint, type RecoveredState, type StartingPoint, startingPoint } from "../wal/records.ts";
 import { Inbox } from "./inbox.ts";
-import { initializeFrom, WalRecovery } from "./wal-recovery.ts";
+import { initializeFrom, WalRecovery } from "./restore.ts";
 
 /**
  * The consensus protocol as a deterministic state machine with no network, disk or clock: `step` takes an

@@ -65,7 +65,7 @@ class Rig {
     const open = new FakeChain(this.context).add(this.cut(seq));
     open.from = from;
     const live = SIGNERS.map(() => point.live ?? 0);
-    const after = pointOf({ full: point.full ?? false, liveCounts: live });
+    const after = pointOf({ full: point.full ?? false, liveBefore: live });
     return this.inclusion.findOmittedLane(open, after, this.context.state.now) !== undefined;
   }
 }

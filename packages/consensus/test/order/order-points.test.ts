@@ -157,7 +157,7 @@ test("E-1 a non-counting lane affects neither timestamps nor the horizon, but S-
       joiner: { head: 10n, sees: [["A", 5n]], counts: false },
     },
   });
-  expect([point.horizon, chain.block(point), point.liveCounts]).toEqual([50n, [], [0, 1]]);
+  expect([point.horizon, chain.block(point), point.liveBefore]).toEqual([50n, [], [0, 1]]);
 });
 
 test("E-1 the sightings of a lane that left no longer count, even if it returns", () => {
@@ -234,7 +234,7 @@ test("S-6 a sighting is live if it is unordered, not ignored, and either beyond 
   );
   expect(chain.block(point)).toEqual(["ordered@21"]);
   // Before: all sightings of lanes 0 and 3. After: the transaction still due, and the junk.
-  expect([point.liveCounts, point.liveAfter]).toEqual([
+  expect([point.liveBefore, point.liveAfter]).toEqual([
     [3, 0, 0, 4],
     [1, 0, 0, 2],
   ]);
@@ -258,7 +258,7 @@ test("C-3 countLive predicts the live sightings that a batch would add", () => {
   const batch = { records: ["A", "B", "C"].map(record), timestamps: BigUint64Array.of(15n, 16n, 17n) };
   expect(chain.engine.countLive(chain.engine.settled, [batch])).toBe(2);
   for (const name of ["B", "C"]) chain.addBody(name, 90n);
-  expect(chain.extend(chain.engine.settled, cut).liveCounts).toEqual([2]);
+  expect(chain.extend(chain.engine.settled, cut).liveBefore).toEqual([2]);
 });
 
 test("Y-1 the exported state is identical on all replicas, and so are the blocks that follow from it", () => {

@@ -107,7 +107,7 @@ test("O-2 timestamps up to the parent's T − TTL are ignored", () => {
         "lane 0": { head: 160n, sees: [["A", timestamp]] },
       },
     });
-    expect(point.liveCounts).toEqual([block.length, 1, 0, 0]);
+    expect(point.liveBefore).toEqual([block.length, 1, 0, 0]);
     expect(chain.block(point)).toEqual(block);
   }
 });
@@ -134,7 +134,7 @@ test("O-2, trace (c): a transaction sighted again by f lanes and one late correc
   );
   const later = chain.deliver(allLanes(4, 120n, (lane) => (lane < 2 ? [["A", 96n]] : [])));
   expect([first, again, later].map((point) => chain.block(point))).toEqual([["A@51"], [], []]);
-  expect([again.liveCounts, later.liveCounts]).toEqual([
+  expect([again.liveBefore, later.liveBefore]).toEqual([
     [0, 0, 0, 0],
     [0, 0, 0, 0],
   ]);
@@ -166,7 +166,7 @@ test("O-2 an ordered transaction is remembered exactly until T ≥ validUntil + 
       chain.engine.settled,
       allLanes(1, 200n, () => [["A", 195n]]),
     );
-    expect(point.liveCounts).toEqual([live]);
+    expect(point.liveBefore).toEqual([live]);
     expect(point.transactions).toHaveLength(0);
   }
 });
@@ -328,7 +328,7 @@ test("C-2 if the due transactions do not fit, the horizon stops just below the f
     },
   });
   expect([one.horizon, one.full, one.stillDue, chain.block(one)]).toEqual([29n, true, 0, ["A@10", "B@20"]]);
-  expect([one.liveCounts, one.liveAfter]).toEqual([[3], [1]]);
+  expect([one.liveBefore, one.liveAfter]).toEqual([[3], [1]]);
   const two = chain.deliver({ lanes: {} });
   expect([two.horizon, two.full, chain.block(two)]).toEqual([90n, false, ["C@30"]]);
 });

@@ -515,7 +515,7 @@ export class RandomWorld {
     const before = node.point.liveAfter[0] ?? 0;
     const child = this.extend(node, moves);
     if (child !== undefined) {
-      check("countLive", count, (child.point.liveCounts[0] ?? 0) - before);
+      check("countLive", count, (child.point.liveBefore[0] ?? 0) - before);
       this.engine.drop(child.point);
       node.children.splice(node.children.indexOf(child), 1);
       this.release(child);

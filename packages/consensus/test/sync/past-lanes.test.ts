@@ -5,7 +5,7 @@ import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import { SnapshotMaker } from "../../src/protocol/snapshot.ts";
-import { initializeFrom } from "../../src/replica/wal-recovery.ts";
+import { initializeFrom } from "../../src/replica/restore.ts";
 import { ReplicaState } from "../../src/state/replica-state.ts";
 import { Checkpoints } from "../../src/sync/checkpoints.ts";
 import * as world from "../wire/signed-world.ts";

@@ -75,7 +75,7 @@ export interface ActionRule {
 const QUORUM_RULE: ActionRule = { threshold: "quorum", delay: undefined, veto: false };
 const RIGHTS_RULE: ActionRule = { threshold: "majority", delay: "roleDelay", veto: false };
 const URGENT_RULE: ActionRule = { threshold: "majority", delay: undefined, veto: false };
-const FUND_RULE: ActionRule = { threshold: "majority", delay: "fundDelay", veto: true };
+const VETOABLE_RULE: ActionRule = { threshold: "majority", delay: "fundDelay", veto: true };
 
 export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "validator.add": QUORUM_RULE,
@@ -92,10 +92,10 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "version.activate": { threshold: "quorum", delay: "versionDelay", veto: false },
   "kind.withdraw": QUORUM_RULE,
   "kind.restore": QUORUM_RULE,
-  "fund.spend": FUND_RULE,
-  fundBps: FUND_RULE,
-  "arbiter.add": FUND_RULE,
-  "arbiter.remove": FUND_RULE,
+  "fund.spend": VETOABLE_RULE,
+  fundBps: VETOABLE_RULE,
+  "arbiter.add": VETOABLE_RULE,
+  "arbiter.remove": VETOABLE_RULE,
 };
 
 const NO_TARGET = new Uint8Array(0);

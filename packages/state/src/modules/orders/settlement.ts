@@ -38,7 +38,7 @@ import { recordOrderOutcome } from "../reputation/counters.ts";
 import {
   hasReceiptProof,
   isHeldBy,
-  payUnits,
+  markUnitsPaid,
   sealsOf,
   sealsReady,
   voidUnit,
@@ -88,8 +88,8 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const tenderedAt = lastTenderTime(order, measured) ?? (wasShippingBlocked(order) ? terms.dueAt : ctx.now);
   const division = dividePayment(terms, { units: payable.length, tenderedAt }, ruling);
   payEscrow(ctx, order, division, payable.length);
-  const forfeited = payBond(ctx, id, order, ruling);
-  payUnits(ctx, payable, terms.buyer);
+  const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
+  markUnitsPaid(ctx, payable, terms.buyer);
   // Void units that the buyer received are scrapped. The maker keeps the others, with royalties still due.
   for (const unit of voidUnits) if (includesId(order.received, unit)) voidUnit(ctx, unit);
   const { buyer, maker, currency } = terms;
@@ -117,7 +117,12 @@ function payEscrow(ctx: Context, { terms, escrow }: Order, division: Division, c
 }
 
 /** Pays an arbiter that ruled, even if the parties then agreed otherwise. Returns the forfeited bond. */
-function payBond(ctx: Context, id: Id<"ordr">, order: Order, { feeOnBuyerBps, bondBps }: Ruling): Amount {
+function settleArbiterFeeAndBond(
+  ctx: Context,
+  id: Id<"ordr">,
+  order: Order,
+  { feeOnBuyerBps, bondBps }: Ruling,
+): Amount {
   const { terms, reserve, bond, ruling } = order;
   if (ruling !== undefined) {
     const { arbiterFee: amount, currency } = terms;
