@@ -6,14 +6,15 @@ import { complaintDigest } from "../protocol/signing.ts";
 import { maxTime } from "../protocol/time.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
 
-/** P-8: a replica complains after `SLOW_HEIGHTS` slow heights within `SLOW_WINDOW` inclusion delays. */
+/** P-8: a replica complains after 3 slow heights within a period of 40 times the inclusion delay. */
 const SLOW_HEIGHTS = 3;
 const SLOW_WINDOW = 40n;
 
 /**
- * P-8: detects a leader that avoids the view timeout but still delays transactions. A height is slow if, at
- * its delivery, a transaction that f + 1 lanes have sighted has waited over two inclusion delays. A validator
- * complains after repeated slow heights, and f + 1 complaints start a view change.
+ * P-8: detects a leader that avoids the view timeout but still delays transactions. The "inclusion delay" is
+ * the time that a leader has to include a batch in a cut. A height is slow if, at its delivery, a transaction
+ * that f + 1 lanes have sighted has waited more than twice that time. A validator complains after repeated
+ * slow heights, and f + 1 complaints start a view change.
  */
 export class Complaints {
   private readonly context: ReplicaContext;
@@ -39,7 +40,7 @@ export class Complaints {
     this.slowAt = [];
   }
 
-  /** Stops the clock while voting waits for execution or finality (P-2), which is not the leader's fault. */
+  /** Excludes time spent waiting for execution or finality (P-2), which is not the leader's fault. */
   tick(): void {
     const { state } = this.context;
     const isOpen =
@@ -77,7 +78,7 @@ export class Complaints {
     else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
     for (const record of this.dueSince.keys()) if (this.isResolved(record)) this.dueSince.delete(record);
     this.lastDelivery = state.now;
-    // Slow heights expire only with age. If a fast one cleared them, a leader could alternate the two.
+    // Slow heights are forgotten only with age. Otherwise a leader could alternate slow and fast heights.
     const since = state.now - SLOW_WINDOW * inclusionDelay;
     if (this.slowAt.filter((at) => at >= since).length === SLOW_HEIGHTS) this.complain();
   }

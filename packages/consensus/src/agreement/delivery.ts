@@ -10,7 +10,10 @@ import type { Instance } from "./instance.ts";
 import type { OpenCut } from "./open-chain.ts";
 import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
-/** Y-1: finality certificates are stored this many heights ahead. Beyond that, only the highest is. */
+/**
+ * Y-1: finality certificates are stored up to this many heights ahead. Of later ones, only the highest is
+ * kept.
+ */
 const CERTIFICATES_AHEAD = 64;
 
 export interface DeliveryListener {
@@ -170,8 +173,8 @@ export class Delivery {
   }
 
   /**
-   * E-1: a suspension or a pending validator change ends the epoch W heights later. Voting at that height
-   * requires this execution result (P-2), so no replica votes past the end.
+   * E-1: a suspension or a pending validator change ends the epoch `window` heights later. Voting at that
+   * height requires this execution result (P-2), so no replica votes past the end.
    */
   private setEpochEnd(result: ExecutionResult): void {
     const { state } = this.context;
@@ -223,7 +226,7 @@ export class Delivery {
   /** Returns true if the vote completes a quorum. */
   onFinal(message: MessageOf<"final">): boolean {
     const { finalHeight, params } = this.context.state;
-    // P-6: to bound memory, votes more than two windows above the final height are dropped.
+    // P-6: to bound memory, votes more than 2 × `window` heights above the final height are dropped.
     if (message.height > finalHeight + 2 * params.window) return false;
     const instance = this.context.instances.at(message.height);
     return instance.finals.add(message) && this.countFinals(instance);

@@ -225,8 +225,8 @@ export class Certificates {
   }
 
   /**
-   * P-4: drops the certificates of views below `view`, except the highest, which a view change needs. Later
-   * views need no limit, because each certificate takes a quorum to create.
+   * P-4: drops the certificates of views below `view`, except the highest, which a view change needs. Those
+   * of later views are all kept. An attacker cannot flood them, because each takes a quorum to create.
    */
   forgetBelow(view: number): void {
     const highest = this.highestBelow(view)?.view;

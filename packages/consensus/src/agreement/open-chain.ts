@@ -390,7 +390,7 @@ const CATCH_UP_FRACTION = 1 / 4;
 
 /** V-3: whether a ledger timer is due in (from, to], after the last final block or any later one. */
 function timerDue(state: ReplicaState, parentHeight: number, from: bigint, to: bigint): boolean {
-  // A timer that did not fit in the parent's block is overdue, so it counts even if due before `from`.
+  // A timer that the parent's block had no room to run is overdue, so it counts even if due before `from`.
   return state.timersDue.some(
     ({ height, due }) => height >= state.finalHeight && due <= to && (due > from || height === parentHeight),
   );
@@ -407,7 +407,7 @@ export function isUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: nu
 
 /** V-3: like `isUseful`, but ignores ledger timers, so later execution cannot change the result. */
 export function isPermanentlyUseful(state: ReplicaState, point: OrderPoint, tipsAdvance: number): boolean {
-  // C-2: `full` means that size limits held the horizon back. Even if empty, such a block advances it.
+  // C-2: `full` means that size limits lowered the horizon. Such a block makes progress even if empty.
   if (point.transactions.length > 0 || point.full) return true;
   if (point.horizon - point.parentHorizon >= state.params.idleInterval) return true;
   // After an outage, it can take several empty blocks to reach the transactions in a lane's backlog.

@@ -6,9 +6,10 @@ import type { Instances } from "./instance.ts";
 import { isPermanentlyUseful, isUseful, type OpenChain } from "./open-chain.ts";
 
 /**
- * What invalidates a cached `Prospect`: the next delivery, the next execution or finality ("states"), any
- * change, or the arrival of the listed bodies. Pending work can vanish before the next delivery, for example
- * when a missing body turns out to be expired. A stale result would then time out an honest leader.
+ * A `Prospect` records whether this replica could itself propose a useful cut, in which case the leader
+ * should be proposing too. This type says what invalidates a cached prospect: the next delivery, the next
+ * executed or final block ("states"), any change, or the arrival of the listed transactions' bodies. A stale
+ * prospect could time out an honest leader, for example if a missing transaction turns out to be expired.
  */
 type ValidUntil = "delivery" | "states" | "anything" | readonly TransactionRecord[];
 
@@ -66,7 +67,7 @@ export class Pacemaker {
 
   get nextAt(): Nanos | undefined {
     const { now, viewActive } = this.context.state;
-    // Wake for the next check even while the timer runs, so that it stops once the pending work is gone.
+    // Wake for the next check even while the view timer runs, to stop the timer if the work has gone.
     const isNext = this.deadline === undefined || this.nextCheckAt < this.deadline;
     return viewActive && now < this.nextCheckAt && isNext ? Nanos.of(this.nextCheckAt) : this.deadline;
   }
@@ -116,12 +117,14 @@ export class Pacemaker {
     return state.now >= this.deadline;
   }
 
-  /** Whether the leader should be proposing: for a transaction, a ledger timer or `idleInterval`. */
+  /**
+   * Whether the leader should propose: a transaction is waiting, a ledger timer is due, or the chain is idle.
+   */
   get hasPendingWork(): boolean {
     return this.isIdleBlockDue || this.isTimerDue || this.hasProspect;
   }
 
-  /** Like `hasPendingWork`, but keeps the timer's current state until the next scheduled check. */
+  /** Like `hasPendingWork`, but between scheduled checks it assumes that the prospect is unchanged. */
   private get shouldTimerRun(): boolean {
     const { now } = this.context.state;
     const isCheckDue = now >= this.nextCheckAt || (this.deadline !== undefined && now >= this.deadline);

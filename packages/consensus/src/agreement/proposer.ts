@@ -18,7 +18,7 @@ export class Proposer {
   /** This replica's PRE-PREPAREs in the current view, by height. They are restored after a restart (P-7). */
   private readonly proposed = new Map<number, MessageOf<"preprepare">>();
   private lastAt: Nanos | undefined;
-  /** The transactions whose bodies the last candidate was missing. */
+  /** The transactions whose missing bodies prevented the last attempt to build a cut. */
   private missingBodies:
     | { readonly parent: Digest; readonly records: readonly TransactionRecord[]; readonly until: bigint }
     | undefined;

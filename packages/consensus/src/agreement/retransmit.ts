@@ -125,7 +125,10 @@ export class Resend {
       state.out.send(peer, accepted);
   }
 
-  /** E-1: retransmits at once in a new epoch, so that peers respond with its end if that has passed too. */
+  /**
+   * E-1: retransmits at once in a new epoch. If that epoch is over too, peers reply with its last
+   * certificate.
+   */
   reset(): void {
     this.votes.clear();
     this.lastAt = Nanos.of(0n);

@@ -9,8 +9,9 @@ import type { Instance, Proposal } from "./instance.ts";
 import { isUseful, type OpenCut } from "./open-chain.ts";
 
 /**
- * The PBFT voting phases. A replica sends PREPARE for a valid and useful PRE-PREPARE from the view's leader,
- * and COMMIT after a quorum of PREPAREs. A quorum of COMMITs commits the height.
+ * The PBFT voting phases. A replica sends PREPARE for a valid PRE-PREPARE from the view's leader, and COMMIT
+ * after a quorum of PREPAREs. A quorum of COMMITs commits the height. The cut must also be "useful": its
+ * block either has transactions or serves another purpose, such as running a ledger timer.
  */
 export class Voting {
   private readonly context: AgreementContext;
@@ -23,7 +24,7 @@ export class Voting {
     this.rules = context.state.rules.agreement;
   }
 
-  /** P-6: to bound memory, only messages up to two windows above the final height are stored. */
+  /** P-6: to bound memory, messages are stored only for the 2 × `window` heights above the final one. */
   private isBuffered(height: number): boolean {
     const { finalHeight, params } = this.context.state;
     return height > finalHeight && height <= finalHeight + 2 * params.window;
@@ -210,7 +211,7 @@ export class Voting {
     }
   }
 
-  /** Rejects a cut that omits an offered batch (V-2), and withholds the vote from a useless one (V-3). */
+  /** Rejects a cut that omits an overdue batch (V-2). Does not vote for a needless empty block (V-3). */
   private checkFairAndUseful(open: OpenCut, point: OrderPoint, proposal: Proposal): boolean {
     const { state } = this.context;
     const lane = this.context.inclusion.findOmittedLane(open, point, proposal.arrivedAt);

@@ -133,8 +133,8 @@ export class Sightings {
   private wait(record: TransactionRecord, reason: Waiting["reason"]): void {
     const { state } = this.context;
     if (this.waiting.has(record)) return;
-    // Carried transactions get a higher limit. They are bounded by the carrying lanes, and would not be sent
-    // again if dropped.
+    // More may wait if another lane carries the transaction. Those lanes' capacity bounds such transactions,
+    // and nobody would send a dropped one again.
     const lanes = this.carriers.countOf(record) > 0 ? state.committee.n : 1;
     if (this.waiting.size >= lanes * state.params.liveMax) {
       this.decline(record, "BUSY");
@@ -360,7 +360,7 @@ export class Sightings {
     return own === undefined || own.newest.seq - own.settled.seq < state.params.laneAheadBatches / 2;
   }
 
-  /** The next time at which a batch may be due or an arrival times out. */
+  /** The next time at which a batch may be due or the verification of a transaction times out. */
   nextBatch(mode: HeartbeatMode): Nanos | undefined {
     const last = this.own.lastSentAt ?? this.context.state.now;
     const times: bigint[] = [];
@@ -409,7 +409,7 @@ class Carriers {
     this.context = context;
   }
 
-  /** Returns whether the lane is the (f + 1)-th carrier, or undefined if it is a repeat or does not count. */
+  /** Returns true if this lane is the (f + 1)-th to carry it, or undefined if the sighting is not counted. */
   add(lane: Lane, record: TransactionRecord, timestamp: bigint): boolean | undefined {
     const entry = this.entries.get(record) ?? { lanes: new Set<Lane>(), counting: 0, lowest: Nanos.max };
     this.entries.set(record, entry);

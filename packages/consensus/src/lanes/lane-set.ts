@@ -171,7 +171,7 @@ export class LaneSet {
     this.release(this.get(key)?.settle(tip) ?? []);
   }
 
-  /** S-5: shrinks faulty owners' lanes to their capacity, plus the batches that undelivered cuts need. */
+  /** S-5: shrinks each faulty owner's lane to its capacity, but keeps batches that undelivered cuts need. */
   trim(tipsOf: (lane: Lane) => readonly Tip[]): void {
     for (const lane of this.byKey.values()) {
       lane.forgetNeeds();

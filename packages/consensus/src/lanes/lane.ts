@@ -15,7 +15,7 @@ export interface HeldBatch extends BatchInfo, SightedBatch {
 /** The limit per lane on batches waiting for a predecessor. The highest are evicted first. */
 export const UNLINKED_MAX = 1_024;
 
-/** S-5: one lane may keep at most `retainedBytes` divided by this of already delivered batches. */
+/** S-5: a lane's already delivered batches may use up to 1/8 of the `retainedBytes` parameter. */
 const SETTLED_BYTES_DIVISOR = 8;
 
 /** Memory limits for one lane, so that its owner cannot exhaust other replicas' memory. */
@@ -30,7 +30,9 @@ export interface LaneCapacity {
   readonly settledBytes: number;
 }
 
-/** Enough for `window` + 1 maximal cuts (C-3). Own batches and those a cut needs (V-1) may exceed it. */
+/**
+ * Room for `window` + 1 maximal cuts (C-3). This replica's batches and those a cut needs (V-1) may exceed it.
+ */
 export function laneCapacity(params: Params): LaneCapacity {
   const { window, laneAheadBatches, laneAheadBytes, retainedHeights, retainedBytes } = params;
   const heights = window + 1;
@@ -86,7 +88,7 @@ export class Lane {
   private readonly capacity: LaneCapacity;
   private heldBytes = 0;
   private waitingBytes = 0;
-  /** No evictable unlinked batch has a higher sequence number. Lets eviction skip its search. */
+  /** An upper bound on the sequence numbers of evictable unlinked batches. Avoids futile searches. */
   private farthestWaiting = 0;
   private readonly settledBatches: SettledBatches;
   /** The path from the settled position to the newest batch. Without a fork, it contains every held batch. */
@@ -313,7 +315,7 @@ export class Lane {
     const dropped = this.forked ? this.obsoleteBatches(tip) : covered;
     for (const held of dropped) this.remove(held);
     for (const [prevKey, { batch }] of this.unlinked) {
-      // It would have linked by now if it followed the tip, so it is obsolete or on another branch.
+      // If this batch followed the tip, it would be linked by now. So it is obsolete or on another branch.
       if (batch.seq <= tip.seq + 1) this.takeSuccessor(prevKey);
     }
     const isPrefix = covered.every((held, i) => this.mainBranch[i] === held);

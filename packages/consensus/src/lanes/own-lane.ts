@@ -16,9 +16,9 @@ const SIGHTING_BYTES_MAX = 45;
 /**
  * Builds and signs this replica's lane: the record of when it first held each transaction.
  *
- * A timestamp is assigned on arrival, but the sighting is published only after verification. A batch's head
- * promises that no later sighting has a timestamp at or below it, so the head must stay below every arrival
- * that is still being verified.
+ * An "arrival" is a received transaction that is still being verified. It gets its timestamp at once, but its
+ * sighting is published only after verification. A batch's head promises that no later sighting has a
+ * timestamp at or below the head, so the head must stay below the timestamp of every arrival.
  */
 export class OwnLane {
   private readonly chain: Chain;
@@ -55,7 +55,7 @@ export class OwnLane {
     if (newest.head > this.last) this.last = newest.head;
   }
 
-  /** Discards all pending arrivals and returns their references. */
+  /** Discards all arrivals, and returns the numbers by which the host identifies them. */
   abandon(): readonly number[] {
     const refs = [...this.pending.keys()];
     this.pending.clear();
@@ -137,8 +137,9 @@ export class OwnLane {
   }
 
   /**
-   * S-1, S-7: signs the next batch, or returns undefined if the head cannot advance. The head is the later of
-   * the local time and `foreignHead`, but stays below every pending arrival.
+   * S-1, S-7: signs the next batch, or returns undefined if the head cannot advance. `foreignHead` is a time
+   * that f + 1 other lanes have reached. The new head is the later of that and the local time, so that a slow
+   * clock does not hold the lane back. It still stays below the timestamp of every arrival.
    */
   seal(
     epoch: Epoch,

@@ -12,7 +12,7 @@ interface Offset {
 /** A slower round trip gives too imprecise an offset. */
 const ROUND_TRIP_MAX = 2_000_000_000n;
 
-/** S-7: estimates peers' clocks from signed pongs. Batch times would not do: an idle chain sends none. */
+/** S-7: estimates peers' clocks from their signed replies to pings. Unlike batches, pings never pause. */
 export class PeerClocks {
   private readonly params: Params;
   private readonly offsets = new Map<string, Offset>();
@@ -36,7 +36,7 @@ export class PeerClocks {
     return this.lastPing === undefined ? Nanos.of(0n) : Nanos.of(this.lastPing + this.params.pingInterval);
   }
 
-  /** E-1: drops the samples of former validators, which could add to the f faulty ones tolerated. */
+  /** E-1: drops former validators' clock samples. With them, more than f samples could be faulty. */
   keepOnly(keys: readonly ValidatorKey[]): void {
     const members = new Set(keys.map(bytesToKey));
     for (const key of this.offsets.keys()) if (!members.has(key)) this.offsets.delete(key);

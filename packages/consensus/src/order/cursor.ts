@@ -1,3 +1,7 @@
+/**
+ * Applies and undoes cuts on the single copy of the ordering state. A "point" is the state after one cut, a
+ * "step" is the change that one cut makes, and an "entry" is the state of one transaction.
+ */
 import { must, type Nanos } from "@touchmark/core";
 import type { OrderRules } from "../protocol/rules.ts";
 import type { Point, SightedBatch } from "./point.ts";
@@ -41,7 +45,7 @@ export class Step {
   readonly parentHorizon: bigint;
   readonly lanes: readonly LaneStep[];
   departures: readonly Departure[] = [];
-  /** While the step is undone, holds its sightings' references so that their entries are not freed. */
+  /** While the step is undone, keeps the entries of its sightings from being freed. */
   parked: Entry[] = [];
 
   constructor(parentHorizon: bigint, lanes: readonly LaneStep[]) {
@@ -51,9 +55,8 @@ export class Step {
 }
 
 /**
- * Holds the order state as of one cut (a "point") at a time. Moving to another point undoes and replays the
- * steps in between. Normally the cursor only moves forward. It moves back when a candidate cut is dropped or
- * two cuts compete for a height.
+ * Tracks which point the state is at. Moving to another point undoes and replays the steps in between. The
+ * state moves back only when needed, such as when a cut is discarded or two cuts compete for a height.
  */
 export class Cursor {
   readonly sightings: SightingPool;
@@ -98,7 +101,7 @@ export class Cursor {
     this.point = target;
   }
 
-  /** Sets the current point to the result of the step just entered. */
+  /** Records that the state is now at `point`, after `enter` has applied that point's step. */
   arrive(point: Point): void {
     this.point = point;
   }
@@ -148,7 +151,7 @@ export class Cursor {
   private replay(step: Step): void {
     this.enter(step);
     this.unpark(step);
-    // The point already stores its sighting counts, so the recomputed ones are discarded.
+    // The point already knows how many sightings each lane has, so these new counts are discarded.
     const uncounted = new Int32Array(LANE_IDS_MAX);
     for (const departure of step.departures) this.depart(departure, uncounted, 0n);
   }
@@ -174,7 +177,7 @@ export class Cursor {
     }
   }
 
-  /** Undoes a step that produced no point. */
+  /** Undoes a step whose cut could not be ordered, because transaction bodies were missing. */
   abandon(step: Step): void {
     this.undo(step);
     this.unpark(step);

@@ -1,3 +1,7 @@
+/**
+ * Extends the transaction order by one cut. A transaction is "due" if the horizon has reached its consensus
+ * timestamp and it is neither ordered nor expired. A "point" is the ordering state after one cut.
+ */
 import { assert, must, Nanos } from "@touchmark/core";
 import type { OrderedTransaction } from "../protocol/block.ts";
 import type { OrderRules } from "../protocol/rules.ts";
@@ -67,7 +71,7 @@ export class Extender {
     this.ranking = ranking;
   }
 
-  /** Orders the cut whose sightings the cursor has just entered. `sighted` lists their transactions. */
+  /** Orders a cut whose new sightings are already stored. `sighted` lists their transactions. */
   extend(
     from: Point,
     advance: CutAdvance,
@@ -89,7 +93,7 @@ export class Extender {
     return this.rules.ignoredUpTo(horizon, this.limits.ttl);
   }
 
-  /** The transactions that had a consensus timestamp at the parent, plus those just sighted. */
+  /** The unordered transactions that already had a consensus timestamp, plus those that this cut sights. */
   private candidates(
     from: Point,
     f: number,
@@ -129,7 +133,7 @@ export class Extender {
     const bytesAt = (position: number): number => dueSet.bytes[order[position] ?? NONE] ?? 0;
     const timestampAt = (position: number): bigint => timestamps[order[position] ?? NONE] ?? 0n;
     const list = { length: order.length, timestampAt, bytesAt };
-    // C-2: if the horizon cannot advance, order nothing: too few lanes may have reported up to it.
+    // C-2: if the horizon cannot advance, the block is empty, because sightings may still be missing.
     const choice =
       tipsHorizon > from.horizon
         ? chooseHorizon(list, from.horizon, tipsHorizon, this.limits)
@@ -212,7 +216,7 @@ export class Extender {
     let stillDue = 0;
     entries.forEach((entry, i) => {
       if (isIncluded[i] === 1) return;
-      // A consensus timestamp beyond the horizon stays beyond it when old timestamps are ignored.
+      // Ignoring old timestamps can only raise a consensus timestamp, so one above the horizon stays there.
       const timestamp =
         must(timestamps[i], "timestamp") > horizon ? undefined : this.ranking.consensusTimestamp(entry);
       if (timestamp === undefined || timestamp > horizon) {
@@ -236,7 +240,7 @@ export class Extender {
     return live;
   }
 
-  /** S-6: stops counting the sightings that are too old, or whose transaction is ordered or never can be. */
+  /** S-6: subtracts from `live` the sightings that are too old, or whose transaction is no longer pending. */
   private depart(
     from: Point,
     horizon: bigint,
@@ -270,7 +274,7 @@ export function horizonOf(lanes: readonly LaneAdvance[], f: number, rules: Order
   return must(heads.sort()[rules.lanesBehind(heads.length, f)], "head");
 }
 
-/** The transactions due at the tips' horizon, by ascending consensus timestamp. */
+/** The transactions that are due at `tipsHorizon`, by ascending consensus timestamp. */
 interface DueList {
   readonly length: number;
   timestampAt(position: number): bigint;

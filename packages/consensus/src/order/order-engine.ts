@@ -308,7 +308,7 @@ function importState(stores: OrderStores, table: TransactionTable, state: OrderS
   return settledPoint(state, lanes);
 }
 
-/** A point created from genesis or an exported state. The next cut supplies f and the counting lanes. */
+/** A point created from genesis or an exported state. The next cut supplies f and says which lanes count. */
 function settledPoint(
   { height, horizon, lastTime }: Pick<OrderState, "height" | "horizon" | "lastTime">,
   lanes: readonly PointLane[],

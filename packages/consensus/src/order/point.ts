@@ -1,3 +1,8 @@
+/**
+ * The inputs and results of transaction ordering. A "point" is the result of ordering the chain up to one
+ * cut. Points form a tree, because undelivered cuts can compete for a height. A transaction is "due" when it
+ * is eligible for the block, and a lane "counts" when its timestamps affect the order.
+ */
 import { equalBytes, type Height, must, type Nanos, type Rejection } from "@touchmark/core";
 import type { OrderedTransaction } from "../protocol/block.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
@@ -31,7 +36,9 @@ export interface CutAdvance {
   readonly parentDigest: Uint8Array;
   /** The maximum number of faulty lanes. */
   readonly f: number;
-  /** A lane that the parent has but this list lacks has left, and its sightings no longer count. */
+  /**
+   * If one of the parent's lanes is missing here, its validator has left, and the order ignores that lane.
+   */
   readonly lanes: readonly LaneAdvance[];
 }
 
@@ -48,11 +55,11 @@ export interface OrderPoint {
   readonly lastTime: Nanos;
   /** O-4: ledger timers due up to this time run in this block. */
   readonly timersUntil: Nanos;
-  /** Due transactions left for later blocks. Zero at genesis and for an imported state. */
+  /** How many due transactions did not fit. Zero at genesis and after loading a snapshot. */
   readonly stillDue: number;
-  /** C-3: per lane, the live (still pending) sightings, including this cut's, before its block is removed. */
+  /** C-3: the number of live sightings per lane, including those of the transactions in this block. */
   readonly liveBefore: readonly number[];
-  /** S-6: per lane, the live sightings that remain after this block. */
+  /** S-6: the same numbers, without the sightings that this cut orders or makes obsolete. */
   readonly liveAfter: readonly number[];
 }
 
@@ -83,15 +90,15 @@ export type NewLane = Omit<PointLane, "live">;
 
 export interface PointResult extends Omit<OrderPoint, "liveAfter"> {
   readonly lanes: readonly PointLane[];
-  /** The fault threshold of this point's cut. Undefined at genesis and for an imported state. */
+  /** The value of f for this point's cut. Undefined at genesis and after loading a snapshot. */
   readonly f: number | undefined;
-  /** The pending transactions that f + 1 lanes have sighted. Undefined whenever `f` is. */
+  /** The unordered transactions that f + 1 lanes have sighted. Undefined if `f` is undefined. */
   readonly timestamped: readonly Entry[] | undefined;
 }
 
-/** A node in the tree of open points, with the links that the cursor needs to move through it. */
+/** A point with links to its parent and children, so that cuts can be undone and applied again. */
 export interface Point extends PointResult, OrderPoint {
-  /** Undefined once the point is settled or dropped. */
+  /** The link to the parent. Undefined once this point's cut is delivered or discarded. */
   link: PointLink | undefined;
   readonly children: Point[];
 }
@@ -119,7 +126,7 @@ export function laneOf(point: Point, key: ValidatorKey, index: number): OrderLan
   return point.lanes.find(({ lane }) => equalBytes(lane.key, key))?.lane;
 }
 
-/** Returns the child that the same cut produced earlier, if any. */
+/** If this cut has already been applied to the point, returns the resulting child point. */
 export function findChild(point: Point, advance: CutAdvance): Point | undefined {
   return point.children.find((child) => isResultOf(child, advance));
 }

@@ -30,7 +30,7 @@ export class Ranking {
   /** Scratch space: the current transaction's timestamps in ascending order, one per lane. */
   private readonly sorted = new BigUint64Array(LANE_IDS_MAX);
   private present = 0;
-  /** Scratch space: each lane's timestamp, valid if `passOfLane` equals the current pass. */
+  /** Scratch space: each lane's timestamp. Valid only if the lane's `passOfLane` equals `pass`. */
   private readonly timestampOfLane = new BigUint64Array(LANE_IDS_MAX);
   private readonly passOfLane = new Float64Array(LANE_IDS_MAX);
   private pass = 0;
@@ -76,7 +76,7 @@ export class Ranking {
 
   /** Loads the entry's timestamps into `sorted`. Returns the index of its consensus timestamp, or -1. */
   private locateConsensusTimestamp(entry: Entry): number {
-    // Fast path: an entry has at most `refCount` sightings, which may already be too few.
+    // Fast path: `refCount` is an upper bound on the entry's sightings. If it is too low, skip the search.
     if (this.rules.timestampsBelow(entry.refCount, this.f) >= entry.refCount) return -1;
     this.gather(entry);
     const at = this.rules.timestampsBelow(this.present, this.f);
@@ -117,14 +117,14 @@ export class Ranking {
     this.present--;
   }
 
-  /** O-3: breaks ties in place among the first `count` indexes. */
+  /** O-3: among the first `count` elements of `order`, sorts those with equal consensus timestamps. */
   breakTies(ranked: Ranked, order: Int32Array, count: number, parentDigest: Uint8Array): void {
     let start = 0;
     while (start < count) {
       const timestamp = ranked.timestamps[order[start] ?? 0];
       let end = start + 1;
       while (end < count && ranked.timestamps[order[end] ?? 0] === timestamp) end++;
-      // A lane never repeats a timestamp, so a tie has at most n members.
+      // A lane never repeats a timestamp, so at most n transactions are tied.
       if (end - start > 1) order.set(this.tieOrder(ranked, order.subarray(start, end), parentDigest), start);
       start = end;
     }

@@ -14,7 +14,10 @@ interface Group {
   readonly until: bigint;
 }
 
-/** Small blocks share a chunk. Otherwise a leader could create more chunks than a manifest can list. */
+/**
+ * A chunk is a list of txids in a snapshot. Small blocks share a chunk of at least this size, or a leader
+ * could create more chunks than a snapshot can hold.
+ */
 const CHUNK_ENTRIES_MIN = 1_024;
 
 /** Y-1: a chunk of ordered txids. It appears in every snapshot until the horizon reaches `until`. */
@@ -28,8 +31,8 @@ interface TimedChunk {
  * could have given it is too old to count. A transaction that can no longer be ordered is retained too,
  * because a slow lane may still report it and peers then need its body.
  *
- * Groups are released in block order, at most 2 TTL after their block. The timing of the release does not
- * affect the order, because every lookup specifies the horizon it applies to.
+ * A block's transactions are released together, at most twice the maximum validity (`ttl`) after the block.
+ * Releasing them late does not change the order, because lookups compare their expiry with a given horizon.
  */
 export class Remembered {
   private readonly entries: Entries;
@@ -75,7 +78,9 @@ export class Remembered {
     return transactions;
   }
 
-  /** Y-1: all replicas must form the same chunks. An expired one is never extended: snapshots omit it. */
+  /**
+   * Y-1: all replicas must form the same chunks. Snapshots omit expired chunks, so those are never extended.
+   */
   private extendChunks(transactions: RememberedChunk, horizon: bigint): void {
     if (transactions.length === 0) return;
     const last = this.chunks[this.chunks.length - 1];

@@ -1,3 +1,7 @@
+/**
+ * Storage for the sightings that ordering uses. A sighting has "departed" if an undelivered cut has ordered
+ * its transaction or made it impossible to order. It stays stored in case that cut is undone.
+ */
 import { assert, must, type Nanos } from "@touchmark/core";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { TransactionRecord, TransactionTable } from "./transaction-table.ts";
@@ -5,14 +9,16 @@ import type { TransactionRecord, TransactionTable } from "./transaction-table.ts
 /** The null value for sighting indexes. */
 export const NONE = -1;
 
-/** The order's state for one transaction, as of the cursor's current point. */
+/** The ordering state of one transaction, as of the most recently applied cut. */
 export class Entry {
   readonly record: TransactionRecord;
   /** The index of its newest sighting, which links to the older ones. */
   newest = NONE;
-  /** O-2: its `validUntil`, if a block contains it. Check `Cursor.isRemembered` before relying on it. */
+  /**
+   * O-2: its `validUntil`, if a block contains it. May be stale: `Cursor.isRemembered` says if it applies.
+   */
   orderedUntil: Nanos | undefined;
-  /** References from sightings, undone steps and `Remembered`. The entry is removed at zero. */
+  /** References from sightings, undone cuts and replay protection. The entry is removed at zero. */
   refCount = 0;
   /** The number of the last traversal that visited it. */
   visitedBy = 0;
@@ -99,7 +105,7 @@ export class SightingPool {
   laneIds = new Uint8Array(INITIAL_CAPACITY);
   /** The next older sighting of the same transaction. For a free slot, the next free slot. */
   older = new Int32Array(INITIAL_CAPACITY);
-  /** 1 if a cut that is applied but not yet delivered has ordered the transaction or ruled it out. */
+  /** 1 if the sighting has departed, and otherwise 0. */
   departed = new Uint8Array(INITIAL_CAPACITY);
   private beforeInLane = new Int32Array(INITIAL_CAPACITY);
   private afterInLane = new Int32Array(INITIAL_CAPACITY);
@@ -203,7 +209,9 @@ export class SightingPool {
     this.firstFree = at;
   }
 
-  /** Marks a transaction's sightings as departed, and decrements `live` for each one above `ignoredUpTo`. */
+  /**
+   * Marks a transaction's sightings as departed. Subtracts those after `ignoredUpTo` from the lane counts.
+   */
   markDeparted(newest: number, live: Int32Array, ignoredUpTo: bigint): void {
     for (let at = newest; at !== NONE; at = this.olderOf(at)) {
       this.departed[at] = 1;

@@ -2,7 +2,7 @@ import { bytesToKey, type Height, type Nanos, type Txid } from "@touchmark/core"
 import type { TransactionMetadata } from "../protocol/block.ts";
 import type { Entry } from "./sighting-pool.ts";
 
-/** The reference-counted record of a transaction. Sharing it avoids txid lookups during ordering. */
+/** A transaction's reference-counted record. Components share it, which avoids lookups by txid. */
 export class TransactionRecord {
   readonly txid: Txid;
   readonly key: string;
@@ -25,7 +25,7 @@ export class TransactionRecord {
   }
 }
 
-/** Whether the body is missing and still needed. */
+/** Whether the transaction's body (its signed bytes) has not arrived and is still needed. */
 export function isBodyMissing({ metadata, refCount }: TransactionRecord): boolean {
   return metadata === undefined && refCount > 0;
 }

@@ -30,9 +30,10 @@ import { BATCH_SIGHTINGS_FORMAT_MAX, VALIDATORS_MAX, WINDOW_FORMAT_MAX } from ".
 
 /**
  * The consensus wire messages. Each schema defines the encoding, the bounds and the TypeScript type. See
- * `signing.ts` for what each signature covers.
+ * `signing.ts` for what each signature covers. A snapshot of the consensus state is sent as a "manifest",
+ * which lists the digests of the "chunks" that hold its large lists.
  */
-/** The wire format's limit on joiners (future validators): the f of the largest committee. */
+/** The wire format's limit on joiners (future validators). It equals f for the largest committee. */
 export const JOINERS_MAX = 10;
 export const LANES_MAX = VALIDATORS_MAX + JOINERS_MAX;
 /** The maximum number of batch ids in one request or offer. */
@@ -86,7 +87,7 @@ export const PAST_LANES_MAX = 4_096;
 export const CHUNKS_PER_REQUEST_MAX = 256;
 /** Y-1: the maximum number of validator set changes that a snapshot can prove. */
 export const SET_CHANGES_MAX = 128;
-/** How many recent epoch ends are stored. Those that changed the validator set are stored longer. */
+/** How many recent epochs' last certificates are stored. Those that changed the validator set stay longer. */
 export const RECENT_ENDS_MAX = 64;
 
 /** Y-1: part of a snapshot. `at` is a sighting's timestamp, or an ordered transaction's `validUntil`. */

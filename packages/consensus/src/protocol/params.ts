@@ -29,7 +29,7 @@ export interface Params {
   readonly verifyTimeout: Nanos;
   /** S-2 (d): how long a body may be missing before it is fetched. */
   readonly fetchAfter: Nanos;
-  /** V-2 (Λ): a batch offered to the leader this long ago must be in its cut. */
+  /** V-2 (Λ): validators reject a cut that omits a batch they reported to the leader this long ago. */
   readonly inclusionDelay: Nanos;
   readonly inclusionDelayMax: Nanos;
   /** P-5: how long the leader may leave work pending before a view change starts. */
@@ -49,7 +49,7 @@ export interface Params {
   readonly pingInterval: Nanos;
   /** E-1: the maximum number of heights in an epoch. */
   readonly epochHeights: number;
-  /** Y-1: FINAL signs a snapshot at every height divisible by this. */
+  /** Y-1: validators sign a snapshot of the consensus state at every height divisible by this. */
   readonly snapshotEvery: number;
   /** Y-1: how many recent heights a replica retains for peers that are behind. */
   readonly retainedHeights: number;

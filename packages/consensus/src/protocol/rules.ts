@@ -1,3 +1,8 @@
+/**
+ * The protocol decisions that can be replaced, each with its standard implementation. The simulator plants
+ * faults by replacing single rules, to show that its tests detect the result. A transaction is "due" when it
+ * is eligible for the block. TTL (`ttl`) is the longest time for which a transaction may be valid.
+ */
 import type { Nanos, View } from "@touchmark/core";
 import type { Committee } from "./committee.ts";
 import type { Message, PrepareCertificate } from "./messages.ts";
@@ -6,7 +11,7 @@ import { maxTime } from "./time.ts";
 
 export type Validity = Pick<Params, "ttl" | "minValidity">;
 
-/** The number of lanes that carry a transaction, and the fault threshold. */
+/** The number of lanes that have sighted a transaction, and the maximum number of faulty validators. */
 export interface Carried {
   readonly carriers: number;
   readonly f: number;
@@ -34,7 +39,10 @@ export function mayBeSighted(
 }
 
 interface LaneRules {
-  /** S-7: how far the local clock is too fast, if at all, given its lead over peers' clocks and heads. */
+  /**
+   * S-7: by how much the local clock is fast, if at all. The inputs are its lead over peers' clocks and
+   * heads.
+   */
   clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
   /** S-6: above this many pending sightings, a lane sights only what another lane has already sighted. */
   unsharedCapacity(liveMax: number): number;
@@ -43,7 +51,7 @@ interface LaneRules {
 }
 
 const LANE_RULES: LaneRules = {
-  // S-7: heads do not advance while the chain is idle, so every clock would appear to be ahead of them.
+  // S-7: compare with peers' clocks only. Lane heads stop on an idle chain, so any clock would seem fast.
   clockAhead: (measured) => measured,
   // S-6: if each lane filled up with transactions that no other has, none would reach f + 1 lanes.
   unsharedCapacity: (liveMax) => liveMax / 2,
@@ -52,7 +60,7 @@ const LANE_RULES: LaneRules = {
 
 /** Replaceable ordering rules. `c` is a transaction's consensus timestamp. */
 export interface OrderRules {
-  /** O-1: the index of c among the `present` sorted timestamps. If it is out of range, c is infinite. */
+  /** O-1: the index of c among a transaction's `present` sorted timestamps. Out of range means no c yet. */
   timestampsBelow(present: number, f: number): number;
   /** O-2: timestamps up to the returned value are ignored. */
   ignoredUpTo(parentHorizon: bigint, ttl: bigint): bigint;
@@ -62,7 +70,7 @@ export interface OrderRules {
   rememberedUntil(validUntil: bigint, ttl: bigint): bigint;
   /** O-4: the transaction's time in the block. */
   time(c: bigint, parentHorizon: bigint, previousTime: bigint): bigint;
-  /** C-2: how many validators' lanes may be incomplete at the horizon. */
+  /** C-2: how many validators' lanes may have a head that is earlier than the horizon. */
   lanesBehind(lanes: number, f: number): number;
   /** C-2: whether an empty cut may keep its parent's horizon while slower lanes catch up. */
   readonly catchesUp: boolean;
@@ -85,7 +93,7 @@ export const FAIR_ORDER: OrderRules = {
   time: (c, parentHorizon, previousTime) => maxTime(c, maxTime(parentHorizon, previousTime) + 1n),
   // C-2: f lanes may have failed permanently. The other n − f include f + 1 correct ones.
   lanesBehind: (_lanes, f) => f,
-  // C-2: with f lanes down, the horizon waits for a slow lane, which may need several cuts to catch up.
+  // C-2: with f lanes down, the horizon needs all others, and a slow one may need several cuts to catch up.
   catchesUp: true,
   // C-2: a slow lane's backlog can make more than a block's worth of old transactions due at once.
   takesPrefix: true,
@@ -113,7 +121,9 @@ export interface AgreementRules {
   isFreshEnough(age: bigint): boolean;
   /** V-3: whether an empty block is useful if it covers a large backlog of one lane. */
   readonly acceptsLaneCatchUp: boolean;
-  /** P-4: whether VIEW-CHANGE carries the heights above the highest finality certificate, as for votes. */
+  /**
+   * P-4: whether VIEW-CHANGE lists heights from the highest finality certificate, even if not yet executed.
+   */
   readonly carriesAboveHighestFinality: boolean;
   /** P-5: the view to move to when f + 1 validators have requested `claim` or higher. */
   viewOnClaims(claim: number, view: View): number;
@@ -156,10 +166,6 @@ const AGREEMENT_RULES: AgreementRules = {
   excludesClosedWindow: true,
 };
 
-/**
- * The rules that a modified protocol can replace. The simulator plants faults by replacing single rules, to
- * show that its checker and scenarios detect the result.
- */
 export interface Rules {
   readonly lanes: LaneRules;
   readonly order: OrderRules;

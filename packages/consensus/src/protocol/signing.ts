@@ -101,7 +101,7 @@ export function finalDigest(chain: Chain, body: FinalBody): Digest {
   return digestOf(chain, "final", body.epoch, encode(finalBody, body));
 }
 
-/** Signs each certificate's height and digest, but not its signatures, which are verified separately. */
+/** Covers each certificate's height and digest, but not its signatures, which are verified separately. */
 export function viewChangeDigest(
   chain: Chain,
   message: Pick<ViewChange, "epoch" | "view" | "finality" | "prepared">,

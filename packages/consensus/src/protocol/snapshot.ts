@@ -1,3 +1,8 @@
+/**
+ * Y-1: snapshots of the consensus state, from which a replica can start without replaying earlier blocks. A
+ * snapshot's large lists are split into "chunks". Its "manifest" holds the other fields and the digest of
+ * each chunk. "Remembered" transactions are recently ordered ones, kept for replay protection.
+ */
 import { type Digest, type Epoch, type Height, must, type Nanos, type Txid } from "@touchmark/core";
 import type { ValidatorKey } from "./committee.ts";
 import {
@@ -49,7 +54,7 @@ export interface SnapshotData {
 export interface Snapshot {
   readonly data: SnapshotData;
   readonly manifest: Manifest;
-  /** The manifest's digest, which FINAL signs as `liveHash`. */
+  /** The manifest's digest. Validators sign it as the `liveHash` field of their FINAL votes. */
   readonly digest: Digest;
   /** In manifest order. */
   readonly chunks: readonly Chunk[];
@@ -60,7 +65,7 @@ export interface FinalSnapshot extends Snapshot {
   readonly finality: FinalityCertificate;
 }
 
-/** Chunks hashed per call of `prepare`. Even the largest block produces fewer, so no backlog builds up. */
+/** Chunks hashed per `prepare` call. It runs once per block, and even the largest block adds fewer chunks. */
 const PREPARED_AT_ONCE = 4;
 
 /** Builds snapshots. Each chunk of remembered transactions is hashed once and reused in later snapshots. */

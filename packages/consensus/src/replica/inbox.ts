@@ -16,7 +16,7 @@ import type { Incarnation } from "./replica.ts";
 
 /** The maximum number of small batches in one response: by default, what one cut can add to a lane. */
 const SERVED_BATCHES_MAX = 512;
-/** A large batch counts as one extra batch against that limit for each this many sightings. */
+/** Towards that limit, a batch counts as one extra batch for every 128 sightings that it contains. */
 const SERVED_SIGHTINGS = 128;
 /** The maximum number of ancestors visited for one requested batch. */
 const SERVED_WALK_MAX = 1_024;
@@ -213,8 +213,8 @@ export class Inbox {
         run.push(batch);
         key = bytesToKey(batch.prev);
       }
-      // S-5: send a faulty owner's batches newest first. A receiver at capacity accepts only batches that it
-      // knows a cut needs, and it learns that of each batch from its successor.
+      // S-5: send a faulty owner's batches newest first. A receiver at capacity accepts only batches that a
+      // cut needs, and each accepted batch tells it that the previous one is needed too.
       const isForked = this.parts.lanes.get(id.lane)?.forked === true;
       for (const batch of isForked ? run : run.reverse()) {
         if (budget <= 0 || !this.parts.server.sendBatch(from, batch)) return;

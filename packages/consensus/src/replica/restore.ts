@@ -36,7 +36,7 @@ export function initializeFrom(
 function admitLanes(lanes: LaneSet, data: Checkpoint["data"], genesisPosition: LanePosition): void {
   const { order, validators, past, joiners } = data;
   for (const end of [...order.lanes, ...past]) lanes.admit(end.key, endPosition(end)).dead = end.dead;
-  // Admit the committee's own key objects too, to fill the lane set's identity cache.
+  // The lane set caches lookups by object identity, so also admit the key objects that the committee uses.
   for (const key of [...validators, ...joiners.flatMap(({ keys }) => keys)])
     lanes.admit(key, genesisPosition);
 }

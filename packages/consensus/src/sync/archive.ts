@@ -60,7 +60,7 @@ export class Archive {
     this.prune(cut.height);
   }
 
-  /** Drops the oldest heights beyond `retainedHeights` or `retainedBytes`. Two windows always stay. */
+  /** Drops the oldest heights beyond `retainedHeights` or `retainedBytes`, but keeps 2 × `window` heights. */
   private prune(height: number): void {
     const { retainedHeights, retainedBytes, window } = this.context.state.params;
     this.oldest ??= height - 1;

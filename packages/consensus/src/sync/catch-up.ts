@@ -2,19 +2,21 @@ import { Height } from "@touchmark/core";
 import type { ReplicaState } from "../state/replica-state.ts";
 import type { Requests } from "./requests.ts";
 
-/** The maximum number of block requests in flight. Peers commit several heights per round trip. */
+/**
+ * The most block requests in flight. They must overlap, as the chain grows by several blocks per round trip.
+ */
 export const BLOCKS_AHEAD = 32;
 /** Fewer large blocks are requested at once, because peers limit the bytes they serve per second. */
 const BYTES_AHEAD = 8 * 1_024 * 1_024;
-/** The minimum in flight, so that one validator cannot slow down catch-up by inflating blocks. */
+/** The fewest requests in flight, so that a validator cannot slow down catch-up by making blocks large. */
 const BLOCKS_AHEAD_MIN = 8;
 /** The smoothing factor for the moving average of block sizes. */
 const SIZE_SMOOTHING = 8;
 
 /**
- * Y-1: fetches final blocks that this replica is missing. The chain advances in the meantime, so after the
- * last known final height it keeps requesting further blocks for as long as they arrive. Otherwise it would
- * stall until the next retransmitted certificate, and time out the view.
+ * Y-1: fetches final blocks that this replica is missing. The chain grows in the meantime, so the replica
+ * also requests blocks above the last known final height, for as long as peers supply them. Otherwise it
+ * would stall until a peer resends a finality certificate, and its view timer would expire.
  */
 export class CatchUp {
   private readonly state: ReplicaState;
@@ -55,7 +57,7 @@ export class CatchUp {
       for (let height = first; height <= end; height++) this.requests.block(Height.of(height), false);
       return;
     }
-    // Being one height behind is normal just after a certificate arrives.
+    // A gap of one height is normal: a finality certificate can arrive just before its block is delivered.
     if (highestFinalHeight > first) this.isBehind = true;
     for (let height = first; height <= Math.min(highestFinalHeight, end); height++) {
       if (!this.hasDecidedCut(height)) this.requests.block(Height.of(height), true);

@@ -19,7 +19,7 @@ interface Draft {
 
 /** This many of the newest snapshots are always served. */
 const NEWEST_SERVED = 2;
-/** Up to this many older snapshots stay served if a peer fetched from them within `FETCHED_WITHIN`. */
+/** Up to this many older snapshots are also served, if a peer fetched from them in the last 5 seconds. */
 const FETCHED_SERVED = 2;
 const FETCHED_WITHIN = 5_000_000_000n;
 
@@ -54,8 +54,9 @@ export class Checkpoints {
   }
 
   /**
-   * The last positions of former lanes. Empty lanes are omitted, since unknown lanes start empty. The oldest
-   * beyond `PAST_LANES_MAX` are also forgotten locally, to match a replica that starts from this snapshot.
+   * The last positions of former validators' lanes. Empty lanes are omitted, since unknown lanes start empty.
+   * Only the newest `PAST_LANES_MAX` fit. This replica forgets the rest too, so that its state matches that
+   * of a replica that starts from this snapshot.
    */
   private pastLanes(running: ReadonlySet<string>): readonly LaneEnd[] {
     const { lanes } = this.context;
@@ -113,7 +114,7 @@ export class Checkpoints {
     return { ...snapshot, epochEnds, retained };
   }
 
-  /** Compacts the journal and returns the records still needed after this height. */
+  /** Trims the in-memory copy of the WAL, and returns the records still needed after this height. */
   compactJournal(at: JournalPoint): readonly WalEntry[] {
     const { state } = this.context;
     return state.out.journal.compact(at, {

@@ -8,7 +8,9 @@ import type { ReplicaContext, ReplicaState } from "../state/replica-state.ts";
 /** The time to wait for a response before trying the next peer. It doubles after each unsuccessful round. */
 const RETRY_TIMEOUT = 200_000_000n;
 const RETRY_DOUBLINGS_MAX = 4;
-/** Attempts per offering validator. Offers are repeated, and may refer to batches that do not exist. */
+/**
+ * Attempts per validator that offered a batch. Few suffice: offers are repeated, and the batch may not exist.
+ */
 const OFFERED_ATTEMPTS_MAX = 2;
 /** The first timeout for data that a vote is waiting for. After it, f + 1 peers are tried at once. */
 const URGENT_TIMEOUT = 50_000_000n;
@@ -56,7 +58,9 @@ function attemptsMax({ target, peers, isFinalData }: PendingRequest): number {
   return target.kind === "offered" ? OFFERED_ATTEMPTS_MAX * peers.length : Number.POSITIVE_INFINITY;
 }
 
-/** Limits are per kind, and per validator for data it may have invented, so junk cannot block the rest. */
+/**
+ * Each kind of request has its own limit, as do each validator's claims, so junk cannot crowd out the rest.
+ */
 function budgetOf(target: RequestTarget): { readonly name: string; readonly max: number } {
   const source = target.kind === "offered" ? target.by : target.kind === "body" ? target.lane : undefined;
   if (source === undefined) return { name: target.kind, max: PENDING_MAX };
@@ -104,7 +108,11 @@ function splitInto<T>(items: readonly T[], maxSize: number): readonly (readonly 
   return Array.from({ length: parts }, (_, i) => items.slice(i * maxSize, (i + 1) * maxSize));
 }
 
-/** Requests missing batches, cuts, blocks and bodies from one peer after another until they arrive. */
+/**
+ * Requests missing batches, cuts, blocks and transaction bodies from one peer after another until they
+ * arrive. A "round" tries every peer once. A "gap" is a run of missing batches in a lane. A validator
+ * "offers" a batch by sending its id to the leader, which must then fetch the batch and include it in a cut.
+ */
 export class Requests {
   private readonly context: ReplicaContext;
   private readonly pending = new Map<string, PendingRequest>();
@@ -140,7 +148,9 @@ export class Requests {
     }
   }
 
-  /** V-2: adds another source, since the first may withhold the batch to get the leader blamed. */
+  /**
+   * V-2: adds another source. The first may withhold the batch so that the leader is blamed for omitting it.
+   */
   private addOfferer(known: PendingRequest, by: ValidatorKey): void {
     if (includesKey(known.peers, by)) return;
     known.attempts = Math.min(known.attempts, known.peers.length);
@@ -355,7 +365,7 @@ export class Requests {
     else if (target.kind === "block") out.send(to, { kind: "getBlock", height: target.height });
   }
 
-  /** The sequence number above which to request batches. Falls back to the last delivered one on a fork. */
+  /** The sequence number above which to request batches. If the lane has forked, the last delivered one. */
   private heldUpTo({ lane: key, seq }: Pick<BatchId, "lane" | "seq">): Seq {
     const lane = this.context.lanes.get(key);
     if (lane === undefined) return Seq.of(0);

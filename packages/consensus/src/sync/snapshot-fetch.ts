@@ -6,7 +6,9 @@ import { maxTime, minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
 
-/** A replica that is behind requests a snapshot after stalling this long. Doubles after each round. */
+/**
+ * A replica that is behind requests a snapshot after stalling this long. Doubles once all peers are tried.
+ */
 const STALL_TIMEOUT = 5_000_000_000n;
 const STALL_TIMEOUT_MAX = 60_000_000_000n;
 const RESPONSE_TIMEOUT = 1_000_000_000n;
@@ -34,9 +36,10 @@ interface Download {
 }
 
 /**
- * Y-1: snapshot sync, for a replica that is too far behind for blocks or has stalled. The manifest is signed
- * by a quorum that the replica can trace from its own validator set. Each chunk is checked against the
- * manifest on arrival, so a Byzantine peer can waste only one request.
+ * Y-1: downloads a snapshot of the consensus state, for a replica that has stalled or is too far behind to
+ * fetch blocks. A snapshot consists of "chunks" of data and a "manifest" that lists their digests. A quorum
+ * signs the manifest, and the replica traces those signers from its own validator set. Each chunk is checked
+ * against the manifest on arrival, so a Byzantine peer can waste only one request.
  */
 export class SnapshotFetch {
   private readonly context: ReplicaContext;

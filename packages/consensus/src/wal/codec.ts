@@ -41,9 +41,10 @@ import { chunkDigests, type Snapshot, snapshotOf } from "../protocol/snapshot.ts
 import type { SignedOnce, WalEntry, WalRecord } from "./records.ts";
 
 /**
- * P-7: the encoding of WAL records. A checkpoint's order state is large and mostly unchanged from the
- * previous one, so its record holds only the manifest (Y-1). The chunks are stored next to the WAL, by
- * digest. The records that a checkpoint retains follow it, and its header gives their number.
+ * P-7: the encoding of WAL records. A "checkpoint" is a snapshot from which a replica can restart. Its data
+ * is large and changes little, so it is split into "chunks", which are stored next to the WAL by digest. Its
+ * record holds only the "manifest" (Y-1), which lists those digests. Earlier records that are still needed
+ * are "retained": they are written again after the checkpoint record, which gives their number.
  */
 /** Consensus never interprets a transaction's sender, so it only limits the length. */
 const SENDER_BYTES_MAX = 64;
@@ -60,7 +61,7 @@ const SIGNED_ONCE: ReadonlySet<Message["kind"]> = new Set([
   "newView",
 ]);
 
-/** The stored set changes and recent ends, plus the set changes that arrive with a snapshot. */
+/** Room for the validator set changes and recent epoch ends that are stored, plus a snapshot's changes. */
 const EPOCH_ENDS_MAX = 2 * SET_CHANGES_MAX + RECENT_ENDS_MAX;
 
 function messageOfKind<M extends Message>(is: (it: Message) => it is M): Schema<M> {
