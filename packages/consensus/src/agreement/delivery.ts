@@ -10,10 +10,7 @@ import type { Instance } from "./instance.ts";
 import type { OpenCut } from "./open-chain.ts";
 import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
-/**
- * Y-1: finality certificates are stored up to this many heights ahead. Of later ones, only the highest is
- * kept.
- */
+/** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
 const CERTIFICATES_AHEAD = 64;
 
 export interface DeliveryListener {

@@ -117,9 +117,7 @@ export class Pacemaker {
     return state.now >= this.deadline;
   }
 
-  /**
-   * Whether the leader should propose: a transaction is waiting, a ledger timer is due, or the chain is idle.
-   */
+  /** Whether a block is needed: for a transaction, for a ledger timer, or after a long idle period. */
   get hasPendingWork(): boolean {
     return this.isIdleBlockDue || this.isTimerDue || this.hasProspect;
   }

@@ -125,10 +125,7 @@ export class Resend {
       state.out.send(peer, accepted);
   }
 
-  /**
-   * E-1: retransmits at once in a new epoch. If that epoch is over too, peers reply with its last
-   * certificate.
-   */
+  /** E-1: retransmits at once in a new epoch, so that peers can reply if that epoch has also ended. */
   reset(): void {
     this.votes.clear();
     this.lastAt = Nanos.of(0n);

@@ -30,9 +30,7 @@ export interface LaneCapacity {
   readonly settledBytes: number;
 }
 
-/**
- * Room for `window` + 1 maximal cuts (C-3). This replica's batches and those a cut needs (V-1) may exceed it.
- */
+/** Room for `window` + 1 maximal cuts (C-3). Own batches, and batches that a cut needs, are exempt (V-1). */
 export function laneCapacity(params: Params): LaneCapacity {
   const { window, laneAheadBatches, laneAheadBytes, retainedHeights, retainedBytes } = params;
   const heights = window + 1;

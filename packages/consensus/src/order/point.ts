@@ -36,9 +36,7 @@ export interface CutAdvance {
   readonly parentDigest: Uint8Array;
   /** The maximum number of faulty lanes. */
   readonly f: number;
-  /**
-   * If one of the parent's lanes is missing here, its validator has left, and the order ignores that lane.
-   */
+  /** If a lane of the parent is missing here, its validator has left, and its sightings stop counting. */
   readonly lanes: readonly LaneAdvance[];
 }
 

@@ -78,9 +78,7 @@ export class Remembered {
     return transactions;
   }
 
-  /**
-   * Y-1: all replicas must form the same chunks. Snapshots omit expired chunks, so those are never extended.
-   */
+  /** Y-1: all replicas must form the same chunks. Snapshots omit expired chunks, so those never grow. */
   private extendChunks(transactions: RememberedChunk, horizon: bigint): void {
     if (transactions.length === 0) return;
     const last = this.chunks[this.chunks.length - 1];

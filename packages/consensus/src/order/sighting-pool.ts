@@ -14,9 +14,7 @@ export class Entry {
   readonly record: TransactionRecord;
   /** The index of its newest sighting, which links to the older ones. */
   newest = NONE;
-  /**
-   * O-2: its `validUntil`, if a block contains it. May be stale: `Cursor.isRemembered` says if it applies.
-   */
+  /** O-2: its `validUntil`, if a block contains it. `Cursor.isRemembered` says if that still matters. */
   orderedUntil: Nanos | undefined;
   /** References from sightings, undone cuts and replay protection. The entry is removed at zero. */
   refCount = 0;
@@ -209,9 +207,7 @@ export class SightingPool {
     this.firstFree = at;
   }
 
-  /**
-   * Marks a transaction's sightings as departed. Subtracts those after `ignoredUpTo` from the lane counts.
-   */
+  /** Marks a transaction's sightings as departed. Those after `ignoredUpTo` are subtracted from `live`. */
   markDeparted(newest: number, live: Int32Array, ignoredUpTo: bigint): void {
     for (let at = newest; at !== NONE; at = this.olderOf(at)) {
       this.departed[at] = 1;

@@ -39,10 +39,7 @@ export function mayBeSighted(
 }
 
 interface LaneRules {
-  /**
-   * S-7: by how much the local clock is fast, if at all. The inputs are its lead over peers' clocks and
-   * heads.
-   */
+  /** S-7: how far the local clock is too fast, given its lead over peers' clocks and over lane heads. */
   clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
   /** S-6: above this many pending sightings, a lane sights only what another lane has already sighted. */
   unsharedCapacity(liveMax: number): number;
@@ -121,9 +118,7 @@ export interface AgreementRules {
   isFreshEnough(age: bigint): boolean;
   /** V-3: whether an empty block is useful if it covers a large backlog of one lane. */
   readonly acceptsLaneCatchUp: boolean;
-  /**
-   * P-4: whether VIEW-CHANGE lists heights from the highest finality certificate, even if not yet executed.
-   */
+  /** P-4: whether VIEW-CHANGE starts at the highest finality certificate, not the executed height. */
   readonly carriesAboveHighestFinality: boolean;
   /** P-5: the view to move to when f + 1 validators have requested `claim` or higher. */
   viewOnClaims(claim: number, view: View): number;

@@ -8,9 +8,7 @@ import type { ReplicaContext, ReplicaState } from "../state/replica-state.ts";
 /** The time to wait for a response before trying the next peer. It doubles after each unsuccessful round. */
 const RETRY_TIMEOUT = 200_000_000n;
 const RETRY_DOUBLINGS_MAX = 4;
-/**
- * Attempts per validator that offered a batch. Few suffice: offers are repeated, and the batch may not exist.
- */
+/** Attempts per validator that offered a batch. The limit is low because the batch may not exist. */
 const OFFERED_ATTEMPTS_MAX = 2;
 /** The first timeout for data that a vote is waiting for. After it, f + 1 peers are tried at once. */
 const URGENT_TIMEOUT = 50_000_000n;
@@ -58,9 +56,7 @@ function attemptsMax({ target, peers, isFinalData }: PendingRequest): number {
   return target.kind === "offered" ? OFFERED_ATTEMPTS_MAX * peers.length : Number.POSITIVE_INFINITY;
 }
 
-/**
- * Each kind of request has its own limit, as do each validator's claims, so junk cannot crowd out the rest.
- */
+/** Requests are limited per kind, and per validator for data that it may have invented to cause a flood. */
 function budgetOf(target: RequestTarget): { readonly name: string; readonly max: number } {
   const source = target.kind === "offered" ? target.by : target.kind === "body" ? target.lane : undefined;
   if (source === undefined) return { name: target.kind, max: PENDING_MAX };
@@ -148,9 +144,7 @@ export class Requests {
     }
   }
 
-  /**
-   * V-2: adds another source. The first may withhold the batch so that the leader is blamed for omitting it.
-   */
+  /** V-2: adds another source, since the first may withhold the batch to make the leader look unfair. */
   private addOfferer(known: PendingRequest, by: ValidatorKey): void {
     if (includesKey(known.peers, by)) return;
     known.attempts = Math.min(known.attempts, known.peers.length);

@@ -6,9 +6,7 @@ import { maxTime, minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
 
-/**
- * A replica that is behind requests a snapshot after stalling this long. Doubles once all peers are tried.
- */
+/** A lagging replica requests a snapshot after stalling this long. Doubles once all peers are tried. */
 const STALL_TIMEOUT = 5_000_000_000n;
 const STALL_TIMEOUT_MAX = 60_000_000_000n;
 const RESPONSE_TIMEOUT = 1_000_000_000n;
