@@ -249,7 +249,7 @@ export function checkPermission(
   fields: { readonly kind: string },
 ): "NOT_PERMITTED" | "OUT_OF_SCOPE" | "SUSPENDED" | undefined {
   if (!isAllowedVia(actor.via, operation)) return "NOT_PERMITTED";
-  // I-5: a suspended participant can still vote, so its recovery key must be able to replace a stolen key.
+  // I-5: a thief could still vote with a suspended participant's key, so the recovery key must keep working.
   const isBlocked = actor.isSuspended && actor.via !== "recovery";
   if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
   if (actor.scopeRef === undefined) return undefined;

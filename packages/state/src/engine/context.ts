@@ -52,7 +52,7 @@ export class RunContext implements Context {
   now: Nanos = Nanos.of(0n);
   opIndex = 0;
   events: Named[] = [];
-  /** L-9: the quota cost so far: per operation, its base cost or the number of ids created, if higher. */
+  /** L-9: the quota cost so far. An operation adds its base cost, or 1 per id it created if that is more. */
   cost = 0;
   /** L-9: the number of state reads so far. */
   reads = 0;

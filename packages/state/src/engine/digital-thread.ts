@@ -6,7 +6,7 @@
 import { type Digest, digestSchema, integer, tuple, withEncoded, ZERO_DIGEST } from "@touchmark/core";
 import { type ChainHasher, chainDigest } from "./module.ts";
 
-/** The head of a digital thread, as stored in the entity's record. */
+/** The current hash of a digital thread, as stored in the record of the unit or job. */
 export interface Thread {
   readonly head: Digest;
   /** The number of events so far. */

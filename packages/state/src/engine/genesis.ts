@@ -224,7 +224,7 @@ function validateReferences(body: GenesisBody): GenesisCode | undefined {
       hasRole(it.attestor, "attestor") &&
       legalEntityOf(it.issuer) !== legalEntityOf(it.attestor),
   );
-  // I-13: the fund cannot act, so it cannot have roles or operate a validator.
+  // I-13: the community fund cannot send transactions, so it cannot have roles or operate a validator.
   const isFundValidator = body.validators.some((it) => equalBytes(it.participant, body.fund));
   if (isFundValidator || byKey.get(bytesToKey(body.fund))?.roles.length !== 0) return "GENESIS_ROLE";
   return areLicensed && body.arbiters.every((key) => hasRole(key, "arbiter")) ? undefined : "GENESIS_ROLE";

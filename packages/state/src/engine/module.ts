@@ -50,7 +50,7 @@ export type Via =
   | "key"
   /** The participant's recovery key, which is normally kept offline. */
   | "recovery"
-  /** The key replaced by the last rotation. It can briefly object to a recovery or a new recovery key. */
+  /** The key replaced by the last rotation. For a limited time it can object to further key changes. */
   | "previous"
   | "session"
   /** A delegate's current key. The transaction's `for` field names the delegator. */
@@ -115,7 +115,7 @@ export interface Context {
    * "dryRun" mode the step is always rolled back, and its events do not have to be declared.
    */
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined;
-  /** Older binaries lack newer operations, so callers must ignore one whose `since` is not active yet. */
+  /** Ignore a result whose `since` version is not active yet, because older nodes lack that operation. */
   operationOf(number: number): Operation | undefined;
 }
 
@@ -149,7 +149,7 @@ export interface Operation<F extends Fields = Fields> extends Handler<F> {
   readonly who: string;
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
   readonly by?: readonly Via[];
-  /** L-18: suspended participants can run the operation, and governance cannot withdraw it. */
+  /** L-18: suspended participants can run the operation, and governance cannot disable it. */
   readonly alwaysAllowed?: boolean;
   /** L-18: the first ledger version that supports the operation. */
   readonly since: number;

@@ -101,7 +101,7 @@ export class RecentTransactions {
   private lastAt: Nanos | undefined;
   /** Markers from blocks below this height have expired. */
   private minHeight = 0;
-  /** The old generation of `markers` can be dropped once the block at this height has expired. */
+  /** `markers` evicts its older half (see KeyCache) only after the block at this height has expired. */
   private oldGenerationHeight = 0;
   private blocks: MarkedBlock[] = [];
   private pending: RecentEntry[] = [];
@@ -224,7 +224,7 @@ class QuotaUsage {
   advance(now: Nanos): void {
     const from = subtractNanos(now, QUOTA_PERIOD);
     this.slide(from);
-    // A payer not looked up since the last rotation has no charges in the window, so it can be evicted.
+    // A payer not looked up since the last `rotate` has no charges left in the window, so it can be evicted.
     if (from > this.rotatedAt) {
       this.spendings.rotate();
       this.rotatedAt = now;

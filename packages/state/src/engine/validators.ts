@@ -147,11 +147,11 @@ function isJoining({ status }: ValidatorRecord): boolean {
 }
 
 /**
- * E-1, E-2: fills the joiner slots at the end of each block. A joiner's lane only counts while the joiner
- * holds a slot. Its wait before `validator.ready` therefore starts when it gets a slot, and starts again if
- * the validator set shrinks and the slot is taken away.
+ * E-1, E-2: fills the joiner slots at the end of each block. A joiner's lane runs only while the joiner holds
+ * a slot, so the wait before `validator.ready` starts when it gets the slot. If the validator set shrinks and
+ * the joiner loses its slot, the wait starts again with the next slot.
  *
- * `now` must be the block's time. A timer's due time can be far in the past (L-11).
+ * `now` must be the block's time, not a timer's due time, which can be far in the past (L-11).
  */
 export function assignJoinerSlots(state: StateWriter, now: Nanos): void {
   const max = maxChangesPerEpoch(readValidatorSet(state).current.length);

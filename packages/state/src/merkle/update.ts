@@ -14,11 +14,12 @@ import {
   WORDS_PER_ROW,
 } from "./rows.ts";
 
-/** Changes are applied in runs of this many, so that the rows a run visits stay in the CPU cache. */
+/** Sorted changes are applied in groups ("runs") of this many, so that their data stays in the CPU cache. */
 const RUN_LENGTH = 256;
 
 /**
- * Applies a batch of changes to the tree.
+ * Applies a list of changes to the Merkle tree. Each leaf or node is stored in a row of a typed array. A slot
+ * is one of a node's two child positions, and holds the child's digest and a reference to its row.
  *
  * Applying changes one at a time would stall on a cache miss at every level and hash each node separately.
  * Instead, a sorted run of changes descends together, one level at a time, so that the CPU can overlap the
@@ -128,8 +129,8 @@ export class Updater {
   }
 
   /**
-   * Pulls a level's rows into the CPU cache. This tight loop overlaps about ten loads, the main loop only
-   * three.
+   * Pulls a level's rows into the CPU cache. In this tight loop the CPU runs about ten memory loads at once,
+   * compared with three in the loop of `#descend`.
    */
   #prefetch(from: number, end: number): void {
     const { refs, words } = this.#nodes;

@@ -1,4 +1,7 @@
-/** Certification records: standards, accreditations, programmes, audits and certificates. */
+/**
+ * Certification records. A standards body publishes a standard and accredits certifiers, auditors and
+ * laboratories for it. They then audit and certify programmes, or issue certificates against the standard.
+ */
 import {
   digestSchema,
   idSchema,
@@ -59,7 +62,7 @@ const accreditation = tuple({
   holder: acct,
   office: officeSchema,
   until: Nanos.schema,
-  /** Set during a suspension. Unlike `status`, it survives expiry, so the certificates stay FLAGGED. */
+  /** Set while suspended. It stays set if the accreditation expires, so its certificates stay flagged. */
   suspendedAt: optional(Nanos.schema),
   status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
 });
@@ -88,7 +91,7 @@ const programme = tuple({
   used: Quantity.schema,
   from: Nanos.schema,
   to: Nanos.schema,
-  /** The application lapses after this time unless it is certified. */
+  /** The application for the programme lapses at this time unless it has been certified. */
   lapsesAt: Nanos.schema,
   certifier: optional(acct),
   /** The audit and time of the last certification or capacity increase. */
@@ -156,7 +159,7 @@ export const certificates = entity(keyspace("certificates", 34, certificateId, c
 
 /** The maximum number of certificates stored per unit. */
 const UNIT_CERTIFICATES_MAX = 16;
-/** The passed certificates of each unit. */
+/** Each unit's certificates that have the verdict PASS. */
 export const unitCertificates = keyspace(
   "unitCertificates",
   37,
@@ -189,10 +192,10 @@ export const certificationManifest = {
       "Not accredited for this standard",
       "Get an accreditation from the standards body.",
     ],
-    STANDARD_NOT_CURRENT: [201, "Standard is superseded or withdrawn", "Use its current version."],
+    STANDARD_NOT_CURRENT: [201, "Standard is superseded or withdrawn", "Use the current version."],
     VERSION_NOT_HIGHER: [202, "Version must be higher than the current one", "Use a higher number."],
     AUDIT_PROGRAMME_MISMATCH: [203, "Audit is for another programme", "Use an audit of this programme."],
-    AUDIT_FAILED: [204, "Audit failed, or a later audit did", "Pass a new audit."],
+    AUDIT_FAILED: [204, "This audit or a later one failed", "Pass a new audit."],
     AUDIT_TOO_OLD: [205, "Audit is older than the standard allows", "Pass a new audit."],
     AUDIT_NOT_NEW: [206, "Audit predates the last certification or capacity increase", "Pass a new audit."],
     AUDIT_MISSING: [207, "This change requires an audit", "Include the id of a passed audit."],
@@ -200,9 +203,9 @@ export const certificationManifest = {
     CAPACITY_EXCEEDED: [
       209,
       "Programme has too little capacity left",
-      "Register less, or raise the capacity.",
+      "Register a smaller quantity, or raise the programme's capacity.",
     ],
-    PROGRAMME_MISMATCH: [210, "Material does not match the programme", "Check its class and unit."],
+    PROGRAMME_MISMATCH: [210, "Material differs from the programme", "Use the programme's class and unit."],
     NOT_IN_PERIOD: [211, "Outside the programme's period", "Check the programme's `from` and `to`."],
     LIST_FULL: [212, "List has reached its maximum length", "Remove an item or use fewer."],
   },

@@ -1,3 +1,7 @@
+/**
+ * Design records. A remix is a version derived from others, its parents, and pays them royalties. A contest
+ * is a challenge to a version's authorship, which an arbiter decides.
+ */
 import {
   Amount,
   boolean,
@@ -49,7 +53,7 @@ const design = tuple({
   /** The newest version. `seq` counts all versions. */
   head: versionId,
   seq: countSchema,
-  /** Number of available versions. While above zero, the design counts towards the owner's open objects. */
+  /** The number of versions that can still be made. While there are any, the design is an open object. */
   current: countSchema,
   offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
 });
@@ -63,7 +67,7 @@ export const designs = entity(keyspace("designs", 81, designId, design), {
 export const author = tuple({ payee: acct, bps });
 const versionParent = tuple({ version: versionId, bps, minIn: Amount.schema });
 
-/** The per-unit amount paid to the authors of one version. A table's amounts add up to the price. */
+/** The royalty per unit for one version's authors. The payouts in a table add up to the price. */
 export const payout = tuple({ version: versionId, amount: Amount.schema });
 export type Payout = ValueOf<typeof payout>;
 export const payoutTable = list(payout, 1, TABLE_MAX);
@@ -117,11 +121,13 @@ const version = tuple({
   ...termsFields,
   parents: list(versionParent, 0, VERSION_PARENTS_MAX),
   ...remixFields,
-  /** The least that a remix pays per unit: the larger of `remixFloor` and the parents' total `minIn`. */
+  /**
+   * The least royalty that a remix owes this version: `remixFloor` or the parents' total `minIn`, if higher.
+   */
   minIn: Amount.schema,
   currency: currencyCode,
   price: Amount.schema,
-  /** Incremented on each price change. Orders copy it together with `table`. */
+  /** Incremented on each price change. An order copies this number and the payout `table`. */
   priceSeq: countSchema,
   table: payoutTable,
   /** Number of ancestor generations. */
@@ -129,7 +135,7 @@ const version = tuple({
   ...specificationFields,
   /** Number of dismissed contests. Each doubles the bond required for the next contest. */
   dismissals: countSchema,
-  /** Set when a contest is upheld. The new author may then register the content again. */
+  /** Set when the arbiter upholds a contest. The rightful author may then register the same content. */
   wrongful: boolean,
   status: choice(["LIVE", "CONTESTED", "RETIRED"]),
 });
@@ -144,13 +150,13 @@ export const designVersions = entity(keyspace("designVersions", 82, versionId, v
 /** Maps each content or representation digest to the version that registered it. */
 export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId);
 
-/** An open challenge to a version's authorship. `royalties` holds what the version earns meanwhile. */
+/** An undecided contest. The version's royalties go into the `royalties` hold until it is decided. */
 const contest = tuple({
   contester: acct,
   arbiter: acct,
   bond: idSchema("hold"),
   royalties: optional(idSchema("hold")),
-  /** The status to restore on dismissal. A version that was LIVE stays available during the contest. */
+  /** Whether the version was LIVE before the contest. If so, it can still be made meanwhile. */
   wasLive: boolean,
   until: Nanos.schema,
 });
@@ -173,9 +179,9 @@ export const designsManifest = {
     CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],
     INVALID_SHARES: [401, "Shares are invalid", "Divide 10,000 basis points among distinct payees."],
     INVALID_BOUNDS: [402, "A minimum is above its maximum", "Correct the bounds."],
-    REMIX_REFUSED: [403, "A parent version does not allow this remix", "Ask its owner for approval."],
+    REMIX_REFUSED: [403, "Parent version does not allow this remix", "Ask the parent's owner to approve it."],
     PARENT_TERMS_UNMET: [404, "A parent's remix terms are not met", "Raise the price or the parent's share."],
-    LINEAGE_TOO_LARGE: [405, "Version derives from too many others", "Use fewer or earlier parents."],
+    LINEAGE_TOO_LARGE: [405, "Version has too many ancestors", "Use parents that have fewer ancestors."],
     CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
   },
 } as const satisfies Manifest;

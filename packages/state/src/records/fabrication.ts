@@ -1,3 +1,4 @@
+/** Job records. A job makes units for an order, for the maker's own stock, or to test machine settings. */
 import {
   Amount,
   digestSchema,
@@ -31,7 +32,9 @@ const job = tuple({
   type: choice(JOB_TYPES),
   order: optional(idSchema("ordr")),
   version: versionId,
-  /** Per-unit royalties and kit fee, fixed when the job is opened or copied from its order. */
+  /**
+   * The version's price revision, royalties and kit fee, fixed when the job opens or taken from its order.
+   */
   priceSeq: countSchema,
   currency: currencyCode,
   table: payoutTable,
@@ -44,7 +47,7 @@ const job = tuple({
   qty: integer(1, JOB_UNITS_MAX),
   made: integer(0, JOB_UNITS_MAX),
   scrapped: countSchema,
-  /** Stock jobs only: the royalties and kit fees of the units not yet made. */
+  /** Stock jobs only: the hold that covers the royalties and kit fees of the units not yet made. */
   royaltyHold: optional(idSchema("hold")),
   settingsDigest: digestSchema,
   /** J-2: the running hash and count of the job's events. */
@@ -72,9 +75,9 @@ export const fabricationManifest = {
   keyspaces: [jobs],
   commands: { job: "Run production jobs on machines" },
   refusals: {
-    MACHINE_UNSUITABLE: [700, "Machine is not suitable", "Use an active one of the required kind and model."],
+    MACHINE_UNSUITABLE: [700, "Machine is unsuitable", "Use an active machine of the right kind and model."],
     MATERIAL_MISMATCH: [701, "Lots do not match the design's materials", "Use lots of the listed classes."],
-    CONTENT_MISMATCH: [702, "Content digest differs from the design's", "Load the registered file."],
+    CONTENT_MISMATCH: [702, "Content digest differs from the design's", "Use the registered design file."],
     STEPS_MISSING: [703, "Required steps have not been recorded", "Record them with `job.step` first."],
     MASS_OUT_OF_BOUNDS: [
       704,

@@ -1,4 +1,8 @@
-/** Governance records: actions, proposals, votes, the list of arbiters and deposited evidence. */
+/**
+ * Governance records. A proposal carries one action, on which the validators vote. In this file a "member" is
+ * a verified participant, not a validator. Members can veto some actions (G-3). To withdraw an operation
+ * means to disable it.
+ */
 import {
   Amount,
   binary,
@@ -68,7 +72,7 @@ export interface ActionRule {
   readonly threshold: "quorum" | "majority";
   /** The parameter holding the delay from passing to execution. Without one, execution is immediate. */
   readonly delay: (ParameterName & `${string}Delay`) | undefined;
-  /** G-3: whether verified participants ("members") can veto the action with `proposal.memberVote`. */
+  /** G-3: whether verified participants can veto the action with `proposal.memberVote`. */
   readonly veto: boolean;
 }
 
@@ -148,7 +152,7 @@ const proposal = tuple({
   executesAt: optional(Nanos.schema),
   /** Validators' votes, by participant, so that rotating a key does not add a vote. */
   votes: list(vote, 0, VALIDATORS_MAX),
-  /** Counts of `proposal.memberVote` votes, one per legal entity. They can veto some actions (G-3). */
+  /** The numbers of members' votes for and against. Each legal entity has one vote (G-3). */
   membersFor: countSchema,
   membersAgainst: countSchema,
   status: choice(PROPOSAL_STATUSES),
@@ -161,7 +165,7 @@ export const proposals = entity(keyspace("proposals", 60, idSchema("prop"), prop
   columns: ["status", "closesAt", "proposer"],
 });
 
-/** The open or passed proposal for each kind and target. */
+/** For each kind of action and target, the proposal that is being voted on or awaits execution. */
 export const openProposals = keyspace(
   "openProposals",
   61,
@@ -169,7 +173,7 @@ export const openProposals = keyspace(
   idSchema("prop"),
 );
 
-/** Each legal entity's member vote on a proposal. */
+/** How each legal entity voted on a proposal with `proposal.memberVote`. */
 export const memberVotes = keyspace(
   "memberVotes",
   64,
@@ -177,7 +181,10 @@ export const memberVotes = keyspace(
   boolean,
 );
 
-/** A batch deposited as the first half of double-signing evidence. At most one per lane and submitter. */
+/**
+ * Evidence of double signing is two conflicting lane batches, which may not fit in one transaction. The first
+ * batch can be sent ahead, and its digest is kept here. A submitter can store one batch per lane.
+ */
 export const deposits = keyspace(
   "evidence",
   63,
@@ -194,17 +201,17 @@ export const governanceManifest = {
     evidence: "Submit evidence of double signing",
   },
   refusals: {
-    NOT_A_VALIDATOR: [1000, "Participant does not operate a validator", "Send it as a validator's operator."],
+    NOT_A_VALIDATOR: [1000, "Participant does not operate a validator", "Sign as a validator's operator."],
     NOT_ENOUGH_VOTES: [1001, "Proposal no longer has enough votes", "Open a new proposal."],
-    NOT_VETOABLE: [1002, "Members cannot veto this kind of proposal", "Only validators vote on it."],
+    NOT_VETOABLE: [1002, "Participants cannot veto this action", "Ask the validators to vote against it."],
     ALREADY_VALIDATOR: [
       1003,
-      "Legal entity already operates a validator",
-      "Choose another legal entity, or wait for a pending key rotation to finish.",
+      "Legal entity already has a validator key",
+      "To add a validator, name another legal entity. To rotate a key, wait for the pending rotation to end.",
     ],
     LAST_VALIDATOR: [1004, "Cannot remove the last validator", "Add another validator first."],
     PARAMETER_OUT_OF_BOUNDS: [1005, "Parameter value is out of bounds", "See docs/reference/operations.md."],
-    PARAMETERS_CONFLICT: [1006, "Value conflicts with another parameter", "Change that parameter first."],
+    PARAMETERS_CONFLICT: [1006, "Value conflicts with another parameter", "Change the other one first."],
     PARAMETER_NOT_SETTABLE: [
       1007,
       "This action cannot change the parameter",
@@ -212,9 +219,9 @@ export const governanceManifest = {
     ],
     VERSION_ORDER: [1008, "Versions must be activated in order", "Use a higher version and height."],
     HEIGHT_PASSED: [1009, "Activation height has passed or is too near", "Choose a later height."],
-    NOT_WITHDRAWABLE: [1010, "Operation cannot be withdrawn", "Always-allowed operations stay available."],
+    NOT_WITHDRAWABLE: [1010, "Operation is always allowed and cannot be disabled", "Name another operation."],
     EVIDENCE_INVALID: [1011, "Evidence does not prove an offence", "Submit two conflicting messages."],
-    EVIDENCE_UNSIGNED: [1012, "A signature in the evidence is invalid", "Submit the messages as signed."],
-    MEMBER_TOO_NEW: [1013, "Participant joined after the proposal opened", "It can vote on later ones."],
+    EVIDENCE_UNSIGNED: [1012, "A signature in the evidence is invalid", "Submit the messages unaltered."],
+    MEMBER_TOO_NEW: [1013, "Verified after the proposal opened", "Vote on later proposals instead."],
   },
 } as const satisfies Manifest;

@@ -45,7 +45,7 @@ export const roleSchema = choice(ROLES);
 const grantedRole = tuple({ role: roleSchema, by: optional(acct), until: optional(Nanos.schema) });
 export type GrantedRole = ValueOf<typeof grantedRole>;
 
-/** I-7: a recovery in progress. `second` is the registrar that confirmed it after an objection. */
+/** I-7: a registrar's pending replacement of a lost key. If the owner objects, `second` must confirm it. */
 const recovery = tuple({
   key: publicKey,
   registrar: acct,
@@ -80,7 +80,7 @@ const participantSchema = tuple({
   status: choice(PARTICIPANT_STATUSES),
   /** The status to restore when the suspension ends. */
   suspendedFrom: optional(choice(["UNVERIFIED", "VERIFIED"])),
-  /** The end of a registrar's suspension. Absent if a proposal made it indefinite. */
+  /** When a suspension imposed by a registrar ends. Absent if a proposal made the suspension indefinite. */
   suspendedUntil: optional(Nanos.schema),
   /** The registrar cannot suspend the participant again until after this time. */
   suspensionBarredUntil: optional(Nanos.schema),
@@ -147,7 +147,7 @@ export const machines = entity(keyspace("machines", 22, idSchema("mach"), machin
   linkIndex: 13,
 });
 
-/** Maps a registrant's model and serial to one machine, permanently. */
+/** Maps the registering participant, model and serial number to one machine, permanently. */
 export const machineSerials = keyspace(
   "machineSerials",
   26,
@@ -252,9 +252,9 @@ export const identityManifest = {
     ],
     ROLE_NOT_GRANTABLE: [101, "A registrar cannot manage this role", "Open a governance proposal instead."],
     COOLDOWN: [102, "A recent suspension or recovery blocks this", "Wait until the cooldown ends."],
-    CONSENT_UNPROVEN: [103, "The other party's consent is invalid", "Have it sign a new consent."],
+    CONSENT_UNPROVEN: [103, "The other party's consent is invalid", "Ask that party to sign a new consent."],
     KEY_MISMATCH: [104, "Key differs from the one on record", "Read the record and use the key it names."],
-    MACHINE_BUSY: [105, "Machine has open jobs", "Close or abort its jobs first."],
+    MACHINE_BUSY: [105, "Machine has open jobs", "Close or abort the machine's jobs first."],
     STILL_OPEN: [
       106,
       "Account is still in use",

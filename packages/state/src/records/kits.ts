@@ -19,7 +19,7 @@ const kit = tuple({
   feeSeq: countSchema,
   /** Orders placed before this time owe no fee for the settings. */
   publishedAt: Nanos.schema,
-  /** Number of units that paid the fee. */
+  /** The number of units for which the fee has been paid. */
   used: countSchema,
   status: choice(["LIVE", "RETIRED"]),
 });

@@ -19,13 +19,13 @@ const licence = tuple({
   version: versionId,
   grantor: acct,
   grantee: acct,
-  /** Set by `licence.take`. The licence then counts against the grantee's open objects. */
+  /** Whether the grantee took the licence itself (`licence.take`). It is then the grantee's open object. */
   taken: boolean,
   /** Restricts the licence to one machine. */
   machine: optional(idSchema("mach")),
   /** Restricts the licence to one order. */
   order: optional(idSchema("ordr")),
-  /** Invariant: used + reserved ≤ quota. */
+  /** `quota` is the number of units that may be made. Invariant: used + reserved ≤ quota. */
   quota: countSchema,
   used: countSchema,
   reserved: countSchema,
@@ -51,9 +51,9 @@ export const licencesManifest = {
     LICENCE_MISMATCH: [
       440,
       "Licence does not cover this use",
-      "Use one for this version, machine and order.",
+      "Use a licence for this version, machine and order.",
     ],
     LICENCE_EXHAUSTED: [441, "Licence has too little quota left", "Make fewer units or get another licence."],
-    LICENCE_GRANT_REQUIRED: [442, "Version requires a granted licence", "Ask the design's owner for one."],
+    LICENCE_GRANT_REQUIRED: [442, "Version needs a licence from its owner", "Ask the owner to grant one."],
   },
 } as const satisfies Manifest;

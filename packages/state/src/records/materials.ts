@@ -1,4 +1,4 @@
-/** Lot records, with the quantities that make up the mass balance. */
+/** Lot records. Their quantities account for all of a lot's material, whether left, used, moved or lost. */
 import {
   Amount,
   boolean,
@@ -31,7 +31,7 @@ const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
 
 const lot = tuple({
   owner: acct,
-  /** Who registered the lot. For a merged lot, who merged it and its parents' producers. Sorted by id. */
+  /** Sorted ids: the participant that registered or merged the lot, and the producers of any merged lots. */
   producers: list(acct, 1, PRODUCERS_MAX),
   class: className,
   unit: unitName,
@@ -74,7 +74,7 @@ export const materialsManifest = {
     QUANTITY_EXCEEDED: [301, "Quantity exceeds what is available", "Use a smaller quantity."],
     LOTS_MISMATCH: [302, "Lots are not compatible", "Use lots of the same class, unit and programme."],
     LOT_RESERVED: [303, "Part of the lot is reserved for a job", "Wait until the job ends."],
-    LOT_ALREADY_USED: [304, "Lot has already been used", "Only an unused lot can be withdrawn."],
+    LOT_ALREADY_USED: [304, "Cannot withdraw a lot that has been used", "Write it off with `lot.lose`."],
     TERMS_CHANGED: [305, "Terms differ from the current offer", "Read the offer again and accept its terms."],
   },
 } as const satisfies Manifest;

@@ -1,3 +1,7 @@
+/**
+ * Records of makers' offers and buyers' orders. The buyer's payment is held in escrow until the order
+ * settles, which pays everyone. An order placed from a firm offer is accepted automatically.
+ */
 import {
   Amount,
   boolean,
@@ -38,13 +42,15 @@ const offerTermsFields = {
   inspector: optional(acct),
   lines: list(line, 0, LINES_MAX),
   carrier: optional(acct),
-  /** The grace period after `dueAt`. The order fails when it ends. */
+  /** The grace period after `dueAt`. An order that is still undelivered when it ends fails. */
   lateMax: Nanos.schema,
   lateBpsPerDay: bps,
   lateCapBps: bps,
-  /** The buyer's review window after delivery. */
+  /** How long after delivery the buyer can open a dispute. */
   window: Nanos.schema,
-  /** Release conditions: the evidence that settles the order without the buyer's confirmation (A-6). */
+  /**
+   * A-6: release conditions. Once the chosen ones are met, the order settles without the buyer confirming.
+   */
   releaseSeal: boolean,
   releaseInspection: boolean,
   releaseCertificates: boolean,
@@ -73,7 +79,7 @@ const terms = tuple({
   ...agreementFields,
   buyer: acct,
   maker: acct,
-  /** The version's price number and royalty payout table, as they were at placement. */
+  /** The version's price revision and royalty payouts when the order was placed. */
   priceSeq: countSchema,
   table: payoutTable,
   kit: optional(idSchema("kit")),
@@ -111,12 +117,12 @@ export type Ruling = ValueOf<typeof ruling>;
 
 const order = tuple({
   terms,
-  /** The buyer's payment, the buyer's hold for the arbiter's fee, and the maker's bond. Absent when empty. */
+  /** Holds for the buyer's payment, the buyer's cover for the arbiter's fee, and the maker's bond, if any. */
   escrow: optional(idSchema("hold")),
   reserve: optional(idSchema("hold")),
   bond: optional(idSchema("hold")),
   licence: optional(idSchema("licn")),
-  /** Licence quota reserved for the order and not yet assigned to a job. */
+  /** The number of units reserved on the licence for this order and not yet assigned to a job. */
   quota: integer(0, ORDER_UNITS_MAX),
   placedAt: Nanos.schema,
   /** Open jobs. */
@@ -130,10 +136,10 @@ const order = tuple({
   /** A-5: when each unit was first handed or offered to the buyer after shipping. Sets the late penalty. */
   tendered: list(tuple({ unit: unitId, at: Nanos.schema }), 0, ORDER_UNITS_MAX),
   deliveredAt: optional(Nanos.schema),
-  /** `by` is absent if a seal or deadline caused the dispute. `isBackup` is set once the backup must rule. */
+  /** `by` is absent if a seal or a deadline caused the dispute. `isBackup`: the backup arbiter must rule. */
   dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
-  /** The pending proposal. It is discarded on every status change. */
+  /** A settlement that buyer or maker has proposed to the other. Any status change discards it. */
   proposal: optional(tuple({ by: acct, digest: digestSchema })),
   until: optional(Nanos.schema),
   status: choice(ORDER_STATUSES),
@@ -150,10 +156,10 @@ const offer = tuple({
   maker: acct,
   agreement: offerTermsSchema,
   kit: optional(idSchema("kit")),
-  /** The offer is valid only while the version's price and the kit's fee have these sequence numbers. */
+  /** The revisions of the version's price and the kit's fee. The offer is invalid once either changes. */
   priceSeq: countSchema,
   feeSeq: optional(countSchema),
-  /** The licence on which orders from a firm offer reserve quota. */
+  /** The licence under which the units of a firm offer are made. */
   licence: optional(idSchema("licn")),
   machineModel: text(1, 64),
   region: text(0, 32),
@@ -178,15 +184,19 @@ export const ordersManifest = {
   commands: { offer: "Publish manufacturing offers", order: "Manage orders from escrow to settlement" },
   refusals: {
     PRICE_TOO_LOW: [600, "Price does not cover royalties and fees", "Raise the unit price."],
-    BOND_TOO_LOW: [601, "Bond is too low", "Cover the arbiter's fee or, in a contest, the detail `min`."],
+    BOND_TOO_LOW: [
+      601,
+      "Bond is too low",
+      "An order's bond must cover the arbiter's fee. For a contest's bond, see `min` in the error details.",
+    ],
     PENALTY_TOO_HIGH: [602, "Late penalty is above the chain's limit", "Lower the penalty."],
-    TERMS_INCOMPLETE: [603, "Terms lack a field that they depend on", "See the detail `missing`."],
+    TERMS_INCOMPLETE: [603, "Terms are incomplete", "See `missing` in the error details."],
     KIT_MISMATCH: [
       604,
       "Kit does not match the version or settings",
-      "Name the kit for these settings, or none.",
+      "Name the kit that was published for this version and these settings, or no kit if there is none.",
     ],
-    RELEASE_UNMET: [605, "Order's release conditions are not met", "See the detail `missing`."],
+    RELEASE_UNMET: [605, "Order's release conditions are not met", "See `missing` in the error details."],
     INVALID_VOID_UNITS: [606, "A unit is repeated or not in the order", "List each voided unit once."],
     ALREADY_PAID: [607, "Inspection fee has already been paid", "Leave the fee unchanged."],
   },

@@ -176,7 +176,8 @@ const CONSTRAINTS: readonly Constraint[] = [
   // Otherwise no order or RFQ could be placed.
   { name: "windowMax ≤ deadlineMax", holds: (get) => get("windowMax") <= get("deadlineMax") },
   { name: "revealMin ≤ deadlineMax", holds: (get) => get("revealMin") <= get("deadlineMax") },
-  // Overruling an objection must not shorten the wait: the owner needs time to fetch the offline recovery key.
+  // A key recovery that the owner objected to waits for `recoverySecondDelay`. That wait must not be the
+  // shorter one, because the owner needs time to fetch the offline recovery key.
   {
     name: "recoveryDelay ≤ recoverySecondDelay",
     holds: (get) => get("recoveryDelay") <= get("recoverySecondDelay"),

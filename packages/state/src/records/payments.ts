@@ -22,7 +22,9 @@ const currency = tuple({
   issuer: acct,
   decimals: integer(0, 9),
   supply: Amount.schema,
-  /** The reserves in the latest attestation, which is valid until `attestedUntil`. */
+  /**
+   * The issuer's reserves, as last confirmed by the attestor. The confirmation lasts until `attestedUntil`.
+   */
   attested: Amount.schema,
   attestedUntil: Nanos.schema,
   attestor: acct,
@@ -52,7 +54,7 @@ const holdOwner = variant({
   object: [1, { id: binary(20) }],
   /** Created by `pay.hold`. The releaser decides how much of the money goes to the payee. */
   parties: [2, { releaser: acct, payee: acct }],
-  /** Created by `pay.redeem`. Waits for the issuer to pay out. */
+  /** Created by `pay.redeem`. The money is held until the issuer pays it out off the chain. */
   redemption: [3, { issuer: acct, payout: digestSchema }],
 });
 export type HoldOwner = ValueOf<typeof holdOwner>;
@@ -87,8 +89,8 @@ export const paymentsManifest = {
     CURRENCY_PAUSED: [503, "Currency is paused", "Wait until a proposal resumes it."],
     RESERVES_EXCEEDED: [504, "Supply would exceed attested reserves", "Have more reserves attested first."],
     ATTESTATION_EXPIRED: [505, "Reserve attestation has expired", "Ask the attestor to renew it."],
-    NOT_RELEASER: [506, "Sender is not the hold's releaser", "Send it as the releaser."],
-    HOLD_NOT_DUE: [507, "Hold has not expired", "Wait until it expires, or ask the releaser to void it."],
+    NOT_RELEASER: [506, "Sender is not the hold's releaser", "Sign as the releaser named in the hold."],
+    HOLD_NOT_DUE: [507, "Hold has not expired", "Wait for expiry, or ask the hold's releaser to void it."],
     HOLD_OWNED: [508, "Hold is managed by another record", "Settle or cancel that record instead."],
     SAME_PARTY: [509, "Both parties are the same", "Name two different participants."],
     NOT_FROZEN: [510, "Balance is not frozen", "Check the account and the currency."],

@@ -7,7 +7,7 @@ import type { Manifest } from "./manifest.ts";
 const sideSchema = choice(["maker", "buyer"]);
 export type Side = ValueOf<typeof sideSchema>;
 
-/** RP-1: each counter is a number of distinct counterparty legal entities. */
+/** RP-1: reputation on one side, maker or buyer. Each counter counts distinct counterparty legal entities. */
 const reputation = tuple({
   /** Counterparties with a settled order that was not ruled against this side. */
   completed: countSchema,

@@ -46,7 +46,7 @@ export const eligibilitySchema = tuple({
 export type Eligibility = ValueOf<typeof eligibilitySchema>;
 
 export const biddingSchema = variant({
-  /** A new price must be at least `tick` lower. A bid near the deadline extends it, up to `closesBy`. */
+  /** A bidder lowers its price by at least `tick`. A last-minute bid extends bidding, up to `closesBy`. */
   open: [
     1,
     { tick: Amount.schema, softClose: optional(tuple({ window: Nanos.schema, closesBy: Nanos.schema })) },
@@ -74,7 +74,7 @@ export const RFQ_STATUSES = ["OPEN", "REVEALING", "CHOOSING", "AWARDED", "CANCEL
 const rfq = tuple({
   buyer: acct,
   agreement: agreementSchema,
-  /** The version's price number, payout table and community fund's share, as they were at publication. */
+  /** The version's price revision, its royalty payouts and the community fund's share at publication. */
   priceSeq: countSchema,
   table: payoutTable,
   fundBps: bps,
@@ -87,7 +87,7 @@ const rfq = tuple({
   chooseBy: optional(Nanos.schema),
   /** The latest time at which a winner can be chosen. Every quoted delivery date must be later. */
   decidedBy: Nanos.schema,
-  /** The buyer's holds: funds for the costliest possible order, and a deposit against backing out. */
+  /** The buyer's holds: enough for the costliest order, and a deposit that it loses if it backs out. */
   budget: optional(idSchema("hold")),
   deposit: optional(idSchema("hold")),
   bids: list(bidId, 0, BIDS_MAX),
@@ -118,7 +118,7 @@ const bid = tuple({
   /** Sealed bids only. */
   commitment: optional(digestSchema),
   quote: optional(quote),
-  /** R-3: consensus time of the commitment, or of the latest price improvement. */
+  /** R-3: breaks price ties. The time of the sealed bid, or of the open bid's last price reduction. */
   priorityAt: Nanos.schema,
   deposit: optional(idSchema("hold")),
   status: choice(BID_STATUSES),
@@ -135,10 +135,10 @@ export const rfqsManifest = {
   keyspaces: [rfqs, bids],
   commands: { rfq: "Run open or sealed requests for quotes", bid: "View bids on requests for quotes" },
   refusals: {
-    BIDDING_MISMATCH: [660, "RFQ uses the other kind of bidding", "Check whether it is open or sealed."],
-    NOT_ELIGIBLE: [661, "Bidder does not meet the RFQ's criteria", "See the detail `criterion`."],
-    QUOTE_OUT_OF_BOUNDS: [662, "Price or due date is outside the RFQ's limits", "Bid within them."],
-    BID_NOT_IMPROVED: [663, "Bid does not improve on your last one", "Lower the price by at least one tick."],
+    BIDDING_MISMATCH: [660, "RFQ uses the other kind of bidding", "Check if its bids are open or sealed."],
+    NOT_ELIGIBLE: [661, "Bidder does not meet the RFQ's criteria", "See `criterion` in the error details."],
+    QUOTE_OUT_OF_BOUNDS: [662, "Price or due date is outside the RFQ's limits", "Bid within the limits."],
+    BID_NOT_IMPROVED: [663, "Bid is not below your last one", "Lower your price by at least `tick`."],
     REVEAL_MISMATCH: [
       664,
       "Reveal does not match the commitment",

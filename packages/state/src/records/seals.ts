@@ -1,3 +1,7 @@
+/**
+ * Seal records. An issuer provisions (registers) a chip, which is then bound to a slot, a named position on a
+ * unit. To prove its presence, the chip answers a challenge that is derived from a recent block.
+ */
 import {
   binary,
   digestSchema,
@@ -35,8 +39,8 @@ export const chipSchema = variant({
   /** Signs a digest together with its counter and tamper bit. */
   counter: [2, chipKey],
   /**
-   * Shares a secret with its verifiers, `threshold` of whom must agree on each response. It cannot sign a
-   * binding, so the only participant allowed to bind it is named in advance.
+   * Shares a secret with its verifiers, `threshold` of whom must agree on each response. This chip cannot
+   * sign its binding to a unit, so `binder` names the only participant allowed to bind it.
    */
   attested: [
     3,
@@ -62,19 +66,21 @@ const seal = tuple({
   unit: optional(unitId),
   slot: optional(slotName),
   boundBy: optional(acct),
-  /** The last accepted counter, and the height at which it was accepted. */
+  /** The last accepted value of the chip's counter, and the height at which it was accepted. */
   counter: countSchema,
   counterHeight: Height.schema,
-  /** The last accepted signature, exactly as signed, to tell a replay from a copy with `s` negated (W-24). */
+  /**
+   * W-24: the last accepted signature, unnormalised, to tell an exact replay from an altered but valid copy.
+   */
   signature: optional(binary(SIGNATURE_BYTES)),
   /** The newest block used in an accepted challenge. */
   challengeHeight: Height.schema,
   lastProof: optional(tuple({ at: Nanos.schema, by: acct })),
-  /** The order whose buyer gave a receipt proof for this seal. */
+  /** The order whose buyer has proved with this seal that it received the unit. */
   receivedFor: optional(idSchema("ordr")),
-  /** The highest counter used as clone evidence. Prevents the same evidence from being submitted twice. */
+  /** The highest counter in any evidence that the chip was cloned, so that no evidence is accepted twice. */
   cloneCounter: optional(countSchema),
-  /** Determines who may resume the seal. */
+  /** Who suspended the seal. This determines who may lift the suspension. */
   suspendedBy: optional(acct),
   status: choice(SEAL_STATUSES),
 });
@@ -93,7 +99,7 @@ const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);
 export type SealSlots = ValueOf<typeof slots>;
 export const sealSlots = keyspace("sealSlots", 142, unitId, slots);
 
-/** Matching verifier statements that have not reached the threshold yet. */
+/** The verifiers that have vouched for one response of an `attested` chip, while fewer than `threshold`. */
 export const attestations = keyspace(
   "attestations",
   144,
@@ -115,19 +121,23 @@ export const sealsManifest = {
   keyspaces: [seals, sealUids, sealSlots, attestations, sealCases],
   commands: { seal: "Authenticate units with chips" },
   refusals: {
-    UID_USED: [900, "A seal with this UID already exists", "A chip can be provisioned only once."],
+    UID_USED: [900, "A seal with this UID already exists", "Use that seal, or another chip."],
     PROFILE_MISMATCH: [901, "Response does not match the chip's profile", "Use the seal's response format."],
-    PROOF_INVALID: [902, "Chip signature is invalid", "Challenge this seal's chip again for this sender."],
+    PROOF_INVALID: [902, "Chip signature is invalid", "Challenge the chip again, naming this sender."],
     CHIP_TAMPERED: [903, "Chip reports tampering", "Use another chip."],
-    THRESHOLD_TOO_HIGH: [904, "Threshold exceeds the number of verifiers", "Lower it or add verifiers."],
+    THRESHOLD_TOO_HIGH: [904, "Threshold exceeds the number of verifiers", "Lower the threshold."],
     SLOT_TAKEN: [905, "Slot is occupied", "Free the slot or choose another."],
     UNIT_IN_DELIVERY: [906, "Unit is being delivered under an order", "Wait until the order ends."],
-    CHALLENGE_EXPIRED: [907, "Challenge block is too old or unknown", "Use a recent block."],
-    CHALLENGE_USED: [908, "Chip has since answered a newer challenge", "Use a newer block."],
+    CHALLENGE_EXPIRED: [907, "Challenge block is too old or unknown", "Challenge with a recent block."],
+    CHALLENGE_USED: [
+      908,
+      "Chip has already answered a challenge from this block or a newer one",
+      "Challenge the chip again, using a newer block as the challenge.",
+    ],
     COUNTER_STALE: [909, "Chip has since reported a higher counter", "Challenge the chip again."],
     NOT_RECEIVED: [910, "Only the buyer holding the unit can prove receipt", "Accept custody first."],
     RESPONSE_REPLAYED: [911, "Chip response has already been used", "Challenge the chip again."],
-    RESPONSE_MALLEATED: [912, "Response is an altered copy of an earlier one", "Investigate its sender."],
-    PURPOSE_MISMATCH: [913, "Chip was challenged for another purpose", "Challenge it for this purpose."],
+    RESPONSE_MALLEATED: [912, "Response is an altered copy of an earlier one", "Find out who altered it."],
+    PURPOSE_MISMATCH: [913, "Challenge was made for another purpose", "Repeat it for this operation."],
   },
 } as const satisfies Manifest;

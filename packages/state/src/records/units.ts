@@ -1,3 +1,4 @@
+/** Unit records. A unit can be installed as a part (child) of another unit, which forms an assembly. */
 import {
   digestSchema,
   idSchema,
@@ -18,7 +19,7 @@ import { priceSchema } from "./materials.ts";
 
 export const unitId = idSchema("unit");
 export const CHILDREN_MAX = 64;
-/** The limit while MADE. One settlement may scrap every unit, and a receipt's events are limited (L-15). */
+/** L-15: fewer parts while a unit is MADE, since scrapping a whole order's units must fit in one receipt. */
 export const MADE_CHILDREN_MAX = 16;
 export const ASSEMBLY_DEPTH_MAX = 8;
 export const FINGERPRINTS_MAX = 4;
@@ -36,13 +37,13 @@ const unit = tuple({
   serial: serialText,
   /** Digests of features that identify this physical unit, such as a surface scan. */
   fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
-  /** Absent while INSTALLED. `holdersOf` then resolves them through the assembly. */
+  /** Both are absent while the unit is INSTALLED. `holdersOf` then takes them from the assembly. */
   owner: optional(acct),
   custodian: optional(acct),
-  /** DUE changes exactly once, to PAID or VOID. */
+  /** Whether the unit's royalty has been paid. DUE changes exactly once, to PAID or VOID. */
   royalty: choice(["DUE", "PAID", "VOID"]),
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
-  /** A failed unit's deviation that only one of the two required sides has accepted so far. */
+  /** A failed unit passes if designer and buyer both accept its deviation. `by` has accepted it so far. */
   concession: optional(tuple({ digest: digestSchema, by: choice(["designer", "buyer"]) })),
   parent: optional(unitId),
   slot: optional(slotName),
@@ -76,8 +77,8 @@ export const unitsManifest = {
   commands: { unit: "Track serialised units and their digital threads" },
   refusals: {
     UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],
-    UNIT_PLEDGED: [801, "Unit is pledged", "The pledge holder must release it first."],
-    CUSTODY_MISMATCH: [802, "Units have different custodians", "Transfer both to the same custodian."],
+    UNIT_PLEDGED: [801, "Unit is pledged as collateral", "The financier must release the pledge first."],
+    CUSTODY_MISMATCH: [802, "Units have different custodians", "Give both units to one custodian."],
     ASSEMBLY_TOO_DEEP: [803, "Assembly is nested too deeply", "Use fewer levels of parts."],
   },
 } as const satisfies Manifest;

@@ -37,11 +37,11 @@ const FRAMING_BYTES = 16;
 export const SNAPSHOT_CHUNK_BYTES_MAX: number = SNAPSHOT_LIMITS.bytes + chunkProof.maxBytes + FRAMING_BYTES;
 
 /**
- * T-10: splits a snapshot into the largest subtrees that fit the chunk limits, so that every node produces
- * the same chunks for the same state.
+ * T-10: splits the state's Merkle tree into chunks for download. The chunks are the largest subtrees within
+ * these limits, so every server produces the same chunks for the same state.
  *
  * Leaves are streamed in key hash order without building the tree. Each finished subtree is reduced to its
- * digest, and only the nodes above the chunks are kept.
+ * digest, and only the tree nodes above the chunks are kept.
  */
 export interface ChunkLimits {
   readonly leaves: number;

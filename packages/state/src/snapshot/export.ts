@@ -65,8 +65,8 @@ export interface CopyOptions {
 const ENTRIES_PER_STEP = 512;
 
 /**
- * T-11: copies a pinned state into an empty store, yielding after each step, and then releases the pinned
- * view. The caller can abandon the copy at any step.
+ * T-11: copies a point-in-time view of the state into an empty store, yielding after each step, and then
+ * releases the view. The caller can abandon the copy at any step.
  */
 export function* copySnapshot(
   chain: ChainHasher,
