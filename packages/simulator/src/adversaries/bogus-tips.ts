@@ -25,14 +25,15 @@ function isProposal(effect: Effect): boolean {
 
 /**
  * Signs PRE-PREPAREs whose tips (the last batch of each lane) do not exist, for views that it leads now or
- * later. They get no votes. But a replica that believed them would assume that the leader has those batches,
- * stop offering them to it, and never reject a cut that omits them (V-2).
+ * later. They get no votes, but they attack the censorship check (V-2). A replica may reject a cut for
+ * omitting a batch only after offering (announcing) that batch to the leader. If it believed the bogus tips,
+ * it would assume that the leader has every batch, offer none, and so never reject a cut.
  */
 class BogusTips implements Adversary {
   private readonly world: AdversaryContext;
   /**
-   * Sends one bogus proposal per view, at a height too far ahead to disturb its real ones. Never requests
-   * batches.
+   * If set, the adversary sends only one bogus proposal per view, at a height too far ahead to disturb its
+   * real proposals. It also never requests batches.
    */
   private readonly isStealthy: boolean;
   private readonly dropsProposals: boolean;
@@ -55,7 +56,8 @@ class BogusTips implements Adversary {
       if (isOutgoing(effect)) this.trackView(effect.message);
       else if (effect.kind === "final") this.final = effect.height;
     }
-    // Send the bogus proposal first: peers still hold the leader to any batch they offered before it (V-2).
+    // Send the bogus proposal first. If peers offered a batch before it arrived, they could still reject cuts
+    // that omit that batch (V-2).
     if (this.isStealthy)
       return effects.some(isProposal)
         ? [...this.lie(), ...this.filterOutgoing(effects)]
@@ -108,8 +110,8 @@ class BogusTips implements Adversary {
   }
 
   /**
-   * P-6: replicas keep messages for two windows of heights above the final one. Also tries one beyond each
-   * end.
+   * P-6: replicas keep messages for the 2 × `window` heights above the final height. The bogus cut's height
+   * is usually in that range, and sometimes just below or above it.
    */
   private bogusCut(lastCut: Cut): Cut {
     const { prng, params } = this.world;

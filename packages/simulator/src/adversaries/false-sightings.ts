@@ -30,13 +30,14 @@ export function createJunkTxids(world: AdversaryContext): Adversary {
 }
 
 const OLD_MAX = 6;
-/** Bounds in nanoseconds on a pause in the lane. Its head stays old meanwhile, which allows backdating. */
+/** Shortest and longest pause of the lane, in nanoseconds. A paused lane's head does not advance. */
 const SHORTEST_SLEEP = 500_000_000;
 const LONGEST_SLEEP = 4_000_000_000;
 
 /**
- * Sights already ordered transactions again, and rebroadcasts their bodies. Timestamps must exceed the lane's
- * head, so in half of the runs it first pauses the lane and then backdates them to the start of the pause.
+ * Sights already ordered transactions again, and rebroadcasts their bodies. In half of the runs it also
+ * backdates these sightings. A timestamp must exceed the lane's head, so it first pauses the lane to keep the
+ * head old.
  */
 class Replayer {
   readonly lane: LaneRewriter;

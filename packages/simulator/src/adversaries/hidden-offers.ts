@@ -19,8 +19,9 @@ const FULL_OFFER_SHARE = 0.02;
 const AHEAD_MAX = 1_000;
 
 /**
- * Is the first to offer (announce) its batches to the leader (V-2), among fake ones, but never sends them to
- * it. A leader that requested them only from the first offerer would never include them in time.
+ * Offers (announces) its batches to the leader before any other validator can (V-2), mixed with fake batch
+ * ids. It never sends the leader the batches themselves. A leader that requested a batch only from the first
+ * validator to offer it would therefore fail to include the batch in time.
  */
 class HiddenOffers implements Adversary {
   private readonly world: AdversaryContext;

@@ -12,8 +12,8 @@ const TRANSACTIONS_MAX = 512;
 /** Milliseconds by which the bodies follow the batch, so that victims first see the txids in this lane. */
 const REVEAL_DELAYS = [0, 8, 8, 30, 90] as const;
 /**
- * Milliseconds added to a transaction's validity, so that the victims can just sight it but others cannot
- * (S-2 a).
+ * Milliseconds added to a transaction's validity period. The aim is that it is just long enough for the
+ * victims to sight the transaction, but too short by the time other validators receive it (S-2 a).
  */
 const MARGINS = [1, 20, 70, 300] as const;
 /**
@@ -30,10 +30,10 @@ interface PendingReveal {
 }
 
 /**
- * Tries to exhaust the lane capacity of correct validators (S-6). It sights its own transactions with
- * timestamps so far ahead that they are never ordered, and sends the bodies to only f victims. They then
- * occupy a victim's lane for a full TTL. If colluders sight the same ones, victims require less remaining
- * validity (S-2 a).
+ * Tries to exhaust the lane capacity of correct validators (S-6). It creates transactions, sights them with
+ * timestamps so far ahead that they are never ordered, and sends the bodies to only f victims. The victims'
+ * sightings then use up capacity for a full TTL (the maximum validity period). Colluders may sight the same
+ * transactions, because the more lanes carry one, the closer to expiry a victim still accepts it (S-2 a).
  */
 class LanePoison implements Adversary {
   private readonly world: AdversaryContext;

@@ -31,7 +31,8 @@ export function createSilent(world: AdversaryContext): Adversary {
 }
 
 /**
- * Proposal delay as a fraction of the view timeout. Just below 1, only complaints (P-8) remove the leader.
+ * Proposal delay as a fraction of the view timeout. Below 1, the timeout need not fire, so validators must
+ * remove the leader by complaining that it is slow (P-8).
  */
 const TIMEOUT_FRACTIONS = [0.2, 0.5, 0.8, 0.95] as const;
 /** Maximum delay of all other messages, in thousandths of the view timeout. */
@@ -58,9 +59,9 @@ export function createSlow(world: AdversaryContext): Adversary {
 }
 
 /**
- * Sends its newest batch to one peer and the previous batch to the rest, so that one peer can know more of
- * the lane than the leader. That peer must offer the batch to the leader before it may reject a cut without
- * it (V-2).
+ * Sends its newest batch to one peer and the previous batch to the rest, so that this peer can know more of
+ * the lane than the leader. This tests V-2: the peer must announce the batch to the leader before it may
+ * reject a cut that omits the batch.
  */
 export function createSelectiveLane(world: AdversaryContext): Adversary {
   const { prng } = world;

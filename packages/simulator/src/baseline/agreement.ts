@@ -1,3 +1,6 @@
+/**
+ * Voting in the *baseline*: ordinary PBFT whose leader picks the order, used for comparison with Touchmark.
+ */
 import {
   type Block,
   type Committee,
@@ -143,7 +146,7 @@ export class LeaderAgreement {
     this.propose();
   }
 
-  /** P-2: a validator may vote only in an established view, after it has executed the previous height. */
+  /** P-2: a validator may vote only if it is not changing view and has executed the previous height. */
   private get mayVote(): boolean {
     const executed = this.executed?.height ?? 0;
     return this.self !== undefined && this.parts.views.isEstablished && executed >= this.finalHeight;

@@ -1,4 +1,7 @@
-/** Block format, pending transactions and WAL recovery for the leader-ordered baseline. */
+/**
+ * Block format, pending transactions and WAL recovery for the *baseline*: ordinary PBFT whose leader picks
+ * the order, used for comparison with Touchmark.
+ */
 import {
   BATCH_SIGHTINGS_FORMAT_MAX,
   type Block,

@@ -96,7 +96,10 @@ export class LeaderViews {
     return { kind: "newView", ...body, signature: signer.sign(newViewDigest(chain, body)) };
   }
 
-  /** Returns the cuts that a NEW-VIEW carries over, unless it is outdated or contradicts its VIEW-CHANGEs. */
+  /**
+   * Returns the cuts that a NEW-VIEW carries over. Undefined if it is outdated or contradicts its
+   * VIEW-CHANGEs.
+   */
   validate(newView: NewViewMessage): ViewChoice | undefined {
     const isCurrent = newView.view > this.view || (newView.view === this.view && !this.isActive);
     if (!isCurrent) return undefined;

@@ -73,7 +73,7 @@ class TimeCheck {
     if (time <= lowerBound) return `is not after ${lowerBound}`;
     if (set.byzantine > set.f) return undefined;
     const { early, late } = boundsOf(set, this.log.timestamps, bytesToKey(txid));
-    // With only one validator, a batch can be ordered although a crash kept it from being sent and observed.
+    // A sole validator can order a batch and crash before sending it, so the checker never sees that batch.
     if (early === undefined) return set.n > 1 ? "is based on too few correct timestamps" : undefined;
     if (time < early) return `is below the lowest timestamp of correct validators, ${early}`;
     if (late === undefined || time <= late || time === lowerBound + 1n) return undefined;

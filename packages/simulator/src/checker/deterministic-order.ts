@@ -93,7 +93,8 @@ class BlockReplay {
   }
 
   /**
-   * E-1: an epoch ends after `epochHeights`, or `window` heights after a suspension or validator set change.
+   * E-1: an epoch lasts `epochHeights` heights. After a suspension or a validator set change, it lasts at
+   * most `window` more heights.
    */
   private startEpoch(height: number): void {
     const { epochHeights, window } = this.log.setup.params;
@@ -124,7 +125,10 @@ class BlockReplay {
     return { horizon: this.horizon, due: [] };
   }
 
-  /** C-2: selects the transactions due by `head`. If they do not fit in a block, lowers the horizon. */
+  /**
+   * C-2: selects the unordered transactions whose consensus timestamp is at most `head`, the highest horizon
+   * that the lanes allow. If they do not fit in a block, lowers the horizon.
+   */
   private fit(set: ValidatorSet, head: bigint): Selection {
     const { params } = this.log.setup;
     const all = this.order.due(set, head, this.horizon);
@@ -205,7 +209,8 @@ function invalidCut(reason: string): Result<never, CutCode> {
 }
 
 /**
- * Follows a lane's hash chain from the cut's tip back to the parent's (C-1), for at most `batchesMax` (C-3).
+ * C-1, C-3: collects the batches that a cut adds to a lane, by following the hash links from the cut's tip
+ * back to the parent cut's tip. There may be at most `batchesMax` of them.
  */
 function walkLane(
   sent: Batches,
@@ -257,7 +262,7 @@ class LanePositions {
   ): Result<readonly { readonly lane: string; readonly batch: LaneBatch }[], CutCode> {
     const added: { lane: string; batch: LaneBatch }[] = [];
     for (const [i, tip] of tips.entries()) {
-      // E-1: joiners' tips follow the validators' tips, and only their batches reveal their keys.
+      // E-1: joiners' tips come after the validators' tips. To find a joiner's key, look up its batch.
       const lane = keys[i] ?? this.sent.laneOf(tip.seq, tip.digest);
       if (lane === undefined && tip.seq === 0 && equalBytes(tip.digest, ZERO_DIGEST)) continue;
       if (lane === undefined) return invalidCut(`C-1: tip ${i} belongs to no known lane`);

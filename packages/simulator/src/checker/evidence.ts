@@ -35,9 +35,9 @@ interface Conflict {
  * S-5: equivocation is reported, and correct validators are never accused.
  *
  * If a correct validator receives two different signed batches with the same lane and sequence number without
- * restarting in between, some correct host must report that lane within one resend interval (P-6). A batch
- * counts only once the host also has its undelivered predecessors, because it may discard batches after a gap
- * (S-3).
+ * restarting in between, some correct host must report that lane within one resend interval (P-6). A host may
+ * discard a batch if it lacks earlier ones (S-3). So a batch counts as received only once every earlier batch
+ * of its lane has reached the host or is covered by a delivered cut.
  */
 export class EvidenceIsReported implements Property {
   readonly name: PropertyName = "evidence";
@@ -94,7 +94,7 @@ export class EvidenceIsReported implements Property {
     return times.every((time) => time !== undefined && at >= time + resendInterval);
   }
 
-  /** When the host had both the batch and all its undelivered predecessors. Undefined if it never did. */
+  /** When the host had the batch and all earlier ones that no delivered cut covers. Undefined if never. */
   private linkedAt(batches: ReceivedLane, received: Received): bigint | undefined {
     let { seen, at } = received;
     for (;;) {

@@ -10,7 +10,7 @@ import { Claims } from "./timestamps.ts";
  * timestamp (`TimestampBounds.late`), the transaction must be in that block or an earlier one, unless:
  * - It had expired at the parent's horizon.
  * - The block is full (C-2): it advances the horizon by only 1 ns and cannot fit the largest pending
- *   transaction. `ordering-linearizability` checks that only earlier transactions filled it.
+ *   transaction. The `ordering-linearizability` property checks that no later transaction took its place.
  */
 export function inclusion(log: RunLog): Property {
   return atEnd("inclusion", () => findOmitted(log));

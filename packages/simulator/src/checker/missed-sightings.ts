@@ -16,16 +16,16 @@ interface SightingBounds {
   /** By this time the cluster has recovered from all faults. */
   readonly settledAt: bigint;
   readonly delayMax: bigint;
-  /** S-2 (a): the remaining validity required to sight a transaction that one other lane carries. */
+  /** S-2 (a): how long a transaction must still be valid for a lane to sight it after one other lane has. */
   readonly validity: bigint;
   readonly endAt: bigint;
 }
 
 /**
- * S-2 (a): once one correct lane sights a transaction in time, all correct lanes must sight it, however short
- * its validity and however high the load. A host is exempt if it declined for lack of capacity or because of
- * the sender (S-2 b, S-6), if its clock paused its lane (S-7), or if the body or batch arrived with too
- * little validity left.
+ * S-2 (a): once one correct lane has sighted a transaction, all correct lanes must sight it, even under high
+ * load. A host is exempt if it declined for lack of capacity or because of the sender (S-2 b, S-6), or if it
+ * paused its lane because its clock was ahead (S-7). It is also exempt if the transaction was about to expire
+ * when its body or the other lane's batch arrived.
  */
 export function findMissedSightings(
   log: RunLog,

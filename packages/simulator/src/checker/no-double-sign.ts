@@ -32,9 +32,9 @@ interface Suspect {
  * COMMIT per epoch, view and height, one VIEW-CHANGE and NEW-VIEW per epoch and view, and one FINAL per
  * height.
  *
- * A host that restarts without its WAL (S-3) signs no new message, complaint or batch. Pongs are exempt
- * because they commit to nothing. Only messages sent by their signer are checked, since forwarded messages
- * may be forged.
+ * A host that restarts without its WAL (S-3) signs no new message, complaint or batch. Replies to clock pings
+ * are exempt because they cannot conflict. Only messages sent by their signer are checked, since forwarded
+ * messages may be forged.
  */
 export class NoDoubleSign implements Property {
   readonly name: PropertyName = "no-double-sign";

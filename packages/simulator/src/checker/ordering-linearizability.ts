@@ -23,11 +23,12 @@ export function orderingLinearizabilityArrivals(log: RunLog): Property {
 
 /**
  * Finds violations of ordering linearizability: if correct validators all saw transaction A before any saw B,
- * then A precedes B, unless A had expired at the parent of B's block. Precisely, the condition is late(A) <
- * early(B) (see `TimestampBounds`).
+ * then A precedes B, unless A had expired at the parent of B's block. Precisely, the rule applies if late(A)
+ * < early(B), where `early` and `late` are the lowest and highest consensus timestamp that Byzantine lanes
+ * could bring about (`TimestampBounds`).
  *
- * The consensus timestamps c then satisfy c(A) ≤ late(A) < early(B) ≤ c(B). So A is due no later than B's
- * block, and O-3 sorts it first. It is enough to compare each B with the unordered A that has the smallest
+ * The consensus timestamps c then satisfy c(A) ≤ late(A) < early(B) ≤ c(B). So any horizon that covers B also
+ * covers A, and O-3 sorts A first. It is enough to compare each B with the unordered A that has the smallest
  * `late`.
  */
 export function findInversions(log: RunLog, timestampOf: TimestampOf): readonly string[] {
@@ -66,10 +67,11 @@ function findInversion(
 }
 
 /**
- * A rejected transaction uses up a 1 ns timestamp without appearing in the lane. This tolerance covers that.
+ * Tolerance for comparing timestamps. A rejected transaction never appears in the lane, but can still push
+ * the next timestamp back by 1 ns.
  */
 const SLACK = MICROSECOND;
-/** A fast clock can end `verifyTimeout` early, so a body counts as timed out after nine tenths of it. */
+/** On a fast clock, verification times out early. So allow a timeout after 9/10 of `verifyTimeout`. */
 const HOLD_TENTHS = 9n;
 
 type OwnBatch = SeenBatch & { readonly own: OwnSend };

@@ -8,13 +8,14 @@ import type { HostIncarnation, RunLog } from "./run-log.ts";
 import type { SeenTransaction } from "./transactions.ts";
 
 /**
- * Liveness after all faults are healed (`healedAt`), within a `ProgressBound`. A *stable* host is correct, in
- * the newest validator set, and has run for at least `within` at the end.
+ * Checks liveness after the time at which all faults are repaired (`healedAt`). The limits `views`, `within`
+ * and `lag` come from a `ProgressBound`. A *stable* host is correct, is in the newest validator set, and has
+ * been up for at least the duration `within` when the run ends.
  * - At most `views` views fail before the first new height.
  * - Every stable host delivers each of the `GuaranteedTransactions` in time, unless it may have expired.
  * - All correct lanes sight what one of them has sighted (`findMissedSightings`).
  * - The chain does not stall while a transaction is in n − f lanes (`findStalls`).
- * - At the end, each stable host is behind by at most the time `lag`, or by `window` heights.
+ * - At the end, each stable host trails the others by at most the duration `lag`, or by `window` heights.
  */
 export class Progress implements Property {
   readonly name: PropertyName = "progress";
@@ -143,8 +144,8 @@ const RESENDS = 5n;
 /**
  * The default liveness bound after faults that lasted `outage` in total.
  * - `views` is f + 2: the view in progress, one per faulty leader, and the one that succeeds.
- * - `within` adds up 10 s to recover, the timeouts of those views (P-5), 1.25 inclusion delays by which a
- *   Byzantine leader can hold back a transaction (V-2), and twice the clock error.
+ * - `within` is the sum of 10 s to recover, the timeouts of those views (P-5), twice the clock error, and the
+ *   time for which a Byzantine leader can hold back a transaction (1.25 times the inclusion delay of V-2).
  * - `lag` is five resend intervals (P-6).
  */
 export function defaultProgress(setup: RunSetup, outage?: Nanos): ProgressBound {
@@ -164,7 +165,10 @@ function sumOfTimers({ viewTimeout, viewTimeoutMax }: Params, views: number, out
   return sum;
 }
 
-/** V-2: bounds the inclusion delay, which doubles with each view that fails during or after the outage. */
+/**
+ * V-2: an upper bound on the inclusion delay, which is how long a leader may leave a batch out of its cuts.
+ * The delay doubles with each view that fails during or after the outage.
+ */
 function inclusionDelayAfter(params: Params, views: number, outage: bigint): bigint {
   const { inclusionDelay, inclusionDelayMax, viewTimeout } = params;
   return earliest(inclusionDelayMax, (inclusionDelay * (outage / viewTimeout + 1n)) << BigInt(views));
@@ -232,7 +236,8 @@ class GuaranteedTransactions {
   }
 
   /**
-   * When the body had reached all stable hosts. Undefined if one lacks it or all that can sign declined it.
+   * When the body had reached all stable hosts. Undefined if a stable host never received it, or if all
+   * `signers` declined to sight it.
    */
   private reachedAllAt({ arrivals, declined }: SeenTransaction): bigint | undefined {
     if (this.signers.every(({ number }) => declined.has(number))) return undefined;

@@ -23,8 +23,9 @@ export type PropertyName = (typeof PROPERTY_NAMES)[number];
 /** How quickly a cluster must recover after its faults are healed. */
 export interface ProgressBound {
   /**
-   * Maximum time to deliver a transaction everywhere, from healing or, if later, from when delivery is
-   * guaranteed.
+   * Maximum time until every host has delivered a transaction. It is measured from when the faults are
+   * healed, or from when the cluster has accepted the transaction (`GuaranteedTransactions`) if that is
+   * later.
    */
   readonly within: Nanos;
   /** Maximum number of failed views between healing and the first new block. */

@@ -1,3 +1,8 @@
+/**
+ * The checker's own implementation of the ordering rules. A transaction is *due*, meaning that the next block
+ * should contain it, once the horizon reaches its consensus timestamp `c`. It must also be unexpired, and its
+ * validUntil must lie between `c` and `c` plus the TTL (the maximum validity period).
+ */
 import type { LaneBatch, Params } from "@touchmark/consensus";
 import { compareBytes, concatBytes, type Digest, type Hasher } from "@touchmark/core";
 import type { Batches } from "./batches.ts";
@@ -5,13 +10,13 @@ import { compareBigints } from "./helpers.ts";
 import type { SeenTransaction, Transactions } from "./transactions.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
 
-/** O-3: a missing timestamp sorts last. */
+/** O-3: stands in for the timestamp of a lane that has not sighted the transaction, and sorts last. */
 const MISSING = 0xffff_ffff_ffff_ffffn;
 
 /** A sighted transaction that is neither ordered nor expired. */
 interface PendingTransaction {
   readonly seen: SeenTransaction;
-  /** Its timestamps by lane, in lane order. */
+  /** For each lane, the timestamps that it gave the transaction, in the order of its sightings. */
   readonly timestamps: Map<string, bigint[]>;
   /**
    * Cached result of `vectorOf`. Valid until the epoch changes or a timestamp is added or becomes too old.
@@ -26,7 +31,7 @@ export interface Due {
   readonly seen: SeenTransaction;
   /** O-1: the consensus timestamp. */
   readonly c: bigint;
-  /** O-3: the sort key, which is its timestamps in ascending order, starting at `c`. */
+  /** O-3: the sort key: the lanes' timestamps for the transaction, ascending and starting at `c`. */
   readonly vector: readonly bigint[];
   readonly validUntil: bigint;
   readonly bytes: number;

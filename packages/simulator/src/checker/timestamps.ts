@@ -25,7 +25,7 @@ export function correctTimestamps(sent: Batches): TimestampOf {
   return (lane, transaction) => lanes.get(lane)?.get(transaction);
 }
 
-/** The timestamps that the set's correct members gave a transaction, sorted. */
+/** The timestamps that the correct validators of a set gave a transaction, sorted. */
 function timestampsIn(set: ValidatorSet, timestampOf: TimestampOf, transaction: string): readonly bigint[] {
   const timestamps: bigint[] = [];
   for (const lane of set.correct) {
@@ -90,7 +90,7 @@ export class Claims {
     return this.ordered.has(key);
   }
 
-  /** The unordered, unexpired claim with the smallest `late`. Claims that it skips are never needed again. */
+  /** The unordered, unexpired claim with the smallest `late`. Later calls resume the search from it. */
   firstOpen(set: ValidatorSet, parentHorizon: bigint): Claim | undefined {
     const claims = this.bySet.get(set.epoch) ?? { list: this.claimsFor(set), at: 0 };
     this.bySet.set(set.epoch, claims);

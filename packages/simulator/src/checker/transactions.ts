@@ -9,7 +9,8 @@ export interface Arrival {
   readonly incarnation: number;
   readonly clock: bigint;
   /**
-   * S-1: the timestamp that it should get: the clock, or 1 ns after the previous arrival's if that is later.
+   * S-1: the timestamp that this arrival should get: the host's clock reading, but at least 1 ns more than
+   * the timestamp of the previous arrival.
    */
   readonly expected: bigint;
 }
@@ -24,7 +25,10 @@ export interface SeenTransaction {
   firstArrival: number | undefined;
   /** The hosts that declined to sight it, with the indexes of those events (S-2 b, S-6). */
   readonly declined: Map<number, number[]>;
-  /** The hosts that declined it for a reason other than its validity period. They need never sight it. */
+  /**
+   * The hosts that declined it for a reason other than its validity period. They are not required to sight
+   * it.
+   */
   readonly rejectedBy: Set<number>;
 }
 
@@ -37,9 +41,9 @@ const OUTSIDE_VALIDITY_WINDOW = "WINDOW";
 interface ArrivalClock {
   last: bigint;
   seen: bigint;
-  /** The highest reading before the clock was reset, and the incarnation in which that happened. */
+  /** The highest reading before the clock jumped, and in which incarnation (start) of the host it did. */
   frozenAt: { readonly clock: bigint; readonly incarnation: number } | undefined;
-  /** The indexes of the events that reset the clock. */
+  /** The indexes of the events in which the clock jumped. */
   readonly setAt: number[];
 }
 

@@ -6,14 +6,14 @@ import type { Deliveries } from "./run-log.ts";
 /** The validators of one epoch. The thresholds are computed independently of the consensus package. */
 export interface ValidatorSet {
   readonly epoch: number;
-  /** Sorted, as map keys. */
+  /** The validators' keys, sorted and converted to strings for use in maps. */
   readonly keys: readonly string[];
   readonly correct: ReadonlySet<string>;
   /** E-1: the lanes whose timestamps and heads count: all except those suspended before the epoch began. */
   readonly counting: readonly string[];
   readonly n: number;
   readonly f: number;
-  /** The actual number of Byzantine members in this run. */
+  /** The actual number of Byzantine validators in this set. */
   readonly byzantine: number;
 }
 

@@ -27,9 +27,9 @@ interface CutWithDigest {
 }
 
 /**
- * A Byzantine leader of view 0. It has two cuts for height 1 and can send either, or nothing, to each
- * replica. It votes for every proposal, and in a view change it reveals any subset of the prepare
- * certificates that it can build.
+ * A Byzantine leader of view 0, for the model checker. It has two cuts for height 1 and can send either, or
+ * nothing, to each replica. It votes for every proposal, and in a view change it reveals any subset of the
+ * prepare certificates that it can build.
  */
 export class ByzantineLeader {
   readonly index = 0;
@@ -57,7 +57,7 @@ export class ByzantineLeader {
     return { cut, digest: cutDigest(this.fixture.chain, EPOCH, cut) };
   }
 
-  /** The messages it can send in this phase. Each replica receives at most one. */
+  /** The messages that the leader can send in this round of deliveries. Each replica gets at most one. */
   messagesFor(phase: DeliveryPhase, state: readonly LocalState[]): readonly SentMessage[] {
     return phase.slots.flatMap((it) => this.messagesForSlot(it, state));
   }
@@ -146,7 +146,7 @@ export class ByzantineLeader {
     return [...found.values()];
   }
 
-  /** P-4: a VIEW-CHANGE with no certificate, or with any available one for either or both heights. */
+  /** P-4: every VIEW-CHANGE it can send. Each has at most one prepare certificate for each of the heights. */
   private viewChanges({ view }: MessageSlot, state: readonly LocalState[]): readonly SentMessage[] {
     const [low, high] = [this.first, this.second].map((known, at) => this.certifiable(known, at + 1, state));
     const pairs = (low ?? []).flatMap((a) => (high ?? []).map((b) => [a, b]));
@@ -219,7 +219,7 @@ function shortened(fixture: Fixture, cut: Cut): Cut {
     (tip) => batches.find((it) => equalBytes(digestOf(it), tip.digest))?.head ?? fixture.genesis.time,
   );
   const sorted = heads.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
-  // A full block's horizon is limited by its transactions, not by the heads.
+  // With two heights, the first block is full, so the block size limit sets its horizon, not the heads.
   const horizon = fixture.heights === 1 ? must(sorted[fixture.committee.f], "a head") : cut.horizon;
   return { ...cut, tips, horizon };
 }

@@ -1,11 +1,16 @@
+/**
+ * The cases that the model checker explores. Each is a list of *phases*: steps that deliver some kinds of
+ * message or fire the timers. Every allowed choice of which messages get lost is tried.
+ */
 import type { Crashes, Space } from "./explorer.ts";
 import { type DeliveryPhase, delivery, type Phase, viewChangePhases } from "./phase.ts";
 
 /**
- * A state space to explore. In view 0 each replica may receive any subset of each phase's messages.
+ * One setup to explore. In view 0, any message may be lost.
  *
- * To stay tractable, large cases lose no votes in the last view, and its proposal arrives with the NEW-VIEW.
- * This hides few bugs, because a replica that misses votes there merely delivers fewer blocks.
+ * To limit the number of states, large cases lose no votes in the last view, and deliver that view's proposal
+ * together with its NEW-VIEW. This hides few bugs, because a replica that misses votes in the last view
+ * merely delivers fewer blocks.
  */
 export interface Case {
   readonly heights: number;
@@ -125,8 +130,8 @@ const BRIEF_ONE_HEIGHT: Space = {
 };
 
 /**
- * Smaller versions of the first four cases for the regular test suite: no FINAL phase, and fewer crashes and
- * lost votes.
+ * Smaller versions of the first four `CASES`, for the regular test suite. They deliver no FINAL messages, and
+ * have fewer crashes and lost votes.
  */
 export const BRIEF_CASES: ReadonlyMap<string, Case> = new Map<string, Case>([
   ["one height", { heights: 1, hasByzantineLeader: false, space: BRIEF_ONE_HEIGHT }],

@@ -1,7 +1,7 @@
 /**
- * Bounded model checking of a four-validator cluster. A schedule chooses, for each protocol phase, which
- * messages each replica receives. Every schedule of a case runs on real replicas, and schedules that reach
- * equivalent states are merged.
+ * Bounded model checking of a four-validator cluster. A *case* divides a run into *phases*, such as
+ * "deliver the PREPAREs". A *schedule* chooses which messages each replica receives in each phase. Every
+ * schedule runs on real replicas. To save work, equivalent states are merged and explored only once.
  */
 import { must, Prng } from "@touchmark/core";
 import type { PlantedFault } from "../planted-faults/planted-faults.ts";
@@ -18,7 +18,7 @@ export interface Exploration {
   readonly schedules: number;
   /** Distinct states after the last phase. */
   readonly ends: number;
-  /** Sampled schedules that were replayed and delivered every height once messages flowed again. */
+  /** How many sampled schedules, when replayed, delivered every height once message loss stopped. */
   readonly healed: number;
   readonly violation: string | undefined;
   /** The schedule that leads to the violation, one line per step. */
@@ -37,7 +37,7 @@ function explorerOf(
   );
 }
 
-/** Explores a case until the first violation. If there is none, cross-checks `samples` random schedules. */
+/** Explores a case until the first violation. If there is none, replays `samples` random schedules. */
 export function explore(it: Case, plantedFault: PlantedFault | undefined, samples: number): Exploration {
   const explorer = explorerOf(it, plantedFault);
   explorer.run();
@@ -59,8 +59,9 @@ function replayOf(explorer: Explorer): ScheduleReplay {
 }
 
 /**
- * Replays random schedules on fresh replicas. After each phase they must match the merged states, and once
- * all messages flow again they must deliver the same blocks.
+ * Tests the merging of states by replaying random schedules on fresh replicas. After each phase, every
+ * replica must match the state that the search computed. Once message loss stops, all must deliver the same
+ * blocks.
  */
 function replaySamples(
   explorer: Explorer,

@@ -1,3 +1,8 @@
+/**
+ * The model checker's search. A run is a fixed list of *phases*, each of which delivers some kinds of message
+ * or fires the timers. A *schedule* chooses which messages each replica receives in each phase, and which
+ * replicas crash. The search tries every schedule and looks for safety violations.
+ */
 import type { Message } from "@touchmark/consensus";
 import { MILLISECOND, must, Nanos, type Prng } from "@touchmark/core";
 import type { ByzantineLeader } from "./byzantine-leader.ts";
@@ -27,7 +32,7 @@ interface Option {
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The cluster states between two phases, each with the number of schedules that reach it. */
+/** Maps each cluster state after a phase, encoded as a number, to how many schedules reach it. */
 export type Layer = Map<number, number>;
 
 export interface FoundViolation {
@@ -238,7 +243,7 @@ export class Explorer {
     this.end(next);
   }
 
-  /** P-7: adds the states reached by crashing after this phase. A schedule has at most one crash point. */
+  /** P-7: adds the states reached by crashing after this phase. Crashes occur at most once per schedule. */
   private crash(layer: Layer, phase: number): void {
     const { who, isAllowedAfter } = this.space.crashes;
     if (who === "nobody" || !isAllowedAfter(phase) || this.found !== undefined) return;

@@ -1,3 +1,7 @@
+/**
+ * Reduces a replica's state to a string, so that the model checker can merge equivalent states. The checker
+ * runs short *schedules*: sequences of *phases*, each of which delivers one round of messages.
+ */
 import { OrderEngine, TransactionTable } from "@touchmark/consensus";
 import {
   Archive,
@@ -67,8 +71,8 @@ const IGNORED_FIELDS: ReadonlySet<string> = new Set([
   "wakeAt",
 ]);
 /**
- * Fields that hold view change messages. Those arrive in one phase, and afterwards only their outcome
- * matters.
+ * Fields that hold view change messages. The messages all arrive in one phase. Afterwards only the outcome of
+ * the view change matters, so these fields are ignored.
  */
 const IGNORED_VIEW_FIELDS: ReadonlySet<string> = new Set([
   "accepted",

@@ -45,11 +45,11 @@ const TRANSACTIONS = 2;
 const BATCH_INTERVAL_MINUTES = 60n;
 
 /**
- * The fixed starting point of all schedules in a case: keys, parameters, transactions and batches.
+ * The state from which the model checker starts every run: keys, parameters, transactions and batches.
  *
- * Replicas 1 to 3 sight two transactions and broadcast their batches. The first leader proposes before its
- * own lane is complete. A later leader has that whole lane, so it proposes a different cut unless the view
- * change forbids it. A view change that loses a certificate therefore causes a visible conflict.
+ * Replicas 1 to 3 sight two transactions and broadcast their batches. Replica 0, the first leader, proposes
+ * before it has created all of its own batches. A later leader has all of them, so it proposes a different
+ * cut unless the view change forbids that. If a buggy view change loses a certificate, the two cuts conflict.
  */
 export class Fixture {
   readonly chain: Chain = { chainId: "exploration", hasher: simHasher };
@@ -59,12 +59,12 @@ export class Fixture {
   readonly committee: Committee;
   readonly verifier: MessageVerifier;
   readonly hostBehaviour: HostBehaviour;
-  /** The inputs that each replica receives before the first phase. */
+  /** The inputs that each replica receives before the exploration starts. */
   readonly initialInputs: readonly (readonly Input[])[];
   /** All batches, by lane. */
   readonly batches: readonly (readonly LaneBatch[])[];
   readonly heights: number;
-  /** The time of the first phase. */
+  /** The time at which the exploration starts. */
   readonly startTime: Nanos;
   private readonly plantedFault: PlantedFault | undefined;
   private readonly signatures = new SimSignatures();
@@ -148,7 +148,10 @@ export class Fixture {
     });
   }
 
-  /** Both transactions arrive and are then verified in reverse order, so that a leader sees both at once. */
+  /**
+   * Both transactions arrive and are then verified in reverse order. A lane sights in arrival order, so it
+   * sights both in one step, and the leader cannot propose the first alone.
+   */
   private transactionInputs(prng: Prng): (milliseconds: bigint) => readonly Input[] {
     const transactions = Array.from({ length: TRANSACTIONS }, (): TransactionMetadata => {
       const txid = toTxid(prng.bytes(ROOT_BYTES));

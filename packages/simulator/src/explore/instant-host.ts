@@ -20,10 +20,10 @@ export type Output = { readonly records: number } & (
   | { readonly kind: "halted"; readonly diagnosis: string }
 );
 
-/** S-2 (b): exploration has no sender quotas. */
+/** S-2 (b): during model checking, transactions from every sender are accepted. */
 export const ACCEPT_ALL: Admission = { accepts: () => true };
 
-/** A minimal host for exploration: a replica, its WAL and an executor that takes no time. */
+/** A minimal host for the model checker: a replica, its WAL and an executor that takes no time. */
 export class InstantHost {
   readonly index: number;
   readonly fixture: Fixture;
@@ -32,7 +32,8 @@ export class InstantHost {
   /** Batches created while `sendsBatches` was false. They are sent when the network heals. */
   readonly withheld: Message[] = [];
   /**
-   * False during the explored phases. Otherwise a restarted leader would propose batches that no peer has.
+   * False while the model checker controls the network, because it delivers no batches. A restarted leader
+   * would otherwise propose new batches that no peer has.
    */
   sendsBatches = true;
   wakeAt: Nanos | undefined;
@@ -59,7 +60,7 @@ export class InstantHost {
     return view;
   }
 
-  /** Applies the inputs that precede the first phase. */
+  /** Applies the inputs that bring the replica to the model checker's starting state. */
   initialize(): readonly Output[] {
     const outputs = must(this.fixture.initialInputs[this.index], "the initial inputs").flatMap((it) =>
       this.step(it),

@@ -1,3 +1,8 @@
+/**
+ * Stores the states that single replicas reach during model checking, and merges equivalent ones. The model
+ * checker explores one *case* (a cluster setup) at a time, in numbered *phases*. In each phase, a replica
+ * receives some messages or its timers fire, and it may then crash and restart. Each is a `Transition`.
+ */
 import type { Message, MessageOf, WalRecord } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, must, type Nanos } from "@touchmark/core";
 import { fingerprint, hashKey } from "./fingerprint.ts";
@@ -11,7 +16,10 @@ type Transition =
   | { readonly kind: "tick"; readonly now: Nanos }
   | { readonly kind: "restart"; readonly now: Nanos; readonly keptRecords: number };
 
-/** P-7: a possible crash point in the last transition: the messages and blocks output at this WAL length. */
+/**
+ * P-7: a point during a transition at which the replica could crash. It counts the WAL records written, the
+ * messages sent and the blocks delivered up to that point.
+ */
 interface Mark {
   readonly records: number;
   readonly sent: number;
@@ -27,8 +35,8 @@ interface History {
 }
 
 /**
- * A replica state, shared by all equivalent histories. It stores the transition that produced it, so the
- * replica can be rebuilt by replay.
+ * One state of one replica. Different sequences of transitions share it if their results are equivalent. It
+ * stores the previous state and the transition from there, so the replica can be rebuilt by replay.
  */
 export interface LocalState {
   readonly id: number;
@@ -48,12 +56,12 @@ export interface LocalState {
 const HOST_CACHE_SIZE = 1_000;
 
 export interface LocalStatesOptions {
-  /** Whether WAL contents distinguish states. They do if a restart is possible. */
+  /** Whether states with different WAL contents count as different. Needed if replicas can restart. */
   readonly comparesWal: boolean;
   readonly isDeliverableAfter: (phase: number, message: Message) => boolean;
 }
 
-/** Interns the replica states of one case and memoizes the transitions between them. */
+/** Keeps one object per distinct replica state, and caches the result of each transition. */
 export class LocalStates {
   readonly messages: MessageTable;
   readonly initialStates: readonly LocalState[];
@@ -83,7 +91,8 @@ export class LocalStates {
   }
 
   /**
-   * Call this even with no messages, so that states which differ only in undeliverable messages are merged.
+   * Passes messages to the replica. Call this even if there are none: old messages that no later phase
+   * delivers are then disregarded, so more states can be merged.
    */
   receive(local: LocalState, phase: number, now: Nanos, received: readonly SentMessage[]): LocalState {
     return this.follow(
@@ -99,8 +108,8 @@ export class LocalStates {
   }
 
   /**
-   * P-7: all possible states after a crash. Any prefix of the records written in the last phase may have
-   * become durable.
+   * P-7: all states that the replica can be in after a crash and restart. The crash may lose any number of
+   * the newest WAL records, but only records written in this phase.
    */
   crashes(local: LocalState, phase: number, now: Nanos): readonly LocalState[] {
     return [
@@ -119,7 +128,7 @@ export class LocalStates {
     return this.follow(local, phase, { kind: "restart", now, keptRecords }, `r${keptRecords}`);
   }
 
-  /** The number of surviving WAL records for which a crash leads from one state to the other. */
+  /** How many WAL records must survive a crash in state `from` for the replica to restart in state `to`. */
   survivingRecords(from: LocalState, to: LocalState, phase: number, now: Nanos): number | undefined {
     return this.restarts(from, phase).find(
       (keptRecords) => this.restart(from, phase, now, keptRecords) === to,
@@ -192,8 +201,8 @@ export class LocalStates {
   private keyOf(host: InstantHost, phase: number, { sent, delivered, violation, marks }: History): string {
     const parts = [
       `${host.index}/${host.incarnation}`,
-      // Messages that can no longer be delivered are ignored, unless a restarted replica could contradict
-      // them (P-7).
+      // Leave out sent messages that no later phase delivers. After a restart, keep those that the replica
+      // could still contradict by signing a different message (P-7).
       sent
         .filter((it) => this.matters(it, host, phase))
         .map((it) => it.id)
@@ -237,7 +246,8 @@ export class LocalStates {
   }
 
   /**
-   * The outputs that precede a transition. A crash undoes those that were waiting for lost WAL records (P-7).
+   * The messages sent and blocks delivered before a transition. A host holds these back until earlier WAL
+   * records are durable (P-7), so a crash that loses such records also cancels them.
    */
   private before(
     from: LocalState | undefined,

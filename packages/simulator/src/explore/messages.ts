@@ -13,7 +13,7 @@ export interface SentMessage {
   readonly message: SignedOnce;
   /** The message after signature and certificate verification (M-2). */
   readonly verified: Verified;
-  /** M-1: the message's kind, height and view. A correct replica signs one message per slot. */
+  /** M-1: the message's kind, height and view, together called its slot. See `slotOf`. */
   readonly slot: string;
   readonly signed: string;
   /** Description for violation reports. */
@@ -50,7 +50,7 @@ export function slotOf(message: SignedOnce): string {
   }
 }
 
-/** Interns all signed messages of one case. */
+/** Keeps one `SentMessage` object for each distinct signed message that the model checker sees. */
 export class MessageTable {
   private readonly fixture: Fixture;
   private readonly byText = new Map<string, SentMessage>();
@@ -59,7 +59,7 @@ export class MessageTable {
     this.fixture = fixture;
   }
 
-  /** Returns undefined for requests, responses and lane traffic, which are not explored. */
+  /** Returns undefined for requests, responses and batches, which the model checker does not deliver. */
   find(sender: number, message: Message): SentMessage | undefined {
     return isSignedOnce(message) ? this.intern(sender, message) : undefined;
   }

@@ -1,3 +1,4 @@
+/** The model checker divides a run into *phases*. Each delivers some kinds of message or fires the timers. */
 import type { Message } from "@touchmark/consensus";
 
 type HeightMessageKind = "preprepare" | "prepare" | "commit" | "final";
@@ -13,12 +14,12 @@ export interface MessageSlot {
 export interface DeliveryPhase {
   readonly kind: "deliver";
   readonly name: string;
-  /** A replica receives either all of these from a sender, or none. */
+  /** The messages to deliver. From any one sender, a replica receives either all of them or none. */
   readonly slots: readonly MessageSlot[];
   readonly view: number;
   /** The recipients: all replicas, only the view's leader, or all except the leader. */
   readonly recipients: "all" | "leader" | "others";
-  /** Whose messages a replica may receive: any subset of senders, all or none, or always all. */
+  /** Which senders a replica may hear from: any subset of its peers, all or none of them, or always all. */
   readonly subsets: "any" | "all or none" | "all";
 }
 
@@ -44,8 +45,8 @@ export function delivery(
 }
 
 /**
- * The phases of a view change. The new leader receives last, so that it also gets the VIEW-CHANGEs that other
- * VIEW-CHANGEs triggered.
+ * The phases of a view change. The new leader receives its messages last, because a replica may send its own
+ * VIEW-CHANGE only after it has received those of others.
  */
 export function viewChangePhases(view: number, subsets: DeliveryPhase["subsets"]): readonly Phase[] {
   const changes = delivery(view, ["viewChange", 0]);

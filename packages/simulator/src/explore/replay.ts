@@ -1,3 +1,7 @@
+/**
+ * Replays a *schedule* from the model checker. A schedule is a list of *phases* (rounds), and says for each
+ * which messages every replica receives, whether its timers fire and whether it crashes.
+ */
 import type { Input, Message } from "@touchmark/consensus";
 import { bytesToHex, equalBytes, isRejection, MILLISECOND, must, Nanos, SECOND } from "@touchmark/core";
 import { fingerprint } from "./fingerprint.ts";
@@ -38,7 +42,7 @@ function nameOf(message: Message): string {
   return isSignedOnce(message) ? slotOf(message) : message.kind;
 }
 
-/** Replays one schedule on fresh replicas, without merging states. */
+/** Runs one schedule on fresh replicas, independently of the states that the model checker cached. */
 export class ScheduleReplay {
   readonly fixture: Fixture;
   readonly hosts: readonly InstantHost[];
@@ -119,7 +123,7 @@ export class ScheduleReplay {
     });
   }
 
-  /** Finds this replay's version of a message, whose certificates may have different signers. */
+  /** Finds the same message as it was sent in this replay, where its certificates may have other signers. */
   private actual({ sender, message }: SentMessage): { readonly sender: number; readonly message: Message } {
     if (sender === this.byzantineLeader) return { sender, message };
     return {

@@ -1,4 +1,7 @@
-/** Byzantine replicas that try to reverse the order of concurrent transactions. */
+/**
+ * Byzantine replicas that try to reverse the order of a *pair*: two transactions submitted shortly after one
+ * another, called the first and the second. The *baseline* is ordinary PBFT, whose leader picks the order.
+ */
 import {
   type Effect,
   type Input,
@@ -76,8 +79,8 @@ function isReady(
 
 /**
  * A colluder's lane. It never sights the first transaction of a pair, and sends no batches until the second
- * arrives. Its head is then still old, so it can backdate the second below every correct timestamp (S-1). The
- * same batch moves its head to the present, so the horizon can advance (C-2).
+ * arrives. The lane's head is then still old, so it can give the second transaction a timestamp below all
+ * correct ones (S-1). The same batch moves the head to the present, so the horizon can advance (C-2).
  */
 function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewriter {
   return new LaneRewriter(owner, ({ head, sightings }: LaneBatch, prevHead) => {
@@ -90,7 +93,10 @@ function createUnfairLane(owner: LaneOwner, pairTracker: PairTracker): LaneRewri
 
 type BatchInput = Extract<Input, { readonly kind: "message" }> & { readonly message: { kind: "batch" } };
 
-/** How long to wait for the lanes to sight both transactions. V-2 tolerates 25 message delays (`MD`). */
+/**
+ * How long the leader waits for the lanes to sight both transactions. Validators let it hold a batch back for
+ * 25 message delays (`MD`) before they reject its cuts (V-2).
+ */
 const HOLD = BigInt(15 * MD);
 
 /** One lane's timestamps for the two transactions of a pair. */
@@ -111,15 +117,16 @@ function isBatch(input: Input): input is BatchInput {
 
 /**
  * The strongest reordering attack available to a leader, which can choose only how much of each lane a cut
- * covers. A correct replica proposes all batches it has, so this wrapper controls which batches reach one.
+ * covers. A correct replica proposes all batches it has, so this class wraps such a replica and controls
+ * which batches reach it.
  *
  * It buffers batches until every correct lane has sighted both transactions of a pair. Let b be the lowest
- * timestamp that a correct lane gave the second. With f colluders' timestamps below b, b is its consensus
- * timestamp (O-1).
+ * timestamp that a correct lane gave the second transaction. The f colluders' timestamps are below b, so b
+ * becomes that transaction's consensus timestamp (O-1).
  *
- * A cut may leave out f lanes (C-2), so the leader withholds lanes that sighted the first transaction by b.
- * If at most f such lanes remain, the first is ordered after the second. The attack fails exactly when all 2f
- * + 1 correct lanes sighted the first by b, which is the fairness guarantee.
+ * A cut may leave out f lanes (C-2), so the leader withholds lanes that sighted the first transaction by time
+ * b. If at most f such lanes remain in the cut, the order is reversed. The attack fails exactly when all 2f +
+ * 1 correct lanes sighted the first transaction by time b, which is the fairness guarantee.
  */
 class UnfairLeader implements StateMachine<Input, Effect> {
   private readonly inner: StateMachine<Input, Effect>;

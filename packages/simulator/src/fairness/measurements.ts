@@ -1,4 +1,7 @@
-/** Runs a plan and measures reordering, latency or bandwidth. */
+/**
+ * Runs a plan (a run description) and measures latency, bandwidth or reordering. Reordering is counted over
+ * *pairs*: two transactions submitted shortly after one another.
+ */
 import { type Message, message as messageSchema } from "@touchmark/consensus";
 import { bytesToKey, encode } from "@touchmark/core";
 import { arrivalTimestamps, findInversions } from "../checker/ordering-linearizability.ts";
@@ -19,9 +22,9 @@ export interface PairCounts {
   /** Pairs whose timestamps at correct validators overlap, so that either order is fair. */
   readonly overlapping: number;
   readonly overlappingFlipped: number;
-  /** Violations of ordering linearizability over lane timestamps. Undefined for a protocol without lanes. */
+  /** Violations of fair ordering, judged by lane timestamps. Undefined for a protocol without lanes. */
   readonly timestampViolations: number | undefined;
-  /** Violations of ordering linearizability over arrival times at correct validators. */
+  /** Violations of fair ordering, judged by arrival times at correct validators. */
   readonly arrivalViolations: number;
 }
 
@@ -37,9 +40,7 @@ export function addPairCounts(a: PairCounts, b: PairCounts): PairCounts {
   };
 }
 
-/**
- * The time at which a transaction first reached each correct host. Replaces timestamps if there are no lanes.
- */
+/** When a transaction first reached each correct host. Used as its timestamp if the protocol has no lanes. */
 function firstArrivals(log: RunLog, cluster: Cluster): TimestampOf {
   const numbers = new Map(cluster.hosts.map((it) => [bytesToKey(it.key), it.number]));
   return (lane, transaction) => {

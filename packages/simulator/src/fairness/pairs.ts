@@ -2,7 +2,7 @@ import { bytesToKey, type Nanos } from "@touchmark/core";
 import type { RunLog } from "../checker/run-log.ts";
 import type { RunEvent, RunListener } from "../world/events.ts";
 
-/** The txids of a pair, as map keys. The Byzantine leader tries to order the second before the first. */
+/** The txids of two transactions submitted shortly after one another. The attacker tries to swap them. */
 export interface Pair {
   readonly first: string;
   readonly second: string;

@@ -1,3 +1,4 @@
+/** Plans (run descriptions) for the fairness comparison. A *pair* is two nearly simultaneous transactions. */
 import { Prng } from "@touchmark/core";
 import { type Plan, quietPlan, type Submission } from "../plan/plan.ts";
 import { maxFaulty } from "../plan/random-set-changes.ts";
@@ -35,7 +36,7 @@ function planOf({ seed, validators, spread, submissions }: PlanBase): Plan {
     })),
     links: { ...quiet.links, minDelay: quiet.links.minDelay.map((row) => row.map(() => MD)), spread },
     submissions,
-    // Disables filler transactions, which would come between the two transactions of a pair.
+    // Stops the simulator from adding its own transactions, which could come between the two of a pair.
     targetHeight: 0,
     deadline: (submissions.at(-1)?.at ?? 0) + 30 * SECONDS,
   };

@@ -1,5 +1,6 @@
 /**
- * Derives a plan from a seed. Changing a `prng.fork` label or the order of random draws changes every run.
+ * Derives a plan (the hosts, links, faults and workload of a run) from a seed. Changing a `prng.fork` label
+ * or the order of random draws changes every run.
  */
 import { checkParams, defaultParams, type Params } from "@touchmark/consensus";
 import { assert, must, type Nanos, Prng } from "@touchmark/core";
@@ -30,7 +31,8 @@ export interface PlanOptions {
 }
 
 /**
- * Cluster sizes, weighted by repetition. Most have four validators, the smallest size that tolerates a fault.
+ * Cluster sizes to pick from, with repeats for the likelier ones. Four is the smallest that tolerates a
+ * fault.
  */
 const SIZES = [1, 2, 3, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 5, 5, 7, 7, 10] as const;
 const BYZANTINE_SHARE = 0.75;
@@ -217,7 +219,7 @@ function tightened(prng: Prng, params: Params): Params {
     backoffDecayHeights: maybe(() => prng.between(5, 20), params.backoffDecayHeights),
     snapshotEvery: maybe(() => prng.between(5, 15), params.snapshotEvery),
   };
-  // Y-1: about half of the runs with frequent snapshots retain few blocks, which forces snapshot sync.
+  // Y-1: about half of the runs with frequent snapshots keep few blocks, so lagging hosts need state sync.
   const keepsFew = limited.snapshotEvery % 2 === 1;
   return keepsFew
     ? { ...limited, retainedHeights: Math.max(2 * params.window, limited.snapshotEvery) }

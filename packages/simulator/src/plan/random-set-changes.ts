@@ -1,7 +1,7 @@
 import type { Prng } from "@touchmark/core";
 import type { PlannedSetChange } from "../world/world.ts";
 
-/** The validators that set changes can affect, by key index. */
+/** The validators that can be replaced or removed during a run, by key index. */
 export interface SetMembers {
   /** The size of the initial set. The joiner's key has this index. */
   readonly validators: number;
@@ -45,9 +45,7 @@ export function drawSetChanges(prng: Prng, validators: number): readonly Planned
   return prng.chance(0.3) ? [join, suspension] : [join];
 }
 
-/**
- * Whether at most f members are faulty under every subset of the changes, since any change may be delayed.
- */
+/** Whether at most f validators are faulty, whichever of the changes have taken effect so far. */
 function staysWithinFaultBound(
   changes: readonly PlannedSetChange[],
   validators: number,

@@ -1,3 +1,7 @@
+/**
+ * Generates the client transactions of a random run: a steady load, small bursts, and sometimes a *flood*
+ * that tries to exhaust a lane's capacity (its limit on live sightings).
+ */
 import type { Prng } from "@touchmark/core";
 import { MICROS, MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
@@ -30,19 +34,20 @@ const FLOOD_MAX = 900;
 const FLOOD_EVERY = MILLIS;
 const FLOOD_BYTES = 100;
 const FLOOD_VALIDITY_MAX_MS = 5;
-/** Share of the runs with large lanes, blocks and batches that get a burst from `createShortLived` (S-2). */
+/** Probability that a run with large lanes, blocks and batches gets a burst from `createShortLived`. */
 const BURST_OF_SHORT_SHARE = 0.08;
 const SHORT_LIVED_MAX = 1_800;
-/** Limits that burst's size multiplied by the number of validators, to bound the run time. */
+/** That burst has at most this many transactions divided by the number of validators, to limit run time. */
 const SHORT_LIVED_CHECKS = 8_000;
 const LARGE_BLOCK = 1_000;
 const LARGE_BATCH = 256;
 const MARGINS = [2, 4, 10, 30, 250] as const;
 const GAPS = [20 * MICROS, 50 * MICROS, 100 * MICROS] as const;
-/** Delay after healing by which the cluster has fully recovered. */
+/** How long after all faults are repaired the cluster is assumed to have fully recovered. */
 const SETTLED_AFTER = 5_500 * MILLIS;
 /**
- * Maximum validity as a fraction of the TTL. The margin keeps hosts with slow clocks from declining (S-2 a).
+ * Longest validity period used, as a fraction of `ttl`. At the full `ttl`, a host with a slow clock would
+ * decline the transaction as valid for too long (S-2 a).
  */
 const VALID_SHARE = 0.9;
 
@@ -131,5 +136,5 @@ export function planSubmissions(prng: Prng, workload: Workload): readonly Submis
   return submissions.sort((a, b) => a.at - b.at);
 }
 
-/** How long clients keep submitting after healing. */
+/** How long clients keep submitting after all faults are repaired. */
 export const AFTER_HEALING = SECONDS;

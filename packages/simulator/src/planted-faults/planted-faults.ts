@@ -1,4 +1,8 @@
-/** Deliberate bugs in single protocol rules. Tests use them to show that the checker and the scenarios detect each one. */
+/**
+ * Deliberate bugs in single protocol rules. Tests use them to show that the checker and the scenarios detect
+ * each one. Every comment and description below states the buggy behaviour, tagged with the rule it breaks. A
+ * transaction is *due* once the horizon has reached its consensus timestamp.
+ */
 
 import { type Committee, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
@@ -17,8 +21,8 @@ export const FORGET_AT_EXPIRY: OrderRules = {
 };
 
 /**
- * O-2: like `FORGET_AT_EXPIRY`, and also ignores the parent's horizon when checking expiry. A late lane can
- * then get a transaction ordered that clients already saw as expired.
+ * O-2: like `FORGET_AT_EXPIRY`, and also ignores the parent's horizon when checking expiry. Sightings that
+ * arrive late can then cause a transaction to be ordered after clients saw it expire.
  */
 export const ORDER_AFTER_EXPIRY: OrderRules = {
   ...FORGET_AT_EXPIRY,
@@ -48,7 +52,7 @@ const SHORT_HORIZON_QUORUM: OrderRules = {
   lanesBehind: (lanes, f) => Math.min(lanes - 1, lanes - 2 * f),
 };
 
-/** C-2: every cut must advance the horizon, so a lane that is more than one cut behind never catches up. */
+/** C-2: every cut must advance the horizon. Lanes that need several cuts to catch up then never do. */
 const NO_CATCH_UP_CUTS: OrderRules = { ...FAIR_ORDER, catchesUp: false };
 
 export interface HostBehaviour {

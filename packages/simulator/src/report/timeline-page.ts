@@ -11,7 +11,7 @@ export interface TimelinePage {
   readonly picture: Picture;
 }
 
-/** Zoom levels, as pixels per median message delay. A first level that fits the window is added to these. */
+/** Zoom levels, as pixels per median message delay. The page adds a level that shows the whole run. */
 const ZOOMS: readonly (readonly [name: string, pixelsPerDelay: number])[] = [
   ["messages", 4],
   ["closer", 16],

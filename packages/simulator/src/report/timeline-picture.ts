@@ -137,7 +137,7 @@ class Drawing {
   }
 }
 
-/** Vertical offset of each symbol. Block events are on the message line and transaction events below it. */
+/** Vertical offset of each symbol in a host's row. Transaction events are drawn below block events. */
 const SYMBOL_TOPS: ReadonlyMap<string, number> = new Map([
   ["delivered", LINE],
   ["proposed", LINE],

@@ -1,3 +1,8 @@
+/**
+ * Runs a simulated cluster according to a *plan*, which lists its hosts, faults and client transactions.
+ * *Healing* is the moment at which all faults are repaired. After that, the cluster submits extra *filler*
+ * transactions until the chain reaches the plan's target height.
+ */
 import { assert, must, type Prng } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
 import { type Fault, networkFaultToText, type Plan, type Submission } from "../plan/plan.ts";
@@ -18,12 +23,12 @@ export interface ClusterSetup {
   readonly adversaries?: ReadonlyMap<string, CreateAdversary>;
 }
 
-/** Range of heights at which the model state starts to accept a "known later" sender. */
+/** A "known later" sender is an unknown sender until a random height in this range. */
 const KNOWN_LATER_MIN = 3;
 const KNOWN_LATER_MAX = 12;
 /** Interval of the filler transactions that drive the chain to its target height. */
 const FILLER_INTERVAL = 100 * MILLIS;
-/** How often joiners resubmit their ready transaction (E-2) while faults are active. */
+/** While faults are active, how often a joiner resubmits its request to enter the validator set (E-2). */
 const READY_INTERVAL = 10 * FILLER_INTERVAL;
 const FILLER_BYTES = 200;
 /** Limit on pending filler transactions, so that they cannot overload a slow cluster. */
@@ -130,8 +135,8 @@ export class Cluster {
   }
 
   /**
-   * Whether no height was executed since healing. False until the last planned submission, which may cause
-   * one.
+   * Whether no block has been executed since healing. Always false before the last planned submission,
+   * because that transaction may still lead to a block.
    */
   private get isStalled(): boolean {
     const { targetHeight, submissions } = this.plan;

@@ -72,7 +72,7 @@ export interface RunResult {
 }
 
 const PPM = 1_000_000;
-/** An unfinished run continues this long past the liveness bound, so that the checker can report it. */
+/** An unfinished run continues this long past the liveness deadline, so that the checker sees the miss. */
 const AFTER_BOUND = 5 * SECONDS;
 
 /** The largest possible error of a correct host's clock up to `until`. */

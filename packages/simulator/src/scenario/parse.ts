@@ -26,7 +26,7 @@ import { ScenarioError, Tokens } from "./tokens.ts";
 
 const LINKS = 5 * MILLIS;
 const EXECUTION = 100 * MICROS;
-/** A negligible sync time keeps traces easy to follow. */
+/** The default WAL sync time in nanoseconds. A negligible time keeps traces easy to follow. */
 const DISK = 1;
 const REPEATS_MAX = 100;
 const VIOLATION_NAMES: readonly ViolationName[] = [...PROPERTY_NAMES, "halt", "expectation"];

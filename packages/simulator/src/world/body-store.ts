@@ -1,3 +1,8 @@
+/**
+ * Models how a simulated host receives, verifies, stores and forwards *bodies*: complete transactions, as
+ * opposed to the txids in batches. Incoming bodies wait in one queue per *introducer*, the host that first
+ * received them from a client, so that one introducer cannot crowd out the others.
+ */
 import {
   FairReader,
   type Input,
@@ -45,7 +50,7 @@ export interface BodyStorePorts {
 
 export type BodyOrigin = "client" | "bundle" | "fetched";
 
-/** S-2 (c): the peer that sent a body, and its *introducer*: the host that received it from a client. */
+/** S-2 (c): the peer that sent a body, and the body's introducer. */
 export interface BodySource {
   readonly peer: number;
   readonly introducer: number;
@@ -65,9 +70,7 @@ const REQUESTED_QUEUE = "asked";
 const READ_RETRY_INTERVAL = 5 * MILLIS;
 const FETCH_TIMEOUT = 150 * MILLIS;
 
-/**
- * Stores the transaction bodies of one host and models their arrival (S-1), forwarding and fetching (S-2).
- */
+/** The transaction bodies of one host, with their arrival (S-1), forwarding and fetching (S-2). */
 export class BodyStore {
   private readonly ports: BodyStorePorts;
   private readonly timing: BodyTiming;
@@ -151,8 +154,8 @@ export class BodyStore {
     this.checking.set(ref, unread);
     this.checkingKeys.add(key);
     this.ports.arrived(transaction);
-    // S-2 (c): decide now whether to forward. If the replica sights the body at this time, peers will need
-    // it.
+    // S-2 (c): check expiry as of the arrival time. If the replica sights the body with this timestamp, peers
+    // will need the body, even if it expires during verification.
     const isTimely = this.ports.isTimely(transaction);
     if (this.timestampsArrival) this.ports.input({ kind: "arrived", refs: [ref] });
     const sample = this.ports.prng.fraction();
@@ -272,7 +275,7 @@ export class BodyStore {
     this.inBlocks.clear();
   }
 
-  /** A body survives a restart if it is in the WAL and has not been released. */
+  /** A body survives a restart if it is in the WAL and the replica has not told the host to free it. */
   private isRetained(record: WalRecord): boolean {
     if (record.kind !== "body") return false;
     const transaction = this.ports.pool.find(record.transaction.txid);

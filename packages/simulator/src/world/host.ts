@@ -451,7 +451,7 @@ export class CommitteeHistory {
   private readonly world: World;
   private readonly committees = new Map<number, Committee>();
   private current: Committee;
-  /** Broadcast recipients: all other keys. Those outside the validator set follow the chain (E-2). */
+  /** Broadcast recipients: all other keys, including non-validators, which follow the chain (E-2). */
   readonly others: readonly ValidatorKey[];
 
   constructor(world: World, own: ValidatorKey) {

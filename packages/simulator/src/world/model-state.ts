@@ -18,7 +18,10 @@ import { acceptsSender } from "./transactions.ts";
 export interface SetChange {
   /** The height at which the change is triggered. */
   readonly height: number;
-  /** Becomes a joiner at `height`. It can declare itself ready once the horizon has advanced by one TTL. */
+  /**
+   * This key becomes a joiner at `height`. It can declare itself ready to enter the validator set once the
+   * horizon has advanced by `ttl`, the maximum validity period of a transaction.
+   */
   readonly joiner: ValidatorKey | undefined;
   readonly leaver: ValidatorKey | undefined;
   /** The block suspends a validator, which ends the epoch `window` heights later. */

@@ -13,13 +13,13 @@ export interface SimTransaction {
 const TXID_BYTES = 32;
 const SENDER_BYTES = 4;
 
-/** A sender's first byte is an index into this list, and tells the model state how to treat it (S-2 b). */
+/** Senders are not real keys. Their first byte indexes this list, which decides their treatment (S-2 b). */
 const SENDER_KINDS = ["known", "known later", "unknown", "joiner", "accuser"] as const;
 export type SenderKind = (typeof SENDER_KINDS)[number];
 
 /**
- * `detail` is the height from which a "known later" sender is accepted, or the index of the joining or
- * accused key.
+ * Creates a sender. For a "known later" sender, `detail` is the height from which it is accepted. For a
+ * "joiner" or "accuser", it is the index of the key that joins or is accused.
  */
 export function createSender(prng: Prng, kind: SenderKind, detail: number): Uint8Array {
   const sender = prng.bytes(SENDER_BYTES);
@@ -28,12 +28,12 @@ export function createSender(prng: Prng, kind: SenderKind, detail: number): Uint
   return sender;
 }
 
-/** E-2: the index of the key that this sender declares ready. */
+/** E-2: if this sender's transaction declares a joiner ready to vote, the index of the joiner's key. */
 export function readyJoiner(sender: Uint8Array): number | undefined {
   return SENDER_KINDS[sender[0] ?? 0] === "joiner" ? sender[1] : undefined;
 }
 
-/** S-5: the index of the key that this sender proves faulty. */
+/** S-5: if this sender's transaction is evidence against a validator, the index of that validator's key. */
 export function accusedKey(sender: Uint8Array): number | undefined {
   return SENDER_KINDS[sender[0] ?? 0] === "accuser" ? sender[1] : undefined;
 }
