@@ -181,7 +181,9 @@ export const grant = operation({
 
 type HolderKey = Pick<Accreditation, "standard" | "holder" | "office">;
 
-/** Refuses if the holder's last accreditation is active or suspended, and expires it if it is overdue. */
+/**
+ * Refuses a duplicate of an accreditation that is still running. One past its end date is expired instead.
+ */
 function expireOrRefuseExisting(ctx: Context, key: HolderKey): void {
   const id = ctx.get(accreditationHolders, key);
   if (id === undefined) return;

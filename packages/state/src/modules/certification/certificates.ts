@@ -122,9 +122,7 @@ function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct
   }
 }
 
-/**
- * Lists the certificate on its lot, for splits and merges to inherit, or on its unit, for shipping checks.
- */
+/** Lists the certificate on its lot (inherited by splits and merges) or unit (checked before shipping). */
 function attachCertificate(
   ctx: Context,
   { subject, verdict: result }: Pick<Certificate, "subject" | "verdict">,
@@ -144,7 +142,7 @@ function attachCertificate(
   ctx.put(lots, subject.id, { ...lot, ...lists });
 }
 
-/** A full list evicts revoked certificates, so a colluding issuer cannot fill it to block new ones. */
+/** Appends `id`. A full list first drops revoked certificates, so that they cannot block new ones. */
 function withCertificate(ctx: Context, ids: readonly Id<"cert">[], id: Id<"cert">): readonly Id<"cert">[] {
   const isFull = ids.length === CERTIFICATES_MAX;
   const retained = isFull ? ids.filter((it) => ctx.require(certificates, it).revokedBy === undefined) : ids;

@@ -103,7 +103,7 @@ export const apply = operation({
   fields: applicationFields,
   who: "A verified producer",
   description:
-    "Apply for certification to produce a class of material under a current standard. The `programmeMax` parameter limits both the length of the period and how far ahead it starts. The application lapses unless it is certified within `applicationTerm`.",
+    "Apply for certification to produce a class of material under a current standard. The `programmeMax` parameter limits both the length of the period and how far ahead it starts. The application lapses if it is not certified in time (the `applicationTerm` parameter).",
   codes: ["STANDARD_NOT_CURRENT", "QUANTITY_ZERO"],
   events: [programmeApplied],
   objects: (fields) => [fields.standard],
@@ -139,9 +139,9 @@ export const apply = operation({
 });
 
 /**
- * A certifier whose accreditation merely expired still manages its programmes. If it was suspended or
- * revoked, the certifier could retaliate, so it may only suspend programmes, which the standards body can
- * undo.
+ * Refuses a certifier whose accreditation was suspended or revoked, because it could retaliate by harming its
+ * programmes. Such a certifier can still suspend a programme, which the standards body can undo. An
+ * accreditation that merely expired passes this check.
  */
 function requireGoodStanding(ctx: Context, standard: Id<"stnd">): void {
   const key = { standard, holder: ctx.acting, office: "certifier" } as const;

@@ -4,10 +4,12 @@
  *   LIVE, RETIRED → contest → CONTESTED → upheld → RETIRED, with the contester as sole author
  *                                       → dismissed or timed out → previous status
  *
- * Only the contested version's own royalties are withheld. The arbiter is drawn from the roster (the arbiters
- * that governance appointed), so neither side can choose a friend. Each dismissal doubles the next bond, so a
- * rival cannot freeze royalties indefinitely. A lost bond goes to the community fund. If it went to the
- * owner, the owner's friends could lose contests at no cost to raise the bond for real challengers.
+ * The royalties of the version's authors are withheld meanwhile, but those of its ancestors are still paid.
+ * The arbiter is drawn from the roster (the arbiters that governance appointed), so neither side can choose a
+ * friend. Each dismissal doubles the next bond, so a rival cannot freeze royalties indefinitely.
+ *
+ * A lost bond goes to the community fund, not to the design's owner. Otherwise the owner's friends could lose
+ * contests on purpose, get their money back from the owner, and so raise the bond for real challengers.
  */
 
 import {
@@ -102,7 +104,7 @@ export const contestLapses = timer({
   number: 402,
   fields: { version: versionId },
   description:
-    "Dismiss a contest that was not decided within the `contestTerm` parameter. Withheld royalties go to the authors, and the bond goes to the community fund.",
+    "Dismiss a contest that the arbiter did not decide in time (the `contestTerm` parameter). Withheld royalties go to the authors, and the bond goes to the community fund.",
   events: [contestDismissed],
   run(ctx, { version: id }) {
     dismiss(ctx, id, ctx.require(contests, id), undefined);
@@ -144,9 +146,9 @@ export const contest = operation({
 
 /**
  * Picks the first eligible arbiter, starting at a roster position that the contester cannot predict. Arbiters
- * tied to a major author are skipped, unless that would exclude more than half of the candidates. Without
- * that limit, an owner could name authors (who need not consent) so as to exclude every arbiter except a
- * friend.
+ * that are not independent of a major author are skipped, unless that would exclude more than half of the
+ * candidates. This limit is needed because an owner can name anyone as an author, and could choose authors
+ * that rule out every arbiter except a friend.
  */
 function drawArbiter(ctx: Context, sides: readonly Id<"acct">[], { authors }: Version): Id<"acct"> {
   const roster = ctx.require(arbiterRoster, SINGLETON_KEY);

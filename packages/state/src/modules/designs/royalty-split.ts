@@ -1,7 +1,8 @@
 /**
- * The royalty split (D-4). When a version is priced, its price is divided among the version and its ancestors
- * and stored as a per-unit payout table. Payments only multiply that table, so no rounding between versions
- * occurs later.
+ * The royalty split (D-4). A version can be a remix of parent versions. Each parent earns a share of its
+ * income, and can demand a minimum amount per unit. When a version is priced, its price is divided among the
+ * version and its ancestors and stored as a per-unit payout table. Payments only multiply that table, so no
+ * rounding between versions occurs later.
  */
 
 import { Amount, bytesToKey, compareBytes, type Id, idSchema, list, must, tuple } from "@touchmark/core";

@@ -130,7 +130,7 @@ export const assign = operation({
     check(!equalBytes(from, to), "SAME_PARTY");
     const others = version.authors.filter((it) => it !== share);
     const authors = withShare(others, to, share.bps);
-    // I-12: if `to` is already an author, this version already prevents it from closing its account.
+    // I-12: each author counts the version once among the records that keep its account from closing.
     if (authors.length > others.length) addDependent(ctx, to);
     removeDependent(ctx, from);
     ctx.put(designVersions, id, { ...version, authors });

@@ -1,6 +1,7 @@
 /**
- * Registration and maintenance of design versions (D-2, D-3, D-5). Changes to a version never affect existing
- * orders.
+ * Registration and maintenance of design versions (D-2, D-3, D-5). A version's content is its design file,
+ * and its parents are the versions that it remixes. A version is available until it is retired. Changes to a
+ * version never affect existing orders.
  *
  *   claim → register or revise → LIVE → retire → RETIRED
  */
@@ -273,7 +274,8 @@ export const addRepresentation = operation({
     const version = requireOwnVersion(ctx, id);
     const { representations } = version;
     check(representations.length < REPRESENTATIONS_MAX, "LIST_FULL");
-    // Without a claim, an attacker could front-run any registration by adding its digest as a representation.
+    // Requiring a claim stops an attacker from copying the digest out of someone's pending registration and
+    // registering it first as a file format of the attacker's own version.
     consumeClaim(ctx, id, { contentDigest: digest, salt });
     ctx.put(designVersions, id, { ...version, representations: [...representations, digest] });
     ctx.emit(representationAdded, { version: id, digest });
@@ -337,7 +339,7 @@ export const claimLapses = timer({
   name: "design.claimLapses",
   number: 400,
   fields: { by: acct, claim: digestSchema },
-  description: "Delete a claim that was not used within the `claimTerm` parameter.",
+  description: "Delete a claim that was not used in time (the `claimTerm` parameter).",
   events: [claimLapsed],
   run(ctx, { by, claim: digest }) {
     const key = { by, claim: digest };
@@ -353,7 +355,7 @@ export const claim = operation({
   fields: { claim: digestSchema },
   who: "A designer",
   description:
-    "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim expires after the `claimTerm` parameter and cannot be submitted twice.",
+    "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim cannot be submitted twice. The `claimTerm` parameter sets how long it is valid.",
   events: [claimed],
   since: 1,
   run(ctx, { claim: digest }) {
@@ -412,7 +414,9 @@ function expireOffer(ctx: Context, id: Id<"dsgn">, design: Design): Design {
   return updated;
 }
 
-/** First removes an expired offer whose timer is still queued (L-11). Can emit `offerLapsed`. */
+/**
+ * Returns the design, first removing any expired offer whose timer is late (L-11). Can emit `offerLapsed`.
+ */
 export function requireDesign(ctx: Context, id: Id<"dsgn">): Design {
   const design = ctx.require(designs, id);
   if (design.offer === undefined || ctx.now <= design.offer.until) return design;
@@ -444,7 +448,7 @@ export function adjustAvailableVersions(ctx: Context, id: Id<"dsgn">, change: 1 
   else if (design.current === 0) openObject(ctx, design.owner);
 }
 
-/** Whether the version can be ordered and made. A contested version can if it was LIVE before the contest. */
+/** Whether the version can be ordered and made. A contest does not change the answer. */
 export function isAvailable(state: StateView, id: Id<"vers">, { status }: Version): boolean {
   if (status === "CONTESTED") return state.get(contests, id)?.wasLive === true;
   return status === "LIVE";

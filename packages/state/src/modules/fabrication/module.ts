@@ -204,13 +204,13 @@ function planOfOrder(ctx: Context, id: Id<"ordr">, settings: Digest): Plan {
   const order = ctx.require(orders, id);
   const { version, priceSeq, currency, table, kit, fee } = order.terms;
   if (kit === undefined) requireNoKitFeeOwed(ctx, order, settings);
-  // J-1: an order can be accepted without a licence, but its jobs need one unless the version is `open`.
+  // J-1: an order can be accepted without a licence, but its jobs need one unless the design is licence-free.
   if (order.licence === undefined)
     check(isLicenceFree(ctx.require(designVersions, version)), "LICENCE_MISMATCH");
   return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
 }
 
-/** Stops a maker from avoiding a kit's fee by leaving the kit out of the order. Later kits are exempt. */
+/** Omitting a kit from the order does not avoid its fee, unless the kit was published after the order. */
 function requireNoKitFeeOwed(ctx: Context, { terms, placedAt }: Order, settings: Digest): void {
   const kit = findLiveKit(ctx, terms.version, settings);
   check(kit === undefined || ctx.require(kits, kit).publishedAt > placedAt, "KIT_MISMATCH");
@@ -534,7 +534,7 @@ function requireInspectable(ctx: Context, { status, owner, maker, quality, order
   check(!isInDelivery(ctx, order), "WRONG_STATUS");
 }
 
-/** A named inspector's independence was checked at placement and is not checked again. */
+/** Checks who may inspect. An inspector named in the order was checked for independence at placement. */
 function requireInspector(ctx: Context, { order, maker }: Unit, standard: Id<"stnd"> | undefined): void {
   const named = order === undefined ? undefined : ctx.require(orders, order).terms.inspector;
   if (named !== undefined) {

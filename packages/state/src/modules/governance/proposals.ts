@@ -1,4 +1,7 @@
-/** Proposals: their actions, voting and vote counting. */
+/**
+ * Governance proposals. Each carries one action, such as setting a parameter, which validators vote on. Some
+ * actions can also be vetoed by a "member vote", in which each verified legal entity has one vote.
+ */
 
 import {
   Amount,
@@ -134,7 +137,7 @@ function activateVersion(ctx: Context, version: number, height: Height): void {
 
 function withdrawKind(ctx: Context, number: number): void {
   const target = ctx.operationOf(number);
-  // Ignore operations of later versions: only some binaries know them, and all must get the same result.
+  // Treat operations of future ledger versions as unknown, so that old and new binaries get the same result.
   if (target === undefined || target.since > versionAt(ctx, ctx.height)) return refuse("NOT_FOUND");
   check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
   check(!isWithdrawn(ctx, number), "WRONG_STATUS");
@@ -261,9 +264,9 @@ function execute(ctx: Context, action: Action): void {
 // G-1: proposals and voting. Votes belong to participants, not keys. They are counted against the current
 // validator set at each vote, at `closesAt` and at `executesAt`, and can be changed until execution.
 //
-// The action is validated when the proposal opens and again at execution. Only one proposal per kind and
-// target can be pending. A spam proposal cannot keep that place, because a validator can cast the deciding
-// vote against it and open a new proposal in one transaction.
+// The action is validated when the proposal opens and again at execution. Only one proposal can be pending
+// for each kind of action and target (the item it affects). A spam proposal cannot block a real one for long:
+// a validator can cast the deciding vote against it and open the real one in the same transaction.
 
 const proposalId = idSchema("prop");
 
@@ -288,7 +291,7 @@ const proposalFailed = event("proposal.failed", 1007, { proposal: proposalId, co
 
 type ProposalId = Id<"prop">;
 
-/** Even an immediate action runs from a timer, 1 ns later, so that it does not run as the last voter. */
+/** Even an immediate action runs from a timer, so that it is not attributed to the last voter's account. */
 const MIN_DELAY = Nanos.of(1n);
 
 function requireVoter(ctx: Context): void {
@@ -365,7 +368,7 @@ export const openProposal = operation({
   fields: { action: actionSchema, closesAt: Nanos.schema },
   who: "A current validator that is not suspended for misbehaviour",
   description:
-    "Open a proposal and vote for it. Its action must be valid now, and no pending proposal may have the same kind and target. Voting ends at `closesAt`, which must be within the `proposalTerm` parameter from now.",
+    "Open a proposal and vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,

@@ -161,7 +161,7 @@ export const declareValidatorReady = operation({
   run(ctx, { key }) {
     const { participant } = ctx.require(validators, key);
     requireActing(ctx, participant);
-    // E-2: the operator's other validator key may not do this. Only the joining node knows it has caught up.
+    // E-2: only the joining node knows that it has caught up, so the key that it replaces may not sign this.
     check(ctx.via !== "validator" || equalBytes(ctx.sender, key), "NOT_YOURS");
     markReady(ctx, key, ctx.now);
     ctx.emit(validatorReady, { key, participant });

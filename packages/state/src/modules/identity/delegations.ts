@@ -54,7 +54,7 @@ export const offer = operation({
   fields: { to: acct, ...scopeFields },
   who: "The delegating participant",
   description:
-    "Offer another participant the right to act for you within a scope. The delegation expires at `until`, which must be within the `sessionMax` parameter from now. You can have 16 delegations, one per delegate.",
+    "Offer another participant the right to act for you within a scope. The delegation expires at `until`. The `sessionMax` parameter limits how far ahead that can be. You can have 16 delegations, one per delegate.",
   codes: ["SAME_PARTY"],
   events: [delegationOffered],
   by: ["key"],

@@ -197,7 +197,7 @@ export const calibrate = operation({
   fields: { machine: mach, standard: idSchema("stnd"), until: Nanos.schema, digest: digestSchema },
   who: "An auditor accredited for the standard",
   description:
-    "Record a machine's calibration. You must be independent of the owner. The new expiry, `until`, must be later than the current one and within the `calibrationMax` parameter from now.",
+    "Record a machine's calibration. You must be independent of the owner. The new expiry, `until`, must be later than the current one. The `calibrationMax` parameter limits how far ahead it can be.",
   codes: ["NOT_ACCREDITED"],
   events: [machineCalibrated],
   by: ["key"],

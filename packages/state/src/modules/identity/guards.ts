@@ -99,8 +99,9 @@ export function isIndependent(state: StateView, a: Id<"acct">, b: Id<"acct">, no
 }
 
 /**
- * Whether a member of `group` is the same legal entity as `other`. Only verified digests count: otherwise
- * anyone could self-register under a third party's digest and affiliate with that account.
+ * Whether anyone in `group` is the same legal entity as `other`, judged by their legal digests (hashes that
+ * identify a legal entity). Only digests that a registrar verified count. Otherwise an attacker could
+ * register under a victim's digest and affiliate with that account to appear linked to the victim.
  */
 function sharesLegalEntity(state: StateView, group: readonly Id<"acct">[], other: Id<"acct">): boolean {
   const otherDigest = verifiedLegalDigest(state, other);

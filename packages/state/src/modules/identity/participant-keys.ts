@@ -1,9 +1,9 @@
 /**
  * A participant's own keys: rotation and the recovery key (I-6), and recovery through a registrar (I-7).
  *
- * For `rotationObjection` after a rotation, the previous key can object to a recovery or a new recovery key.
- * Rotating again in that period changes neither the previous key nor the deadline, so a thief cannot use a
- * second rotation to take away the owner's right to object, or to extend its own.
+ * For a limited time after a rotation, the replaced ("previous") key can object to a recovery or to a new
+ * recovery key. Rotating again in that time changes neither the previous key nor the deadline. A thief
+ * therefore cannot use a second rotation to cancel the owner's right to object, or to prolong the thief's.
  */
 
 import { equalBytes, type Id, Nanos } from "@touchmark/core";
@@ -98,7 +98,7 @@ export const setRecoveryKey = operation({
   fields: { key: publicKey, proof: proofSchema },
   who: "The participant",
   description:
-    "Name a new recovery key, given a proof of possession. It activates after the `recoveryKeyDelay` parameter unless you object. Refused while another recovery key is pending or a recovery is in progress.",
+    "Name a new recovery key, given a proof of possession. It activates after a delay (the `recoveryKeyDelay` parameter) unless you object. Refused while another recovery key is pending or a recovery is in progress.",
   events: [recoveryKeyPending],
   by: ["key"],
   since: 1,
@@ -124,9 +124,9 @@ export function dropPendingRecoveryKey(ctx: Context, id: Id<"acct">): void {
 
 // I-7: a registrar can give a participant a new key after the old one is lost or stolen.
 //
-// The registrar may be dishonest, so the participant has `recoveryDelay` to object. The objection may come
-// from a thief, so a second registrar can overrule it. Only the recovery key, which is kept offline, can stop
-// the recovery after that.
+// The registrar may be dishonest, so the participant gets time to object. The objection may come from a
+// thief, so a second registrar can overrule it. Only the recovery key, which is kept offline, can stop the
+// recovery after that.
 //
 // Recovery discards whatever a thief may have set up: a pending recovery key when it starts, and the previous
 // key, sessions and delegations when it completes.
@@ -193,7 +193,7 @@ function advanceRecovery(ctx: Context, id: Id<"acct">, next: Recovery): void {
   ctx.setTimer(recoveryDue, next.due, { participant: id });
 }
 
-/** Starts the cooldown, so a registrar cannot keep discarding pending recovery keys by trying again. */
+/** Starts a cooldown. Otherwise a registrar could repeat recoveries to keep discarding new recovery keys. */
 function abandonRecovery(ctx: Context, id: Id<"acct">): void {
   updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil: fromNow(ctx, "recoveryCooldown") });
   ctx.emit(recoveryStopped, { participant: id });
@@ -212,7 +212,7 @@ export const recover = operation({
   fields: { participant: acct, key: publicKey, proof: proofSchema },
   who: "A registrar other than the participant",
   description:
-    "Start recovering a participant's account with a new key. The key takes effect after the `recoveryDelay` parameter unless the participant objects. Refused during another recovery, and within `recoveryCooldown` after one.",
+    "Start recovering a participant's account with a new key. The key takes effect after a delay (the `recoveryDelay` parameter) unless the participant objects. Refused during another recovery, and for a period after it (`recoveryCooldown`).",
   codes: ["SAME_PARTY", "COOLDOWN"],
   events: [recoveryStarted],
   by: ["key"],
@@ -281,7 +281,7 @@ export const recoverSecond = operation({
   fields: { participant: acct, key: publicKey },
   who: "A second registrar, independent of the first and other than the participant",
   description:
-    "Confirm a recovery that the participant objected to. You must name the same key as the first registrar, within the `recoveryCooldown` parameter of the objection. The key takes effect after `recoverySecondDelay`.",
+    "Confirm a recovery that the participant objected to, naming the same key as the first registrar. You have a limited time after the objection (the `recoveryCooldown` parameter). The key takes effect after a further delay (`recoverySecondDelay`).",
   codes: ["SAME_PARTY", "KEY_MISMATCH"],
   events: [recoverySeconded],
   by: ["key"],

@@ -1,4 +1,8 @@
-/** Participants: registration (I-1), roles (I-3), affiliation (I-4), suspension (I-5), closing (I-12). */
+/**
+ * Participants: registration (I-1), roles (I-3), affiliation (I-4), suspension (I-5), closing (I-12). A legal
+ * digest is a hash that identifies a participant's legal entity. Affiliates are participants that are
+ * recorded as related, such as a company and its subsidiary.
+ */
 
 import {
   addNanos,
@@ -317,7 +321,7 @@ export const separate = operation({
   },
 });
 
-// I-5: a participant's registrar can suspend it for `suspensionTerm`. Only a proposal can suspend it
+// I-5: a participant's registrar can suspend it for a fixed period. Only a proposal can suspend it
 // indefinitely. Suspended participants can still send always-allowed operations (L-18), so their money is
 // never locked in.
 

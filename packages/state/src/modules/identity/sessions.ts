@@ -1,6 +1,7 @@
 /**
- * I-8: a session is a temporary key limited to a scope, for example for an ERP gateway. Rotation, suspension
- * and recovery end all of a participant's sessions by incrementing its session generation (L-8).
+ * I-8: a session is a temporary key limited to a scope, for example for an ERP gateway. A session is valid
+ * only while its generation number matches the participant's (L-8). Key rotation, suspension and recovery
+ * increment the participant's number, which ends all of its sessions.
  */
 
 import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
@@ -57,7 +58,7 @@ export const grant = operation({
   fields: { key: publicKey, ...scopeFields, proof: proofSchema },
   who: "The participant",
   description:
-    "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession. It expires at `until`, which must be within the `sessionMax` parameter from now.",
+    "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession. It expires at `until`. The `sessionMax` parameter limits how far ahead that can be.",
   events: [sessionGranted],
   by: ["key"],
   since: 1,

@@ -90,7 +90,7 @@ export function isJobOpen({ status }: Job): boolean {
   return status === "OPEN" || status === "RUNNING";
 }
 
-/** Releases unused material, money and licence quota, except `orderQuota`, which the order keeps. */
+/** Releases unused material, money and licence quota. `orderQuota` units of quota stay with the order. */
 export function endJob(
   ctx: Context,
   id: Id<"job">,

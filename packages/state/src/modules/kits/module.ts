@@ -54,7 +54,7 @@ const publish = operation({
     const { version, settingsDigest } = job;
     const { currency } = requireAvailableVersion(ctx, version);
     const settings = { version, settingsDigest };
-    // A retired kit also blocks its settings. Otherwise a maker could charge for settings that became free.
+    // Settings of a retired kit cannot be republished. They are now free, and nobody may charge for them.
     check(ctx.get(kitSettings, settings) === undefined, "DUPLICATE");
     openObject(ctx, author);
     const kit = ctx.newId("kit");

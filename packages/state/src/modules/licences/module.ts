@@ -234,7 +234,7 @@ export interface QuotaRequest {
   readonly order?: Id<"ordr"> | undefined;
   /** Test jobs use the licence's `testLeft` allowance instead of its quota. */
   readonly test: boolean;
-  /** R-4: set for an RFQ's winning bid. Its licence is honoured even if it has ended since the bid. */
+  /** R-4: set for an RFQ's winning bid, which can use its licence even if the licence has since ended. */
   readonly isAward?: true | undefined;
 }
 

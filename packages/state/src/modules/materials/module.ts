@@ -191,7 +191,7 @@ export const withdraw = operation({
   fields: { lot: lotId },
   who: "The participant that registered the lot",
   description:
-    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no failed certificate. The `lotWithdrawal` parameter limits its age.",
+    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no failed certificate. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
   events: [lotWithdrawn, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -199,7 +199,7 @@ export const withdraw = operation({
   run(ctx, { lot: id }) {
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
-    // A lot that failed a test cannot be withdrawn, or its capacity could be reused to register it again.
+    // A lot that failed a test cannot be withdrawn, or the owner could register it again with a clean record.
     const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
     check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
     const age = subtractNanos(ctx.now, lot.registeredAt);
@@ -328,7 +328,8 @@ function mergeAttributes(
     class: first.class,
     unit: first.unit,
     programme: first.programme,
-    // List the owner as a producer, so that its own laboratory cannot certify the mixture after a sale.
+    // Certifiers must be independent of a lot's producers. Listing the owner as one stops the owner's
+    // laboratory from certifying the mixture, even after it is sold.
     producers: union([owner, ...parts.flatMap((it) => it.producers)], PRODUCERS_MAX),
     certificates: union(commonCertificates, CERTIFICATES_MAX),
     findings: union(findings, CERTIFICATES_MAX),
@@ -431,7 +432,7 @@ const offer = operation({
   fields: { lot: lotId, to: acct, price: priceSchema, until: Nanos.schema },
   who: "The owner",
   description:
-    "Offer an OPEN lot to another participant, optionally for a price. No job may have reserved any of it. The offer expires at `until`, which must be within the `deadlineMax` parameter from now.",
+    "Offer an OPEN lot to another participant, optionally for a price. No job may have reserved any of it. The offer expires at `until`. The `deadlineMax` parameter limits how far ahead that can be.",
   codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
   events: [lotOffered, offerLapsed],
   objects: (fields) => [fields.lot],

@@ -30,7 +30,10 @@ export function isInDelivery(state: StateView, id: OptionalOrderId): boolean {
   return order !== undefined && !isOrderEnded(order) && order.status !== "MAKING" && order.status !== "READY";
 }
 
-/** A-4: adds a job and returns the licence quota that the order passes to it. The job reserves the rest. */
+/**
+ * A-4: adds a job to the order. Returns how much of the order's reserved licence quota passes to the job. The
+ * caller must reserve any further quota that the job needs.
+ */
 export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
   const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
   requireActing(ctx, order.terms.maker);
@@ -43,8 +46,8 @@ export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: num
 }
 
 /**
- * Removes a job from the order. Returns the unused quota that moves back to the order. The caller must
- * release the rest. Nothing moves back if the order has switched to another licence.
+ * Removes a job from the order. Returns how much of the job's unused licence quota moves back to the order.
+ * The caller must release the rest. Nothing moves back if the order has switched to another licence.
  */
 export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): number {
   if (id === undefined || !isOrderOpen(ctx, id)) return 0;
@@ -93,7 +96,10 @@ export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<
   if (isSameId(named, inspector)) payInspection(ctx, id);
 }
 
-/** An offer to the buyer stops the late penalty (A-5) if the carrier, or without one the maker, made it. */
+/**
+ * A-5: offering the unit to the buyer stops its late penalty. The offer must come from the carrier or, if the
+ * order has no carrier, from the maker.
+ */
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
   const { terms } = ctx.require(orders, id);
@@ -110,7 +116,7 @@ export function custodyTaken(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   const isVoid = status === "RULED" && ruling !== undefined && includesId(ruling.ruling.voidUnits, unit);
   const isNewReceipt = equalBytes(by, terms.buyer) && !includesId(received, unit);
   check(!(isVoid && isNewReceipt), "WRONG_STATUS");
-  // A unit stays received wherever the buyer sends it, unless it returns to the maker (ADR 16).
+  // A unit still counts as received if the buyer passes it on, unless it goes back to the maker (ADR 16).
   if (equalBytes(by, terms.maker)) {
     changeOrder(ctx, id, { received: withoutId(received, unit) });
     clearReceiptProofs(ctx, unit);
@@ -129,8 +135,8 @@ export function sealProven(ctx: Context, id: OptionalOrderId): void {
 }
 
 /**
- * A-7: a suspect seal opens a dispute. Once the buyer has the unit it could copy or open the chip itself, so
- * only a report backed by a deposit (`seal.report`) then counts (ADR 30).
+ * A-7: a suspect seal opens a dispute. A buyer that already has the unit could clone or tamper with the chip
+ * itself. From then on, a dispute opens only if the reporter risks a bond with `seal.report` (ADR 30).
  */
 export function sealSuspected(
   ctx: Context,

@@ -91,10 +91,10 @@ function setTimer(ctx: Context, id: Id<"ordr">, { status, until }: Order): void 
   if (timer !== undefined && until !== undefined) ctx.setTimer(timer, until, { order: id });
 }
 
-/** Excludes the terms, which only an amendment can change. */
+/** The fields that `changeOrder` can set. The terms change only through an amendment. */
 type Change = Partial<Omit<Order, "terms" | "proposal">>;
 
-/** Applies a change to the stored order. A status change discards the pending proposal. */
+/** Applies a change to the stored order. A new status discards any proposal to amend, cancel or settle it. */
 export function changeOrder(ctx: Context, id: Id<"ordr">, change: Change): Order {
   const before = ctx.require(orders, id);
   const isSameStatus = (change.status ?? before.status) === before.status;

@@ -1,4 +1,4 @@
-/** Placing and accepting orders. Terms are validated up front so that settlement cannot fail. */
+/** Placing and accepting orders. Terms are validated up front so that the final payout cannot fail. */
 
 import {
   Amount,
@@ -385,7 +385,7 @@ function termsOf(
   order: Pick<Terms, "buyer" | "qty" | "configDigest">,
 ): Terms {
   const dueAt = addNanos(ctx.now, leadTime);
-  // A firm offer is accepted at once. Otherwise acceptance ends at the offer's expiry or the due date.
+  // A firm offer is accepted at once. Otherwise the maker must accept by the earlier of these two times.
   const deadline = until < dueAt ? until : dueAt;
   const acceptBy = firm ? ctx.now : deadline;
   const price = priceOf(ctx, { ...agreement, kit });
@@ -417,7 +417,7 @@ export const publish = operation({
     const maker = ctx.acting;
     requireRole(ctx, maker, "maker");
     const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
-    // Every order on the offer debits a bond from the maker, which would bypass a session's spending limit.
+    // Each order will debit a bond from the maker later, when no session's spending limit can be applied.
     if (firm && agreement.bond > 0) requireOwnKey(ctx);
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
     const offer = { ...submitted, maker, qtyLeft: qty, status: "OPEN" } as const;
@@ -490,7 +490,8 @@ export const take = operation({
       offer: id,
       accepted: offer.firm,
     });
-    // Only firm offers lose quantity. Otherwise a rival could order it all and then withdraw at no cost.
+    // Only an order on a firm offer reduces the quantity on offer. Other orders can be withdrawn for free, so
+    // a rival could use them to empty the offer.
     const after = { ...offer, qtyLeft: offer.firm ? offer.qtyLeft - qty : offer.qtyLeft };
     if (after.qtyLeft > 0) {
       ctx.put(offers, id, after);

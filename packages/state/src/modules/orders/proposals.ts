@@ -88,7 +88,7 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   // Suspended participants may approve in order to exit an order, but not to amend it.
   for (const party of [before.buyer, before.maker]) requireVerified(ctx, party);
   const terms: Terms = { ...before, ...change };
-  // `lines` need no such check: none is paid before shipping, and amendments end before then.
+  // Payments to third parties (`lines`) can always change, because none is paid until the order ships.
   const changesFee = change.inspectionFee !== before.inspectionFee;
   check(!(order.isInspectionPaid && changesFee), "ALREADY_PAID");
   checkTerms(ctx, terms);

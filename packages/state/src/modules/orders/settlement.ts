@@ -1,6 +1,7 @@
 /**
- * A-9: settlement pays the community fund, the royalties, the kit fee and the maker from the escrow, and
- * refunds the rest to the buyer. Void units are those that the buyer does not pay for.
+ * A-9: settlement ends an order. It pays the community fund, the royalties, the kit fee and the maker from
+ * the escrow (the buyer's money on hold), and refunds the rest to the buyer. This file also handles disputes,
+ * missed deadlines and the checks before shipping.
  */
 
 import {
@@ -83,7 +84,8 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const { terms, units: made } = order;
   const { voidUnits } = ruling;
   const payable = made.filter((unit) => !includesId(voidUnits, unit));
-  // Only paid units count towards the late penalty. If there are none, all units decide the `onTime` result.
+  // The late penalty depends only on the units that the buyer pays for. If there are none, measure all units,
+  // because the maker's reputation still records whether the order was on time.
   const measured = payable.length === 0 ? made : payable;
   const tenderedAt = lastTenderTime(order, measured) ?? (wasShippingBlocked(order) ? terms.dueAt : ctx.now);
   const division = dividePayment(terms, { units: payable.length, tenderedAt }, ruling);
@@ -148,10 +150,11 @@ function loserOf(order: Order): Side | "nobody" | undefined {
   return order.dispute?.by === undefined ? "nobody" : "buyer";
 }
 
-// Disputes, rulings and missed deadlines (A-7, A-10). The arbiter has `rulingTerm` to rule, then the backup
-// arbiter has the same. If neither rules, the buyer pays for the acceptable units that it has received.
+// Disputes, rulings and missed deadlines (A-7, A-10). The arbiter has a limited time to rule (the
+// `rulingTerm` parameter), and then the backup arbiter gets the same time. If neither rules, the buyer pays
+// for the acceptable units that it has received.
 //
-// A ruling takes effect after `settlementDelay`, which gives buyer and maker time to agree on something else.
+// A ruling takes effect after a delay, which gives buyer and maker time to agree on something else.
 
 /** `by` is absent if a suspect seal or a deadline caused the dispute. Emits `statusChanged`, `disputed`. */
 export function openDispute(ctx: Context, id: Id<"ordr">, by?: Id<"acct">, digest?: Digest): void {
@@ -169,7 +172,7 @@ export const dispute = operation({
   fields: { order: orderId, digest: digestSchema },
   who: "The order's buyer",
   description:
-    "Dispute a delivered order within its review window. The arbiter must then rule within the `rulingTerm` parameter.",
+    "Dispute a delivered order before the buyer's review window ends. The `rulingTerm` parameter sets how long the arbiter then has to rule.",
   events: [statusChanged, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
@@ -185,7 +188,7 @@ export const rulingTermEnds = timer({
   ...TIMERS.rulingTermEnds,
   number: 613,
   description:
-    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays only for received units that neither failed inspection nor lack a required one.",
+    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one.",
   events: SETTLEMENT_EVENTS,
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
@@ -218,7 +221,7 @@ export const rule = operation({
   name: "order.rule",
   number: 618,
   fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
-  who: "The order's arbiter. Once `rulingTerm` has passed, only the backup arbiter",
+  who: "The order's arbiter or, if it has not ruled in time, only the backup arbiter",
   description:
     "Rule on a disputed order: list the units that the buyer need not pay for, and divide the maker's earnings, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after the `settlementDelay` parameter.",
   codes: ["INVALID_VOID_UNITS"],
@@ -316,7 +319,11 @@ function sealObstacle(ctx: Context, unit: Id<"unit">, terms: Terms): Obstacle | 
   return awaitsInspector ? "activation" : "seal";
 }
 
-/** Includes suspension by an independent party, so that an issuer's recall cannot cost the maker its bond. */
+/**
+ * Whether the seal is suspect or recalled. A seal counts as recalled if a party independent of the maker
+ * suspended it. Neither case is the maker's fault, so missing the deadline opens a dispute instead of costing
+ * the maker its bond.
+ */
 function isSuspectOrRecalled(ctx: Context, { status, suspendedBy }: Seal, maker: Id<"acct">): boolean {
   return (
     status === "SUSPECT" || (suspendedBy !== undefined && isIndependent(ctx, suspendedBy, maker, ctx.now))
@@ -343,7 +350,7 @@ export function isEvidenceComplete(ctx: Context, id: Id<"ordr">, order: Order): 
 function areCertified(ctx: Context, ids: readonly Id<"unit">[], terms: Terms): boolean {
   const jobIds = distinct(ids.map((id) => ctx.require(units, id).job));
   const lotIds = distinct(jobIds.flatMap((job) => ctx.require(jobs, job).lots.map((it) => it.lot)));
-  // Each certificate is read once: 256 units can come from thousands of lots with shared certificates.
+  // Cache the lookups: an order's units can come from thousands of lots that share certificates.
   const cache = new Map<string, string | undefined>();
   const standardOf = (id: Id<"cert">) => {
     const key = bytesToKey(id);

@@ -22,7 +22,7 @@ export function finalDeadline({ dueAt, lateMax }: Pick<Terms, "dueAt" | "lateMax
 /** Whether the unit price covers the royalties, the kit fee and the fund's share. */
 export function priceCoversDues(terms: Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">): boolean {
   const { unitPrice, table, fee, fundBps } = terms;
-  // Rounded up per unit, so that the price is sufficient for any quantity, however settlement rounds.
+  // Round the fund's share of each unit up, so that the price covers it for any number of units.
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);
   return BigInt(royaltyPerUnit(table)) + BigInt(fee) + fund <= BigInt(unitPrice);
 }

@@ -68,7 +68,7 @@ export const attest = operation({
     requireIndependent(ctx, currency.issuer, ctx.acting);
     check(until > ctx.now, "DEADLINE_PASSED");
     check(until <= fromNow(ctx, "attestationMax"), "DEADLINE_OUT_OF_BOUNDS");
-    // Reserves may be attested below the supply. That records the shortfall and stops minting.
+    // The attested reserves may be less than the money in circulation. That shortfall stops minting.
     ctx.put(currencies, code, { ...currency, attested: amount, attestedUntil: until });
     ctx.emit(attested, { currency: code, amount, until, digest });
   },
@@ -214,7 +214,7 @@ export const redeem = operation({
   fields: { currency: currencyCode, amount: Amount.schema, payout: digestSchema },
   who: "The account holder",
   description:
-    "Ask the issuer to pay out money off-chain. The money is put on hold, and returned to you if the issuer does not confirm the payout within the `redemptionTerm` parameter.",
+    "Ask the issuer to pay out money off-chain. The money is put on hold, and returned to you if the issuer does not confirm the payout in time (the `redemptionTerm` parameter).",
   codes: DEBIT_CODES,
   events: [redemptionRequested],
   alwaysAllowed: true,

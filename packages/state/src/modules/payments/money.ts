@@ -49,7 +49,7 @@ export function balanceOf(state: StateView, account: Id<"acct">, currency: strin
   return balanceAt(state, { account, currency });
 }
 
-/** Pass the same key object to `get` and `put`, so that the overlay looks the entry up only once. */
+/** Pass the same key object to `get` and `put`: the state remembers its last lookup and can reuse it. */
 interface BalanceKey {
   readonly account: Id<"acct">;
   readonly currency: string;
@@ -91,7 +91,7 @@ function requireDebitable(ctx: Context, key: BalanceKey, amount: Amount): Balanc
   const balance = balanceAt(ctx, key);
   if (balance.frozen !== undefined) refuse("FROZEN");
   if (balance.free < amount) refuse("INSUFFICIENT_FUNDS", { free: balance.free, amount });
-  // L-8: a debit by a timer or another party was authorised earlier, so no spending limit applies.
+  // L-8: spending limits apply only to the sender's own account. Other debits were authorised earlier.
   if (ctx.via !== "timer" && equalBytes(ctx.acting, account)) ctx.spend(currency, amount);
   return balance;
 }

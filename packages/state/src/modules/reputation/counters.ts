@@ -110,7 +110,7 @@ function countOutcomes(
   ctx.put(reputations, { who, side }, { ...reputation, ...incremented });
 }
 
-/** The legal entity to count. If an affiliate is already counted, uses its key so that both count once. */
+/** The key under which `other` is counted. Reuses an already counted affiliate's key, so both count once. */
 function counterpartyKey(ctx: Context, { who, side, other }: Relationship): Digest {
   const { legalDigest, affiliates } = ctx.require(participants, other);
   const affiliateDigests = affiliates.map((it) => ctx.require(participants, it).legalDigest);

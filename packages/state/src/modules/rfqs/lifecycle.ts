@@ -1,5 +1,6 @@
 /**
- * The RFQ state machine and its events. docs/spec/modules/rfqs.md has the diagram.
+ * The RFQ state machine and its events. docs/spec/modules/rfqs.md has the diagram. The buyer's budget is the
+ * money held for the future order. The buyer and each bidder also pay a deposit, lost by backing out.
  *
  * OPEN, REVEALING and CHOOSING expire at `until`, so an active RFQ has exactly one timer. A timer can be
  * deferred to the next block (L-11), so operations check deadlines as well as the status.
@@ -167,7 +168,7 @@ export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, qu
   return { ...agreement, ...price, buyer, maker: bidder, ...quote, acceptBy: quote.dueAt };
 }
 
-/** First removes the RFQ from the buyer's open objects, so that their limit cannot block the order. */
+/** Creates the order. It replaces the RFQ among the buyer's open objects, so the limit cannot block it. */
 export function placeOrderForBid(ctx: Context, rfq: Rfq, bid: Bid, quote: Quote): Id<"ordr"> {
   const { budget, buyer } = rfq;
   const { deposit, bidder, resources } = bid;

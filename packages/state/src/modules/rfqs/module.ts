@@ -126,7 +126,7 @@ const publish = operation({
     for (const id of [agreement.arbiter, agreement.backupArbiter])
       requireRoleUntil(ctx, id, "arbiter", decidedBy);
     openObject(ctx, buyer);
-    // otherwise a named party could close its account to let the buyer escape the award.
+    // otherwise an arbiter or carrier could close its account, so that no order could be created.
     retainParties(ctx, agreement);
     const id = ctx.newId("rfq");
     const owner = { kind: "object", id } as const;
@@ -165,8 +165,9 @@ export const cancel = operation({
 
 // Bidding on an RFQ. Open bids are public and can be improved. Sealed bids use commit and reveal.
 //
-// A sealed bid hides only its price and date. Everything a rival could change before the reveal (a kit fee, a
-// role, a programme) is validated and pinned with the commitment, so nobody can invalidate a bid (ADR 17).
+// A sealed bid hides only its price and date. Its other inputs (a kit fee, a role, a programme) are checked
+// once, when the bid is committed. A rival therefore cannot invalidate the bid by changing them before the
+// reveal (ADR 17).
 
 const BID_CODES: readonly RefusalCode[] = [
   ...PRICE_CODES,
@@ -232,7 +233,7 @@ function checkResources(
   // this bidder from lowering its price.
   const isUnchanged = isSameId(licence, before?.resources.licence);
   if (licence !== undefined && !isUnchanged) requireLicenceUntil(ctx, licence, rfq.decidedBy);
-  // The version is not checked: the RFQ fixed its price, and retiring it must not block bids.
+  // The design version's status is not checked, because retiring the version must not block bids.
   const { feeSeq, fee } = feeOf(ctx, { ...rfq.agreement, kit: resources.kit });
   return { resources, feeSeq, fee };
 }

@@ -1,7 +1,9 @@
 /**
- * Verification of chip responses (SE-2). A counter chip always signs the digest together with its counter and
- * tamper bit. If it also signed plain digests, anyone with brief access could obtain a response that is valid
- * for a future counter value.
+ * Verifies the responses of seal chips (SE-2). A "challenge" chip signs a digest. A "counter" chip also
+ * reports a use counter and a tamper bit. An "attested" chip cannot sign, so verifiers vouch for it.
+ *
+ * A counter chip always signs the digest together with its counter and tamper bit. If it also signed plain
+ * digests, anyone with brief access could obtain a response that is valid for a future counter value.
  */
 
 import {
@@ -47,7 +49,7 @@ export function counterDigest(chain: ChainHasher, digest: Uint8Array, reading: C
 export interface VerifiedResponse {
   /** Counter chips only. */
   readonly reading: ChipReading | undefined;
-  /** In raw form, with `s` as signed (high or low). Absent for attested chips, which cannot sign. */
+  /** The raw 64 bytes (r, s), with `s` not normalised. Absent for attested chips, which cannot sign. */
   readonly signature: Uint8Array | undefined;
 }
 

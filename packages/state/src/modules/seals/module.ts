@@ -43,16 +43,21 @@ import { holdersOf, retireSeal } from "../unit-lifecycle/transitions.ts";
 import { chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
 
-// The life cycle of a seal: provisioning (SE-1), binding (SE-3), suspension and retirement (SE-7).
+// The life cycle of a seal: registering ("provisioning") the chip (SE-1), binding it to a unit (SE-3),
+// suspension and retirement (SE-7). A UID is a chip's factory-assigned id. A unit is "in delivery" from
+// shipping until its order ends.
 
-/** The context that a chip signs in its device attestation: the issuer and the UID. */
+/** The data that a chip signs at provisioning to prove that it holds its key: the issuer and the UID. */
 export function deviceAttestationContext(issuer: Id<"acct">, uid: Uint8Array): Uint8Array {
   return concatBytes(encode(acct, issuer), encode(uidSchema, uid));
 }
 
 type AttestedChip = Extract<Chip, { kind: "attested" }>;
 
-/** Verifiers must be independent of each other and of the binder, or one party could reach the threshold. */
+/**
+ * A chip without a key relies on `threshold` verifiers to vouch for it. They must be independent of each
+ * other and of the participant who binds the chip. Otherwise one party could fake a proof alone.
+ */
 function checkVerifiers(ctx: Context, { verifiers, threshold, binder }: AttestedChip): void {
   check(threshold <= verifiers.length, "THRESHOLD_TOO_HIGH");
   for (const [i, verifier] of verifiers.entries()) {

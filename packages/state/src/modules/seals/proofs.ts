@@ -1,12 +1,12 @@
 /**
- * SE-4: challenge-response proofs. The challenge covers a recent block hash, the requester and the purpose,
- * so a response cannot be precomputed, stolen or used for something else.
+ * SE-4: challenge-response proofs that a seal's chip is present. The challenge covers a recent block hash,
+ * the requester and the purpose, so a response cannot be precomputed, stolen or used for something else.
  *
- * Replay protection needs no list of past challenges (ADR 18). A counter chip must report a higher counter
- * each time, and any other chip must respond to a newer block each time.
+ * Replay protection needs no list of past challenges (ADR 18). A chip with a use counter must report a higher
+ * counter each time, and any other chip must respond to a newer block each time.
  *
- * SE-5: attested chips share a secret with their verifiers instead of having a key. A threshold of matching
- * attestations counts as a signature.
+ * SE-5: an "attested" chip has no signing key. It shares a secret with its verifiers, who report what it
+ * answered. Enough matching reports (attestations) count as a signature.
  */
 
 import {
@@ -122,7 +122,10 @@ function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
   return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
 }
 
-/** Compares only the first half, so that a copy with `s` negated (W-24) is caught as well as a replay. */
+/**
+ * Refuses a reuse of the seal's last signature (r, s). Only r is compared, because anyone can negate s to get
+ * a second valid signature (W-24).
+ */
 function requireUnusedSignature({ signature: last }: Seal, signature: Uint8Array): void {
   const half = SIGNATURE_BYTES / 2;
   if (last === undefined || !equalBytes(last.slice(0, half), signature.slice(0, half))) return;
@@ -301,7 +304,7 @@ export const attestationEnds = timer({
   name: "seal.attestationEnds",
   number: 900,
   fields: { seal: sealId, statement: digestSchema },
-  description: "Discard an attestation that too few verifiers confirmed within the `proofAge` parameter.",
+  description: "Discard an attestation that too few verifiers confirmed in time (the `proofAge` parameter).",
   run(ctx, key) {
     removeAttestation(ctx, key);
   },
@@ -324,7 +327,7 @@ function addAttestation(ctx: Context, key: AttestationKey): number {
     ctx.put(attestations, key, { ...before, verifiers: [...before.verifiers, verifier] });
     return before.verifiers.length + 1;
   }
-  // The challenge expires within `proofAge`, so later attestations could not count.
+  // By this time the challenge has expired, so later attestations could not count.
   const until = fromNow(ctx, "proofAge");
   openObject(ctx, verifier);
   ctx.put(attestations, key, { verifiers: [verifier], until });
@@ -338,7 +341,7 @@ export const attest = operation({
   fields: { ...challengeFields, by: acct, counter: countSchema, tampered: boolean },
   who: "One of the seal's verifiers",
   description:
-    "Report what a chip without its own key returned for a challenge. When enough verifiers report the same values within the `proofAge` parameter, they count as a proof.",
+    "Report what a chip without its own key returned for a challenge. When enough verifiers report the same values before the challenge expires (the `proofAge` parameter), they count as a proof.",
   codes: [...PROOF_CODES, "PROFILE_MISMATCH"],
   events: PROOF_EVENTS,
   objects: (fields) => [fields.seal],
@@ -379,7 +382,7 @@ function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
   ctx.emit(caseEnded, { seal: id, by, payee, currency, amount });
 }
 
-/** The owner, or the fund if the reporter is tied to the owner and would otherwise lose nothing. */
+/** A lost bond goes to the unit's owner, or to the fund if reporter and owner are not independent. */
 function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
   const { unit } = ctx.require(seals, id);
   const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
@@ -391,7 +394,7 @@ export const caseEnds = timer({
   number: 901,
   fields: { seal: sealId },
   description:
-    "Close a seal report that no arbiter decided within the `caseTerm` parameter. The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
+    "Close a seal report that no arbiter decided in time (the `caseTerm` parameter). The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
   events: [cleared, caseEnded],
   run(ctx, { seal: id }) {
     const seal = ctx.require(seals, id);
@@ -459,7 +462,7 @@ export const report = operation({
   fields: { seal: sealId, currency: currencyCode, digest: digestSchema },
   who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
   description:
-    "Report an active seal as suspect. The reporter deposits the `reportBond` parameter, and an arbiter must decide within the `caseTerm` parameter.",
+    "Report an active seal as suspect. The reporter deposits a bond (the `reportBond` parameter), and an arbiter has a limited time to decide (the `caseTerm` parameter).",
   codes: HOLDING_CODES,
   events: [suspected, ...ORDER_HOOK_EVENTS],
   objects: (fields) => [fields.seal],

@@ -1,4 +1,4 @@
-/** Seal and unit events. Emit any that has a `unit` field through `emitUnitEvent`, which hashes it (U-1). */
+/** Seal and unit events. Emit those that name a unit with `emitUnitEvent` to extend its thread (U-1). */
 import { Amount, boolean, digestSchema, Height, idSchema, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";

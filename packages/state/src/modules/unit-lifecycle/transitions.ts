@@ -38,7 +38,7 @@ function expireOffer(ctx: Context, id: Id<"unit">): void {
   emitUnitEvent(ctx, offerLapsed, { unit: id });
 }
 
-/** First removes an expired offer whose timer is still queued (L-11). Can emit `offerLapsed`. */
+/** Returns the unit, first removing any expired offer whose timer is late (L-11). Can emit `offerLapsed`. */
 export function requireUnit(ctx: Context, id: Id<"unit">): Unit {
   const unit = ctx.require(units, id);
   if (unit.offer === undefined || ctx.now <= unit.offer.until) return unit;

@@ -1,4 +1,8 @@
-/** Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. */
+/**
+ * Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. A unit is MADE until
+ * its royalties are paid, and LIVE afterwards. It is "in delivery" from shipping until its order ends. An
+ * assembly is a unit in which other units, its parts, are installed.
+ */
 
 import { digestSchema, equalBytes, type Id, Nanos, optional, text } from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
