@@ -1,3 +1,4 @@
+/** `touchmark-node backup` and `restore`. A checkpoint is a WAL record from which consensus can restart. */
 import { copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statfsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Height } from "@touchmark/core";

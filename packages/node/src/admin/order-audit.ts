@@ -1,4 +1,4 @@
-/** Runs the order audit (`touchmark-node audit order`) over a range of heights. */
+/** `touchmark-node audit order`: recomputes the transaction order from an archive node's lane batches. */
 import { existsSync } from "node:fs";
 import {
   batchDigest,
@@ -259,7 +259,7 @@ class OrderAudit {
     return extension;
   }
 
-  /** O-2: Only blocks store bodies. A transaction in no block was never ordered, so treat it as expired. */
+  /** O-2: Loads a transaction from its block. One that is in no block is treated as expired. */
   private loadBody(record: TransactionRecord): void {
     const { txid } = record;
     const bytes = this.reader.body(txid);
@@ -474,7 +474,7 @@ export class LaneRoster {
   /** Applies the outcome of the next height. */
   executed(outcome: OutcomeRecord): void {
     const { height, nextValidators, suspends, joiners } = outcome;
-    // A pending set change ends the epoch after `window` more heights, unless it would end sooner anyway.
+    // A pending validator set change ends the epoch `window` heights later, unless it ends sooner anyway.
     const isDue = suspends || nextValidators !== undefined;
     if (isDue) this.epochEnd = Math.min(this.epochEnd, height + this.params.window);
     this.admit(joiners);

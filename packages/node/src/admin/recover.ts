@@ -1,3 +1,4 @@
+/** `touchmark-node recover`. A checkpoint is a WAL record from which consensus can restart. */
 import { copyFileSync, existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readPublicKey } from "@touchmark/client/native";
@@ -99,7 +100,8 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     const { checkpoint, isStranded } = await salvage(paths.chain, chain, [paths.wal, newWal]);
     rmSync(newWal, { recursive: true, force: true });
     if (checkpoint !== undefined) await createCheckpointWal(newWal, chain, checkpoint);
-    // With no WAL, the has-signed marker (N-12) stops the old key from starting, so it is removed last.
+    // Delete the WAL first and the has-signed marker file (N-12) last. In between, the marker stops the node
+    // from starting with the old key.
     rmSync(paths.wal, { recursive: true, force: true });
     if (isStranded) renameSync(paths.chain, `${paths.chain}.${previousKey.slice(0, 16)}`);
     copyFileSync(paths.validatorKey, join(home, "config", `validator_key.${previousKey.slice(0, 16)}.json`));

@@ -1,4 +1,7 @@
-/** Re-executes stored blocks, for `touchmark-node verify` and `touchmark-node rollback`. */
+/**
+ * Re-executes stored blocks, for `touchmark-node verify` and `rollback`. A replay starts from genesis, a
+ * snapshot file, or a "state copy": a snapshot that the node has stored to serve to peers (N-46).
+ */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { assert, equalBytes, Height, must } from "@touchmark/core";
@@ -118,9 +121,8 @@ export interface ReplayOptions {
 }
 
 /**
- * N-110: Starts a replay from a state whose next block is stored: the snapshot file if one is given,
- * otherwise genesis or one of the state copies that this node keeps for peers (N-46). A copy is verified
- * against its root (T-12) like any untrusted snapshot.
+ * N-110: Starts a replay from a state whose next block is stored. It uses the snapshot file if one is given.
+ * A state copy is verified against its root (T-12) like any untrusted snapshot.
  */
 export async function startReplay(options: ReplayOptions): Promise<Replay> {
   const { start, source, snapshot } = options;
@@ -237,7 +239,7 @@ function replayNextBlock({ source }: StoppedChain, replay: Replay): void {
   throw new NodeError("STATE_DIVERGED", { at: source.path, detail });
 }
 
-/** N-115: Deletes the state history above `to`. If it all lies above, the next start begins a new one. */
+/** N-115: Deletes the past state values recorded above `to`. If none remain, recording starts afresh. */
 function historyDeletions(source: StoppedChain["source"], to: Height): readonly Write[] {
   const { history, earliestState } = tables;
   const historyStart = readRecord(source, earliestState, SINGLETON_KEY);

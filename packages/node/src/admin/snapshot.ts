@@ -1,4 +1,8 @@
-/** `touchmark-node snapshot export` and `snapshot import`, and the snapshot file format. */
+/**
+ * `touchmark-node snapshot export` and `snapshot import`, and the snapshot file format. A snapshot holds a
+ * checkpoint (the consensus state at one height), the ledger state at that height in verifiable "chunks", and
+ * a "list" of the transactions of each recent height, which is needed to detect replays.
+ */
 import { closeSync, existsSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -201,7 +205,10 @@ const LENGTH_BYTES = 4;
 /** Limit on one entry of the file. The largest entries are lists of recent transactions. */
 const ENTRY_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Lets an export dry-run an import: keeps only the entries that name the recent-transaction lists. */
+/**
+ * An export verifies its data by importing it into this store. To save memory, the store keeps only the
+ * entries that the import reads back to learn which transaction lists it needs.
+ */
 class ListIndexStore extends MemoryStore {
   override write(batch: readonly Write[]): void {
     super.write(batch.filter(({ key }) => [0, recent.number].includes(numberOfKey(key))));

@@ -111,7 +111,7 @@ class ChainVerifier {
     }
     await this.senders?.drain();
     const seconds = Math.round(performance.now() - startedAt) / 1_000;
-    // Signatures are checked only for blocks that otherwise match, so a bad one precedes any other mismatch.
+    // A bad signature is always the earliest difference: only blocks that otherwise match are checked.
     const difference =
       this.senders?.first ?? (detail === undefined ? this.uncertified(to) : { height, detail });
     const { transactions, certificates, certifiedTo } = this;
@@ -207,7 +207,7 @@ function compareDigests(label: string, stored: Uint8Array, expected: Uint8Array)
     : `${label} is stored as ${bytesToHex(stored)}, expected ${bytesToHex(expected)}`;
 }
 
-/** Signatures are awaited in groups of this many. The replay runs at most two groups ahead of them. */
+/** Signatures are awaited in groups of this size. The replay waits if two groups are unverified. */
 const GROUP_SIZE = 1_024;
 
 /** The first height at which the stored chain differs from what was signed. */

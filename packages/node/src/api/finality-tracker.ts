@@ -6,7 +6,7 @@ import type { BlockRecord } from "../execution/tables.ts";
 
 /** Tracks the final height for the API and wakes the requests that wait for a transaction or a height. */
 
-/** Txids are already hashes, so the three bytes at each of these offsets serve as a bit index. */
+/** A txid is already a hash, so the Bloom filter uses its three bytes at each offset as a bit index. */
 const PROBES = [0, 3, 6] as const;
 /** About 1% false positives at 1.5 million entries. */
 const FILTER_BITS = 1 << 24;
@@ -88,7 +88,7 @@ const CACHED_CERTIFICATES = 64;
 /** If more heights than this become final at once, skip reading their blocks unless a request is waiting. */
 const UNAWAITED_BLOCKS_MAX = 64;
 
-/** O-2: The longest validity period of a transaction. */
+/** O-2: The longest validity period of a transaction (the TTL). */
 const VALIDITY_MAX = defaultParams(1).ttl;
 
 /** N-71: The final height as seen by the API, and the requests that wait for it to advance. */

@@ -16,7 +16,7 @@ export interface ApiLimits {
   readonly linkMs: number;
   readonly batchTransactions: number;
   readonly batchBytes: number;
-  /** N-68: New batches from an overloading address are rejected once an earlier one waits this long. */
+  /** N-68: Under overload, an address cannot submit a new batch while an earlier one has waited this long. */
   readonly batchShedMs: number;
   /** Total size of all request bodies held in memory. */
   readonly bodyBytes: number;

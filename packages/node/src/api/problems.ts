@@ -57,12 +57,12 @@ const API_PROBLEMS = {
   STATE_PRUNED: [
     410,
     "The state at that height is not available",
-    "Query a node that runs with storage.history. /v1/status shows its earliestStateHeight.",
+    "Query a node that runs with storage.history. Its /v1/status shows the earliestStateHeight it can serve.",
   ],
   TRANSACTION_NOT_FOUND: [
     404,
     "Transaction not found",
-    "Query the node that received it, or resubmit the same bytes. They are never executed twice.",
+    "Query the node that received the transaction, or resubmit the same bytes. A transaction is never executed twice.",
   ],
   PROBLEM_NOT_FOUND: [404, "Error code not found", "See /v1/problems for all codes."],
   CURSOR_AHEAD: [
@@ -83,7 +83,7 @@ const API_PROBLEMS = {
   NODE_BUSY: [
     503,
     "The node is overloaded",
-    "Resend the same bytes after the time in Retry-After. They are never executed twice.",
+    "Resend the same bytes after the time in Retry-After. A transaction is never executed twice.",
   ],
   TOO_MANY_SUBSCRIBERS: [
     503,
@@ -99,12 +99,12 @@ const API_PROBLEMS = {
   CURSOR_PRUNED: [
     410,
     "The events after this cursor have been pruned",
-    "Read them from a node that keeps all blocks.",
+    "Read the events from a node that keeps all blocks.",
   ],
   SET_CHANGES_PRUNED: [
     410,
     "The validator set changes from that epoch are not available",
-    "Query a node that keeps all blocks, or start from a more recent trusted set.",
+    "Query a node that keeps all blocks, or start from a more recent validator set that you trust.",
   ],
   PROOF_PENDING: [503, "The state for this proof is not final yet", "Retry after the time in Retry-After."],
   INTERNAL: [500, "Internal error", "Report a bug and include the node's log."],
@@ -130,7 +130,7 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   ],
   OUTCOME_PRUNED: [
     "The transaction has expired and the blocks from that period have been pruned",
-    "Look up its outcome on a node that keeps all blocks before you sign it again.",
+    "Before you sign a replacement, check on a node that keeps all blocks whether the transaction was executed.",
   ],
   BAD_SIGNATURE: [
     "The signature does not match the sender's key",

@@ -1,6 +1,6 @@
 /**
- * Per-client rate limiting for the HTTP API: client identification, token buckets, and shedding of batches
- * under overload. The fixed size and concurrency limits are in limits.ts.
+ * Per-client rate limiting for the HTTP API. A "batch" here is one request with several transactions, and
+ * under overload it can be rejected whole ("shed"). The size and concurrency limits are in limits.ts.
  */
 
 import { isIP } from "node:net";

@@ -86,7 +86,7 @@ export class Service {
     return outcomes.map((it) => it ?? results[next++] ?? BUSY);
   }
 
-  /** N-68: Only batches are shed. A single transaction always gets to wait for its sender's turn. */
+  /** N-68: Under overload, a batch may be rejected whole. A single transaction always reaches the mempool. */
   private sendToMempool(pending: readonly Submission[], address: string): Promise<readonly SubmitResult[]> {
     const send = () => this.link.submit(pending.map((it) => it.bytes));
     return pending.length === 1 ? send() : this.shedder.submit(address, send);

@@ -66,7 +66,7 @@ const BLOCK_UNAVAILABLE_WARNING =
   "no peer serves the next block; set storage.archive = false to continue from the latest snapshot instead";
 
 export interface NodeOptions {
-  /** Replaces the standard replica, to run a consensus fork. Called again each time the node restarts in place. */
+  /** Replaces the standard replica, to run a consensus fork. Called again on each restart in this process. */
   readonly createReplica?: ReplicaFactory | undefined;
 }
 
@@ -214,8 +214,8 @@ export class TouchmarkNode {
     const sources = { status: () => this.status(), metrics: () => this.renderMetrics() };
     resources.add(await startAdminServer({ paths, executor, admin, log: this.log, ...sources }));
     this.log.info("started", { chain: chain.chainId, height: executor.height, api: this.api.apiPort });
-    // Resume an interrupted import only on the first start. If no peer has that snapshot any more, the
-    // in-place restart must look for a newer one.
+    // Resume an interrupted state sync only on the process's first start. If no peer has that snapshot any
+    // more, the node restarts within the process and must then look for a newer snapshot.
     const mayResume = previous === undefined && !config["storage.archive"];
     const unfinished = mayResume ? interruptedImport(paths.chain, records, executor.height) : undefined;
     if (unfinished === undefined)

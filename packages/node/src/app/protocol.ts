@@ -16,7 +16,7 @@ import type { Wal } from "../storage/wal/wal.ts";
 import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
 
-/** S-2 (d): the name of the request that fetches transaction bodies. */
+/** S-2 (d): the name of the request that fetches transaction bodies (their signed bytes). */
 const BODIES_REQUEST = "content";
 const BODIES_TIMEOUT_MS = 2_000;
 
@@ -29,7 +29,7 @@ export interface ProtocolOptions {
   readonly key: PeerKey;
   readonly clock: Clock;
   readonly wal: Wal;
-  /** The WAL as the replica sees it, wrapped by the signing guard. */
+  /** The WAL as the replica sees it, with the checks that prevent double-signing. */
   readonly guardedWal: WalPort;
   /** Transaction bodies recovered from the WAL. */
   readonly bodies: ReadonlyMap<string, Uint8Array>;
@@ -176,7 +176,7 @@ export function createPeerHandlers(
     },
     request(from, name, body) {
       if (name === SUBMIT_REQUEST) {
-        // N-67: never forward it a second time. The follower is not penalised, and tries another validator.
+        // N-67: a node without a lane rejects forwarded transactions. The follower tries another validator.
         if (!loop.isRunning || !loop.committees.hasLane)
           return Promise.reject(new Error("this node is not an active validator"));
         return serveSubmit(body, (bytes) => mempool.submit(bytes, from));

@@ -17,9 +17,9 @@ export interface TimeSources {
   uptime(): number;
 }
 
-/** If no millisecond boundary occurs within this time, the wall clock is coarse or the process was paused. */
+/** Sampling waits for the wall clock's next millisecond (an "edge"), but gives up after this long. */
 const EDGE_TIMEOUT = 3n * MILLISECOND;
-/** A sample is discarded if its two readings are further apart, as the process was then preempted. */
+/** A sample is discarded if the readings around its edge are further apart: the process was preempted. */
 const EDGE_WIDTH_MAX = 20_000n;
 const [STARTUP_SAMPLES, STARTUP_ATTEMPTS] = [7, 21];
 
@@ -48,7 +48,7 @@ function coarseWallOffset({ monotonic, wall }: TimeSources): bigint {
   return BigInt(wall()) * MILLISECOND + MILLISECOND / 2n - monotonic();
 }
 
-/** The median of several boundary samples. Falls back to millisecond accuracy if none succeeds. */
+/** The median of several edge samples. Falls back to millisecond accuracy if none succeeds. */
 function initialWallOffset(sources: TimeSources): bigint {
   const edges: bigint[] = [];
   for (let tries = 0; edges.length < STARTUP_SAMPLES && tries < STARTUP_ATTEMPTS; tries++) {
@@ -155,7 +155,7 @@ export class NodeClock implements Clock {
     this.offset = offset;
     this.checkedAt = monotonic;
     this.slewRate = 0;
-    // Time asleep was counted by the wall clock alone, and must not be mistaken for a step.
+    // Only the wall clock advanced while the host slept. That difference is not a step, so subtract it.
     const step = lag - slept;
     if (abs(step) >= JUMP_MIN) {
       this.offset += slept;

@@ -1,3 +1,9 @@
+/**
+ * N-1: runs the replica on a real clock, disk and network. The loop passes it inputs one at a time, and
+ * performs the actions ("effects") that it returns in order. Nothing leaves the node until the preceding WAL
+ * records are durable (P-7). A "body" is a transaction's signed bytes, which the mempool stores. A
+ * "checkpoint" is a WAL record from which consensus can restart.
+ */
 import {
   type Admission,
   type Block,
@@ -77,10 +83,6 @@ interface Truncation {
   readonly position: number;
 }
 
-/**
- * N-1: runs the replica on a real clock, disk and network. It passes inputs one at a time and performs the
- * resulting effects in order. Nothing leaves the node until the preceding WAL records are durable (P-7).
- */
 export class ConsensusLoop {
   private readonly options: ConsensusLoopOptions;
   private readonly replica: StateMachine<Input, Effect>;
@@ -174,7 +176,7 @@ export class ConsensusLoop {
     else this.step({ kind: "message", from, message: message as Verified });
   }
 
-  /** S-2 (b): tells the replica which senders the latest executed state accepts. */
+  /** S-2 (b): tells the replica which keys may send transactions in the latest executed state. */
   private get admission(): Admission {
     const { executor } = this.options;
     return { accepts: (sender) => executor.accepts(sender) };
@@ -255,7 +257,7 @@ export class ConsensusLoop {
     }
   }
 
-  /** Sends a tick at a time on the node's clock. Each call replaces the previous deadline. */
+  /** Gives the replica a "tick" input at `deadline`. Each call replaces the previous deadline. */
   private wakeAt(deadline: Nanos): void {
     const { clock } = this.options;
     const wait = deadline - clock.now();

@@ -28,12 +28,12 @@ export interface WalPort {
   truncateBefore(position: number): void;
 }
 
-/** The result of executing a block. To learn whether a sender is accepted, call `ExecutorPort.accepts`. */
+/** The result of executing a block. `ExecutorPort.accepts` tells which keys may now send transactions. */
 export type ExecutedReport = Omit<ExecutionResult, "admission"> & {
   readonly epoch: Epoch;
   /** The validator set of the block's epoch. */
   readonly validators: readonly ValidatorKey[];
-  /** S-2 (b): true if the block may have changed which senders are accepted. */
+  /** S-2 (b): true if the block may have changed which keys may send transactions. */
   readonly sendersChanged: boolean;
   /** Duration of the disk write. Zero if the height had already been executed. */
   readonly writeMs: number;
@@ -52,11 +52,11 @@ export interface ExecutorPort {
   whenDurable(run: () => void): void;
   /** Reads archived blocks or batches for a peer. Returns encoded messages, ready to send. */
   readArchive(request: ArchiveRequest): Promise<readonly Uint8Array[]>;
-  /** S-2 (b): whether the latest executed state accepts the sender. */
+  /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean;
 }
 
-/** S-1, S-2: the store of transaction bodies. */
+/** S-1, S-2: the store of transaction bodies (their signed bytes). */
 export interface MempoolPort {
   /** Loads the bodies that the WAL records refer to. Returns the txids of those already deleted. */
   restore(records: readonly WalEntry[]): ReadonlySet<string>;
@@ -86,7 +86,7 @@ export interface LoopListener {
   executed(report: ExecutedReport): void;
   final(height: Height, finality: FinalityCertificate): void;
   rejected(from: PeerKey, code: string): void;
-  /** N-56: a peer did something that an honest node never does. */
+  /** N-56: a peer broke the protocol or exceeded its rate limit. */
   fault(from: PeerKey, fault: PeerFault): void;
   /** N-102: signing failed, and the loop has stopped. */
   signerFailed(error: NodeError): void;

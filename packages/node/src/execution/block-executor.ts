@@ -20,7 +20,7 @@ import { Pruner, type Retention } from "./pruner.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
-/** The engine's hash secret consists of 32-bit words. */
+/** The engine takes a random `hashSecret`, made of 32-bit words. */
 const SECRET_WORD_RANGE = 2 ** 32;
 
 export interface ExecutorOptions extends ChainStoreOptions {
@@ -33,7 +33,7 @@ export interface ExecutorOptions extends ChainStoreOptions {
 
 export interface BlockResult {
   readonly outcome: OutcomeRecord;
-  /** The keys of changed state entries that can affect whether a sender is accepted. */
+  /** The keys of changed state entries that can affect which senders may send transactions. */
   readonly admissionChanges: readonly Uint8Array[];
   /** Duration of the disk write. */
   readonly writeMs: number;
@@ -120,7 +120,7 @@ export class BlockExecutor {
     return { height: head.height, stateRoot: head.root, value: store.get(key), proof };
   }
 
-  /** L-18: stops at an unsupported ledger version, where this binary would sign a wrong state root. */
+  /** L-18: throws at an unsupported ledger version. Continuing would produce a wrong state root. */
   private requireVersion(height: Height): void {
     const version = versionAt(viewOf(this.store.state.store), height);
     if (version <= SUPPORTED_VERSION) return;

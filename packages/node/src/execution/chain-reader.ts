@@ -1,3 +1,4 @@
+/** Queries on the chain database, which holds the ledger state, the executed blocks and their indexes. */
 import { resolve } from "node:path";
 import type { Cut, FinalityCertificate, LaneBatch, SetChange } from "@touchmark/consensus";
 import {
@@ -52,7 +53,7 @@ export interface FoundTransaction {
   readonly time: Nanos;
   readonly body: Uint8Array;
   readonly receipt: Receipt;
-  /** The timestamp that each lane gave the transaction, ascending. Empty unless this node archives. */
+  /** The timestamp that each lane gave the transaction, ascending. Empty except on archive nodes. */
   readonly timestamps: readonly LaneTimestamp[];
 }
 
@@ -263,7 +264,7 @@ export class ChainReader {
     });
   }
 
-  /** N-48: a page of the ids of one kind that are linked to an id, ascending. */
+  /** N-48: a page of the ids of one kind that appear in an event together with the id `of`, ascending. */
   async linked(
     { of, kind }: Pick<Link, "of" | "kind">,
     { after, limit }: PageRange,
@@ -284,7 +285,7 @@ export class ChainReader {
     return { cut: record.cut, finality, batches };
   }
 
-  /** The highest archived height. Undefined if this node does not archive. */
+  /** The highest archived height. Undefined unless this is an archive node. */
   async latestArchived(): Promise<Height | undefined> {
     const [latest] = await this.scan(tables.archived, Height.min, Height.max, { limit: 1, reverse: true });
     return latest?.cut.height;

@@ -33,7 +33,7 @@ import {
 export interface ChainStoreOptions {
   readonly path: string;
   readonly sync: boolean;
-  /** N-115: keep the previous values of state entries. */
+  /** N-115: keep the previous values of state entries (the "history"), so that past states can be read. */
   readonly keepsHistory?: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface ExecutedBlock {
 
 /**
  * N-40: the writable chain database, owned by the executor thread. Each block is one atomic write of its
- * state changes, bodies, receipts and outcome.
+ * state changes, transactions, receipts and execution result (its "outcome").
  */
 export class ChainStore implements ArchiveStore {
   readonly state: StateStore;
@@ -56,7 +56,10 @@ export class ChainStore implements ArchiveStore {
   /** Writes that wait for the next block or `flush`. */
   private pending: Write[] = [];
   private firstHeight: Height | undefined;
-  /** N-115: ends the history with the next block, so a mere start without history loses nothing. */
+  /**
+   * N-115: if history was switched off, marks it as ended. This is written only with the next block, so an
+   * operator who switches it back on before then loses nothing.
+   */
   private endOfHistory: readonly Write[] = [];
 
   private constructor(store: LevelStore, start: ChainGenesis, keepsHistory: boolean) {
@@ -66,7 +69,7 @@ export class ChainStore implements ArchiveStore {
     this.keepsHistory = keepsHistory;
     if (keepsHistory && !hasHistory(store))
       this.pending.push(recordWrite(tables.earliestState, SINGLETON_KEY, this.height));
-    // A single block without history would leave a gap, so the history must end.
+    // A block executed without recording history would leave a gap, which makes the older history useless.
     if (!keepsHistory && hasHistory(store))
       this.endOfHistory = [{ key: tableKey(tables.earliestState, SINGLETON_KEY), value: undefined }];
     this.flush();

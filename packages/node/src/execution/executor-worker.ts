@@ -34,7 +34,7 @@ import type { EntryProof } from "./executor-thread.ts";
 import { StateImport } from "./state-import.ts";
 import { blockRecord, outcomeRecord } from "./tables.ts";
 
-/** The executor's calls. Records and lists are passed as bytes, which can be moved without copying. */
+/** The methods that the main thread calls. Arguments are encoded as bytes, to be moved without copying. */
 export interface ExecutorApi {
   useVerifiers(ports: readonly MessagePort[]): void;
   execute(block: Uint8Array, bodies: Uint8Array): void;
@@ -87,7 +87,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
   private stateImport: StateImport | undefined;
-  /** N-47: set during state sync. Chain updates are ignored, and are repeated after the restart. */
+  /** N-47: set during state sync. New blocks are ignored, since consensus resends them after the restart. */
   private isStateMissing = false;
 
   constructor(executor: BlockExecutor) {

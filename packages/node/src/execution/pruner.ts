@@ -1,3 +1,8 @@
+/**
+ * N-49: deletes old heights one at a time between blocks, and then frees their disk space by compacting the
+ * database. For state sync, the node keeps read-only views of the database at earlier heights ("pinned"
+ * snapshots, N-46). Compaction waits until none of these contains the deleted data.
+ */
 import { defaultParams } from "@touchmark/consensus";
 import {
   DAY,
@@ -60,10 +65,6 @@ const BY_HASH: readonly ((byte: number) => Uint8Array)[] = [
   (byte) => tableKey(tables.threads, { unit: unitFrom(byte), height: Height.min, index: 0 }),
 ];
 
-/**
- * N-49: deletes old heights one at a time between blocks. It then compacts the database, once no pinned
- * snapshot (N-46) holds the deleted data.
- */
 export class Pruner {
   private readonly store: ChainStore;
   private readonly snapshots: Pick<SnapshotServer, "oldestPinned">;
@@ -125,7 +126,8 @@ export class Pruner {
     if (uncompacted === undefined || (snapshots.oldestPinned ?? store.height) < uncompacted.at) return;
     this.uncompacted = undefined;
     for (const keyAt of BY_HEIGHT) await this.compact(keyAt(Height.min), keyAt(uncompacted.below));
-    // Deletions are spread over the hash-keyed tables, so compact as large a share as was deleted.
+    // In tables keyed by hash, deleted keys are scattered. Compact a share of each such table that matches
+    // the share of heights deleted.
     const ranges = Math.min(
       HASH_RANGES,
       Math.floor((HASH_RANGES * this.removed) / (store.height - store.first + 1)),

@@ -5,9 +5,9 @@ import { acceptsSender, type StateView, storeKey } from "@touchmark/state";
 const DEPENDENCIES_MAX = 65_536;
 
 /**
- * N-42: caches on the main thread whether the state accepts a sender. With each block, the executor reports
- * the changed entries, and the results that depend on them are discarded. A miss costs two or three database
- * reads.
+ * N-42: caches on the main thread whether the state allows a key to send transactions. With each block, the
+ * executor reports the changed state entries, and the results that depend on them are discarded. A miss costs
+ * two or three database reads.
  */
 export class SenderCache {
   private readonly view: StateView;

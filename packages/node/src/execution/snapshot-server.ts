@@ -1,3 +1,9 @@
+/**
+ * N-46: serves snapshots of the state to peers that run state sync. Consensus saves a checkpoint at regular
+ * heights. At each of these, the server "pins" the database: it keeps a cheap, read-only LevelDB view of that
+ * moment. The pinned state is copied into chunks (T-11) only when a peer first requests it, in small steps
+ * between blocks. Until the copy is complete, the response is "preparing".
+ */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -17,11 +23,6 @@ interface Copy {
   lastReadAt: number;
 }
 
-/**
- * N-46: serves snapshots for state sync. At each checkpoint height it pins the store (takes a cheap LevelDB
- * snapshot). The pinned state is copied into chunks (T-11) only when a peer first requests it, in small steps
- * between blocks. Until the copy is complete, the response is "preparing".
- */
 export class SnapshotServer {
   private readonly chain: Pick<Chain, "hasher" | "chainId">;
   private readonly source: SnapshotStore;

@@ -18,7 +18,9 @@ import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { recordWrite, tables } from "./tables.ts";
 
-/** Maximum number of recent-transaction lists to request at a time. */
+/**
+ * A snapshot includes one list of transactions per recent height. At most this many are requested at once.
+ */
 const LISTS_MAX = 32;
 
 /** Directory suffixes of an import in progress and of a complete one. */

@@ -1,3 +1,7 @@
+/**
+ * The tables in which the chain database stores blocks and their indexes, apart from the ledger state. A
+ * "body" is a transaction's signed bytes, and an "outcome" is the result of executing a block.
+ */
 import {
   cut,
   finalityCertificate,

@@ -116,7 +116,8 @@ export class AddressBook {
       hasChanged = true;
     }
     if (hasChanged) this.writeFile();
-    // A node that lost its data numbers from 1 again. If its old record just arrived, publish a higher one.
+    // A node that lost its data restarts its record numbers at 1. If a peer just sent its old record, publish
+    // the current addresses with a higher number.
     if (this.announced !== undefined) this.announce(this.announced);
     return hasChanged;
   }

@@ -1,3 +1,8 @@
+/**
+ * Decides which peers this node connects to, and tracks their addresses. On a validator, it also checks with
+ * peers at startup that the WAL lacks no signed batch (the "signing check"), and submits the validator's own
+ * transactions, such as evidence of equivocation.
+ */
 import { join } from "node:path";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, equalBytes, type Hasher, must, type Signer } from "@touchmark/core";
@@ -39,7 +44,6 @@ export interface MembershipOptions {
   log(message: string): void;
 }
 
-/** Combines the peer set, the address book, the startup signing check and the validator's duties. */
 export class Membership {
   private readonly options: MembershipOptions;
   private readonly addresses: AddressBook;

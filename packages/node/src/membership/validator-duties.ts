@@ -30,7 +30,7 @@ const POLL_INTERVAL_MS = 1_000;
 /** A transaction that had no effect is submitted again after this time. */
 const RESUBMIT_AFTER = 30n * SECOND;
 const VALID_FOR = Nanos.of(25n * SECOND);
-/** Validators submit evidence this far apart, in set order, so that normally only the first has to. */
+/** Validators take turns this far apart to submit evidence, so that normally only the first has to. */
 const TURN_INTERVAL = 3n * SECOND;
 /** The size of an evidence transaction apart from its two batches. */
 const ENVELOPE_BYTES = 512;
@@ -123,7 +123,7 @@ export class ValidatorDuties {
   }
 }
 
-/** G-6: the operations that submit evidence. Batches too large for one transaction are sent separately. */
+/** G-6: the operations that submit evidence. If two batches exceed one transaction, each gets its own. */
 function operationsOf({ first, second }: Evidence): readonly Op[] {
   if (second === undefined) return [{ kind: "evidence.submit", proof: { kind: "batch", batch: first } }];
   const bytes = encode(signedBatch, first).length + encode(signedBatch, second).length;

@@ -1,6 +1,7 @@
 /**
- * N-68: admission control. Client transactions wait in fair queues, unverified and without a timestamp, until
- * the in-flight limit has capacity for them.
+ * N-68: admission control. A client's transaction is "in flight" from when it is admitted to the mempool
+ * until it is executed. The number in flight is limited. Further transactions wait in queues, unverified and
+ * without a timestamp. Each turn admits one transaction, and the senders in a queue take turns.
  */
 import { bytesToKey, type Height, MILLISECOND, must, type Nanos } from "@touchmark/core";
 import type { Incoming } from "./ports.ts";
@@ -16,7 +17,7 @@ const QUEUE_WAIT_MAX = 1_500n * MILLISECOND;
 /** New transactions are rejected immediately if they would queue behind one that has waited this long. */
 const SHED_AFTER = QUEUE_WAIT_MAX / 2n;
 const QUEUE_BYTES_MAX = 1_024 * 1_024;
-/** Small transactions from senders with few queued may fill the queue to twice its normal capacity. */
+/** A sender with few transactions queued may add small ones until the queue is at twice its capacity. */
 const [LIGHT_SENDER_MAX, SMALL_BYTES] = [4, 4_096];
 
 /** The sub-queue that all unknown senders share, so that creating keys gains an attacker no turns. */
@@ -31,7 +32,10 @@ class AdmissionQueue {
   /** In turn order: `fresh` senders are waiting for their first turn, `served` senders have had one. */
   private readonly fresh = new Set<string>();
   private readonly served = new Set<string>();
-  /** Fresh senders other than refunded ones, so that forgeries cannot get new senders rejected. */
+  /**
+   * The fresh senders that never had a turn. A sender that is fresh again after `refundTurn` is left out, so
+   * that forgeries in its name cannot make the wait look long and get new senders rejected.
+   */
   private readonly untried = new Set<string>();
   /** Consecutive turns that went to fresh senders. */
   private freshInARow = 0;
@@ -47,7 +51,8 @@ class AdmissionQueue {
   put(txid: string, entry: QueueEntry): boolean {
     const { senderKey, bytes } = entry.item;
     const txids = this.bySender.get(senderKey) ?? new Set();
-    // Estimate the wait from the sender's oldest transaction. A new sender uses the first untried sender's.
+    // Estimate the wait from the age of the sender's oldest queued transaction. If it has none, use that of
+    // the sender that has waited longest for a first turn.
     const [ahead = senderKey] = txids.size === 0 ? this.untried : [];
     const [first = ""] = this.bySender.get(ahead) ?? [];
     const since = this.entries.get(first)?.since ?? entry.since;
@@ -164,7 +169,7 @@ export class AdmissionQueues {
   }
 }
 
-/** The minimum in-flight limit, so that a validator with no recent throughput can still admit some. */
+/** The minimum in-flight limit, so that an idle validator can still admit transactions. */
 const HEADROOM = 64;
 /** Target latency from admission to execution. Above it, the in-flight limit shrinks. */
 const TARGET_LATENCY = 750n * MILLISECOND;
@@ -188,8 +193,8 @@ export class InFlightLimit {
   private recentlyExecuted = 0;
 
   /**
-   * Whether another transaction may be admitted. An overloaded host gets about half the limit, because more
-   * would only cause bursts of work that make leaders appear late (docs/performance.md).
+   * Whether another transaction may be admitted. On an overloaded machine the limit is roughly halved. A
+   * higher one would cause bursts of work that delay the leader's proposals (docs/performance.md).
    */
   hasCapacity(now: Nanos, isOverloaded = false): boolean {
     const { unordered, executions } = this;

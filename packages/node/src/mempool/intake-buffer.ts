@@ -1,3 +1,9 @@
+/**
+ * S-1, S-2: holds transactions from arrival until they are verified, and decides which to "read" next, that
+ * is, to timestamp and verify. The sources of transactions (peers, clients) take turns. A client's
+ * transaction first waits in an admission queue. It is "admitted" when it moves into this buffer, and then
+ * counts as "in flight" until it is executed. The number of transactions in flight is limited.
+ */
 import { FairReader, type Params, type PeerKey, type QueuedBody, readerLimits } from "@touchmark/consensus";
 import { bytesToKey, type Height, type Nanos, type Txid } from "@touchmark/core";
 import type { DeliveredBlock } from "../telemetry/stages.ts";
@@ -16,7 +22,7 @@ interface Backlog {
   readonly waiting: QueuedBody<Incoming>[];
 }
 
-/** Besides peers, two sources take turns: local clients, and bodies that the replica requested. */
+/** Besides peers, two sources take turns: local clients, and transactions that the replica requested. */
 const CLIENTS = "clients";
 const REQUESTED = "requested";
 /** N-67: all followers share one source, because the admission queues have already made them take turns. */
@@ -33,10 +39,6 @@ export interface IntakeBufferOptions {
   readonly stages: Pick<StageTracker, "forget">;
 }
 
-/**
- * S-1, S-2: holds transactions from arrival until verification, and decides which to "read" next, that is, to
- * timestamp and verify. Client transactions pass admission control first.
- */
 export class IntakeBuffer {
   private readonly options: IntakeBufferOptions;
   private readonly reader: FairReader<Incoming>;
@@ -44,7 +46,7 @@ export class IntakeBuffer {
   private readonly queues = new AdmissionQueues();
   /** Admitted transactions that are not verified yet. */
   private readonly admitted = new Map<string, Incoming>();
-  /** S-1: transactions that a peer sent beyond its quota. Its stream is paused while it has a backlog. */
+  /** S-1: transactions that exceed a peer's share of the buffer. Its stream is paused until they fit. */
   private readonly backlogs = new Map<string, Backlog>();
 
   constructor(options: IntakeBufferOptions) {
@@ -56,7 +58,7 @@ export class IntakeBuffer {
     return this.admitted.get(bytesToKey(txid));
   }
 
-  /** Finds a duplicate in the submitter's own queue only, so that it never waits in a slower queue. */
+  /** Looks for a duplicate only in the submitter's own admission queue, as another queue may be slower. */
   findQueued(txid: Txid, from: PeerKey | undefined): Incoming | undefined {
     return this.queues.findIn(queueNameOf(from), bytesToKey(txid))?.item;
   }
@@ -116,7 +118,7 @@ export class IntakeBuffer {
     return true;
   }
 
-  /** V-1: lets a transaction that a cut needs skip its queue. Returns false if it must be fetched. */
+  /** V-1: lets a transaction that a cut needs skip its queue. False means: fetch it from a peer. */
   prioritise(txid: Txid): boolean {
     const item = this.find(txid) ?? this.queues.find(bytesToKey(txid))?.item;
     if (item === undefined) return false;
@@ -181,7 +183,7 @@ export class IntakeBuffer {
       this.options.peers.pause(from);
       return;
     }
-    // The peer is within its quota, so the limit on unknown senders was hit: drop the transaction (S-2).
+    // The peer's share is not full, so it was the limit on unknown senders: drop the transaction (S-2).
     if (this.reader.mayRead(unread.peer)) return;
     this.backlogs.set(unread.peer, { peer: from, waiting: [unread] });
     this.options.peers.pause(from);

@@ -1,3 +1,9 @@
+/**
+ * N-61: the mempool, which stores transaction bodies (their signed bytes) and gossips them in "bundles".
+ * Peers and clients take turns to have a waiting transaction "read" (S-2): it gets its timestamp (S-1) and is
+ * verified on another thread. It is then stored in memory and in the WAL. Only once it is durable does the
+ * node acknowledge it to the client or publish it in its lane.
+ */
 import {
   mayBeSighted,
   type Params,
@@ -52,7 +58,7 @@ export interface MempoolOptions {
   readonly peers: MempoolPeers;
   readonly blocks: BlockBodies;
   readonly stages: StageTracker;
-  /** S-2 (b): whether the latest executed state accepts the sender. */
+  /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean;
   /** Passes an input to the replica and performs the resulting effects. */
   step(input: MempoolInput): void;
@@ -75,16 +81,11 @@ interface FinishedVerification extends Pick<Verification, "at" | "isOverdue"> {
 
 /** Maximum number of submissions that can wait for the result of one transaction. */
 const WAITERS_MAX = 16;
-/** N-56: the codes that count against a peer. Decoding errors do not, as its version may be newer. */
+/** N-56: the codes that count against a peer. Decoding errors do not: it may run a newer version. */
 const PENALISED_CODES: ReadonlySet<string> = new Set(["BAD_SIGNATURE", "WRONG_CHAIN"]);
 /** Maximum size of a response to a request for bodies. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 
-/**
- * N-61: the mempool. Sources of transactions take turns (S-2). In its turn a transaction is "read": it gets
- * its timestamp (S-1) and is verified on another thread. It is then stored in memory and in the WAL. Only
- * once it is durable does the node acknowledge it to the client or publish it in its lane.
- */
 export class Mempool {
   private readonly options: MempoolOptions;
   private readonly bundler: Bundler;
@@ -182,7 +183,7 @@ export class Mempool {
     );
   }
 
-  /** If the replica requests a body that is stored here, it has forgotten the body, so pass it in again. */
+  /** The replica may forget a body that is still stored here. If it then requests that body, resend it. */
   private offerAgain(txid: Txid): boolean {
     const bytes = this.bodyOf(txid);
     if (bytes === undefined) return false;
@@ -210,7 +211,7 @@ export class Mempool {
     this.options.wal.deleteBodies(txids);
   }
 
-  /** S-1: verification was too slow, so the replica discarded these timestamps. New ones follow later. */
+  /** S-1: these verifications were too slow and lost their timestamps. They get new ones on finishing. */
   dropped(refs: readonly number[]): void {
     for (const ref of refs) {
       const verification = this.verifying.get(ref);
@@ -227,7 +228,7 @@ export class Mempool {
     this.scheduleRead();
   }
 
-  /** The replica declined a transaction. Its client learns why only if this is during `passToReplica`. */
+  /** The replica declined a transaction. The client is told why only if `passToReplica` is running. */
   declined(txid: Txid, reason: string): void {
     this.intake.abandon(txid);
     this.declineReasons?.set(bytesToKey(txid), reason);
@@ -371,7 +372,7 @@ export class Mempool {
         for (const onResult of item.waiters) onResult({ status: "refused", code: result.code });
         continue;
       }
-      // S-2 (c): gossip if it was valid when timestamped, as peers need every body that enters this lane.
+      // S-2 (c): peers need every body in this lane, so gossip it unless its validity period rules that out.
       const isTimely = mayBeSighted(result.metadata.validUntil, isOverdue ? now : at, params);
       if (item.origin === "client" && isTimely) this.bundler.add(item.bytes);
       const submitResult = submitResultFor(declineReasons.get(bytesToKey(item.txid)), item.txid);
@@ -384,7 +385,7 @@ export class Mempool {
   }
 }
 
-/** S-2, S-6: the client's result. A transaction that the replica only deferred counts as "received". */
+/** S-2, S-6: the client's result. A transaction still waiting to enter the lane counts as "received". */
 function submitResultFor(reason: string | undefined, txid: Txid): SubmitResult {
   if (reason === "WINDOW") return { status: "refused", code: "OUTSIDE_WINDOW" };
   return reason === "BUSY" ? { status: "busy" } : { status: "received", txid };
@@ -428,7 +429,7 @@ class Bundler {
 }
 
 const [CONCURRENCY_MIN, CONCURRENCY_MAX] = [64, 8_192];
-/** A limit below this indicates overload: a verifier with a core to itself sustains a higher one. */
+/** A limit below this indicates overload: with a CPU core to itself, a verifier keeps the limit higher. */
 const OVERLOADED_BELOW = 256;
 
 /**

@@ -1,4 +1,7 @@
-/** The interfaces and wire formats of the mempool. */
+/**
+ * The interfaces and wire formats of the mempool. A "body" is a transaction's signed bytes, and a "bundle" is
+ * a list of bodies sent to a peer. To "read" a waiting transaction is to timestamp it and start verifying it.
+ */
 import type { Input, PeerKey } from "@touchmark/consensus";
 import { binary, list, type Txid, txidSchema } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
@@ -64,7 +67,7 @@ export interface Incoming {
   /** The peer that sent or forwarded it, if any. */
   readonly from: PeerKey | undefined;
   readonly waiters: ((result: SubmitResult) => void)[];
-  /** Set if it was queued a second time because the replica requested it. `isRead` prevents a second read. */
+  /** Set if the replica requested it, which queues it a second time. `isRead` ensures it is read once. */
   isRequested: boolean;
   isRead: boolean;
 }

@@ -5,7 +5,7 @@ export const FRAME_HEADER_BYTES = 4;
 
 export type FrameCode = "FRAME_TOO_LONG" | "FRAME_EMPTY" | "FRAME_LATE";
 
-/** `SMALL_PARTS_MAX` consecutive buffers below this size are merged into one. */
+/** Buffers below this size are small. A run of `SMALL_PARTS_MAX` small buffers is merged into one. */
 const SMALL_BYTES = 1_024;
 const SMALL_PARTS_MAX = 64;
 

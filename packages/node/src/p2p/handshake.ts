@@ -1,3 +1,9 @@
+/**
+ * N-51: the handshake by which two nodes prove their validator keys. A connection has two streams, named
+ * "consensus" and "content". The node that dialled sends a signed introduction (a "hello") on the consensus
+ * stream, and the listener responds with its own hello or a rejection. On the content stream, each side then
+ * sends a "proof": its signature over both hellos.
+ */
 import type { Connection, Stream } from "@libp2p/interface";
 import { isValidatorKey, type PeerKey, validatorKey } from "@touchmark/consensus";
 import {
@@ -91,12 +97,9 @@ export function abortConnection(connection: Connection, reason: string): void {
 }
 
 /**
- * N-51: runs the handshake. The dialler sends its hello on the consensus stream, and the listener responds
- * with its own hello or a rejection. Both then sign the two hellos on the content stream.
- *
- * Each pair of nodes keeps one connection. A node never starts a handshake while it is connected, so a newer
- * hello means that the peer has lost the connection, and the new one replaces it. If both sides start at
- * once, the connection dialled by the smaller key wins.
+ * Runs handshakes, and keeps one connection per pair of nodes. A node never starts a handshake while it is
+ * connected, so a newer hello means that the peer has lost the connection, and the new connection replaces
+ * it. If both sides start at once, the connection dialled by the node with the smaller key wins.
  */
 export class Handshaker {
   private readonly host: HandshakeHost;
@@ -210,10 +213,9 @@ export class Handshaker {
 }
 
 /**
- * N-51: the handshake messages. libp2p authenticates the node key, and a signed "hello" message binds a
- * validator key to it. The signature covers both node ids, so a hello cannot be replayed to a third node or
- * to its sender. Each side then signs both hellos (the "proof"), which an attacker with a stolen node key and
- * recorded hellos cannot do.
+ * N-51: the handshake messages. libp2p authenticates its own identity key (the node key), and the hello binds
+ * a validator key to it. The hello's signature covers both nodes' libp2p ids, so it cannot be replayed to a
+ * third node or to its sender. An attacker with a stolen node key and recorded hellos cannot sign the proof.
  */
 const PROTOCOL_VERSION = 1;
 

@@ -1,3 +1,7 @@
+/**
+ * Configures libp2p. Noise encrypts each TCP connection, and yamux splits it into streams. A stream's
+ * "window" is how many bytes the sender may send before the receiver allows more with a window update.
+ */
 import { noise } from "@chainsafe/libp2p-noise";
 import { yamux } from "@chainsafe/libp2p-yamux";
 import { generateKeyPairFromSeed } from "@libp2p/crypto/keys";
@@ -18,7 +22,7 @@ export interface Libp2pNodeOptions {
   readonly limits: TransportLimits;
 }
 
-/** Streams besides requests: two channels, identify, ping, and spares for streams that are closing. */
+/** Streams for everything but requests: consensus, content, identify, ping, and some that are closing. */
 const OTHER_STREAMS_MAX = 16;
 const UPGRADES_MAX = 64;
 /** Long enough that a node that is busy for a few seconds is not disconnected. */
@@ -71,7 +75,7 @@ export async function createNode(options: Libp2pNodeOptions): Promise<Libp2p> {
       // Fixed, so that a slow peer cannot raise the adaptive timeout for all peers.
       pingTimeout: { minTimeout: PING_TIMEOUT_MS, maxTimeout: PING_TIMEOUT_MS },
     },
-    // Responds to identify but never initiates it. Peers are identified by the handshake (N-51).
+    // Responds to libp2p's identify protocol but never starts it. Our handshake identifies peers (N-51).
     services: { identify: identify({ runOnConnectionOpen: false }), ping: ping() },
   });
 }

@@ -1,3 +1,8 @@
+/**
+ * The node's peer-to-peer network, built on libp2p. It dials the "admitted" peers, which are those passed to
+ * `admit`, and authenticates each connection with a handshake. A connection carries length-prefixed messages
+ * (frames) on two channels: `consensus`, and `content` for transactions. Each channel is one libp2p stream.
+ */
 import { randomBytes } from "node:crypto";
 import type { Connection, Libp2p, PeerId } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
@@ -58,7 +63,6 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly limits?: Partial<TransportLimits>;
 }
 
-/** The transport over libp2p. See `frame-stream.ts` for streams and `handshake.ts` for authentication. */
 export class Libp2pTransport implements Transport {
   private readonly options: Libp2pTransportOptions;
   private readonly limits: TransportLimits;
@@ -422,7 +426,7 @@ class RejectionLog {
   }
 }
 
-/** N-53: picks the newest connection of the host that has the most, so a flood evicts only itself. */
+/** N-53: picks the newest connection of the host that has the most, so a flooding host loses its own. */
 export function chooseEviction<T>(all: readonly T[], getHost: (one: T) => string): T {
   const [first, ...others] = Map.groupBy(all, getHost).values();
   const largest = others.reduce((a, b) => (b.length > a.length ? b : a), must(first, "at least one host"));

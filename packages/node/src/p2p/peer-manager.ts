@@ -1,3 +1,8 @@
+/**
+ * N-56: penalises and bans peers. An "admitted" peer is a member or a peer named in the configuration, and is
+ * scored by its key. Any other peer is scored by its host (IP address). At most f validators are banned at a
+ * time: if more appear faulty, the fault is probably in this node.
+ */
 import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import type { Log } from "../telemetry/log.ts";
@@ -37,10 +42,6 @@ export interface PeerReport {
   readonly bans: readonly Ban[];
 }
 
-/**
- * N-56: applies peer scores and bans to the set of admitted peers. At most f validators are banned at a time:
- * if more appear faulty, the fault is probably local.
- */
 export class PeerManager {
   private readonly options: PeerManagerOptions;
   private readonly scores: PeerScores;
@@ -73,7 +74,7 @@ export class PeerManager {
     this.apply();
   }
 
-  /** Penalises a peer for something that an honest node never does. */
+  /** Adds a fault to a peer's penalty score. */
   fault(from: PeerKey, fault: PeerFault): void {
     const isVoter = this.options.committee()?.indexOf(from) !== undefined;
     // A validator is rate limited (N-57) but never penalised for load, because its votes are needed.
@@ -167,7 +168,7 @@ export class PeerManager {
     return false;
   }
 
-  /** Such a host is never banned, or an attacker behind the same NAT could get a validator banned. */
+  /** Whether an admitted peer uses this host. If so it is never banned, as an attacker may share its NAT. */
   private hostsAdmittedPeer(host: string): boolean {
     const connected = this.options.transport.peers.filter(({ key }) => this.trusted.has(bytesToHex(key)));
     const addresses = [...this.admitted.flatMap((it) => it.addresses), ...connected.map((it) => it.address)];

@@ -1,8 +1,9 @@
 import type { RejectionCode } from "./transport.ts";
 
 /**
- * N-56: peer scoring. Only behaviour that an honest node never shows is penalised, however busy or far behind
- * it is. Each fault adds its weight to the score, and a peer is banned at `BAN_THRESHOLD`.
+ * N-56: peer scoring. Each fault adds its weight to the peer's score, which decays over time. A peer is
+ * banned at `BAN_THRESHOLD`. Most faults are things that an honest node never does. The exception is `FLOOD`,
+ * which a slow or busy honest node can also trigger, so its weight is low.
  */
 const WEIGHTS = {
   /** An empty frame, or one above the channel's size limit. */
@@ -17,7 +18,7 @@ const WEIGHTS = {
   CHUNK: 100,
   /** A handshake that is malformed, wrongly signed or for another chain. */
   HANDSHAKE: 10,
-  /** Exceeding a rate limit. Never applied to validators. */
+  /** Exceeding a rate or connection limit, or a handshake timeout. Never applied to a validator's key. */
   FLOOD: 5,
 } as const;
 export type PeerFault = keyof typeof WEIGHTS;
@@ -178,7 +179,7 @@ export class PeerScores {
   }
 }
 
-/** The fault that a rejected connection proves. Undefined if an honest node could have caused it. */
+/** The fault for which a rejected connection is penalised, or undefined if there is no penalty. */
 export function faultOfRejection(code: RejectionCode): PeerFault | undefined {
   switch (code) {
     case "FRAME_TOO_LONG":
@@ -192,7 +193,7 @@ export function faultOfRejection(code: RejectionCode): PeerFault | undefined {
     case "TOO_MANY_UNAUTHENTICATED":
       return "FLOOD";
     default:
-      // A different version, a key that is not admitted yet, a slow link, or simultaneous dials.
+      // A different version, a key that is not admitted yet, a slow frame, or simultaneous dials.
       return undefined;
   }
 }

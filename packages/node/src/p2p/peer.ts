@@ -1,3 +1,4 @@
+/** The state of each peer, and redialling. A peer is "admitted" if it is a member or is configured. */
 import type { Connection } from "@libp2p/interface";
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToKey, compareBytes } from "@touchmark/core";

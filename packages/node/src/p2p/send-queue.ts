@@ -1,3 +1,4 @@
+/** Queues outgoing messages (frames) on two channels: `consensus`, and `content` for transactions. */
 import { assert, packList, u32ToBytes } from "@touchmark/core";
 import { FRAME_HEADER_BYTES } from "./frames.ts";
 import type { Channel } from "./transport.ts";
@@ -92,7 +93,7 @@ export class SendQueue {
   }
 }
 
-/** Maximum bytes per write: one stream window. The rest stays in the queue, where it can still be dropped. */
+/** Maximum bytes per write to the stream. The rest stays in the queue, where it can still be dropped. */
 const CHUNK_BYTES = 256 * 1_024;
 
 /**

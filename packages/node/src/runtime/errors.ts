@@ -24,7 +24,7 @@ const SETUP_ERRORS = {
   SNAPSHOT_INVALID: "Snapshot rejected. Export a new snapshot from a node of this chain.",
   DESTINATION_EXISTS: "The destination already exists. Choose a new path.",
   DESTINATION_NOT_VISIBLE:
-    "The node wrote the destination, but this process cannot see it. The service probably has a private /tmp. Choose a directory listed in its ReadWritePaths.",
+    "The node wrote the destination, but this process cannot see it. The service probably has a private /tmp. Choose a directory listed under ReadWritePaths in the node's systemd unit.",
   BACKUP_NO_SPACE:
     "Not enough disk space for the backup. Free some space, or choose a directory on another disk.",
   BACKUP_INVALID:

@@ -1,3 +1,8 @@
+/**
+ * N-102: The node's client for a remote signer. The replica signs synchronously, so the consensus thread
+ * blocks while a worker thread talks to the signer's socket. The signer signs only one message per "slot",
+ * such as a batch number. The node sends a message only after the signer has persisted its slot to disk.
+ */
 import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { assert, type Digest, equalBytes, type Hasher, type Signer } from "@touchmark/core";
@@ -24,11 +29,6 @@ interface Waiter {
   readonly run: () => void;
 }
 
-/**
- * N-102: A `Signer` whose key is in another process. The replica signs synchronously, so the consensus thread
- * blocks while a worker thread talks to the socket. No message is sent until the signer has persisted its
- * signature.
- */
 export class RemoteSigner implements Signer {
   readonly algorithm = "ed25519";
   publicKey: Uint8Array = new Uint8Array();
@@ -126,7 +126,7 @@ export class RemoteSigner implements Signer {
    * sign a different message for the same slot, and the signer would reject it forever.
    */
   guard(wal: WalPort): WalPort {
-    // All signatures so far were for messages recovered from the WAL, so they count as logged.
+    // Signatures made so far were for messages recovered from the WAL, so the WAL already has them.
     this.loggedCount = this.signedCount;
     return {
       append: (record) => {

@@ -1,3 +1,4 @@
+/** The remote signer process. Its "signing state" records what it has signed, to prevent double-signing. */
 import { chmodSync, existsSync, rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";

@@ -1,3 +1,7 @@
+/**
+ * N-102: The remote signer's double-signing protection: a file that records what the key has signed. The key
+ * may sign only one message per "slot", such as a batch number.
+ */
 import { existsSync, readFileSync, truncateSync } from "node:fs";
 import { type FileHandle, open, rename } from "node:fs/promises";
 import { crc32 } from "node:zlib";
@@ -102,7 +106,7 @@ function numberAt(bytes: Uint8Array, at: number): number | undefined {
 const SLOTS_MAX = 16_384;
 /** The number of epochs for which the latest view change is remembered. */
 const EPOCHS_MAX = 64;
-/** The file is compacted when it has this many lines per retained slot. */
+/** The file is compacted when its line count exceeds this multiple of the number of slots to remember. */
 const LINES_PER_SLOT_MAX = 8;
 
 export type SigningRejection = "WRONG_CHAIN" | "DOUBLE_SIGN" | "STALE_VIEW" | "TOO_OLD";
@@ -127,13 +131,10 @@ function isAtOrBefore(a: readonly number[], b: readonly number[]): boolean {
 }
 
 /**
- * N-102: The signer's double-signing protection: a record of what the key has signed, stored as checksummed
- * lines.
- *
  * A node can crash between receiving a signature and writing it to its WAL, so recording takes two steps. A
  * signature is returned immediately and its slot is pending. Before the node sends the message, it asks the
- * signer to persist the slot. A slot that is still pending when the node disconnects was never sent and can
- * be signed again.
+ * signer to persist the slot. If the node disconnects while a slot is pending, the message was never sent, so
+ * the slot can be signed again.
  */
 export class SigningState {
   private readonly path: string;

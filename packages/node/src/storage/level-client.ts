@@ -17,7 +17,7 @@ export interface LevelThreadData extends LevelClientOptions {
   readonly signal: Int32Array<SharedArrayBuffer>;
 }
 
-/** Requests the next keys in [from, before), from the live database or from a pinned snapshot. */
+/** Requests the next keys in [from, before), from the current data or from the LevelDB snapshot `pinned`. */
 export interface PageRequest {
   readonly kind: "page";
   readonly from: Uint8Array;
@@ -68,7 +68,7 @@ export class BlockingLevelClient {
   private readonly signal = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   /** After a failure the stored state is unknown, so all further calls fail. */
   private failure: NodeError | undefined;
-  /** The signal's value before the pending request, if there is one. */
+  /** The worker increments `signal` with each reply. This is its value before the pending request, if any. */
   private pendingSignal: number | undefined;
 
   private constructor({ path, sync }: LevelClientOptions) {

@@ -23,8 +23,8 @@ export interface LevelStoreOptions {
   /** Caches the state entries that are read. Meant for the store that executes blocks. */
   readonly cacheEntries?: boolean;
   /**
-   * Lets `write` return before it completes. Uncached reads wait for it, and the next call reports a failure.
-   * Only for callers that start over after a failure.
+   * Lets `write` return before the data is written. A read that misses the cache waits for that write, and
+   * the next call throws if it failed. Only for callers that start over after a failure.
    */
   readonly writeBehind?: boolean;
 }

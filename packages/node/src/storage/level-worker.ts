@@ -17,7 +17,7 @@ const PAGE_ENTRIES = 4_096;
 /** Stands for a missing upper bound in comparisons. */
 const NO_END = new Uint8Array();
 
-/** Pinned snapshots by id. */
+/** The LevelDB snapshots (frozen, read-only views) that "pin" requests created, by id. */
 const pinned = new Map<number, ReturnType<Database["snapshot"]>>();
 let lastSnapshotId = 0;
 
@@ -55,7 +55,7 @@ interface Page {
   readonly next: Uint8Array | undefined;
 }
 
-/** The request that would continue the most recent iteration. */
+/** Long iterations are read in pages. This is the request for the next page of the latest iteration. */
 interface Continuation {
   readonly request: PageRequest;
   /** Prefetched from the third page on, because such an iteration usually continues to the end. */

@@ -1,4 +1,7 @@
-/** N-46: the wire format of state sync. */
+/**
+ * N-46: the wire format of state sync. A snapshot's state entries are sorted by the hash of their key and
+ * split into "chunks". A snapshot also has a "list" of the transactions of each recent height.
+ */
 import { binary, DIGEST_BYTES, Height, list, type ValueOf, variant } from "@touchmark/core";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "@touchmark/state";
 

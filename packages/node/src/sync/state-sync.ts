@@ -1,9 +1,10 @@
 /**
- * N-47: state sync. Downloads the snapshot of a final height from several peers in parallel, and imports the
- * chunks in order. The importer verifies each chunk against the certified state root.
+ * N-47: state sync. Downloads the snapshot of a final height from several peers in parallel. A snapshot
+ * consists of "chunks" of state entries, sorted by key hash, and a "list" of the transactions of each recent
+ * height. Chunks are imported in order, and each is verified against the certified state root.
  *
  * A peer that sends an invalid chunk or lacks the snapshot is not asked again. A peer that is still preparing
- * the snapshot is asked again later. Chunk boundaries from peers are only hints for prefetching.
+ * the snapshot is asked again later. Peers also say where chunks start, which is used only for prefetching.
  */
 import type { PeerKey } from "@touchmark/consensus";
 import { byteAt, bytesToKey, compareBytes, decode, encode, type Height, isRejection } from "@touchmark/core";
@@ -16,7 +17,7 @@ import {
   snapshotResponse,
 } from "./snapshot-protocol.ts";
 
-/** How many chunks (in total) or lists (per peer) to request at once. Half of a connection's limit. */
+/** Concurrent requests for chunks (in total) or lists (per peer). A connection allows twice as many. */
 const PREFETCH = 8;
 const RETRY_DELAY_MS = 500;
 /** Preparing a large snapshot takes minutes, but unresponsive peers must not stall the sync forever. */

@@ -51,7 +51,7 @@ function parseBatch(packed: Uint8Array): readonly Uint8Array[] {
   return transactions;
 }
 
-/** One byte above the limit, so that a just oversized transaction gets the mempool's TRANSACTION_TOO_LONG. */
+/** One byte above the limit, so that the mempool can reject such a transaction as TRANSACTION_TOO_LONG. */
 const SINGLE_BYTES_MAX = TRANSACTION_BYTES_MAX + 1;
 
 export const SUBMIT_ROUTES: readonly Route[] = [

@@ -11,8 +11,13 @@ import {
 } from "@touchmark/core";
 
 /**
- * N-31: the keys and values of the WAL. A key starts with its kind. A value starts with a CRC-32 over key and
- * value, because LevelDB does not verify its own checksums when it reads a table.
+ * N-31: the LevelDB keys and values of the write-ahead log (WAL). A key starts with one of four kinds:
+ * - The head says where the log starts.
+ * - A commit holds the records of one disk write. Records are numbered by position.
+ * - A chunk is a piece of a consensus checkpoint. Checkpoints share identical chunks.
+ * - A body is the signed bytes of a transaction.
+ *
+ * A value starts with a CRC-32 over key and value, because LevelDB does not verify checksums when it reads.
  */
 const [HEAD, COMMIT, CHUNK, BODY] = [1, 2, 3, 4];
 

@@ -1,3 +1,9 @@
+/**
+ * N-31: Reads and checks the whole WAL at startup. The WAL is a series of numbered disk writes ("commits"),
+ * and its "head" record says where it starts. LevelDB drops a last write that a crash left incomplete, which
+ * is safe because it was never acknowledged. But LevelDB also silently skips damage in the middle. That
+ * leaves a gap in the commits, which is reported as corruption.
+ */
 import type { Chain, WalCodec, WalRecord } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, type Digest, isRejection, toDigest } from "@touchmark/core";
 import { NodeError } from "../../runtime/errors.ts";
@@ -44,11 +50,6 @@ export interface RecoveryResult {
 
 const WRONG_CHECKSUM = "checksum mismatch";
 
-/**
- * N-31: Reads and checks the whole WAL at startup. LevelDB drops a last write that a crash left incomplete,
- * which is safe because it was never acknowledged. But LevelDB also silently skips damage in the middle. That
- * leaves a gap in the commits, which recovery reports with its position.
- */
 export class WalRecovery {
   private readonly db: Database;
   private readonly path: string;

@@ -1,3 +1,11 @@
+/**
+ * N-30: the write-ahead log (WAL). It stores consensus records, each at a numbered position, and the bodies
+ * (signed bytes) of pending transactions. One fsynced write, called a "commit", is in progress at a time.
+ * Everything appended meanwhile collects in the "open" commit, which is written next.
+ *
+ * The "head" is a stored record that says where the log starts. Truncation first makes a new head durable and
+ * then deletes the keys before it in small steps, so a crash never leaves a gap.
+ */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Chain, type WalChunk, WalCodec, type WalRecord } from "@touchmark/consensus";
 import { assert, bytesToKey, type Txid } from "@touchmark/core";
@@ -58,13 +66,6 @@ const [DELETES_WITH_DATA, DELETES_WITHOUT_DATA] = [32, 256];
 /** Data that no callback waits for is written with the next commit, or after this delay. */
 const FLUSH_DELAY_MS = 20;
 
-/**
- * N-30: the write-ahead log, with group commit. One fsynced write is in progress at a time, and everything
- * appended meanwhile forms the next.
- *
- * The head record says where the log starts. Truncation first makes a new head durable and then deletes the
- * keys before it in small steps, so a crash never leaves a gap.
- */
 export class Wal implements WalPort {
   readonly path: string;
   private readonly db: Database;
