@@ -20,7 +20,7 @@ import { Pruner, type Retention } from "./pruner.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
-/** The engine takes a random `hashSecret`, made of 32-bit words. */
+/** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
 const SECRET_WORD_RANGE = 2 ** 32;
 
 export interface ExecutorOptions extends ChainStoreOptions {
