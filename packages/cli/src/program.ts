@@ -83,7 +83,7 @@ export function createProgram(argv: readonly string[], io: Io, { err, setExit }:
   return program;
 }
 
-/** Adds a pointer to the help after every usage error. */
+/** Makes every usage error end with a hint to run --help. */
 function addUsageHints(command: Command): void {
   command.helpCommand(false).showHelpAfterError(`Run \`${commandPath(command)} --help\` for usage.`);
   for (const it of command.commands) addUsageHints(it);
@@ -118,7 +118,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** A missing subcommand gets the parent command's help as its advice. */
+/** Converts an error from the commander library. If a subcommand is missing, the advice is the help text. */
 function fromCommanderError({ code, message }: CommanderError, commanderOutput: string): CliError {
   const lines = commanderOutput.trimEnd().split("\n");
   if (code === "commander.help") return usageError("missing subcommand", commanderOutput.trimEnd());

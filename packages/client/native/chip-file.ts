@@ -15,8 +15,9 @@ import { nativeSigner } from "@touchmark/core/native";
 import { createJsonFile, errnoOf, isRecord, KeyFileError, syncParentDirectory } from "./files.ts";
 
 /**
- * N-89: a software chip stored in a file, for tests, demos and reader development. It signs like a real chip,
- * with a counter and a tamper flag, but copying the file clones it.
+ * N-89: a software chip stored in a file, for tests, demos and developing chip readers. It signs like a
+ * seal's real chip, with a response counter and a tamper flag. Unlike a real chip, it can be cloned by
+ * copying the file.
  */
 interface ChipRecord {
   readonly touchmarkChip: typeof VERSION;
@@ -146,8 +147,8 @@ export class ChipFile {
   }
 
   /**
-   * Signs a challenge. The counter is made durable before the response is returned, so no value is ever
-   * reused.
+   * Signs a challenge. The new counter value is written to disk before the response is returned, so it is
+   * never reused.
    */
   async respond(chainId: string, digest: Uint8Array): Promise<ChipResponse> {
     const signer = nativeSigner(this.secret);
@@ -159,8 +160,8 @@ export class ChipFile {
   }
 
   /**
-   * Re-reads and updates the file under a lock. Two processes that read the same counter would both report
-   * the next value, which the ledger treats as a clone.
+   * Re-reads and updates the file under a lock. Without the lock, two processes could report the same counter
+   * value, which the ledger treats as evidence of a cloned chip.
    */
   private async update(transform: (record: ChipRecord) => ChipRecord): Promise<ChipRecord> {
     const next = `${this.path}.next`;

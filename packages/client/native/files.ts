@@ -11,7 +11,7 @@ const MESSAGES = {
   KEY_FILE_IO: ["cannot access key file", "Check its permissions and the free disk space."],
   KEY_PASSPHRASE: ["cannot decrypt key file", "The passphrase is wrong, or the file was modified."],
   CHIP_FILE_EXISTS: ["chip file already exists", "Choose another name."],
-  CHIP_FILE_BUSY: ["chip file is locked", "If no other process is using it, delete its .next file."],
+  CHIP_FILE_BUSY: ["chip file is locked", "If the chip is not in use, delete its .next lock file."],
   CHIP_FILE_FORMAT: ["invalid or corrupt chip file", "Check the path, or create a new chip."],
   CHIP_FILE_IO: ["cannot access chip file", "Check the path and its permissions."],
 } as const;
@@ -45,7 +45,7 @@ export function errnoOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 
-/** Creates the file exclusively, which acts as a lock, and only then computes and writes its contents. */
+/** Creates the file before computing its contents. Fails if it exists, so it also works as a lock. */
 export async function createJsonFile<T>(path: string, produce: () => T | Promise<T>): Promise<T> {
   const handle = await open(path, "wx", OWNER_ONLY);
   try {

@@ -127,11 +127,11 @@ export const statusResponse = tuple({
   key: publicKey,
   isValidator: boolean,
   epoch: Epoch.schema,
-  /** Latest height with a certified state. */
+  /** The latest height that has a finality certificate. */
   finalHeight: Height.schema,
-  /** The consensus time up to which blocks through `finalHeight` have ordered transactions. */
+  /** The horizon of the block at `finalHeight`: the time up to which transactions are ordered. */
   horizon: optional(Nanos.schema),
-  /** N-49: The node has no blocks up to this consensus time. Absent if it has all blocks. */
+  /** N-49: The node lacks the blocks up to this consensus time. Absent if it has every block. */
   prunedUntil: optional(Nanos.schema),
   /** N-115: Lowest height available to historical queries. Absent if the node keeps only the latest state. */
   earliestStateHeight: optional(Height.schema),

@@ -7,9 +7,9 @@ const MESSAGES = {
   RESPONSE_MALFORMED: ["unexpected response", "Check that the URL is a Touchmark node of this version."],
   RESPONSE_TOO_LARGE: ["the response is too large", "Request a smaller page, or use another node."],
   ADDRESS_INVALID: ["invalid node URL", "Use a URL without a path, such as http://127.0.0.1:7702."],
-  OPERATION_INVALID: ["invalid operation", "Check its fields against docs/reference/operations.md."],
+  OPERATION_INVALID: ["invalid operation", "Check the fields against docs/reference/operations.md."],
   TRANSACTION_INVALID: ["invalid transaction", "Check that the stored bytes are complete."],
-  OUTCOME_PENDING: ["the transaction's outcome is not known yet", "Look it up, or resend the same bytes."],
+  OUTCOME_PENDING: ["the transaction's outcome is not known yet", "Look up the transaction by id."],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
@@ -78,7 +78,7 @@ function isText(value: unknown): value is string {
   return bytes >= 0 && bytes <= TEXT_BYTES_MAX;
 }
 
-/** Returns undefined if the JSON is not valid problem details. Unknown members are ignored. */
+/** Parses an RFC 9457 error body, ignoring unknown fields. Returns undefined if it is invalid. */
 export function parseProblemDetails(json: unknown, status: number): ProblemDetails | undefined {
   if (typeof json !== "object" || json === null || status < STATUS_MIN || status > STATUS_MAX)
     return undefined;

@@ -16,14 +16,14 @@ export interface FeedOptions {
   readonly from?: string;
   readonly signal?: AbortSignal;
   readonly retryTimer?: RetryTimer;
-  /** Reconnect after this long without data. Nodes send heartbeats. */
+  /** Reconnect after this long without data. An idle node still sends keep-alive messages. */
   readonly idleTimeoutMs?: number;
   /** Called whenever a connection ends. The feed then reconnects. */
   readonly onDisconnect?: (cause: unknown) => void;
 }
 
 const IDLE_TIMEOUT_MS = 45_000;
-/** Give up after this many connections in a row that end in a gap without delivering an event. */
+/** Give up if this many consecutive connections skip an event before delivering any new one. */
 const GAPS_MAX = 5;
 
 interface CursorPosition {
@@ -95,7 +95,7 @@ class FeedTracker {
     if (position === undefined) throw new SseError("event id is not a cursor");
     const previous = this.position;
     if (previous !== undefined && !isAfter(position, previous)) return;
-    // It may only move to the start of a later block. Anything else would skip events.
+    // The cursor may only move to the start of a later block. Any other move would skip events.
     if (previous !== undefined && (position.height === previous.height || position.index !== 0))
       throw this.gap(cursor);
     this.advance(position, cursor);

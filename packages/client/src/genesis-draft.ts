@@ -96,7 +96,10 @@ export interface DraftSignature {
   readonly state: "signed" | "missing" | "WRONG";
 }
 
-/** A participant's currency duties. Its signature does not cover them, but the chain id does. */
+/**
+ * The currencies that a participant is responsible for. Its signature does not cover these, so it must check
+ * them in the finished genesis, whose hash determines the chain id.
+ */
 export interface CurrencyDuties {
   /** Currencies that the participant issues, and currencies whose reserves it attests. */
   readonly issues?: readonly string[];
@@ -127,8 +130,8 @@ export class GenesisDraft {
   }
 
   /**
-   * Starts a draft that contains the community fund. The fund's key signs its entry and is then discarded,
-   * because the fund never signs transactions (I-13).
+   * Starts a draft that contains the community fund, an account that receives a share of each order. The
+   * fund's key signs its entry and is then discarded, because the fund never signs transactions (I-13).
    */
   static create({ name, time, parameters, currencies: currencyList }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
@@ -218,7 +221,7 @@ export class GenesisDraft {
     return isRejection<GenesisCode>(state) ? state : state.chainId;
   }
 
-  /** The required signatures, in the order of the genesis proofs (L-20). */
+  /** The required signatures, in the order in which the genesis file lists them under `proofs` (L-20). */
   private requiredSignatures(): readonly RequiredSignature[] {
     const { name, participants, validators } = this.body;
     const entries = participants.map((value) => {

@@ -175,7 +175,7 @@ export class Api {
     return result;
   }
 
-  /** N-48: returns one page of entities. With a status filter, a short page is not necessarily the last. */
+  /** N-48: returns one page of entities. With a status filter, more pages may follow a short one. */
   list<K, V>(
     entity: ListedEntity<K, V>,
     { signal, ...query }: CallOptions & ListingOptions = {},

@@ -1,3 +1,4 @@
+/** N-92: describes operations and parses them from strings. A *shape* is a field's schema as data. */
 import {
   closestMatch,
   fromJson,
@@ -73,8 +74,6 @@ function sampleFields(fields: Readonly<Record<string, Shape>>): Readonly<Record<
 function isScalar(shape: Shape): boolean {
   return !["list", "optional", "tuple", "variant"].includes(shape.kind);
 }
-
-// N-92: describes operations and parses them from command-line strings, using their schemas.
 
 export interface OperationField {
   readonly name: string;

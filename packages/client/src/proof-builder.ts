@@ -1,6 +1,7 @@
 /**
- * N-98: builds the proofs of key possession and the commitments that operations carry. Each is bound to a
- * chain and an account, so it cannot be replayed by another party.
+ * N-98: builds the proofs of possession and the commitments that operations carry. A commitment is a salted
+ * hash of data that is revealed later. Both include the chain id and the account, so no other party can reuse
+ * them.
  */
 import { type Digest, type Id, portableHasher, type Signer } from "@touchmark/core";
 import { bidCommitment, claimDigest, firstKeyBinding, possessionDigest } from "@touchmark/state";

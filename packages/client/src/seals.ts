@@ -26,7 +26,7 @@ function chainOf(chainId: string) {
   return { chainId, hasher: portableHasher };
 }
 
-/** SE-1: builds `seal.provision`. Only the given issuer can submit it. */
+/** SE-1: builds `seal.provision`, which registers a chip as a seal. Only `issuer` can submit it. */
 export async function provisionSeal(
   chainId: string,
   chip: SealChip,
@@ -44,7 +44,7 @@ export interface SealPlacement {
   readonly slot: string;
 }
 
-/** SE-3: builds `seal.bind`, in which the chip signs the unit and slot that it is attached to. */
+/** SE-3: builds `seal.bind`. The chip signs the unit's id and its own position on the unit (`slot`). */
 export async function bindSeal(
   chainId: string,
   chip: SealChip,

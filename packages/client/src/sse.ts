@@ -48,7 +48,7 @@ export class SseParser {
   private parseLine(line: string): readonly SseEvent[] {
     if (line === "") return this.finishEvent();
     const colon = line.indexOf(":");
-    // A comment, used as a heartbeat.
+    // A comment line, which servers send to keep the connection alive.
     if (colon === 0) return [];
     const name = colon < 0 ? line : line.slice(0, colon);
     const value = colon < 0 ? "" : line.slice(line[colon + 1] === " " ? colon + 2 : colon + 1);

@@ -2,8 +2,8 @@
  * N-83: submits a transaction until its outcome is known. After a timeout, an invalid response or an overload
  * error, the same signed bytes are sent to the next node, so a retry can never execute twice.
  *
- * One node's rejection is not final if another node may already have accepted the bytes. In that case the
- * submitter polls until the transaction is in a block, or until consensus time has passed its validity.
+ * One node's rejection does not decide the outcome if another node may already have accepted the bytes. The
+ * submitter then polls until the transaction is in a block or has expired.
  */
 import { defaultParams } from "@touchmark/consensus";
 import { bytesToHex, isRejection, must, type Txid } from "@touchmark/core";
@@ -27,12 +27,12 @@ export type Outcome =
 
 export interface SubmitOptions {
   readonly wait?: Wait;
-  /** How many nodes to send to at once. Reaching more validators directly can give an earlier position. */
+  /** How many nodes to send to at once. With more nodes, the transaction may be ordered earlier. */
   readonly spread?: number;
   readonly signal?: AbortSignal;
   /**
-   * Set if the bytes may have been sent before, for example by a process that crashed. A rejection is then
-   * not final.
+   * Set if the bytes may have been sent before, for example by a process that crashed. A rejection then does
+   * not prove that the transaction failed.
    */
   readonly isResend?: boolean;
   /** After this long, throw OUTCOME_PENDING with the txid. */
@@ -109,7 +109,7 @@ export class Submitter {
     return Array.from({ length: width }, (_, i) => must(this.apis[(from + i) % this.apis.length], "node"));
   }
 
-  /** Sends to all given nodes in parallel. The first sufficient result cancels the other requests. */
+  /** Sends to all given nodes in parallel, and stops once one reports the awaited status. */
   private async sendToAll(submission: Submission, apis: readonly Api[]): Promise<readonly AttemptResult[]> {
     const finished = new AbortController();
     const signal = AbortSignal.any([submission.signal, finished.signal]);
@@ -178,8 +178,8 @@ async function sendTo(api: Api, { transaction, wait, signal }: Submission): Prom
 }
 
 /**
- * Looks up a transaction. The horizon is read first: if it has passed `validUntil` and the transaction is
- * still unknown, it can never execute.
+ * Looks up a transaction. The node's horizon is read first. If the horizon is past `validUntil` and the node
+ * then does not find the transaction, the transaction has expired.
  */
 async function lookUp(
   api: Api,
@@ -192,7 +192,7 @@ async function lookUp(
     return { kind: status, txid, code: failure?.code, title: failure?.title };
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== "TRANSACTION_NOT_FOUND") throw error;
-    // N-49: "not found" proves nothing if the node has pruned blocks from the validity period.
+    // N-49: "not found" proves nothing if the node pruned blocks that could hold the transaction.
     const isCovered = prunedUntil === undefined || prunedUntil <= validUntil - VALIDITY_MAX;
     const isExpired = horizon !== undefined && horizon > validUntil && isCovered;
     return isExpired ? { kind: "expired", txid, code: undefined, title: undefined } : undefined;

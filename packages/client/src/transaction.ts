@@ -79,7 +79,8 @@ function systemTime(): Nanos {
 
 /**
  * N-82, L-4: the ledger refuses a second transaction with the same sender and `at` (creation time), so `at`
- * strictly increases within a process. Across processes, the random digits make a collision unlikely.
+ * strictly increases within a process. Two processes rarely pick the same `at`, because its last six digits
+ * are random.
  */
 function nextAt(now: Nanos): Nanos {
   lastAt = now > lastAt ? now : lastAt + 1n;

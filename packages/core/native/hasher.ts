@@ -12,8 +12,9 @@ import {
 import { sodium } from "./sodium.ts";
 
 /**
- * Hashes one Merkle tree level, producing one SHA-256 digest per 64-byte pair. Uses hashtree (SIMD) where it
- * has a build for the platform. The OpenSSL fallback gives the same digests about 20 times more slowly.
+ * Hashes one Merkle tree level, producing one SHA-256 digest per 64-byte pair. Uses the hashtree library
+ * (SIMD) if it is available for the platform. The OpenSSL fallback gives the same digests about 20 times more
+ * slowly.
  */
 export type PairHash = Hasher["sha256Pairs"];
 
@@ -43,7 +44,7 @@ function hashtreePairs({ hashInto }: Hashtree): PairHash {
 /** Numbers of pairs to test, chosen around the SIMD vector widths. */
 const SELF_TEST_SIZES = [1, 2, 3, 4, 7, 8, 9, 16, 31, 33, 65] as const;
 
-/** W-29: an implementation that disagrees with the portable one must never compute a state root. */
+/** W-29: checks the native code against the pure TypeScript hasher before it computes any state root. */
 function assertPairs(hashPairs: PairHash): void {
   for (const pairs of SELF_TEST_SIZES) {
     const level = Uint8Array.from({ length: pairs * PAIR_BYTES }, (_, at) => (at * 29 + pairs) & 0xff);

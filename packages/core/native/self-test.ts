@@ -65,7 +65,7 @@ const ED25519_VALID = item(
   "cb3d6b15f1786add8457b0881128348d6f874d72b758a883a87da583702e9b87" +
     "c4a8b7327b8d509478acc24a7028c0c07835b6abb89857325a6f8ca05897160b",
 );
-/** R has a small-order component. Verifiers that multiply by the cofactor accept this; W-22 does not. */
+/** Libraries that multiply by the curve's cofactor accept this signature. W-22 requires rejecting it. */
 const ED25519_COFACTOR_ONLY = item(
   "ed25519",
   ED25519_KEY,

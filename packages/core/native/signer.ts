@@ -52,7 +52,8 @@ function p256PublicKey(scalar: Uint8Array): Uint8Array {
 }
 
 /**
- * W-28: OpenSSL uses a random nonce, so two signatures of one message differ. W-24: s is normalised to low.
+ * W-28: OpenSSL uses a random nonce, so two signatures of one message differ. W-24: of the two equivalent
+ * signatures (r, s) and (r, n - s), the signer returns the lower.
  */
 function p256Signer(secret: SecretKey): Signer {
   const key = p256PrivateKey(secret.bytes);

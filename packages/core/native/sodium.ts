@@ -2,8 +2,8 @@ import native from "sodium-native";
 
 /**
  * The subset of libsodium that we use. It accepts any Uint8Array, although the published types require
- * Buffer. Results are `unknown` to force a comparison with `true`: Node 20 returns `undefined` for shared
- * memory.
+ * Buffer. Boolean results are typed `unknown`, so callers must compare them with `true`. On Node 20, these
+ * functions return `undefined` if an input is in shared memory.
  */
 export interface Sodium {
   crypto_core_ed25519_is_valid_point(point: Uint8Array): unknown;

@@ -11,9 +11,9 @@ import {
 import { sodium } from "./sodium.ts";
 
 /**
- * Size of the FIFO cache of parsed public keys. Parsing dominates verification in node:crypto. But long-lived
- * key objects fragment OpenSSL's heap, and most seal chips' keys are seen only once, so a key is cached only
- * on its second use (ADR 21).
+ * Size of the FIFO cache of parsed public keys. In node:crypto, parsing a key takes longer than verifying
+ * with it. A key is cached only on its second use, because cached keys fragment OpenSSL's heap and most
+ * seals' keys are used only once (ADR 21).
  */
 export const PARSED_KEYS_MAX = 1_024;
 
@@ -56,7 +56,7 @@ export class ParsedKeys {
   }
 }
 
-/** W-22: libsodium uses the cofactorless equation. W-29: only `true` means valid. */
+/** libsodium implements exactly the equation in W-22. W-29: only `true` means valid. */
 const sodiumEd25519: SignatureEquation = (publicKey, message, signature) =>
   sodium.crypto_sign_verify_detached(signature, message, publicKey) === true;
 

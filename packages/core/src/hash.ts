@@ -5,8 +5,9 @@ import { concatBytes, u64ToBytes, utf8Length, utf8ToBytes } from "./util/bytes.t
 import { assert } from "./util/errors.ts";
 
 /**
- * SHA-256 with domain separation by type, chain and epoch. The hash function is injected: nodes use the
- * native `Hasher`, browsers the portable one.
+ * SHA-256 with domain separation: each input is prefixed with a *domain* (a type name, chain id and epoch),
+ * so that a digest is valid for only one purpose. Nodes pass in the native `Hasher`, and browsers the
+ * portable (pure TypeScript) one.
  */
 export const DIGEST_BYTES = 32;
 
@@ -54,7 +55,7 @@ export const portableHasher: Hasher = {
   },
 };
 
-/** W-9: every domain tag starts with the project name and the wire format version. */
+/** W-9: a domain's *tag* is this prefix (project name and format version) plus its type name. */
 export const DOMAIN_PREFIX = "touchmark/v1/";
 
 export interface Domain {

@@ -34,7 +34,7 @@ export function idSchema<Kind extends IdKind>(kind: Kind): Schema<Id<Kind>> {
   return shaped(refine(binary(ID_BYTES), isId<Kind>), { kind: "id", of: kind, bytes: ID_BYTES });
 }
 
-/** W-10: differs from every digest tag (W-9), because those have a slash after the version. */
+/** W-10: starts the hash input of an id. Digests start with "touchmark/v1/" instead (W-9). */
 const ID_TAG = lengthPrefixed("touchmark/v1-id");
 
 /**

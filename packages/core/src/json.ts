@@ -5,8 +5,8 @@ import { isRejection, type Rejection, type Result, reject } from "./util/errors.
 
 /**
  * W-12: the JSON form of values, which is never signed or hashed. Integers are numbers, u64 values are
- * decimal strings, bytes are hex, ids are bech32m (W-11) and choices are names. Absent values are omitted and
- * variants have a `kind` field.
+ * decimal strings, bytes are hex, ids are bech32m (W-11) and enum values ("choices") are names. Absent values
+ * are omitted, and tagged unions ("variants") have a `kind` field.
  */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 

@@ -94,7 +94,7 @@ export function addNanos(a: Nanos, b: Nanos): Nanos {
   return toNanos(sum > U64_MAX ? U64_MAX : sum);
 }
 
-/** `a - b`, saturating at 0, so that horizons near the genesis time do not underflow. */
+/** `a - b`, or 0 if `b` is larger, because `Nanos` cannot be negative. */
 export function subtractNanos(a: Nanos, b: Nanos): Nanos {
   return toNanos(a > b ? a - b : 0n);
 }

@@ -6,13 +6,15 @@ import { parseId, requiredOption, withExample } from "../common/flags.ts";
 import type { SessionOf } from "../common/session.ts";
 import { resolveActor, type SubmitFlags, signAndSubmit, withTransactionFlags } from "./operations.ts";
 
-/** N-97: commands that manage software chips and submit their responses. */
+/** N-97: commands for software chips, which are files that simulate the secure chip in a seal. */
 
 function addFileCommands(chip: Command, sessionOf: SessionOf): void {
   withExample(chip.command("new <file>"), "chip new chip.json")
     .description("Create a software chip in a file (for tests and demos only)")
     .addOption(
-      new Option("--profile <profile>", "Chip profile").choices(["counter", "challenge"]).default("counter"),
+      new Option("--profile <profile>", "Chip type (a counter chip also counts its responses)")
+        .choices(["counter", "challenge"])
+        .default("counter"),
     )
     .addOption(
       new Option("--algorithm <name>", "Signature algorithm").choices(["p256", "ed25519"]).default("p256"),

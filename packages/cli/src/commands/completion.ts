@@ -5,7 +5,7 @@ import type { SessionOf } from "../common/session.ts";
 /** The words that can follow a command path such as `pay transfer`. */
 interface Candidates {
   readonly words: readonly string[];
-  /** The choices of each flag that has them. */
+  /** The allowed values of each flag that accepts only a fixed set. */
   readonly values: ReadonlyMap<string, readonly string[]>;
 }
 

@@ -28,7 +28,7 @@ export function addDevnetCommand(program: Command, sessionOf: SessionOf): void {
     .description("Run a local test network until interrupted")
     .option("--validators <count>", "Number of validators (default: 4)")
     .option("--port-base <port>", "First port of the range that the nodes use (default: 7700)")
-    .option("--demo [name]", "Run both demos, or with `--demo payments` only the first")
+    .option("--demo [name]", "Run all demos, or only the one named (payments)")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);

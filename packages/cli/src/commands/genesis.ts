@@ -33,7 +33,7 @@ function writeDraft(file: string, draft: GenesisDraft): void {
   writeDurably(file, `${JSON.stringify(draft.json, undefined, 2)}\n`);
 }
 
-/** A key's name, if it is in the local key store and can sign. */
+/** The name of a key in the local key store, or undefined if only the public key is known. */
 type KeyName = string | undefined;
 
 /** Resolves a local key name or a public key in hex. */
@@ -167,7 +167,7 @@ async function signAndSave(session: Session, file: string, draft: GenesisDraft, 
   let signed = 0;
   for (const name of names) signed += draft.sign(signerOf(await session.keys.read(name)));
   if (signed === 0 && names.length > 0) {
-    const advice = "Add one with `touchmark genesis add-participant`.";
+    const advice = "Add an entry with `touchmark genesis add-participant`.";
     throw new CliError(
       "ENTRY_MISSING",
       EXIT.notFound,
@@ -192,7 +192,8 @@ const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
   GENESIS_KEY: "a public key is invalid",
   GENESIS_PROOF: "signatures are missing or invalid",
   GENESIS_UNKNOWN_KEY: "an entry refers to a key that is not a participant's",
-  GENESIS_ROLE: "each issuer and attestor needs that role, and they must be different legal entities",
+  GENESIS_ROLE:
+    "an issuer or attestor lacks the matching role, or a currency's issuer and attestor are the same legal entity",
   GENESIS_SHARED_OPERATOR: "a legal entity has more than one validator",
   GENESIS_PARAMETER: "the parameters are inconsistent",
 };

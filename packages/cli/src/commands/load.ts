@@ -79,7 +79,7 @@ function parseLimits({ p50, p99, failed }: LoadOptions): Limits {
 
 /** Default requests in flight per node: enough to keep a small network busy without overloading it. */
 const CONCURRENCY = 50;
-/** The same default with --rate: close to a node's limit on concurrent requests from one address (N-73). */
+/** The default with --rate. It is close to a node's limit on concurrent requests per address (N-73). */
 const CONCURRENCY_AT_RATE = 500;
 const CONCURRENCY_MAX = 10_000;
 

@@ -45,10 +45,10 @@ export function addNodeCommands(program: Command, sessionOf: SessionOf, setExit:
     forward(program, name, sessionOf, setExit).description(description);
 }
 
-/** N-45: adds `audit order` next to the ledger's audit operations. */
+/** N-45: adds `audit order`. Unlike the other `audit` commands, it is not a ledger operation. */
 export function addAuditCommand(program: Command, sessionOf: SessionOf, setExit: SetExit): void {
   const command = forward(subcommand(program, "audit"), "order", sessionOf, setExit);
-  command.description("Recompute the block order from a stopped node's archived lanes");
+  command.description("Recompute the order of transactions from a stopped node's archived lanes");
 }
 
 /** Runs the node binary in the foreground and returns its exit code. */

@@ -97,7 +97,7 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
     .command("list")
     .summary(`List ${path}`)
     .description(`List ${path}, one page at a time`)
-    .option("--after <next>", "Continue from the cursor printed with the previous page")
+    .option("--after <next>", "Start at the next page, using the value printed with the previous page")
     .option("--limit <count>", "Page size", "50");
   if (hasFilters)
     command

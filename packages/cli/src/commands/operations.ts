@@ -54,7 +54,7 @@ export function withSubmitFlags(command: Command): Command {
         .default("final"),
     )
     .option("--spread <nodes>", "Number of nodes to send to at once", "1")
-    .option("--once <key>", "Idempotency key: repeating the command with it has no further effect");
+    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice");
 }
 
 /** The flags of a command that signs and submits an operation. */
@@ -103,12 +103,12 @@ function printOutcome({ out }: Session, outcome: Outcome): void {
     throw new CliError(code, EXIT.refused, "the ledger refused the transaction", advice);
   }
   if (outcome.kind === "expired") {
-    const advice = "It will never execute, so it is safe to run the command again.";
+    const advice = "The transaction will never execute, so it is safe to run the command again.";
     throw new CliError("EXPIRED", EXIT.refused, "the transaction expired before it was ordered", advice);
   }
 }
 
-/** Signs an operation and submits or prints it. `fingerprint` identifies the request for --once (N-124). */
+/** Signs and submits an operation, or prints it. `fingerprint` detects a reused --once key (N-124). */
 export async function signAndSubmit(
   session: Session,
   op: Op,

@@ -166,7 +166,7 @@ export function addAccountCommands(program: Command, sessionOf: SessionOf): void
 
   const reputation = subcommand(program, "participant")
     .command("reputation <account>")
-    .description("Show a participant's reputation, counted in distinct legal entities")
+    .description("Show a participant's reputation, as counts of distinct trading partners")
     .option(...AS_OF)
     .action(async (text: string, { height }: AsOf, command: Command) => {
       const session = sessionOf(command);

@@ -62,10 +62,10 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
       if (isRejection(transaction)) {
         throw usageError(
           `invalid transaction in ${file}: ${transaction}`,
-          "Create one with `touchmark tx sign`.",
+          "Create a signed transaction with `touchmark tx sign`.",
         );
       }
-      // The file may have been sent before, so one node's rejection is not final.
+      // Another node may have accepted this transaction earlier, so a rejection is inconclusive.
       await send(session, transaction, options, true);
     });
 

@@ -36,14 +36,14 @@ export function addValidatorCommands(program: Command, sessionOf: SessionOf): vo
     withTransactionFlags(validator.command("replace <key-file>")),
     "validator replace node/config/validator_key.json --as operator",
   )
-    .description("Rotate your validator to the key of a new or recovered node")
+    .description("Replace your validator's key with the key of a new or recovered node")
     .action(async (file: string, options: SubmitFlags, command: Command) => {
       const session = sessionOf(command);
       const { by, key: newKey, proof } = await proveValidatorKey(session, file, options);
       const { items } = await session.api.validators();
       const current = items.find((it) => it.isInSet && bytesToHex(it.record.participant) === bytesToHex(by));
       if (current === undefined) {
-        const advice = "Run `touchmark validators` to list them, or choose another key with --as.";
+        const advice = "Run `touchmark validators` to see the operators, or use another --as key.";
         throw new CliError("NO_VALIDATOR", EXIT.notFound, `${idToText("acct", by)} has no validator`, advice);
       }
       await signAndSubmit(session, op("validator.rotate", { key: current.key, newKey, proof }), options);

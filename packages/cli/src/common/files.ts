@@ -73,7 +73,7 @@ export function writeDurably(path: string, text: string): void {
 /** N-124: stores signed transactions by idempotency key, in the `sent` directory of the home. */
 export class FileOutbox implements Outbox {
   private readonly directory: string;
-  /** Identifies the request, to detect a key that is reused for a different one. */
+  /** The command's arguments, to detect an idempotency key reused for a different command. */
   private readonly fingerprint: string;
 
   constructor(home: string, fingerprint: string) {
@@ -87,9 +87,9 @@ export class FileOutbox implements Outbox {
     const { fingerprint, transaction } = objectOf(JSON.parse(readFileSync(path, "utf8")));
     const bytes = typeof transaction === "string" ? hexToBytes(transaction) : undefined;
     if (bytes === undefined)
-      throw usageError(`${path} is corrupt`, "Check whether the transaction executed, then delete it.");
+      throw usageError(`${path} is corrupt`, "Check if the transaction executed, then delete the file.");
     if (fingerprint !== this.fingerprint)
-      throw usageError(`--once ${key} was used for a different request`, "Choose a new key.");
+      throw usageError(`--once ${key} was used for a different request`, "Use a new --once value.");
     return Promise.resolve(bytes);
   }
 

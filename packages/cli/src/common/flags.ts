@@ -24,8 +24,8 @@ export function requiredOption(flags: string, description: string): Option {
 }
 
 /**
- * Checks required flags after parsing. Commander's own check runs first and would report a mistyped flag as
- * missing, without a suggestion.
+ * Checks required flags after parsing. The built-in check of the commander library runs too early: it would
+ * report a mistyped flag as missing instead of suggesting the right spelling.
  */
 export function checkRequiredOptions(program: Command): void {
   program.hook("preAction", (_, command) => {

@@ -17,7 +17,7 @@ export interface Io {
   readInput(): Promise<Uint8Array>;
   /** Prompts without echo. Resolves to undefined if there is no terminal. */
   promptHidden(question: string): Promise<string | undefined>;
-  /** The path of the node binary, which is spawned and never imported. */
+  /** The path of the `touchmark-node` script. The CLI runs it as a child process and never imports it. */
   readonly nodeBinary: string;
   /** Aborted on SIGINT or SIGTERM, with the signal's name as the reason. */
   readonly interrupted: AbortSignal;
@@ -58,8 +58,9 @@ export function promptHidden(
 const CLI_VARIABLES: readonly string[] = ["TOUCHMARK_NODE", "TOUCHMARK_NETWORK"];
 
 /**
- * Picks the signal that stops a child node: the opposite of the one that the CLI received. The child may have
- * received that one too, and a repeat of the same signal would kill it without a clean shutdown.
+ * Picks the signal that stops a child node: SIGINT if the CLI received SIGTERM, and SIGTERM otherwise. The
+ * child may have received the CLI's signal too, and the same signal twice would kill it without a clean
+ * shutdown.
  */
 export function stopSignal({ interrupted }: Pick<Io, "interrupted">): "SIGINT" | "SIGTERM" {
   return interrupted.reason === "SIGTERM" ? "SIGINT" : "SIGTERM";

@@ -45,7 +45,7 @@ export class Networks {
     }
     const suggestion = closestMatch(name, Object.keys(saved));
     const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
-    throw usageError(`unknown network ${name}${hint}`, "Run `touchmark network list` to see them.");
+    throw usageError(`unknown network ${name}${hint}`, "See `touchmark network list`.");
   }
 
   put(name: string, { nodes, genesis }: Network): void {

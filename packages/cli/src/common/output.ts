@@ -33,7 +33,7 @@ function formatValue(value: unknown): string {
   return text.replaceAll(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, "\ufffd");
 }
 
-/** Unix times in nanoseconds, from 2001 to 2128. No other field in a record is a 19-digit string. */
+/** Matches Unix times in nanoseconds, from 2001 to 2128. Only times appear in records as 19-digit strings. */
 const TIME = /^[1-4]\d{18}$/;
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 

@@ -116,7 +116,10 @@ export class Session {
     throw usageError(`several keys are available: ${names.join(", ")}`, "Choose one with --as NAME.");
   }
 
-  /** N-125: prefers the saved genesis, so that a node cannot obtain signatures for another chain. */
+  /**
+   * N-125: takes the chain id from the saved genesis if there is one. A malicious node could otherwise report
+   * another chain's id, and so obtain a transaction signed for that chain.
+   */
   async chainId(): Promise<string> {
     const known = this.network?.genesis === undefined ? undefined : trustGenesis(this.network.genesis);
     return known?.chainId ?? (await this.api.status()).chainId;

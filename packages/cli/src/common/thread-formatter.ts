@@ -37,7 +37,7 @@ function treeLines({ text, branches = [] }: Branch): readonly string[] {
 
 /** Matches an id, to abbreviate it. JSON output has the full ids. */
 const LONG_ID = /^([a-z]{3,4}1[a-z0-9]{4})[a-z0-9]{24,}([a-z0-9]{4})$/;
-/** Deeper than any valid assembly (U-4). */
+/** Limits recursion into a unit's parts. The ledger never allows parts to be nested this deeply. */
 const DEPTH_MAX = 16;
 
 interface ThreadTree extends Branch {

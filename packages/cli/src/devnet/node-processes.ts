@@ -6,7 +6,7 @@ import { CliError, EXIT } from "../common/errors.ts";
 import { type Io, stopSignal } from "../common/io.ts";
 import { apiUrl, type Devnet, devnetEnv, nodeHome } from "./devnet-home.ts";
 
-/** Generous, because startup is slow on a busy host. A crash is reported immediately. */
+/** Long, because startup is slow on a busy host. A crash is reported without waiting for this timeout. */
 const STARTUP_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 100;
 const STOP_TIMEOUT_MS = 60_000;

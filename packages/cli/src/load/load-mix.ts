@@ -1,3 +1,7 @@
+/**
+ * The requests of a load test. An *action* is a kind of request, and the *mix* says how often each is sent.
+ * The *preflight* is a trial of every action before the test.
+ */
 import {
   Amount,
   type Api,
@@ -17,7 +21,7 @@ const ACTIONS = ["pay", "hold", "read"] as const;
 type Action = (typeof ACTIONS)[number];
 
 const WEIGHT_MAX = 1_000;
-/** How long a `pay.hold` lasts. It outlasts the transaction's validity, so a late one is not refused. */
+/** How long a `pay.hold` lasts. It is long enough that the hold cannot end before it is executed. */
 const HOLD_NANOS = 60_000_000_000n;
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 const ONE = Amount.of(1);
@@ -25,7 +29,8 @@ const ONE = Amount.of(1);
 const PREFLIGHT_CONCURRENCY = 64;
 
 /**
- * Steps through keys and nodes. They are irrational so that they never align with the repeating action mix.
+ * Request number `seq` picks its key and node by the fractional part of `seq * step`. The steps are
+ * irrational, so that no key or node always gets the same action.
  */
 const [KEY_STEP, NODE_STEP] = [(Math.sqrt(5) - 1) / 2, Math.SQRT2 - 1];
 

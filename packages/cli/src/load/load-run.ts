@@ -1,12 +1,16 @@
+/**
+ * Schedules and measures the requests of a load test. With a fixed rate, each request is *due* at a set time.
+ * Without one, several *senders* each send a request, wait for its response and repeat.
+ */
 import { ApiError, ClientError, systemTimer } from "@touchmark/client";
 import { Latencies } from "./latencies.ts";
 
 /** The result of a request: `ok` or an error code. */
 export type RequestResult = string;
 
-/** The request was due, but too many others were still in flight. */
+/** The result of a request that was never sent, because too many others stayed in flight. */
 const NOT_SENT = "NOT_SENT";
-/** Timeouts count towards latency. Leaving them out would hide the slowest requests. */
+/** Results that mean a timeout. Omitting their latency would hide the slowest requests. */
 const TIMEOUTS: ReadonlySet<RequestResult> = new Set(["RECEIVED", "NODE_TIMEOUT"]);
 
 type Request = (seq: number) => Promise<RequestResult>;
@@ -19,7 +23,7 @@ export interface LoadPlan {
   readonly ms: number;
   /** Latency targets in milliseconds. */
   readonly limits: readonly number[];
-  /** Latency is tracked per action, so that fast reads do not mask slow payments. */
+  /** A request's kind, such as `pay`. Each kind's latency is tracked separately. */
   readonly actionOf: (seq: number) => string;
   readonly stopped: AbortSignal;
 }
@@ -27,13 +31,13 @@ export interface LoadPlan {
 /** The retry delay when a node sends no Retry-After. */
 const DEFAULT_RETRY_MS = 100;
 /**
- * Requests still unsent this long after the end are dropped, so that a stalled network cannot prolong the
- * run.
+ * The grace period: overdue requests may still be sent for this long after the planned end of the run. The
+ * rest are dropped, so that a stalled network cannot prolong the run.
  */
 const GRACE_MS = 5_000;
 /** For short runs, the grace period is at most this multiple of the duration. */
 const GRACE_FACTOR = 4;
-/** The fraction of the run that is excluded from the throughput figure. */
+/** The initial fraction of the run that is excluded from the throughput figure. */
 const WARM_UP = 0.1;
 const MICROSECONDS_IN_A_PERCENT = 10;
 
@@ -43,16 +47,16 @@ async function pause(ms: number, stopped: AbortSignal): Promise<void> {
 
 /**
  * Runs a load plan. With a fixed rate, latency is measured from when a request was due, even if it was sent
- * later. This avoids coordinated omission.
+ * later. Otherwise a backlog would hide slow responses.
  */
 export class LoadRun {
   readonly results = new Map<RequestResult, number>();
-  /** Latencies by action. Rejections are excluded because they are fast and would flatter the result. */
+  /** Latencies by kind of request. Rejections are excluded, because they are misleadingly fast. */
   readonly latencies = new Map<string, Latencies>();
   /** Latencies since the last call to `takeRecent`. */
   private recent = new Map<string, Latencies>();
   completed = 0;
-  /** Near 100, the load generator is the bottleneck and not the network. */
+  /** This process's CPU usage. If it is near 100, the load generator is the bottleneck, not the network. */
   clientCpuPercent = 0;
   /** Requests that the concurrency limit delayed. */
   delayed = 0;
@@ -81,7 +85,7 @@ export class LoadRun {
     return this.plan.stopped.aborted;
   }
 
-  /** Successes per second after the warm-up, ignoring stragglers after the end. */
+  /** Successes per second between the end of the warm-up and the planned end of the run. */
   get rate(): number | undefined {
     const ms = this.sendingMs - WARM_UP * this.plan.ms;
     return ms > 0 ? (1_000 * this.steadySuccesses) / ms : undefined;
@@ -163,7 +167,7 @@ export class LoadRun {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** Records the end of full load, which is when the first sender finishes. */
+  /** Records when the first sender finished. From then on, the network is no longer under full load. */
   private endSending(): void {
     if (this.sendingMs > 0) return;
     this.sendingMs = Math.min(this.now, this.plan.ms);

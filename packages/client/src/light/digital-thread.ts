@@ -86,7 +86,7 @@ export interface ProvenThread {
 }
 
 const PAGE_SIZE = 1_000;
-/** New events can occur while reading. This bounds the attempts to catch up. */
+/** A unit can gain events while its thread is read. This limits how often the new ones are fetched. */
 const ROUNDS_MAX = 8;
 /** Stops a malicious node from serving events forever. */
 const EVENTS_MAX = 1_000_000;

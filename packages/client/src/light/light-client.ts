@@ -56,7 +56,7 @@ export class LightClient {
     this.set = new TrustedSet(trusted, crypto);
   }
 
-  /** Store this and pass it to the next client, which then follows only newer validator set changes. */
+  /** Save this and pass it to a later `LightClient`, to avoid verifying old set changes again. */
   get trusted(): TrustPoint {
     return this.set.trusted;
   }
@@ -89,7 +89,7 @@ export class LightClient {
     return { value, height };
   }
 
-  /** Like `read`, but with a raw store key and a raw value. */
+  /** Like `read`, but takes an encoded key and returns the encoded value. */
   async readEntry(key: Uint8Array): Promise<Proven<Uint8Array>> {
     const response = await this.source.proof(key);
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");

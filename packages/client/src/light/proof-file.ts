@@ -32,7 +32,7 @@ export async function fetchProof(source: LightSource, chainId: string, key: Uint
   for (let from = Epoch.of(0); changes.length < CHANGES_MAX; ) {
     const { items } = await source.setChanges(from);
     const last = items.at(-1);
-    // Changes from the entry's epoch onwards are not needed.
+    // Only the changes that lead up to the epoch of the entry's finality certificate are needed.
     const earlier = items.filter((it) => it.finality.epoch < entry.finality.epoch);
     changes.push(...earlier);
     if (last === undefined || earlier.length < items.length) break;

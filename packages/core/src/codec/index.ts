@@ -1,7 +1,7 @@
 /**
  * The schema-driven codec: `encode` for trusted values, `decode` for untrusted bytes and `validate` for
- * untrusted values. The output is plain MessagePack (W-8), but the decoder accepts only the canonical form of
- * each value.
+ * untrusted values. The output is plain MessagePack (W-8), but the decoder accepts only one encoding of each
+ * value: the shortest, called canonical.
  */
 import { AssertionFailed, type Result } from "../util/errors.ts";
 import { type CodecCode, Failure, fail, failureToRejection } from "./failure.ts";
@@ -61,7 +61,7 @@ export function encode<T>(schema: Schema<T>, value: T): Uint8Array {
   return encodeWith((writer) => schema.write(writer, value));
 }
 
-/** Like `encode`, but appends to the caller's writer. Avoids a copy for keys that are only looked up. */
+/** Like `encode`, but appends to the caller's writer, which avoids allocating a new array for the result. */
 export function encodeTo<T>(writer: Writer, schema: Schema<T>, value: T): void {
   try {
     schema.write(writer, value);

@@ -1,3 +1,4 @@
+/** A MessagePack reader that accepts only the shortest (*canonical*) encoding of each value. */
 import { byteAt, bytesToUtf8, copyBytes } from "../util/bytes.ts";
 import { fail } from "./failure.ts";
 import * as mark from "./markers.ts";
@@ -12,8 +13,8 @@ function signed(value: number, half: number): number {
 }
 
 /**
- * Reads canonical MessagePack. Each method consumes one value or throws a `Failure`. Results are copies, so
- * they neither alias the input buffer nor keep it alive.
+ * Each method consumes one value or throws a `Failure`. Results are copies, so they neither alias the input
+ * buffer nor keep it alive.
  */
 export class Reader {
   readonly bytes: Uint8Array;

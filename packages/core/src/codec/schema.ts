@@ -190,7 +190,7 @@ export function refine<T, Narrow extends T>(
     },
     write(writer, value) {
       schema.write(writer, value);
-      // An untrusted value could change between reads, so `validate` checks its decoded copy instead.
+      // For untrusted values, `validate` runs the predicate later on a decoded copy, which cannot change.
       if (writer.isUntrusted) return;
       // biome-ignore lint/nursery/noUnsafeTypeAssertion: the inner schema has just accepted the value
       if (!accepts(value as T)) fail("CODEC_REFUSED");

@@ -1,3 +1,4 @@
+/** Object schemas. A *tuple* has fixed fields. A *variant* has several *kinds*, each with its fields. */
 import { assert } from "../util/errors.ts";
 import { fail, failAt } from "./failure.ts";
 import type { Reader } from "./reader.ts";
@@ -23,7 +24,7 @@ function isObject(value: unknown): value is RawObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Checks that the value is an object. An untrusted one must also be plain. */
+/** Checks that the value is an object. If untrusted, it must not be a class instance. */
 function requireObject(writer: Writer, value: unknown): RawObject {
   return isObject(value) && (!writer.isUntrusted || isPlain(value)) ? value : fail("CODEC_TYPE");
 }

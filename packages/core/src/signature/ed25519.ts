@@ -3,7 +3,8 @@ import { curveConstant, ED25519_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from 
 
 /**
  * Checks on Ed25519 keys and signatures that need no curve arithmetic. They run before every verification and
- * do not allocate.
+ * do not allocate. A signature is a point R followed by a scalar S. A point is encoded as its y coordinate
+ * plus the sign bit of x. The encoding is *canonical* if y is below the field prime p.
  */
 const TOP = SCALAR_BYTES - 1;
 
@@ -13,8 +14,8 @@ const GROUP_ORDER = curveConstant("edd3f55c1a631258d69cf7a2def9de140000000000000
 const FIELD_PRIME = curveConstant("edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f");
 
 /**
- * The y coordinates of the points of order 1, 2, 4 or 8, which allow forgeries (W-21): 0, 1, two of order 8,
- * -1, and the non-canonical p and p + 1. The sign bit is cleared.
+ * The y coordinates of the *small-order* points (order 1, 2, 4 or 8), which allow forgeries (W-21). They are
+ * 0, 1, two values for order 8, and -1, plus p and p + 1, which are non-canonical forms of 0 and 1.
  */
 const SMALL_ORDER_Y: readonly Uint8Array[] = [
   curveConstant("0000000000000000000000000000000000000000000000000000000000000000"),
@@ -52,8 +53,8 @@ function startsWithSmallOrder(bytes: Uint8Array): boolean {
 }
 
 /**
- * W-21: requires y < p. A sign bit on x = 0 needs no separate check, because both such points have small
- * order and are rejected with either sign.
+ * W-21: requires y < p and rejects small-order points. Setting the sign bit when x = 0 is also non-canonical,
+ * but needs no separate check, because both points with x = 0 have small order.
  */
 export function isEd25519KeyWellFormed(publicKey: Uint8Array): boolean {
   return (
@@ -65,7 +66,8 @@ export function isEd25519KeyWellFormed(publicKey: Uint8Array): boolean {
 
 /**
  * W-21: requires correct lengths, S < L, a canonical key, and that neither the key nor R has small order. A
- * non-canonical R always fails the byte comparison in W-22.
+ * non-canonical R fails later, when the verifier compares it byte for byte with the R that it computes
+ * (W-22).
  */
 export function isEd25519WellFormed(publicKey: Uint8Array, signature: Uint8Array): boolean {
   return (

@@ -27,8 +27,8 @@ export function decodeEd25519Point(encoding: Uint8Array): EdwardsPoint | undefin
 }
 
 /**
- * W-26: requires a canonical key in the prime-order subgroup. Under W-22, a key with a small-order component
- * verifies for only some messages, and its owner could choose which.
+ * W-26: requires a canonical Ed25519 key in the prime-order subgroup. With any other key, only some correctly
+ * made signatures would verify (W-22), and the key's owner could choose which.
  */
 export function isPrimeOrderKey(publicKey: Uint8Array): boolean {
   if (!isEd25519KeyWellFormed(publicKey)) return false;
@@ -40,7 +40,7 @@ function isP256CurveKey(publicKey: Uint8Array): boolean {
   return isP256KeyWellFormed(publicKey) && orUndefined(() => p256.Point.fromBytes(publicKey)) !== undefined;
 }
 
-/** W-26: checked once at registration, so that verification can skip it. */
+/** W-26: this check runs once, when a key is registered, so that signature verification can skip it. */
 export const isRegistrableKey: KeyCheck = (algorithm, publicKey) => {
   switch (algorithm) {
     case "ed25519":

@@ -1,7 +1,10 @@
 import { byteAt } from "../util/bytes.ts";
 import { curveConstant, P256_KEY_BYTES, SCALAR_BYTES, SIGNATURE_BYTES } from "./algorithm.ts";
 
-/** Checks on P-256 keys and signatures that need no curve arithmetic, and low-s normalisation. */
+/**
+ * Checks on P-256 keys and signatures that need no curve arithmetic. A signature is a pair of numbers (r, s).
+ * Its s is called *high* if it is above half the group order n, and *low* otherwise.
+ */
 const COMPRESSED_EVEN = 2;
 const COMPRESSED_ODD = 3;
 
@@ -32,8 +35,8 @@ export function isP256Scalar(bytes: Uint8Array, offset: number): boolean {
 }
 
 /**
- * W-23: requires a compressed point with x < p, which excludes infinity. The equation checks that it is on
- * the curve.
+ * W-23: requires a compressed point with x < p, which excludes the point at infinity. The crypto library
+ * checks during verification that the point is on the curve.
  */
 export function isP256KeyWellFormed(publicKey: Uint8Array): boolean {
   if (publicKey.length !== P256_KEY_BYTES) return false;

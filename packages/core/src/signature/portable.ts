@@ -29,8 +29,9 @@ function startsWith(bytes: Uint8Array, start: Uint8Array): boolean {
 }
 
 /**
- * W-22: checks that encode(S·B - h·A) equals R byte for byte. Noble's own `verify` is cofactored and accepts
- * signatures that libsodium rejects, so only its point arithmetic is used.
+ * W-22: checks that encode(S·B - h·A) equals R byte for byte, where (R, S) is the signature, B the base
+ * point, A the key and h the challenge hash. The `verify` of @noble/curves is not used, because it accepts
+ * some signatures that libsodium rejects.
  */
 const ed25519Equation: SignatureEquation = (publicKey, message, signature) => {
   const key = decodeEd25519Point(publicKey);
@@ -40,9 +41,7 @@ const ed25519Equation: SignatureEquation = (publicKey, message, signature) => {
   return startsWith(signature, left.add(right).toBytes());
 };
 
-/**
- * W-23: hashes the message with SHA-256 and accepts high s. Signatures are normalised before they are stored.
- */
+/** W-23: hashes the message with SHA-256 and accepts a *high s*, one above half the group order. */
 const P256_VERIFY = { prehash: true, lowS: false, format: "compact" } as const;
 const P256_SIGN = { prehash: true, lowS: true, format: "compact" } as const;
 

@@ -233,7 +233,7 @@ export function keyToBytes(key: string): Uint8Array {
   return bytes;
 }
 
-/** Most Map keys are ids (20 bytes) or digests and public keys (32 bytes). Unrolling avoids concatenation. */
+/** Ids (20 bytes) and digests (32 bytes) are the most common Map keys, so they have fast paths. */
 const ID_KEY_BYTES = 20;
 const DIGEST_KEY_BYTES = 32;
 

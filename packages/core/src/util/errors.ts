@@ -1,7 +1,4 @@
-/**
- * An internal error (a bug). Invalid input is reported as a `Rejection` value instead, and I/O errors are
- * handled outside the pure packages.
- */
+/** An internal error (a bug). Invalid input is reported as a `Rejection` value instead. */
 export class AssertionFailed extends Error {
   override readonly name = "AssertionFailed";
 }

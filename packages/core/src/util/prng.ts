@@ -44,8 +44,8 @@ export class Prng {
   }
 
   /**
-   * Mixes three seeds into the state. It is never all zeros, where xoshiro would be stuck: if c is 0, d is
-   * not.
+   * Mixes three seeds into the state. xoshiro needs a non-zero state, which is guaranteed because `mix(0)` is
+   * not 0.
    */
   private start(first: number, second: number, third: number): void {
     this.a = mix(first);

@@ -71,7 +71,7 @@ export class Demo {
     return signer;
   }
 
-  /** The free balance in cents, as reported by the first node. */
+  /** The balance that is neither held nor frozen, in cents, as reported by the first node. */
   async balance(name: string): Promise<number> {
     const { items } = await this.api().balances(this.account(name));
     return items.find((it) => it.currency === CURRENCY)?.balance.free ?? 0;
@@ -109,7 +109,7 @@ export function mismatchError(message: string): CliError {
     "DEMO_MISMATCH",
     EXIT.network,
     message,
-    "This is a bug. Keep the devnet and report it.",
+    "This is a bug. Please report it, and keep the devnet's directory.",
   );
 }
 
@@ -117,7 +117,7 @@ export function formatMoney(cents: number): string {
   return `${(cents / 100).toFixed(2)} ${CURRENCY}`;
 }
 
-/** Collects the ids in one field of all events of one kind, in order. */
+/** Returns the id in `field` of every event of type `event`, in order. `kind` is the id's prefix. */
 export function idsFromEvents<Kind extends IdKind>(
   events: Events,
   kind: Kind,

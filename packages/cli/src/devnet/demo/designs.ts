@@ -1,3 +1,4 @@
+/** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 import { Amount, type Digest, type Id, op, portableHasher, Quantity } from "@touchmark/client";
 import { CURRENCY } from "../devnet-home.ts";
 import { type Demo, digestOf, idFromEvent, inDays, inSeconds, randomBytes } from "./demo.ts";

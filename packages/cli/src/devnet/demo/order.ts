@@ -1,3 +1,4 @@
+/** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -32,9 +33,7 @@ const PER_UNIT = 500_000;
 const BIDS = { mia: 4_999, max: 5_150, moe: 4_999 } as const;
 type Bidder = keyof typeof BIDS;
 
-/**
- * Bidding stays open for this multiple of the slowest transaction so far, and for at least the minimum below.
- */
+/** Bidding lasts this many times the slowest transaction's latency, and at least `BIDDING_MS_MIN`. */
 const BIDDING_TIME_FACTOR = 8;
 const BIDDING_MS_MIN = 2_000;
 
@@ -188,7 +187,7 @@ interface SealedUnit {
   readonly chip: ChipFile;
 }
 
-/** Provisions a chip per unit. Mia binds each one and Ivo's proof activates it. */
+/** Registers a seal per unit. Mia binds each seal to its unit, and Ivo scans it to activate it. */
 export async function sealUnits(demo: Demo, units: readonly Id<"unit">[]): Promise<readonly SealedUnit[]> {
   const { chainId } = demo.devnet;
   const directory = join(demo.devnet.directory, "chips");
@@ -232,7 +231,7 @@ async function proveSeals(
   await demo.execute(prover, ...(await Promise.all(proofs)));
 }
 
-/** Ships the units, and Cy proves their receipt. The last proof pays out the order. */
+/** Mia ships the units, and Cy scans each seal to prove receipt. The last scan releases the payment. */
 export async function handOver(demo: Demo, order: Id<"ordr">, sealed: readonly SealedUnit[]): Promise<void> {
   await demo.execute("mia", op("order.ship", { order }));
   const acceptances = sealed.map(({ unit }) =>

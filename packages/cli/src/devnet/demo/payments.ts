@@ -57,7 +57,7 @@ export async function runPaymentsDemo(demo: Demo): Promise<void> {
   out.note(
     "",
     "Each validator timestamps a payment on arrival, and those timestamps decide the order.",
-    "spreadMs and orderedMs run from the first timestamp to the last one and to the consensus timestamp.",
+    "spreadMs is the time from the first timestamp to the last. orderedMs is the time from the first to the consensus timestamp.",
     "finalMs is how long the sender waited for finality.",
   );
 
@@ -109,7 +109,7 @@ async function waitForExecution(api: Api, { txid }: SignedTransaction, signal: A
   while (!deadline.aborted) {
     try {
       const response = await api.transaction(txid);
-      // Receive timestamps come from the archived lanes, which are written shortly after the block.
+      // A node stores the validators' timestamps shortly after the block, so wait for those too.
       if (response.status !== "received" && response.timestamps.length > 0) return response;
     } catch (error) {
       const isUnknown = error instanceof ApiError && error.code === "TRANSACTION_NOT_FOUND";
@@ -144,12 +144,12 @@ async function compareNodes(demo: Demo, height: Height): Promise<void> {
   out.note(`  ${roots.join()}`);
 }
 
-/** N-77: the pipeline stages, in order. */
+/** N-77: the stages that a transaction passes through in a node, each with a description for the table. */
 const STAGES = {
   arrive: "timestamp it",
   verify: "verify its signature",
   sight: "store and broadcast the timestamp",
-  cut: "get it into a proposal",
+  cut: "include it in a proposed block",
   agree: "commit the block",
   execute: "execute the block",
   durable: "write the results to disk",
@@ -158,7 +158,7 @@ const STAGES = {
 
 const LINE = /^touchmark_stage_seconds_(sum|count)\{stage="([a-z]+)"\} (\S+)$/gm;
 
-/** A node's cumulative stage sums and counts. */
+/** A node's metrics for each stage: the total time spent and the number of transactions. */
 type StageMetrics = ReadonlyMap<string, number>;
 
 async function scrape(url: string): Promise<StageMetrics> {

@@ -73,7 +73,7 @@ async function addMachine(demo: Demo, owner: string, type: "fabricator" | "instr
   return idFromEvent(registered, "mach", "machine.registered", "machine");
 }
 
-/** Certifies the supplier for a capacity, registers two lots against it and transfers them to the makers. */
+/** Certifies Sue, the supplier. She then registers two lots and transfers them to the makers. */
 async function registerLots(demo: Demo, standard: Id<"stnd">, run: string) {
   const applied = await demo.execute(
     "sue",
