@@ -186,7 +186,7 @@ export const adminRequest = variant({
   snapshot: [8, { to: text(1, PATH_BYTES_MAX) }],
   dump: [9, {}],
 });
-export type AdminRequest = ValueOf<typeof adminRequest>;
+type AdminRequest = ValueOf<typeof adminRequest>;
 export type AdminCommand = Exclude<AdminRequest, { readonly kind: "backup" | "snapshot" | "dump" }>;
 
 export interface AdminResult {

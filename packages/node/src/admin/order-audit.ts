@@ -348,7 +348,7 @@ class OrderAudit {
 type LanePosition = Pick<LaneAdvance, "tip" | "head">;
 
 /** The batches that one cut adds to a lane. */
-export interface LanePath extends RosterLane, LanePosition {
+interface LanePath extends RosterLane, LanePosition {
   readonly batches: readonly LaneBatch[];
 }
 
@@ -359,7 +359,7 @@ interface FollowResult {
 }
 
 /** S-1, C-1: Follows every lane from genesis, batch by batch, to the last batch (tip) that each cut names. */
-export class LanePaths {
+class LanePaths {
   private readonly chain: ChainGenesis["chain"];
   private readonly genesisPosition: LanePosition;
   private readonly positions = new Map<string, LanePosition>();

@@ -164,12 +164,12 @@ export interface StateChunks {
   list(of: Height): ChunkBytes | Promise<ChunkBytes>;
 }
 
-export function invalidSnapshot(at: string, detail: string): NodeError {
+function invalidSnapshot(at: string, detail: string): NodeError {
   return new NodeError("SNAPSHOT_INVALID", { at, detail });
 }
 
 /** Fetches what an import needs next: a state chunk, or else one height's list of recent transactions. */
-export async function nextChunk(
+async function nextChunk(
   chunks: StateChunks,
   { chunk, lists }: ImportNeeds,
   at: string,
@@ -215,7 +215,7 @@ class ListIndexStore extends MemoryStore {
   }
 }
 
-export interface SnapshotContents {
+interface SnapshotContents {
   /** The checkpoint, without the messages that this validator signed (`retained`). */
   readonly checkpoint: Omit<Checkpoint, "retained">;
   /** N-86: Every validator set change up to the checkpoint. */
@@ -230,11 +230,7 @@ export interface SnapshotContents {
  * 3. The chunks of consensus state.
  * 4. The ledger state chunks and lists, in the order in which an import requests them.
  */
-export async function writeSnapshotFile(
-  start: ChainGenesis,
-  to: string,
-  contents: SnapshotContents,
-): Promise<void> {
+async function writeSnapshotFile(start: ChainGenesis, to: string, contents: SnapshotContents): Promise<void> {
   const { checkpoint, changes, state } = contents;
   const { finality, manifest, chunks } = checkpoint;
   const header: SnapshotMessage = { kind: "snapshot", knownEpoch: Epoch.of(0), changes, finality, manifest };

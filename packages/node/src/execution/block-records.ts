@@ -177,7 +177,7 @@ function* idsIn(shape: Shape, value: unknown): Iterable<FoundId> {
 const FIELDS: ReadonlyMap<string, Fields> = new Map(registry.events.map((it) => [it.name, it.fields]));
 
 /** Links each entity in a top-level field of an event to every other id in that event. */
-export function linksOf(events: Iterable<Named>): readonly Link[] {
+function linksOf(events: Iterable<Named>): readonly Link[] {
   const links = new Map<string, Link>();
   for (const event of events) {
     const fields = Object.entries(FIELDS.get(event.kind) ?? {});

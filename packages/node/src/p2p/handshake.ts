@@ -252,7 +252,7 @@ const handshakeMessage = variant({
   proof: [3, { signature: binary(SIGNATURE_BYTES) }],
 });
 
-export const HANDSHAKE_BYTES_MAX: number = handshakeMessage.maxBytes;
+const HANDSHAKE_BYTES_MAX: number = handshakeMessage.maxBytes;
 
 export interface HandshakeSignerOptions {
   readonly chainId: string;
@@ -290,7 +290,7 @@ function proofDigest(
   return domainDigest(hasher, { type: "hello-answer", chainId, epoch: NO_EPOCH }, fields);
 }
 
-export function encodeRejection(code: RejectionCode): Uint8Array {
+function encodeRejection(code: RejectionCode): Uint8Array {
   return encode(handshakeMessage, { kind: "rejection", code: Math.max(0, WIRE_CODES.indexOf(code)) });
 }
 

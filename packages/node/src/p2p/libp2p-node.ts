@@ -104,7 +104,7 @@ function joinParts(stream: MessageStream): void {
 }
 
 /** Applies `joinParts` to each new connection, using libp2p's "protector" purely as a hook. */
-export function joinWrites(): ConnectionProtector {
+function joinWrites(): ConnectionProtector {
   return {
     protect: (connection) => {
       joinParts(connection);

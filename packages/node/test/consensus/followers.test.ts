@@ -1,7 +1,7 @@
 import { Committee, message, type PeerKey } from "@touchmark/consensus";
 import { compareBytes, decode, Epoch, Height, isRejection, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { FallbackPeers, FollowerNotifier } from "../../src/consensus/followers.ts";
+import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../../src/consensus/followers.ts";
 import type { PeerStatus } from "../../src/p2p/transport.ts";
 import { keyOf } from "../p2p/nodes.ts";
 import { checkpointOf } from "../storage/wal/records.ts";
@@ -15,7 +15,7 @@ const FINALITY = must(RECORD.kind === "checkpoint" ? RECORD.checkpoint.finality 
 function notifiersOf(height: number): readonly number[] {
   return MEMBERS.flatMap((own, i) => {
     const recipients: PeerKey[] = [];
-    const notifier = new FollowerNotifier({
+    const links: FollowerLinks = {
       ownKey: own,
       committees: {
         current: new Committee(Epoch.of(0), MEMBERS),
@@ -26,8 +26,8 @@ function notifiersOf(height: number): readonly number[] {
         const decoded = decode(message, bytes);
         if (!isRejection(decoded) && decoded.kind === "finality") recipients.push(to);
       },
-    });
-    notifier.final(Height.of(height), FINALITY);
+    };
+    notifyFollowers(links, Height.of(height), FINALITY);
     return recipients.length === 1 && recipients[0] === FOLLOWER ? [i] : [];
   });
 }

@@ -1,7 +1,7 @@
 import { Committee, type Message } from "@touchmark/consensus";
 import { Epoch, Height, must, Nanos, toDigest, View } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isSendersFault } from "../../src/consensus/message-checks.ts";
+import { isSendersFault } from "../../src/consensus/loop.ts";
 import { keyOf } from "../p2p/nodes.ts";
 
 const digest = toDigest(new Uint8Array(32));

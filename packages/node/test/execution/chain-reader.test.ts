@@ -129,7 +129,7 @@ test("N-43 state entries are listed by key prefix, starting after any key", asyn
   expect(others).toEqual([]);
   expect(only).toEqual({
     key: storeKey(currencies, "EUR"),
-    value: reader.entry(storeKey(currencies, "EUR")),
+    value: reader.withSnapshot(({ entry }) => entry(storeKey(currencies, "EUR"))),
   });
   const people = storeKey(participants, new ChainBuilder(GENESIS).idOf("Ada")).subarray(0, 2);
   const all = await reader.entries({ prefix: people, after: undefined, limit: 100 });

@@ -245,7 +245,7 @@ test("N-41, T-7 the executor proves the presence and absence of entries in the l
     const { height, stateRoot, value, proof } = await thread.prove(key);
     expect(height).toBe(HEIGHTS);
     expect(stateRoot).toEqual(reports.at(-1)?.stateRoot);
-    expect(value).toEqual(thread.reader.entry(key));
+    expect(value).toEqual(thread.reader.withSnapshot(({ entry }) => entry(key)));
     const claim = verifyProof(nativeHasher, toStateRoot(stateRoot), { key, value }, proof);
     expect(isRejection(claim)).toBe(false);
   }

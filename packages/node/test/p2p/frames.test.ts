@@ -1,6 +1,6 @@
-import { isRejection, must, Prng } from "@touchmark/core";
+import { isRejection, must, Prng, packList } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { FrameReader, joinFrames } from "../../src/p2p/frames.ts";
+import { FrameReader } from "../../src/p2p/frames.ts";
 import { FrameChunker, SendQueue } from "../../src/p2p/send-queue.ts";
 import type { Channel } from "../../src/p2p/transport.ts";
 import { numbered, numberOf } from "./nodes.ts";
@@ -20,7 +20,7 @@ test("N-50 frames are reassembled however the byte stream is split", () => {
   for (let round = 0; round < 120; round++) {
     const longest = prng.pick([1, 5, 300, 20_000]);
     const sent = Array.from({ length: prng.between(1, 40) }, () => prng.bytes(prng.between(1, longest)));
-    const bytes = joinFrames(sent);
+    const bytes = packList(sent);
     const cut = prng.pick([1, 3, 50, 3_000, bytes.length]);
     const reader = new FrameReader();
     const received: Uint8Array[] = [];
@@ -52,7 +52,7 @@ test("N-53 an oversized or empty frame is rejected from its header alone", () =>
 test("N-53 a frame that arrives byte by byte uses a bounded number of buffers", () => {
   const reader = new FrameReader();
   const frame = new Prng(53).bytes(60_000);
-  for (const byte of joinFrames([frame])) {
+  for (const byte of packList([frame])) {
     reader.push(Uint8Array.of(byte));
     expect(reader.bufferCount).toBeLessThan(64 + 60);
   }

@@ -301,22 +301,14 @@ test("N-30 truncation moves the head first, and then deletes a limited number of
   ]);
 });
 
-test("N-30 a body is readable from when it is stored until it is deleted, durable or not", async () => {
+test("N-30 a body is recovered as it was last stored, unless it was deleted", async () => {
   const wal = await openWal(join(temporaryDirectory(), "wal"));
   const [txid, bytes, other] = [txidOf(1), bodyOf(1, 99), bodyOf(2, 99)];
-  expect(wal.bodyOf(txid)).toBeUndefined();
   wal.storeBody(txid, bytes);
-  expect(wal.bodyOf(txid)).toEqual(bytes);
-  const written = durable(wal);
-  await new Promise((resolve) => setImmediate(resolve));
-  expect(wal.bodyOf(txid)).toEqual(bytes);
-  await written;
-  expect(wal.bodyOf(txid)).toEqual(bytes);
+  await durable(wal);
   wal.deleteBodies([txid, txidOf(9)]);
-  expect(wal.bodyOf(txid)).toBeUndefined();
   wal.storeBody(txid, other);
   wal.storeBody(txidOf(2), other);
-  expect(wal.bodyOf(txid)).toEqual(other);
   wal.deleteBodies([txidOf(2)]);
   await wal.close();
   const again = await openWal(wal.path);
