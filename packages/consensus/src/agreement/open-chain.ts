@@ -248,10 +248,10 @@ export class OpenChain {
     if (longest === undefined || "length" in longest || !this.tooManyLive(longest.point)) return longest;
     this.discard(longest.point);
     // C-3: cover fewer batches of each lane that would have more than `liveMax` pending sightings.
-    const { liveBefore: liveCounts } = longest.point;
+    const { liveBefore } = longest.point;
     const shorter = roster.map((key, i) => {
       const from = this.positionAtParent(parent, key, i);
-      return this.tipWithinLiveLimit(key, from, parent.point, liveCounts[i] ?? 0);
+      return this.tipWithinLiveLimit(key, from, parent.point, liveBefore[i] ?? 0);
     });
     return this.candidateOf(parent, height, shorter);
   }

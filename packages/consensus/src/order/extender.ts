@@ -172,7 +172,7 @@ export class Extender {
     const horizon = asNanos(chosen.horizon);
     const { timestamped, stillDue } = this.leftover(ranked, chosen, departures);
     const live = this.liveCounts(from, step);
-    const liveCounts = lanes.map(({ lane }) => live[lane.id] ?? 0);
+    const liveBefore = lanes.map(({ lane }) => live[lane.id] ?? 0);
     this.depart(from, horizon, step, departures, live);
     const last = transactions.at(-1)?.time;
     return {
@@ -184,7 +184,7 @@ export class Extender {
       lastTime: last ?? from.lastTime,
       timersUntil: last !== undefined && last > horizon ? last : horizon,
       stillDue,
-      liveBefore: liveCounts,
+      liveBefore,
       lanes: lanes.map((it) => ({ ...it, live: live[it.lane.id] ?? 0 })),
       f: advance.f,
       timestamped,

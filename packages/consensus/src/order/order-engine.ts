@@ -322,7 +322,7 @@ function settledPoint(
     lastTime,
     timersUntil: lastTime > horizon ? lastTime : horizon,
     stillDue: 0,
-    liveCounts: lanes.map(({ live }) => live),
+    liveBefore: lanes.map(({ live }) => live),
     lanes,
     f: undefined,
     timestamped: undefined,

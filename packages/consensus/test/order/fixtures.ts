@@ -82,7 +82,7 @@ export function plain(point: OrderPoint) {
     lastTime: point.lastTime as bigint,
     timersUntil: point.timersUntil as bigint,
     stillDue: point.stillDue,
-    liveCounts: [...point.liveBefore],
+    liveBefore: [...point.liveBefore],
     liveAfter: [...point.liveAfter],
   };
 }

@@ -64,7 +64,7 @@ interface OracleBlock {
   readonly timersUntil: bigint;
   readonly stillDue: number;
   /** C-3: per lane. */
-  readonly liveCounts: readonly number[];
+  readonly liveBefore: readonly number[];
   /** S-6: per lane, in lane order. */
   readonly live: readonly (readonly OracleSighting[])[];
   readonly remembered: readonly { readonly txid: string; readonly validUntil: bigint }[];
@@ -212,7 +212,7 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleResul
   if (isCatchingUp && !cut.lanes.some((it) => it.batches > 0)) return { kind: "rejected" };
   const tipsHorizon = isCatchingUp ? parentHorizon : reached;
   addSightings(state, cut, world);
-  const liveCounts = cut.lanes.map((lane) => state.sightings.filter((it) => it.lane === lane.name).length);
+  const liveBefore = cut.lanes.map((lane) => state.sightings.filter((it) => it.lane === lane.name).length);
   const candidates: Candidate[] = [];
   for (const txid of new Set(state.sightings.map((it) => it.txid))) {
     const timestamps = timestampsOf(txid, state.sightings, cut, ignoredUpTo);
@@ -251,7 +251,7 @@ function orderCut(state: State, cut: OracleCut, world: OracleWorld): OracleResul
     lastTime: state.lastTime,
     timersUntil: last > choice.horizon ? last : choice.horizon,
     stillDue,
-    liveCounts,
+    liveBefore,
     live: cut.lanes.map((lane) =>
       state.sightings
         .filter((it) => it.lane === lane.name)

@@ -403,13 +403,13 @@ export class RandomWorld {
       throw new Difference(`the engine made a block, but the oracle returned ${JSON.stringify(expected)}`);
     const { kind: _, live, remembered: __, ...rest } = expected;
     const { liveAfter, ...actual } = plain(point);
-    const { liveCounts, ...others } = rest;
+    const { liveBefore, ...others } = rest;
     if (this.shape.followsS2 === true) {
-      const { stillDue: ___, liveCounts: ____, ...block } = actual;
+      const { stillDue: ___, liveBefore: ____, ...block } = actual;
       const { stillDue: _____, ...expectedBlock } = others;
       check("block", block, expectedBlock);
     } else {
-      check("point", { ...actual }, { ...others, liveCounts });
+      check("point", { ...actual }, { ...others, liveBefore });
       check(
         "liveAfter",
         liveAfter,

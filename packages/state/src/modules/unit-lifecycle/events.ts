@@ -124,7 +124,7 @@ export const certified = event("unit.certified", 820, {
   verdict: choice(["PASS", "FAIL"]),
 });
 
-/** Events that callers of `offerCustody`, `payUnits` and `voidUnit`, respectively, must declare. */
+/** Events that callers of `offerCustody`, `markUnitsPaid` and `voidUnit`, respectively, must declare. */
 export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
 export const PAY_UNITS_EVENTS = [paid] as const;
 export const VOID_UNIT_EVENTS = [scrapped, removed, partRemoved, sealRetired] as const;

@@ -115,7 +115,7 @@ export function offerCustody(ctx: Context, id: Id<"unit">, to: Id<"acct">, until
 }
 
 /** Marks the units PAID and LIVE and sets their owner. Custody and pending custody offers are unchanged. */
-export function payUnits(ctx: Context, ids: readonly Id<"unit">[], owner: Id<"acct">): void {
+export function markUnitsPaid(ctx: Context, ids: readonly Id<"unit">[], owner: Id<"acct">): void {
   for (const id of ids) {
     changeUnit(ctx, id, { royalty: "PAID", status: "LIVE", owner });
     emitUnitEvent(ctx, paid, { unit: id, owner });

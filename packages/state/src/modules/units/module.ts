@@ -63,8 +63,8 @@ import {
   heightOf,
   holdersOf,
   isEndOfLife,
+  markUnitsPaid,
   offerExpires,
-  payUnits,
   releasePart,
   releaseParts,
   requireOwnUnit,
@@ -348,7 +348,7 @@ const regularise = operation({
     const owner = { kind: "object", id } as const;
     const hold = amount === 0 ? undefined : takeHold(ctx, { payer, currency: job.currency, amount, owner });
     payDues(ctx, job, hold, 1);
-    payUnits(ctx, [id], payer);
+    markUnitsPaid(ctx, [id], payer);
   },
 });
 
