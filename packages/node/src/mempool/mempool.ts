@@ -228,7 +228,7 @@ export class Mempool {
     this.scheduleRead();
   }
 
-  /** The replica declined a transaction. The client is told why only if `passToReplica` is running. */
+  /** The replica declined a transaction. The client gets the reason only if `passToReplica` is running. */
   declined(txid: Txid, reason: string): void {
     this.intake.abandon(txid);
     this.declineReasons?.set(bytesToKey(txid), reason);

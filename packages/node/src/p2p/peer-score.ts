@@ -2,7 +2,7 @@ import type { RejectionCode } from "./transport.ts";
 
 /**
  * N-56: peer scoring. Each fault adds its weight to the peer's score, which decays over time. A peer is
- * banned at `BAN_THRESHOLD`. Most faults are things that an honest node never does. The exception is `FLOOD`,
+ * banned at `BAN_THRESHOLD`. An honest node never causes most of these faults. The exception is `FLOOD`,
  * which a slow or busy honest node can also trigger, so its weight is low.
  */
 const WEIGHTS = {
