@@ -11,9 +11,6 @@ importers:
       '@biomejs/biome':
         specifier: 2.6.8
         version: 2.6.8
-      '@touchmark/consensus':
-        specifier: workspace:*
-        version: link:packages/consensus
       '@touchmark/core':
         specifier: workspace:*
         version: link:packages/core
@@ -74,6 +71,9 @@ importers:
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@touchmark/simulator':
+        specifier: workspace:*
+        version: link:../packages/simulator
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state
@@ -242,6 +242,9 @@ importers:
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@touchmark/simulator':
+        specifier: workspace:*
+        version: link:../packages/simulator
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state

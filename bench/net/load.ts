@@ -3,8 +3,8 @@ import {
   ApiError,
   type BatchResponse,
   op,
+  ProofBuilder,
   type SignedTransaction,
-  Statements,
   Submitter,
   TransactionBuilder,
 } from "@touchmark/client";
@@ -150,7 +150,7 @@ export class Load {
     const prng = new Prng(1);
     const registrations = this.network.parties.map((party, i) => {
       const machine = drawSigner(prng, "ed25519");
-      const proof = new Statements(chainId).machineKey(machine, this.accountOf(party));
+      const proof = new ProofBuilder(chainId).machineKey(machine, this.accountOf(party));
       const identity = { type: "fabricator", model: "Bench", serial: `${i}`, parent: undefined } as const;
       return this.build(
         i,
