@@ -23,7 +23,10 @@ interface NextOffer {
   readonly roster: readonly ValidatorKey[];
 }
 
-/** What the current leader is known to have of one lane, from offers or from its own proposals. */
+/**
+ * Tracks which batches of one lane the current leader knows about. The leader knows about a batch if this
+ * replica offered it, or if the leader's own proposal covered it.
+ */
 interface LaneOffers {
   /** In ascending sequence order. */
   readonly offered: Offered[];
@@ -106,8 +109,9 @@ export class Inclusion {
   }
 
   /**
-   * Records that the leader holds the batches its proposal covers. Tips of unknown batches are ignored.
-   * Otherwise one proposal with invented sequence numbers would suppress all further offers.
+   * Records that the leader holds the batches that its proposal covers. A tip is ignored if this replica does
+   * not hold its batch. Otherwise one proposal with invented sequence numbers would suppress all further
+   * offers.
    */
   onProposal(cut: Cut): void {
     this.version++;
@@ -128,8 +132,12 @@ export class Inclusion {
     if (last === undefined || seq > last.seq) offered.push({ seq, at: this.context.state.now });
   }
 
-  /** Returns the batches held for at least Λ/4 that have been neither proposed nor offered in this view. */
-  offersDue(): readonly BatchId[] {
+  /**
+   * Returns the ids of the batches to offer now, and records them as offered. A batch is due once this
+   * replica has held it for a quarter of the inclusion delay, unless it was already proposed or offered in
+   * this view.
+   */
+  takeDueOffers(): readonly BatchId[] {
     const { state, lanes } = this.context;
     const ids: BatchId[] = [];
     const next = this.nextOffer;
@@ -137,7 +145,7 @@ export class Inclusion {
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined || lane.forked) continue;
-      for (const held of this.toOffer(lane)) {
+      for (const held of this.batchesToOffer(lane)) {
         if (ids.length >= BATCH_IDS_MAX) break;
         ids.push({ lane: key, seq: held.batch.seq, digest: held.digest });
         const offers = this.offersFor(lane);
@@ -150,21 +158,21 @@ export class Inclusion {
     return ids;
   }
 
-  private toOffer(lane: Lane): readonly HeldBatch[] {
+  private batchesToOffer(lane: Lane): readonly HeldBatch[] {
     const { now } = this.context.state;
     const offers = this.offersByLane.get(lane);
-    const known = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ);
-    if (lane.newestSeq <= known) return [];
+    const knownSeq = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ);
+    if (lane.newestSeq <= knownSeq) return [];
     const heldBefore = now - this.delay / 4n;
-    return lane.beyond(lane.settled).filter((held) => held.batch.seq > known && held.heldAt <= heldBefore);
+    return lane.beyond(lane.settled).filter((held) => held.batch.seq > knownSeq && held.heldAt <= heldBefore);
   }
 
   get nextOffer(): Nanos | undefined {
     const { state, lanes } = this.context;
-    const known = this.nextOfferCache;
+    const cached = this.nextOfferCache;
     const isCached =
-      known?.lanes === lanes.version && known.offers === this.version && known.roster === state.roster;
-    const next = isCached ? known.at : this.oldestUnoffered();
+      cached?.lanes === lanes.version && cached.offers === this.version && cached.roster === state.roster;
+    const next = isCached ? cached.at : this.earliestOfferTime();
     if (!isCached)
       this.nextOfferCache = {
         lanes: lanes.version,
@@ -173,31 +181,38 @@ export class Inclusion {
         at: next,
       };
     if (next === undefined) return undefined;
-    // Offers are grouped. Otherwise every heartbeat during an outage would produce its own offer.
+    // Leave a gap between offers, so that one message lists several batches. Otherwise every heartbeat during
+    // an outage would produce its own offer.
     return Nanos.of(maxTime(next, this.lastOfferAt + this.delay / 8n));
   }
 
-  private oldestUnoffered(): bigint | undefined {
+  /** The earliest time at which a batch of any lane is due to be offered. */
+  private earliestOfferTime(): bigint | undefined {
     const { state, lanes } = this.context;
     let earliest: bigint | undefined;
     for (const key of state.roster) {
       const lane = lanes.get(key);
       if (lane === undefined || lane.forked) continue;
-      const at = this.firstUnoffered(lane);
+      const at = this.offerTimeOf(lane);
       if (at !== undefined && (earliest === undefined || at < earliest)) earliest = at;
     }
     return earliest;
   }
 
-  private firstUnoffered(lane: Lane): bigint | undefined {
+  /** The time at which the lane's next batch is due to be offered, or undefined if none is waiting. */
+  private offerTimeOf(lane: Lane): bigint | undefined {
     const offers = this.offersByLane.get(lane);
-    const known = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ, lane.settled.seq);
-    if (lane.newestSeq <= known) return undefined;
-    const first = lane.firstAt(known + 1);
+    const knownSeq = Math.max(offers?.sentUpTo ?? NO_SEQ, offers?.covered ?? NO_SEQ, lane.settled.seq);
+    if (lane.newestSeq <= knownSeq) return undefined;
+    const first = lane.firstAt(knownSeq + 1);
     return first === undefined ? undefined : first.heldAt + this.delay / 4n;
   }
 
-  /** V-2: finds a lane of which the cut omits a batch offered at least Λ before the proposal arrived. */
+  /**
+   * V-2: checks whether the cut leaves out a batch that the leader had time to include, and returns the key
+   * of that batch's lane. The leader had time if the batch was offered at least one inclusion delay before
+   * the proposal arrived.
+   */
   findOmittedLane(open: OpenCut, point: OrderPoint, arrivedAt: Nanos): ValidatorKey | undefined {
     const { state, lanes } = this.context;
     if (point.full || state.delivered.height < this.waivedUntil) return undefined;
@@ -206,17 +221,17 @@ export class Inclusion {
       const lane = lanes.get(key);
       const tip = open.cut.tips[i];
       const from = open.from[i];
-      // Exempt: the lanes of future validators (E-1) and of validators proven faulty.
+      // The leader may leave out batches of future validators (E-1) and of validators proven faulty.
       if (lane === undefined || tip === undefined || from === undefined) return false;
       if (lane.forked || i >= state.committee.n) return false;
-      if (this.dueBefore(lane, before) <= tip.seq) return false;
-      return !this.atLimit(lane, from, tip, point.liveBefore[i] ?? 0);
+      if (this.highestRequiredSeq(lane, before) <= tip.seq) return false;
+      return !this.isAtLimit(lane, from, tip, point.liveBefore[i] ?? 0);
     });
   }
 
   /** The highest sequence number that was both held locally and known to the leader at time `before`. */
-  private dueBefore(lane: Lane, before: bigint): number {
-    if (!this.context.state.rules.agreement.blamesAfterOffer) return newestHeldBy(lane, before);
+  private highestRequiredSeq(lane: Lane, before: bigint): number {
+    if (!this.context.state.rules.agreement.blamesAfterOffer) return newestSeqHeldAt(lane, before);
     const offered = this.offersByLane.get(lane)?.offered ?? [];
     for (let i = offered.length - 1; i >= 0; i--) {
       const entry = offered[i];
@@ -228,7 +243,7 @@ export class Inclusion {
   }
 
   /** C-3: whether the per-cut limits prevent this tip from advancing further. */
-  private atLimit(lane: Lane, from: LanePosition, tip: Tip, live: number): boolean {
+  private isAtLimit(lane: Lane, from: LanePosition, tip: Tip, live: number): boolean {
     const { laneAheadBatches, laneAheadBytes, liveMax } = this.context.state.params;
     const covered = lane.path(from, tip) ?? [];
     const bytes = covered.reduce((sum, held) => sum + held.bytes, 0);
@@ -241,7 +256,7 @@ export class Inclusion {
   }
 }
 
-function newestHeldBy(lane: Lane, before: bigint): number {
+function newestSeqHeldAt(lane: Lane, before: bigint): number {
   const held = lane.beyond(lane.settled).filter((it) => it.heldAt <= before);
   return held.at(-1)?.batch.seq ?? NO_SEQ;
 }

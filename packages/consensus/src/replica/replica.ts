@@ -326,7 +326,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     }
     this.resend.ping();
 
-    const batches = this.sendsOffers ? this.inclusion.offersDue() : [];
+    const batches = this.sendsOffers ? this.inclusion.takeDueOffers() : [];
     if (batches.length === 0) return;
     state.out.send(state.leaderKey, {
       kind: "offer",

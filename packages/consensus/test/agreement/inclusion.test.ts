@@ -47,7 +47,7 @@ class Rig {
   }
 
   offered(): readonly number[] {
-    return this.inclusion.offersDue().map((it) => it.seq);
+    return this.inclusion.takeDueOffers().map((it) => it.seq);
   }
 
   /** A cut that advances only lane 1, to this sequence number. */

@@ -20,6 +20,10 @@ export interface KeyHolder {
   readonly signer: Signer;
   /** Hash everything to be signed with this hasher, which captures the payload for a remote signer. */
   readonly hasher: Hasher;
+  /**
+   * P-7: Wraps the WAL so that a message is sent only after the remote signer has also persisted it. With a
+   * local key, returns the WAL unchanged.
+   */
   guard(wal: WalPort): WalPort;
   /** Signs the WAL's messages again at startup, so that a remote signer has a record of them. */
   signAgain(chain: Chain, records: readonly WalEntry[]): void;
@@ -79,7 +83,10 @@ function digestOf(chain: Chain, message: SignedOnce): Digest {
   }
 }
 
-/** N-102: Returns undefined while the signer is unavailable. For signatures that can be retried later. */
+/**
+ * N-102: Calls `sign`, but returns undefined instead of throwing if the remote signer is unavailable. Use
+ * this only where the caller can skip the signature now and try again later.
+ */
 export function trySign(sign: () => Uint8Array): Uint8Array | undefined {
   try {
     return sign();

@@ -6,27 +6,27 @@ import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } fro
  * Twins are two hosts that run correct replicas under the same key, which makes that key equivocate. In half
  * of the runs each twin sends to only part of the peers.
  */
-export function createTwins(world: AdversaryContext): Adversary {
-  return { intercept: (_input, effects) => effects.flatMap((effect) => route(world, effect)) };
+export function createTwins(context: AdversaryContext): Adversary {
+  return { intercept: (_input, effects) => effects.flatMap((effect) => route(context, effect)) };
 }
 
-function route(world: AdversaryContext, effect: Effect): readonly Effect[] {
+function route(context: AdversaryContext, effect: Effect): readonly Effect[] {
   if (!isOutgoing(effect)) return [effect];
   const { message } = effect;
-  compareWithTwin(world, message);
-  if (!isSplit(world)) return [effect];
-  const recipients = world.peers().filter((key) => sendsTo(world, key));
-  if (effect.kind === "send") return sendsTo(world, effect.to) ? [effect] : [];
-  return [...toEach(recipients, message), toSelf(world, message)];
+  compareWithTwin(context, message);
+  if (!isSplit(context)) return [effect];
+  const recipients = context.peers().filter((key) => sendsTo(context, key));
+  if (effect.kind === "send") return sendsTo(context, effect.to) ? [effect] : [];
+  return [...toEach(recipients, message), toSelf(context, message)];
 }
 
 /** Whether each twin sends to only part of the peers. Derived from the key, so both agree. */
-function isSplit(world: AdversaryContext): boolean {
-  return (world.key[0] ?? 0) % 2 === 0;
+function isSplit(context: AdversaryContext): boolean {
+  return (context.key[0] ?? 0) % 2 === 0;
 }
 
-function sendsTo(world: AdversaryContext, peer: ValidatorKey): boolean {
-  return equalBytes(peer, world.key) || (peer[0] ?? 0) % 2 === world.twinIndex % 2;
+function sendsTo(context: AdversaryContext, peer: ValidatorKey): boolean {
+  return equalBytes(peer, context.key) || (peer[0] ?? 0) % 2 === context.twinIndex % 2;
 }
 
 /**
@@ -53,11 +53,11 @@ function statement(
   }
 }
 
-function compareWithTwin(world: AdversaryContext, message: Message): void {
-  if (message.kind === "batch" && !equalBytes(message.batch.lane, world.key)) return;
-  const signed = statement(world, message);
+function compareWithTwin(context: AdversaryContext, message: Message): void {
+  if (message.kind === "batch" && !equalBytes(message.batch.lane, context.key)) return;
+  const signed = statement(context, message);
   if (signed === undefined) return;
-  const before = world.shared.get(signed.slot);
-  if (before === undefined) world.shared.set(signed.slot, signed.value);
-  else if (before !== signed.value) world.reportAttack(`equivocated on ${signed.slot}`);
+  const before = context.shared.get(signed.slot);
+  if (before === undefined) context.shared.set(signed.slot, signed.value);
+  else if (before !== signed.value) context.reportAttack(`equivocated on ${signed.slot}`);
 }

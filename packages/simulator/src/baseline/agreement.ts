@@ -122,7 +122,7 @@ export class LeaderAgreement {
   }
 
   /** Whether the leader has a reason to propose: a pending transaction or a due timer. */
-  get isUseful(): boolean {
+  get hasWorkToPropose(): boolean {
     return this.parts.chain.hasPending || this.isTimerDue;
   }
 

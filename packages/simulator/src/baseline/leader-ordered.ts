@@ -280,7 +280,9 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
     const peerView = views.viewRequestedByPeers;
     if (peerView !== undefined) this.startViewChange(peerView, "f + 1 peers changed view");
     const isProposed = (agreement.roundAt(agreement.open)?.proposals.size ?? 0) > 0;
-    const isWaiting = views.isEstablished ? agreement.isUseful || isProposed : views.hasViewChangeQuorum;
+    const isWaiting = views.isEstablished
+      ? agreement.hasWorkToPropose || isProposed
+      : views.hasViewChangeQuorum;
     if (!isWaiting) this.viewDeadline = undefined;
     else this.viewDeadline ??= Nanos.of(agreement.now + this.timeout);
     if (this.viewDeadline !== undefined && agreement.now >= this.viewDeadline)

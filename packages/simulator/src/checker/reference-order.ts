@@ -73,7 +73,8 @@ export class ReferenceOrder {
   /** O-2: the transactions due at `horizon`, given the parent's horizon. */
   due(set: ValidatorSet, horizon: bigint, parentHorizon: bigint): readonly Due[] {
     const due: Due[] = [];
-    const ignored = parentHorizon > this.params.ttl ? parentHorizon - this.params.ttl : 0n;
+    // Timestamps at or before the cutoff, one TTL before the parent's horizon, are too old to count.
+    const cutoff = parentHorizon > this.params.ttl ? parentHorizon - this.params.ttl : 0n;
     for (const [key, pending] of this.pending) {
       const { seen } = pending;
       if (seen.submitted === undefined) continue;
@@ -82,7 +83,7 @@ export class ReferenceOrder {
         this.pending.delete(key);
         continue;
       }
-      const vector = vectorOf(pending, set, ignored);
+      const vector = vectorOf(pending, set, cutoff);
       const [c] = vector;
       const isDue = c !== undefined && c <= horizon && c <= validUntil && validUntil <= c + this.params.ttl;
       if (isDue) due.push({ seen, c, vector, validUntil, bytes });
@@ -95,14 +96,14 @@ function createPending(seen: SeenTransaction): PendingTransaction {
   return { seen, timestamps: new Map(), vector: undefined, vectorEpoch: -1, minTimestamp: 0n };
 }
 
-/** O-1: takes each lane's smallest timestamp above `ignored`, sorts them and drops the f smallest. */
-function vectorOf(pending: PendingTransaction, set: ValidatorSet, ignored: bigint): readonly bigint[] {
-  if (pending.vector !== undefined && pending.vectorEpoch === set.epoch && pending.minTimestamp > ignored) {
+/** O-1: takes each lane's smallest timestamp after `cutoff`, sorts them and drops the f smallest. */
+function vectorOf(pending: PendingTransaction, set: ValidatorSet, cutoff: bigint): readonly bigint[] {
+  if (pending.vector !== undefined && pending.vectorEpoch === set.epoch && pending.minTimestamp > cutoff) {
     return pending.vector;
   }
   const smallest: bigint[] = [];
   for (const lane of set.counting) {
-    const counted = (pending.timestamps.get(lane) ?? []).filter((it) => it > ignored).sort(compareBigints);
+    const counted = (pending.timestamps.get(lane) ?? []).filter((it) => it > cutoff).sort(compareBigints);
     if (counted[0] !== undefined) smallest.push(counted[0]);
   }
   smallest.sort(compareBigints);

@@ -36,8 +36,8 @@ export class ByzantineLeader {
   private readonly fixture: Fixture;
   private readonly localStates: LocalStates;
   private readonly self: ValidatorIndex;
-  private readonly first: readonly CutWithDigest[];
-  private readonly second: readonly CutWithDigest[];
+  private readonly cutsAtHeight1: readonly CutWithDigest[];
+  private readonly cutsAtHeight2: readonly CutWithDigest[];
   private readonly cache = new Map<string, SentMessage>();
 
   constructor(fixture: Fixture, localStates: LocalStates) {
@@ -46,14 +46,14 @@ export class ByzantineLeader {
     this.self = fixture.committee.leaderOf(0);
     const proposal = proposalsOf(must(localStates.initialStates[0], "the leader"))[0];
     const cut = must(proposal, "the leader's own proposal");
-    this.first = [cut, shortened(fixture, cut)].map((it) => this.known(it));
-    this.second =
+    this.cutsAtHeight1 = [cut, shortenCut(fixture, cut)].map((it) => this.withDigest(it));
+    this.cutsAtHeight2 =
       fixture.heights === 1
         ? []
-        : this.first.map((parent) => this.known(fixture.childCut(parent.cut, parent.digest)));
+        : this.cutsAtHeight1.map((parent) => this.withDigest(fixture.childCut(parent.cut, parent.digest)));
   }
 
-  private known(cut: Cut): CutWithDigest {
+  private withDigest(cut: Cut): CutWithDigest {
     return { cut, digest: cutDigest(this.fixture.chain, EPOCH, cut) };
   }
 
@@ -79,15 +79,15 @@ export class ByzantineLeader {
   }
 
   private cached(name: string, make: () => SignedOnce): SentMessage {
-    const known = this.cache.get(name) ?? this.localStates.messages.intern(this.index, make());
-    this.cache.set(name, known);
-    return known;
+    const message = this.cache.get(name) ?? this.localStates.messages.intern(this.index, make());
+    this.cache.set(name, message);
+    return message;
   }
 
   /** P-1: height 2 is proposed both with and without the parent's certificate, if one exists. */
   private proposals({ view, height }: MessageSlot, state: readonly LocalState[]): readonly SentMessage[] {
-    const known = height === 1 ? this.first : this.second;
-    return known.flatMap((it) => {
+    const cuts = height === 1 ? this.cutsAtHeight1 : this.cutsAtHeight2;
+    return cuts.flatMap((it) => {
       const certificate = height === 1 ? undefined : this.certificate(height - 1, it.cut.parent, state);
       return (certificate === undefined ? [undefined] : [undefined, certificate]).map((parentCertificate) =>
         this.cached(`preprepare ${bytesToKey(it.digest)} ${parentCertificate === undefined}`, () => {
@@ -125,13 +125,13 @@ export class ByzantineLeader {
   }
 
   private proposedAt(view: number, height: number, state: readonly LocalState[]): readonly Digest[] {
-    if (view === 0) return (height === 1 ? this.first : this.second).map((it) => it.digest);
+    if (view === 0) return (height === 1 ? this.cutsAtHeight1 : this.cutsAtHeight2).map((it) => it.digest);
     const leader = must(state[view], "the view's leader");
     const cuts = proposalsOf(leader, view).filter((it) => it.height === height);
     return cuts.map((it) => cutDigest(this.fixture.chain, EPOCH, it));
   }
 
-  /** Co-signs every FINAL that a correct replica signed. */
+  /** Signs its own copy of every FINAL message that a correct replica sent for this height. */
   private finals({ height }: MessageSlot, state: readonly LocalState[]): readonly SentMessage[] {
     const found = new Map<string, SentMessage>();
     for (const { message } of state.flatMap((it) => it.sent)) {
@@ -146,9 +146,13 @@ export class ByzantineLeader {
     return [...found.values()];
   }
 
-  /** P-4: every VIEW-CHANGE it can send. Each has at most one prepare certificate for each of the heights. */
+  /**
+   * P-4: every VIEW-CHANGE that this leader can send. Each has at most one prepare certificate per height.
+   */
   private viewChanges({ view }: MessageSlot, state: readonly LocalState[]): readonly SentMessage[] {
-    const [low, high] = [this.first, this.second].map((known, at) => this.certifiable(known, at + 1, state));
+    const [low, high] = [this.cutsAtHeight1, this.cutsAtHeight2].map((cuts, at) =>
+      this.preparedCuts(cuts, at + 1, state),
+    );
     const pairs = (low ?? []).flatMap((a) => (high ?? []).map((b) => [a, b]));
     const choices = [[], ...(low ?? []).map((it) => [it]), ...(high ?? []).map((it) => [it]), ...pairs];
     return choices.map((prepared) => {
@@ -161,12 +165,12 @@ export class ByzantineLeader {
     });
   }
 
-  private certifiable(
-    known: readonly CutWithDigest[],
+  private preparedCuts(
+    cuts: readonly CutWithDigest[],
     height: number,
     state: readonly LocalState[],
   ): readonly Prepared[] {
-    return known.flatMap(({ cut, digest }) => {
+    return cuts.flatMap(({ cut, digest }) => {
       const certificate = this.certificate(height, digest, state);
       return certificate === undefined ? [] : [{ cut, certificate }];
     });
@@ -206,20 +210,26 @@ function proposalsOf(leader: LocalState, view = 0): readonly Cut[] {
   );
 }
 
-/** A second valid cut, in which the last lane stops at its first batch. The horizon is recomputed (C-2). */
-function shortened(fixture: Fixture, cut: Cut): Cut {
-  const last = cut.tips.length - 1;
+/**
+ * Returns a different valid cut for the same height, which covers only the first batch of the last lane
+ * (C-2).
+ */
+function shortenCut(fixture: Fixture, cut: Cut): Cut {
+  const lastLane = cut.tips.length - 1;
   const batches = fixture.batches.flat();
   const digestOf = (batch: LaneBatch) => batchDigest(fixture.chain, batch);
-  const lane = fixture.batches[last]?.[0];
+  const firstBatch = fixture.batches[lastLane]?.[0];
   const tips = cut.tips.map((it, at) => {
-    return at === last && lane !== undefined ? { seq: Seq.of(1), digest: digestOf(lane) } : it;
+    return at === lastLane && firstBatch !== undefined
+      ? { seq: Seq.of(1), digest: digestOf(firstBatch) }
+      : it;
   });
   const heads = tips.map(
     (tip) => batches.find((it) => equalBytes(digestOf(it), tip.digest))?.head ?? fixture.genesis.time,
   );
   const sorted = heads.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
-  // With two heights, the first block is full, so the block size limit sets its horizon, not the heads.
+  // In a one-height case, the horizon follows from the lanes' heads. In a two-height case, the first block is
+  // full and its horizon depends on the block size limit instead, so the original horizon still applies.
   const horizon = fixture.heights === 1 ? must(sorted[fixture.committee.f], "a head") : cut.horizon;
   return { ...cut, tips, horizon };
 }

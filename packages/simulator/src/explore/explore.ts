@@ -77,7 +77,7 @@ function replaySamples(
 }
 
 function replaySample(explorer: Explorer, replay: ScheduleReplay, prng: Prng): string | undefined {
-  const schedule = explorer.draw(prng);
+  const schedule = explorer.randomSchedule(prng);
   for (const { step, state } of schedule) {
     replay.step(step);
     if (replay.firstViolation !== undefined) return replay.firstViolation;

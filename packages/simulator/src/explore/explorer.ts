@@ -42,7 +42,8 @@ export interface FoundViolation {
 }
 
 /**
- * Maximum states per replica and phase. A cluster state is a number in this base, with one digit per replica.
+ * The maximum number of states per replica and phase. To save memory, a cluster state is encoded as one
+ * number in this base. Each digit is the index of one replica's state.
  */
 const BASE = 8_192;
 
@@ -76,18 +77,18 @@ export class Explorer {
         ),
     });
     this.byzantineLeader = createByzantineLeader?.(this.localStates);
-    this.begin();
+    this.beginLayer();
     const first: Layer = new Map();
     this.add(first, this.localStates.initialStates, 1, -1);
-    this.end(first);
+    this.endLayer(first);
   }
 
-  private begin(): void {
+  private beginLayer(): void {
     this.slots = Array.from({ length: CLUSTER_SIZE }, () => []);
     this.slotOf = new Map();
   }
 
-  private end(states: Layer): void {
+  private endLayer(states: Layer): void {
     this.layers.push({ slots: this.slots, states });
     this.states += states.size;
   }
@@ -151,7 +152,7 @@ export class Explorer {
   }
 
   /** Picks a random schedule and returns the state after each of its phases. */
-  draw(prng: Prng): readonly { readonly step: Step; readonly state: readonly LocalState[] }[] {
+  randomSchedule(prng: Prng): readonly { readonly step: Step; readonly state: readonly LocalState[] }[] {
     const { phases, crashes } = this.space;
     const crashPhase = prng.below(phases.length);
     let state: readonly LocalState[] = this.localStates.initialStates;
@@ -162,7 +163,7 @@ export class Explorer {
       const choices = options.map(({ received, next }, replica): Choice => {
         const keptRecords =
           isCrash && (crashed ?? replica) === replica
-            ? prng.pick(this.localStates.restarts(next, phase))
+            ? prng.pick(this.localStates.survivingRecordCounts(next, phase))
             : undefined;
         return { received, keptRecords, ticks: at.kind === "timeout" };
       });
@@ -225,7 +226,7 @@ export class Explorer {
     for (const { next, received } of options) {
       if (next === to) return { received, keptRecords: undefined };
       if (to.incarnation === next.incarnation || !this.space.crashes.isAllowedAfter(phase)) continue;
-      const keptRecords = this.localStates.survivingRecords(next, to, phase, this.crashTime(phase));
+      const keptRecords = this.localStates.recordCountToReach(next, to, phase, this.crashTime(phase));
       if (keptRecords !== undefined) return { received, keptRecords };
     }
     return undefined;
@@ -234,13 +235,13 @@ export class Explorer {
   private advance(phase: number): void {
     const at = must(this.space.phases[phase], "a phase");
     const next: Layer = new Map();
-    this.begin();
+    this.beginLayer();
     for (const [state, count] of this.statesOf(phase)) {
       const options = this.optionsOf(state, at, phase);
       this.combine(next, options, count, phase);
     }
     this.crash(next, phase);
-    this.end(next);
+    this.endLayer(next);
   }
 
   /** P-7: adds the states reached by crashing after this phase. Crashes occur at most once per schedule. */
@@ -252,7 +253,7 @@ export class Explorer {
       const state = this.decode(this.slots, key);
       if (state.some((it) => it.incarnation > 1)) continue;
       const restarted = state.map((local) =>
-        this.localStates.crashes(local, phase, now).map((next) => optionOf(next)),
+        this.localStates.statesAfterCrash(local, phase, now).map((next) => optionOf(next)),
       );
       const unchanged = state.map((local) => [optionOf(local)]);
       if (who === "all") this.combine(layer, restarted, count, phase);
@@ -306,8 +307,11 @@ export class Explorer {
     for (let mask = 0; mask <= fullMask; mask++) {
       if (at.subsets !== "any" && mask !== fullMask && (mask !== 0 || at.subsets === "all")) continue;
       const subset = sent.filter((_, bit) => ((mask >> bit) & 1) === 1).flat();
-      for (const lie of [undefined, ...forged]) {
-        const received = lie === undefined ? subset : [...subset, lie].sort((a, b) => a.sender - b.sender);
+      for (const forgedMessage of [undefined, ...forged]) {
+        const received =
+          forgedMessage === undefined
+            ? subset
+            : [...subset, forgedMessage].sort((a, b) => a.sender - b.sender);
         const next = this.localStates.receive(local, phase, this.now(phase), received);
         const option = found.get(next);
         if (option === undefined) found.set(next, { next, count: 1, received });
@@ -358,11 +362,11 @@ function idOf({ id }: SentMessage): number {
 }
 
 /** Returns the first safety violation by one correct replica or between two. */
-function violationOf(state: readonly LocalState[], from: number): string | undefined {
-  for (let i = from; i < state.length; i++) {
+function violationOf(state: readonly LocalState[], firstCorrectReplica: number): string | undefined {
+  for (let i = firstCorrectReplica; i < state.length; i++) {
     const local = must(state[i], "a replica");
     if (local.violation !== undefined) return local.violation;
-    for (let j = from; j < i; j++) {
+    for (let j = firstCorrectReplica; j < i; j++) {
       const other = must(state[j], "a replica");
       const heights = Math.min(local.delivered.length, other.delivered.length);
       for (let at = 0; at < heights; at++) {

@@ -88,8 +88,12 @@ export class Fixture {
       // The two transactions fill either one block or two.
       blockTransactionsMax: heights === 1 ? TRANSACTIONS : 1,
     };
-    const sound = new Committee(Epoch.of(0), this.keys);
-    this.committee = new CommitteeWithQuorum(Epoch.of(0), this.keys, this.hostBehaviour.quorum(sound));
+    const correctCommittee = new Committee(Epoch.of(0), this.keys);
+    this.committee = new CommitteeWithQuorum(
+      Epoch.of(0),
+      this.keys,
+      this.hostBehaviour.quorum(correctCommittee),
+    );
     this.verifier = new MessageVerifier(this.chain, () => this.committee, this.signatures);
     this.heights = heights;
     const transactionInputs = this.transactionInputs(prng);
@@ -149,8 +153,9 @@ export class Fixture {
   }
 
   /**
-   * Both transactions arrive and are then verified in reverse order. A lane sights in arrival order, so it
-   * sights both in one step, and the leader cannot propose the first alone.
+   * Builds the inputs in which both transactions arrive and are then verified in reverse order. A lane
+   * records sightings in arrival order, so the second transaction waits for the first. Both are then sighted
+   * in one step, and the leader cannot propose the first alone.
    */
   private transactionInputs(prng: Prng): (milliseconds: bigint) => readonly Input[] {
     const transactions = Array.from({ length: TRANSACTIONS }, (): TransactionMetadata => {

@@ -14,7 +14,7 @@ import { simHasher } from "../world/crypto.ts";
 import type { Fixture } from "./fixture.ts";
 
 /** An externally visible result of a step, with the number of WAL records written before it (P-7). */
-export type Output = { readonly records: number } & (
+export type Output = { readonly recordCount: number } & (
   | { readonly kind: "sent"; readonly message: Message; readonly to: Uint8Array | undefined }
   | { readonly kind: "delivered"; readonly block: Block }
   | { readonly kind: "halted"; readonly diagnosis: string }
@@ -29,11 +29,12 @@ export class InstantHost {
   readonly fixture: Fixture;
   readonly records: WalRecord[] = [];
   incarnation = 1;
-  /** Batches created while `sendsBatches` was false. They are sent when the network heals. */
+  /** Batches created while `sendsBatches` was false. A replay sends them once it stops losing messages. */
   readonly withheld: Message[] = [];
   /**
-   * False while the model checker controls the network, because it delivers no batches. A restarted leader
-   * would otherwise propose new batches that no peer has.
+   * Whether the host broadcasts the replica's new batches. This is off during exploration, because the model
+   * checker never delivers batches to peers. If a restarted leader still received its own new batches, it
+   * would propose a cut that no peer could vote for.
    */
   sendsBatches = true;
   wakeAt: Nanos | undefined;
@@ -100,11 +101,11 @@ export class InstantHost {
 
   private halt(diagnosis: string, outputs: Output[]): void {
     this.halted = true;
-    outputs.push({ kind: "halted", diagnosis, records: this.records.length });
+    outputs.push({ kind: "halted", diagnosis, recordCount: this.records.length });
   }
 
   private perform(effect: Effect, now: Nanos, queue: Input[], outputs: Output[]): void {
-    const records = this.records.length;
+    const recordCount = this.records.length;
     switch (effect.kind) {
       case "persist":
         this.records.push(effect.record);
@@ -114,7 +115,7 @@ export class InstantHost {
           this.withheld.push(effect.message);
           break;
         }
-        outputs.push({ kind: "sent", message: effect.message, to: undefined, records });
+        outputs.push({ kind: "sent", message: effect.message, to: undefined, recordCount });
         queue.push({
           now,
           kind: "message",
@@ -123,10 +124,10 @@ export class InstantHost {
         });
         break;
       case "send":
-        outputs.push({ kind: "sent", message: effect.message, to: effect.to, records });
+        outputs.push({ kind: "sent", message: effect.message, to: effect.to, recordCount });
         break;
       case "deliver":
-        outputs.push({ kind: "delivered", block: effect.block, records });
+        outputs.push({ kind: "delivered", block: effect.block, recordCount });
         queue.push({ now, kind: "executed", executed: executedOf(effect.block) });
         break;
       case "wake":

@@ -1,7 +1,8 @@
 /**
  * Stores the states that single replicas reach during model checking, and merges equivalent ones. The model
  * checker explores one *case* (a cluster setup) at a time, in numbered *phases*. In each phase, a replica
- * receives some messages or its timers fire, and it may then crash and restart. Each is a `Transition`.
+ * receives some messages or its timers fire, and it may then crash and restart. A *transition* is one such
+ * step: receiving messages, firing timers or restarting.
  */
 import type { Message, MessageOf, WalRecord } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, must, type Nanos } from "@touchmark/core";
@@ -21,7 +22,7 @@ type Transition =
  * messages sent and the blocks delivered up to that point.
  */
 interface Mark {
-  readonly records: number;
+  readonly recordCount: number;
   readonly sent: number;
   readonly delivered: number;
 }
@@ -44,8 +45,9 @@ export interface LocalState {
   readonly from: LocalState | undefined;
   readonly transition: Transition;
   readonly phase: number;
+  /** How many times the replica has started. Greater than 1 after a restart. */
   readonly incarnation: number;
-  readonly records: number;
+  readonly recordCount: number;
   readonly sent: readonly SentMessage[];
   readonly delivered: readonly number[];
   readonly violation: string | undefined;
@@ -71,31 +73,33 @@ export class LocalStates {
   private readonly options: LocalStatesOptions;
   private readonly byKey = new Map<string, LocalState>();
   private readonly transitions = new Map<string, LocalState>();
-  private readonly blocks = new Map<string, number>();
+  private readonly blockIds = new Map<string, number>();
   private readonly hostCache = new Map<LocalState, InstantHost>();
-  private readonly openedRecords: number[] = [];
-  private readonly counts: number[] = [];
+  /** The number of WAL records that each replica has in its initial state. */
+  private readonly initialRecordCounts: number[] = [];
+  private readonly stateCounts: number[] = [];
 
   constructor(fixture: Fixture, options: LocalStatesOptions) {
     this.fixture = fixture;
     this.options = options;
     this.messages = new MessageTable(fixture);
-    this.initialStates = fixture.keys.map((_, replica) => this.open(replica));
+    this.initialStates = fixture.keys.map((_, replica) => this.createInitialState(replica));
   }
 
-  private open(replica: number): LocalState {
+  private createInitialState(replica: number): LocalState {
     const host = new InstantHost(this.fixture, replica);
     const outputs = applyTo(host, { kind: "initial" });
-    this.openedRecords[replica] = host.records.length;
+    this.initialRecordCounts[replica] = host.records.length;
     return this.intern(host, undefined, { kind: "initial" }, -1, outputs);
   }
 
   /**
-   * Passes messages to the replica. Call this even if there are none: old messages that no later phase
-   * delivers are then disregarded, so more states can be merged.
+   * Passes messages to the replica and returns its next state. Call this even with an empty list, because it
+   * also moves the state to the new phase. Sent messages that no later phase delivers then stop counting when
+   * states are compared, so more states can be merged.
    */
   receive(local: LocalState, phase: number, now: Nanos, received: readonly SentMessage[]): LocalState {
-    return this.follow(
+    return this.applyTransition(
       local,
       phase,
       { kind: "receive", now, received },
@@ -104,38 +108,50 @@ export class LocalStates {
   }
 
   tick(local: LocalState, phase: number, now: Nanos): LocalState {
-    return this.follow(local, phase, { kind: "tick", now }, "t");
+    return this.applyTransition(local, phase, { kind: "tick", now }, "t");
   }
 
   /**
    * P-7: all states that the replica can be in after a crash and restart. The crash may lose any number of
    * the newest WAL records, but only records written in this phase.
    */
-  crashes(local: LocalState, phase: number, now: Nanos): readonly LocalState[] {
+  statesAfterCrash(local: LocalState, phase: number, now: Nanos): readonly LocalState[] {
     return [
       ...new Set(
-        this.restarts(local, phase).map((keptRecords) => this.restart(local, phase, now, keptRecords)),
+        this.survivingRecordCounts(local, phase).map((keptRecords) =>
+          this.restart(local, phase, now, keptRecords),
+        ),
       ),
     ];
   }
 
-  restarts(local: LocalState, phase: number): readonly number[] {
-    const minRecords = local.phase === phase ? must(local.marks[0], "a mark").records : local.records;
-    return Array.from({ length: local.records - minRecords + 1 }, (_, lost) => local.records - lost);
+  /** Lists how many WAL records could survive a crash in this phase, from the most to the fewest. */
+  survivingRecordCounts(local: LocalState, phase: number): readonly number[] {
+    const minRecordCount =
+      local.phase === phase ? must(local.marks[0], "a mark").recordCount : local.recordCount;
+    return Array.from(
+      { length: local.recordCount - minRecordCount + 1 },
+      (_, lost) => local.recordCount - lost,
+    );
   }
 
   restart(local: LocalState, phase: number, now: Nanos, keptRecords: number): LocalState {
-    return this.follow(local, phase, { kind: "restart", now, keptRecords }, `r${keptRecords}`);
+    return this.applyTransition(local, phase, { kind: "restart", now, keptRecords }, `r${keptRecords}`);
   }
 
   /** How many WAL records must survive a crash in state `from` for the replica to restart in state `to`. */
-  survivingRecords(from: LocalState, to: LocalState, phase: number, now: Nanos): number | undefined {
-    return this.restarts(from, phase).find(
+  recordCountToReach(from: LocalState, to: LocalState, phase: number, now: Nanos): number | undefined {
+    return this.survivingRecordCounts(from, phase).find(
       (keptRecords) => this.restart(from, phase, now, keptRecords) === to,
     );
   }
 
-  private follow(local: LocalState, phase: number, transition: Transition, name: string): LocalState {
+  private applyTransition(
+    local: LocalState,
+    phase: number,
+    transition: Transition,
+    name: string,
+  ): LocalState {
     const key = `${local.replica}/${local.id}/${phase}/${name}`;
     const known = this.transitions.get(key);
     if (known !== undefined) return known;
@@ -175,13 +191,13 @@ export class LocalStates {
     const key = this.keyOf(host, phase, history);
     const known = this.byKey.get(key);
     if (known !== undefined) return known;
-    const id = this.counts[host.index] ?? 0;
-    this.counts[host.index] = id + 1;
+    const id = this.stateCounts[host.index] ?? 0;
+    this.stateCounts[host.index] = id + 1;
     const origin = { id, replica: host.index, from, transition, phase };
     const local: LocalState = {
       ...origin,
       incarnation: host.incarnation,
-      records: host.records.length,
+      recordCount: host.records.length,
       ...history,
     };
     this.byKey.set(key, local);
@@ -201,10 +217,10 @@ export class LocalStates {
   private keyOf(host: InstantHost, phase: number, { sent, delivered, violation, marks }: History): string {
     const parts = [
       `${host.index}/${host.incarnation}`,
-      // Leave out sent messages that no later phase delivers. After a restart, keep those that the replica
+      // Leave out sent messages that no later phase delivers. For a restarted replica, keep those that it
       // could still contradict by signing a different message (P-7).
       sent
-        .filter((it) => this.matters(it, host, phase))
+        .filter((it) => this.affectsLaterPhases(it, host, phase))
         .map((it) => it.id)
         .join(),
       delivered.join(),
@@ -213,14 +229,14 @@ export class LocalStates {
     ];
     if (this.options.comparesWal && host.incarnation === 1) {
       // P-7: include what a crash could lose and what a restart would recover.
-      const opened = this.openedRecords[host.index] ?? 0;
-      const lost = marks.map((it) => `${it.records}-${it.sent}-${it.delivered}`);
-      parts.push(`${phase}`, lost.join(), ...host.records.slice(opened).map(recordText));
+      const initialCount = this.initialRecordCounts[host.index] ?? 0;
+      const lost = marks.map((it) => `${it.recordCount}-${it.sent}-${it.delivered}`);
+      parts.push(`${phase}`, lost.join(), ...host.records.slice(initialCount).map(recordText));
     }
     return hashKey(parts.join("|"));
   }
 
-  private matters({ message }: SentMessage, host: InstantHost, phase: number): boolean {
+  private affectsLaterPhases({ message }: SentMessage, host: InstantHost, phase: number): boolean {
     if (this.options.isDeliverableAfter(phase, message)) return true;
     return host.incarnation > 1 && (!("view" in message) || message.view >= host.view);
   }
@@ -231,16 +247,16 @@ export class LocalStates {
     transition: Transition,
     outputs: readonly Output[],
   ): History {
-    const { sent, delivered } = this.before(from, transition);
+    const { sent, delivered } = this.historyBefore(from, transition);
     const { violation } = from ?? { violation: undefined };
     const history: History = { sent: [...sent], delivered: [...delivered], violation, marks: [] };
-    const mark = (records: number): void => {
-      history.marks.push({ records, sent: history.sent.length, delivered: history.delivered.length });
+    const mark = (recordCount: number): void => {
+      history.marks.push({ recordCount, sent: history.sent.length, delivered: history.delivered.length });
     };
-    mark(from?.records ?? 0);
+    mark(from?.recordCount ?? 0);
     for (const it of outputs) {
       this.record(host.index, it, history);
-      mark(it.records);
+      mark(it.recordCount);
     }
     return history;
   }
@@ -249,13 +265,13 @@ export class LocalStates {
    * The messages sent and blocks delivered before a transition. A host holds these back until earlier WAL
    * records are durable (P-7), so a crash that loses such records also cancels them.
    */
-  private before(
+  private historyBefore(
     from: LocalState | undefined,
     transition: Transition,
   ): Pick<LocalState, "sent" | "delivered"> {
     if (from === undefined) return { sent: [], delivered: [] };
-    if (transition.kind !== "restart" || transition.keptRecords === from.records) return from;
-    const mark = from.marks.findLast((it) => it.records <= transition.keptRecords);
+    if (transition.kind !== "restart" || transition.keptRecords === from.recordCount) return from;
+    const mark = from.marks.findLast((it) => it.recordCount <= transition.keptRecords);
     if (mark === undefined || !this.fixture.hostBehaviour.waitsForDisk) return from;
     return { sent: from.sent.slice(0, mark.sent), delivered: from.delivered.slice(0, mark.delivered) };
   }
@@ -265,23 +281,23 @@ export class LocalStates {
     if (output.kind === "halted") history.violation ??= `replica ${replica} halts: ${output.diagnosis}`;
     else if (output.kind === "delivered") {
       const { height, blockHash } = output.block;
-      const block = this.blockNumber(bytesToHex(blockHash));
+      const block = this.internBlockHash(bytesToHex(blockHash));
       const known = delivered[height - 1] ?? block;
       if (known !== block) history.violation ??= `replica ${replica} delivers two blocks at height ${height}`;
       delivered[height - 1] = block;
     } else {
       const message = this.messages.find(replica, output.message);
       if (message === undefined || sent.includes(message)) return;
-      const other = sent.find((it) => it.slot === message.slot && it.signed !== message.signed);
+      const other = sent.find((it) => it.slot === message.slot && it.signatureKey !== message.signatureKey);
       if (other !== undefined) history.violation ??= `replica ${replica} equivocates on ${message.slot}`;
       sent.push(message);
     }
   }
 
   /** Maps a block hash to a small id, starting at 1. */
-  blockNumber(name: string): number {
-    const known = this.blocks.get(name) ?? this.blocks.size + 1;
-    this.blocks.set(name, known);
+  internBlockHash(hash: string): number {
+    const known = this.blockIds.get(hash) ?? this.blockIds.size + 1;
+    this.blockIds.set(hash, known);
     return known;
   }
 }

@@ -15,7 +15,8 @@ export interface SentMessage {
   readonly verified: Verified;
   /** M-1: the message's kind, height and view, together called its slot. See `slotOf`. */
   readonly slot: string;
-  readonly signed: string;
+  /** The signature, as a string. Two different signatures for one slot prove equivocation. */
+  readonly signatureKey: string;
   /** Description for violation reports. */
   readonly text: string;
 }
@@ -72,9 +73,9 @@ export class MessageTable {
     if (isRejection(verified))
       throw new Error(`A message from replica ${sender} failed verification: ${verified.code}`);
     const slot = slotOf(message);
-    const signed = bytesToKey(message.signature);
+    const signatureKey = bytesToKey(message.signature);
     const text = `${slot} by ${sender}: ${this.detailOf(message)}`;
-    const sent: SentMessage = { id: this.byText.size, sender, message, verified, slot, signed, text };
+    const sent: SentMessage = { id: this.byText.size, sender, message, verified, slot, signatureKey, text };
     this.byText.set(key, sent);
     return sent;
   }

@@ -61,7 +61,7 @@ export class ScheduleReplay {
     for (const host of this.hosts) this.record(host, host.initialize());
   }
 
-  private get correct(): readonly InstantHost[] {
+  private get correctHosts(): readonly InstantHost[] {
     return this.hosts.filter((it) => it.index !== this.byzantineLeader);
   }
 
@@ -95,7 +95,7 @@ export class ScheduleReplay {
   }
 
   private recordBlock(host: InstantHost, height: number, hash: string): void {
-    for (const { index } of this.correct) {
+    for (const { index } of this.correctHosts) {
       const other = this.delivered[index]?.get(height) ?? hash;
       if (other !== hash && host.index !== this.byzantineLeader) {
         this.violation ??= `replicas ${index} and ${host.index} deliver different blocks at height ${height}`;
@@ -107,7 +107,7 @@ export class ScheduleReplay {
   /** Replicas receive only messages sent before the phase, never those sent during it. */
   step({ phase, now, choices }: Step): void {
     this.lines.push(`${phase}:`);
-    const inputs = choices.map(({ received }) => received.map((it) => this.actual(it)));
+    const inputs = choices.map(({ received }) => received.map((it) => this.findReplayedMessage(it)));
     choices.forEach(({ received, ticks, keptRecords }, index) => {
       const host = must(this.hosts[index], "a host");
       if (index === this.byzantineLeader) return;
@@ -124,7 +124,10 @@ export class ScheduleReplay {
   }
 
   /** Finds the same message as it was sent in this replay, where its certificates may have other signers. */
-  private actual({ sender, message }: SentMessage): { readonly sender: number; readonly message: Message } {
+  private findReplayedMessage({ sender, message }: SentMessage): {
+    readonly sender: number;
+    readonly message: Message;
+  } {
     if (sender === this.byzantineLeader) return { sender, message };
     return {
       sender,
@@ -145,11 +148,11 @@ export class ScheduleReplay {
   heal(from: Nanos): string | undefined {
     const events: Event[] = [];
     const end = from + HEALING_SECONDS * SECOND;
-    for (const host of this.correct) {
+    for (const host of this.correctHosts) {
       host.sendsBatches = true;
       this.wake(events, host, from);
     }
-    for (const host of this.correct) {
+    for (const host of this.correctHosts) {
       for (const message of host.withheld) this.broadcast(events, host, message, from);
     }
     while (this.violation === undefined && !this.isHealed) {
@@ -167,7 +170,7 @@ export class ScheduleReplay {
   }
 
   private get isHealed(): boolean {
-    return this.correct.every(({ index }) => {
+    return this.correctHosts.every(({ index }) => {
       return Array.from({ length: this.fixture.heights }, (_, at) => at + 1).every((height) =>
         this.delivered[index]?.has(height),
       );
@@ -185,7 +188,7 @@ export class ScheduleReplay {
     for (const it of outputs) {
       if (it.kind !== "sent") continue;
       // The sender has already received its own broadcast.
-      const to = this.correct.filter((other) => {
+      const to = this.correctHosts.filter((other) => {
         return it.to === undefined ? other !== from : equalBytes(it.to, this.fixture.key(other.index));
       });
       this.post(events, from, to, it.message, now);
@@ -193,7 +196,7 @@ export class ScheduleReplay {
   }
 
   private broadcast(events: Event[], from: InstantHost, message: Message, now: bigint): void {
-    this.post(events, from, this.correct, message, now);
+    this.post(events, from, this.correctHosts, message, now);
   }
 
   private post(

@@ -1,4 +1,7 @@
-/** Seal and unit events. Emit those that name a unit with `emitUnitEvent` to extend its thread (U-1). */
+/**
+ * The events of seals and units. An event with a `unit` field must be emitted through `emitUnitEvent`, which
+ * also adds the event to that unit's digital thread (U-1).
+ */
 import { Amount, boolean, digestSchema, Height, idSchema, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
 import { versionId } from "../../records/designs.ts";
@@ -14,7 +17,10 @@ const sealOnUnit = { ...seal, unit: unitId } as const;
 export const provisioned = event("seal.provisioned", 900, { ...seal, issuer: acct, uid: uidSchema });
 export const attached = event("seal.bound", 901, { ...sealOnUnit, slot: slotName, by: acct });
 export const activated = event("seal.activated", 902, { ...sealOnUnit, by: acct });
-/** `height` is the challenge's block. `order` is set for a buyer's receipt proof. */
+/**
+ * The seal's chip answered a challenge. `height` is the block whose hash the chip signed. `order` is set if
+ * the buyer submitted the proof to show that it received the unit for that order.
+ */
 export const proven = event("seal.proven", 903, {
   ...sealOnUnit,
   by: acct,
@@ -79,14 +85,21 @@ export const removed = event("unit.removed", 808, {
   custodian: acct,
 });
 export const partRemoved = event("unit.partRemoved", 809, { unit: unitId, part: unitId, slot: slotName });
+/** How a unit was disposed of. "core" is the trade term for a used part returned for remanufacturing. */
 const DISPOSALS = ["destroyed", "recycled", "core"] as const;
 export type Disposal = (typeof DISPOSALS)[number];
 export const disposal = choice(DISPOSALS);
-/** `how` is absent if the unit was scrapped by a settlement or by the end of a test job. */
+/**
+ * `how` is the disposal method. It is absent if the ledger scrapped the unit automatically. That happens to
+ * test units when their job ends, and to void units that the buyer received when their order is settled.
+ */
 export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
 export const retired = event("unit.retired", 811, { unit: unitId, how: disposal });
 export const reworked = event("unit.reworked", 812, { unit: unitId, by: acct, digest: digestSchema });
-/** One side accepted a failed unit's deviation. Both the designer and the buyer must do so. */
+/**
+ * A unit failed inspection, and the design's owner or the buyer agreed to accept it anyway. `digest`
+ * identifies the defect. The unit counts as accepted once both have agreed to the same digest.
+ */
 export const conceded = event("unit.conceded", 813, {
   unit: unitId,
   by: acct,
@@ -94,12 +107,16 @@ export const conceded = event("unit.conceded", 813, {
   digest: digestSchema,
 });
 export const flagged = event("unit.flagged", 814, { unit: unitId, flag: choice(["none", "stolen", "lost"]) });
+/** The owner pledged the unit to the financier `to` as collateral. */
 export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct });
+/** The pledge on the unit was released. */
 export const released = event("unit.released", 816, { unit: unitId, by: acct });
+/** A machine reported the range of a condition, such as temperature, over the period `from` to `to`. */
 export const conditionReported = event("unit.conditionReported", 817, {
   unit: unitId,
   machine: idSchema("mach"),
   measured: text(1, 32),
+  /** The unit of measurement of `min` and `max`, such as `mC` for thousandths of a degree Celsius. */
   in: text(0, 16),
   min: measureSchema,
   max: measureSchema,
@@ -124,7 +141,10 @@ export const certified = event("unit.certified", 820, {
   verdict: choice(["PASS", "FAIL"]),
 });
 
-/** Events that callers of `offerCustody`, `markUnitsPaid` and `voidUnit`, respectively, must declare. */
+/**
+ * An operation must declare every event that it can emit. These lists hold the events of `offerCustody`,
+ * `markUnitsPaid` and `voidUnit`, in that order.
+ */
 export const CUSTODY_EVENTS = [offered, offerLapsed] as const;
 export const PAY_UNITS_EVENTS = [paid] as const;
 export const VOID_UNIT_EVENTS = [scrapped, removed, partRemoved, sealRetired] as const;

@@ -38,7 +38,10 @@ function expireOffer(ctx: Context, id: Id<"unit">): void {
   emitUnitEvent(ctx, offerLapsed, { unit: id });
 }
 
-/** Returns the unit, first removing any expired offer whose timer is late (L-11). Can emit `offerLapsed`. */
+/**
+ * Returns the unit. If its offer has expired but the expiry timer has not run yet (L-11), removes the offer
+ * first and emits `offerLapsed`.
+ */
 export function requireUnit(ctx: Context, id: Id<"unit">): Unit {
   const unit = ctx.require(units, id);
   if (unit.offer === undefined || ctx.now <= unit.offer.until) return unit;
@@ -55,7 +58,10 @@ export function endOffer(ctx: Context, id: Id<"unit">): void {
   changeUnit(ctx, id, { offer: undefined });
 }
 
-/** Whether the participant is the custodian. Always false for an installed part: use `holdersOf` there. */
+/**
+ * Whether the participant is the unit's custodian. An installed part stores no custodian, so this returns
+ * false for one. Use `holdersOf` for parts.
+ */
 export function isHeldBy({ custodian }: Pick<Unit, "custodian">, participant: Id<"acct">): boolean {
   return isSameId(custodian, participant);
 }
@@ -122,7 +128,7 @@ export function markUnitsPaid(ctx: Context, ids: readonly Id<"unit">[], owner: I
   }
 }
 
-/** Scraps the unit, voids unpaid royalties, releases its parts and retires its seals. */
+/** Scraps the unit, cancels its unpaid royalties, removes its installed parts and retires its seals. */
 export function voidUnit(ctx: Context, id: Id<"unit">, how?: Disposal): void {
   endOffer(ctx, id);
   releaseParts(ctx, id);
@@ -173,21 +179,26 @@ export function sealsReady(
   unit: Id<"unit">,
   { activation, releaseSeal }: Pick<Terms, "activation" | "releaseSeal">,
 ): boolean {
-  const found = sealsOf(state, unit);
-  if (found.length === 0) return !releaseSeal;
-  return found.every(({ status }) => status === "ACTIVE" || (status === "BOUND" && activation === "buyer"));
-}
-
-/** Whether all of the unit's seals are ACTIVE and the buyer gave a receipt proof for one of them. */
-export function hasReceiptProof(state: StateView, unit: Id<"unit">, order: Id<"ordr">): boolean {
-  const found = sealsOf(state, unit);
-  return (
-    found.every(({ status }) => status === "ACTIVE") &&
-    found.some(({ receivedFor }) => isSameId(receivedFor, order))
+  const unitSeals = sealsOf(state, unit);
+  if (unitSeals.length === 0) return !releaseSeal;
+  return unitSeals.every(
+    ({ status }) => status === "ACTIVE" || (status === "BOUND" && activation === "buyer"),
   );
 }
 
-/** Invalidates the buyer's receipt proofs when the unit returns to its maker. */
+/**
+ * Whether all of the unit's seals are ACTIVE and one has a *receipt proof*: a chip response that the buyer
+ * submitted to show that it received the unit for this order.
+ */
+export function hasReceiptProof(state: StateView, unit: Id<"unit">, order: Id<"ordr">): boolean {
+  const unitSeals = sealsOf(state, unit);
+  return (
+    unitSeals.every(({ status }) => status === "ACTIVE") &&
+    unitSeals.some(({ receivedFor }) => isSameId(receivedFor, order))
+  );
+}
+
+/** Discards the buyer's proofs that it received the unit. Called when the unit returns to its maker. */
 export function clearReceiptProofs(ctx: Context, unit: Id<"unit">): void {
   for (const { seal: id } of ctx.get(sealSlots, unit) ?? []) {
     const seal = ctx.require(seals, id);
@@ -200,9 +211,9 @@ export function retireSeal(ctx: Context, id: Id<"seal">): void {
   const { unit, ...seal } = ctx.require(seals, id);
   ctx.put(seals, id, { ...seal, unit, suspendedBy: undefined, status: "RETIRED" });
   if (unit === undefined) return;
-  const left = (ctx.get(sealSlots, unit) ?? []).filter((it) => !equalBytes(it.seal, id));
-  if (left.length === 0) ctx.remove(sealSlots, unit);
-  else ctx.put(sealSlots, unit, left);
+  const remainingSlots = (ctx.get(sealSlots, unit) ?? []).filter((it) => !equalBytes(it.seal, id));
+  if (remainingSlots.length === 0) ctx.remove(sealSlots, unit);
+  else ctx.put(sealSlots, unit, remainingSlots);
   emitUnitEvent(ctx, sealRetired, { seal: id, unit });
 }
 
