@@ -61,7 +61,7 @@ test("L-23 a store with a corrupt log file is rejected even though LevelDB opens
   await store.close();
   const error = await tryOpen(path);
   expect(error).toMatchObject({ code: "STORE_CORRUPT", at: path });
-  expect(String(error)).toMatch(/The database is corrupt.*STATE_DAMAGED height=\d+$/);
+  expect(String(error)).toMatch(/The database is corrupt.*STATE_DAMAGED height=\d+\. /);
 });
 
 // If everything after the corruption is lost, the store holds an earlier block's state, and consensus replays

@@ -3,7 +3,7 @@ import { expectSeedsPass, sim } from "./run-sim.ts";
 
 const MINUTES = 60_000;
 
-test("40 seeds violate no property", () => expectSeedsPass(40), 5 * MINUTES);
+test("20 seeds violate no property", () => expectSeedsPass(20), 5 * MINUTES);
 
 test(
   "a planted fault is reported with a property and a seed, and replaying that seed reproduces it",

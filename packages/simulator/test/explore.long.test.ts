@@ -1,5 +1,11 @@
 import { CASES, explore, PLANTED_FAULTS } from "@touchmark/simulator";
 import { expect, test } from "vitest";
+import { explorationTests } from "./explore-counts.ts";
+
+explorationTests([
+  ["one crash", 85_072, "7.01729e+8"],
+  ["two heights", 51_927, "1.49161e+12"],
+]);
 
 test.each([...CASES])("P-1, P-4, P-7 no schedule of the full case %s violates agreement", (_name, it) => {
   const { violation, healed } = explore(it, undefined, 100);

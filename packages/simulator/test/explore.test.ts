@@ -1,26 +1,11 @@
-import { BRIEF_CASES, CASES, explore, PLANTED_FAULTS } from "@touchmark/simulator";
+import { CASES, explore, PLANTED_FAULTS } from "@touchmark/simulator";
 import { expect, test } from "vitest";
+import { explorationTests, take } from "./explore-counts.ts";
 
-function take<T>(from: ReadonlyMap<string, T>, name: string): T {
-  const found = from.get(name);
-  if (found === undefined) throw new Error(`unknown name ${name}`);
-  return found;
-}
-
-// The counts are pinned so that coverage cannot shrink unnoticed. State counts also depend on the replica's
-// fields.
-test.each([
+explorationTests([
   ["one height", 19_280, "8.71594e+9"],
-  ["one crash", 85_072, "7.01729e+8"],
   ["two cuts", 38_828, "3.72929e+11"],
-  ["two heights", 51_927, "1.49161e+12"],
-])("P-1, P-4, P-7 no schedule of case %s violates agreement (%i states)", (name, states, schedules) => {
-  const found = explore(take(BRIEF_CASES, name), undefined, 5);
-  expect(found.violation).toBeUndefined();
-  expect(found.healed).toBe(5);
-  expect(found.schedules.toPrecision(6)).toBe(schedules);
-  expect(found.states).toBe(states);
-});
+]);
 
 test.each([
   ["short-vote-quorum", "two cuts", "deliver different blocks at height 1"],

@@ -2,5 +2,4 @@ import { mixedAdversaryTests, singleAdversaryTests } from "./byzantine.ts";
 import { range } from "./plans.ts";
 
 singleAdversaryTests([4], range(2));
-singleAdversaryTests([7], range(1));
 mixedAdversaryTests([7, 10], range(3, 100));

@@ -18,7 +18,7 @@ const NEARBY: CatchUpCase = { name: "", validators: 4, dead: [], distance: MILLI
 const CASES: readonly CatchUpCase[] = [
   NEARBY,
   { ...NEARBY, name: " 80 ms from its peers", distance: 80 * MILLIS },
-  { ...NEARBY, name: " whose first sync peer is dead", validators: 7, dead: [0] },
+  { ...NEARBY, name: " with a dead first sync peer", validators: 7, dead: [0] },
 ];
 /** At this low rate, each transaction gets its own height. */
 const EVERY = 50 * MILLIS;

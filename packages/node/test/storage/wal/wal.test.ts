@@ -347,9 +347,9 @@ test("N-32 after a disk failure, the WAL reports it once, runs no callbacks and 
   for (let number = 0; failures.length === 0 && number < 100; number++) {
     wal.storeBody(txidOf(number), large);
     wal.whenDurable(() => acknowledged++);
-    await new Promise((resolve) => setTimeout(resolve, 2));
+    // One commit per body: LevelDB creates the next file only when a new write starts.
+    await vi.waitUntil(() => acknowledged > number || failures.length > 0, { interval: 2, timeout: 60_000 });
   }
-  await vi.waitUntil(() => failures.length > 0);
   expect(failures).toMatchObject([{ name: "NodeError", code: "STORE_IO", at: wal.path }]);
   const acknowledgedAtFailure = acknowledged;
   const position = wal.append(recordOf(2));
