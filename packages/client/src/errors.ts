@@ -8,7 +8,10 @@ const MESSAGES = {
   RESPONSE_TOO_LARGE: ["the response is too large", "Request a smaller page, or use another node."],
   ADDRESS_INVALID: ["invalid node URL", "Use a URL without a path, such as http://127.0.0.1:7702."],
   OPERATION_INVALID: ["invalid operation", "Check the fields against docs/reference/operations.md."],
-  TRANSACTION_INVALID: ["invalid transaction", "Check that the stored bytes are complete."],
+  TRANSACTION_INVALID: [
+    "invalid transaction",
+    "Check that the outbox holds the complete signed transaction for this idempotency key.",
+  ],
   OUTCOME_PENDING: ["the transaction's outcome is not known yet", "Look up the transaction by id."],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],

@@ -56,7 +56,10 @@ export class ParsedKeys {
   }
 }
 
-/** libsodium implements exactly the equation in W-22. W-29: only `true` means valid. */
+/**
+ * libsodium implements exactly the equation in W-22. W-29: the signature is accepted only if the library
+ * returns exactly `true`, not merely a truthy value.
+ */
 const sodiumEd25519: SignatureEquation = (publicKey, message, signature) =>
   sodium.crypto_sign_verify_detached(signature, message, publicKey) === true;
 

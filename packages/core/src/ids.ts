@@ -11,7 +11,7 @@ import type { Brand } from "./util/brand.ts";
 import { concatBytes, copyBytes, u32ToBytes } from "./util/bytes.ts";
 import { assert, isRejection, type Result, reject } from "./util/errors.ts";
 
-/** The bech32m prefix of an id, such as "acct". Ledger modules choose their own. */
+/** The bech32m prefix of an id, such as "acct". Each ledger module chooses its prefixes. */
 export type IdKind = string;
 
 /** W-10: long enough to make collisions infeasible. */

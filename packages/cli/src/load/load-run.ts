@@ -1,6 +1,6 @@
 /**
  * Schedules and measures the requests of a load test. With a fixed rate, each request is *due* at a set time.
- * Without one, several *senders* each send a request, wait for its response and repeat.
+ * Without a fixed rate, several *senders* each send a request, wait for its response and repeat.
  */
 import { ApiError, ClientError, systemTimer } from "@touchmark/client";
 import { Latencies } from "./latencies.ts";
@@ -167,7 +167,7 @@ export class LoadRun {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** Records when the first sender finished. From then on, the network is no longer under full load. */
+  /** Records when the first sender finished. With fewer senders, the network is no longer under full load. */
   private endSending(): void {
     if (this.sendingMs > 0) return;
     this.sendingMs = Math.min(this.now, this.plan.ms);

@@ -45,7 +45,7 @@ export class Delivery {
 
   /**
    * Y-1: a finality certificate also decides all lower heights, through the parent digests of the cuts. This
-   * walks down from the nearest certificate to a height that has none of its own.
+   * walks down from the nearest certificate to a height that has no certificate.
    */
   private decideFromAbove(next: Height): void {
     let { height, digest } = this.nearestCertificate(next) ?? { height: next, digest: undefined };

@@ -20,7 +20,7 @@ interface Prospect {
 
 /**
  * Computing a `Prospect` costs as much as ordering a block, so under load it is done at most this many times
- * per view timeout. A working leader delivers the next block sooner than that.
+ * per view timeout. A working leader delivers the next block before the next check is due.
  */
 const CHECKS_PER_TIMEOUT = 16n;
 

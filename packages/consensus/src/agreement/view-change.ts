@@ -173,7 +173,8 @@ export interface ViewChoice {
 /**
  * P-4: computes where a new view starts, deterministically from a quorum of VIEW-CHANGE messages. Starting
  * above the highest finality certificate, each height takes the cut with the highest-view prepare certificate
- * among those that extend the cut chosen below. The first height without such a cut ends the list.
+ * among the cuts that extend the cut chosen for the previous height. The first height without such a cut ends
+ * the list.
  */
 export function chooseForView(viewChanges: readonly ViewChange[], genesis: Uint8Array): ViewChoice {
   const base = highestFinality(viewChanges);

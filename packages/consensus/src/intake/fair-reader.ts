@@ -19,7 +19,7 @@ export interface ReaderLimits {
   readonly peerBytesMax: number;
   /** The limit on bytes under verification, so that verification ends within `verifyTimeout`. */
   readonly checkingBytesMax: number;
-  /** The maximum number of queues. Each introducer has one. */
+  /** The maximum number of queues. There is one queue per introducer. */
   readonly introducersMax: number;
   /** S-2 (c): the rate limit per introducer for transactions from unknown senders. */
   readonly unknownPerSecond: number;

@@ -86,7 +86,8 @@ export class LaneSet {
       this.fork(lane, { first: batch, second: undefined });
       return { kind: "invalid", reason: "INVALID_TIMESTAMPS" };
     }
-    // S-5: a conflict with an already delivered batch is evidence too, but changes no block.
+    // S-5: two conflicting batches prove that the lane's validator is faulty, even if the first batch is
+    // already part of a delivered block. That block stays as it is.
     const other = lane.firstAt(batch.seq)?.batch ?? lane.contradictedBy(batch, info.key);
     if (other !== undefined) this.fork(lane, { first: other, second: batch });
     if (batch.seq <= lane.settled.seq) return { kind: "known" };
@@ -94,7 +95,8 @@ export class LaneSet {
     if (!isOwn && !lane.hasCapacityFor(info)) return { kind: "invalid", reason: "LANE_FULL" };
     const added = this.link(lane, batch, info, now);
     if (added.kind === "held") this.linkSuccessors(lane, added.held, now, isOwn);
-    // V-1: a cut needs this batch. Trigger its re-evaluation, which requests the missing predecessor.
+    // V-1: a cut needs this batch, but the previous batch of the lane is missing. Changing `version` makes
+    // the replica validate the cut again, and so request the missing batch.
     else if (added.kind === "unlinked" && lane.isNeeded(info.key)) this.version++;
     return added;
   }

@@ -78,7 +78,10 @@ export class Lane {
   private readonly byKey = new Map<string, HeldBatch>();
   /** The first batch held for each sequence number. A different second one is evidence (S-5). */
   private readonly bySeq = new Map<number, HeldBatch>();
-  /** S-3: batches waiting for a predecessor, indexed by the predecessor's digest and by their own. */
+  /**
+   * S-3: batches waiting for a predecessor, by the predecessor's digest. `unlinkedByKey` has the same batches
+   * by their own digest.
+   */
   private readonly unlinked = new Map<string, Unlinked>();
   private readonly unlinkedByKey = new Map<string, LaneBatch>();
   /** V-1: the digests and sequence numbers of the batches that undelivered cuts depend on. */

@@ -93,7 +93,10 @@ export class Extender {
     return this.rules.ignoredUpTo(horizon, this.limits.ttl);
   }
 
-  /** The unordered transactions that already had a consensus timestamp, plus those that this cut sights. */
+  /**
+   * The unordered transactions that already had a consensus timestamp, plus the transactions that this cut
+   * adds sightings for.
+   */
   private candidates(
     from: Point,
     f: number,

@@ -213,7 +213,7 @@ export class OrderEngine {
     return entries.takeReleased();
   }
 
-  /** O-2: frees sightings that all later cuts ignore, and those of lanes that have left. */
+  /** O-2: frees sightings that all later cuts ignore, and the sightings of lanes that have left. */
   private freeIgnored(point: Point): void {
     const { sightings, entries } = this.stores;
     const ignoredUpTo = this.rules.ignoredUpTo(point.horizon, this.limits.ttl);

@@ -55,9 +55,9 @@ export interface OrderPoint {
   readonly timersUntil: Nanos;
   /** How many due transactions did not fit. Zero at genesis and after loading a snapshot. */
   readonly stillDue: number;
-  /** C-3: the number of live sightings per lane, including those of the transactions in this block. */
+  /** C-3: the number of live sightings per lane, including sightings of this block's transactions. */
   readonly liveBefore: readonly number[];
-  /** S-6: the same numbers, without the sightings that this cut orders or makes obsolete. */
+  /** S-6: `liveBefore` without the sightings that this cut orders or makes obsolete. */
   readonly liveAfter: readonly number[];
 }
 

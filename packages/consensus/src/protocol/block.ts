@@ -36,7 +36,7 @@ export interface Block {
 /** Y-1: a final height with the data needed to recompute its order from the previous height. */
 export interface ArchivedBlock {
   readonly cut: Cut;
-  /** The certificate of this height, or of the nearest later height that has one. */
+  /** The certificate of this height, or of the nearest later height that has a certificate. */
   readonly finality: FinalityCertificate;
   /** All batches between the parent's tips and this cut's tips, by lane and then by sequence number. */
   readonly batches: readonly LaneBatch[];

@@ -87,14 +87,19 @@ export const PAST_LANES_MAX = 4_096;
 export const CHUNKS_PER_REQUEST_MAX = 256;
 /** Y-1: the maximum number of validator set changes that a snapshot can prove. */
 export const SET_CHANGES_MAX = 128;
-/** How many recent epochs' last certificates are stored. Those that changed the validator set stay longer. */
+/**
+ * The number of recent epochs whose last certificate is stored. If an epoch ended with a validator set
+ * change, its last certificate is stored for longer.
+ */
 export const RECENT_ENDS_MAX = 64;
 
 /** Y-1: part of a snapshot. `at` is a sighting's timestamp, or an ordered transaction's `validUntil`. */
 export const chunk = list(tuple({ txid: txidSchema, at: Nanos.schema }), 1, CHUNK_ENTRIES_MAX);
 export type Chunk = ValueOf<typeof chunk>;
 
-/** Chunks are numbered consecutively: first each lane's, then those of ordered transactions. */
+/**
+ * Chunks are numbered consecutively: first the chunks of each lane, then the chunks of ordered transactions.
+ */
 const CHUNK_INDEX_MAX = LANES_MAX * LANE_CHUNKS_MAX + REMEMBERED_CHUNKS_MAX;
 
 /** A lane's position after the last cut that included it. */

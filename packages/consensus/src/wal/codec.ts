@@ -44,7 +44,8 @@ import type { SignedOnce, WalEntry, WalRecord } from "./records.ts";
  * P-7: the encoding of WAL records. A "checkpoint" is a snapshot from which a replica can restart. Its data
  * is large and changes little, so it is split into "chunks", which are stored next to the WAL by digest. Its
  * record holds only the "manifest" (Y-1), which lists those digests. Earlier records that are still needed
- * are "retained": they are written again after the checkpoint record, which gives their number.
+ * are "retained": they are written again after the checkpoint record. The checkpoint record says how many
+ * retained records follow it.
  */
 /** Consensus never interprets a transaction's sender, so it only limits the length. */
 const SENDER_BYTES_MAX = 64;
@@ -61,7 +62,11 @@ const SIGNED_ONCE: ReadonlySet<Message["kind"]> = new Set([
   "newView",
 ]);
 
-/** Room for the validator set changes and recent epoch ends that are stored, plus a snapshot's changes. */
+/**
+ * The maximum number of epoch ends (the last certificate of an epoch) in a checkpoint record. A replica
+ * stores the RECENT_ENDS_MAX latest ends and up to SET_CHANGES_MAX ends that changed the validator set. A
+ * snapshot can add up to SET_CHANGES_MAX more.
+ */
 const EPOCH_ENDS_MAX = 2 * SET_CHANGES_MAX + RECENT_ENDS_MAX;
 
 function messageOfKind<M extends Message>(is: (it: Message) => it is M): Schema<M> {

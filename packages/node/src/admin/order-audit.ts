@@ -313,7 +313,7 @@ class OrderAudit {
       if (!isSigned)
         this.report(`batch ${batch.seq} of lane ${bytesToHex(batch.lane)} has an invalid signature`);
     }
-    // One certificate covers every height up to its own, so verify it once.
+    // Several blocks can share a certificate, because it also covers all lower heights. Verify it only once.
     if (finality === undefined || finality.height <= this.verifiedCertificateHeight) return;
     this.verifiedCertificateHeight = finality.height;
     const result =

@@ -38,7 +38,10 @@ async function requireStopped(chain: string): Promise<void> {
   }
 }
 
-/** The latest checkpoint from which the stored chain can continue, taken from the first WAL that has one. */
+/**
+ * The latest checkpoint from which the stored chain can continue, taken from the first WAL that has such a
+ * checkpoint.
+ */
 async function findCheckpoint(reader: ChainReader, chain: Chain, walPaths: readonly string[]) {
   const { height, first } = reader;
   for (const walPath of walPaths) {

@@ -121,8 +121,9 @@ export interface ReplayOptions {
 }
 
 /**
- * N-110: Starts a replay from a state whose next block is stored. It uses the snapshot file if one is given.
- * A state copy is verified against its root (T-12) like any untrusted snapshot.
+ * N-110: Starts a replay from the snapshot file if one is given, and otherwise from genesis or a saved copy
+ * of the state. The blocks that follow the starting state must still be in the database. A state copy is
+ * verified against its root (T-12) like any untrusted snapshot.
  */
 export async function startReplay(options: ReplayOptions): Promise<Replay> {
   const { start, source, snapshot } = options;

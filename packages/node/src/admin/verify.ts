@@ -119,7 +119,7 @@ class ChainVerifier {
     return { from, to, transactions, certificates, certifiedTo, signatures, seconds, difference };
   }
 
-  /** Reports too long a run of uncertified blocks at the end of the chain, since anyone could forge those. */
+  /** Reports a chain that ends in too many blocks without a certificate. Anyone could forge such blocks. */
   private uncertified(to: Height): Difference | undefined {
     if (to - this.certifiedTo <= UNCERTIFIED_MAX) return undefined;
     const detail = "no certificate covers this or any later height";

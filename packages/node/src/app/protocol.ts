@@ -20,7 +20,7 @@ import type { VerifierPool } from "../verify/verifier-pool.ts";
 const BODIES_REQUEST = "content";
 const BODIES_TIMEOUT_MS = 2_000;
 
-/** The request names that a node serves, apart from those of `Membership`. */
+/** The request names that a node serves, apart from the requests that `Membership` handles. */
 export const REQUESTS = [BODIES_REQUEST, STATE_REQUEST, SUBMIT_REQUEST];
 
 export interface ProtocolOptions {

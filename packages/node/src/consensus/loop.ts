@@ -48,7 +48,10 @@ import type {
   WalPort,
 } from "./ports.ts";
 
-/** Creates the consensus state machine that the node runs. A consensus fork supplies its own. */
+/**
+ * Creates the consensus state machine that the node runs. A fork of this project can supply a different
+ * factory to replace the consensus protocol.
+ */
 export type ReplicaFactory = (config: ReplicaConfig) => StateMachine<Input, Effect>;
 
 export interface ConsensusLoopOptions {

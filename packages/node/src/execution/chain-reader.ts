@@ -244,7 +244,7 @@ export class ChainReader {
     return [...byLane.values()].sort((a, b) => (a.timestamp < b.timestamp ? -1 : 1));
   }
 
-  /** The certificate that proves this height final: its own, or the next higher one. */
+  /** The certificate of this height, or of the nearest later height. Either proves this height final. */
   async finality(height: Height): Promise<FinalityCertificate | undefined> {
     return (await this.scan(tables.finalities, height, Height.max, { limit: 1 }))[0];
   }

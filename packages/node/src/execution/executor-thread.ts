@@ -70,7 +70,10 @@ export class ExecutorThread implements ExecutorPort {
   /** For occasional reads on the main thread. Heavy readers open their own on another thread. */
   readonly reader: ChainReader;
   onExecuted: (report: ExecutedReport) => void = ignore;
-  /** N-47: called when the node lacks the state that it must skip to. The listener then runs state sync. */
+  /**
+   * N-47: called when `adopt` names a height whose state this node does not have. The listener then downloads
+   * that state from peers (state sync).
+   */
   onStateMissing: (height: Height, needs: ImportNeeds) => void = ignore;
   /** Called at most once. Nothing is executed afterwards. */
   onFailure: (error: NodeError) => void = ignore;
@@ -138,10 +141,12 @@ export class ExecutorThread implements ExecutorPort {
     this.send("execute", [encode(blockRecord, block), packList(bodies)]);
   }
 
+  /** Y-1: skips ahead to the state at the certificate's height, without executing the blocks in between. */
   adopt(finality: FinalityCertificate): void {
     this.send("adopt", [encode(finalityCertificate, finality)]);
   }
 
+  /** Stores the certificate that proves a height final. */
   final(_height: Height, finality: FinalityCertificate): void {
     this.send("storeFinality", [encode(finalityCertificate, finality)]);
   }
@@ -180,6 +185,7 @@ export class ExecutorThread implements ExecutorPort {
     return new Promise((done) => void this.call("importChunk", [chunk]).then(done, ignore));
   }
 
+  /** S-2 (b): whether the latest executed state allows this key to send transactions. */
   accepts(sender: Uint8Array): boolean {
     return this.senders.accepts(sender);
   }

@@ -123,7 +123,10 @@ export class ValidatorDuties {
   }
 }
 
-/** G-6: the operations that submit evidence. If two batches exceed one transaction, each gets its own. */
+/**
+ * G-6: the operations that submit evidence. If the two conflicting batches do not fit in one transaction,
+ * each batch is sent in a separate transaction.
+ */
 function operationsOf({ first, second }: Evidence): readonly Op[] {
   if (second === undefined) return [{ kind: "evidence.submit", proof: { kind: "batch", batch: first } }];
   const bytes = encode(signedBatch, first).length + encode(signedBatch, second).length;

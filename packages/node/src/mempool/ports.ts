@@ -52,7 +52,7 @@ export const BUNDLE_MAX = 512;
 /** S-2 (c): signed transactions that the sending validator has verified. */
 export const bundle = list(binary(1, TRANSACTION_BYTES_MAX), 0, BUNDLE_MAX);
 
-/** S-2 (d): a request for bodies. The response is a bundle of those that the peer has. */
+/** S-2 (d): a request for bodies. The response is a bundle of the requested bodies that the peer has. */
 export const bodiesRequest = list(txidSchema, 1, BUNDLE_MAX);
 
 export type Origin = "client" | "bundle" | "fetched";

@@ -426,7 +426,10 @@ class RejectionLog {
   }
 }
 
-/** N-53: picks the newest connection of the host that has the most, so a flooding host loses its own. */
+/**
+ * N-53: picks the newest connection of the host with the most connections. A host that floods the node
+ * therefore loses its own connections first.
+ */
 export function chooseEviction<T>(all: readonly T[], getHost: (one: T) => string): T {
   const [first, ...others] = Map.groupBy(all, getHost).values();
   const largest = others.reduce((a, b) => (b.length > a.length ? b : a), must(first, "at least one host"));

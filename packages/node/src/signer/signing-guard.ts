@@ -16,8 +16,9 @@ export interface SigningGuardOptions {
 /**
  * N-12, S-3: Stops a validator that has lost its WAL from signing again. A marker file is written once the
  * first WAL record is durable and before any message is sent, so a marker with an empty WAL means that the
- * WAL was lost. The guard also tracks the latest batch of each lane. A peer asks for its own at startup, so
- * that it detects a lost WAL even if its marker is lost too (N-64).
+ * WAL was lost. The guard also tracks the latest batch of each lane. At startup, a validator asks the other
+ * validators for the latest batch they have from its lane. A batch that is missing from its WAL reveals the
+ * loss, even if the marker file is lost too (N-64).
  */
 export class SigningGuard implements WalPort {
   private readonly wal: WalPort;

@@ -23,7 +23,10 @@ export const TWINS = "twins";
 /** `randomPlan` usually lowers the lane capacity for this adversary, so that one run can fill a lane. */
 export const LANE_POISON = "lane-poison";
 
-/** All adversaries by name. Seeds pick by position, so reordering this list changes every run. */
+/**
+ * All adversaries by name. `randomPlan` picks adversaries by their index in this list, so reordering the list
+ * changes which adversaries a given seed produces.
+ */
 export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string, CreateAdversary>([
   ["silent", createSilent],
   ["slow", createSlow],

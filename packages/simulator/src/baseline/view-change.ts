@@ -73,7 +73,10 @@ export class LeaderViews {
     return claim !== undefined && claim > this.view ? View.of(claim) : undefined;
   }
 
-  /** Whether a quorum has requested this view or a later one. From then on, its leader can time out. */
+  /**
+   * Whether a quorum has requested this view or a later one. During a view change, the view timer starts only
+   * once this is true.
+   */
   get hasViewChangeQuorum(): boolean {
     return (
       [...this.viewChanges.values()].filter((it) => it.view >= this.view).length >= this.committee.quorum

@@ -68,8 +68,8 @@ export interface Claim {
 
 /**
  * Tracks the transactions that any block with horizon ≥ `late` must contain, unless they are already ordered
- * or expired. It skips those that too few correct lanes sighted, or that one sighted outside their validity
- * window (S-2 a).
+ * or expired. It skips a transaction if too few correct lanes sighted it, or if a correct lane sighted it
+ * outside its validity window (S-2 a).
  */
 export class Claims {
   private readonly log: RunLog;

@@ -176,7 +176,7 @@ export class ByzantineLeader {
     });
   }
 
-  /** Combines its own PREPARE with those of correct replicas in view 0, if they form a quorum. */
+  /** Combines the leader's PREPARE with the correct replicas' PREPAREs in view 0, if they form a quorum. */
   private certificate(
     height: number,
     digest: Digest,

@@ -48,7 +48,7 @@ const BATCH_INTERVAL_MINUTES = 60n;
  * The state from which the model checker starts every run: keys, parameters, transactions and batches.
  *
  * Replicas 1 to 3 sight two transactions and broadcast their batches. Replica 0, the first leader, proposes
- * before it has created all of its own batches. A later leader has all of them, so it proposes a different
+ * before it has created all of its own batches. A later leader has every batch, so it proposes a different
  * cut unless the view change forbids that. If a buggy view change loses a certificate, the two cuts conflict.
  */
 export class Fixture {

@@ -45,8 +45,8 @@ export function delivery(
 }
 
 /**
- * The phases of a view change. The new leader receives its messages last, because a replica may send its own
- * VIEW-CHANGE only after it has received those of others.
+ * The phases of a view change. The new leader receives its messages last, because a replica may wait for
+ * other replicas' VIEW-CHANGE messages before it sends its own VIEW-CHANGE.
  */
 export function viewChangePhases(view: number, subsets: DeliveryPhase["subsets"]): readonly Phase[] {
   const changes = delivery(view, ["viewChange", 0]);

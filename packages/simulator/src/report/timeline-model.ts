@@ -38,7 +38,7 @@ export interface NetworkSpan {
   readonly links: string;
 }
 
-/** The time range that one cut orders, from its parent's horizon to its own. */
+/** The time range that one cut orders, from the parent cut's horizon to this cut's horizon. */
 export interface CutSpan {
   readonly height: number;
   readonly from: number;

@@ -201,7 +201,8 @@ class ScenarioRun {
         const group = this.transactions.get(name) ?? [];
         this.transactions.set(name, group);
         const submit = () => group.push(this.cluster.submit(this.submissionTo(to, validFor, "known")));
-        // Without an interval, all are submitted before the next step. With one, they overlap later steps.
+        // If `every` is 0, all transactions are submitted before the next step. Otherwise the submissions
+        // continue while later steps run.
         if (every === 0) submit();
         else scheduler.after(index * every, submit);
         index += 1;

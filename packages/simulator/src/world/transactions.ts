@@ -45,7 +45,7 @@ export function acceptsSender(sender: Uint8Array, height: number): boolean {
   return kind !== "unknown";
 }
 
-/** All transactions of a run. They are immutable, so hosts share one object for each. */
+/** All transactions of a run. They are immutable, so hosts share one object per transaction. */
 export class TransactionRegistry {
   private readonly byKey = new Map<string, SimTransaction>();
 

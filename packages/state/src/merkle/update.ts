@@ -250,7 +250,7 @@ export class Updater {
 
 const INITIAL_VISITS = 1_024;
 
-/** The slots that one run visits, level by level, with the range of sorted changes below each. */
+/** The slots that one run visits, level by level, with the range of sorted changes below each slot. */
 class VisitList {
   slots = new Int32Array(0);
   /** The half-open range of changes below each slot. */

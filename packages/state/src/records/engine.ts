@@ -53,7 +53,11 @@ export const engineManifest = {
     NOT_VERIFIED: [26, "Participant is not verified", "Ask a registrar to verify the participant."],
     WRONG_STATUS: [27, "Not allowed in the record's current status", "Check the status of the record."],
     DEADLINE_PASSED: [28, "Deadline has passed", "Check the record's deadline, or choose a future time."],
-    DEADLINE_OUT_OF_BOUNDS: [29, "Deadline is too near or too far", "Check the limits in the parameters."],
+    DEADLINE_OUT_OF_BOUNDS: [
+      29,
+      "Deadline is too near or too far",
+      "Check that the times are in order and within the limits set by the chain's governance parameters.",
+    ],
     OVERFLOW: [30, "A number or count exceeds its limit", "Use smaller amounts or fewer operations."],
     TOO_MANY_OPEN: [31, "Participant has too many unfinished records", "Complete or cancel some first."],
     NOT_INDEPENDENT: [

@@ -70,7 +70,7 @@ export type ActionKind = Action["kind"];
 export interface ActionRule {
   /** The approvals needed from the current validator set. */
   readonly threshold: "quorum" | "majority";
-  /** The parameter holding the delay from passing to execution. Without one, execution is immediate. */
+  /** The parameter holding the delay from passing to execution. If absent, execution is immediate. */
   readonly delay: (ParameterName & `${string}Delay`) | undefined;
   /** G-3: whether verified participants can veto the action with `proposal.memberVote`. */
   readonly veto: boolean;

@@ -39,7 +39,7 @@ import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./c
 
 export type ImportCode =
   | ChunkCode
-  /** The store already has a state or part of one. */
+  /** The store already has a complete or partial state. */
   | "IMPORT_NOT_EMPTY"
   /** The store has an unfinished import of a different height or root. */
   | "IMPORT_OTHER"

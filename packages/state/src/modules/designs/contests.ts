@@ -4,9 +4,9 @@
  *   LIVE, RETIRED → contest → CONTESTED → upheld → RETIRED, with the contester as sole author
  *                                       → dismissed or timed out → previous status
  *
- * The royalties of the version's authors are withheld meanwhile, but those of its ancestors are still paid.
- * The arbiter is drawn from the roster (the arbiters that governance appointed), so neither side can choose a
- * friend. Each dismissal doubles the next bond, so a rival cannot freeze royalties indefinitely.
+ * The royalties of the version's authors are withheld meanwhile, but the authors of its ancestors are still
+ * paid. The arbiter is drawn from the roster (the arbiters that governance appointed), so neither side can
+ * choose a friend. Each dismissal doubles the next bond, so a rival cannot freeze royalties indefinitely.
  *
  * A lost bond goes to the community fund, not to the design's owner. Otherwise the owner's friends could lose
  * contests on purpose, get their money back from the owner, and so raise the bond for real challengers.

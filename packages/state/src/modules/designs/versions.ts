@@ -321,8 +321,8 @@ export const retire = operation({
 });
 
 // D-1: claims prevent front-running. A designer publishes a salted digest of the content before registering
-// it. An attacker who sees the registration in the mempool would need its own claim, which it could not use
-// until one second later.
+// it. An attacker who sees the registration in the mempool would first have to publish a claim too, and a
+// claim cannot be used until it is one second old.
 
 export interface ClaimedContent {
   readonly contentDigest: Digest;

@@ -1,6 +1,6 @@
 /**
  * G-4: changes to the validator set. Each legal entity operates at most one validator. Adding or removing a
- * validator takes a proposal, but a validator can rotate its own key without one.
+ * validator takes a proposal, but a validator can rotate its own key without a proposal.
  *
  * A validator cannot escape removal by rotating its key. The proposal names the participant, not the key, and
  * a pending replacement key is dropped when the validator is removed or suspended.

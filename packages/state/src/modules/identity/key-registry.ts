@@ -62,7 +62,7 @@ export const proofSchema = binary(SIGNATURE_BYTES);
 
 /**
  * I-2: the proof binding for a participant's first key. It includes the registrar, so another registrar
- * cannot copy the proof from the mempool and register the participant as its own.
+ * cannot copy the proof from the mempool and use it to become the participant's registrar.
  */
 export function firstKeyBinding(legalDigest: Uint8Array, registrar: Id<"acct"> | undefined): Uint8Array {
   return registrar === undefined ? legalDigest : concatBytes(legalDigest, registrar);

@@ -136,7 +136,8 @@ export function sealProven(ctx: Context, id: OptionalOrderId): void {
 
 /**
  * A-7: a suspect seal opens a dispute. A buyer that already has the unit could clone or tamper with the chip
- * itself. From then on, a dispute opens only if the reporter risks a bond with `seal.report` (ADR 30).
+ * itself. So once the buyer has received the unit, a cloned or tampered chip does not open a dispute by
+ * itself. Someone must send `seal.report`, which puts the reporter's bond at risk (ADR 30).
  */
 export function sealSuspected(
   ctx: Context,

@@ -60,7 +60,7 @@ export function endOffer(ctx: Context, id: Id<"unit">): void {
 
 /**
  * Whether the participant is the unit's custodian. An installed part stores no custodian, so this returns
- * false for one. Use `holdersOf` for parts.
+ * false for installed parts. Use `holdersOf` for parts.
  */
 export function isHeldBy({ custodian }: Pick<Unit, "custodian">, participant: Id<"acct">): boolean {
   return isSameId(custodian, participant);
