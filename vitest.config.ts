@@ -1,6 +1,7 @@
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 
 const LONG = "**/*.long.test.ts";
+const INTEGRATION = ["test/e2e/**/*.test.ts", "{packages,test}/**/*.integration.test.ts"];
 const SIM = ["packages/simulator/test/**/*.test.ts", "test/sim/**/*.test.ts"];
 const UNIT = ["packages/*/test/**/*.test.ts", "test/{compliance,gates,vectors}/**/*.test.ts"];
 
@@ -11,10 +12,11 @@ interface ProjectOptions {
   readonly timeoutMs: number;
   /** Without isolation, a worker loads each module once instead of once per test file. */
   readonly isolate: boolean;
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
-  const { include, exclude, timeoutMs, isolate } = options;
+  const { include, exclude, timeoutMs, isolate, env = {} } = options;
   return {
     extends: true,
     test: {
@@ -24,6 +26,7 @@ function project(name: string, options: ProjectOptions): TestProjectInlineConfig
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       isolate,
+      env,
     },
   };
 }
@@ -39,13 +42,26 @@ export default defineConfig({
     allowOnly: false,
     reporters: ["default", "./scripts/summary-reporter.ts"],
     projects: [
-      project("unit", { include: UNIT, exclude: [...SIM, LONG], timeoutMs: 120_000, isolate: false }),
-      project("sim", { include: SIM, exclude: [LONG], timeoutMs: 120_000, isolate: false }),
+      project("unit", {
+        include: UNIT,
+        exclude: [...SIM, ...INTEGRATION, LONG],
+        timeoutMs: 120_000,
+        isolate: false,
+      }),
+      project("sim", { include: SIM, exclude: [...INTEGRATION, LONG], timeoutMs: 120_000, isolate: false }),
       project("integration", {
-        include: ["test/e2e/**/*.test.ts"],
+        include: INTEGRATION,
         exclude: [LONG],
         timeoutMs: 900_000,
         isolate: true,
+      }),
+      // The unit tests again, with the full sample sizes (test/support/sample-size.ts).
+      project("full", {
+        include: UNIT,
+        exclude: [...SIM, ...INTEGRATION, LONG],
+        timeoutMs: 600_000,
+        isolate: false,
+        env: { TOUCHMARK_FULL_SAMPLES: "1" },
       }),
       project("long", {
         include: [`{packages,test}/${LONG}`],

@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from "node:path";
 
 const HELP = `Usage: pnpm test [vitest arguments]               unit, vector and simulator tests
        pnpm test:integration [vitest arguments]   tests on real processes and in a browser
-       pnpm test:long [vitest arguments]          tests named *.long.test.ts
+       pnpm test:long [vitest arguments]          unit tests with full sample sizes, and *.long.test.ts
 
 Arguments are passed to vitest, for example part of a file path, or -t "part of a test name".
 The last line counts the passed, failed and skipped tests. A run without any test fails.

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { bytesToHex, Prng, p256SignatureFromDer, type SignedItem } from "@touchmark/core";
 import { assertNativeCrypto, nativeVerifier } from "@touchmark/core/native";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../support/sample-size.ts";
 import { derEdges } from "./der-edges.ts";
 import { ed25519Edges } from "./ed25519-edges.ts";
 import { IMPLEMENTATIONS, ORACLE } from "./implementations.ts";
@@ -23,8 +24,8 @@ import { findOutsideVectors, findUnread, readOutsideSources, SPECCHECK_RESULTS }
 
 /** Set TOUCHMARK_SEED to generate different mutations. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
-const ED25519_MUTATIONS = 1_400;
-const P256_MUTATIONS = 600;
+const ED25519_MUTATIONS = sampleSize({ quick: 400, full: 1_400 });
+const P256_MUTATIONS = sampleSize({ quick: 200, full: 600 });
 const DER_MUTATIONS = 5_000;
 const TIMEOUT_MS = 120_000;
 

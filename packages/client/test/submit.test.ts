@@ -1,5 +1,6 @@
 import { ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
+import { sampleSize } from "../../../test/support/sample-size.ts";
 import {
   Amount,
   Api,
@@ -65,7 +66,7 @@ function describeOutcome(outcome: Outcome, executions: number): string {
 
 const CONSISTENT_OUTCOMES = ["ok, done once", "expired, never done", "rejected, never done"];
 
-test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+test.each(Array.from({ length: sampleSize({ quick: 2, full: 8 }) }, (_, i) => i + 1))(
   "N-83 with faulty nodes, a transaction is signed once and its reported outcome is true (seed %i)",
   async (seed) => {
     const { prng, ledger, submitter } = await network(seed, 0.5, 3);

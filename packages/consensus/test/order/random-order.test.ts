@@ -7,10 +7,11 @@ import {
   TIME_BEFORE_TIMER,
 } from "@touchmark/simulator";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { FAIR_ORDER, type OrderRules } from "../../src/protocol/rules.ts";
 import { Difference, drawShape, RandomWorld, type WorldShape } from "./random-world.ts";
 
-const WORLDS = 600;
+const WORLDS = sampleSize({ quick: 250, full: 600 });
 const WORLDS_PER_FAULT = 100;
 
 type ShapeOf = (drawn: WorldShape) => WorldShape;

@@ -1,10 +1,11 @@
 import * as core from "@touchmark/core";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { drawEnvelope, drawShape, sampleSchemas } from "./sample-schemas.ts";
 
 /** W-6: the limit on decoding steps per input byte. */
 const STEPS_PER_BYTE_MAX = 8;
-const INPUTS = 1_000_000;
+const INPUTS = sampleSize({ quick: 250_000, full: 1_000_000 });
 /** Set TOUCHMARK_SEED to generate different inputs. */
 const SEED = Number(process.env["TOUCHMARK_SEED"] || 1);
 
@@ -37,7 +38,7 @@ function mutate(prng: core.Prng, original: Uint8Array, other: Uint8Array): Uint8
   }
 }
 
-test(`W-1, W-6 a million random and mutated inputs either re-encode to the same bytes or are rejected (TOUCHMARK_SEED=${SEED})`, () => {
+test(`W-1, W-6 random and mutated inputs either re-encode to the same bytes or are rejected (TOUCHMARK_SEED=${SEED})`, () => {
   const prng = new core.Prng(SEED);
   const schemas = [sampleSchemas.envelope, sampleSchemas.shape, sampleSchemas.point] as const;
   const originals = Array.from({ length: CORPUS_SIZE }, (_, i) =>

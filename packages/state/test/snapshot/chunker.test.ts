@@ -4,6 +4,7 @@ import * as state from "@touchmark/state";
 import { ChunkSequence, chunkProof, type Leaf } from "@touchmark/state";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import {
   Chunker,
   ENTRY_KEY_BYTES_MAX,
@@ -51,7 +52,7 @@ test("T-10 the streaming chunker produces the same chunks as the tree", () => {
       );
       expect(chunks.map(textOf)).toEqual(expected);
     }),
-    { numRuns: 25 },
+    { numRuns: sampleSize({ quick: 6, full: 25 }) },
   );
 });
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { registry } from "../../src/modules/all.ts";
 import { load, readStoryText, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";
@@ -68,13 +69,15 @@ function mutantsOf(story: Story): readonly Mutant[] {
   );
 }
 
+const MUTANT_STRIDE = sampleSize({ quick: 4, full: 1 });
+
 describe.each(STORIES)("%s", (file) => {
   test("passes", () => {
     expect(runStory(load(file), load)).toBeUndefined();
   });
 
   test("fails at the right row when any one expectation is changed", () => {
-    for (const { line, story } of mutantsOf(load(file))) {
+    for (const { line, story } of mutantsOf(load(file)).filter((_, i) => i % MUTANT_STRIDE === 0)) {
       const at = `${file}:${line}: `;
       expect(runStory(story, load)?.slice(0, at.length)).toBe(at);
     }

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { Coverage } from "../support/transition-table.ts";
 import { Summary, uncoveredTransitions, violationLines } from "./report.ts";
 import { type WalkResult, walk } from "./walk.ts";
 
-const SEEDS = Array.from({ length: 10 }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: sampleSize({ quick: 3, full: 10 }) }, (_, i) => i + 1);
 const OPS = 2_000;
 
 const summary = new Summary();
@@ -19,8 +20,8 @@ test.each(SEEDS)("B-1 G-1 I-12 L-10 L-22 Q-3 invariants hold after every block o
   expect(result.ops).toBeGreaterThanOrEqual(OPS);
 });
 
-/** Ten walks reach most transitions. The long test requires all of them. */
-const UNCOVERED_MAX = 30;
+/** A few walks reach most transitions. The long test requires all of them. */
+const UNCOVERED_MAX = sampleSize({ quick: 65, full: 30 });
 
 test("L-5 L-10 the walks cover nearly every operation and timer, and many refusals", () => {
   expect(summary.walks).toBe(SEEDS.length);

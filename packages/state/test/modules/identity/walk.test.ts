@@ -1,9 +1,10 @@
 import { afterAll, expect, test } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { identityModule } from "../../../src/modules/identity/module.ts";
 import { Walk } from "./walk.ts";
 
 const SEEDS = [1, 2, 3, 4, 5, 6];
-const STEPS = 800;
+const STEPS = sampleSize({ quick: 400, full: 800 });
 const counts = new Map<string, number>();
 
 test.each(SEEDS)("I-1 to I-12 the identity invariants hold under random operations (seed %i)", (seed) => {
