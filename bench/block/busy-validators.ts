@@ -29,7 +29,7 @@ const STEPS_MAX = 100_000;
 
 export function busyNanos(prng: Prng, validators: number, costs: Costs, workload: Workload): number {
   let [busy, ordered, arrived] = [0, 0, 0];
-  const onStep = ({ validator: validator, input, effects, nanos }: Step): number => {
+  const onStep = ({ validator, input, effects, nanos }: Step): number => {
     let cost = nanos;
     if (input.kind === "message") cost += costs.signature;
     if (input.kind === "checked") cost += costs.signature * input.bodies.length;

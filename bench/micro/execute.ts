@@ -69,7 +69,7 @@ function executeLap(prng: Prng, accounts: readonly Account[], count: number): (t
     recentList: () => undefined,
     cacheSize: 10 * accounts.length,
   });
-  const lap = ({ ms, items: items }: Tally): void => {
+  const lap = ({ ms, items }: Tally): void => {
     const height = Height.of(engine.height + 1);
     const { transactions, time } = drawBlock(prng, accounts, count, height);
     const input = transactions.map((body, i) => ({
@@ -104,7 +104,7 @@ function baselineLap(accounts: readonly Account[], count: number): (tally: Tally
   const money = new Map(accounts.map((it) => [bytesToKey(it.id), FUNDS]));
   const names = accounts.map((it) => bytesToKey(it.key));
   let start = 0;
-  return ({ ms, items: items }) => {
+  return ({ ms, items }) => {
     const startedAt = cpuMs();
     for (let i = 0; i < count; i++) {
       const from = owners.get(must(names[(start + i) % names.length], "a name")) ?? "";

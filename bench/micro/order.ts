@@ -147,7 +147,7 @@ function mergeLap(fixture: Fixture): (tally: Tally) => void {
     blockTransactionsMax: 2 * plan.transactions,
     blockBytesMax: 2 * plan.transactions * TRANSACTION_BYTES,
   };
-  return ({ ms, items: items }) => {
+  return ({ ms, items }) => {
     const table = new TransactionTable();
     const cuts = makeCuts(fixture, table);
     const engine = OrderEngine.atGenesis({ limits, table, hasher: nativeHasher }, Nanos.of(GENESIS), keys);
@@ -160,7 +160,7 @@ function mergeLap(fixture: Fixture): (tally: Tally) => void {
 }
 
 function baselineLap({ sightings, txids }: Fixture): (tally: Tally) => void {
-  return ({ ms, items: items }) => {
+  return ({ ms, items }) => {
     const startedAt = performance.now();
     let highest = 0n;
     for (const { timestamps } of sightings)

@@ -50,7 +50,7 @@ function label(own: ValidatorKey, input: Input, effects: readonly Effect[]): Rec
 export function recordRun(prng: Prng, { validators, transactions, every, steps }: Load): Recording {
   const inputs: Recorded[] = [];
   let height = 0;
-  const record = ({ validator: validator, input, effects }: Step): number => {
+  const record = ({ validator, input, effects }: Step): number => {
     if (validator === cluster.validators[RECORDED]) {
       inputs.push(label(validator.key, input, effects));
       for (const effect of effects) if (effect.kind === "deliver") height = effect.block.height;

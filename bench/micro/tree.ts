@@ -103,7 +103,7 @@ class CountingHasher implements Hasher {
   }
 }
 
-function add({ ms, items: items }: Tally, startedAt: number, count: number): void {
+function add({ ms, items }: Tally, startedAt: number, count: number): void {
   ms[0] = (ms[0] ?? 0) + cpuMs() - startedAt;
   items[0] = (items[0] ?? 0) + count;
 }

@@ -57,7 +57,7 @@ class Soak {
     const { network } = this.load;
     const { latencies } = this.steady;
     const nodes = await readNodes(network, NODES);
-    const maxOf = (valueOf: (node: number) => number) => Math.max(...nodes.map((_, node) => valueOf(node)));
+    const maxOf = (select: (node: number) => number) => Math.max(...nodes.map((_, node) => select(node)));
     const sample = {
       sent: this.steady.sent,
       megabytes: Math.max(...nodes.map((it) => it.megabytes)),
@@ -75,9 +75,9 @@ class Soak {
   }
 
   /** The median over one quarter of the run, counted from 0. */
-  medianIn(quarter: number, valueOf: (sample: Sample) => number): number {
+  medianIn(quarter: number, select: (sample: Sample) => number): number {
     const size = this.samples.length / QUARTERS;
-    return median(this.samples.slice(quarter * size, (quarter + 1) * size).map(valueOf));
+    return median(this.samples.slice(quarter * size, (quarter + 1) * size).map(select));
   }
 
   /** Disk growth per transfer between two quarters. */

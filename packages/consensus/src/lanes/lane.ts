@@ -21,7 +21,8 @@ const SETTLED_BYTES_DIVISOR = 8;
 /** Memory limits for one lane, so that its owner cannot exhaust other replicas' memory. */
 export interface LaneCapacity {
   /**
-   * Limits on undelivered batches across all branches. Unlinked batches have a separate budget of `bytes`.
+   * Limits on undelivered batches across all branches. Batches that wait for a predecessor are counted
+   * separately, against a second budget of the same size.
    */
   readonly batches: number;
   readonly bytes: number;
@@ -30,7 +31,10 @@ export interface LaneCapacity {
   readonly settledBytes: number;
 }
 
-/** Room for `window` + 1 maximal cuts (C-3). Own batches, and batches that a cut needs, are exempt (V-1). */
+/**
+ * C-3: a lane can hold as many batches as `window` + 1 consecutive cuts may add, where `window` is the number
+ * of heights in flight. Own batches, and batches that a cut needs, are exempt (V-1).
+ */
 export function laneCapacity(params: Params): LaneCapacity {
   const { window, laneAheadBatches, laneAheadBytes, retainedHeights, retainedBytes } = params;
   const heights = window + 1;
@@ -280,8 +284,9 @@ export class Lane {
   }
 
   /**
-   * S-5: a forked lane may have exceeded its capacity for cuts that were since discarded. Removes and returns
-   * all batches except the ancestors of `tips` and as much of the main branch as fits.
+   * S-5: batches that a cut needs bypass the limit, so a forked lane can remain over its capacity after that
+   * cut is discarded. Removes and returns all batches except the ancestors of `tips` and as much of the main
+   * branch as fits.
    */
   trim(tips: readonly Tip[]): readonly HeldBatch[] {
     const { capacity } = this;

@@ -18,7 +18,7 @@ import { RemoteSigner } from "./remote-signer.ts";
 /** Access to the validator key, which is either local or held by a remote signer (N-102). */
 export interface KeyHolder {
   readonly signer: Signer;
-  /** Hash everything to be signed with this hasher, which captures the payload for a remote signer. */
+  /** Use this hasher for anything you will sign. It keeps its last input, which a remote signer needs. */
   readonly hasher: Hasher;
   /**
    * P-7: Wraps the WAL so that a message is sent only after the remote signer has also persisted it. With a

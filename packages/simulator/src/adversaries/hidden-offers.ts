@@ -19,8 +19,8 @@ const FULL_OFFER_SHARE = 0.02;
 const AHEAD_MAX = 1_000;
 
 /**
- * Offers (announces) its batches to the leader before any other validator can (V-2), mixed with fake batch
- * ids. It never sends the leader the batches themselves. A leader that requested a batch only from the first
+ * This adversary is the first to announce its batches to the leader (V-2), and adds fake ids to each
+ * announcement. It never sends the leader the batches themselves. A leader that requested a batch only from the first
  * validator to offer it would therefore fail to include the batch in time.
  */
 class HiddenOffers implements Adversary {

@@ -17,10 +17,10 @@ import type { Arrange } from "../baseline/agreement.ts";
 import type { PendingTransaction } from "../baseline/chain.ts";
 import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import type { Pair, PairTracker } from "./pairs.ts";
-import { MD } from "./plans.ts";
+import { MESSAGE_DELAY } from "./plans.ts";
 
 /** How long the baseline leader holds a transaction back. Too short for the others to change view. */
-const BASELINE_HOLD = BigInt(15 * MD);
+const BASELINE_HOLD = BigInt(15 * MESSAGE_DELAY);
 
 function isMember(keys: readonly ValidatorKey[], config: ReplicaConfig): boolean {
   const own = bytesToKey(config.signer.publicKey);
@@ -97,7 +97,7 @@ type BatchInput = Extract<Input, { readonly kind: "message" }> & { readonly mess
  * How long the leader waits for the lanes to sight both transactions. Validators let it hold a batch back for
  * 25 message delays (`MD`) before they reject its cuts (V-2).
  */
-const HOLD = BigInt(15 * MD);
+const HOLD = BigInt(15 * MESSAGE_DELAY);
 
 /** One lane's timestamps for the two transactions of a pair. */
 interface PairTimestamps {

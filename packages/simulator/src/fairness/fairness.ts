@@ -14,7 +14,7 @@ import {
   runPairs,
 } from "./measurements.ts";
 import { type OrderedPair, orderedPairs, PairTracker } from "./pairs.ts";
-import { loadPlan, MD, pairsPlan, singlesPlan } from "./plans.ts";
+import { loadPlan, MESSAGE_DELAY, pairsPlan, singlesPlan } from "./plans.ts";
 
 /**
  * Options for comparing Touchmark with leader-ordered PBFT on the same plans.
@@ -119,7 +119,7 @@ export function measureFairness(protocol: string, options: FairnessOptions): Fai
     validators,
     honest: countPairsOverSeeds(compared, options, () => honest),
     byzantine: countPairsOverSeeds(compared, options, byzantine),
-    latency: { delivery: latency.delivery / MD, finality: latency.finality / MD },
+    latency: { delivery: latency.delivery / MESSAGE_DELAY, finality: latency.finality / MESSAGE_DELAY },
     bytes: measureBytes(loadPlan(seed, validators, transactions), honest),
   };
 }

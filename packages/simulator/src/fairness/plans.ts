@@ -5,9 +5,11 @@ import { maxFaulty } from "../plan/random-set-changes.ts";
 import { MILLIS, SECONDS, type SimTime } from "../world/time.ts";
 
 /** The one-way message delay of all fairness runs. */
-export const MD: SimTime = 10 * MILLIS;
+export const MESSAGE_DELAY: SimTime = 10 * MILLIS;
 
-/** Maximum gap within a pair, in message delays: about the time to deliver a transaction. */
+/**
+ * The two transactions of a pair are at most this many message delays apart: about the time to commit one.
+ */
 const CONCURRENT_WITHIN = 5;
 /** Pairs are far enough apart not to affect each other. */
 const PAIR_EVERY = 300 * MILLIS;
@@ -34,7 +36,11 @@ function planOf({ seed, validators, spread, submissions }: PlanBase): Plan {
       execution: { ...instant, perTransaction: 0 },
       bodyTiming: { checkMin: 0, checkSpread: 0, forwardTo: 0 },
     })),
-    links: { ...quiet.links, minDelay: quiet.links.minDelay.map((row) => row.map(() => MD)), spread },
+    links: {
+      ...quiet.links,
+      minDelay: quiet.links.minDelay.map((row) => row.map(() => MESSAGE_DELAY)),
+      spread,
+    },
     submissions,
     // Stops the simulator from adding its own transactions, which could come between the two of a pair.
     targetHeight: 0,
@@ -57,10 +63,10 @@ export function pairsPlan(seed: number, validators: number, pairs: number): Plan
   const submissions = Array.from({ length: pairs }, (_, pair) => {
     const [first = byzantine, second = byzantine] = prng.shuffle(correct);
     const at = (pair + 1) * PAIR_EVERY;
-    const gap = 1 + prng.below(CONCURRENT_WITHIN * MD);
+    const gap = 1 + prng.below(CONCURRENT_WITHIN * MESSAGE_DELAY);
     return [submit(at, first), submit(at + gap, second)];
   }).flat();
-  return planOf({ seed, validators, spread: MD, submissions });
+  return planOf({ seed, validators, spread: MESSAGE_DELAY, submissions });
 }
 
 /** One transaction through each validator, on an idle chain without jitter. */
@@ -74,5 +80,5 @@ export function loadPlan(seed: number, validators: number, transactions: number)
   const submissions = Array.from({ length: transactions }, (_, at) =>
     submit(PAIR_EVERY + at * every, at % validators),
   );
-  return planOf({ seed, validators, spread: MD, submissions });
+  return planOf({ seed, validators, spread: MESSAGE_DELAY, submissions });
 }

@@ -89,7 +89,7 @@ function largestClockError(plan: Plan, until: SimTime): SimTime {
 }
 
 /** Derives the checker's configuration from a cluster. */
-export function setupOf(cluster: Cluster): RunSetup {
+export function checkerSetupOf(cluster: Cluster): RunSetup {
   const { plan, world, hosts } = cluster;
   const validators = world.keys.map((key) => ({
     key,
@@ -124,8 +124,8 @@ export function runPlan(plan: Plan, options: Omit<RunOptions, "plan">): RunResul
   const cluster = new Cluster(
     plantedFault === undefined ? { plan, createReplica } : { plan, createReplica, plantedFault },
   );
-  const setup = setupOf(cluster);
-  // Without lanes, one validator's sighting puts no obligation on the others.
+  const setup = checkerSetupOf(cluster);
+  // Omit `delayMax`: without lanes, validators need not see a transaction within a fixed time of each other.
   const { delayMax: _, ...laneless } = setup;
   const hasLanes = protocol.properties.includes("lane-integrity");
   const checker = new Checker(hasLanes ? setup : laneless, protocol.properties);

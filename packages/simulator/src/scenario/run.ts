@@ -11,7 +11,7 @@ import { Checker } from "../checker/checker.ts";
 import { type Plan, quietPlan } from "../plan/plan.ts";
 import type { PlantedFault } from "../planted-faults/planted-faults.ts";
 import { Cluster } from "../run/cluster.ts";
-import { DEFAULT_PROTOCOL, failuresOf, PROTOCOLS, type RunViolation, setupOf } from "../run/run.ts";
+import { checkerSetupOf, DEFAULT_PROTOCOL, failuresOf, PROTOCOLS, type RunViolation } from "../run/run.ts";
 import {
   type Adversary,
   type AdversaryContext,
@@ -242,7 +242,7 @@ class ScenarioRun {
 export function runScenario(scenario: Scenario, options: ScenarioOptions = {}): readonly RunViolation[] {
   const run = new ScenarioRun(scenario, options);
   const { cluster } = run;
-  const { progress: _, ...setup } = setupOf(cluster);
+  const { progress: _, ...setup } = checkerSetupOf(cluster);
   const jumps = scenario.steps.map((it) => (it.kind === "clock" ? Math.abs(it.by) : 0));
   const clockErrorMax = toDuration(jumps.reduce((a, b) => a + b, 0));
   // The scenario states its own deadlines, so the checker's liveness property is disabled.

@@ -18,15 +18,8 @@ import {
 const RUN_LENGTH = 256;
 
 /**
- * Applies a list of changes to the Merkle tree. Each leaf or node is stored in a row of a typed array. A slot
- * is one of a node's two child positions, and holds the child's digest and a reference to its row.
- *
- * Applying changes one at a time would stall on a cache miss at every level and hash each node separately.
- * Instead, a sorted run of changes descends together, one level at a time, so that the CPU can overlap the
- * memory loads. If two keys end up in the same slot, a node is inserted there to separate them. On the way
- * back up, nodes with fewer than two leaves are removed (T-3) and the rest of each level is hashed in bulk.
- *
- * T-6: the root depends only on the leaves, so an update is undone by applying the inverse changes.
+ * Hashes the batch and writes the digests to `words`. `bytes` must be a view of the same buffer. The masks
+ * mark each digest as a leaf or a node (T-2).
  */
 export class Updater {
   /** Prefetched values are written here so that the compiler cannot optimise the loads away. */

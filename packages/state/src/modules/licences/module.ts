@@ -1,8 +1,7 @@
 /**
  * Licences (D-10): the right to make a number of units of a version (the quota), and the key to the design
- * file, encrypted for the grantee or its machine. Units already reserved can be made after a licence ends.
- *
- *   grant or take → ACTIVE → revoke → REVOKED, or timer → EXPIRED
+ * file, encrypted for the grantee or its machine. A licence starts ACTIVE and ends REVOKED or EXPIRED. Units
+ * already reserved can be made after it ends.
  */
 
 import { binary, boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
@@ -139,7 +138,7 @@ const take = operation({
   fields: { version: versionId, order: optional(idSchema("ordr")), quota: countSchema, until: Nanos.schema },
   who: "A maker",
   description:
-    "Issue yourself a licence for a version whose `policy` is `licensed`, for stock or for an accepted order. The design's owner delivers the key to the design file separately.",
+    "Issue yourself a licence to make units for stock or for an order that you accepted. The version's `policy` must be `licensed`. The design's owner delivers the key to the design file separately.",
   codes: ["LICENCE_GRANT_REQUIRED", "LICENCE_MISMATCH", "QUANTITY_ZERO"],
   events: [granted],
   objects: ({ version, order }) => (order === undefined ? [version] : [version, order]),
@@ -234,7 +233,7 @@ export interface QuotaRequest {
   readonly order?: Id<"ordr"> | undefined;
   /** Test jobs use the licence's `testLeft` allowance instead of its quota. */
   readonly test: boolean;
-  /** R-4: set for an RFQ's winning bid, which can use its licence even if the licence has since ended. */
+  /** R-4: true for an RFQ's winning bid. The bid's licence is usable even if it ended after bidding. */
   readonly isAward?: true | undefined;
 }
 

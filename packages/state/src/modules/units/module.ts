@@ -1,7 +1,7 @@
 /**
- * Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. A unit is MADE until
- * its royalties are paid, and LIVE afterwards. It is "in delivery" from shipping until its order ends. An
- * assembly is a unit in which other units, its parts, are installed.
+ * Ownership, custody, assemblies and history of units. See docs/spec/modules/units.md. A unit's status is
+ * `MADE` until its royalties are paid, then `LIVE`. It is "in delivery" from shipping until its order ends.
+ * An assembly is a unit in which other units, its parts, are installed.
  */
 
 import { digestSchema, equalBytes, type Id, Nanos, optional, text } from "@touchmark/core";
@@ -151,7 +151,7 @@ const rescind = operation({
   fields: { unit: unitId },
   who: "The offer's sender or receiver, or the unit's owner",
   description:
-    "Cancel a pending offer of a unit. While the unit's order is being delivered, the maker cannot cancel its offers, and only the buyer can cancel an offer made to the buyer.",
+    "Cancel a pending offer of a unit. While the unit's order is being delivered, the maker cannot cancel an offer that the maker made, and only the buyer can cancel an offer made to the buyer.",
   events: [rescinded, offerLapsed],
   alwaysAllowed: true,
   objects: (fields) => [fields.unit],
@@ -256,7 +256,7 @@ const remove = operation({
   },
 });
 
-// Failed units (U-4), and paying overdue royalties, scrapping and retiring (U-5).
+// U-4: units that failed inspection. U-5: paying overdue royalties, scrapping and retiring.
 
 function requireFailed(unit: Unit): void {
   check(unit.quality === "FAIL" && !isEndOfLife(unit), "WRONG_STATUS");
@@ -332,7 +332,7 @@ const regularise = operation({
   fields: { unit: unitId },
   who: "The unit's maker",
   description:
-    "Pay the royalties and kit fee of a unit whose order ended without paying for it. The unit becomes LIVE and can be sold.",
+    "Pay the royalties and kit fee that are still due on a unit that the buyer did not pay for. The unit becomes LIVE and can be sold.",
   codes: HOLDING_CODES,
   events: [paid, royaltiesPaid, royaltiesWithheld, feePaid],
   objects: (fields) => [fields.unit],
@@ -493,7 +493,7 @@ const condition = operation({
     /** Digest of the individual readings. */
     digest: digestSchema,
   },
-  who: "A reader machine that belongs to the unit's custodian",
+  who: "A machine of type `reader`, such as a sensor, owned by the unit's custodian",
   description:
     "Record the minimum and maximum of a condition, such as temperature, over a past period. The unit must not be retired or scrapped.",
   codes: ["INVALID_BOUNDS", "MACHINE_UNSUITABLE"],
