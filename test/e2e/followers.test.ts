@@ -63,6 +63,13 @@ test("N-112, N-114 a backup taken under load verifies, matches the certified sta
   const { height } = JSON.parse(await network.run("backup", "--home", home, "--to", backup)) as BackupResult;
   await load.stop();
   expect([...load.outcomes.keys()]).toEqual(["ok"]);
+  // Errors from the node's worker thread keep their code, and their message appears once.
+  await expect(network.run("backup", "--home", home, "--to", backup)).rejects.toThrow(
+    `DESTINATION_EXISTS: The destination already exists: ${backup}. Choose a new path.`,
+  );
+  await expect(network.run("snapshot", "export", "--home", home, "--to", dump)).rejects.toThrow(
+    "NO_CHECKPOINT",
+  );
   await network.run("debug", "dump", "--home", home, "--to", dump);
   expect(JSON.parse(readFileSync(dump, "utf8"))).toMatchObject({
     running: { status: { chainId: network.genesis.chainId }, metrics: expect.stringMatching(/touchmark_/) },

@@ -47,8 +47,8 @@ test("N-94 the installed packages run a network on every supported Node version"
 test("N-81 the installed type declarations compile in strict mode", async () => {
   writeFileSync(
     join(directory, "use.ts"),
-    `import { Api, type StatusAnswer } from "@touchmark/client";
-export const status: Promise<StatusAnswer> = new Api({ url: "http://127.0.0.1:7702" }).status();
+    `import { Api, type StatusResponse } from "@touchmark/client";
+export const status: Promise<StatusResponse> = new Api({ url: "http://127.0.0.1:7702" }).status();
 `,
   );
   const flags = [

@@ -1,5 +1,5 @@
 import { sendAdminRequest } from "@touchmark/client/native";
-import type { Command } from "commander";
+import { Argument, type Command } from "commander";
 import { CliError, EXIT } from "../common/errors.ts";
 import { parseInteger, withExample } from "../common/flags.ts";
 import { type JsonObject, objectOf, textOf } from "../common/output.ts";
@@ -22,8 +22,11 @@ export function addAdminCommands(program: Command, sessionOf: SessionOf): void {
     session.out.record({ message: await execute(session, request) });
   };
   const logLevel = admin
-    .command("log-level <level>")
-    .description("Set the log level: trace, debug, info, warn, error or silent")
+    .command("log-level")
+    .addArgument(
+      new Argument("<level>", "The new level").choices(["trace", "debug", "info", "warn", "error", "silent"]),
+    )
+    .description("Set the log level")
     .action((level: string, _: object, command: Command) => send(command, { kind: "logLevel", level }));
   withExample(logLevel, "admin log-level debug --home net/node-0");
   addBanCommands(admin, send);

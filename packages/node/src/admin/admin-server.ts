@@ -75,7 +75,9 @@ async function respond(socket: Socket, path: string, handler: AdminHandler): Pro
     const error = cause instanceof NodeError ? cause : new NodeError("ADMIN_SOCKET", { at: path, cause });
     // For an error from a worker, `cause` is a stack trace. Its first line is the original message.
     const { code, at } = error;
-    const detail = error.detail ?? (error.cause === undefined ? undefined : `${error.cause}`.split("\n")[0]);
+    const firstLine = error.cause === undefined ? undefined : `${error.cause}`.split("\n")[0];
+    // An error from a worker thread carries its own stack as the cause, which would repeat the message.
+    const detail = error.detail ?? (firstLine === `${error}` ? undefined : firstLine);
     socket.end(`${JSON.stringify({ error: { code, at, detail } })}\n`);
   }
 }

@@ -80,7 +80,7 @@ export async function exportSnapshot(
     rmSync(walCopy, { recursive: true, force: true });
     await (await DatabaseSnapshot.open(paths.wal)).copyTo(walCopy);
     const checkpoint = await latestCheckpoint(walCopy, chain, reader.height);
-    if (checkpoint === undefined) throw invalidSnapshot(to, "the chain has no checkpoint yet");
+    if (checkpoint === undefined) throw new NodeError("NO_CHECKPOINT", { at: to });
     const { height, stateRoot } = checkpoint.finality;
     const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
       for (;;) {

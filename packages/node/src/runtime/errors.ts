@@ -21,6 +21,8 @@ const SETUP_ERRORS = {
     "No state is available to replay blocks from. Pass a snapshot within the stored block range with --snapshot.",
   ROLLBACK_TOO_FAR:
     "Cannot roll back to that height. Choose a height in the available range, or restore from a backup or snapshot.",
+  NO_CHECKPOINT:
+    "The chain has no checkpoint to export yet. Wait until the node has written one, or use `touchmark-node backup`.",
   SNAPSHOT_INVALID: "Snapshot rejected. Export a new snapshot from a node of this chain.",
   DESTINATION_EXISTS: "The destination already exists. Choose a new path.",
   DESTINATION_NOT_VISIBLE:
