@@ -4,6 +4,7 @@ import { explorationTests } from "./explore-counts.ts";
 
 explorationTests([
   ["one crash", 85_072, "7.01729e+8"],
+  ["two cuts", 38_828, "3.72929e+11"],
   ["two heights", 51_927, "1.49161e+12"],
 ]);
 

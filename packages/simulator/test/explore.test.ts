@@ -2,10 +2,7 @@ import { CASES, explore, PLANTED_FAULTS } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import { explorationTests, take } from "./explore-counts.ts";
 
-explorationTests([
-  ["one height", 19_280, "8.71594e+9"],
-  ["two cuts", 38_828, "3.72929e+11"],
-]);
+explorationTests([["one height", 19_280, "8.71594e+9"]]);
 
 test.each([
   ["short-vote-quorum", "two cuts", "deliver different blocks at height 1"],

@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { referenceChunks } from "./reference-chunks.ts";
 import { type Change, drawHash, drawKey, keyOf, toHex, treeOf } from "./world.ts";
 
@@ -60,7 +61,7 @@ describe("snapshot chunks", () => {
         const rebuilt = leaves.map((leaf): Change => [toHex(leaf.keyHash), toHex(leaf.valueHash)]);
         expect(toHex(treeOf(prng.shuffle(rebuilt)).root)).toBe(toHex(tree.root));
       }),
-      { numRuns: 30 },
+      { numRuns: sampleSize({ quick: 8, full: 30 }) },
     );
   });
 

@@ -52,7 +52,7 @@ test("T-10 the streaming chunker produces the same chunks as the tree", () => {
       );
       expect(chunks.map(textOf)).toEqual(expected);
     }),
-    { numRuns: sampleSize({ quick: 6, full: 25 }) },
+    { numRuns: sampleSize({ quick: 4, full: 25 }) },
   );
 });
 
@@ -77,7 +77,7 @@ test("T-10 chunks of several entries respect the byte limit and together cover t
       expect(from).toBe(leaves.length);
       expect(sequence.isComplete).toBe(true);
     }),
-    { numRuns: 25 },
+    { numRuns: sampleSize({ quick: 8, full: 25 }) },
   );
 });
 
