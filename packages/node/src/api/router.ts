@@ -1,6 +1,7 @@
 /** Route definitions and request routing. */
 import type { ServerResponse } from "node:http";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
+import type { Caller } from "./caller.ts";
 import type { Parameter, Parameters, ValuesOf } from "./parameters.ts";
 import { type ApiCode, Problem } from "./problems.ts";
 import type { Service } from "./service.ts";
@@ -26,6 +27,7 @@ export interface ResponseSpec {
 
 interface Client {
   readonly address: string;
+  readonly caller: Caller;
   readonly lastEventId: string | undefined;
 }
 

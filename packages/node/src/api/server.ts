@@ -3,6 +3,7 @@ import type { Hasher, Height } from "@touchmark/core";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { BodyBudget, readBody } from "./body.ts";
+import { type AccessMode, ANONYMOUS } from "./caller.ts";
 import { CorsPolicy, PREFLIGHT_HEADERS } from "./cors.ts";
 import { EventFeed } from "./event-feed.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
@@ -18,6 +19,7 @@ import { Service } from "./service.ts";
 export interface ApiSettings {
   /** The final height at startup. */
   readonly finalHeight: Height;
+  readonly access: AccessMode;
   readonly limits?: ApiLimits;
   /** N-100: Reads per second for each client address. 0 disables rate limiting. */
   readonly readsPerSecond?: number;
@@ -54,12 +56,12 @@ export class ApiServer {
   private http: HttpServer | undefined;
 
   private constructor(options: ApiServerOptions) {
-    const { chain, link, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
+    const { access, chain, link, finalHeight, hasher, limits = API_LIMITS, onFailure } = options;
     this.limits = limits;
     this.onFailure = onFailure;
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
-    this.service = new Service({ chain, link, finality: this.finality, feed, hasher, limits });
+    this.service = new Service({ access, chain, link, finality: this.finality, feed, hasher, limits });
     this.budget = new BodyBudget(limits.bodyBytes);
     this.addresses = new ClientAddressResolver(options.proxies ?? []);
     this.cors = new CorsPolicy(options.origins ?? []);
@@ -136,7 +138,8 @@ export class ApiServer {
     const body = await readBody(request, route.body, this.budget);
     // A batch costs one token per transaction.
     if (!isLocal && Array.isArray(body.value)) this.rateLimiter.charge(source, kind, body.value.length - 1);
-    const client = { address: source, lastEventId: headerValue(request.headers["last-event-id"]) };
+    const lastEventId = headerValue(request.headers["last-event-id"]);
+    const client = { address: source, caller: ANONYMOUS, lastEventId };
     try {
       return await route.run(this.service, { path, query, body: body.value, client });
     } finally {

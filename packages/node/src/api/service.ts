@@ -11,6 +11,7 @@ import {
 import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
+import type { AccessMode } from "./caller.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
@@ -19,6 +20,7 @@ import { busy, PROBLEMS, Problem } from "./problems.ts";
 import { BatchShedder } from "./rate-limit.ts";
 
 export interface ServiceOptions {
+  readonly access: AccessMode;
   readonly chain: ChainReader;
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
@@ -41,6 +43,7 @@ const EXPIRED_CACHE_SIZE = 65_536;
 
 /** The dependencies of route handlers, and the logic of transaction submission. */
 export class Service {
+  readonly access: AccessMode;
   readonly chain: ChainReader;
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
@@ -50,7 +53,8 @@ export class Service {
   private readonly shedder: BatchShedder;
   private readonly expired = new Set<string>();
 
-  constructor({ chain, link, finality, feed, hasher, limits }: ServiceOptions) {
+  constructor({ access, chain, link, finality, feed, hasher, limits }: ServiceOptions) {
+    this.access = access;
     this.chain = chain;
     this.link = link;
     this.finality = finality;

@@ -350,6 +350,7 @@ export class TouchmarkNode {
       finalHeight: this.finalHeights.latest,
       api: { host: config["api.host"], port: config["api.port"] },
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
+      access: config["api.access"],
       readsPerSecond: config["api.reads-per-second"],
       proxies: splitList(config["api.trusted-proxies"]),
       origins: splitList(config["api.cors-origins"]),

@@ -57,6 +57,12 @@ export const SETTINGS = {
   },
   "api.host": { ...host, defaultValue: "127.0.0.1", description: "Address to listen on for API requests" },
   "api.port": { kind: "port", offset: 2, description: "Port of the API" },
+  "api.access": {
+    kind: "choice",
+    defaultValue: "public",
+    choices: ["public", "members"],
+    description: "Who can read: public (anyone reads everything) or members (private records need sign-in)",
+  },
   "api.reads-per-second": {
     kind: "integer",
     defaultValue: 500,
@@ -142,7 +148,9 @@ type ValueOfKind<K> = K extends { readonly kind: "switch" }
   ? boolean
   : K extends { readonly kind: "integer" | "port" }
     ? number
-    : string;
+    : K extends { readonly choices: readonly (infer Choice)[] }
+      ? Choice
+      : string;
 
 export type Settings = { readonly [Name in SettingName]: ValueOfKind<(typeof SETTINGS)[Name]> };
 

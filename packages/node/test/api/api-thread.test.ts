@@ -37,6 +37,7 @@ async function start(overrides: Partial<ApiHost> = {}): Promise<Started> {
   const thread = await ApiThread.start({
     path,
     finalHeight: Height.of(0),
+    access: "public" as const,
     api: LOCAL,
     metrics: LOCAL,
     limits: { ...API_LIMITS, linkMs: 2_000 },
@@ -114,6 +115,7 @@ test("N-70 start fails with a specific code when the port is in use or the datab
   const loop = new TestLoop(await Driver.start({ path, genesis: GENESIS }));
   const options = {
     finalHeight: Height.of(0),
+    access: "public" as const,
     metrics: LOCAL,
     host: hostOf(loop),
     onInternalError: () => undefined,

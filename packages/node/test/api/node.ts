@@ -14,6 +14,7 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
+import type { AccessMode } from "../../src/api/caller.ts";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
 import { startMetricsServer } from "../../src/api/metrics-server.ts";
 import type { NodeLink, NodeStatus } from "../../src/api/node-link.ts";
@@ -156,6 +157,7 @@ export interface TestNode {
 }
 
 export interface TestNodeOptions {
+  readonly access?: AccessMode;
   readonly readsPerSecond?: number;
   readonly proxies?: readonly string[];
   readonly origins?: readonly string[];
@@ -185,6 +187,7 @@ export async function startNode({
   const failures: unknown[] = [];
   const nodeLink = link?.(loop, limits) ?? loop;
   const server = await ApiServer.start({
+    access: "public",
     listen: LOCAL,
     chain,
     link: nodeLink,

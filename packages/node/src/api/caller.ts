@@ -1,0 +1,12 @@
+import type { Id } from "@touchmark/core";
+
+/** The value of `api.access`. In `members` mode, what a request may read depends on its caller. */
+export type AccessMode = "public" | "members";
+
+/** The identity behind a request. An operator is the holder of one of this node's API keys. */
+export type Caller =
+  | { readonly kind: "anonymous" }
+  | { readonly kind: "member"; readonly participant: Id<"participant"> }
+  | { readonly kind: "operator" };
+
+export const ANONYMOUS: Caller = { kind: "anonymous" };
