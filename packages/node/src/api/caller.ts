@@ -6,7 +6,7 @@ export type AccessMode = "public" | "members";
 /** The identity behind a request. An operator is the holder of one of this node's API keys. */
 export type Caller =
   | { readonly kind: "anonymous" }
-  | { readonly kind: "member"; readonly participant: Id<"participant"> }
+  | { readonly kind: "member"; readonly participant: Id<"acct"> }
   | { readonly kind: "operator" };
 
 export const ANONYMOUS: Caller = { kind: "anonymous" };
