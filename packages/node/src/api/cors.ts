@@ -1,5 +1,4 @@
 import type { IncomingMessage } from "node:http";
-import { isIP } from "node:net";
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -24,17 +23,6 @@ export class CorsPolicy {
     // `Vary` stops caches from serving one origin the response meant for another.
     const isAllowed = this.allowed.has(origin);
     return { vary: "origin", ...(isAllowed ? { "access-control-allow-origin": origin, ...exposed } : {}) };
-  }
-
-  /**
-   * Detects DNS rebinding, in which an attacker points its own domain at this host to pass the same-origin
-   * check. IP addresses, `*.localhost` and names without a dot cannot be rebound.
-   */
-  isUntrustedHost({ headers: { host = "" } }: IncomingMessage): boolean {
-    const name = host.replace(/:\d+$/, "").toLowerCase();
-    const isLocalName =
-      isIP(name) !== 0 || name.startsWith("[") || !name.includes(".") || name.endsWith(".localhost");
-    return this.allowed.size === 0 && !isLocalName;
   }
 
   isPreflight({ method, headers }: IncomingMessage): boolean {

@@ -42,8 +42,8 @@ const API_PROBLEMS = {
   ],
   HOST_NOT_ALLOWED: [
     421,
-    "Host header not allowed for a local client",
-    "Connect by IP address or as localhost. A reverse proxy must send X-Forwarded-For and be listed in api.trusted-proxies.",
+    "The Host header is not a name of this node",
+    "Use the node's published URL. Operators: add the name to api.hosts. A reverse proxy must pass on the client's Host header.",
   ],
   HEADERS_TOO_LARGE: [431, "Request headers too large", "Send fewer or shorter headers."],
   REQUEST_TIMEOUT: [408, "Request timed out", "Retry. The whole request must arrive within 30 seconds."],

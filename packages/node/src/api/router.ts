@@ -27,6 +27,8 @@ export interface ResponseSpec {
 
 interface Client {
   readonly address: string;
+  /** N-140: The name that the client connected to, from `hostNameOf`. It is always a name of this node. */
+  readonly host: string;
   readonly caller: Caller;
   readonly lastEventId: string | undefined;
 }

@@ -7,6 +7,7 @@ import { type AccessMode, ANONYMOUS } from "./caller.ts";
 import { CorsPolicy, PREFLIGHT_HEADERS } from "./cors.ts";
 import { EventFeed } from "./event-feed.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
+import { hostNameOf, OwnHosts } from "./hosts.ts";
 import { HttpServer } from "./http.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
@@ -23,6 +24,8 @@ export interface ApiSettings {
   readonly limits?: ApiLimits;
   /** N-100: Reads per second for each client address. 0 disables rate limiting. */
   readonly readsPerSecond?: number;
+  /** N-140: The names of this node. */
+  readonly hosts?: readonly string[];
   /** N-100: Addresses of trusted reverse proxies. */
   readonly proxies?: readonly string[];
   /** N-129: Allowed CORS origins, or `*` for all. */
@@ -49,6 +52,7 @@ export class ApiServer {
   private readonly activeRequests = new Map<string, number>();
   private readonly addresses: ClientAddressResolver;
   private readonly rateLimiter: RateLimiter;
+  private readonly hosts: OwnHosts;
   private readonly cors: CorsPolicy;
   private readonly onFailure: (error: unknown) => void;
   private readonly responses;
@@ -64,6 +68,7 @@ export class ApiServer {
     this.service = new Service({ access, chain, link, finality: this.finality, feed, hasher, limits });
     this.budget = new BodyBudget(limits.bodyBytes);
     this.addresses = new ClientAddressResolver(options.proxies ?? []);
+    this.hosts = new OwnHosts(options.hosts ?? []);
     this.cors = new CorsPolicy(options.origins ?? []);
     this.rateLimiter = new RateLimiter(options.readsPerSecond ?? 0, () => performance.now());
     const { metrics, rateLimiter, finality } = this;
@@ -130,7 +135,8 @@ export class ApiServer {
   }
 
   private async dispatch(request: IncomingMessage, { source, isLocal }: ClientAddress): Promise<Reply> {
-    if (isLocal && this.cors.isUntrustedHost(request)) throw new Problem("HOST_NOT_ALLOWED");
+    const host = hostNameOf(request.headers.host ?? "");
+    if (!this.hosts.includes(host, request.socket.localAddress)) throw new Problem("HOST_NOT_ALLOWED", host);
     const { route, path, query } = this.router.find(request.method ?? "", request.url ?? "");
     const kind = routeClassOf(route);
     const retryAfter = isLocal ? undefined : this.rateLimiter.take(source, kind);
@@ -139,7 +145,7 @@ export class ApiServer {
     // A batch costs one token per transaction.
     if (!isLocal && Array.isArray(body.value)) this.rateLimiter.charge(source, kind, body.value.length - 1);
     const lastEventId = headerValue(request.headers["last-event-id"]);
-    const client = { address: source, caller: ANONYMOUS, lastEventId };
+    const client = { address: source, host, caller: ANONYMOUS, lastEventId };
     try {
       return await route.run(this.service, { path, query, body: body.value, client });
     } finally {

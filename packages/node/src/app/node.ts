@@ -352,6 +352,7 @@ export class TouchmarkNode {
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
       access: config["api.access"],
       readsPerSecond: config["api.reads-per-second"],
+      hosts: splitList(config["api.hosts"]),
       proxies: splitList(config["api.trusted-proxies"]),
       origins: splitList(config["api.cors-origins"]),
       host: {

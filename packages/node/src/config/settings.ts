@@ -63,6 +63,14 @@ export const SETTINGS = {
     choices: ["public", "members"],
     description: "Who can read: public (anyone reads everything) or members (private records need sign-in)",
   },
+  "api.hosts": {
+    kind: "text",
+    pattern: /^(?:(?:[0-9A-Za-z._-]{1,255}|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)(?:,(?!$)|$)){0,64}$/,
+    expected: "comma-separated host names or IP addresses without a port, such as api.example.com",
+    defaultValue: "",
+    description:
+      "Comma-separated names by which clients reach the API and metrics ports. The address that a port listens on is always accepted",
+  },
   "api.reads-per-second": {
     kind: "integer",
     defaultValue: 500,

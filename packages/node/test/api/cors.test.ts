@@ -41,7 +41,7 @@ function statusFor(url: string, host: string): Promise<number | undefined> {
 test("N-129 a local request with an external host name is rejected as DNS rebinding", async () => {
   const { url } = await startNode();
   expect(await statusFor(url, "elsewhere.example:7702")).toBe(421);
-  for (const host of ["127.0.0.1:7702", "[::1]:7702", "localhost:7702", "node-0:7702", "a.localhost"])
+  for (const host of ["127.0.0.1:7702", "[::1]:7702", "localhost:7702"])
     expect([host, await statusFor(url, host)]).toEqual([host, 200]);
 });
 
