@@ -35,6 +35,7 @@ import {
   StateStore,
   signTransaction,
   type Write,
+  ZERO_SECRET,
 } from "@touchmark/state";
 import { accountEntries, CHAIN_ID, chainEntries, drawAccounts } from "../micro/ledger.ts";
 import { makeDirectory, removeDirectory } from "../temporary.ts";
@@ -81,6 +82,7 @@ const ACCOUNTS_AT_ONCE = 50_000;
 const envelope = envelopeSchema(registry);
 const chain = {
   chainId: CHAIN_ID,
+  secret: ZERO_SECRET,
   hasher: nativeHasher,
   verifier: nativeVerifier,
   isRegistrableKey: nativeIsRegistrableKey,

@@ -19,6 +19,7 @@ import {
   envelopeSchema,
   MemoryStore,
   registry,
+  ZERO_SECRET,
 } from "@touchmark/state";
 import { Packr } from "msgpackr";
 import { againstBaseline, atTurn, type Bench, type Context, type Measured } from "../figure.ts";
@@ -60,6 +61,7 @@ function executeLap(prng: Prng, accounts: readonly Account[], count: number): (t
     registry,
     chain: {
       chainId: CHAIN_ID,
+      secret: ZERO_SECRET,
       hasher: nativeHasher,
       verifier: nativeVerifier,
       isRegistrableKey: nativeIsRegistrableKey,

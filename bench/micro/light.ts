@@ -31,13 +31,13 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   appendToThread,
   EMPTY_THREAD,
-  eventDigest,
   keyHashOf,
   registry,
   storeKey,
   type Thread,
   TreeCommitment,
   units,
+  unsaltedEventDigest,
 } from "@touchmark/state";
 import { CHAIN, certify, keysOf, validatorsOf } from "../../test/support/signed-chain.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
@@ -75,7 +75,7 @@ function drawEvents(prng: Prng, unit: Id<"unit">, by: Id<"acct">): ThreadRespons
 
 function threadOf(events: ThreadResponse["items"]): Thread {
   return events.reduce((before, { txid, event }) => {
-    const digest = eventDigest(CHAIN, encode(registry.eventSchema, event));
+    const digest = unsaltedEventDigest(CHAIN, encode(registry.eventSchema, event));
     return appendToThread(CHAIN, before, { cause: must(txid, "a cause"), event: digest });
   }, EMPTY_THREAD);
 }

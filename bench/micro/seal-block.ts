@@ -35,6 +35,7 @@ import {
   TreeCommitment,
   units,
   type Write,
+  ZERO_SECRET,
 } from "@touchmark/state";
 import type { Bench, Context } from "../figure.ts";
 import { median } from "../harness.ts";
@@ -55,6 +56,7 @@ const BLOCK_GAP = 30n * SECOND;
 
 const chain = {
   chainId: CHAIN_ID,
+  secret: ZERO_SECRET,
   hasher: nativeHasher,
   verifier: nativeVerifier,
   isRegistrableKey: nativeIsRegistrableKey,

@@ -2,12 +2,13 @@ import { sign, verify } from "node:crypto";
 import { p256 } from "@noble/curves/nist.js";
 import { SECRET_KEY_BYTES } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { counterDigest, verifyChipResponse } from "@touchmark/state";
+import { counterDigest, verifyChipResponse, ZERO_SECRET } from "@touchmark/state";
 import { againstBaseline, atTurn, type Bench } from "../figure.ts";
 import { parseSecretKey, publicKeyPem } from "./node-p256.ts";
 
 const chain = {
   chainId: "bench-0011223344556677",
+  secret: ZERO_SECRET,
   hasher: nativeHasher,
   verifier: nativeVerifier,
   isRegistrableKey: nativeIsRegistrableKey,

@@ -1,6 +1,6 @@
 import { binary, decode, encode, isRejection, p256SignatureFromDer, variant } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { chipResponseSchema, verifyChipResponse } from "@touchmark/state";
+import { chipResponseSchema, verifyChipResponse, ZERO_SECRET } from "@touchmark/state";
 import { expect, test } from "vitest";
 import type { SignatureCase } from "./suite.ts";
 import { findOutsideVectors, findUnread, readOutsideSources } from "./third-party.ts";
@@ -12,6 +12,7 @@ import { findOutsideVectors, findUnread, readOutsideSources } from "./third-part
  */
 const chain = {
   chainId: "vectors-0011223344556677",
+  secret: ZERO_SECRET,
   hasher: nativeHasher,
   verifier: nativeVerifier,
   isRegistrableKey: () => true,

@@ -20,6 +20,7 @@ export {
 } from "./engine/receipt.ts";
 export { recent } from "./engine/recent-transactions.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
+export * from "./engine/salt.ts";
 export { type Share, split } from "./engine/split.ts";
 export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";
 export * from "./engine/transaction.ts";
@@ -49,6 +50,7 @@ export {
   type ValueHash,
   valueHashOf,
 } from "./merkle/digest.ts";
+export * from "./merkle/ledger-secret.ts";
 export {
   type Claim,
   type ProofCode,

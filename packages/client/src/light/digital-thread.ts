@@ -15,12 +15,12 @@ import {
 import {
   appendToThread,
   EMPTY_THREAD,
-  eventDigest,
   type Named,
   registry,
   type Thread,
   type Unit,
   units,
+  unsaltedEventDigest,
 } from "@touchmark/state";
 import type { ThreadResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
@@ -63,7 +63,7 @@ export function verifyThread(
 /** Returns undefined if the event does not match its schema. */
 function digestOf(chain: Required<ChainContext>, event: Named): Digest | undefined {
   const valid = validate(registry.eventSchema, event);
-  return isRejection(valid) ? undefined : eventDigest(chain, encode(registry.eventSchema, valid));
+  return isRejection(valid) ? undefined : unsaltedEventDigest(chain, encode(registry.eventSchema, valid));
 }
 
 /** The part of `Api` that `readThread` uses. */

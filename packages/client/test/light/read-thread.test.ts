@@ -3,7 +3,6 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   appendToThread,
   EMPTY_THREAD,
-  eventDigest,
   keyHashOf,
   MemoryStore,
   registry,
@@ -11,6 +10,7 @@ import {
   storeKey,
   type Unit,
   units,
+  unsaltedEventDigest,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
@@ -41,7 +41,10 @@ function noted(at: number, text = `note ${at}`): Item {
 function entryOf(items: readonly Item[]): Unit {
   const thread = items.reduce((before, { txid, event }) => {
     const bytes = encode(registry.eventSchema, event);
-    return appendToThread(CHAIN, before, { cause: must(txid, "a cause"), event: eventDigest(CHAIN, bytes) });
+    return appendToThread(CHAIN, before, {
+      cause: must(txid, "a cause"),
+      event: unsaltedEventDigest(CHAIN, bytes),
+    });
   }, EMPTY_THREAD);
   const id = <Kind extends "job" | "vers">(kind: Kind) => toId(kind, digestOf(kind).slice(0, 20));
   return {

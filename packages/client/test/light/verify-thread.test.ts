@@ -1,5 +1,5 @@
 import { encode, Height, must, portableHasher, toDigest, toId, utf8ToBytes } from "@touchmark/core";
-import { appendToThread, EMPTY_THREAD, eventDigest, registry } from "@touchmark/state";
+import { appendToThread, EMPTY_THREAD, registry, unsaltedEventDigest } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { type ThreadEntry, verifyThread } from "../../src/index.ts";
 
@@ -15,7 +15,9 @@ const entries: readonly ThreadEntry[] = ["one", "two", "three"].map((text, i) =>
 });
 
 function digestIn({ event }: ThreadEntry) {
-  return event instanceof Uint8Array ? event : eventDigest(chain, encode(registry.eventSchema, event));
+  return event instanceof Uint8Array
+    ? event
+    : unsaltedEventDigest(chain, encode(registry.eventSchema, event));
 }
 
 const unitEntry = entries.reduce((thread, it) => {

@@ -9,6 +9,7 @@ import {
   registry,
   StateStore,
   type Write,
+  ZERO_SECRET,
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 
@@ -36,7 +37,7 @@ export function readChainGenesis(bytes: Uint8Array): ChainGenesis {
   const [first] = readAll(store, registry.timerSpace);
   const genesis = { digest, time, stateRoot: root, validators: toValidatorKeys(validators) };
   return {
-    chain: { ...ports, chainId },
+    chain: { ...ports, chainId, secret: ZERO_SECRET },
     genesis: first === undefined ? genesis : { ...genesis, nextTimerDue: first[0].due },
     writes,
   };

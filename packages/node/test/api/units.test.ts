@@ -17,11 +17,11 @@ import {
   appendToThread,
   claimDigest,
   EMPTY_THREAD,
-  eventDigest,
   type Op,
   possessionDigest,
   registry,
   units,
+  unsaltedEventDigest,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { type ChainBuilder, digestOf, keyOf, signerOf } from "../execution/test-chain.ts";
@@ -111,7 +111,7 @@ test("N-78 a unit's digital thread is paginated and hashes to the head in the un
     for (const { txid, timer, event } of page.items) {
       kinds.push(event.kind);
       const cause = must(txid ?? timer, "a cause");
-      const digest = eventDigest(chain, encode(registry.eventSchema, event));
+      const digest = unsaltedEventDigest(chain, encode(registry.eventSchema, event));
       thread = appendToThread(chain, thread, { cause, event: digest });
     }
     next = page.next;

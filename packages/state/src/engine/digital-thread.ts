@@ -23,7 +23,7 @@ const link = tuple({
 });
 
 /** The digest of an event in its receipt encoding: its number, then its fields (W-7). */
-export function eventDigest(chain: ChainHasher, event: Uint8Array): Digest {
+export function unsaltedEventDigest(chain: ChainHasher, event: Uint8Array): Digest {
   return chainDigest(chain, "event", event);
 }
 

@@ -161,7 +161,7 @@ export interface InitialState {
   readonly writes: readonly Write[];
 }
 
-type GenesisPorts = Omit<Chain, "chainId">;
+type GenesisPorts = Omit<Chain, "chainId" | "secret">;
 
 /** Validates an encoded genesis file and builds the initial state. */
 export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<InitialState, GenesisCode> {

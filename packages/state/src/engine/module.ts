@@ -20,6 +20,7 @@ import {
   type SignatureVerifier,
   type TupleOf,
 } from "@touchmark/core";
+import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
@@ -28,9 +29,11 @@ import { type Named, schemaOf } from "./registry.ts";
 
 const NO_EPOCH = Epoch.of(0);
 
-/** The chain id and the cryptographic functions, which give the same results on every host. */
+/** The chain id, the ledger secret and the cryptographic functions, which are the same on every node. */
 export interface Chain {
   readonly chainId: string;
+  /** L-30: `ZERO_SECRET` on a public chain. */
+  readonly secret: LedgerSecret;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
   /** W-26: whether a public key is well-formed and safe. Checked once, when the key is registered. */

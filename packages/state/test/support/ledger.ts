@@ -22,6 +22,7 @@ import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
+import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys } from "../../src/records/identity.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
@@ -59,7 +60,7 @@ const VALID_FOR = Nanos.of(60n * SECOND);
 const initial = new Map<string, ReturnType<typeof initialStateOf>>();
 
 /** Cached, because building a genesis takes forty signatures. */
-function initialOf(ports: Omit<Chain, "chainId">, genesis: Partial<GenesisBody>) {
+function initialOf(ports: Omit<Chain, "chainId" | "secret">, genesis: Partial<GenesisBody>) {
   const name = JSON.stringify(genesis, (_, value) => (typeof value === "bigint" ? `${value}` : value));
   const state = initial.get(name) ?? initialStateOf(ports, genesisBytesOf(genesis));
   initial.set(name, state);
@@ -98,7 +99,7 @@ export class Ledger {
   }: LedgerOptions = {}) {
     const ports = { hasher: portableHasher, verifier: portableVerifier, isRegistrableKey };
     const { chainId, writes, time } = initialOf(ports, genesis);
-    this.chain = { ...ports, chainId };
+    this.chain = { ...ports, chainId, secret: ZERO_SECRET };
     this.registry = registry;
     this.limits = limits;
     this.preverifies = preverifies;

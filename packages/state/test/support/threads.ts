@@ -52,8 +52,8 @@ export function threadWith(
   thread: Thread,
   { cause, event }: Entry,
 ): Thread {
-  const eventDigest = digest("event", chainId, encode(eventSchema, event));
-  const head = digest("thread", chainId, linkBytes(thread, cause, eventDigest));
+  const unsaltedEventDigest = digest("event", chainId, encode(eventSchema, event));
+  const head = digest("thread", chainId, linkBytes(thread, cause, unsaltedEventDigest));
   return { head: toDigest(Uint8Array.from(head)), seq: thread.seq + 1 };
 }
 

@@ -7,6 +7,7 @@ import type { Registry } from "../../src/engine/registry.ts";
 import { envelopeSchema } from "../../src/engine/transaction.ts";
 import { ChangeList } from "../../src/merkle/changes.ts";
 import { keyHashOf, type StateRoot, valueHashOf } from "../../src/merkle/digest.ts";
+import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
 import { genesisBytesOf } from "../support/genesis.ts";
@@ -63,7 +64,7 @@ export class WalkLedger {
   constructor(settings: LedgerSettings) {
     const { chainId, writes, time } = cachedInitialState(settings.genesis);
     this.settings = settings;
-    this.chain = { ...PORTS, chainId };
+    this.chain = { ...PORTS, chainId, secret: ZERO_SECRET };
     this.envelope = envelopeSchema(settings.registry);
     this.store.write(writes);
     this.commitment.update(writes);

@@ -12,7 +12,7 @@ import {
   type TupleOf,
   text,
 } from "@touchmark/core";
-import { appendToThread, eventDigest } from "../../engine/digital-thread.ts";
+import { appendToThread, unsaltedEventDigest } from "../../engine/digital-thread.ts";
 import { type Context, type EventDefinition, event, type TimerName } from "../../engine/module.ts";
 import { verdict } from "../../records/certification.ts";
 import { versionId } from "../../records/designs.ts";
@@ -132,7 +132,10 @@ export function extendJobThread<const F extends Fields>(
   definition: EventDefinition<F>,
   fields: JobEventFields<F>,
 ): void {
-  const digest = eventDigest(ctx.chain, encode(definition.schema, { kind: definition.name, ...fields }));
+  const digest = unsaltedEventDigest(
+    ctx.chain,
+    encode(definition.schema, { kind: definition.name, ...fields }),
+  );
   const job = ctx.require(jobs, fields.job);
   const thread = appendToThread(ctx.chain, job, { cause: ctx.cause, event: digest });
   ctx.put(jobs, fields.job, { ...job, ...thread });

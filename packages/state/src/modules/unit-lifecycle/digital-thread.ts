@@ -3,7 +3,7 @@
  * that names the unit, from any module, in receipt order.
  */
 import { type Fields, type Id, type TupleOf, withEncoded } from "@touchmark/core";
-import { appendToThread, eventDigest } from "../../engine/digital-thread.ts";
+import { appendToThread, unsaltedEventDigest } from "../../engine/digital-thread.ts";
 import type { Context, EventDefinition } from "../../engine/module.ts";
 import { type Unit, units } from "../../records/units.ts";
 import { addDependent, removeDependent } from "../identity/guards.ts";
@@ -16,7 +16,7 @@ export function emitUnitEvent<const F extends Fields>(
 ): void {
   ctx.emit(event, fields);
   const digest = withEncoded(event.schema, { kind: event.name, ...fields }, (it) =>
-    eventDigest(ctx.chain, it),
+    unsaltedEventDigest(ctx.chain, it),
   );
   const unit = ctx.require(units, fields.unit);
   const { head, seq } = appendToThread(ctx.chain, unit, { cause: ctx.cause, event: digest });

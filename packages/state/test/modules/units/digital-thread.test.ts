@@ -1,6 +1,6 @@
 import { encode, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { appendToThread, EMPTY_THREAD, eventDigest } from "../../../src/engine/digital-thread.ts";
+import { appendToThread, EMPTY_THREAD, unsaltedEventDigest } from "../../../src/engine/digital-thread.ts";
 import type { Context } from "../../../src/engine/module.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../../../src/modules/unit-lifecycle/digital-thread.ts";
 import { noted, offerLapsed } from "../../../src/modules/unit-lifecycle/events.ts";
@@ -89,7 +89,7 @@ test("U-1 the head can be recomputed from event digests alone", () => {
   const { ledger, unit, entries } = notedUnit();
   const { chain, registry } = ledger;
   const digests = entries.map(({ cause, event }) => {
-    return { cause, event: eventDigest(chain, encode(registry.eventSchema, event)) };
+    return { cause, event: unsaltedEventDigest(chain, encode(registry.eventSchema, event)) };
   });
   const thread = digests.reduce((before, entry) => appendToThread(chain, before, entry), EMPTY_THREAD);
   expect(thread).toEqual({ head: unit.head, seq: unit.seq });
