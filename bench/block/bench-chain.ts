@@ -13,6 +13,7 @@ import {
   bytesToKey,
   compareBytes,
   copyBytes,
+  Duration,
   Epoch,
   Height,
   ID_BYTES,
@@ -69,8 +70,8 @@ const LANES = 4;
 const GENESIS = 1_790_000_000_000_000_000n;
 /** Long enough that no quota is reached and old replay records expire. */
 const BLOCK_GAP = 30n * SECOND;
-const VALID_FOR = Nanos.of(60n * SECOND);
-const TTL = Nanos.of(300n * SECOND);
+const VALID_FOR = Duration.of(60n * SECOND);
+const TTL = Duration.of(300n * SECOND);
 const BATCH = 1_024;
 const LIMIT = 1_000_000_000;
 /**
@@ -220,7 +221,7 @@ export class BenchChain {
     this.drawn++;
     const first = this.sent;
     this.sent += transactions;
-    const at = addNanos(Nanos.of(GENESIS), Nanos.of(BigInt(this.drawn) * BLOCK_GAP));
+    const at = addNanos(Nanos.of(GENESIS), Duration.of(BigInt(this.drawn) * BLOCK_GAP));
     const validUntil = addNanos(at, VALID_FOR);
     return Array.from({ length: transactions }, (_, i) => {
       const turn = (first + i) % senders.length;

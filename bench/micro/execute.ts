@@ -2,12 +2,12 @@ import {
   addNanos,
   assert,
   bytesToKey,
+  Duration,
   Epoch,
   encode,
   Height,
   isRejection,
   must,
-  Nanos,
   type Prng,
   ZERO_DIGEST,
 } from "@touchmark/core";
@@ -76,7 +76,7 @@ function executeLap(prng: Prng, accounts: readonly Account[], count: number): (t
     const { transactions, time } = drawBlock(prng, accounts, count, height);
     const input = transactions.map((body, i) => ({
       txid: body.txid,
-      time: addNanos(time, Nanos.of(BigInt(i))),
+      time: addNanos(time, Duration.of(BigInt(i))),
       body,
     }));
     const startedAt = cpuMs();

@@ -1,6 +1,7 @@
 import {
   Amount,
   addNanos,
+  Duration,
   Epoch,
   encode,
   type Id,
@@ -150,8 +151,8 @@ export function drawBlock(prng: Prng, accounts: readonly Account[], count: numbe
       accounts[(offset + i + 1 + prng.below(accounts.length - 1)) % accounts.length],
       "a payee",
     ).id;
-    const at = addNanos(time, Nanos.of(BigInt(i)));
-    const validUntil = addNanos(at, Nanos.of(60n * SECOND));
+    const at = addNanos(time, Duration.of(BigInt(i)));
+    const validUntil = addNanos(at, Duration.of(60n * SECOND));
     const ops = [{ kind: "pay.transfer", to, currency: "EUR", amount: Amount.of(1 + prng.below(100)) }];
     const txid = toTxid(prng.bytes(32));
     const signature = new Uint8Array(SIGNATURE_BYTES);

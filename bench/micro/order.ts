@@ -9,6 +9,7 @@ import {
 } from "@touchmark/consensus";
 import {
   assert,
+  Duration,
   Height,
   isRejection,
   must,
@@ -143,7 +144,7 @@ function orderAll(engine: OrderEngine, cuts: Cuts, f: number): number {
 function mergeLap(fixture: Fixture): (tally: Tally) => void {
   const { plan, keys, txids } = fixture;
   const limits = {
-    ttl: Nanos.of(TTL),
+    ttl: Duration.of(TTL),
     blockTransactionsMax: 2 * plan.transactions,
     blockBytesMax: 2 * plan.transactions * TRANSACTION_BYTES,
   };

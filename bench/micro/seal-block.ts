@@ -5,6 +5,7 @@ import {
   assert,
   compareBytes,
   type Digest,
+  Duration,
   Epoch,
   encode,
   Height,
@@ -133,7 +134,7 @@ class SealedLedger {
   runProofs(): { readonly ms: number; readonly baseline: BaselineWork["items"] } {
     const { height } = this.engine;
     const time = timeOf(height + 1);
-    const proofs = this.owners.map((it, i) => this.proofOf(it, addNanos(time, Nanos.of(BigInt(i)))));
+    const proofs = this.owners.map((it, i) => this.proofOf(it, addNanos(time, Duration.of(BigInt(i)))));
     const ms = this.run(proofs.map(({ input }) => input));
     return { ms, baseline: proofs.map(({ baseline }) => baseline) };
   }
@@ -174,7 +175,7 @@ class SealedLedger {
       sender: key,
       for: undefined,
       at,
-      validUntil: addNanos(at, Nanos.of(60n * SECOND)),
+      validUntil: addNanos(at, Duration.of(60n * SECOND)),
       ops: [{ kind: "seal.prove", ...request, response }],
       signature: new Uint8Array(SIGNATURE_BYTES),
     });

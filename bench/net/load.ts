@@ -8,7 +8,18 @@ import {
   Submitter,
   TransactionBuilder,
 } from "@touchmark/client";
-import { Amount, deriveId, type Id, must, Nanos, Prng, SECOND, type Signer, toDigest } from "@touchmark/core";
+import {
+  Amount,
+  Duration,
+  deriveId,
+  type Id,
+  must,
+  Nanos,
+  Prng,
+  SECOND,
+  type Signer,
+  toDigest,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { TestNetwork } from "../../test/support/network.ts";
 import { claimPorts } from "../../test/support/ports.ts";
@@ -74,7 +85,7 @@ export class Load {
   private constructor(network: TestNetwork, nodes: number) {
     this.network = network;
     const { chainId } = network.genesis;
-    const validFor = Nanos.of(240n * SECOND);
+    const validFor = Duration.of(240n * SECOND);
     this.builders = network.parties.map((signer) => new TransactionBuilder({ chainId, signer, validFor }));
     this.apis = Array.from({ length: nodes }, (_, i) => new Api({ url: network.urlOf(i) }));
   }

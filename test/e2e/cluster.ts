@@ -1,5 +1,15 @@
 import { Api, type Op, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
-import { Amount, bytesToHex, Height, must, Nanos, SECOND, type Signer, toDigest } from "@touchmark/core";
+import {
+  Amount,
+  bytesToHex,
+  Duration,
+  Height,
+  must,
+  Nanos,
+  SECOND,
+  type Signer,
+  toDigest,
+} from "@touchmark/core";
 import { expect } from "vitest";
 import { TestNetwork } from "../support/network.ts";
 import { claimPorts } from "../support/ports.ts";
@@ -7,7 +17,7 @@ import { claimPorts } from "../support/ports.ts";
 export const NODES = 4;
 export const PARTIES = 4;
 /** Long enough that transactions do not expire on a slow host. The ledger allows at most 240 s. */
-const VALID_FOR = Nanos.of(200n * SECOND);
+const VALID_FOR = Duration.of(200n * SECOND);
 const TIMEOUT_MS = 600_000;
 const MINTED = 100_000;
 

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { Api, op, TransactionBuilder } from "@touchmark/client";
-import { Amount, Nanos, SECOND, toDigest } from "@touchmark/core";
+import { Amount, Duration, Nanos, SECOND, toDigest } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { TestNetwork } from "../support/network.ts";
 import { claimPorts } from "../support/ports.ts";
@@ -101,7 +101,7 @@ test("N-61, P-7 a node restarts after a transaction expired without being includ
     const builder = new TransactionBuilder({
       chainId,
       signer: network.attestor,
-      validFor: Nanos.of(validFor),
+      validFor: Duration.of(validFor),
     });
     return builder.build(op("currency.attest", { currency: "EUR", amount: Amount.of(1), until, digest }));
   };

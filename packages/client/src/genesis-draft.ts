@@ -10,6 +10,9 @@ import {
   bytesToKey,
   closestMatch,
   type Digest,
+  type Duration,
+  durationFromText,
+  durationToText,
   encode,
   equalBytes,
   fromJson,
@@ -250,10 +253,6 @@ function upsert<T extends { readonly key: Uint8Array }>(all: readonly T[], entry
   return at < 0 ? [...all, entry] : all.with(at, entry);
 }
 
-const DURATION = /^(\d{1,9})(s|m|h|d)$/;
-const SECONDS_IN: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
-const NANOS_IN_A_SECOND = 1_000_000_000n;
-
 /** L-17: parses a parameter value, which is a number or a duration such as `72h`. */
 export function genesisParameter(name: string, text: string): DraftBody["parameters"][number] {
   if (!isParameterName(name)) {
@@ -263,18 +262,12 @@ export function genesisParameter(name: string, text: string): DraftBody["paramet
     );
   }
   const { number, unit, min, max } = parameterOf(name);
-  const [, count = "", suffix = ""] = DURATION.exec(text) ?? [];
+  const duration = durationFromText(text);
   const value: StoredParameter =
-    unit === "nanos"
-      ? {
-          kind: "nanos",
-          value: Nanos.of(BigInt(count) * BigInt(SECONDS_IN[suffix] ?? 0) * NANOS_IN_A_SECOND),
-        }
-      : { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 };
+    duration === undefined
+      ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
+      : { kind: "duration", value: duration };
   if (isParameterValue(name, value)) return { number, value };
-  const bound = (it: number | bigint) =>
-    unit === "nanos" ? `${BigInt(it) / NANOS_IN_A_SECOND}s` : String(it);
-  throw invalid(
-    `${name} must be ${unit === "nanos" ? "a duration" : "a number"} from ${bound(min)} to ${bound(max)}, got ${text}`,
-  );
+  const bound = (it: number | Duration) => (typeof it === "number" ? String(it) : durationToText(it));
+  throw invalid(`${name} must be a ${unit} from ${bound(min)} to ${bound(max)}, got ${text}`);
 }

@@ -1,6 +1,7 @@
 /** N-92: describes operations and parses them from strings. A *shape* is a field's schema as data. */
 import {
   closestMatch,
+  DURATION_FORMAT,
   fromJson,
   isRejection,
   type Json,
@@ -40,6 +41,8 @@ function sampleJson(shape: Shape): Json {
       return Math.min(shape.max, Math.max(shape.min, 5));
     case "u64":
       return "1830297600000000000";
+    case "duration":
+      return "30d";
     case "boolean":
       return true;
     case "binary":
@@ -111,6 +114,8 @@ function describeShape(shape: Shape): string {
       return shape.max === Number.MAX_SAFE_INTEGER ? "integer" : `integer from ${shape.min} to ${shape.max}`;
     case "u64":
       return "time, such as 2027-01-31T12:00:00Z or +30m, or nanoseconds";
+    case "duration":
+      return DURATION_FORMAT;
     case "boolean":
       return "true or false";
     case "binary":

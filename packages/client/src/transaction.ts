@@ -1,6 +1,7 @@
 import {
   addNanos,
   assert,
+  Duration,
   type Id,
   isRejection,
   type Json,
@@ -61,12 +62,12 @@ export interface BuilderOptions {
   /** The participant to act for, if it is not the signer's own (L-8). */
   readonly for?: Id<"acct"> | undefined;
   /** How long the transaction stays valid. The default is 30 seconds. */
-  readonly validFor?: Nanos;
+  readonly validFor?: Duration;
   /** Overrides the clock, for tests. */
   readonly now?: () => Nanos;
 }
 
-const DEFAULT_VALIDITY = Nanos.of(30n * SECOND);
+const DEFAULT_VALIDITY = Duration.of(30n * SECOND);
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 
 let lastAt = 0n;

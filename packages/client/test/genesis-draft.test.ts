@@ -109,7 +109,7 @@ test("N-120 an unknown currency, participant or parameter is rejected and leaves
   expect(() => draft.putValidator(signerAt(5).publicKey, signerAt(1).publicKey)).toThrow("participant");
   expect(() => genesisParameter("quotaOp", "5")).toThrow("did you mean quotaOps?");
   expect(() => genesisParameter("quotaOps", "5")).toThrow("from 100 to 1000000");
-  expect(() => genesisParameter("rotationObjection", "5m")).toThrow("from 3600s to 2592000s");
+  expect(() => genesisParameter("rotationObjection", "5m")).toThrow("from 1h to 30d");
   expect(() => genesisParameter("rotationObjection", "48")).toThrow("a duration");
   expect(JSON.stringify(draft.json)).toBe(before);
   const { proofs: _, ...rest } = JSON.parse(before);

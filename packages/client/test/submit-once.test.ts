@@ -1,4 +1,4 @@
-import { ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
+import { Duration, ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import {
   Amount,
@@ -82,7 +82,7 @@ test.each([1, 2, 3])(
       };
       const sign = () => {
         const now = () => Nanos.of(ledger.horizon);
-        const validFor = Nanos.of(100_000_000_000n);
+        const validFor = Duration.of(100_000_000_000n);
         const chainId = "story-0011223344556677";
         return Promise.resolve(new TransactionBuilder({ chainId, signer, validFor, now }).build(payment));
       };

@@ -1,4 +1,4 @@
-import { ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
+import { Duration, ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import {
@@ -73,7 +73,7 @@ test.each(Array.from({ length: sampleSize({ quick: 2, full: 8 }) }, (_, i) => i 
     const { signer, count } = countingSigner(seed);
     const results: { readonly transaction: SignedTransaction; readonly outcome: Outcome }[] = [];
     for (let i = 0; i < 16; i++) {
-      const validFor = Nanos.of(BigInt(prng.between(0, 60)) * 1_000_000_000n);
+      const validFor = Duration.of(BigInt(prng.between(0, 60)) * 1_000_000_000n);
       const now = () => Nanos.of(ledger.horizon);
       const builder = new TransactionBuilder({ chainId: "story-0011223344556677", signer, validFor, now });
       const transaction = builder.build(transfer());
@@ -98,7 +98,7 @@ test("N-83 a rejection is final if no other node can have accepted the transacti
     chainId: "story-0011223344556677",
     signer,
     now,
-    validFor: Nanos.of(1n),
+    validFor: Duration.of(1n),
   });
   const transaction = builder.build(transfer());
   ledger.tick(100_000);

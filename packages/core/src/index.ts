@@ -4,6 +4,7 @@ export * from "./hash.ts";
 export * from "./ids.ts";
 export { fromJson, type Json, type JsonCode, toJson } from "./json.ts";
 export * from "./signature/index.ts";
+export * from "./time.ts";
 export * from "./units.ts";
 export * from "./util/brand.ts";
 export * from "./util/bytes.ts";

@@ -1,12 +1,14 @@
 import { fromBech32m, toBech32m } from "./bech32m.ts";
 import { type CodecCode, type FieldShapes, type Schema, type Shape, validate } from "./codec/index.ts";
+import { DURATION_FORMAT, Duration, durationFromText, durationToText } from "./time.ts";
 import { bytesToHex, hexToBytes } from "./util/bytes.ts";
 import { isRejection, type Rejection, type Result, reject } from "./util/errors.ts";
 
 /**
  * W-12: the JSON form of values, which is never signed or hashed. Integers are numbers, u64 values are
- * decimal strings, bytes are hex, ids are bech32m (W-11) and enum values ("choices") are names. Absent values
- * are omitted, and tagged unions ("variants") have a `kind` field.
+ * decimal strings, durations are strings such as `30d` (W-30), bytes are hex, ids are bech32m (W-11) and enum
+ * values ("choices") are names. Absent values are omitted, and tagged unions ("variants") have a `kind`
+ * field.
  */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -34,6 +36,8 @@ function valueToJson(shape: Shape, value: unknown): Json | undefined {
         : null;
     case "u64":
       return String(value);
+    case "duration":
+      return Duration.is(value) ? durationToText(value) : null;
     case "binary":
       return value instanceof Uint8Array ? bytesToHex(value) : null;
     case "id":
@@ -81,6 +85,8 @@ function parseValue(shape: Shape, json: unknown, path: string): unknown {
       return typeof json === "string" ? json : invalid("JSON_TYPE", path, "a string");
     case "u64":
       return parseU64(json, path);
+    case "duration":
+      return parseDuration(json, path);
     case "binary":
       return parseBytes(json, path);
     case "id":
@@ -99,6 +105,12 @@ function parseValue(shape: Shape, json: unknown, path: string): unknown {
 function parseU64(json: unknown, path: string): unknown {
   const isDigits = typeof json === "string" && json.length <= U64_DIGITS_MAX && /^(?:0|[1-9]\d*)$/.test(json);
   return isDigits ? BigInt(json) : invalid("JSON_TYPE", path, "decimal digits in a string");
+}
+
+function parseDuration(json: unknown, path: string): unknown {
+  const want = `a ${DURATION_FORMAT}`;
+  if (typeof json !== "string") return invalid("JSON_TYPE", path, want);
+  return durationFromText(json) ?? invalid("JSON_TEXT", path, want);
 }
 
 function parseBytes(json: unknown, path: string): unknown {

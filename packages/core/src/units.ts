@@ -1,4 +1,4 @@
-import { integer, refine, type Schema, u64 } from "./codec/index.ts";
+import { integer, refine, type Schema } from "./codec/index.ts";
 import type { Brand } from "./util/brand.ts";
 import { AssertionFailed } from "./util/errors.ts";
 
@@ -57,44 +57,3 @@ export const BASIS_POINTS_WHOLE = 10_000;
 /** Hundredths of a percent, from 0 to 10,000. */
 export type BasisPoints = Brand<number, "BasisPoints">;
 export const BasisPoints: Unit<BasisPoints> = integerUnit("BasisPoints", 0, BASIS_POINTS_WHOLE);
-
-const U64_MAX = 0xffff_ffff_ffff_ffffn;
-
-/** A duration in nanoseconds, or a time in nanoseconds since the Unix epoch. */
-export type Nanos = Brand<bigint, "Nanos">;
-
-function isNanos(value: unknown): value is Nanos {
-  return typeof value === "bigint" && value >= 0n && value <= U64_MAX;
-}
-
-function toNanos(value: bigint): Nanos {
-  if (!isNanos(value)) throw new AssertionFailed(`Nanos must be an integer from 0 to 2^64 - 1, got ${value}`);
-  return value;
-}
-
-export const Nanos: Unit<Nanos> = {
-  name: "Nanos",
-  min: toNanos(0n),
-  max: toNanos(U64_MAX),
-  is: isNanos,
-  of: toNanos,
-  schema: refine(u64, isNanos),
-};
-
-export const MICROSECOND: Nanos = toNanos(1_000n);
-export const MILLISECOND: Nanos = toNanos(1_000_000n);
-export const SECOND: Nanos = toNanos(1_000_000_000n);
-export const MINUTE: Nanos = toNanos(60_000_000_000n);
-export const HOUR: Nanos = toNanos(3_600_000_000_000n);
-export const DAY: Nanos = toNanos(86_400_000_000_000n);
-
-/** `a + b`, saturating at the maximum. */
-export function addNanos(a: Nanos, b: Nanos): Nanos {
-  const sum = a + b;
-  return toNanos(sum > U64_MAX ? U64_MAX : sum);
-}
-
-/** `a - b`, or 0 if `b` is larger, because `Nanos` cannot be negative. */
-export function subtractNanos(a: Nanos, b: Nanos): Nanos {
-  return toNanos(a > b ? a - b : 0n);
-}

@@ -15,17 +15,6 @@ describe("units", () => {
       expect(core.decode<number>(unit.schema, core.encode<unknown>(unit.schema, unit.max))).toBe(unit.max);
     },
   );
-
-  test("Nanos is a u64 with saturating arithmetic", () => {
-    expect(() => core.Nanos.of(-1n)).toThrow("Nanos");
-    expect(() => core.Nanos.of(1n << 64n)).toThrow("Nanos");
-    expect(core.Nanos.is(5)).toBe(false);
-    expect(core.addNanos(core.Nanos.max, core.SECOND)).toBe(core.Nanos.max);
-    expect(core.addNanos(core.SECOND, core.MILLISECOND)).toBe(1_001_000_000n);
-    expect(core.subtractNanos(core.SECOND, core.MINUTE)).toBe(0n);
-    expect(core.subtractNanos(core.DAY, core.HOUR)).toBe(23n * core.HOUR);
-    expect(core.MILLISECOND).toBe(1_000n * core.MICROSECOND);
-  });
 });
 
 describe("rejections and assertions", () => {

@@ -1,8 +1,8 @@
 import {
   bytesToHex,
+  Duration,
   hexToBytes,
   isRejection,
-  Nanos,
   OPERATIONS,
   type Op,
   type OperationText,
@@ -66,7 +66,7 @@ export function withTransactionFlags(command: Command): Command {
 export function parseSigningFlags({ as, for: actor, chain, validFor = "30" }: SubmitFlags) {
   const account = actor === undefined ? undefined : parseId("acct", actor);
   const seconds = parseInteger("--valid-for", validFor, 1, VALID_FOR_MAX);
-  return { as, chain, for: account, validFor: Nanos.of(BigInt(seconds) * NANOS_IN_A_SECOND) };
+  return { as, chain, for: account, validFor: Duration.of(BigInt(seconds) * NANOS_IN_A_SECOND) };
 }
 
 /** Resolves the chain id and the acting participant. */

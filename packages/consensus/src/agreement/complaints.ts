@@ -1,4 +1,4 @@
-import { Nanos, type View } from "@touchmark/core";
+import { type Duration, Nanos, type View } from "@touchmark/core";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { MessageOf } from "../protocol/messages.ts";
@@ -68,7 +68,7 @@ export class Complaints {
    * Evaluates the leader after a delivery. `completedAt` is when the PRE-PREPARE and all data it depends on
    * had arrived, so withholding batches counts the same as proposing late.
    */
-  onDelivered(isFull: boolean, completedAt: Nanos | undefined, inclusionDelay: Nanos): void {
+  onDelivered(isFull: boolean, completedAt: Nanos | undefined, inclusionDelay: Duration): void {
     const { state } = this.context;
     const { countsAgainstLeader, resetsAfterFastHeight } = state.rules.agreement;
     const oldest = this.oldest();
@@ -88,7 +88,7 @@ export class Complaints {
     return record.refCount === 0 || this.context.state.isFinished(record);
   }
 
-  private isLateProposal(completedAt: Nanos | undefined, inclusionDelay: Nanos): boolean {
+  private isLateProposal(completedAt: Nanos | undefined, inclusionDelay: Duration): boolean {
     const since = maxTime(this.lastDelivery, this.lastClosed);
     return completedAt !== undefined && completedAt - since > inclusionDelay;
   }

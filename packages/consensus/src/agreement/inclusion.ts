@@ -1,4 +1,4 @@
-import { bytesToKey, Nanos } from "@touchmark/core";
+import { bytesToKey, Duration, Nanos } from "@touchmark/core";
 import type { HeldBatch, Lane, LanePosition } from "../lanes/lane.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
@@ -45,7 +45,7 @@ export class Inclusion {
   private readonly context: ReplicaContext;
   private readonly offersByLane = new Map<Lane, LaneOffers>();
   /** The inclusion delay. Doubles after each failed view, and halves every `backoffDecayHeights` heights. */
-  private delay: Nanos;
+  private delay: Duration;
   /** Incremented on every change that invalidates `nextOfferCache`. */
   private version = 0;
   /** Cached because `nextOffer` is read after every input. */
@@ -62,9 +62,9 @@ export class Inclusion {
   }
 
   /** P-9: the inclusion delay, extended while this replica's host is overloaded. */
-  get inclusionDelay(): Nanos {
+  get inclusionDelay(): Duration {
     const { lag, now } = this.context.state;
-    return Nanos.of(this.delay + lag.grace(now));
+    return Duration.of(this.delay + lag.grace(now));
   }
 
   enterView(): void {
@@ -81,7 +81,7 @@ export class Inclusion {
   viewFailed(): void {
     this.version++;
     const { params, committee, delivered } = this.context.state;
-    this.delay = Nanos.of(minTime(this.delay * 2n, params.inclusionDelayMax));
+    this.delay = Duration.of(minTime(this.delay * 2n, params.inclusionDelayMax));
     this.failedViews++;
     if (this.failedViews >= 2 * committee.n) this.waivedUntil = delivered.height + params.backoffDecayHeights;
     this.lastDelayChangeHeight = delivered.height;
@@ -96,7 +96,7 @@ export class Inclusion {
     }
     if (delivered.height - this.lastDelayChangeHeight < params.backoffDecayHeights) return;
     this.lastDelayChangeHeight = delivered.height;
-    this.delay = Nanos.of(maxTime(this.delay / 2n, params.inclusionDelay));
+    this.delay = Duration.of(maxTime(this.delay / 2n, params.inclusionDelay));
   }
 
   private offersFor(lane: Lane): LaneOffers {

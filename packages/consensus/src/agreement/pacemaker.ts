@@ -1,4 +1,4 @@
-import { type Digest, Height, Nanos } from "@touchmark/core";
+import { type Digest, Duration, Height, Nanos } from "@touchmark/core";
 import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
@@ -47,7 +47,7 @@ export class Pacemaker {
   private readonly context: ReplicaContext;
   private readonly open: OpenChain;
   private readonly instances: Instances;
-  private timeout: Nanos;
+  private timeout: Duration;
   private deadline: Nanos | undefined;
   private lastTimeoutChangeHeight = 0;
   private prospect: (Prospect & { readonly versions: Versions }) | undefined;
@@ -83,7 +83,7 @@ export class Pacemaker {
   }
 
   viewLeft(): void {
-    this.timeout = Nanos.of(minTime(this.timeout * 2n, this.context.state.params.viewTimeoutMax));
+    this.timeout = Duration.of(minTime(this.timeout * 2n, this.context.state.params.viewTimeoutMax));
     this.deadline = undefined;
     this.lastTimeoutChangeHeight = this.context.state.delivered.height;
   }
@@ -100,7 +100,7 @@ export class Pacemaker {
     this.nextCheckAt = now + params.viewTimeout / CHECKS_PER_TIMEOUT;
     if (delivered.height - this.lastTimeoutChangeHeight < params.backoffDecayHeights) return;
     this.lastTimeoutChangeHeight = delivered.height;
-    this.timeout = Nanos.of(maxTime(this.timeout / 2n, params.viewTimeout));
+    this.timeout = Duration.of(maxTime(this.timeout / 2n, params.viewTimeout));
   }
 
   /** Starts or stops the timer. Returns true if the view has timed out. */

@@ -1,4 +1,4 @@
-import { compareBytes, type Epoch, Nanos } from "@touchmark/core";
+import { compareBytes, Duration, type Epoch, Nanos } from "@touchmark/core";
 import type { HeldBatch, Lane } from "../lanes/lane.ts";
 import { OwnLane } from "../lanes/own-lane.ts";
 import type { TransactionRecord } from "../order/transaction-table.ts";
@@ -40,7 +40,7 @@ export class Sightings {
   private readonly waiting = new Map<TransactionRecord, Waiting>();
   private readonly carriers: Carriers;
   private heartbeats = 0;
-  private heartbeatGap: Nanos;
+  private heartbeatGap: Duration;
   /** The last time heartbeats were suppressed. */
   private suppressedAt = 0n;
   private stoppedAhead = false;
@@ -329,7 +329,7 @@ export class Sightings {
     const { params } = this.context.state;
     this.heartbeats++;
     if (this.heartbeats < params.heartbeatsBeforeBackoff) return;
-    this.heartbeatGap = Nanos.of(minTime(this.heartbeatGap * 2n, params.heartbeatGapMax));
+    this.heartbeatGap = Duration.of(minTime(this.heartbeatGap * 2n, params.heartbeatGapMax));
   }
 
   private isTime(mode: HeartbeatMode): boolean {

@@ -1,4 +1,4 @@
-import { bytesToKey, Nanos } from "@touchmark/core";
+import { bytesToKey, type Duration, durationBetween, Nanos } from "@touchmark/core";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { Params } from "../protocol/params.ts";
 import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
@@ -86,9 +86,9 @@ export class PeerClocks {
   }
 
   /** How far the local clock is ahead of `reference`, if that exceeds `clockAheadMax` (S-7). */
-  ahead(f: number, now: Nanos): Nanos | undefined {
+  ahead(f: number, now: Nanos): Duration | undefined {
     const reference = this.reference(f, now);
     if (reference === undefined || now <= reference + this.params.clockAheadMax) return undefined;
-    return Nanos.of(now - reference);
+    return durationBetween(reference, now);
   }
 }

@@ -2,7 +2,7 @@
  * Extends the transaction order by one cut. A transaction is "due" if the horizon has reached its consensus
  * timestamp and it is neither ordered nor expired. A "point" is the ordering state after one cut.
  */
-import { assert, must, Nanos } from "@touchmark/core";
+import { assert, type Duration, must, Nanos } from "@touchmark/core";
 import type { OrderedTransaction } from "../protocol/block.ts";
 import type { OrderRules } from "../protocol/rules.ts";
 import type { Cursor, Departure, Step } from "./cursor.ts";
@@ -19,7 +19,7 @@ import { type Ranked, type Ranking, sortByTimestamp } from "./ranking.ts";
 import { type Entry, LANE_IDS_MAX, NONE } from "./sighting-pool.ts";
 
 export interface ExtenderLimits extends BlockLimits {
-  readonly ttl: Nanos;
+  readonly ttl: Duration;
 }
 
 /** The inputs for ordering one cut. */

@@ -1,20 +1,20 @@
-import { assert, MILLISECOND, MINUTE, Nanos, SECOND } from "@touchmark/core";
+import { assert, Duration, MILLISECOND, MINUTE, SECOND } from "@touchmark/core";
 import { maxTime } from "./time.ts";
 
 /** Protocol parameters. Those that affect validity must be identical on all validators. */
 export interface Params {
   /** S-4 (δ): the interval between batches under load. */
-  readonly batchInterval: Nanos;
+  readonly batchInterval: Duration;
   /** S-4: the number of consecutive heartbeats (empty batches) before their interval starts doubling. */
   readonly heartbeatsBeforeBackoff: number;
   /** S-4: the maximum interval between heartbeats while work is pending. */
-  readonly heartbeatGapMax: Nanos;
+  readonly heartbeatGapMax: Duration;
   readonly batchSightingsMax: number;
   readonly batchBytesMax: number;
   /** O-2: the maximum validity of a transaction, and the age at which a sighting stops counting. */
-  readonly ttl: Nanos;
+  readonly ttl: Duration;
   /** S-2 (a): how long a transaction must remain valid for the first lane to sight it. */
-  readonly minValidity: Nanos;
+  readonly minValidity: Duration;
   /** C-3: how far one cut may advance a lane. */
   readonly laneAheadBatches: number;
   readonly laneAheadBytes: number;
@@ -24,29 +24,29 @@ export interface Params {
   readonly blockBytesMax: number;
   readonly transactionBytesMax: number;
   /** V-3: after this long without a block, validators accept an empty one. */
-  readonly idleInterval: Nanos;
+  readonly idleInterval: Duration;
   /** S-1: a transaction body loses its receive timestamp if its verification takes longer than this. */
-  readonly verifyTimeout: Nanos;
+  readonly verifyTimeout: Duration;
   /** S-2 (d): how long a body may be missing before it is fetched. */
-  readonly fetchAfter: Nanos;
+  readonly fetchAfter: Duration;
   /** V-2 (Λ): validators reject a cut that omits a batch they reported to the leader this long ago. */
-  readonly inclusionDelay: Nanos;
-  readonly inclusionDelayMax: Nanos;
+  readonly inclusionDelay: Duration;
+  readonly inclusionDelayMax: Duration;
   /** P-5: how long the leader may leave work pending before a view change starts. */
-  readonly viewTimeout: Nanos;
-  readonly viewTimeoutMax: Nanos;
+  readonly viewTimeout: Duration;
+  readonly viewTimeoutMax: Duration;
   /** V-2, P-5: delays doubled by failures halve after this many delivered heights. */
   readonly backoffDecayHeights: number;
   /** P-6: the retransmission interval. */
-  readonly resendInterval: Nanos;
+  readonly resendInterval: Duration;
   /** O-5: the minimum interval between proposals while an earlier one is still undelivered. */
-  readonly proposalInterval: Nanos;
+  readonly proposalInterval: Duration;
   /** P-2 (W): how many heights above the last final one may be voted on at once. */
   readonly window: number;
   /** S-7: a replica pauses its lane if its clock is this far ahead of its peers. */
-  readonly clockAheadMax: Nanos;
-  readonly clockSampleTtl: Nanos;
-  readonly pingInterval: Nanos;
+  readonly clockAheadMax: Duration;
+  readonly clockSampleTtl: Duration;
+  readonly pingInterval: Duration;
   /** E-1: the maximum number of heights in an epoch. */
   readonly epochHeights: number;
   /** Y-1: validators sign a snapshot of the consensus state at every height divisible by this. */
@@ -67,34 +67,34 @@ export const WINDOW_FORMAT_MAX = 16;
 /** The default parameters for `n` validators. */
 export function defaultParams(n: number): Params {
   const params: Params = {
-    batchInterval: Nanos.of(maxTime(10n * MILLISECOND, BigInt(n) * MILLISECOND)),
+    batchInterval: Duration.of(maxTime(10n * MILLISECOND, BigInt(n) * MILLISECOND)),
     heartbeatsBeforeBackoff: 10,
     heartbeatGapMax: SECOND,
     batchSightingsMax: 1_024,
     batchBytesMax: 64 * 1024,
-    ttl: Nanos.of(5n * MINUTE),
+    ttl: Duration.of(5n * MINUTE),
     // Half a second for each of the f + 1 lanes that must sight the transaction.
-    minValidity: Nanos.of(maxTime(2n * SECOND, BigInt(Math.floor((n - 1) / 3) + 1) * 500n * MILLISECOND)),
+    minValidity: Duration.of(maxTime(2n * SECOND, BigInt(Math.floor((n - 1) / 3) + 1) * 500n * MILLISECOND)),
     laneAheadBatches: 512,
     laneAheadBytes: 4 * 1024 * 1024,
     liveMax: 32_768,
     blockTransactionsMax: 10_000,
     blockBytesMax: 8 * 1024 * 1024,
     transactionBytesMax: 64 * 1024,
-    idleInterval: Nanos.of(60n * SECOND),
-    verifyTimeout: Nanos.of(100n * MILLISECOND),
-    fetchAfter: Nanos.of(100n * MILLISECOND),
-    inclusionDelay: Nanos.of(250n * MILLISECOND),
-    inclusionDelayMax: Nanos.of(16n * SECOND),
+    idleInterval: Duration.of(60n * SECOND),
+    verifyTimeout: Duration.of(100n * MILLISECOND),
+    fetchAfter: Duration.of(100n * MILLISECOND),
+    inclusionDelay: Duration.of(250n * MILLISECOND),
+    inclusionDelayMax: Duration.of(16n * SECOND),
     viewTimeout: SECOND,
-    viewTimeoutMax: Nanos.of(30n * SECOND),
+    viewTimeoutMax: Duration.of(30n * SECOND),
     backoffDecayHeights: 100,
     resendInterval: SECOND,
-    proposalInterval: Nanos.of(maxTime(20n * MILLISECOND, 2n * BigInt(n) * MILLISECOND)),
+    proposalInterval: Duration.of(maxTime(20n * MILLISECOND, 2n * BigInt(n) * MILLISECOND)),
     window: 4,
     clockAheadMax: SECOND,
-    clockSampleTtl: Nanos.of(10n * SECOND),
-    pingInterval: Nanos.of(3n * SECOND),
+    clockSampleTtl: Duration.of(10n * SECOND),
+    pingInterval: Duration.of(3n * SECOND),
     epochHeights: 10_000,
     snapshotEvery: 1_000,
     retainedHeights: 2_000,

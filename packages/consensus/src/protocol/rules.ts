@@ -3,7 +3,7 @@
  * faults by replacing single rules, to show that its tests detect the result. A transaction is "due" when it
  * is eligible for the block. TTL (`ttl`) is the longest time for which a transaction may be valid.
  */
-import type { Nanos, View } from "@touchmark/core";
+import type { Duration, View } from "@touchmark/core";
 import type { Committee } from "./committee.ts";
 import type { Message, PrepareCertificate } from "./messages.ts";
 import type { Params } from "./params.ts";
@@ -40,7 +40,7 @@ export function mayBeSighted(
 
 interface LaneRules {
   /** S-7: how far the local clock is too fast, given its lead over peers' clocks and over lane heads. */
-  clockAhead(measured: Nanos | undefined, sinceHeads: bigint): Nanos | undefined;
+  clockAhead(measured: Duration | undefined, sinceHeads: bigint): Duration | undefined;
   /** S-6: above this many pending sightings, a lane sights only what another lane has already sighted. */
   unsharedCapacity(liveMax: number): number;
   /** S-2 (a): the minimum and maximum validity of a transaction. */

@@ -1,4 +1,4 @@
-import type { Digest, Height, Nanos, Txid, View } from "@touchmark/core";
+import type { Digest, Duration, Height, Nanos, Txid, View } from "@touchmark/core";
 import type { ArchivedBlock, Block, ExecutionResult, TransactionMetadata } from "../protocol/block.ts";
 import type { ValidatorIndex, ValidatorKey } from "../protocol/committee.ts";
 import type { FinalityCertificate, Message, MessageOf, Verified } from "../protocol/messages.ts";
@@ -119,7 +119,7 @@ export type ReplicaEvent =
   /** P-3: two replicas computed different states for this height. Reported once per height. */
   | { readonly kind: "stateSplit"; readonly height: Height; readonly fields: readonly string[] }
   | { readonly kind: "equivocation"; readonly lane: ValidatorIndex | undefined }
-  | { readonly kind: "clockAhead"; readonly by: Nanos }
+  | { readonly kind: "clockAhead"; readonly by: Duration }
   /** Y-1: every peer was repeatedly asked for the next block, and none served it. */
   | { readonly kind: "blockUnavailable"; readonly height: Height }
   | { readonly kind: "ignored"; readonly message: string; readonly reason: string };

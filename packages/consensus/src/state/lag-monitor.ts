@@ -1,4 +1,4 @@
-import { MILLISECOND, Nanos, SECOND } from "@touchmark/core";
+import { Duration, MILLISECOND, type Nanos, SECOND } from "@touchmark/core";
 import { maxTime, minTime } from "../protocol/time.ts";
 
 /** Caps the measured lag, so that a suspended process is not mistaken for an overloaded one. */
@@ -65,14 +65,14 @@ export class LagMonitor {
     return GRACE_FACTOR * this.at(now);
   }
 
-  at(now: Nanos): Nanos {
+  at(now: Nanos): Duration {
     const waited = this.inFlight === undefined ? 0n : now - this.inFlight.since;
     const worst = [this.wakes.at(now), this.loopbacks.at(now), waited].reduce(maxTime);
-    return Nanos.of(minTime(worst, LAG_MAX));
+    return Duration.of(minTime(worst, LAG_MAX));
   }
 
   /** The time to add to a send interval. Ignores WAL delays, since pausing does not help a slow disk. */
-  pause(interval: Nanos, now: Nanos): bigint {
+  pause(interval: Duration, now: Nanos): bigint {
     const lag = this.wakes.at(now);
     return lag <= NORMAL_JITTER ? 0n : minTime((lag - NORMAL_JITTER) / 2n, PAUSE_FACTOR_MAX * interval);
   }

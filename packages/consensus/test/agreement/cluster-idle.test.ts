@@ -46,7 +46,7 @@ describe("an idle network", () => {
 });
 
 test("P-5 a replica that receives only batches and finality certificates does not time out while the chain advances", () => {
-  const cluster = new SmallCluster(4, { params: { viewTimeout: core.Nanos.of(3_000n * MS) } });
+  const cluster = new SmallCluster(4, { params: { viewTimeout: core.Duration.of(3_000n * MS) } });
   const late = cluster.at(3);
   const allowedKinds = new Set(["finality", "batch"]);
   cluster.drops = (from, to, message) => from !== to && to === late && !allowedKinds.has(message.kind);

@@ -41,7 +41,7 @@ describe("host lag", () => {
     lag.onBatchReturned(8, at(200));
     expect(lag.at(at(200))).toBe(60n * MS);
     // Loopback delay alone does not cause pauses.
-    expect(lag.pause(core.Nanos.of(10n * MS), at(200))).toBe(0n);
+    expect(lag.pause(core.Duration.of(10n * MS), at(200))).toBe(0n);
   });
 
   test("P-9, P-8 no view change occurs when messages queue but wakes are on time", () => {
@@ -69,11 +69,13 @@ describe("host lag", () => {
   test("P-9 lag is capped at 250 ms", () => {
     expect(lateBy(600_000).at(at(600_000))).toBe(250n * MS);
     // The proposal interval for 31 validators is 62 ms.
-    expect(lateBy(600_000).pause(core.Nanos.of(62n * MS), at(600_000))).toBe(120n * MS);
+    expect(lateBy(600_000).pause(core.Duration.of(62n * MS), at(600_000))).toBe(120n * MS);
   });
 
   test("P-9 send intervals grow with lag up to four times, and ignore normal jitter", () => {
-    const pauses = [0, 10, 30, 60, 200].map((ms) => lateBy(ms).pause(core.Nanos.of(10n * MS), at(ms)) / MS);
+    const pauses = [0, 10, 30, 60, 200].map(
+      (ms) => lateBy(ms).pause(core.Duration.of(10n * MS), at(ms)) / MS,
+    );
     expect(pauses).toEqual([0n, 0n, 10n, 25n, 30n]);
   });
 

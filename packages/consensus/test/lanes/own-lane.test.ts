@@ -190,7 +190,7 @@ function runSchedule(seed: number): number {
   const prng = new core.Prng(seed);
   const small = {
     batchSightingsMax: prng.between(1, 6),
-    verifyTimeout: core.Nanos.of(BigInt(prng.between(5, 80))),
+    verifyTimeout: core.Duration.of(BigInt(prng.between(5, 80))),
   };
   const signed: LaneBatch[] = [];
   let rig = new Rig(small);

@@ -1,4 +1,4 @@
-import { bytesToHex, Epoch, isRejection, must, Nanos, toDigest } from "@touchmark/core";
+import { bytesToHex, Duration, Epoch, isRejection, must, Nanos, toDigest } from "@touchmark/core";
 import { OrderEngine } from "../../src/order/order-engine.ts";
 import type { Extension, OrderPoint } from "../../src/order/point.ts";
 import { TransactionTable } from "../../src/order/transaction-table.ts";
@@ -71,7 +71,7 @@ export class HandChain {
 
   private engineOptions(table: TransactionTable) {
     const { ttl, transactions, bytes } = this.limits;
-    const limits = { ttl: Nanos.of(ttl), blockTransactionsMax: transactions, blockBytesMax: bytes };
+    const limits = { ttl: Duration.of(ttl), blockTransactionsMax: transactions, blockBytesMax: bytes };
     return { limits, table, hasher, rules: this.rules };
   }
 

@@ -1,4 +1,4 @@
-import { bytesToHex, Epoch, isRejection, must, Nanos, Prng, toDigest } from "@touchmark/core";
+import { bytesToHex, Duration, Epoch, isRejection, must, Nanos, Prng, toDigest } from "@touchmark/core";
 import { OrderEngine } from "../../src/order/order-engine.ts";
 import type { OrderPoint, SightedBatch } from "../../src/order/point.ts";
 import { TransactionTable } from "../../src/order/transaction-table.ts";
@@ -157,7 +157,7 @@ export class RandomWorld {
   private engineOptions() {
     const { ttl, transactionsMax, bytesMax } = this.shape;
     const limits = {
-      ttl: Nanos.of(ttl),
+      ttl: Duration.of(ttl),
       blockTransactionsMax: transactionsMax,
       blockBytesMax: bytesMax,
     };

@@ -9,6 +9,8 @@ import type { Writer } from "./writer.ts";
 export type Shape =
   | { readonly kind: "integer"; readonly min: number; readonly max: number }
   | { readonly kind: "u64" }
+  /** W-30: encoded as a u64, but written as `30d` in JSON and on the command line. */
+  | { readonly kind: "duration" }
   | { readonly kind: "boolean" }
   | { readonly kind: "binary"; readonly min: number; readonly max: number }
   | { readonly kind: "text"; readonly min: number; readonly max: number }

@@ -1,5 +1,5 @@
 import { defaultParams, type FinalityCertificate } from "@touchmark/consensus";
-import { byteAt, bytesToKey, Height, Nanos, type Txid } from "@touchmark/core";
+import { byteAt, bytesToKey, type Duration, Height, Nanos, type Txid } from "@touchmark/core";
 import type { Receipt, Transaction } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import type { BlockRecord } from "../execution/tables.ts";
@@ -41,12 +41,12 @@ class BloomFilter {
 }
 
 export class FinalTxidFilter {
-  private readonly ttl: Nanos;
+  private readonly ttl: Duration;
   /** At most two, oldest first. */
   private filters: readonly BloomFilter[] = [new BloomFilter(Nanos.of(0n))];
   private height = 0;
 
-  constructor(ttl: Nanos) {
+  constructor(ttl: Duration) {
     this.ttl = ttl;
   }
 

@@ -1,5 +1,5 @@
 /** Converts codec shapes to JSON Schema for the OpenAPI document. */
-import type { FieldShapes, Shape } from "@touchmark/core";
+import { DURATION_FORMAT, DURATION_PATTERN, type FieldShapes, type Shape } from "@touchmark/core";
 
 /** N-74: A JSON Schema (2020-12), the dialect of OpenAPI 3.1. */
 export type JsonSchema = { readonly [name: string]: unknown };
@@ -37,6 +37,8 @@ export function inlineSchemaOf(shape: Shape, names: ShapeNames): JsonSchema {
       return { type: "integer", minimum: shape.min, maximum: shape.max };
     case "u64":
       return { type: "string", pattern: DIGITS, description: "Unsigned 64-bit integer as a decimal string." };
+    case "duration":
+      return { type: "string", pattern: DURATION_PATTERN, description: `A ${DURATION_FORMAT}.` };
     case "boolean":
       return { type: "boolean" };
     case "binary":

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import type { Committee, PeerKey } from "@touchmark/consensus";
-import { bytesToHex, bytesToKey, must, type Nanos } from "@touchmark/core";
+import { bytesToHex, bytesToKey, type Duration, must, type Nanos } from "@touchmark/core";
 import type { Log, LogFields } from "../telemetry/log.ts";
 
 /** The state of the system clock according to chrony. */
@@ -106,7 +106,7 @@ export class ClockMonitor {
   }
 
   /** S-7: this node's clock is so far ahead that the replica has stopped assigning timestamps. */
-  warnAhead(by: Nanos): void {
+  warnAhead(by: Duration): void {
     this.warn("local clock is ahead of the other validators; timestamps are suspended", {
       ms: Number(by) / NANOS_PER_MS,
     });

@@ -2,10 +2,11 @@ import type { MessageOf, PeerKey } from "@touchmark/consensus";
 import {
   addNanos,
   bytesToKey,
+  Duration,
   encode,
   equalBytes,
   type Hasher,
-  Nanos,
+  type Nanos,
   SECOND,
   type Signer,
 } from "@touchmark/core";
@@ -29,7 +30,7 @@ const schema = envelopeSchema(registry);
 const POLL_INTERVAL_MS = 1_000;
 /** A transaction that had no effect is submitted again after this time. */
 const RESUBMIT_AFTER = 30n * SECOND;
-const VALID_FOR = Nanos.of(25n * SECOND);
+const VALID_FOR = Duration.of(25n * SECOND);
 /** Validators take turns this far apart to submit evidence, so that normally only the first has to. */
 const TURN_INTERVAL = 3n * SECOND;
 /** The size of an evidence transaction apart from its two batches. */

@@ -1,4 +1,4 @@
-import { Height, Nanos, Prng, u32ToBytes } from "@touchmark/core";
+import { Duration, Height, Nanos, Prng, u32ToBytes } from "@touchmark/core";
 import { expect, test, vi } from "vitest";
 import { FinalTxidFilter } from "../../src/api/finality-tracker.ts";
 import { advanceTime, payment, post, startNode, txidOf } from "./node.ts";
@@ -19,7 +19,7 @@ function transactionOf(id: number, validUntil: number) {
 test("N-131 the filter never excludes a transaction of a final block, even after gaps and rotation", () => {
   const prng = new Prng(1);
   for (let run = 0; run < 50; run++) {
-    const txids = new FinalTxidFilter(nanos(TTL));
+    const txids = new FinalTxidFilter(Duration.of(BigInt(TTL)));
     const horizons: number[] = [];
     for (let step = 0; step < 20; step++) {
       const horizon = (horizons.at(-1) ?? 0) + 1 + prng.below(TTL + 2);
@@ -32,7 +32,7 @@ test("N-131 the filter never excludes a transaction of a final block, even after
 });
 
 test("N-131 a new transaction is excluded unless its validity period overlaps a gap", () => {
-  const txids = new FinalTxidFilter(nanos(TTL));
+  const txids = new FinalTxidFilter(Duration.of(BigInt(TTL)));
   for (let height = 1; height <= 50; height++) {
     txids.add(blockOf(height, 100 + height));
     expect(txids.excludes(transactionOf(999, 101 + height), height)).toBe(true);

@@ -3,6 +3,7 @@ import {
   addNanos,
   bytesToHex,
   bytesToKey,
+  Duration,
   Epoch,
   Height,
   must,
@@ -236,7 +237,7 @@ export function hexTxid(bytes: Uint8Array): string {
 /** Advances consensus time with an empty block. */
 export function advanceTime(loop: TestLoop, seconds: number): Promise<Height> {
   const { builder } = loop;
-  const until = addNanos(builder.nextTime, Nanos.of(BigInt(seconds) * SECOND));
+  const until = addNanos(builder.nextTime, Duration.of(BigInt(seconds) * SECOND));
   return loop.commitBlock(builder.block([], { horizon: until, timersUntil: until }));
 }
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type ArchiveRequest, batchDigest, message } from "@touchmark/consensus";
-import { addNanos, bytesToHex, decode, equalBytes, Height, must, Nanos } from "@touchmark/core";
+import { addNanos, bytesToHex, Duration, decode, equalBytes, Height, must } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { balances, currencies, participants, storeKey } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
@@ -176,7 +176,7 @@ test("N-44, Y-1 archived blocks are served by height and by digest, with every l
   const driver = await start(path);
   await driver.run(blocks.slice(0, 2));
   const { txid } = must(at(1).block.transactions[0], "a transaction");
-  const timestampOf = (by: number) => addNanos(START, Nanos.of(BigInt(by)));
+  const timestampOf = (by: number) => addNanos(START, Duration.of(BigInt(by)));
   const seen = (by: number) => ({ txid, timestamp: timestampOf(by) });
   const alone = { txid: txidOf("in no block"), timestamp: timestampOf(9) };
   // A Byzantine lane sights the same transaction repeatedly.

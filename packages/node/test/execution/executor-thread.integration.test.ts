@@ -4,6 +4,7 @@ import {
   addNanos,
   bytesToHex,
   DAY,
+  Duration,
   Height,
   HOUR,
   type Id,
@@ -70,7 +71,7 @@ function sessionOf(builder: ChainBuilder) {
   return {
     key,
     grant: (now: Nanos) => {
-      const until = addNanos(now, Nanos.of(HOUR));
+      const until = addNanos(now, Duration.of(HOUR));
       const op = {
         kind: "session.grant",
         key,
@@ -200,11 +201,11 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const builder = new ChainBuilder(genesis);
   const now = builder.nextTime;
   const action = { kind: "version.activate", version: 2, height: Height.of(4) } as const;
-  const closesAt = addNanos(now, Nanos.of(HOUR));
+  const closesAt = addNanos(now, Duration.of(HOUR));
   const opened = builder.block([
     builder.transaction("Ada", [{ kind: "proposal.open", action, closesAt }], now),
   ]);
-  const waited = builder.block([], { timersUntil: addNanos(now, Nanos.of(7n * DAY)) });
+  const waited = builder.block([], { timersUntil: addNanos(now, Duration.of(7n * DAY)) });
   const [last, next] = [builder.block([]), builder.block([])];
   const path = join(temporaryDirectory(), "chain");
   const driver = await Driver.start({ path, genesis });

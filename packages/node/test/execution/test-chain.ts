@@ -13,6 +13,7 @@ import {
   bytesToHex,
   DAY,
   type Digest,
+  Duration,
   Epoch,
   encode,
   Height,
@@ -155,8 +156,8 @@ export class ChainBuilder {
 
   /** Returns a signed transaction. Each call gives a different one. */
   transaction(by: string, ops: readonly Op[], now: Nanos): Uint8Array {
-    const at = addNanos(now, Nanos.of(BigInt(this.transactionCount++ % 1_000)));
-    const validUntil = addNanos(at, Nanos.of(60n * SECOND));
+    const at = addNanos(now, Duration.of(BigInt(this.transactionCount++ % 1_000)));
+    const validUntil = addNanos(at, Duration.of(60n * SECOND));
     const { chainId } = this.start.chain;
     return signTransaction(envelope, nativeHasher, signerOf(by), {
       chainId,
@@ -174,7 +175,7 @@ export class ChainBuilder {
 
   /** Two transactions that fund the payers. */
   funding(now: Nanos): readonly Uint8Array[] {
-    const until = addNanos(now, Nanos.of(30n * DAY));
+    const until = addNanos(now, Duration.of(30n * DAY));
     const reserve = Amount.of(10 * FUNDS);
     const attest = { kind: "currency.attest", currency: "EUR", amount: reserve, until } as const;
     const mints = PAYERS.map((name) => {
@@ -223,7 +224,7 @@ export function* history(genesis: Uint8Array, heights: number, perBlock = 8): It
     const bodies = Array.from({ length: prng.below(perBlock + 1) }, () => {
       const [by, to] = [prng.pick(PAYERS), prng.pick(PAYERS)];
       if (prng.chance(0.7)) return builder.transfer(by, to, prng.between(1, 5_000_000), now);
-      const until = addNanos(now, Nanos.of(BigInt(prng.between(1, 5)) * SECOND));
+      const until = addNanos(now, Duration.of(BigInt(prng.between(1, 5)) * SECOND));
       const parties = { releaser: builder.idOf(by), payee: builder.idOf(to) };
       const amount = Amount.of(prng.between(1, 300));
       return builder.transaction(by, [{ kind: "pay.hold", currency: "EUR", amount, ...parties, until }], now);

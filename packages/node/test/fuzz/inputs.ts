@@ -34,6 +34,7 @@ function randomValue(prng: Prng, shape: Shape, depth = 0): unknown {
     case "integer":
       return randomInteger(prng, shape.min, shape.max);
     case "u64":
+    case "duration":
       return prng.chance(0.5) ? prng.u64() : BigInt(prng.pick(EDGES));
     case "boolean":
       return prng.chance(0.5);

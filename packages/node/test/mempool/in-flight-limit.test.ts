@@ -1,4 +1,4 @@
-import { Height, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
+import { Duration, Height, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { InFlightLimit } from "../../src/mempool/admission.ts";
 import { VerificationLimit } from "../../src/mempool/mempool.ts";
@@ -102,7 +102,7 @@ test("N-68 rejected and stale transactions free capacity, and ordered ones count
 test("N-68 an overloaded host admits half as many, and recovers when verification is fast again", () => {
   const [limit, checks] = [
     new InFlightLimit(),
-    new VerificationLimit({ verifyTimeout: Nanos.of(100n * MILLISECOND) }),
+    new VerificationLimit({ verifyTimeout: Duration.of(100n * MILLISECOND) }),
   ];
   const now = Nanos.of(SECOND);
   const capacityAfter = (checkMs: bigint): number => {

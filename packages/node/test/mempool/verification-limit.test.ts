@@ -1,8 +1,8 @@
-import { MILLISECOND, Nanos, SECOND } from "@touchmark/core";
+import { Duration, MILLISECOND, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { VerificationLimit } from "../../src/mempool/mempool.ts";
 
-const VERIFY_TIMEOUT = Nanos.of(100n * MILLISECOND);
+const VERIFY_TIMEOUT = Duration.of(100n * MILLISECOND);
 
 /** Simulates unlimited load with a fixed verification time, and counts timely and late verifications. */
 function flood(checkNanos: bigint): { readonly inTime: number; readonly tooLate: number } {

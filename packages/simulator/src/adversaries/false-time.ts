@@ -1,6 +1,6 @@
 /** Adversaries that lie about time, in their lane's timestamps or in clock probes. */
 import { type Effect, type MessageOf, pongDigest, type ValidatorKey } from "@touchmark/consensus";
-import { addNanos, bytesToKey, DAY, MILLISECOND, MINUTE, Nanos, SECOND } from "@touchmark/core";
+import { addNanos, bytesToKey, DAY, Duration, MILLISECOND, MINUTE, Nanos, SECOND } from "@touchmark/core";
 import type { Adversary, AdversaryContext } from "../world/adversary.ts";
 import { LaneRewriter } from "./lane-rewriter.ts";
 
@@ -15,10 +15,10 @@ export function createPastTimestamps(world: AdversaryContext): Adversary {
   return { intercept: (_input, effects) => lane.intercept(effects) };
 }
 
-const TIME_SHIFTS: readonly Nanos[] = [
-  Nanos.of(50n * MILLISECOND),
+const TIME_SHIFTS: readonly Duration[] = [
+  Duration.of(50n * MILLISECOND),
   SECOND,
-  Nanos.of(10n * SECOND),
+  Duration.of(10n * SECOND),
   MINUTE,
   DAY,
 ];

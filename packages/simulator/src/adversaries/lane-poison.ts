@@ -1,5 +1,5 @@
 import type { Effect, Input, LaneBatch, ValidatorKey } from "@touchmark/consensus";
-import { addNanos, bytesToKey, equalBytes, Nanos } from "@touchmark/core";
+import { addNanos, bytesToKey, Duration, equalBytes, Nanos } from "@touchmark/core";
 import { type Adversary, type AdversaryContext, isOutgoing, toEach, toSelf } from "../world/adversary.ts";
 import { MILLIS, toDuration } from "../world/time.ts";
 import { createSender, type SimTransaction } from "../world/transactions.ts";
@@ -38,7 +38,7 @@ interface PendingReveal {
 class LanePoison implements Adversary {
   private readonly world: AdversaryContext;
   private readonly lane: LaneRewriter;
-  private readonly ahead: Nanos;
+  private readonly ahead: Duration;
   private readonly validFor: bigint;
   private readonly revealDelay: bigint;
   private readonly hidesBatches: boolean;
@@ -54,7 +54,7 @@ class LanePoison implements Adversary {
     const { f } = world.committee();
     const { ttl, minValidity, liveMax } = params;
     this.world = world;
-    this.ahead = prng.pick([Nanos.of(0n), Nanos.of(ttl / 2n), Nanos.of((ttl * 4n) / 5n)]);
+    this.ahead = prng.pick([Duration.of(0n), Duration.of(ttl / 2n), Duration.of((ttl * 4n) / 5n)]);
     const steps = BigInt(prng.chance(0.4) ? 0 : prng.between(0, f + 1));
     const margin = toDuration(prng.pick(MARGINS) * MILLIS);
     this.validFor = (minValidity * steps) / BigInt(f + 1) + margin;

@@ -1,5 +1,5 @@
 import type { Params } from "@touchmark/consensus";
-import { bytesToKey, MILLISECOND, Nanos } from "@touchmark/core";
+import { bytesToKey, Duration, MILLISECOND } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { earliest, latest, nameOfTransaction } from "./helpers.ts";
 import { findMissedSightings } from "./missed-sightings.ts";
@@ -148,13 +148,13 @@ const RESENDS = 5n;
  *   time for which a Byzantine leader can hold back a transaction (1.25 times the inclusion delay of V-2).
  * - `lag` is five resend intervals (P-6).
  */
-export function defaultProgress(setup: RunSetup, outage?: Nanos): ProgressBound {
+export function defaultProgress(setup: RunSetup, outage?: Duration): ProgressBound {
   const { params, genesis, clockErrorMax } = setup;
   const views = Math.floor((genesis.validators.length - 1) / 3) + 2;
   const outageLength = outage ?? params.viewTimeoutMax;
   const delay = inclusionDelayAfter(params, views, outageLength);
   const within = SETTLING + sumOfTimers(params, views, outageLength) + (5n * delay) / 4n + 2n * clockErrorMax;
-  return { views, within: Nanos.of(within), lag: Nanos.of(RESENDS * params.resendInterval) };
+  return { views, within: Duration.of(within), lag: Duration.of(RESENDS * params.resendInterval) };
 }
 
 function sumOfTimers({ viewTimeout, viewTimeoutMax }: Params, views: number, outage: bigint): bigint {

@@ -1,5 +1,5 @@
 import type { Chain, Genesis, Params, ValidatorKey } from "@touchmark/consensus";
-import type { Nanos, SignatureVerifier } from "@touchmark/core";
+import type { Duration, Nanos, SignatureVerifier } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 
 /** The properties that must hold in every run, in reporting order: the most specific come first. */
@@ -27,11 +27,11 @@ export interface ProgressBound {
    * healed, or from when the cluster has accepted the transaction (`GuaranteedTransactions`) if that is
    * later.
    */
-  readonly within: Nanos;
+  readonly within: Duration;
   /** Maximum number of failed views between healing and the first new block. */
   readonly views: number;
   /** How far a correct host may trail the others at the end of the run. */
-  readonly lag: Nanos;
+  readonly lag: Duration;
 }
 
 export interface RunSetup {
@@ -45,9 +45,9 @@ export interface RunSetup {
   /** No faults occur after this time. Undefined disables the liveness check. */
   readonly healedAt: Nanos | undefined;
   /** The largest difference between a correct host's clock and simulated time. */
-  readonly clockErrorMax: Nanos;
+  readonly clockErrorMax: Duration;
   /** The maximum message delay after healing, if known. */
-  readonly delayMax?: Nanos;
+  readonly delayMax?: Duration;
   /** Defaults to `defaultProgress`. */
   readonly progress?: ProgressBound;
 }

@@ -21,6 +21,7 @@ import {
   bytesToKey,
   compareBytes,
   type Digest,
+  Duration,
   Epoch,
   Height,
   MILLISECOND,
@@ -81,8 +82,8 @@ export class Fixture {
     this.params = {
       ...defaultParams(CLUSTER_SIZE),
       window: 2,
-      batchInterval: Nanos.of(BATCH_INTERVAL_MINUTES * MINUTE),
-      proposalInterval: Nanos.of(0n),
+      batchInterval: Duration.of(BATCH_INTERVAL_MINUTES * MINUTE),
+      proposalInterval: Duration.of(0n),
       // One batch per sighting gives each lane several tips to choose from.
       batchSightingsMax: 1,
       // The two transactions fill either one block or two.

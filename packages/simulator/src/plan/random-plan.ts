@@ -3,7 +3,7 @@
  * or the order of random draws changes every run.
  */
 import { checkParams, defaultParams, type Params } from "@touchmark/consensus";
-import { assert, must, type Nanos, Prng } from "@touchmark/core";
+import { assert, type Duration, must, Prng } from "@touchmark/core";
 import { ADVERSARIES, LANE_POISON, TWINS } from "../adversaries/registry.ts";
 import type { HostTraits } from "../world/host.ts";
 import type { LinkQuality } from "../world/network.ts";
@@ -198,7 +198,7 @@ const SHORT_LANES_SHARE = 0.7;
 const SHORT_LANE_SIZE_MIN = 96;
 const SHORT_LANE_SIZE_MAX = 400;
 
-function nanosBetween(prng: Prng, min: SimTime, max: SimTime): Nanos {
+function durationIn(prng: Prng, min: SimTime, max: SimTime): Duration {
   const step = MILLIS;
   return toDuration(prng.between(Math.floor(min / step), Math.floor(max / step)) * step);
 }
@@ -208,10 +208,10 @@ function tightened(prng: Prng, params: Params): Params {
   const maybe = <T>(value: () => T, otherwise: T): T => (prng.chance(CHANGE_SHARE) ? value() : otherwise);
   const limited = {
     ...params,
-    ttl: maybe(() => nanosBetween(prng, 20 * SECONDS, 60 * SECONDS), params.ttl),
-    idleInterval: maybe(() => nanosBetween(prng, SECONDS, 5 * SECONDS), params.idleInterval),
+    ttl: maybe(() => durationIn(prng, 20 * SECONDS, 60 * SECONDS), params.ttl),
+    idleInterval: maybe(() => durationIn(prng, SECONDS, 5 * SECONDS), params.idleInterval),
     // S-4: with a shorter interval, empty batches would dominate runs with slow links.
-    batchInterval: nanosBetween(prng, 10 * MILLIS, 40 * MILLIS),
+    batchInterval: durationIn(prng, 10 * MILLIS, 40 * MILLIS),
     blockTransactionsMax: maybe(() => prng.between(4, 16), params.blockTransactionsMax),
     batchSightingsMax: maybe(() => prng.between(2, 16), params.batchSightingsMax),
     laneAheadBatches: maybe(() => prng.between(8, 64), params.laneAheadBatches),

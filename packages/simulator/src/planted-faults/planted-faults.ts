@@ -6,7 +6,7 @@
 
 import { type Committee, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
-import { Nanos, SECOND } from "@touchmark/core";
+import { Duration, SECOND } from "@touchmark/core";
 
 /** O-1: uses the lower median of the available timestamps, which a single Byzantine lane can shift. */
 export const MEDIAN_TIMESTAMP: OrderRules = {
@@ -113,8 +113,8 @@ function withLanes(lanes: Partial<Rules["lanes"]>): Rules {
   return { ...RULES, lanes: { ...RULES.lanes, ...lanes } };
 }
 
-function aheadOfHeads(sinceHeads: bigint): Nanos | undefined {
-  return sinceHeads > SECOND ? Nanos.of(sinceHeads) : undefined;
+function aheadOfHeads(sinceHeads: bigint): Duration | undefined {
+  return sinceHeads > SECOND ? Duration.of(sinceHeads) : undefined;
 }
 
 /**
@@ -340,7 +340,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     "no-min-validity",
     {
       description: "S-2: a lane accepts transactions that expire before peers can sight them",
-      rules: withLanes({ validity: ({ ttl }) => ({ ttl, minValidity: Nanos.of(0n) }) }),
+      rules: withLanes({ validity: ({ ttl }) => ({ ttl, minValidity: Duration.of(0n) }) }),
     },
   ],
 ]);

@@ -1,5 +1,5 @@
 import { Replica } from "@touchmark/consensus";
-import { Nanos } from "@touchmark/core";
+import { Duration } from "@touchmark/core";
 import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import { Checker } from "../checker/checker.ts";
 import { defaultProgress } from "../checker/progress.ts";
@@ -131,7 +131,7 @@ export function runPlan(plan: Plan, options: Omit<RunOptions, "plan">): RunResul
   const checker = new Checker(hasLanes ? setup : laneless, protocol.properties);
   const counter = new RunCounter();
   for (const listener of [checker, counter, ...(options.listeners ?? [])]) cluster.listen(listener);
-  const within = toSimTime(setup.progress?.within ?? Nanos.of(0n));
+  const within = toSimTime(setup.progress?.within ?? Duration.of(0n));
   cluster.runToEnd(Math.max(plan.deadline, plan.healedAt + within + AFTER_BOUND));
   const violations = checker.finish({ at: toNanos(cluster.now) });
   const counts = counter.counts(cluster.now, cluster.world.scheduler.count);

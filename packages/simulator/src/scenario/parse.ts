@@ -6,7 +6,7 @@ import {
   VALIDATORS_MAX,
   WINDOW_FORMAT_MAX,
 } from "@touchmark/consensus";
-import { Nanos } from "@touchmark/core";
+import { Duration } from "@touchmark/core";
 import { PROPERTY_NAMES } from "../checker/property.ts";
 import { PLANTED_FAULTS } from "../planted-faults/planted-faults.ts";
 import { MICROS, MILLIS } from "../world/time.ts";
@@ -338,7 +338,7 @@ export function paramsOf({ validators, window, params: overrides }: Scenario): P
   const durations = Object.entries(defaults).flatMap(([name, value]) => {
     const override = overrides.get(name);
     return typeof value === "bigint" && typeof override === "bigint"
-      ? [[name, Nanos.of(override)] as const]
+      ? [[name, Duration.of(override)] as const]
       : [];
   });
   const numbers = [...overrides].filter(([, value]) => typeof value === "number");

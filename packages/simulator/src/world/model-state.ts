@@ -4,6 +4,7 @@ import {
   bytesToKey,
   compareBytes,
   type Digest,
+  type Duration,
   Epoch,
   Height,
   type Nanos,
@@ -100,13 +101,18 @@ export interface ModelTransactions {
 export class ModelLedger {
   readonly genesis: ModelState;
   private readonly changes: readonly SetChange[];
-  private readonly ttl: Nanos;
+  private readonly ttl: Duration;
   private readonly transactions: ModelTransactions;
   private readonly byRoot = new Map<string, ModelState>();
   private readonly known = new WeakMap<ModelState, Map<string, ModelState>>();
   private readonly mixer = new Mixer();
 
-  constructor(genesis: Genesis, changes: readonly SetChange[], ttl: Nanos, transactions: ModelTransactions) {
+  constructor(
+    genesis: Genesis,
+    changes: readonly SetChange[],
+    ttl: Duration,
+    transactions: ModelTransactions,
+  ) {
     this.changes = changes;
     this.ttl = ttl;
     this.transactions = transactions;

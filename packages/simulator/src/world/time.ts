@@ -1,5 +1,5 @@
 /** Simulated time: its units, the event scheduler, and each host's imperfect clock and timer. */
-import { assert, must, Nanos } from "@touchmark/core";
+import { assert, Duration, must, Nanos } from "@touchmark/core";
 
 /**
  * Simulated time in nanoseconds since the start of the run. Replicas see only their host's clock. A `number`
@@ -25,12 +25,12 @@ export function toNanos(at: SimTime): Nanos {
   return inRange(RUN_EPOCH + BigInt(at));
 }
 
-export function toDuration(length: SimTime): Nanos {
+export function toDuration(length: SimTime): Duration {
   assert(length >= 0, "a duration must not be negative");
-  return inRange(BigInt(length));
+  return Duration.of(BigInt(length));
 }
 
-export function toSimTime(duration: Nanos): SimTime {
+export function toSimTime(duration: Duration): SimTime {
   return Number(duration);
 }
 

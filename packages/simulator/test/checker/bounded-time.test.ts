@@ -1,5 +1,5 @@
 import type { OrderedTransaction } from "@touchmark/consensus";
-import { Nanos } from "@touchmark/core";
+import { type Duration, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { duration, goodRun, ms, RunBuilder } from "./run-builder.ts";
 
@@ -87,7 +87,7 @@ test("C-1 a decreasing horizon is a violation", () => {
 });
 
 test("C-2 a horizon ahead of every correct clock is a violation", () => {
-  const run = (clockErrorMax: Nanos): readonly string[] =>
+  const run = (clockErrorMax: Duration): readonly string[] =>
     new RunBuilder({ clockErrorMax })
       .batches(30)
       .block({ horizon: ms(31), at: ms(20) })

@@ -21,6 +21,7 @@ import {
 import {
   bytesToKey,
   type Digest,
+  Duration,
   Epoch,
   Height,
   must,
@@ -46,8 +47,8 @@ export function ms(milliseconds: number): Nanos {
   return Nanos.of(START + BigInt(Math.round(milliseconds * 1e6)));
 }
 
-export function duration(milliseconds: number): Nanos {
-  return Nanos.of(BigInt(milliseconds) * 1_000_000n);
+export function duration(milliseconds: number): Duration {
+  return Duration.of(BigInt(milliseconds) * 1_000_000n);
 }
 
 export function digest(name: string): Digest {
@@ -136,8 +137,8 @@ export interface BuildOptions {
   readonly joiners?: number;
   readonly params?: Partial<Params>;
   readonly healedAt?: Nanos;
-  readonly delayMax?: Nanos;
-  readonly clockErrorMax?: Nanos;
+  readonly delayMax?: Duration;
+  readonly clockErrorMax?: Duration;
   readonly progress?: ProgressBound;
 }
 
@@ -175,7 +176,7 @@ export class RunBuilder {
       joiners = 0,
       params = {},
       healedAt,
-      clockErrorMax = Nanos.of(0n),
+      clockErrorMax = Duration.of(0n),
     } = options;
     const hosts = Array.from({ length: n + joiners }, (_, i) => i);
     this.keys = hosts.map(keyOf);

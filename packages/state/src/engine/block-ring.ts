@@ -1,5 +1,14 @@
 /** L-16: keeps recent blocks in the state, so that a signed statement can cite one to prove it is fresh. */
-import { addNanos, digestSchema, Height, MINUTE, Nanos, tuple, type ValueOf } from "@touchmark/core";
+import {
+  addNanos,
+  Duration,
+  digestSchema,
+  Height,
+  MINUTE,
+  Nanos,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
@@ -7,7 +16,7 @@ import { type Reader, readAll } from "../store/store.ts";
 
 /** A block is removed only when it is more than RING_BLOCKS behind and older than RING_AGE. */
 export const RING_BLOCKS = 1_024;
-const RING_AGE: Nanos = Nanos.of(5n * MINUTE);
+const RING_AGE: Duration = Duration.of(5n * MINUTE);
 
 const blockRecord = tuple({ hash: digestSchema, time: Nanos.schema, receiptsRoot: digestSchema });
 export type BlockRecord = ValueOf<typeof blockRecord>;

@@ -3,6 +3,7 @@
  * laboratories for it. They then audit and certify programmes, or issue certificates against the standard.
  */
 import {
+  Duration,
   digestSchema,
   idSchema,
   integer,
@@ -40,7 +41,7 @@ const standard = tuple({
   version: standardVersion,
   digest: digestSchema,
   /** The maximum age of an audit used to certify a programme. */
-  auditMaxAge: Nanos.schema,
+  auditMaxAge: Duration.schema,
   status: choice(["CURRENT", "SUPERSEDED", "WITHDRAWN"]),
 });
 export type Standard = ValueOf<typeof standard>;

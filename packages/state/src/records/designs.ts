@@ -5,6 +5,7 @@
 import {
   Amount,
   boolean,
+  Duration,
   digestSchema,
   idSchema,
   integer,
@@ -40,7 +41,7 @@ export const DEPTH_MAX = 8;
 const TABLE_MAX = ANCESTORS_MAX + 1;
 
 /** Minimum age of a claim before it can be used. This delay prevents front-running a registration. */
-export const CLAIM_AGE_MIN: Nanos = Nanos.of(SECOND);
+export const CLAIM_AGE_MIN: Duration = Duration.of(SECOND);
 
 export const bps = integer(0, BPS);
 

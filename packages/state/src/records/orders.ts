@@ -5,6 +5,7 @@
 import {
   Amount,
   boolean,
+  Duration,
   digestSchema,
   idSchema,
   integer,
@@ -43,11 +44,11 @@ const offerTermsFields = {
   lines: list(line, 0, LINES_MAX),
   carrier: optional(acct),
   /** The grace period after `dueAt`. An order that is still undelivered when it ends fails. */
-  lateMax: Nanos.schema,
+  lateMax: Duration.schema,
   lateBpsPerDay: bps,
   lateCapBps: bps,
   /** How long after delivery the buyer can open a dispute. */
-  window: Nanos.schema,
+  window: Duration.schema,
   /**
    * A-6: release conditions. Once the chosen ones are met, the order settles without the buyer confirming.
    */
@@ -164,7 +165,7 @@ const offer = tuple({
   machineModel: text(1, 64),
   region: text(0, 32),
   unitPrice: Amount.schema,
-  leadTime: Nanos.schema,
+  leadTime: Duration.schema,
   qtyLeft: countSchema,
   /** Orders from a firm offer are accepted automatically. */
   firm: boolean,

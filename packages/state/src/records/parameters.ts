@@ -1,4 +1,4 @@
-import { assert, DAY, HOUR, integer, MINUTE, Nanos, SECOND, type ValueOf, variant } from "@touchmark/core";
+import { assert, DAY, Duration, HOUR, integer, MINUTE, SECOND, type ValueOf, variant } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
 import { ENGINE_KEYSPACES } from "./engine.ts";
 import { countSchema } from "./fields.ts";
@@ -17,7 +17,7 @@ interface ParameterOf<Unit, Value> {
 }
 
 type NumberParameter = ParameterOf<"number", number>;
-type DurationParameter = ParameterOf<"nanos", Nanos>;
+type DurationParameter = ParameterOf<"duration", Duration>;
 
 /** The kind of proposal that changes a parameter, or "genesis" if it is fixed. */
 type ChangedBy = "params.set" | "fundBps" | "genesis";
@@ -39,15 +39,15 @@ function duration(
   [min, max]: readonly [bigint, bigint],
   by: ChangedBy = "params.set",
 ): DurationParameter {
-  const bounds = { min: Nanos.of(min), max: Nanos.of(max) };
-  return { number, unit: "nanos", defaultValue: Nanos.of(defaultValue), ...bounds, by };
+  const bounds = { min: Duration.of(min), max: Duration.of(max) };
+  return { number, unit: "duration", defaultValue: Duration.of(defaultValue), ...bounds, by };
 }
 
 /** How long consensus remembers a transaction. A transaction valid for longer could run twice. */
-export const TIMESTAMP_TTL: Nanos = Nanos.of(5n * MINUTE);
+export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);
 
 /** L-9: the length of the sliding window over which quotas are counted. */
-export const QUOTA_PERIOD: Nanos = Nanos.of(20n * SECOND);
+export const QUOTA_PERIOD: Duration = Duration.of(20n * SECOND);
 
 export const PARAMETERS = {
   // Transactions: 1 to 19.
@@ -110,10 +110,10 @@ export const PARAMETERS = {
 
 export type ParameterName = keyof typeof PARAMETERS;
 export type ParameterValue<Name extends ParameterName> = (typeof PARAMETERS)[Name] extends DurationParameter
-  ? Nanos
+  ? Duration
   : number;
 export type DurationName = {
-  [N in ParameterName]: ParameterValue<N> extends Nanos ? N : never;
+  [N in ParameterName]: ParameterValue<N> extends Duration ? N : never;
 }[ParameterName];
 export type Parameter = NumberParameter | DurationParameter;
 
@@ -129,7 +129,7 @@ export function parameterOf(name: ParameterName): Parameter {
 
 export const parameterValueSchema = variant({
   number: [1, { value: countSchema }],
-  nanos: [2, { value: Nanos.schema }],
+  duration: [2, { value: Duration.schema }],
 });
 export type StoredParameter = ValueOf<typeof parameterValueSchema>;
 

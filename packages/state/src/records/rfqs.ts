@@ -1,5 +1,6 @@
 import {
   Amount,
+  Duration,
   digestSchema,
   idSchema,
   list,
@@ -49,7 +50,7 @@ export const biddingSchema = variant({
   /** A bidder lowers its price by at least `tick`. A last-minute bid extends bidding, up to `closesBy`. */
   open: [
     1,
-    { tick: Amount.schema, softClose: optional(tuple({ window: Nanos.schema, closesBy: Nanos.schema })) },
+    { tick: Amount.schema, softClose: optional(tuple({ window: Duration.schema, closesBy: Nanos.schema })) },
   ],
   /** Bidders commit to a digest and reveal the price after bidding closes, by `revealsBy`. */
   sealed: [2, { revealsBy: Nanos.schema }],

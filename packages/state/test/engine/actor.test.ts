@@ -1,4 +1,4 @@
-import { addNanos, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { isDelegable, MACHINE_KEY_OPERATIONS } from "../../src/engine/actor.ts";
 import { MODULES } from "../../src/modules/all.ts";
@@ -23,7 +23,7 @@ function transferOp(ledger: Ledger, to: string, value: number) {
 }
 
 function scopeOf(ledger: Ledger, changes: Partial<Scope> = {}): Scope {
-  const until = addNanos(ledger.now, Nanos.of(100n * SECOND));
+  const until = addNanos(ledger.now, Duration.of(100n * SECOND));
   return { ops: [TRANSFER], objects: undefined, limits: [{ currency: "EUR", left: 100 }], until, ...changes };
 }
 
@@ -64,11 +64,11 @@ test("L-7 recovery keys and previous keys can only sign operations that allow th
   const op = transferOp(ledger, "Mia", 1);
   ledger.plant(keys, keyOf("recovery"), { kind: "participant", id: ledger.id("Cy") });
   ledger.plant(keys, keyOf("previous"), { kind: "participant", id: ledger.id("Cy") });
-  const previousKeyUntil = addNanos(ledger.now, Nanos.of(2n * SECOND));
+  const previousKeyUntil = addNanos(ledger.now, Duration.of(2n * SECOND));
   change(ledger, "Cy", { recoveryKey: keyOf("recovery"), previousKey: keyOf("previous"), previousKeyUntil });
   expect(codeOf(ledger.sendAny({ by: "recovery", ops: [op] }))).toBe("NOT_PERMITTED");
   expect(codeOf(ledger.sendAny({ by: "previous", ops: [op], time: previousKeyUntil }))).toBe("NOT_PERMITTED");
-  const afterExpiry = addNanos(previousKeyUntil, Nanos.of(1n));
+  const afterExpiry = addNanos(previousKeyUntil, Duration.of(1n));
   expect(codeOf(ledger.sendAny({ by: "previous", ops: [op], time: afterExpiry }))).toBe("UNKNOWN_SENDER");
 });
 
@@ -77,7 +77,7 @@ test("L-7 a closed participant cannot act, and a suspended one can only run alwa
   change(ledger, "Cy", { status: "CLOSED" });
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.exit" }] }))).toBe("CLOSED");
   change(ledger, "Mia", { status: "SUSPENDED" });
-  const due = addNanos(ledger.now, Nanos.of(100n * SECOND));
+  const due = addNanos(ledger.now, Duration.of(100n * SECOND));
   expect(codeOf(ledger.sendAny({ by: "Mia", ops: [{ kind: "toy.set", due, tag: 1, left: 0 }] }))).toBe(
     "SUSPENDED",
   );
@@ -140,7 +140,7 @@ test("L-8 a session is bound by its spending limit, its operations and its exact
   expect(codeOf(ledger.sendAny({ by: "session", ops: [op] }))).toBe("OUT_OF_SCOPE");
   const until = must(ledger.view.get(sessions, SESSION), "session").until;
   expect(pay(1, until)).toBe("ok");
-  expect(pay(0, addNanos(until, Nanos.of(1n)))).toBe("SESSION_OVER");
+  expect(pay(0, addNanos(until, Duration.of(1n)))).toBe("SESSION_OVER");
 });
 
 test("L-8 a session's limit falls with each operation and is restored by a rollback", () => {

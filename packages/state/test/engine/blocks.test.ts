@@ -2,10 +2,11 @@ import { hash } from "node:crypto";
 import {
   addNanos,
   bytesToHex,
+  Duration,
   Height,
   MINUTE,
   must,
-  Nanos,
+  type Nanos,
   portableHasher,
   SECOND,
   u64ToBytes,
@@ -88,11 +89,11 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
       expect(isParameterValue(name, { kind: "number", value: Number(max) })).toBe(true);
       if (Number(min) > 0)
         expect(isParameterValue(name, { kind: "number", value: Number(min) - 1 })).toBe(false);
-      expect(isParameterValue(name, { kind: "nanos", value: Nanos.of(BigInt(max)) })).toBe(false);
+      expect(isParameterValue(name, { kind: "duration", value: Duration.of(BigInt(max)) })).toBe(false);
     } else {
-      const above = Nanos.of(BigInt(max) + 1n);
-      expect(isParameterValue(name, { kind: "nanos", value: Nanos.of(BigInt(min)) })).toBe(true);
-      expect(isParameterValue(name, { kind: "nanos", value: above })).toBe(false);
+      const above = Duration.of(BigInt(max) + 1n);
+      expect(isParameterValue(name, { kind: "duration", value: Duration.of(BigInt(min)) })).toBe(true);
+      expect(isParameterValue(name, { kind: "duration", value: above })).toBe(false);
     }
   }
   expect([...readAll(new Ledger().store, parameters)]).toEqual([]);
@@ -101,7 +102,10 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
 
 test("L-17 a stored parameter overrides its default", () => {
   const ledger = fundedLedger({ Cy: 100 });
-  ledger.plant(parameters, PARAMETERS.holdMax.number, { kind: "nanos", value: Nanos.of(3_600n * SECOND) });
+  ledger.plant(parameters, PARAMETERS.holdMax.number, {
+    kind: "duration",
+    value: Duration.of(3_600n * SECOND),
+  });
   const hold = (until: Nanos) =>
     codeOf(
       ledger.send("Cy", {
@@ -113,10 +117,10 @@ test("L-17 a stored parameter overrides its default", () => {
         until,
       }),
     );
-  const next = addNanos(ledger.now, Nanos.of(SECOND));
-  expect(hold(addNanos(next, Nanos.of(3_600n * SECOND)))).toBe("ok");
-  const later = addNanos(ledger.now, Nanos.of(SECOND));
-  expect(hold(addNanos(later, Nanos.of(3_600n * SECOND + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
+  const next = addNanos(ledger.now, Duration.of(SECOND));
+  expect(hold(addNanos(next, Duration.of(3_600n * SECOND)))).toBe("ok");
+  const later = addNanos(ledger.now, Duration.of(SECOND));
+  expect(hold(addNanos(later, Duration.of(3_600n * SECOND + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
 });
 
 test("L-18 an operation is refused until the height at which its version activates", () => {
@@ -129,7 +133,7 @@ test("L-18 an operation is refused until the height at which its version activat
 
 test("L-18 a withdrawn operation is refused unless it is always allowed", () => {
   const ledger = new Ledger({ registry: toyRegistry });
-  const due = addNanos(ledger.now, Nanos.of(900n * SECOND));
+  const due = addNanos(ledger.now, Duration.of(900n * SECOND));
   const set = { kind: "toy.set", due, tag: 1, left: 0 };
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [set] }))).toBe("ok");
   ledger.plant(withdrawn, SINGLETON_KEY, [1, 6]);
@@ -150,7 +154,7 @@ test("L-12 the same history gives the same roots with any cache size and across 
     const ledger = fundedLedger({ Cy: 1_000, Mia: 1_000 }, { cacheSize });
     for (let i = 0; i < 30; i++) {
       const [by, to] = i % 2 === 0 ? ["Cy", "Mia"] : ["Mia", "Max"];
-      const until = addNanos(ledger.now, Nanos.of(BigInt(i + 2) * SECOND));
+      const until = addNanos(ledger.now, Duration.of(BigInt(i + 2) * SECOND));
       const money = { currency: "EUR", amount: amount(i + 1) };
       const parties = { releaser: ledger.id("Ivo"), payee: ledger.id(to) };
       ledger.send(by, { kind: "pay.hold", ...money, ...parties, until });

@@ -1,4 +1,4 @@
-import { addNanos, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
+import { addNanos, Duration, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { recent } from "../../src/engine/recent-transactions.ts";
 import { PARAMETERS, TIMESTAMP_TTL } from "../../src/records/parameters.ts";
@@ -61,7 +61,7 @@ test("L-4 a replay is refused after a restart, throughout the transaction's vali
   expect(codeOf(ledger.sendAny(sentBy(ledger, { at: timestamp, validUntil, time: validUntil })))).toBe(
     "REPLAYED",
   );
-  const late = { at: timestamp, validUntil, time: addNanos(validUntil, Nanos.of(1n)) };
+  const late = { at: timestamp, validUntil, time: addNanos(validUntil, Duration.of(1n)) };
   expect(codeOf(ledger.sendAny(sentBy(ledger, late)))).toBe("REPLAYED");
 });
 
@@ -71,7 +71,7 @@ test("L-4 skew, expiry and the maximum validity are enforced to the nanosecond",
   const early = addNanos(time, skew.defaultValue);
   const cases: readonly (readonly [Partial<Sent>, string])[] = [
     [{ time, at: early }, "ok"],
-    [{ time, at: addNanos(early, Nanos.of(1n)) }, "NOT_YET_VALID"],
+    [{ time, at: addNanos(early, Duration.of(1n)) }, "NOT_YET_VALID"],
     [{ time, at: Nanos.of(time - 9n), validUntil: time }, "ok"],
     [{ time, at: Nanos.of(time - 8n), validUntil: Nanos.of(time - 1n) }, "EXPIRED"],
     [{ time, at: Nanos.of(time - 7n), validUntil: addNanos(Nanos.of(time - 7n), window.defaultValue) }, "ok"],
@@ -88,7 +88,7 @@ test("L-3 if several checks fail, the first one determines the code", () => {
   const ledger = ledgerOf();
   const timestamp = at(ledger, 1n);
   ledger.sendAny(sentBy(ledger, { at: timestamp }));
-  const tooLong = addNanos(timestamp, Nanos.of(10n * MINUTE));
+  const tooLong = addNanos(timestamp, Duration.of(10n * MINUTE));
   const worst = { at: timestamp, validUntil: tooLong, by: "Cy", for: ledger.id("Mia") };
   expect(codeOf(ledger.sendAny(sentBy(ledger, { ...worst, chainId: "other-0011223344556677" })))).toBe(
     "WRONG_CHAIN",
@@ -141,9 +141,9 @@ test("L-9 the quota counts the last 20 s of operations, including failed ones, b
   expect(codeOf(ledger.sendAny(sentBy(ledger, { by: "Mia" })))).toBe("ok");
   ledger.restart();
   // The window includes both ends.
-  const edge = addNanos(start, Nanos.of(20n * SECOND));
+  const edge = addNanos(start, Duration.of(20n * SECOND));
   expect(codeOf(ledger.sendAny(sentBy(ledger, { time: edge })))).toBe("QUOTA");
-  const afterWindow = addNanos(edge, Nanos.of(1n));
+  const afterWindow = addNanos(edge, Duration.of(1n));
   expect(codeOf(ledger.sendAny(sentBy(ledger, { time: afterWindow, ops: many(60) })))).toBe("ok");
   expect(codeOf(ledger.sendAny(sentBy(ledger, { time: afterWindow, at: Nanos.of(afterWindow - 5n) })))).toBe(
     "QUOTA",

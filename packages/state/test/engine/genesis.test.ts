@@ -1,4 +1,5 @@
 import {
+  Duration,
   encode,
   equalBytes,
   isRegistrableKey,
@@ -68,7 +69,7 @@ const REJECTED: readonly (readonly [what: string, code: string, changes: Partial
   [
     "a parameter of the wrong unit",
     "GENESIS_PARAMETER",
-    { parameters: [{ number: 4, value: { kind: "nanos", value: Nanos.of(200n) } }] },
+    { parameters: [{ number: 4, value: { kind: "duration", value: Duration.of(200n) } }] },
   ],
   [
     "an unknown parameter",

@@ -1,4 +1,4 @@
-import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { DAY, Duration, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { CertificationWorld, quantity, REASON, YEAR } from "../modules/certification/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
@@ -9,7 +9,7 @@ const NO_STANDARD = toId("stnd", ZERO_ID);
 const NO_PROGRAMME = toId("prog", ZERO_ID);
 const NO_ACCREDITATION = toId("accr", ZERO_ID);
 
-const content = { version: 2026, digest: digestOf("text"), auditMaxAge: Nanos.of(DAY) };
+const content = { version: 2026, digest: digestOf("text"), auditMaxAge: Duration.of(DAY) };
 
 function publish(code: string) {
   return { kind: "standard.publish", code, ...content } as const;

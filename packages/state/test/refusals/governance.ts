@@ -1,4 +1,4 @@
-import { DAY, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import { DAY, Duration, Height, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import type { RefusalCode } from "../../src/records/all.ts";
 import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
@@ -39,7 +39,7 @@ const PAUSE = { kind: "currency.pause", currency: "EUR" } as const;
 const SHARE = { kind: "fundBps", bps: 200 } as const;
 
 function set(parameter: number, value: bigint): Action {
-  return { kind: "params.set", parameter, value: { kind: "nanos", value: Nanos.of(value) } };
+  return { kind: "params.set", parameter, value: { kind: "duration", value: Duration.of(value) } };
 }
 
 function spend(ledger: Ledger, value: number, to = "Mia"): Action {

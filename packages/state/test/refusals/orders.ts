@@ -1,4 +1,4 @@
-import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
+import { DAY, Duration, type Id, must, Nanos, toId } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Op } from "../../src/modules/all.ts";
 import type { Ruling } from "../../src/records/orders.ts";
@@ -158,7 +158,7 @@ const PLACEMENT = casesOf(setUp, {
     ROLE_MISSING: (it) => place(it, { maker: it.ledger.id("Sue") }),
     NOT_INDEPENDENT: (it) => place(it, {}, "Mia"),
     DEADLINE_PASSED: (it) => place(it, { acceptBy: it.ledger.now }),
-    DEADLINE_OUT_OF_BOUNDS: (it) => place(it, { window: Nanos.of(DAY) }),
+    DEADLINE_OUT_OF_BOUNDS: (it) => place(it, { window: Duration.of(DAY) }),
     OVERFLOW: (it) => place(it, { unitPrice: amount(Number.MAX_SAFE_INTEGER) }),
     CLOSED: (it) => {
       close(it.ledger, "Sue");
@@ -331,8 +331,8 @@ const AGREEMENTS = casesOf(setUp, {
       const none = { inspector: undefined, inspectionFee: amount(0), releaseInspection: false } as const;
       amend(it, { inspectionFee: amount(1) }, undefined, { ...none, activation: "buyer" });
     },
-    DEADLINE_PASSED: (it) => amend(it, { dueAt: Nanos.of(0n), lateMax: Nanos.of(0n) }),
-    DEADLINE_OUT_OF_BOUNDS: (it) => amend(it, { lateMax: Nanos.of(731n * DAY) }),
+    DEADLINE_PASSED: (it) => amend(it, { dueAt: Nanos.of(0n), lateMax: Duration.of(0n) }),
+    DEADLINE_OUT_OF_BOUNDS: (it) => amend(it, { lateMax: Duration.of(731n * DAY) }),
     LICENCE_EXHAUSTED: (it) => {
       const order = it.place();
       it.mustSend("Mia", accept(order, it.plantLicence(3)));

@@ -1,4 +1,14 @@
-import { type Amount, addNanos, DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
+import {
+  type Amount,
+  addNanos,
+  DAY,
+  Duration,
+  type Id,
+  must,
+  type Nanos,
+  SECOND,
+  toId,
+} from "@touchmark/core";
 import { balances, currencies, holds } from "../../src/records/payments.ts";
 import { createdId } from "../modules/identity/world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
@@ -21,7 +31,7 @@ const USD = { currency: "USD" } as const;
 const NO_HOLD = toId("hold", new Uint8Array(20));
 
 function after(ledger: Ledger, duration: bigint): Nanos {
-  return addNanos(ledger.now, Nanos.of(duration));
+  return addNanos(ledger.now, Duration.of(duration));
 }
 
 function attest(ledger: Ledger, until = after(ledger, DAY)) {
@@ -102,7 +112,7 @@ function plantMaxBalance(ledger: Ledger, name: string, field: "free" | "held"): 
 /** A time after the hold expires. Its timer is deferred (L-11). */
 function overdue(ledger: Ledger, id: Id<"hold">): Nanos {
   const { until } = must(ledger.view.get(holds, id), "a hold");
-  return addNanos(must(until, "the hold's expiry"), Nanos.of(SECOND));
+  return addNanos(must(until, "the hold's expiry"), Duration.of(SECOND));
 }
 
 const setup = (options: LedgerOptions) => fundedLedger({ Mia: 1_000, Iss: 500 }, options);

@@ -6,12 +6,13 @@ import {
   concatBytes,
   DAY,
   type Digest,
+  Duration,
   HOUR,
   ID_BYTES,
   type Id,
   MILLISECOND,
   MINUTE,
-  Nanos,
+  type Nanos,
   SECOND,
   subtractNanos,
   toId,
@@ -44,9 +45,9 @@ const RELATIVE_TIME = new RegExp(`^([@+])(${LENGTH})$`);
 const OFFSET_TIME = new RegExp(`^([@+]${LENGTH}|[a-z]\\w*) ([+-]) (${LENGTH})$`);
 const KEY_TYPES = ["participant", "machine", "session", "validator"] as const;
 
-function durationOf(text: string): Nanos {
+function durationOf(text: string): Duration {
   const parts = [...text.matchAll(/(\d+) (\w+)/g)];
-  return Nanos.of(
+  return Duration.of(
     parts.reduce((sum, [, count = "0", unit = ""]) => sum + BigInt(count) * (UNITS[unit] ?? 0n), 0n),
   );
 }

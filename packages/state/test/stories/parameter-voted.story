@@ -3,12 +3,12 @@ rules: G-1, G-2, G-5, L-17
 participants: Reg registrar, Reg2 registrar, Cert certifier, Cert2 certifier, Mia maker
 
 when  | who    | action                                      | result
-+1 s  | Mia    | proposal.open action={params.set parameter=recoveryDelay value={nanos value=2 d}} closesAt=+9 d | NOT_A_VALIDATOR
-+1 s  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={nanos value=1 h}} closesAt=+9 d
++1 s  | Mia    | proposal.open action={params.set parameter=recoveryDelay value={duration value=2 d}} closesAt=+9 d | NOT_A_VALIDATOR
++1 s  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={duration value=1 h}} closesAt=+9 d
                  ... | PARAMETER_OUT_OF_BOUNDS
-@1 d  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={nanos value=2 d}} closesAt=@2 d -> prop shorter
+@1 d  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={duration value=2 d}} closesAt=@2 d -> prop shorter
                  ... | ok; proposal.opened proposer=Reg; proposal.voted by=Reg approves=yes
-+1 s  | Reg2   | proposal.open action={params.set parameter=recoveryDelay value={nanos value=3 d}} closesAt=@2 d | DUPLICATE
++1 s  | Reg2   | proposal.open action={params.set parameter=recoveryDelay value={duration value=3 d}} closesAt=@2 d | DUPLICATE
 +1 s  | Reg2   | proposal.vote proposal=shorter approves=yes | ok; proposal.voted by=Reg2
       | expect | proposal shorter status=OPEN                |
 @2 d  | Cert   | proposal.vote proposal=shorter approves=yes | ok; proposal.passed executesAt=@9 d

@@ -1,7 +1,7 @@
 /**
  * Runs a story on an in-memory ledger and reports the first row whose result differs from the expected one.
  */
-import { deriveId, must, Nanos, subtractNanos, toTxid, tuple } from "@touchmark/core";
+import { Duration, deriveId, must, type Nanos, subtractNanos, toTxid, tuple } from "@touchmark/core";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { OPS_MAX } from "../../src/engine/transaction.ts";
@@ -161,7 +161,7 @@ class Run {
   private freeTimestamp(by: string, time: Nanos): Nanos {
     const { usedTimestamps } = this.setup;
     let at = time;
-    while (usedTimestamps.has(`${by} ${at}`)) at = subtractNanos(at, Nanos.of(1n));
+    while (usedTimestamps.has(`${by} ${at}`)) at = subtractNanos(at, Duration.of(1n));
     usedTimestamps.add(`${by} ${at}`);
     return at;
   }

@@ -1,5 +1,5 @@
 /** Builds a story's initial state from its headers: participants, balances, parameters and named times. */
-import { Amount, addNanos, DAY, must, Nanos } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import { ROLES } from "../../src/records/identity.ts";
 import { isParameterName, parameterOf, type StoredParameter } from "../../src/records/parameters.ts";
@@ -27,8 +27,7 @@ interface Item {
 }
 
 const RESERVES = Amount.of(1_000_000);
-const RESERVES_TERM = Nanos.of(30n * DAY);
-const ONE_NANOSECOND = Nanos.of(1n);
+const RESERVES_TERM = Duration.of(30n * DAY);
 
 /** Splits each item of a header, such as `Sue supplier`, into a name and a value. */
 function itemsOf({ file, headers }: Story, header: string): readonly Item[] {
@@ -80,7 +79,7 @@ function parametersOf(items: readonly Item[], names: Pick<Names, "readings">): G
 
 function storedOf(value: unknown): StoredParameter | undefined {
   if (typeof value === "number") return { kind: "number", value };
-  return Nanos.is(value) ? { kind: "nanos", value } : undefined;
+  return Duration.is(value) ? { kind: "duration", value } : undefined;
 }
 
 function genesisFor(story: Story, declared: readonly Item[]): Partial<GenesisBody> {
@@ -108,7 +107,7 @@ function fund(ledger: Ledger, names: Names, funds: readonly Item[]): void {
   const reserves = { currency: "EUR", amount: RESERVES, until: addNanos(ledger.now, RESERVES_TERM) };
   const attested = ledger.sendAny({
     by: "Att",
-    time: addNanos(ledger.now, ONE_NANOSECOND),
+    time: addNanos(ledger.now, NANOSECOND),
     ops: [{ kind: "currency.attest", ...reserves, digest: digestOf("reserves") }],
   });
   const ops = funds.map(({ name, value, fail }) => {
@@ -116,7 +115,7 @@ function fund(ledger: Ledger, names: Names, funds: readonly Item[]): void {
     const amount = Amount.of(Number(value));
     return { kind: "currency.mint", currency: "EUR", to: names.participant(name, fail), amount };
   });
-  const minted = ledger.sendAny({ by: "Iss", time: addNanos(ledger.now, ONE_NANOSECOND), ops });
+  const minted = ledger.sendAny({ by: "Iss", time: addNanos(ledger.now, NANOSECOND), ops });
   const refused = [attested, minted].map(codeOf).find((it) => it !== "ok");
   if (refused !== undefined) funds[0]?.fail(`cannot mint the starting balances: ${refused}`);
 }

@@ -1,6 +1,7 @@
 import {
   addNanos,
   type Digest,
+  Duration,
   Epoch,
   encode,
   Height,
@@ -8,7 +9,7 @@ import {
   isRegistrableKey,
   isRejection,
   must,
-  Nanos,
+  type Nanos,
   portableHasher,
   portableVerifier,
   SECOND,
@@ -54,8 +55,8 @@ export interface Sent {
   readonly chainId?: string;
 }
 
-const STEP = Nanos.of(SECOND);
-const VALID_FOR = Nanos.of(60n * SECOND);
+const STEP = SECOND;
+const VALID_FOR = Duration.of(60n * SECOND);
 
 const initial = new Map<string, ReturnType<typeof initialStateOf>>();
 
@@ -213,7 +214,7 @@ export class Ledger {
 
   /** Advances time with an empty block, which runs the timers that fall due. */
   wait(duration: bigint): AppliedBlock {
-    return this.block([], addNanos(this.now, Nanos.of(duration)));
+    return this.block([], addNanos(this.now, Duration.of(duration)));
   }
 
   newEpoch(): void {

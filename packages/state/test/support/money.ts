@@ -1,4 +1,4 @@
-import { Amount, addNanos, DAY, Nanos } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration } from "@touchmark/core";
 import { expect } from "vitest";
 import { balanceOf } from "../../src/modules/payments/money.ts";
 import { moneyViolations } from "../invariants/payments.ts";
@@ -12,7 +12,7 @@ export function amount(value: number): Amount {
 /** A ledger in which the named participants hold these amounts of EUR. */
 export function fundedLedger(funds: Readonly<Record<string, number>>, options: LedgerOptions = {}): Ledger {
   const ledger = new Ledger(options);
-  const until = addNanos(ledger.now, Nanos.of(30n * DAY));
+  const until = addNanos(ledger.now, Duration.of(30n * DAY));
   const attest = {
     kind: "currency.attest",
     currency: "EUR",

@@ -1,7 +1,7 @@
 /**
  * Generates the transactions of a walk: picks operations by weight, groups them, and sometimes corrupts them.
  */
-import { addNanos, type Id, must, Nanos } from "@touchmark/core";
+import { addNanos, Duration, type Id, must, Nanos } from "@touchmark/core";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Envelope } from "../../src/engine/transaction.ts";
 import type { Op } from "../../src/modules/all.ts";
@@ -205,7 +205,7 @@ type Times = Pick<Envelope, "at" | "validUntil">;
 function drawTimes(world: World): Times {
   const { now } = world;
   const at = world.after(-BigInt(world.prng.below(1_000_000_000)));
-  const valid = (from: Nanos, duration: bigint) => addNanos(from, Nanos.of(duration));
+  const valid = (from: Nanos, duration: bigint) => addNanos(from, Duration.of(duration));
   if (world.chance(0.97)) return { at, validUntil: valid(at, 60_000_000_000n) };
   const [skew, window] = [world.parameter("skew"), world.parameter("window")];
   const early = world.after(skew + BigInt(world.prng.below(3)) - 1n);

@@ -10,6 +10,7 @@ import {
   addNanos,
   bytesToHex,
   DAY,
+  Duration,
   Epoch,
   encode,
   HOUR,
@@ -216,7 +217,7 @@ class Walk {
       time = this.nextTime(time);
     }
     const last = ordered.at(-1)?.ordered.time ?? time;
-    const horizon = addNanos(last, Nanos.of(prng.pick([0n, 1n, this.recorder?.maxStep ?? MINUTE])));
+    const horizon = addNanos(last, Duration.of(prng.pick([0n, 1n, this.recorder?.maxStep ?? MINUTE])));
     return this.execute(ordered, horizon);
   }
 
@@ -227,7 +228,7 @@ class Walk {
   /** Draws the time of the block's first transaction: soon, much later, or right at a timer's due time. */
   private firstTime(): Nanos {
     const { prng, ledger } = this;
-    const soonest = addNanos(ledger.now, Nanos.of(1n));
+    const soonest = addNanos(ledger.now, Duration.of(1n));
     if (this.recorder?.maxStep !== undefined) return this.soon(soonest, this.recorder.maxStep);
     // Run the prelude quickly, before anything it creates expires.
     if (this.prelude < PRELUDE.length) return addNanos(soonest, SECOND);
@@ -235,11 +236,11 @@ class Walk {
     const due = this.nextDue(soonest);
     if (due !== undefined && (due - soonest < DAY || !this.isBusy) && prng.chance(0.25))
       return this.around(due, soonest);
-    return addNanos(soonest, Nanos.of(prng.pick(this.isBusy ? BUSY_STEPS : IDLE_STEPS)));
+    return addNanos(soonest, Duration.of(prng.pick(this.isBusy ? BUSY_STEPS : IDLE_STEPS)));
   }
 
   private soon(time: Nanos, maxStep: Nanos): Nanos {
-    return addNanos(time, Nanos.of(BigInt(this.prng.below(Number(maxStep)))));
+    return addNanos(time, Duration.of(BigInt(this.prng.below(Number(maxStep)))));
   }
 
   /** The due time, or one nanosecond before or after it. */
@@ -255,7 +256,7 @@ class Walk {
     if (this.recorder?.maxStep !== undefined) return this.soon(time, this.recorder.maxStep);
     const due = this.nextDue(time);
     if (due !== undefined && due - time < HOUR && prng.chance(0.5)) return this.around(due, time);
-    return addNanos(time, Nanos.of(prng.pick([1n, 1n, BigInt(prng.below(1_000_000_000)), 20n * SECOND])));
+    return addNanos(time, Duration.of(prng.pick([1n, 1n, BigInt(prng.below(1_000_000_000)), 20n * SECOND])));
   }
 
   private draw(

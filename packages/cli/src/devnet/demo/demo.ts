@@ -2,6 +2,7 @@ import { join } from "node:path";
 import {
   type Api,
   type Digest,
+  Duration,
   type Id,
   type IdKind,
   Nanos,
@@ -148,8 +149,8 @@ export function digestOf(text: string): Digest {
   return portableHasher.sha256(new TextEncoder().encode(text));
 }
 
-export function days(count: number): Nanos {
-  return Nanos.of(BigInt(count * DAY_MS) * NANOS_IN_A_MILLISECOND);
+export function days(count: number): Duration {
+  return Duration.of(BigInt(count * DAY_MS) * NANOS_IN_A_MILLISECOND);
 }
 
 export function inDays(count: number): Nanos {

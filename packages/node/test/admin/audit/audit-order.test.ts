@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { addNanos, decode, Height, isRejection, must, Nanos, toDigest, toJson } from "@touchmark/core";
+import { addNanos, Duration, decode, Height, isRejection, must, toDigest, toJson } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { auditOrder } from "../../../src/admin/order-audit.ts";
@@ -14,7 +14,7 @@ import { Driver, temporaryDirectory } from "../../execution/threads.ts";
 import { hasAll, pay, startAll, submitToAll, until } from "../../execution/validators.ts";
 
 const TIMEOUT_MS = 60_000;
-const NANO = Nanos.of(1n);
+const NANO = Duration.of(1n);
 
 /** Runs four validators and returns the archived chain of one of them. */
 async function archivedChain() {

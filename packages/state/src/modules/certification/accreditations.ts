@@ -2,7 +2,7 @@
  * Q-1: each standard belongs to the standards body that published it. New programmes need its current
  * version. Existing programmes continue after their version is superseded or withdrawn.
  */
-import { digestSchema, type Id, Nanos } from "@touchmark/core";
+import { Duration, digestSchema, type Id, Nanos } from "@touchmark/core";
 import { fromNow } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -31,7 +31,11 @@ import {
 } from "../identity/guards.ts";
 import { requireStandardsBody } from "./standing.ts";
 
-const versionFields = { version: standardVersion, digest: digestSchema, auditMaxAge: Nanos.schema } as const;
+const versionFields = {
+  version: standardVersion,
+  digest: digestSchema,
+  auditMaxAge: Duration.schema,
+} as const;
 
 const standardPublished = event("standard.published", 200, {
   standard: standardId,

@@ -9,6 +9,7 @@ import {
   boolean,
   bytesToKey,
   compareBytes,
+  Duration,
   digestSchema,
   equalBytes,
   Height,
@@ -292,7 +293,7 @@ const proposalFailed = event("proposal.failed", 1007, { proposal: proposalId, co
 type ProposalId = Id<"prop">;
 
 /** Even an immediate action runs from a timer, so that it is not attributed to the last voter's account. */
-const MIN_DELAY = Nanos.of(1n);
+const MIN_DELAY = Duration.of(1n);
 
 function requireVoter(ctx: Context): void {
   const isVoter = votersOf(ctx).some((it) => equalBytes(it.participant, ctx.acting));

@@ -10,6 +10,7 @@ import {
   addNanos,
   binary,
   DAY,
+  type Duration,
   Epoch,
   equalBytes,
   Height,
@@ -61,7 +62,7 @@ export const validatorLeaving = event("validator.leaving", 1012, validatorFields
 export const validatorDropped = event("validator.dropped", 1013, validatorFields);
 
 /** A joining validator is dropped if it is not ready this long after its lane starts. */
-export const JOINING_TERM: Nanos = DAY;
+export const JOINING_TERM: Duration = DAY;
 
 function validatorKeysOf(ctx: Context, participant: Id<"acct">): readonly Member[] {
   return readMembers(ctx).filter((it) => equalBytes(it.participant, participant));
@@ -213,7 +214,7 @@ const evidenceDeposited = event("evidence.deposited", 1030, {
   until: Nanos.schema,
 });
 
-export const DEPOSIT_TERM: Nanos = HOUR;
+export const DEPOSIT_TERM: Duration = HOUR;
 
 type Offence = (typeof OFFENCES)[number];
 

@@ -9,6 +9,7 @@ import {
   concatBytes,
   DAY,
   type Digest,
+  Duration,
   digestSchema,
   equalBytes,
   type Id,
@@ -234,7 +235,7 @@ const affiliated = event("participant.affiliated", 104, { participant: acct, oth
 const separated = event("participant.separated", 105, { participant: acct, other: acct, by: acct });
 
 /** The longest time for which a consent signature may be valid. */
-const CONSENT_VALIDITY_MAX = Nanos.of(7n * DAY);
+const CONSENT_VALIDITY_MAX = Duration.of(7n * DAY);
 
 /** The digest that `consenter` signs to agree to an affiliation. The consent expires at `until`. */
 export function consentDigest(

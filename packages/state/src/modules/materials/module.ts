@@ -7,6 +7,7 @@ import {
   bytesToKey,
   compareBytes,
   digestSchema,
+  durationBetween,
   equalBytes,
   type Id,
   list,
@@ -14,7 +15,6 @@ import {
   Nanos,
   optional,
   Quantity,
-  subtractNanos,
 } from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
@@ -202,7 +202,7 @@ export const withdraw = operation({
     // A lot that failed a test cannot be withdrawn, or the owner could register it again with a clean record.
     const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
     check(isOriginal && lot.left === lot.registered, "LOT_ALREADY_USED");
-    const age = subtractNanos(ctx.now, lot.registeredAt);
+    const age = durationBetween(lot.registeredAt, ctx.now);
     check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
     const { programme, registered: quantity } = lot;
     if (programme !== undefined) returnCapacity(ctx, programme, quantity);

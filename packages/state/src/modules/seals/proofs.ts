@@ -15,11 +15,11 @@ import {
   boolean,
   type Digest,
   digestSchema,
+  durationBetween,
   equalBytes,
   Height,
   type Id,
   SIGNATURE_BYTES,
-  subtractNanos,
   type TupleOf,
   tuple,
   type ValueOf,
@@ -102,7 +102,7 @@ function freshChallenge(
   by: Id<"acct">,
 ): Digest {
   const block = ctx.get(blocks, height);
-  const isFresh = block !== undefined && subtractNanos(ctx.now, block.time) <= ctx.parameter("proofAge");
+  const isFresh = block !== undefined && durationBetween(block.time, ctx.now) <= ctx.parameter("proofAge");
   if (!isFresh) return refuse("CHALLENGE_EXPIRED");
   return challengeDigest(ctx.chain, { seal, height, salt, purpose, block: block.hash, by });
 }

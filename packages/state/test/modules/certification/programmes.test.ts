@@ -54,7 +54,7 @@ describe("applying", () => {
     plantParticipant(world.ledger, "Moe", () => ({ status: "UNVERIFIED" }));
     expect(world.code("Moe", world.applyOp())).toBe("NOT_VERIFIED");
     const old = world.publish("old");
-    const content = { version: 2026, digest: digestOf("text"), auditMaxAge: nanos(DAY) };
+    const content = { version: 2026, digest: digestOf("text"), auditMaxAge: DAY };
     expect(world.code("Std", { kind: "standard.supersede", standard: old, ...content })).toBe("ok");
     expect(world.code("Sue", world.applyOp({ standard: old }))).toBe("STANDARD_NOT_CURRENT");
   });

@@ -16,7 +16,7 @@ import {
   YEAR,
 } from "./world.ts";
 
-const content = { digest: digestOf("text"), auditMaxAge: nanos(DAY) };
+const content = { digest: digestOf("text"), auditMaxAge: DAY };
 
 test("Q-1 only a standards body can publish, and a code belongs to its first publisher", () => {
   const world = new CertificationWorld();

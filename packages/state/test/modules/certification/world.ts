@@ -2,6 +2,7 @@ import {
   addNanos,
   bytesToHex,
   DAY,
+  Duration,
   type Id,
   type IdKind,
   must,
@@ -102,7 +103,7 @@ export class CertificationWorld {
   }
 
   after(duration: bigint): Nanos {
-    return addNanos(this.ledger.now, nanos(duration));
+    return addNanos(this.ledger.now, Duration.of(duration));
   }
 
   publish(code: string, auditMaxAge: bigint = 180n * DAY): Id<"stnd"> {
@@ -111,7 +112,7 @@ export class CertificationWorld {
       code,
       version: 2015,
       digest: digestOf(code),
-      auditMaxAge: nanos(auditMaxAge),
+      auditMaxAge: Duration.of(auditMaxAge),
     } as const;
     return idIn(this.ledger.send("Std", op), "standard.published", "stnd", "standard");
   }

@@ -1,4 +1,4 @@
-import { addNanos, DAY, must, Nanos } from "@touchmark/core";
+import { addNanos, DAY, Duration, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { contests } from "../../../src/records/designs.ts";
 import { amount, free, held } from "../../support/money.ts";
@@ -58,7 +58,7 @@ describe("D-8 contests", () => {
       const version = fixture.register("Ben");
       const arbiter = fixture.contest(version);
       const { until } = must(fixture.ledger.view.get(contests, version), "a contest");
-      const at = addNanos(until, Nanos.of(late));
+      const at = addNanos(until, Duration.of(late));
       expect(fixture.codeAt(at, arbiter, fixture.resolveOp(version, true))).toBe(
         late === 0n ? "ok" : "NOT_FOUND",
       );

@@ -1,4 +1,4 @@
-import { addNanos, type Digest, type Id, must, Nanos, SECOND } from "@touchmark/core";
+import { addNanos, type Digest, Duration, type Id, must, type Nanos, SECOND } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
@@ -38,7 +38,7 @@ export class DesignFixture {
   }
 
   after(duration: bigint): Nanos {
-    return addNanos(this.ledger.now, Nanos.of(duration));
+    return addNanos(this.ledger.now, Duration.of(duration));
   }
 
   code(by: string, ...ops: readonly Op[]): string {

@@ -1,4 +1,4 @@
-import { addNanos, DAY, Nanos, SECOND } from "@touchmark/core";
+import { addNanos, DAY, Duration, NANOSECOND, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { contentDigests } from "../../../src/records/designs.ts";
 import { eventsOf } from "../../support/ledger.ts";
@@ -7,7 +7,6 @@ import { digestOf } from "../../support/parties.ts";
 import { idIn, participantOf, plantParticipant } from "../certification/world.ts";
 import { DesignFixture, SALT } from "./design-fixture.ts";
 
-const NANOSECOND = Nanos.of(1n);
 const CONTENT = digestOf("a bracket");
 
 describe("claims", () => {
@@ -161,7 +160,7 @@ describe("transfers and retirement", () => {
       const terms = { to: fixture.ledger.id("Cy"), price: undefined, until };
       expect(fixture.code("Ben", { kind: "design.offer", design, ...terms })).toBe("ok");
       const accept = { kind: "design.accept", design, head: version, current: 1, price: undefined } as const;
-      expect(fixture.codeAt(addNanos(until, Nanos.of(late)), "Cy", accept)).toBe(code);
+      expect(fixture.codeAt(addNanos(until, Duration.of(late)), "Cy", accept)).toBe(code);
       fixture.expectInvariants();
     }
   });

@@ -1,4 +1,4 @@
-import { addNanos, DAY, type Id, must, Nanos, toId } from "@touchmark/core";
+import { addNanos, DAY, Duration, type Id, must, type Nanos, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { licences } from "../../../src/records/licences.ts";
 import { codeOf } from "../../support/ledger.ts";
@@ -108,7 +108,7 @@ describe("D-10 quotas", () => {
       const ops = [{ kind: "stub.reserve", licence: ended, ...who }];
       return codeOf(fixture.ledger.sendAny({ by: "Mia", ops, time: at }));
     };
-    expect([reserve(until), reserve(addNanos(until, Nanos.of(1n)))]).toEqual(["ok", "WRONG_STATUS"]);
+    expect([reserve(until), reserve(addNanos(until, Duration.of(1n)))]).toEqual(["ok", "WRONG_STATUS"]);
     expect([ended, revoked].map((it) => fixture.licence(it).status)).toEqual(["EXPIRED", "REVOKED"]);
     expect([fixture.use(ended, 5), fixture.use(revoked, 4)]).toEqual(["ok", "ok"]);
     expect(participantOf(fixture.ledger, "Ada")).toMatchObject({ openObjects: 1 });

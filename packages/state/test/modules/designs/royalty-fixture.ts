@@ -1,4 +1,4 @@
-import { addNanos, DAY, type Digest, type Id, Nanos, toId } from "@touchmark/core";
+import { addNanos, DAY, type Digest, Duration, type Id, toId } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
 import { machines } from "../../../src/records/identity.ts";
@@ -61,7 +61,7 @@ export class RoyaltyFixture extends DesignFixture {
         tested: [],
         stepsDone: [],
       },
-      ...{ passed: 1, failed: 0, dueBy: addNanos(ledger.now, Nanos.of(DAY)), status: "COMPLETED" },
+      ...{ passed: 1, failed: 0, dueBy: addNanos(ledger.now, Duration.of(DAY)), status: "COMPLETED" },
       ...changes,
     });
     return job;
@@ -81,7 +81,7 @@ export class RoyaltyFixture extends DesignFixture {
     const [buyer, arbiter] = [ledger.id("Cy"), ledger.id("Arb")];
     const { priceSeq, currency, table } = this.version(version);
     const zero = amount(0);
-    const day = Nanos.of(DAY);
+    const day = DAY;
     const soon = addNanos(ledger.now, day);
     const money = {
       inspectionFee: zero,

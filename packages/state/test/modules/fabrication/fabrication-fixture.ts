@@ -1,4 +1,4 @@
-import { Amount, DAY, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import { Amount, DAY, Duration, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Module } from "../../../src/engine/module.ts";
 import type { Receipt } from "../../../src/engine/receipt.ts";
@@ -306,10 +306,10 @@ export class FabricationFixture extends CertificationWorld {
       inspector: ledger.id("Ivo"),
       lines: [],
       carrier: undefined,
-      lateMax: Nanos.of(10n * DAY),
+      lateMax: Duration.of(10n * DAY),
       lateBpsPerDay: 0,
       lateCapBps: 0,
-      window: Nanos.of(48n * HOUR),
+      window: Duration.of(48n * HOUR),
       releaseSeal: false,
       releaseInspection: true,
       releaseCertificates: false,

@@ -1,4 +1,4 @@
-import { Amount, addNanos, DAY, Height, HOUR, MINUTE, must, Nanos } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, Height, HOUR, MINUTE, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { ACTIVATIONS_MAX, versionAt, versions, withdrawn } from "../../../src/engine/versions.ts";
@@ -26,8 +26,8 @@ function set(name: ParameterName, value: StoredParameter): Action {
   return { kind: "params.set", parameter: PARAMETERS[name].number, value };
 }
 
-function nanos(value: bigint): StoredParameter {
-  return { kind: "nanos", value: Nanos.of(value) };
+function duration(value: bigint): StoredParameter {
+  return { kind: "duration", value: Duration.of(value) };
 }
 
 function number(value: number): StoredParameter {
@@ -53,27 +53,27 @@ test("I-5 G-4 suspending a participant does not stop its joining validator from 
 describe("params.set", () => {
   test("G-5 a parameter changes exactly seven days after the proposal passes", () => {
     const ledger = new Ledger();
-    const id = pass(ledger, set("redemptionTerm", nanos(10n * DAY)));
+    const id = pass(ledger, set("redemptionTerm", duration(10n * DAY)));
     ledger.wait(7n * DAY - 1n);
     expect([statusOf(ledger, id), ledger.view.get(parameters, 61)]).toEqual(["PASSED", undefined]);
     expect(ledger.wait(1n).receipts.flatMap(eventsOf)).toEqual(["parameter.set", "proposal.executed"]);
-    expect(ledger.view.get(parameters, 61)).toEqual(nanos(10n * DAY));
+    expect(ledger.view.get(parameters, 61)).toEqual(duration(10n * DAY));
   });
 
   test("G-5 resetting a parameter to its default removes its state entry", () => {
     const ledger = new Ledger();
-    enact(ledger, set("redemptionTerm", nanos(10n * DAY)));
-    expect(enact(ledger, set("redemptionTerm", nanos(5n * DAY)))).toBe("EXECUTED");
+    enact(ledger, set("redemptionTerm", duration(10n * DAY)));
+    expect(enact(ledger, set("redemptionTerm", duration(5n * DAY)))).toBe("EXECUTED");
     expect(ledger.view.get(parameters, 61)).toBeUndefined();
   });
 
   test("G-5 a value that is out of bounds or has the wrong unit is refused", () => {
     const ledger = new Ledger();
-    const bad = [nanos(DAY - 1n), nanos(30n * DAY + 1n), number(5)];
+    const bad = [duration(DAY - 1n), duration(30n * DAY + 1n), number(5)];
     for (const value of bad) {
       expect(openingCode(ledger, set("redemptionTerm", value))).toBe("PARAMETER_OUT_OF_BOUNDS");
     }
-    expect(openingCode(ledger, set("redemptionTerm", nanos(30n * DAY)))).toBe("ok");
+    expect(openingCode(ledger, set("redemptionTerm", duration(30n * DAY)))).toBe("ok");
     expect(openingCode(ledger, { kind: "params.set", parameter: 9_999, value: number(1) })).toBe("NOT_FOUND");
   });
 
@@ -87,16 +87,16 @@ describe("params.set", () => {
 
   test("L-17 of two individually valid changes that conflict, the second fails", () => {
     const ledger = new Ledger();
-    const shorter = pass(ledger, set("deadlineMax", nanos(40n * DAY)));
-    const longer = pass(ledger, set("windowMax", nanos(90n * DAY)));
+    const shorter = pass(ledger, set("deadlineMax", duration(40n * DAY)));
+    const longer = pass(ledger, set("windowMax", duration(90n * DAY)));
     ledger.wait(8n * DAY);
     expect([statusOf(ledger, shorter), statusOf(ledger, longer)]).toEqual(["EXECUTED", "FAILED"]);
     // The value is written before the conflict is detected, so the write and its event must be rolled back.
     expect(ledger.view.get(parameters, PARAMETERS.windowMax.number)).toBeUndefined();
     const last = ledger.blocks.at(-1)?.receipts.flatMap(eventsOf);
     expect(last).toEqual(["parameter.set", "proposal.executed", "proposal.failed"]);
-    expect(openingCode(ledger, set("windowMax", nanos(41n * DAY)))).toBe("PARAMETERS_CONFLICT");
-    expect(openingCode(ledger, set("deadlineMax", nanos(29n * DAY)))).toBe("PARAMETERS_CONFLICT");
+    expect(openingCode(ledger, set("windowMax", duration(41n * DAY)))).toBe("PARAMETERS_CONFLICT");
+    expect(openingCode(ledger, set("deadlineMax", duration(29n * DAY)))).toBe("PARAMETERS_CONFLICT");
   });
 
   test("L-17 the defaults satisfy every parameter relation, and each relation can be violated", () => {
@@ -118,9 +118,9 @@ describe("params.set", () => {
 
   test("G-5 shortening the delay does not affect proposals that have already passed", () => {
     const ledger = new Ledger();
-    const first = pass(ledger, set("parametersDelay", nanos(HOUR)));
+    const first = pass(ledger, set("parametersDelay", duration(HOUR)));
     const opened = ledger.now;
-    const second = pass(ledger, set("redemptionTerm", nanos(10n * DAY)));
+    const second = pass(ledger, set("redemptionTerm", duration(10n * DAY)));
     ledger.wait(7n * DAY - 4_000_000_000n);
     expect([statusOf(ledger, first), statusOf(ledger, second)]).toEqual(["PASSED", "PASSED"]);
     ledger.wait(5_000_000_000n);
@@ -165,7 +165,7 @@ describe("roles", () => {
 
   test("G-5 a role grant fails if it expires before the proposal executes", () => {
     const ledger = new Ledger();
-    const until = addNanos(ledger.now, Nanos.of(2n * HOUR));
+    const until = addNanos(ledger.now, Duration.of(2n * HOUR));
     const action: Action = { kind: "role.grant", participant: ledger.id("Ada"), role: "issuer", until };
     expect(enact(ledger, action)).toBe("DEADLINE_PASSED");
   });

@@ -1,4 +1,15 @@
-import { addNanos, Epoch, Height, must, Nanos, portableHasher, Seq, toDigest, View } from "@touchmark/core";
+import {
+  addNanos,
+  Duration,
+  Epoch,
+  Height,
+  must,
+  Nanos,
+  portableHasher,
+  Seq,
+  toDigest,
+  View,
+} from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { envelopeSchema, signTransaction, TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import {
@@ -187,7 +198,7 @@ describe("deposits", () => {
   test("G-6 a deposit is usable for exactly one hour", () => {
     const ledger = new Ledger();
     const b = signedBatch(ledger, REG, { prev: digestOf("other") });
-    const until = addNanos(addNanos(ledger.now, Nanos.of(1_000_000_000n)), DEPOSIT_TERM);
+    const until = addNanos(addNanos(ledger.now, Duration.of(1_000_000_000n)), DEPOSIT_TERM);
     deposit(ledger, signedBatch(ledger, REG));
     const op = { kind: "evidence.submit", proof: { kind: "batch", batch: b } };
     ledger.wait(until - 1n - ledger.now);

@@ -1,4 +1,4 @@
-import { addNanos, DAY, HOUR, must, Nanos } from "@touchmark/core";
+import { addNanos, DAY, Duration, HOUR, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { validatorSet } from "../../../src/engine/validators.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
@@ -60,9 +60,9 @@ describe("opening", () => {
 
   test("G-1 closesAt must be in the future and within proposalTerm", () => {
     const ledger = new Ledger();
-    const soon = addNanos(ledger.now, Nanos.of(1_000_000_000n));
+    const soon = addNanos(ledger.now, Duration.of(1_000_000_000n));
     expect(codeOf(open(ledger, "Reg", WITHDRAW, soon))).toBe("DEADLINE_PASSED");
-    const term = Nanos.of(14n * DAY + 1_000_000_000n);
+    const term = Duration.of(14n * DAY + 1_000_000_000n);
     const late = addNanos(ledger.now, term);
     expect(codeOf(open(ledger, "Reg", WITHDRAW, Nanos.of(late + 1_000_000_001n)))).toBe(
       "DEADLINE_OUT_OF_BOUNDS",
@@ -150,10 +150,10 @@ describe("counting", () => {
 
   test("G-1 a proposal that can no longer pass is rejected, and can be replaced in the same transaction", () => {
     const ledger = new Ledger();
-    const junk: Action = { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } };
+    const junk: Action = { kind: "params.set", parameter: 62, value: { kind: "duration", value: DAY } };
     const id = openedBy(open(ledger, "Reg", junk));
     vote(ledger, "Reg2", id, false);
-    const replacement: Action = { ...junk, value: { kind: "nanos", value: Nanos.of(60n * DAY) } };
+    const replacement: Action = { ...junk, value: { kind: "duration", value: Duration.of(60n * DAY) } };
     const closesAt = addNanos(ledger.now, DAY);
     const receipt = ledger.send(
       "Cert",
@@ -248,7 +248,7 @@ describe("changes to the validator set", () => {
 
   test("G-2 a proposal passed by a single validator fails once the set has grown to four", () => {
     const ledger = new Ledger(validatedBy("Reg"));
-    const id = pass(ledger, { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } }, [
+    const id = pass(ledger, { kind: "params.set", parameter: 62, value: { kind: "duration", value: DAY } }, [
       "Reg",
     ]);
     expect(statusOf(ledger, id)).toBe("PASSED");
@@ -274,7 +274,7 @@ describe("changes to the validator set", () => {
 
   test("G-2 a new validator's vote counts for a proposal that has already passed", () => {
     const ledger = new Ledger(validatedBy("Reg"));
-    const id = pass(ledger, { kind: "params.set", parameter: 62, value: { kind: "nanos", value: DAY } }, [
+    const id = pass(ledger, { kind: "params.set", parameter: 62, value: { kind: "duration", value: DAY } }, [
       "Reg",
     ]);
     enact(ledger, addValidatorAction(ledger, "Reg2", "new Reg2"), ["Reg"]);

@@ -2,6 +2,7 @@ import {
   addNanos,
   DAY,
   type Digest,
+  Duration,
   Epoch,
   Height,
   type Id,
@@ -118,7 +119,7 @@ export function currentSet(ledger: Ledger): readonly Uint8Array[] {
 }
 
 /** How long a joining validator must run before it can declare itself ready. */
-export const READY_AFTER = Nanos.of(300n * SECOND);
+export const READY_AFTER = Duration.of(300n * SECOND);
 
 export function signedBatch(
   ledger: Ledger,

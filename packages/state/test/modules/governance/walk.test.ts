@@ -2,11 +2,11 @@ import {
   addNanos,
   bytesToHex,
   DAY,
+  Duration,
   equalBytes,
   Height,
   MINUTE,
   must,
-  Nanos,
   Prng,
   SECOND,
 } from "@touchmark/core";
@@ -129,7 +129,7 @@ class ReferenceTally {
 
 function drawAction(prng: Prng, ledger: Ledger, keys: Keys): Action {
   const participant = ledger.id(prng.pick(PEOPLE));
-  const days = Nanos.of(BigInt(prng.between(0, 100)) * DAY);
+  const days = Duration.of(BigInt(prng.between(0, 100)) * DAY);
   return prng.pick<() => Action>([
     () => addValidatorAction(ledger, prng.pick(PEOPLE), keys.fresh()),
     () => addValidatorAction(ledger, prng.pick(PEOPLE), keys.fresh()),
@@ -138,7 +138,7 @@ function drawAction(prng: Prng, ledger: Ledger, keys: Keys): Action {
     () => ({
       kind: "params.set",
       parameter: prng.pick([7, 62, 90, 92, 141]),
-      value: { kind: "nanos", value: days },
+      value: { kind: "duration", value: days },
     }),
     () => ({
       kind: "role.grant",
@@ -197,7 +197,7 @@ function drawOp(prng: Prng, ledger: Ledger, keys: Keys): Move {
     return { by, op: { kind, proposal, approves: prng.chance(0.9) } };
   }
   if (draw < 75) {
-    const closesAt = addNanos(ledger.now, Nanos.of(BigInt(prng.between(0, 15 * 24)) * 60n * MINUTE));
+    const closesAt = addNanos(ledger.now, Duration.of(BigInt(prng.between(0, 15 * 24)) * 60n * MINUTE));
     return { by, op: { kind: "proposal.open", action: drawAction(prng, ledger, keys), closesAt } };
   }
   if (draw < 94) {
@@ -232,7 +232,7 @@ test.each([1, 2, 3, 4, 5, 6])(
       const step = prng.chance(0.1)
         ? BigInt(prng.between(1, 4)) * DAY
         : BigInt(prng.between(1, 400)) * SECOND;
-      const time = addNanos(ledger.now, Nanos.of(step));
+      const time = addNanos(ledger.now, Duration.of(step));
       if (prng.chance(0.12)) ledger.newEpoch();
       const { by, op } = drawOp(prng, ledger, keys);
       const { receipts } = ledger.block([{ by, ops: [op], time }]);

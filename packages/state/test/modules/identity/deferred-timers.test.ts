@@ -1,5 +1,5 @@
 /** Deadlines must hold even when their timer is deferred to a later block (L-11). */
-import { addNanos, DAY, HOUR, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { addNanos, DAY, Duration, HOUR, must, type Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { delegations } from "../../../src/records/identity.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
@@ -30,7 +30,7 @@ function exhaustTimerBudget(ledger: Ledger, due: Nanos): void {
 }
 
 function after(due: Nanos): Nanos {
-  return addNanos(due, Nanos.of(1n));
+  return addNanos(due, Duration.of(1n));
 }
 
 test("L-11 I-7 a late objection or confirmation is refused even if the recovery timer has not run", () => {
@@ -82,7 +82,7 @@ test("L-11 I-6 a rotation replaces an expired previous key, and the deferred tim
   ledger.wait(SECOND);
   expect(participantOf(ledger, mia)).toMatchObject({
     previousKey: keyOf("second"),
-    previousKeyUntil: addNanos(after(until), Nanos.of(72n * HOUR)),
+    previousKeyUntil: addNanos(after(until), Duration.of(72n * HOUR)),
   });
   expectInvariants(ledger);
 });

@@ -1,4 +1,4 @@
-import { DAY, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { DAY, Duration, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { type Machine, machines } from "../../../src/records/identity.ts";
@@ -194,7 +194,7 @@ test("I-10 an unverified, closed or unknown participant cannot receive a machine
 
 /** Publishes a standard and accredits Ivo as its auditor. */
 function accreditAuditor(ledger: Ledger): Id<"stnd"> {
-  const content = { version: 1, digest: digestOf("text"), auditMaxAge: Nanos.of(100n * DAY) };
+  const content = { version: 1, digest: digestOf("text"), auditMaxAge: Duration.of(100n * DAY) };
   const publish = { kind: "standard.publish", code: "ISO 17025", ...content } as const;
   const standard = toId("stnd", createdId(ledger.send("Std", publish), "standard"));
   const until = later(ledger, 300n * DAY);

@@ -1,4 +1,4 @@
-import { addNanos, must, Nanos, SECOND, toId } from "@touchmark/core";
+import { addNanos, Duration, must, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { hasRole, isIndependent, requireVerified } from "../../../src/modules/identity/guards.ts";
 import { claimKey, possessionDigest } from "../../../src/modules/identity/key-registry.ts";
@@ -60,11 +60,11 @@ test("L-8 a delegate belongs to the grantor's group only while the delegation is
 
 test("L-7 a role is valid through its expiry time", () => {
   const ledger = new Ledger();
-  const until = addNanos(ledger.now, Nanos.of(SECOND));
+  const until = addNanos(ledger.now, Duration.of(SECOND));
   const roles = [{ role: "maker" as const, by: undefined, until }];
   const mia = { ...must(ledger.view.get(participants, ledger.id("Mia")), "Mia"), roles };
   expect(hasRole(mia, "maker", until)).toBe(true);
-  expect(hasRole(mia, "maker", addNanos(until, Nanos.of(1n)))).toBe(false);
+  expect(hasRole(mia, "maker", addNanos(until, Duration.of(1n)))).toBe(false);
   expect(hasRole(mia, "supplier", ledger.now)).toBe(false);
 });
 

@@ -1,4 +1,4 @@
-import { DAY, HOUR, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
+import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sessions } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
@@ -183,7 +183,7 @@ test("L-9 each kind of key has its own quota, so the main key can revoke a sessi
 test("L-9 expired and revoked keys do not use up their former participant's quota", () => {
   const parameters = [
     { number: 4, value: { kind: "number", value: 100 } as const },
-    { number: 20, value: { kind: "nanos", value: Nanos.of(HOUR) } as const },
+    { number: 20, value: { kind: "duration", value: Duration.of(HOUR) } as const },
   ];
   const ledger = fundedLedger({ Mia: 1_000 }, { genesis: { parameters } });
   const mia = ledger.id("Mia");

@@ -1,4 +1,4 @@
-import { addNanos, type Id, must, Nanos } from "@touchmark/core";
+import { addNanos, Duration, type Id, must, type Nanos } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
@@ -79,7 +79,7 @@ export function machineRegistration(ledger: Ledger, owner: string, key: string, 
 }
 
 export function later(ledger: Ledger, duration: bigint): Nanos {
-  return addNanos(ledger.now, Nanos.of(duration));
+  return addNanos(ledger.now, Duration.of(duration));
 }
 
 /** Sends the operations in one transaction and returns its result code. */

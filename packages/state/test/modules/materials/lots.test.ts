@@ -1,4 +1,4 @@
-import { addNanos, DAY, HOUR, type Id, must, Nanos } from "@touchmark/core";
+import { addNanos, DAY, Duration, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { codeOf } from "../../support/ledger.ts";
 import { CertificationWorld, idIn, nanos, plantRole, quantity } from "../certification/world.ts";
@@ -224,7 +224,7 @@ describe("losing and withdrawing", () => {
     const [early, late] = [world.register(60, { programme }), world.register(40, { programme })];
     const { registeredAt } = lotOf(world, early);
     expect(world.code("Mia", withdraw(early))).toBe("NOT_YOURS");
-    expect(world.codeAt(addNanos(registeredAt, Nanos.of(24n * HOUR)), "Sue", withdraw(early))).toBe("ok");
+    expect(world.codeAt(addNanos(registeredAt, Duration.of(24n * HOUR)), "Sue", withdraw(early))).toBe("ok");
     const tooLate = nanos(lotOf(world, late).registeredAt + 24n * HOUR + 1n);
     expect(world.codeAt(tooLate, "Sue", withdraw(late))).toBe("DEADLINE_PASSED");
     expect(world.code("Sue", withdraw(early))).toBe("WRONG_STATUS");

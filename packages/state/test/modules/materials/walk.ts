@@ -3,6 +3,7 @@ import {
   addNanos,
   bytesToHex,
   DAY,
+  Duration,
   HOUR,
   type Id,
   must,
@@ -306,7 +307,7 @@ class Walk {
     const isAtEdge = offer !== undefined && offer.until > ledger.now && this.random.chance(0.3);
     const time = isAtEdge
       ? Nanos.of(offer.until + BigInt(this.random.below(2)))
-      : addNanos(ledger.now, Nanos.of(this.random.pick([1n, 1n, 1_000_000_000n, HOUR])));
+      : addNanos(ledger.now, Duration.of(this.random.pick([1n, 1n, 1_000_000_000n, HOUR])));
     const op = this.opOf(action);
     const isAllowed = this.model.apply(action, time);
     const receipt = ledger.sendAny({ by: action.by, ops: [op], time });

@@ -1,4 +1,4 @@
-import { DAY, must, Nanos } from "@touchmark/core";
+import { DAY, Duration, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import { amount } from "../../support/money.ts";
@@ -44,7 +44,7 @@ describe("attacks on orders", () => {
       return fixture.code("Cy", { kind: "order.approve", order, proposal });
     };
     expect(agree({ qty: 1 })).toBe("QUANTITY_EXCEEDED");
-    const past = { dueAt: Nanos.of(0n), lateMax: Nanos.of(fixture.ledger.now) };
+    const past = { dueAt: Nanos.of(0n), lateMax: Duration.of(fixture.ledger.now) };
     expect(agree(past)).toBe("DEADLINE_PASSED");
     expect(agree({ qty: 2 })).toBe("ok");
     // The second unit completes the order.

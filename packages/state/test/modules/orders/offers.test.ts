@@ -1,4 +1,4 @@
-import { DAY, type Id, must, Nanos } from "@touchmark/core";
+import { DAY, Duration, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { licences } from "../../../src/records/licences.ts";
 import { offers } from "../../../src/records/orders.ts";
@@ -80,7 +80,7 @@ describe("offers", () => {
 
   test("A-1 a withdrawn offer cannot be taken, and its existing orders continue", () => {
     const fixture = new OrderFixture();
-    const offer = fixture.offer({ leadTime: Nanos.of(DAY) });
+    const offer = fixture.offer({ leadTime: Duration.of(DAY) });
     const order = idIn(fixture.mustSend("Cy", takeOp(offer)), "order.placed", "ordr", "order");
     fixture.mustSend("Mia", { kind: "offer.withdraw", offer });
     expect(fixture.code("Cy", takeOp(offer))).toBe("WRONG_STATUS");

@@ -1,4 +1,4 @@
-import { addNanos, DAY, type Id, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
+import { addNanos, DAY, Duration, type Id, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
@@ -139,7 +139,7 @@ export class OrderFixture {
   }
 
   after(duration: bigint): Nanos {
-    return addNanos(this.ledger.now, Nanos.of(duration));
+    return addNanos(this.ledger.now, Duration.of(duration));
   }
 
   agreement(change: Partial<Agreement> = {}): Agreement {
@@ -152,10 +152,10 @@ export class OrderFixture {
       inspector: ledger.id("Ivo"),
       lines: [],
       carrier: undefined,
-      lateMax: Nanos.of(10n * DAY),
+      lateMax: Duration.of(10n * DAY),
       lateBpsPerDay: 100,
       lateCapBps: 1_000,
-      window: Nanos.of(2n * DAY),
+      window: Duration.of(2n * DAY),
       releaseSeal: false,
       releaseInspection: true,
       releaseCertificates: false,
@@ -228,7 +228,7 @@ export class OrderFixture {
       machineModel: "printer",
       region: "EU",
       unitPrice: amount(4_999),
-      leadTime: Nanos.of(10n * DAY),
+      leadTime: Duration.of(10n * DAY),
       qty: 5,
       firm: true,
       until: this.after(20n * DAY),

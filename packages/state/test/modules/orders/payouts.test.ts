@@ -1,4 +1,4 @@
-import { DAY, type Id, must, Nanos, Prng, toId } from "@touchmark/core";
+import { DAY, Duration, type Id, must, Nanos, Prng, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Order, Ruling } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
@@ -121,7 +121,7 @@ describe("payouts", () => {
           inspectionFee: amount(random.below(500)),
           lines: [{ payee: fixture.ledger.id("Sue"), amount: amount(random.below(99)), when: "shipped" }],
           carrier: fixture.ledger.id("Moe"),
-          lateMax: Nanos.of(60n * DAY),
+          lateMax: Duration.of(60n * DAY),
           lateBpsPerDay: random.below(2_500),
           lateCapBps: random.below(10_001),
           arbiterFee: amount(arbiterFee),

@@ -1,4 +1,4 @@
-import { DAY, type Id, Nanos } from "@touchmark/core";
+import { DAY, Duration, type Id, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { designVersions } from "../../../src/records/designs.ts";
 import { amount } from "../../support/money.ts";
@@ -43,7 +43,7 @@ describe("placing an order", () => {
     const fixture = new OrderFixture({ buyerCash: 200_000 });
     const codeOf = (change: Parameters<OrderFixture["placeOp"]>[0]) =>
       fixture.code("Cy", fixture.placeOp(change));
-    const days = (count: bigint, more = 0n) => Nanos.of(count * DAY + more);
+    const days = (count: bigint, more = 0n) => Duration.of(count * DAY + more);
     expect(codeOf({ window: days(2n, -1n) })).toBe("DEADLINE_OUT_OF_BOUNDS");
     expect(codeOf({ window: days(30n, 1n) })).toBe("DEADLINE_OUT_OF_BOUNDS");
     expect(codeOf({ window: days(30n) })).toBe("ok");
@@ -55,7 +55,7 @@ describe("placing an order", () => {
     expect(codeOf({ acceptBy: fixture.after(second) })).toBe("DEADLINE_PASSED");
     expect(codeOf({ acceptBy: fixture.after(second + 1n) })).toBe("ok");
     const last = 730n * DAY + second;
-    const lateMax = Nanos.of(0n);
+    const lateMax = Duration.of(0n);
     expect(codeOf({ dueAt: fixture.after(last + 1n), lateMax })).toBe("DEADLINE_OUT_OF_BOUNDS");
     expect(codeOf({ dueAt: fixture.after(last), lateMax })).toBe("ok");
   });

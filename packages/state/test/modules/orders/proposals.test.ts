@@ -1,4 +1,4 @@
-import { DAY, type Id, must, Nanos } from "@touchmark/core";
+import { DAY, Duration, type Id, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
 import type { Ruling } from "../../../src/records/orders.ts";
@@ -133,9 +133,9 @@ describe("amendments", () => {
       "PRICE_TOO_LOW",
     );
     expect(agree(fixture, order, amendProposal(fixture, order, { unitPrice: amount(436) }))).toBe("ok");
-    const late = { dueAt: Nanos.of(fixture.ledger.now), lateMax: Nanos.of(0n) };
+    const late = { dueAt: Nanos.of(fixture.ledger.now), lateMax: Duration.of(0n) };
     expect(agree(fixture, order, amendProposal(fixture, order, late))).toBe("DEADLINE_PASSED");
-    expect(agree(fixture, order, amendProposal(fixture, order, { lateMax: Nanos.of(731n * DAY) }))).toBe(
+    expect(agree(fixture, order, amendProposal(fixture, order, { lateMax: Duration.of(731n * DAY) }))).toBe(
       "DEADLINE_OUT_OF_BOUNDS",
     );
     fixture.expectInvariants();

@@ -1,4 +1,4 @@
-import { addNanos, DAY, Nanos } from "@touchmark/core";
+import { addNanos, DAY, Duration } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { OrderFixture } from "./order-fixture.ts";
 
@@ -19,7 +19,7 @@ describe("worked example: a direct order of three units", () => {
     const fixture = new OrderFixture();
     const order = fixture.ready();
     const { dueAt } = fixture.terms(order);
-    const time = addNanos(dueAt, Nanos.of((23n * DAY) / 10n));
+    const time = addNanos(dueAt, Duration.of((23n * DAY) / 10n));
     fixture.ledger.sendAny({ by: "Mia", ops: [{ kind: "order.ship", order }], time });
     fixture.take(order, 3);
     expect(fixture.free(...PARTIES)).toEqual([14_253, 15_035, 348, 699, 240, 225, 1_200]);

@@ -1,4 +1,4 @@
-import { addNanos, DAY, must, Nanos, SECOND } from "@touchmark/core";
+import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { participants } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
@@ -10,7 +10,7 @@ import { digestOf } from "../../support/parties.ts";
 
 const EUR = { currency: "EUR" } as const;
 
-function attest(ledger: Ledger, value: number, until = addNanos(ledger.now, Nanos.of(30n * DAY))) {
+function attest(ledger: Ledger, value: number, until = addNanos(ledger.now, Duration.of(30n * DAY))) {
   return {
     kind: "currency.attest",
     ...EUR,
@@ -31,13 +31,13 @@ function supplyOf(ledger: Ledger): number {
 test("L-22 minting needs an unexpired attestation and cannot exceed the attested reserves", () => {
   const ledger = new Ledger();
   expect(codeOf(ledger.send("Iss", mint(ledger, 1)))).toBe("ATTESTATION_EXPIRED");
-  const until = addNanos(ledger.now, Nanos.of(100n * SECOND));
+  const until = addNanos(ledger.now, Duration.of(100n * SECOND));
   expect(codeOf(ledger.send("Att", attest(ledger, 1_000, until)))).toBe("ok");
   expect(codeOf(ledger.send("Iss", mint(ledger, 1_001)))).toBe("RESERVES_EXCEEDED");
   expect(codeOf(ledger.send("Iss", mint(ledger, 400), mint(ledger, 601)))).toBe("RESERVES_EXCEEDED");
   expect(supplyOf(ledger)).toBe(0);
   expect(codeOf(ledger.sendAny({ by: "Iss", ops: [mint(ledger, 1_000)], time: until }))).toBe("ok");
-  const afterExpiry = addNanos(until, Nanos.of(1n));
+  const afterExpiry = addNanos(until, Duration.of(1n));
   expect(codeOf(ledger.sendAny({ by: "Iss", ops: [mint(ledger, 1)], time: afterExpiry }))).toBe(
     "ATTESTATION_EXPIRED",
   );
@@ -49,14 +49,19 @@ test("L-22 only the currency's attestor can attest, with an expiry in the future
   const ledger = new Ledger();
   expect(codeOf(ledger.send("Iss", attest(ledger, 1)))).toBe("NOT_YOURS");
   expect(codeOf(ledger.send("Att", attest(ledger, 1, ledger.now)))).toBe("DEADLINE_PASSED");
-  const next = addNanos(ledger.now, Nanos.of(SECOND));
+  const next = addNanos(ledger.now, Duration.of(SECOND));
   const latest = addNanos(next, PARAMETERS.attestationMax.defaultValue);
-  const tooLong = attest(ledger, 1, addNanos(latest, Nanos.of(1n)));
+  const tooLong = attest(ledger, 1, addNanos(latest, Duration.of(1n)));
   expect(codeOf(ledger.sendAny({ by: "Att", ops: [tooLong], time: next }))).toBe("DEADLINE_OUT_OF_BOUNDS");
-  const time = addNanos(next, Nanos.of(0n));
+  const time = addNanos(next, Duration.of(0n));
   expect(
     codeOf(
-      ledger.sendAny({ by: "Att", ops: [attest(ledger, 1, latest)], time, at: addNanos(time, Nanos.of(1n)) }),
+      ledger.sendAny({
+        by: "Att",
+        ops: [attest(ledger, 1, latest)],
+        time,
+        at: addNanos(time, Duration.of(1n)),
+      }),
     ),
   ).toBe("ok");
   expect(codeOf(ledger.send("Att", { ...attest(ledger, 1), currency: "USD" }))).toBe("NOT_FOUND");

@@ -1,4 +1,4 @@
-import { addNanos, HOUR, must, Nanos, toId } from "@touchmark/core";
+import { addNanos, Duration, HOUR, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { participants } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
@@ -36,7 +36,7 @@ function holdOf(ledger: Ledger) {
 
 test("L-10 a hold can be posted in parts through its deadline, and the timer refunds the rest", () => {
   const ledger = fundedLedger({ Cy: 1_000 });
-  const until = addNanos(ledger.now, Nanos.of(HOUR));
+  const until = addNanos(ledger.now, Duration.of(HOUR));
   const receipt = ledger.send("Cy", {
     kind: "pay.hold",
     currency: "EUR",
@@ -94,7 +94,7 @@ function holdOp(ledger: Ledger, changes: object = {}) {
     amount: amount(50),
     releaser: ledger.id("Ivo"),
     payee: ledger.id("Mia"),
-    until: addNanos(ledger.now, Nanos.of(HOUR)),
+    until: addNanos(ledger.now, Duration.of(HOUR)),
   } as const;
   return { ...op, ...changes };
 }
@@ -105,7 +105,7 @@ test("L-22 a hold needs another payee, existing parties, sufficient funds and a 
   expect(codeWith({ payee: ledger.id("Cy") })).toBe("SAME_PARTY");
   expect(codeWith({ releaser: toId("acct", new Uint8Array(20)) })).toBe("NOT_FOUND");
   expect(codeWith({ until: ledger.now })).toBe("DEADLINE_PASSED");
-  expect(codeWith({ until: addNanos(ledger.now, Nanos.of(731n * 24n * HOUR)) })).toBe(
+  expect(codeWith({ until: addNanos(ledger.now, Duration.of(731n * 24n * HOUR)) })).toBe(
     "DEADLINE_OUT_OF_BOUNDS",
   );
   expect(codeWith({ amount: amount(0) })).toBe("AMOUNT_ZERO");
@@ -142,7 +142,7 @@ test("L-22 the payer can void an expired hold whose timer has not run", () => {
     "HOLD_NOT_DUE",
   );
   const post = { kind: "pay.post", hold, amount: amount(1) };
-  const afterDeadline = addNanos(op.until, Nanos.of(1n));
+  const afterDeadline = addNanos(op.until, Duration.of(1n));
   expect(codeOf(ledger.sendAny({ by: "Ivo", ops: [post], time: afterDeadline }))).toBe("DEADLINE_PASSED");
   expect(codeOf(ledger.sendAny({ by: "Max", ops: [{ kind: "pay.void", hold }] }))).toBe("NOT_RELEASER");
   expect(codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "pay.void", hold }] }))).toBe("ok");

@@ -1,4 +1,4 @@
-import { addNanos, Nanos, Prng, SECOND } from "@touchmark/core";
+import { addNanos, Duration, Prng, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { currencies, holds } from "../../../src/records/payments.ts";
@@ -70,7 +70,7 @@ function drawOp(prng: Prng, ledger: Ledger): Named {
   const money = { currency: "EUR", amount: amount(prng.chance(0.1) ? 0 : prng.below(400)) };
   const open = [...readAll(ledger.store, holds)].map(([id]) => id);
   const hold = open.length > 0 ? prng.pick(open) : new Uint8Array(20);
-  const until = addNanos(ledger.now, Nanos.of(BigInt(prng.between(0, 20)) * SECOND));
+  const until = addNanos(ledger.now, Duration.of(BigInt(prng.between(0, 20)) * SECOND));
   const account = ledger.id(prng.pick(PEOPLE));
   return prng.pick<() => Named>([
     () => ({ kind: "pay.transfer", to: account, ...money }),
@@ -93,13 +93,13 @@ test.each([1, 2, 3])(
     const prng = new Prng(seed);
     const ledger = fundedLedger({ Cy: 2_000, Mia: 500, Iss: 300 });
     for (let i = 0; i < 250; i++) {
-      const time = addNanos(ledger.now, Nanos.of(BigInt(prng.between(1, 3_000)) * 1_000_000n));
+      const time = addNanos(ledger.now, Duration.of(BigInt(prng.between(1, 3_000)) * 1_000_000n));
       const sent = (offset: bigint): Sent => ({
         by: prng.pick(PEOPLE),
         ops: Array.from({ length: prng.between(1, 3) }, () => drawOp(prng, ledger)),
-        time: addNanos(time, Nanos.of(offset)),
+        time: addNanos(time, Duration.of(offset)),
       });
-      ledger.block([sent(0n), sent(1n)], addNanos(time, Nanos.of(prng.chance(0.5) ? SECOND : 1n)));
+      ledger.block([sent(0n), sent(1n)], addNanos(time, Duration.of(prng.chance(0.5) ? SECOND : 1n)));
       expectMoneyConserved(ledger);
     }
     const reference = new ReferenceBalances();

@@ -1,4 +1,4 @@
-import { DAY, HOUR, MINUTE, Nanos } from "@touchmark/core";
+import { DAY, Duration, HOUR, MINUTE, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { reputations } from "../../../src/records/reputation.ts";
 import { amount } from "../../support/money.ts";
@@ -77,7 +77,7 @@ describe("open bids", () => {
     const fixture = new RfqFixture();
     const closesAt = fixture.after(HOUR);
     const closesBy = Nanos.of(closesAt + 8n * MINUTE);
-    const softClose = { window: Nanos.of(5n * MINUTE), closesBy };
+    const softClose = { window: Duration.of(5n * MINUTE), closesBy };
     const rfq = fixture.auction({ closesAt, bidding: { kind: "open", tick: amount(10), softClose } });
     fixture.codeAt(closesAt - 5n * MINUTE, "Mia", fixture.bidOp(rfq, { price: 5_000 }));
     expect(fixture.rfq(rfq).until).toBe(closesAt);
@@ -171,7 +171,7 @@ test("R-2 each standard needs an active programme or a valid machine certificate
   const fixture = new RfqFixture({ buyerCash: 200_000 });
   const { ledger } = fixture;
   const digest = digestOf("paper");
-  const body = { code: "ISO 9001", version: 2015, digest, auditMaxAge: Nanos.of(180n * DAY) };
+  const body = { code: "ISO 9001", version: 2015, digest, auditMaxAge: Duration.of(180n * DAY) };
   const standard = idIn(
     fixture.mustSend("Std", { kind: "standard.publish", ...body }),
     "standard.published",

@@ -1,4 +1,4 @@
-import { addNanos, type Id, must, Nanos } from "@touchmark/core";
+import { addNanos, Duration, type Id, must } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
@@ -24,10 +24,10 @@ function race(
 ): readonly string[] {
   const { ledger } = fixture;
   const sent = order.map((index, position) => {
-    const time = addNanos(ledger.now, Nanos.of(1n + gap * BigInt(position)));
+    const time = addNanos(ledger.now, Duration.of(1n + gap * BigInt(position)));
     const { by, op } = must(attempts[index], "an attempt");
     // One sender's transactions need distinct timestamps, or the second is a replay (L-4).
-    return { by, ops: [op], time, at: addNanos(ledger.now, Nanos.of(BigInt(index))) };
+    return { by, ops: [op], time, at: addNanos(ledger.now, Duration.of(BigInt(index))) };
   });
   const codes = ledger
     .block(sent)

@@ -1,4 +1,4 @@
-import { DAY, type Id, Nanos, Quantity } from "@touchmark/core";
+import { DAY, Duration, type Id, Nanos, Quantity } from "@touchmark/core";
 import type { certificationModule } from "../../../src/modules/certification/module.ts";
 import { hasRole } from "../../../src/modules/identity/guards.ts";
 import {
@@ -43,7 +43,7 @@ function bodyOf(world: World, standard: Id<"stnd">): Id<"acct"> {
 
 function publishStandard(world: World): WalkAction {
   const code = `ISO ${9_000 + world.prng.below(12)}`;
-  const auditMaxAge = Nanos.of(BigInt(world.prng.between(1, 200)) * DAY);
+  const auditMaxAge = Duration.of(BigInt(world.prng.between(1, 200)) * DAY);
   return world.by(world.withRole("standards"), {
     kind: "standard.publish",
     code,
@@ -214,7 +214,7 @@ export const certificationActions: ActionTable<keyof (typeof certificationModule
       const found = standardWith(world, "CURRENT");
       if (found === undefined) return undefined;
       const [standard, { body, version }] = found;
-      const auditMaxAge = Nanos.of(BigInt(world.prng.between(0, 300)) * DAY);
+      const auditMaxAge = Duration.of(BigInt(world.prng.between(0, 300)) * DAY);
       const next = Math.min(version + world.pick([1, 1, 5, 0]), Number.MAX_SAFE_INTEGER);
       return world.by(body, {
         kind: "standard.supersede",

@@ -1,4 +1,4 @@
-import { Amount, DAY, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
+import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
 import { hasRole, isIndependent } from "../../../src/modules/identity/guards.ts";
 import type { ordersModule } from "../../../src/modules/orders/module.ts";
 import { type Proposal, proposalDigest } from "../../../src/modules/orders/proposals.ts";
@@ -88,10 +88,10 @@ function agreement(world: World, id: Id<"vers">, { currency }: Version, parties:
     inspector,
     lines,
     carrier: world.chance(0.3) ? pickIndependent(world, others, "carrier") : undefined,
-    lateMax: Nanos.of(BigInt(world.prng.below(30)) * DAY),
+    lateMax: Duration.of(BigInt(world.prng.below(30)) * DAY),
     lateBpsPerDay: world.prng.below(400),
     lateCapBps: world.prng.below(3_000),
-    window: world.chance(0.03) ? Nanos.of(minWindow - 1n) : world.pick([minWindow, maxWindow]),
+    window: world.chance(0.03) ? Duration.of(minWindow - 1n) : world.pick([minWindow, maxWindow]),
     releaseSeal: world.chance(0.2),
     releaseInspection: inspector !== undefined && world.chance(0.5),
     releaseCertificates: false,
@@ -180,7 +180,7 @@ function publishOffer(world: World): WalkAction | undefined {
     licence: licenceOf(world, maker, found.agreement.version),
     machineModel: "printer",
     region: "",
-    leadTime: Nanos.of(BigInt(world.prng.between(10, 90)) * DAY),
+    leadTime: Duration.of(BigInt(world.prng.between(10, 90)) * DAY),
     qty: world.prng.between(1, 5),
     firm: world.chance(0.7),
     until: farDeadline(world, 600),

@@ -1,4 +1,4 @@
-import { Amount, DAY, equalBytes, Height, type Id, Nanos } from "@touchmark/core";
+import { Amount, DAY, Duration, equalBytes, Height, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import { type Member, readMembers } from "../../../src/engine/validators.ts";
 import { versions, withdrawn } from "../../../src/engine/versions.ts";
@@ -42,7 +42,9 @@ function parameterChange(world: World): Action {
     world.chance(0.2) ? high + 1n : high,
   ]);
   const value: StoredParameter =
-    unit === "nanos" ? { kind: "nanos", value: Nanos.of(drawn) } : { kind: "number", value: Number(drawn) };
+    unit === "duration"
+      ? { kind: "duration", value: Duration.of(drawn) }
+      : { kind: "number", value: Number(drawn) };
   return {
     kind: "params.set",
     parameter: number,

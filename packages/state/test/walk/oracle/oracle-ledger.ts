@@ -1,4 +1,4 @@
-import { Amount, addNanos, DAY, must, Nanos, Quantity } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, must, type Nanos, Quantity } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
@@ -57,8 +57,8 @@ export function registration(producedAt: Nanos, quantity: Quantity): Named {
 /** Mints money for the test participants and registers three lots. */
 export function seedLedger(ledger: OracleLedger): void {
   const amount = Amount.of(1_000);
-  const until = addNanos(ledger.now, Nanos.of(30n * DAY));
-  const time = addNanos(ledger.now, Nanos.of(1n));
+  const until = addNanos(ledger.now, Duration.of(30n * DAY));
+  const time = addNanos(ledger.now, Duration.of(1n));
   const mints = PARTICIPANTS.map((it) => ({
     kind: "currency.mint",
     currency: "EUR",

@@ -1,4 +1,4 @@
-import { Amount, addNanos, must, Nanos } from "@touchmark/core";
+import { Amount, addNanos, Duration, must, type Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import { lots } from "../../../src/records/materials.ts";
@@ -9,7 +9,7 @@ import type { ObservedBlock } from "./model.ts";
 import { OracleLedger, seedLedger } from "./oracle-ledger.ts";
 
 function later(ledger: OracleLedger, nanos: bigint): Nanos {
-  return addNanos(ledger.now, Nanos.of(nanos));
+  return addNanos(ledger.now, Duration.of(nanos));
 }
 
 /** A ledger with a hold and an offer that both expire in five nanoseconds. */
@@ -146,7 +146,7 @@ test("L-9 the oracle's 20-second quota window counts refused transactions, excep
   const start = later(ledger, 1n);
   const sent = (after: bigint, ops: number): Sent => ({
     by: "Cy",
-    time: addNanos(start, Nanos.of(after)),
+    time: addNanos(start, Duration.of(after)),
     ops: Array.from({ length: ops }, () => op),
   });
   const period = 20_000_000_000n;
@@ -159,8 +159,8 @@ test("L-9 the oracle's 20-second quota window counts refused transactions, excep
     sent(period + 1n, 1),
   ];
   const block = ledger.execute(
-    plan.map((it, i) => ({ ...it, at: addNanos(it.time, Nanos.of(BigInt(i))) })),
-    addNanos(start, Nanos.of(period + 1n)),
+    plan.map((it, i) => ({ ...it, at: addNanos(it.time, Duration.of(BigInt(i))) })),
+    addNanos(start, Duration.of(period + 1n)),
   );
   const codes = block.receipts.map((it) => it.refusal?.code);
   const [admitted, overQuota] = ["AMOUNT_ZERO", "QUOTA"];

@@ -1,4 +1,4 @@
-import { Nanos, Quantity } from "@touchmark/core";
+import { Duration, Nanos, Quantity } from "@touchmark/core";
 import { SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
 const who = sampleId("acct", 1);
@@ -10,7 +10,7 @@ const certificate = sampleId("cert", 7);
 const digest = sampleDigest(9);
 const reason = sampleDigest(8);
 const [from, to] = [SAMPLE_TIME, Nanos.of(SAMPLE_TIME + 1n)];
-const content = { code: "ISO 9001", version: 2026, digest, auditMaxAge: Nanos.of(5n) };
+const content = { code: "ISO 9001", version: 2026, digest, auditMaxAge: Duration.of(5n) };
 const goods = { class: "PA12", unit: "mg", capacity: Quantity.of(20_000_000), from, to };
 const values = [{ code: "melt", value: -5, unit: "mK" }];
 const certificateFields = {
@@ -26,7 +26,7 @@ const by = who;
 export const certificationSamples: Samples = {
   operations: [
     { kind: "standard.publish", ...content },
-    { kind: "standard.supersede", standard, version: 2027, digest, auditMaxAge: Nanos.of(5n) },
+    { kind: "standard.supersede", standard, version: 2027, digest, auditMaxAge: Duration.of(5n) },
     { kind: "standard.withdraw", standard },
     { kind: "accreditation.grant", ...granted },
     { kind: "accreditation.suspend", accreditation, reason },

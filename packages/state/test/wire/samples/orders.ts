@@ -1,4 +1,4 @@
-import { Amount, Nanos } from "@touchmark/core";
+import { Amount, Duration, Nanos } from "@touchmark/core";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
 const [cy, mia, ivo, moe] = [1, 2, 3, 4].map((it) => sampleId("acct", it));
@@ -22,7 +22,7 @@ export const sampleAgreement = {
   lateMax,
   lateBpsPerDay: 100,
   lateCapBps: 1_000,
-  window: Nanos.of(172_800_000_000_000n),
+  window: Duration.of(172_800_000_000_000n),
   releaseSeal: true,
   releaseInspection: true,
   releaseCertificates: true,

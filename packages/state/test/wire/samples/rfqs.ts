@@ -1,4 +1,4 @@
-import { Amount, Nanos } from "@touchmark/core";
+import { Amount, Duration } from "@touchmark/core";
 import { sampleAgreement } from "./orders.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
@@ -38,7 +38,7 @@ export const rfqSamples: Samples = {
       bidding: {
         kind: "open",
         tick: Amount.of(10),
-        softClose: { window: Nanos.of(300_000_000_000n), closesBy: SAMPLE_TIME },
+        softClose: { window: Duration.of(300_000_000_000n), closesBy: SAMPLE_TIME },
       },
       closesAt: SAMPLE_TIME,
       chooseBy: undefined,
