@@ -94,11 +94,15 @@ export { copySnapshot, Snapshot, type SnapshotCode } from "./snapshot/export.ts"
 export { type ImportCode, SnapshotImport } from "./snapshot/import.ts";
 export { type Commitment, TreeCommitment } from "./store/commitment.ts";
 export {
+  type Entry,
   type Keyspace,
   keyspace,
+  type Member,
   numberOfKey,
   SINGLETON_KEY,
   type StateView,
   storeKey,
+  type Visibility,
 } from "./store/keyspace.ts";
 export * from "./store/store.ts";
+export { allows } from "./store/visibility.ts";

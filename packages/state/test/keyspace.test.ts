@@ -29,12 +29,14 @@ test("L-1 every assigned keyspace number is either in use or retired", () => {
 });
 
 test("L-1 a store key is the two-byte keyspace number followed by the encoded key", () => {
-  const holds = keyspace("holds", 52, idSchema("hold"), Height.schema);
+  const holds = keyspace("holds", 52, idSchema("hold"), Height.schema, "public");
   const id = toId("hold", new Uint8Array(20).fill(9));
   const bytes = storeKey(holds, id);
   expect([...bytes]).toEqual([0, 52, 0xc4, 20, ...id]);
   expect(keyOf(holds, bytes)).toEqual(id);
-  expect(() => keyOf(keyspace("lots", 40, idSchema("lot"), Height.schema), bytes)).toThrow("must start with");
+  expect(() => keyOf(keyspace("lots", 40, idSchema("lot"), Height.schema, "public"), bytes)).toThrow(
+    "must start with",
+  );
 });
 
 test("L-1 every keyspace that a records file exports is listed in a manifest", () => {

@@ -7,8 +7,8 @@ import { MemoryStore, type Write } from "../src/store/store.ts";
 
 const value = tuple({ n: integer(0, 1_000) });
 const SPACES: readonly Keyspace<number, { readonly n: number }>[] = [
-  keyspace("lots", 40, integer(0, 300), value),
-  keyspace("holds", 52, integer(0, 300), value),
+  keyspace("lots", 40, integer(0, 300), value, "public"),
+  keyspace("holds", 52, integer(0, 300), value, "public"),
 ];
 
 type Step =
@@ -129,7 +129,7 @@ test("L-5 taking the changes during a transaction throws", () => {
 });
 
 test("T-4 a block's writes are in key order for keys of any length and prefix", () => {
-  const names = keyspace("credentials", 25, binary(0, 9), value);
+  const names = keyspace("credentials", 25, binary(0, 9), value, "public");
   // A small alphabet makes shared prefixes likely.
   const key = fc.array(fc.constantFrom(0, 1, 127, 255), { maxLength: 9 }).map((it) => Uint8Array.from(it));
   fc.assert(

@@ -5,6 +5,7 @@ import type { Caller } from "./caller.ts";
 import type { Parameter, Parameters, ValuesOf } from "./parameters.ts";
 import { type ApiCode, Problem } from "./problems.ts";
 import type { Service } from "./service.ts";
+import type { Viewer } from "./viewer.ts";
 
 /** A route accepts its body as raw bytes or as JSON, each with its own size limit. */
 export interface BodyFormats<B> {
@@ -37,6 +38,7 @@ interface Call<P extends Parameters, Q extends Parameters, B> {
   readonly path: ValuesOf<P>;
   readonly query: ValuesOf<Q>;
   readonly body: B;
+  readonly viewer: Viewer;
   readonly client: Client;
 }
 
@@ -112,6 +114,7 @@ export function route<const P extends Parameters, const Q extends Parameters, B 
         // biome-ignore lint/nursery/noUnsafeTypeAssertion: the server decoded the body with this route's formats
         body: body as B,
         client,
+        viewer: service.viewerOf(client.caller),
       });
     },
   };

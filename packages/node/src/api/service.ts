@@ -1,23 +1,16 @@
 import { type BatchItem, type SubmitResponse, signedEnvelope } from "@touchmark/client";
-import {
-  bytesToKey,
-  type Hasher,
-  type Height,
-  isRejection,
-  type Nanos,
-  type Txid,
-  toTxid,
-} from "@touchmark/core";
+import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
-import type { AccessMode } from "./caller.ts";
+import type { AccessMode, Caller } from "./caller.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import { busy, PROBLEMS, Problem } from "./problems.ts";
 import { BatchShedder } from "./rate-limit.ts";
+import { Viewer } from "./viewer.ts";
 
 export interface ServiceOptions {
   readonly access: AccessMode;
@@ -62,6 +55,13 @@ export class Service {
     this.hasher = hasher;
     this.limits = limits;
     this.shedder = new BatchShedder(limits.batchShedMs, () => performance.now());
+  }
+
+  viewerOf(caller: Caller): Viewer {
+    return new Viewer(this.access, caller, {
+      state: this.chain.view,
+      now: () => this.finality.horizon ?? Nanos.max,
+    });
   }
 
   decode(bytes: Uint8Array): Transaction | undefined {

@@ -20,7 +20,7 @@ const RING_AGE: Duration = Duration.of(5n * MINUTE);
 
 const blockRecord = tuple({ hash: digestSchema, time: Nanos.schema, receiptsRoot: digestSchema });
 export type BlockRecord = ValueOf<typeof blockRecord>;
-export const blocks = keyspace("blocks", ENGINE_KEYSPACES.blocks, Height.schema, blockRecord);
+export const blocks = keyspace("blocks", ENGINE_KEYSPACES.blocks, Height.schema, blockRecord, "public");
 
 /** The most blocks removed per block added. More than one, so that the ring shrinks after a burst. */
 const EVICTIONS_MAX = 4;

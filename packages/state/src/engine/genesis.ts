@@ -122,7 +122,7 @@ export type GenesisCode =
 
 /** The genesis details kept in the state. */
 const chainRecord = tuple({ genesis: digestSchema, name: text(3, 32), time: Nanos.schema, fund: acct });
-export const chainSpace = keyspace("chain", ENGINE_KEYSPACES.chain, SINGLETON_SCHEMA, chainRecord);
+export const chainSpace = keyspace("chain", ENGINE_KEYSPACES.chain, SINGLETON_SCHEMA, chainRecord, "public");
 
 /**
  * L-20: the digest that the holder of an entry's key signs. It is bound to the chain name, because the chain

@@ -23,7 +23,7 @@ import {
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
-import type { Keyspace } from "../store/keyspace.ts";
+import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
 
@@ -129,10 +129,16 @@ export interface EventDefinition<F extends Fields = Fields> {
   readonly fields: F;
   /** The encoding of the event in a receipt. */
   readonly schema: Schema<Named>;
+  readonly visibility: Visibility<TupleOf<F>>;
 }
 
-export function event<const F extends Fields>(name: string, number: number, fields: F): EventDefinition<F> {
-  return { name, number, fields, schema: schemaOf([{ name, number, fields }]) };
+export function event<const F extends Fields>(
+  name: string,
+  number: number,
+  fields: F,
+  visibility: NoInfer<Visibility<TupleOf<F>>>,
+): EventDefinition<F> {
+  return { name, number, fields, schema: schemaOf([{ name, number, fields }]), visibility };
 }
 
 interface Handler<F extends Fields> {

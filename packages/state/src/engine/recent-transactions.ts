@@ -65,7 +65,7 @@ const BLOCK_TRANSACTIONS_MAX = 100_000;
 export const recentList = list(recentEntry, 1, BLOCK_TRANSACTIONS_MAX);
 
 /** The digest of each recent block's transaction list, by height. Empty blocks have no entry. */
-export const recent = keyspace("recent", ENGINE_KEYSPACES.recent, Height.schema, digestSchema);
+export const recent = keyspace("recent", ENGINE_KEYSPACES.recent, Height.schema, digestSchema, "operator");
 
 /** L-13: the digest of an encoded list, as stored in the state. */
 export function recentListDigest(chain: ChainHasher, bytes: Uint8Array): Digest {

@@ -103,6 +103,6 @@ export function createRegistry(modules: readonly Module[]): Registry {
     operationSchema: schemaOf(operations),
     timerSchema,
     eventSchema: schemaOf(events),
-    timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerSchema),
+    timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerSchema, "operator"),
   };
 }

@@ -54,7 +54,13 @@ const validatorRecord = tuple({
   suspendedAt: optional(Height.schema),
 });
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
-export const validators = keyspace("validators", ENGINE_KEYSPACES.validators, publicKey, validatorRecord);
+export const validators = keyspace(
+  "validators",
+  ENGINE_KEYSPACES.validators,
+  publicKey,
+  validatorRecord,
+  "public",
+);
 
 /** `current` is the epoch's validator set and `members` is every key with a record. Both are sorted. */
 const setRecord = tuple({
@@ -68,6 +74,7 @@ export const validatorSet = keyspace(
   ENGINE_KEYSPACES.validatorSet,
   SINGLETON_SCHEMA,
   setRecord,
+  "public",
 );
 
 /** The write access that both Context and Overlay provide. */

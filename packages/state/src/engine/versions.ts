@@ -26,6 +26,7 @@ export const versions = keyspace(
   ENGINE_KEYSPACES.versions,
   SINGLETON_SCHEMA,
   list(activation, 1, ACTIVATIONS_MAX),
+  "public",
 );
 
 /** The numbers of the withdrawn operations, in ascending order. */
@@ -34,6 +35,7 @@ export const withdrawn = keyspace(
   ENGINE_KEYSPACES.withdrawn,
   SINGLETON_SCHEMA,
   list(integer(1, 65_535), 1, WITHDRAWN_MAX),
+  "public",
 );
 
 /** Valid only for the current height or a later one, because superseded activations are deleted. */

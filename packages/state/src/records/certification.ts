@@ -45,14 +45,14 @@ const standard = tuple({
   status: choice(["CURRENT", "SUPERSEDED", "WITHDRAWN"]),
 });
 export type Standard = ValueOf<typeof standard>;
-export const standards = entity(keyspace("standards", 30, standardId, standard), {
+export const standards = entity(keyspace("standards", 30, standardId, standard, "public"), {
   noun: "standard",
   columns: ["code", "version", "status"],
   linkIndex: 14,
 });
 
 /** The latest version of each code. A code belongs permanently to the body that first published it. */
-export const standardCodes = keyspace("standardCodes", 35, standardCode, standardId);
+export const standardCodes = keyspace("standardCodes", 35, standardCode, standardId, "public");
 
 export const OFFICES = ["certifier", "auditor", "lab"] as const;
 export const officeSchema = choice(OFFICES);
@@ -68,11 +68,14 @@ const accreditation = tuple({
   status: choice(["ACTIVE", "SUSPENDED", "REVOKED", "EXPIRED"]),
 });
 export type Accreditation = ValueOf<typeof accreditation>;
-export const accreditations = entity(keyspace("accreditations", 31, accreditationId, accreditation), {
-  noun: "accreditation",
-  columns: ["office", "holder", "status"],
-  linkIndex: 15,
-});
+export const accreditations = entity(
+  keyspace("accreditations", 31, accreditationId, accreditation, "public"),
+  {
+    noun: "accreditation",
+    columns: ["office", "holder", "status"],
+    linkIndex: 15,
+  },
+);
 
 /** The latest accreditation per standard, holder and `office` (certifier, auditor or laboratory). */
 export const accreditationHolders = keyspace(
@@ -80,6 +83,7 @@ export const accreditationHolders = keyspace(
   36,
   tuple({ standard: standardId, holder: acct, office: officeSchema }),
   accreditationId,
+  "public",
 );
 
 const programme = tuple({
@@ -105,7 +109,7 @@ const programme = tuple({
   status: choice(["APPLIED", "ACTIVE", "SUSPENDED", "ENDED", "LAPSED", "REVOKED"]),
 });
 export type Programme = ValueOf<typeof programme>;
-export const programmes = entity(keyspace("programmes", 32, programmeId, programme), {
+export const programmes = entity(keyspace("programmes", 32, programmeId, programme, "members"), {
   noun: "programme",
   columns: ["class", "capacity", "used", "unit", "status"],
   linkIndex: 16,
@@ -121,7 +125,7 @@ const audit = tuple({
   digest: digestSchema,
   at: Nanos.schema,
 });
-export const audits = entity(keyspace("audits", 33, auditId, audit), { noun: "audit" });
+export const audits = entity(keyspace("audits", 33, auditId, audit, "members"), { noun: "audit" });
 
 export const certificateSubject = variant({
   version: [1, { id: idSchema("vers") }],
@@ -152,7 +156,7 @@ const certificate = tuple({
   revokedBy: optional(acct),
 });
 export type Certificate = ValueOf<typeof certificate>;
-export const certificates = entity(keyspace("certificates", 34, certificateId, certificate), {
+export const certificates = entity(keyspace("certificates", 34, certificateId, certificate, "public"), {
   noun: "certificate",
   columns: ["verdict", "issuer", "subject"],
   linkIndex: 17,
@@ -166,6 +170,7 @@ export const unitCertificates = keyspace(
   37,
   idSchema("unit"),
   list(certificateId, 1, UNIT_CERTIFICATES_MAX),
+  "public",
 );
 
 export const certificationManifest = {

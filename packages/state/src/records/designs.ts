@@ -19,6 +19,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
@@ -47,7 +48,13 @@ export const bps = integer(0, BPS);
 
 /** Claims are keyed by claimant too, so copying a pending claim neither helps nor blocks anyone. */
 const claim = tuple({ at: Nanos.schema, until: Nanos.schema });
-export const claims = keyspace("claims", 80, tuple({ by: acct, claim: digestSchema }), claim);
+export const claims = keyspace(
+  "claims",
+  80,
+  tuple({ by: acct, claim: digestSchema }),
+  claim,
+  keyParties("The claimant", ({ by }) => [by]),
+);
 
 const design = tuple({
   owner: acct,
@@ -59,7 +66,7 @@ const design = tuple({
   offer: optional(tuple({ to: acct, price: priceSchema, until: Nanos.schema })),
 });
 export type Design = ValueOf<typeof design>;
-export const designs = entity(keyspace("designs", 81, designId, design), {
+export const designs = entity(keyspace("designs", 81, designId, design, "public"), {
   noun: "design",
   columns: ["seq", "owner", "head"],
   linkIndex: 1,
@@ -141,7 +148,7 @@ const version = tuple({
   status: choice(["LIVE", "CONTESTED", "RETIRED"]),
 });
 export type Version = ValueOf<typeof version>;
-export const designVersions = entity(keyspace("designVersions", 82, versionId, version), {
+export const designVersions = entity(keyspace("designVersions", 82, versionId, version, "public"), {
   noun: "version",
   path: "versions",
   columns: [],
@@ -149,7 +156,7 @@ export const designVersions = entity(keyspace("designVersions", 82, versionId, v
 });
 
 /** Maps each content or representation digest to the version that registered it. */
-export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId);
+export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId, "public");
 
 /** An undecided contest. The version's royalties go into the `royalties` hold until it is decided. */
 const contest = tuple({
@@ -162,7 +169,7 @@ const contest = tuple({
   until: Nanos.schema,
 });
 export type Contest = ValueOf<typeof contest>;
-export const contests = keyspace("contests", 84, versionId, contest);
+export const contests = keyspace("contests", 84, versionId, contest, "members");
 
 /** Designers who may derive from a version whose `remix` is `approval`. */
 export const remixApprovals = keyspace(
@@ -170,6 +177,7 @@ export const remixApprovals = keyspace(
   85,
   tuple({ version: versionId, designer: acct }),
   tuple({ at: Nanos.schema }),
+  "members",
 );
 
 export const designsManifest = {

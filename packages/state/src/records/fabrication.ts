@@ -13,11 +13,13 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { payoutTable, REQUIRED_STEPS_MAX, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { lotId } from "./materials.ts";
+import { orders } from "./orders.ts";
 
 export const jobId = idSchema("job");
 const JOB_LOTS_MAX = 16;
@@ -64,11 +66,23 @@ const job = tuple({
   status: choice(["OPEN", "RUNNING", "COMPLETED", "ABORTED"]),
 });
 export type Job = ValueOf<typeof job>;
-export const jobs = entity(keyspace("jobs", 120, jobId, job), {
-  noun: "job",
-  columns: ["type", "made", "qty", "status", "maker"],
-  linkIndex: 9,
-});
+export const jobs = entity(
+  keyspace(
+    "jobs",
+    120,
+    jobId,
+    job,
+    recordParties(
+      "The maker, and the parties to the job's order",
+      (member, { maker, order }) => isAmong(member, [maker]) || canRead(member, orders, order),
+    ),
+  ),
+  {
+    noun: "job",
+    columns: ["type", "made", "qty", "status", "maker"],
+    linkIndex: 9,
+  },
+);
 
 export const fabricationManifest = {
   name: "fabrication",

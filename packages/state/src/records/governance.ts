@@ -137,7 +137,13 @@ export function openProposalKey(action: Action): { readonly action: number; read
 export const ARBITERS_MAX = 256;
 
 /** The participants that orders may name as arbiter, sorted by id. Absent if there are none. */
-export const arbiterRoster = keyspace("arbiters", 62, SINGLETON_SCHEMA, list(acct, 1, ARBITERS_MAX));
+export const arbiterRoster = keyspace(
+  "arbiters",
+  62,
+  SINGLETON_SCHEMA,
+  list(acct, 1, ARBITERS_MAX),
+  "public",
+);
 
 const PROPOSAL_STATUSES = ["OPEN", "PASSED", "EXECUTED", "REJECTED", "VETOED", "FAILED"] as const;
 
@@ -160,7 +166,7 @@ const proposal = tuple({
   openedAt: Nanos.schema,
 });
 export type Proposal = ValueOf<typeof proposal>;
-export const proposals = entity(keyspace("proposals", 60, idSchema("prop"), proposal), {
+export const proposals = entity(keyspace("proposals", 60, idSchema("prop"), proposal, "members"), {
   noun: "proposal",
   columns: ["status", "closesAt", "proposer"],
 });
@@ -171,6 +177,7 @@ export const openProposals = keyspace(
   61,
   tuple({ action: integer(1, 65_535), target: binary(0, 64) }),
   idSchema("prop"),
+  "members",
 );
 
 /** How each legal entity voted on a proposal with `proposal.memberVote`. */
@@ -179,6 +186,7 @@ export const memberVotes = keyspace(
   64,
   tuple({ proposal: idSchema("prop"), legalDigest: digestSchema }),
   boolean,
+  "members",
 );
 
 /**
@@ -190,6 +198,7 @@ export const deposits = keyspace(
   63,
   tuple({ lane: publicKey, by: acct }),
   tuple({ epoch: Epoch.schema, seq: Seq.schema, digest: digestSchema, until: Nanos.schema }),
+  "members",
 );
 
 export const governanceManifest = {

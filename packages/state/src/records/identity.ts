@@ -14,6 +14,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
 
@@ -99,10 +100,15 @@ const participantSchema = tuple({
   memberSince: optional(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
-export const participants = entity(keyspace("participants", 21, acct, participantSchema), {
+export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {
   noun: "participant",
   columns: ["name", "country", "status"],
 });
+
+/** Whether the participant has the role at `now`. The expiry time is inclusive. */
+export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {
+  return participant.roles.some((it) => it.role === role && (it.until === undefined || now <= it.until));
+}
 
 /** Every key ever registered, and its holder. Entries are never removed, so keys cannot be reused. */
 export const keys = keyspace(
@@ -117,6 +123,7 @@ export const keys = keyspace(
     /** A validator's consensus key. `id` is the participant that runs the validator. */
     validator: [5, { id: acct }],
   }),
+  "public",
 );
 
 export const MACHINE_KINDS = ["fabricator", "instrument", "reader"] as const;
@@ -141,7 +148,7 @@ const machineSchema = tuple({
   status: choice(MACHINE_STATUSES),
 });
 export type Machine = ValueOf<typeof machineSchema>;
-export const machines = entity(keyspace("machines", 22, idSchema("mach"), machineSchema), {
+export const machines = entity(keyspace("machines", 22, idSchema("mach"), machineSchema, "members"), {
   noun: "machine",
   columns: ["model", "serial", "status", "owner"],
   linkIndex: 13,
@@ -153,6 +160,7 @@ export const machineSerials = keyspace(
   26,
   tuple({ registrant: acct, model: text(1, 64), serial: text(1, 64) }),
   idSchema("mach"),
+  "members",
 );
 
 const SCOPE_OPS_MAX = 32;
@@ -177,9 +185,18 @@ const sessionSchema = tuple({
   ...scopeFields,
 });
 export type Session = ValueOf<typeof sessionSchema>;
-export const sessions = entity(keyspace("sessions", 23, idSchema("sess"), sessionSchema), {
-  noun: "session",
-});
+export const sessions = entity(
+  keyspace(
+    "sessions",
+    23,
+    idSchema("sess"),
+    sessionSchema,
+    recordParties("The grantor", (member, { grantor }) => isAmong(member, [grantor])),
+  ),
+  {
+    noun: "session",
+  },
+);
 
 /** Keyed by delegator (`from`) and delegate (`to`), so each pair has at most one delegation. */
 const delegationSchema = tuple({
@@ -188,7 +205,13 @@ const delegationSchema = tuple({
   accepted: boolean,
   ...scopeFields,
 });
-export const delegations = keyspace("delegations", 24, tuple({ from: acct, to: acct }), delegationSchema);
+export const delegations = keyspace(
+  "delegations",
+  24,
+  tuple({ from: acct, to: acct }),
+  delegationSchema,
+  keyParties("The delegator and the delegate", ({ from, to }) => [from, to]),
+);
 
 /** A statement by one participant about another. It expires after `until`, though `status` stays VALID. */
 const credentialSchema = tuple({
@@ -199,9 +222,20 @@ const credentialSchema = tuple({
   until: optional(Nanos.schema),
   status: choice(["VALID", "REVOKED"]),
 });
-export const credentials = entity(keyspace("credentials", 25, idSchema("cred"), credentialSchema), {
-  noun: "credential",
-});
+export const credentials = entity(
+  keyspace(
+    "credentials",
+    25,
+    idSchema("cred"),
+    credentialSchema,
+    recordParties("The issuer and the subject", (member, { issuer, subject }) =>
+      isAmong(member, [issuer, subject]),
+    ),
+  ),
+  {
+    noun: "credential",
+  },
+);
 
 type NewParticipant = Pick<Participant, "legalDigest" | "name" | "country" | "key" | "status"> &
   Partial<Pick<Participant, "recoveryKey" | "roles" | "registrar" | "memberSince">>;

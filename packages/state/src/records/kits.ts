@@ -24,7 +24,7 @@ const kit = tuple({
   status: choice(["LIVE", "RETIRED"]),
 });
 export type Kit = ValueOf<typeof kit>;
-export const kits = entity(keyspace("kits", 86, kitId, kit), {
+export const kits = entity(keyspace("kits", 86, kitId, kit, "public"), {
   noun: "kit",
   columns: ["machineModel", "fee", "currency", "status"],
   linkIndex: 3,
@@ -36,6 +36,7 @@ export const kitSettings = keyspace(
   87,
   tuple({ version: versionId, settingsDigest: digestSchema }),
   kitId,
+  "public",
 );
 
 export const kitsManifest = {

@@ -1,5 +1,6 @@
 import { binary, boolean, idSchema, Nanos, optional, tuple, type ValueOf, variant } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
@@ -37,11 +38,22 @@ const licence = tuple({
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
 });
 export type Licence = ValueOf<typeof licence>;
-export const licences = entity(keyspace("licences", 88, licenceId, licence), {
-  noun: "licence",
-  columns: ["used", "quota", "status", "grantee"],
-  linkIndex: 4,
-});
+export const licences = entity(
+  keyspace(
+    "licences",
+    88,
+    licenceId,
+    licence,
+    recordParties("The grantor and the grantee", (member, { grantor, grantee }) =>
+      isAmong(member, [grantor, grantee]),
+    ),
+  ),
+  {
+    noun: "licence",
+    columns: ["used", "quota", "status", "grantee"],
+    linkIndex: 4,
+  },
+);
 
 export const licencesManifest = {
   name: "licences",

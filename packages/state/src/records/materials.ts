@@ -12,6 +12,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 import { certificateId, className, programmeId, unitName } from "./certification.ts";
 import { choice, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
@@ -59,11 +60,22 @@ const lot = tuple({
   status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN"]),
 });
 export type Lot = ValueOf<typeof lot>;
-export const lots = entity(keyspace("lots", 40, lotId, lot), {
-  noun: "lot",
-  columns: ["class", "left", "unit", "status", "owner"],
-  linkIndex: 12,
-});
+export const lots = entity(
+  keyspace(
+    "lots",
+    40,
+    lotId,
+    lot,
+    recordParties("The owner, and the recipient of a pending offer", (member, it) =>
+      isAmong(member, [it.owner, it.offer?.to]),
+    ),
+  ),
+  {
+    noun: "lot",
+    columns: ["class", "left", "unit", "status", "owner"],
+    linkIndex: 12,
+  },
+);
 
 export const materialsManifest = {
   name: "materials",

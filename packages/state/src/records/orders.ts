@@ -17,6 +17,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
 import { bps, payoutTable, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
@@ -146,11 +147,22 @@ const order = tuple({
   status: choice(ORDER_STATUSES),
 });
 export type Order = ValueOf<typeof order>;
-export const orders = entity(keyspace("orders", 101, orderId, order), {
-  noun: "order",
-  columns: ["status", "placedAt", "until"],
-  linkIndex: 6,
-});
+export const orders = entity(
+  keyspace(
+    "orders",
+    101,
+    orderId,
+    order,
+    recordParties("The buyer, maker, inspector, carrier and both arbiters", (member, { terms: it }) =>
+      isAmong(member, [it.buyer, it.maker, it.inspector, it.carrier, it.arbiter, it.backupArbiter]),
+    ),
+  ),
+  {
+    noun: "order",
+    columns: ["status", "placedAt", "until"],
+    linkIndex: 6,
+  },
+);
 
 /** An offer's terms never change. Only `qtyLeft` and `status` do. */
 const offer = tuple({
@@ -173,7 +185,7 @@ const offer = tuple({
   status: choice(["OPEN", "CLOSED"]),
 });
 export type Offer = ValueOf<typeof offer>;
-export const offers = entity(keyspace("offers", 100, offerId, offer), {
+export const offers = entity(keyspace("offers", 100, offerId, offer, "members"), {
   noun: "offer",
   columns: ["machineModel", "unitPrice", "qtyLeft", "status"],
   linkIndex: 5,

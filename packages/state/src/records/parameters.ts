@@ -139,6 +139,7 @@ export const parameters = keyspace(
   ENGINE_KEYSPACES.parameters,
   integer(1, 65_535),
   parameterValueSchema,
+  "public",
 );
 
 /** Whether the value has the parameter's unit and is within its bounds. */

@@ -13,7 +13,8 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, type Parties } from "../store/keyspace.ts";
+import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -32,10 +33,16 @@ const currency = tuple({
 });
 export type Currency = ValueOf<typeof currency>;
 /** Keyed by currency code, such as `EUR`. */
-export const currencies = entity(keyspace("currencies", 50, currencyCode, currency), {
+export const currencies = entity(keyspace("currencies", 50, currencyCode, currency, "public"), {
   noun: "currency",
   columns: ["supply", "decimals", "issuer"],
 });
+
+/** The issuer of the currency that an event names. */
+export const currencyIssuer: Parties<{ readonly currency: string }> = {
+  who: "the currency's issuer",
+  includes: (member, event) => isAmong(member, [member.state.get(currencies, event.currency)?.issuer]),
+};
 
 const balance = tuple({
   free: Amount.schema,
@@ -46,7 +53,13 @@ const balance = tuple({
 });
 export type Balance = ValueOf<typeof balance>;
 /** Empty, unfrozen balances are not stored. */
-export const balances = keyspace("balances", 51, tuple({ account: acct, currency: currencyCode }), balance);
+export const balances = keyspace(
+  "balances",
+  51,
+  tuple({ account: acct, currency: currencyCode }),
+  balance,
+  keyParties("The account's holder", ({ account }) => [account]),
+);
 
 /** Determines who may move the money in a hold. */
 const holdOwner = variant({
@@ -59,6 +72,11 @@ const holdOwner = variant({
 });
 export type HoldOwner = ValueOf<typeof holdOwner>;
 
+function partiesOfHold(owner: HoldOwner): readonly Id<"acct">[] {
+  if (owner.kind === "object") return [];
+  return owner.kind === "parties" ? [owner.releaser, owner.payee] : [owner.issuer];
+}
+
 const hold = tuple({
   payer: acct,
   currency: currencyCode,
@@ -68,7 +86,18 @@ const hold = tuple({
 });
 export type Hold = ValueOf<typeof hold>;
 /** Empty holds are deleted. */
-export const holds = entity(keyspace("holds", 52, idSchema("hold"), hold), { noun: "hold" });
+export const holds = entity(
+  keyspace(
+    "holds",
+    52,
+    idSchema("hold"),
+    hold,
+    recordParties("The payer, and the payee, releaser or redeeming issuer", (member, { payer, owner }) =>
+      isAmong(member, [payer, ...partiesOfHold(owner)]),
+    ),
+  ),
+  { noun: "hold" },
+);
 
 export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: number): Currency {
   const [supply, attested] = [Amount.of(0), Amount.of(0)];

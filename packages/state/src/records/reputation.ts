@@ -23,7 +23,13 @@ const reputation = tuple({
 });
 export type Reputation = ValueOf<typeof reputation>;
 export type ReputationCounter = keyof Reputation;
-export const reputations = keyspace("reputation", 70, tuple({ who: acct, side: sideSchema }), reputation);
+export const reputations = keyspace(
+  "reputation",
+  70,
+  tuple({ who: acct, side: sideSchema }),
+  reputation,
+  "members",
+);
 
 /** The outcomes already counted for one counterparty. */
 const pair = tuple({
@@ -40,6 +46,7 @@ export const reputationPairs = keyspace(
   71,
   tuple({ who: acct, side: sideSchema, other: digestSchema }),
   pair,
+  "operator",
 );
 
 export const reputationManifest = {

@@ -11,11 +11,12 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, type Member } from "../store/keyspace.ts";
+import { isAmong, recordParties } from "../store/visibility.ts";
 import { certificateId, programmeId, standardId } from "./certification.ts";
 import { bps, payoutTable } from "./designs.ts";
 import { choice, countSchema } from "./fields.ts";
-import { acct, roleSchema } from "./identity.ts";
+import { acct, hasRole, participants, roleSchema } from "./identity.ts";
 import { kitId } from "./kits.ts";
 import { licenceId } from "./licences.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -97,11 +98,23 @@ const rfq = tuple({
   status: choice(RFQ_STATUSES),
 });
 export type Rfq = ValueOf<typeof rfq>;
-export const rfqs = entity(keyspace("rfqs", 102, rfqId, rfq), {
-  noun: "rfq",
-  columns: ["status", "maxUnitPrice", "dueAt", "buyer"],
-  linkIndex: 7,
-});
+export const rfqs = entity(
+  keyspace(
+    "rfqs",
+    102,
+    rfqId,
+    rfq,
+    recordParties(
+      "The buyer, the bidders, the named inspector, carrier and arbiters, and makers that have the required invitation and role",
+      canReadRfq,
+    ),
+  ),
+  {
+    noun: "rfq",
+    columns: ["status", "maxUnitPrice", "dueAt", "buyer"],
+    linkIndex: 7,
+  },
+);
 
 export const quoteFields = { unitPrice: Amount.schema, dueAt: Nanos.schema } as const;
 const quote = tuple(quoteFields);
@@ -125,11 +138,35 @@ const bid = tuple({
   status: choice(BID_STATUSES),
 });
 export type Bid = ValueOf<typeof bid>;
-export const bids = entity(keyspace("bids", 103, bidId, bid), {
-  noun: "bid",
-  columns: ["status", "priorityAt", "bidder"],
-  linkIndex: 8,
-});
+export const bids = entity(
+  keyspace(
+    "bids",
+    103,
+    bidId,
+    bid,
+    recordParties("The bidder and the RFQ's buyer", (member, { bidder, rfq: id }) =>
+      isAmong(member, [bidder, member.state.get(rfqs, id)?.buyer]),
+    ),
+  ),
+  {
+    noun: "bid",
+    columns: ["status", "priorityAt", "bidder"],
+    linkIndex: 8,
+  },
+);
+
+/** Criteria on machines and standards do not restrict reading, because they depend on what a bid names. */
+function canReadRfq(member: Member, { buyer, agreement, eligibility, bids: ids }: Rfq): boolean {
+  const { inspector, carrier, arbiter, backupArbiter } = agreement;
+  if (isAmong(member, [buyer, inspector, carrier, arbiter, backupArbiter])) return true;
+  const { invited, role = "maker" } = eligibility;
+  const { id, state, now } = member;
+  const self = state.get(participants, id);
+  const isInvited = invited.length === 0 || isAmong(member, invited);
+  if (self === undefined || !isInvited) return false;
+  if (hasRole(self, "maker", now) && hasRole(self, role, now)) return true;
+  return ids.some((it) => isAmong(member, [state.get(bids, it)?.bidder]));
+}
 
 export const rfqsManifest = {
   name: "rfqs",

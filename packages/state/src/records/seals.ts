@@ -16,11 +16,12 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, type Member } from "../store/keyspace.ts";
+import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { slotName, unitId } from "./units.ts";
+import { slotName, unitId, units } from "./units.ts";
 
 export const sealId = idSchema("seal");
 const VERIFIERS_MAX = 16;
@@ -85,19 +86,34 @@ const seal = tuple({
   status: choice(SEAL_STATUSES),
 });
 export type Seal = ValueOf<typeof seal>;
-export const seals = entity(keyspace("seals", 140, sealId, seal), {
-  noun: "seal",
-  columns: ["status", "counter", "unit"],
-  linkIndex: 11,
-});
+export const seals = entity(
+  keyspace(
+    "seals",
+    140,
+    sealId,
+    seal,
+    recordParties("The readers of its unit, and its verifiers. Any member until it is bound", canReadSeal),
+  ),
+  {
+    noun: "seal",
+    columns: ["status", "counter", "unit"],
+    linkIndex: 11,
+  },
+);
+
+/** A bound seal records who last proved it, which identifies a holder of the unit. */
+function canReadSeal(member: Member, { unit, chip }: Seal): boolean {
+  const verifiers = chip.kind === "attested" ? chip.verifiers : [];
+  return unit === undefined || isAmong(member, verifiers) || canRead(member, units, unit);
+}
 
 /** Every UID ever provisioned. */
-export const sealUids = keyspace("sealUids", 141, uidSchema, sealId);
+export const sealUids = keyspace("sealUids", 141, uidSchema, sealId, "public");
 
 /** The seals bound to a unit, one per slot. */
 const slots = list(tuple({ slot: slotName, seal: sealId }), 1, UNIT_SEALS_MAX);
 export type SealSlots = ValueOf<typeof slots>;
-export const sealSlots = keyspace("sealSlots", 142, unitId, slots);
+export const sealSlots = keyspace("sealSlots", 142, unitId, slots, "public");
 
 /** The verifiers that have vouched for one response of an `attested` chip, while fewer than `threshold`. */
 export const attestations = keyspace(
@@ -105,6 +121,7 @@ export const attestations = keyspace(
   144,
   tuple({ seal: sealId, statement: digestSchema }),
   tuple({ verifiers: list(acct, 1, VERIFIERS_MAX), until: Nanos.schema }),
+  "operator",
 );
 
 /** An open report against a seal, backed by the reporter's bond. */
@@ -114,7 +131,10 @@ const sealCase = tuple({
   digest: digestSchema,
   until: Nanos.schema,
 });
-export const sealCases = keyspace("sealCases", 145, sealId, sealCase);
+export const sealCases = keyspace("sealCases", 145, sealId, sealCase, {
+  who: "The reporter, and the readers of the seal",
+  includes: (member, { key, value }) => isAmong(member, [value?.by]) || canRead(member, seals, key),
+});
 
 export const sealsManifest = {
   name: "seals",

@@ -10,12 +10,14 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace } from "../store/keyspace.ts";
+import { keyspace, type Member } from "../store/keyspace.ts";
+import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { versionId } from "./designs.ts";
 import { choice, countSchema } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { priceSchema } from "./materials.ts";
+import { orders } from "./orders.ts";
 
 export const unitId = idSchema("unit");
 export const CHILDREN_MAX = 64;
@@ -62,14 +64,41 @@ const unit = tuple({
   status: choice(["MADE", "LIVE", "INSTALLED", "RETIRED", "SCRAPPED"]),
 });
 export type Unit = ValueOf<typeof unit>;
-export const units = entity(keyspace("units", 121, unitId, unit), {
-  noun: "unit",
-  columns: ["serial", "status", "quality", "owner"],
-  linkIndex: 10,
-});
+export const units = entity(
+  keyspace(
+    "units",
+    121,
+    unitId,
+    unit,
+    recordParties(
+      "The owner, custodian, financier and recipient of an offer, and the parties to its order until that is settled. For an installed part, the readers of the assembly",
+      canReadUnit,
+    ),
+  ),
+  {
+    noun: "unit",
+    columns: ["serial", "status", "quality", "owner"],
+    linkIndex: 10,
+  },
+);
+
+/** The maker loses access with the sale, so that it does not learn later owners and prices. */
+function canReadUnit(member: Member, it: Unit): boolean {
+  return (
+    isAmong(member, [it.owner, it.custodian, it.lien, it.offer?.to]) ||
+    (it.royalty === "DUE" && canRead(member, orders, it.order)) ||
+    canRead(member, units, it.parent)
+  );
+}
 
 /** A maker can never reuse a serial. */
-export const unitSerials = keyspace("unitSerials", 122, tuple({ maker: acct, serial: serialText }), unitId);
+export const unitSerials = keyspace(
+  "unitSerials",
+  122,
+  tuple({ maker: acct, serial: serialText }),
+  unitId,
+  "public",
+);
 
 export const unitsManifest = {
   name: "units",

@@ -4,8 +4,10 @@ import {
   concatBytes,
   decode,
   encode,
+  type Id,
   integer,
   isRejection,
+  type Nanos,
   type Schema,
 } from "@touchmark/core";
 
@@ -21,6 +23,34 @@ export interface Keyspace<K, V> {
   readonly number: number;
   readonly key: Schema<K>;
   readonly value: Schema<V>;
+  readonly visibility: Visibility<Entry<K, V>>;
+}
+
+/** A key with its value, which is undefined if the entry is absent. */
+export interface Entry<K, V> {
+  readonly key: K;
+  readonly value: V | undefined;
+}
+
+/**
+ * L-37: who may read a state entry or an event through a node in members mode. `public` needs no sign-in,
+ * `members` is any signed-in participant, and `operator` needs an API key. It never affects execution.
+ */
+export type Visibility<Subject> = "public" | "members" | Parties<Subject> | "operator";
+
+/** Restricts a subject to some participants and the node's operator. */
+export interface Parties<Subject> {
+  /** The parties in prose, for docs/reference/visibility.md. */
+  readonly who: string;
+  /** A pure function. It must not throw if the subject refers to a record that does not exist. */
+  includes(member: Member, subject: Subject): boolean;
+}
+
+/** A signed-in participant, with the state and the time at which its access is decided. */
+export interface Member {
+  readonly id: Id<"acct">;
+  readonly state: StateView;
+  readonly now: Nanos;
 }
 
 /** The number is permanent. The keyspace must also be listed in its module's manifest. */
@@ -29,8 +59,9 @@ export function keyspace<K, V>(
   number: number,
   key: Schema<K>,
   value: Schema<V>,
+  visibility: NoInfer<Visibility<Entry<K, V>>>,
 ): Keyspace<K, V> {
-  return { name, number, key, value };
+  return { name, number, key, value, visibility };
 }
 
 /** The keyspace number (two bytes, big-endian) followed by the encoded key. */

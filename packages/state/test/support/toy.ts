@@ -11,7 +11,7 @@ const small = integer(0, 100);
 export const HEAVY_READER = { tag: 80, reads: 1_600 } as const;
 
 /** How often the timers of each tag have fired. Reuses a keyspace number, since no other module is loaded. */
-export const rings = keyspace("lots", 40, small, integer(0, 1_000_000));
+export const rings = keyspace("lots", 40, small, integer(0, 1_000_000), "public");
 
 const ring = timer({
   name: "toy.ring",

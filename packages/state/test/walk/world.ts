@@ -19,9 +19,8 @@ import {
 } from "@touchmark/core";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Op } from "../../src/modules/all.ts";
-import { hasRole } from "../../src/modules/identity/guards.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
-import { type Participant, participants, type Role } from "../../src/records/identity.ts";
+import { hasRole, type Participant, participants, type Role } from "../../src/records/identity.ts";
 import {
   type ParameterName,
   type ParameterValue,

@@ -37,14 +37,19 @@ const versionFields = {
   auditMaxAge: Duration.schema,
 } as const;
 
-const standardPublished = event("standard.published", 200, {
-  standard: standardId,
-  body: acct,
-  code: standardCode,
-  ...versionFields,
-});
-const standardSuperseded = event("standard.superseded", 201, { standard: standardId, by: standardId });
-const standardWithdrawn = event("standard.withdrawn", 202, { standard: standardId });
+const standardPublished = event(
+  "standard.published",
+  200,
+  { standard: standardId, body: acct, code: standardCode, ...versionFields },
+  "public",
+);
+const standardSuperseded = event(
+  "standard.superseded",
+  201,
+  { standard: standardId, by: standardId },
+  "public",
+);
+const standardWithdrawn = event("standard.withdrawn", 202, { standard: standardId }, "public");
 
 function addStandard(ctx: Context, fields: Omit<Standard, "body" | "status">): Id<"stnd"> {
   const standard = ctx.newId("stnd");
@@ -121,20 +126,36 @@ const grantFields = {
   office: officeSchema,
   until: Nanos.schema,
 } as const;
-const accreditationGranted = event("accreditation.granted", 210, {
-  accreditation: accreditationId,
-  ...grantFields,
-});
-const accreditationSuspended = event("accreditation.suspended", 211, {
-  accreditation: accreditationId,
-  reason: digestSchema,
-});
-const accreditationReinstated = event("accreditation.reinstated", 212, { accreditation: accreditationId });
-const accreditationRevoked = event("accreditation.revoked", 213, {
-  accreditation: accreditationId,
-  reason: digestSchema,
-});
-const accreditationExpired = event("accreditation.expired", 214, { accreditation: accreditationId });
+const accreditationGranted = event(
+  "accreditation.granted",
+  210,
+  { accreditation: accreditationId, ...grantFields },
+  "public",
+);
+const accreditationSuspended = event(
+  "accreditation.suspended",
+  211,
+  { accreditation: accreditationId, reason: digestSchema },
+  "public",
+);
+const accreditationReinstated = event(
+  "accreditation.reinstated",
+  212,
+  { accreditation: accreditationId },
+  "public",
+);
+const accreditationRevoked = event(
+  "accreditation.revoked",
+  213,
+  { accreditation: accreditationId, reason: digestSchema },
+  "public",
+);
+const accreditationExpired = event(
+  "accreditation.expired",
+  214,
+  { accreditation: accreditationId },
+  "public",
+);
 
 export const accreditationExpires = timer({
   name: "accreditation.expires",

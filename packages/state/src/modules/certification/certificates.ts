@@ -30,21 +30,26 @@ import { certified } from "../unit-lifecycle/events.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
 import { requireStandardsBody } from "./standing.ts";
 
-const certificateIssued = event("certificate.issued", 230, {
-  certificate: certificateId,
-  subject: certificateSubject,
-  standard: standardId,
-  issuer: acct,
-  verdict,
-  digest: digestSchema,
-  until: optional(Nanos.schema),
-});
-const certificateRevoked = event("certificate.revoked", 231, {
-  certificate: certificateId,
-  subject: certificateSubject,
-  by: acct,
-  reason: digestSchema,
-});
+const certificateIssued = event(
+  "certificate.issued",
+  230,
+  {
+    certificate: certificateId,
+    subject: certificateSubject,
+    standard: standardId,
+    issuer: acct,
+    verdict,
+    digest: digestSchema,
+    until: optional(Nanos.schema),
+  },
+  "public",
+);
+const certificateRevoked = event(
+  "certificate.revoked",
+  231,
+  { certificate: certificateId, subject: certificateSubject, by: acct, reason: digestSchema },
+  "public",
+);
 
 export const issue = operation({
   name: "certificate.issue",

@@ -41,29 +41,35 @@ const applicationFields = {
   from: Nanos.schema,
   to: Nanos.schema,
 } as const;
-const programmeApplied = event("programme.applied", 220, {
-  programme: programmeId,
-  producer: acct,
-  ...applicationFields,
-  lapsesAt: Nanos.schema,
-});
-const programmeCertified = event("programme.certified", 222, {
-  programme: programmeId,
-  certifier: acct,
-  audit: auditId,
-});
-const programmeAmended = event("programme.amended", 223, {
-  programme: programmeId,
-  by: acct,
-  capacity: Quantity.schema,
-  audit: optional(auditId),
-});
+const programmeApplied = event(
+  "programme.applied",
+  220,
+  { programme: programmeId, producer: acct, ...applicationFields, lapsesAt: Nanos.schema },
+  "members",
+);
+const programmeCertified = event(
+  "programme.certified",
+  222,
+  { programme: programmeId, certifier: acct, audit: auditId },
+  "members",
+);
+const programmeAmended = event(
+  "programme.amended",
+  223,
+  { programme: programmeId, by: acct, capacity: Quantity.schema, audit: optional(auditId) },
+  "members",
+);
 const sanctionFields = { programme: programmeId, by: acct, reason: digestSchema } as const;
-const programmeSuspended = event("programme.suspended", 224, sanctionFields);
-const programmeReinstated = event("programme.reinstated", 225, { programme: programmeId, by: acct });
-const programmeRevoked = event("programme.revoked", 226, sanctionFields);
-const programmeLapsed = event("programme.lapsed", 227, { programme: programmeId });
-const programmeEnded = event("programme.ended", 228, { programme: programmeId });
+const programmeSuspended = event("programme.suspended", 224, sanctionFields, "members");
+const programmeReinstated = event(
+  "programme.reinstated",
+  225,
+  { programme: programmeId, by: acct },
+  "members",
+);
+const programmeRevoked = event("programme.revoked", 226, sanctionFields, "members");
+const programmeLapsed = event("programme.lapsed", 227, { programme: programmeId }, "members");
+const programmeEnded = event("programme.ended", 228, { programme: programmeId }, "members");
 
 const AUDIT_CODES = ["AUDIT_PROGRAMME_MISMATCH", "AUDIT_FAILED", "AUDIT_TOO_OLD", "NOT_ACCREDITED"] as const;
 
@@ -298,13 +304,12 @@ export const revoke = operation({
 
 // Audits are never removed. After a failed audit, earlier passes can no longer support a decision.
 
-const auditRecorded = event("audit.recorded", 221, {
-  audit: auditId,
-  programme: programmeId,
-  auditor: acct,
-  verdict,
-  digest: digestSchema,
-});
+const auditRecorded = event(
+  "audit.recorded",
+  221,
+  { audit: auditId, programme: programmeId, auditor: acct, verdict, digest: digestSchema },
+  "members",
+);
 
 export const recordAudit = operation({
   name: "audit.record",

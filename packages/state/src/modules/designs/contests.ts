@@ -38,13 +38,13 @@ import {
 } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
-import { acct, participants } from "../../records/identity.ts";
+import { acct, hasRole, participants } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { named } from "../../store/visibility.ts";
 import {
   addDependent,
   closeObject,
-  hasRole,
   isIndependent,
   openObject,
   removeDependent,
@@ -63,31 +63,46 @@ import {
 import { splitAmongAuthors } from "./royalty-split.ts";
 import { adjustAvailableVersions } from "./versions.ts";
 
-const contested = event("design.contested", 412, {
-  version: versionId,
-  contester: acct,
-  arbiter: acct,
-  currency: currencyCode,
-  bond: Amount.schema,
-  reason: digestSchema,
-  until: Nanos.schema,
-});
+const contested = event(
+  "design.contested",
+  412,
+  {
+    version: versionId,
+    contester: acct,
+    arbiter: acct,
+    currency: currencyCode,
+    bond: Amount.schema,
+    reason: digestSchema,
+    until: Nanos.schema,
+  },
+  "members",
+);
 /** `amount` is the returned bond plus the withheld royalties. */
-const contestUpheld = event("design.contestUpheld", 413, {
-  version: versionId,
-  contester: acct,
-  currency: currencyCode,
-  amount: Amount.schema,
-  reason: digestSchema,
-});
+const contestUpheld = event(
+  "design.contestUpheld",
+  413,
+  {
+    version: versionId,
+    contester: acct,
+    currency: currencyCode,
+    amount: Amount.schema,
+    reason: digestSchema,
+  },
+  named("contester"),
+);
 /** `by` is absent if the contest timed out. The bond goes to the fund. */
-const contestDismissed = event("design.contestDismissed", 414, {
-  version: versionId,
-  by: optional(acct),
-  currency: currencyCode,
-  bond: Amount.schema,
-  reason: optional(digestSchema),
-});
+const contestDismissed = event(
+  "design.contestDismissed",
+  414,
+  {
+    version: versionId,
+    by: optional(acct),
+    currency: currencyCode,
+    bond: Amount.schema,
+    reason: optional(digestSchema),
+  },
+  "members",
+);
 
 /** Roster entries examined per contest. Bounds the execution cost. */
 const ARBITER_CANDIDATES_MAX = 16;

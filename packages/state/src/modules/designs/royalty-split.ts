@@ -24,19 +24,34 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { isAmong } from "../../store/visibility.ts";
 import { addAmounts, moveHold, multiplyAmount, postHold } from "../payments/money.ts";
 
 const royaltyFields = { version: versionId, hold: idSchema("hold"), currency: currencyCode } as const;
-export const royaltiesPaid = event("design.royaltiesPaid", 410, {
-  ...royaltyFields,
-  payees: list(tuple({ payee: acct, amount: Amount.schema }), 1, AUTHORS_MAX),
-});
+export const royaltiesPaid = event(
+  "design.royaltiesPaid",
+  410,
+  { ...royaltyFields, payees: list(tuple({ payee: acct, amount: Amount.schema }), 1, AUTHORS_MAX) },
+  {
+    who: "`payees`",
+    includes: (member, { payees }) =>
+      isAmong(
+        member,
+        payees.map((it) => it.payee),
+      ),
+  },
+);
 /** The version is contested, so its royalties were moved to the hold `into`. */
-export const royaltiesWithheld = event("design.royaltiesWithheld", 411, {
-  ...royaltyFields,
-  amount: Amount.schema,
-  into: idSchema("hold"),
-});
+export const royaltiesWithheld = event(
+  "design.royaltiesWithheld",
+  411,
+  { ...royaltyFields, amount: Amount.schema, into: idSchema("hold") },
+  {
+    who: "The version's authors",
+    includes: (member, { version }) =>
+      isAmong(member, member.state.get(designVersions, version)?.authors.map((it) => it.payee) ?? []),
+  },
+);
 
 export type Derivation = Pick<Version, "parents" | "depth">;
 

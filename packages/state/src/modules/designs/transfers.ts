@@ -11,32 +11,32 @@ import { bps, designId, designs, designVersions, type Version, versionId } from 
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
+import { named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { offerExpires, offerLapsed, requireDesign, requireOwnDesign } from "./versions.ts";
 
-const shareAssigned = event("design.shareAssigned", 406, {
-  version: versionId,
-  from: acct,
-  to: acct,
-  bps,
-});
-const offered = event("design.offered", 420, {
-  design: designId,
-  owner: acct,
-  to: acct,
-  price: priceSchema,
-  until: Nanos.schema,
-});
-const accepted = event("design.accepted", 421, {
-  design: designId,
-  from: acct,
-  to: acct,
-  price: priceSchema,
-});
-const rescinded = event("design.rescinded", 422, { design: designId, by: acct });
+const shareAssigned = event(
+  "design.shareAssigned",
+  406,
+  { version: versionId, from: acct, to: acct, bps },
+  "public",
+);
+const offered = event(
+  "design.offered",
+  420,
+  { design: designId, owner: acct, to: acct, price: priceSchema, until: Nanos.schema },
+  named("owner", "to"),
+);
+const accepted = event(
+  "design.accepted",
+  421,
+  { design: designId, from: acct, to: acct, price: priceSchema },
+  named("from", "to"),
+);
+const rescinded = event("design.rescinded", 422, { design: designId, by: acct }, "members");
 
 export const offer = operation({
   name: "design.offer",

@@ -53,37 +53,51 @@ import { countSchema, currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { addAmounts } from "../payments/money.ts";
 import { computePayoutTable, depthOf } from "./royalty-split.ts";
 
 const priceFields = { currency: currencyCode, price: Amount.schema } as const;
-const claimed = event("design.claimed", 400, { by: acct, claim: digestSchema, until: Nanos.schema });
-const claimLapsed = event("design.claimLapsed", 401, { by: acct, claim: digestSchema });
+const claimed = event(
+  "design.claimed",
+  400,
+  { by: acct, claim: digestSchema, until: Nanos.schema },
+  named("by"),
+);
+const claimLapsed = event("design.claimLapsed", 401, { by: acct, claim: digestSchema }, named("by"));
 /** Emitted for the first version of a design and for each revision. */
-const registered = event("design.registered", 402, {
-  design: designId,
-  version: versionId,
-  seq: countSchema,
-  owner: acct,
-  contentDigest: digestSchema,
-  policy: policySchema,
-  authors: list(author, 1, AUTHORS_MAX),
-  parents: list(versionId, 0, VERSION_PARENTS_MAX),
-  ...priceFields,
-});
-const repriced = event("design.repriced", 403, {
-  version: versionId,
-  ...priceFields,
-  priceSeq: countSchema,
-});
-const representationAdded = event("design.representationAdded", 404, {
-  version: versionId,
-  digest: digestSchema,
-});
-const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct });
-const retired = event("design.retired", 407, { version: versionId });
-export const offerLapsed = event("design.offerLapsed", 423, { design: designId });
+const registered = event(
+  "design.registered",
+  402,
+  {
+    design: designId,
+    version: versionId,
+    seq: countSchema,
+    owner: acct,
+    contentDigest: digestSchema,
+    policy: policySchema,
+    authors: list(author, 1, AUTHORS_MAX),
+    parents: list(versionId, 0, VERSION_PARENTS_MAX),
+    ...priceFields,
+  },
+  "public",
+);
+const repriced = event(
+  "design.repriced",
+  403,
+  { version: versionId, ...priceFields, priceSeq: countSchema },
+  "public",
+);
+const representationAdded = event(
+  "design.representationAdded",
+  404,
+  { version: versionId, digest: digestSchema },
+  "public",
+);
+const remixApproved = event("design.remixApproved", 405, { version: versionId, designer: acct }, "members");
+const retired = event("design.retired", 407, { version: versionId }, "public");
+export const offerLapsed = event("design.offerLapsed", 423, { design: designId }, "members");
 
 const versionFields = {
   contentDigest: digestSchema,

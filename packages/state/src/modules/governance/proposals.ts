@@ -82,24 +82,28 @@ import {
 
 // G-5: executes the action of a passed proposal, validating it against the state at execution time.
 
-const parameterSet = event("parameter.set", 1020, {
-  parameter: integer(1, 65_535),
-  value: parameterValueSchema,
-});
-const versionActivated = event("version.activated", 1021, {
-  version: integer(1, 65_535),
-  height: Height.schema,
-});
-const kindWithdrawn = event("kind.withdrawn", 1022, { operation: integer(1, 65_535) });
-const kindRestored = event("kind.restored", 1023, { operation: integer(1, 65_535) });
-const fundSpent = event("fund.spent", 1024, {
-  currency: currencyCode,
-  amount: Amount.schema,
-  to: acct,
-  digest: digestSchema,
-});
-const arbiterAdded = event("arbiter.added", 1025, { participant: acct });
-const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct });
+const parameterSet = event(
+  "parameter.set",
+  1020,
+  { parameter: integer(1, 65_535), value: parameterValueSchema },
+  "public",
+);
+const versionActivated = event(
+  "version.activated",
+  1021,
+  { version: integer(1, 65_535), height: Height.schema },
+  "public",
+);
+const kindWithdrawn = event("kind.withdrawn", 1022, { operation: integer(1, 65_535) }, "public");
+const kindRestored = event("kind.restored", 1023, { operation: integer(1, 65_535) }, "public");
+const fundSpent = event(
+  "fund.spent",
+  1024,
+  { currency: currencyCode, amount: Amount.schema, to: acct, digest: digestSchema },
+  "members",
+);
+const arbiterAdded = event("arbiter.added", 1025, { participant: acct }, "public");
+const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct }, "public");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
   check(isParameterValue(name, value), "PARAMETER_OUT_OF_BOUNDS");
@@ -271,24 +275,35 @@ function execute(ctx: Context, action: Action): void {
 
 const proposalId = idSchema("prop");
 
-const proposalOpened = event("proposal.opened", 1000, {
-  proposal: proposalId,
-  action: actionSchema,
-  proposer: acct,
-  closesAt: Nanos.schema,
-});
-const proposalVoted = event("proposal.voted", 1001, { proposal: proposalId, by: acct, approves: boolean });
-const memberVoted = event("proposal.memberVoted", 1002, {
-  proposal: proposalId,
-  by: acct,
-  approves: boolean,
-});
-const proposalPassed = event("proposal.passed", 1003, { proposal: proposalId, executesAt: Nanos.schema });
-const proposalRejected = event("proposal.rejected", 1004, { proposal: proposalId });
-const proposalVetoed = event("proposal.vetoed", 1005, { proposal: proposalId });
-const proposalExecuted = event("proposal.executed", 1006, { proposal: proposalId });
+const proposalOpened = event(
+  "proposal.opened",
+  1000,
+  { proposal: proposalId, action: actionSchema, proposer: acct, closesAt: Nanos.schema },
+  "members",
+);
+const proposalVoted = event(
+  "proposal.voted",
+  1001,
+  { proposal: proposalId, by: acct, approves: boolean },
+  "members",
+);
+const memberVoted = event(
+  "proposal.memberVoted",
+  1002,
+  { proposal: proposalId, by: acct, approves: boolean },
+  "members",
+);
+const proposalPassed = event(
+  "proposal.passed",
+  1003,
+  { proposal: proposalId, executesAt: Nanos.schema },
+  "members",
+);
+const proposalRejected = event("proposal.rejected", 1004, { proposal: proposalId }, "members");
+const proposalVetoed = event("proposal.vetoed", 1005, { proposal: proposalId }, "members");
+const proposalExecuted = event("proposal.executed", 1006, { proposal: proposalId }, "members");
 /** The proposal passed but its action was refused. `code` is the name of the refusal code. */
-const proposalFailed = event("proposal.failed", 1007, { proposal: proposalId, code: text(1, 64) });
+const proposalFailed = event("proposal.failed", 1007, { proposal: proposalId, code: text(1, 64) }, "members");
 
 type ProposalId = Id<"prop">;
 

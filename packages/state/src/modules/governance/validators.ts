@@ -37,8 +37,8 @@ import {
 } from "../../engine/validators.ts";
 import { choice } from "../../records/fields.ts";
 import { deposits } from "../../records/governance.ts";
-import { acct, participants, publicKey } from "../../records/identity.ts";
-import { closeObject, hasRole, openObject, requireVerified } from "../identity/guards.ts";
+import { acct, hasRole, participants, publicKey } from "../../records/identity.ts";
+import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { claimKey } from "../identity/key-registry.ts";
 import {
   batchDigest,
@@ -52,14 +52,16 @@ import {
 
 const validatorFields = { key: publicKey, participant: acct } as const;
 
-export const validatorAdmitted = event("validator.admitted", 1010, {
-  ...validatorFields,
-  replaces: optional(publicKey),
-});
-const validatorReady = event("validator.ready", 1011, validatorFields);
-export const validatorLeaving = event("validator.leaving", 1012, validatorFields);
+export const validatorAdmitted = event(
+  "validator.admitted",
+  1010,
+  { ...validatorFields, replaces: optional(publicKey) },
+  "public",
+);
+const validatorReady = event("validator.ready", 1011, validatorFields, "public");
+export const validatorLeaving = event("validator.leaving", 1012, validatorFields, "public");
 /** A joining validator was removed or did not become ready in time. */
-export const validatorDropped = event("validator.dropped", 1013, validatorFields);
+export const validatorDropped = event("validator.dropped", 1013, validatorFields, "public");
 
 /** A joining validator is dropped if it is not ready this long after its lane starts. */
 export const JOINING_TERM: Duration = DAY;
@@ -201,18 +203,19 @@ export const rotateValidatorKey = operation({
 // its owner.
 
 const OFFENCES = ["doubleBatch", "invalidBatch", "doubleVote"] as const;
-const validatorSuspended = event("validator.suspended", 1014, {
-  ...validatorFields,
-  offence: choice(OFFENCES),
-  height: Height.schema,
-});
+const validatorSuspended = event(
+  "validator.suspended",
+  1014,
+  { ...validatorFields, offence: choice(OFFENCES), height: Height.schema },
+  "public",
+);
 
-const evidenceDeposited = event("evidence.deposited", 1030, {
-  lane: publicKey,
-  by: acct,
-  epoch: Epoch.schema,
-  until: Nanos.schema,
-});
+const evidenceDeposited = event(
+  "evidence.deposited",
+  1030,
+  { lane: publicKey, by: acct, epoch: Epoch.schema, until: Nanos.schema },
+  "members",
+);
 
 export const DEPOSIT_TERM: Duration = HOUR;
 

@@ -7,22 +7,29 @@ import { digestSchema, equalBytes, type Id, idSchema, Nanos, optional, text } fr
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { acct, credentials, type Role } from "../../records/identity.ts";
-import { hasRole, requireNotClosed, requireVerified } from "./guards.ts";
+import { acct, credentials, hasRole, type Role } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
+import { requireNotClosed, requireVerified } from "./guards.ts";
 
-const credentialIssued = event("credential.issued", 160, {
-  credential: idSchema("cred"),
-  issuer: acct,
-  subject: acct,
-  type: text(1, 64),
-  digest: digestSchema,
-  until: optional(Nanos.schema),
-});
-const credentialRevoked = event("credential.revoked", 161, {
-  credential: idSchema("cred"),
-  issuer: acct,
-  subject: acct,
-});
+const credentialIssued = event(
+  "credential.issued",
+  160,
+  {
+    credential: idSchema("cred"),
+    issuer: acct,
+    subject: acct,
+    type: text(1, 64),
+    digest: digestSchema,
+    until: optional(Nanos.schema),
+  },
+  named("issuer", "subject"),
+);
+const credentialRevoked = event(
+  "credential.revoked",
+  161,
+  { credential: idSchema("cred"), issuer: acct, subject: acct },
+  named("issuer", "subject"),
+);
 
 const ISSUER_ROLES: readonly Role[] = ["registrar", "certifier", "standards", "auditor"];
 

@@ -9,13 +9,19 @@ import { requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { AFFILIATES_MAX, acct, delegations, participants, scopeFields } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
 import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
 
 const delegationFields = { delegation: idSchema("dlgt"), from: acct, to: acct } as const;
-const delegationOffered = event("delegation.offered", 150, { ...delegationFields, until: Nanos.schema });
-const delegationAccepted = event("delegation.accepted", 151, delegationFields);
-export const delegationRevoked = event("delegation.revoked", 152, delegationFields);
-const delegationExpired = event("delegation.expired", 153, delegationFields);
+const delegationOffered = event(
+  "delegation.offered",
+  150,
+  { ...delegationFields, until: Nanos.schema },
+  named("from", "to"),
+);
+const delegationAccepted = event("delegation.accepted", 151, delegationFields, named("from", "to"));
+export const delegationRevoked = event("delegation.revoked", 152, delegationFields, named("from", "to"));
+const delegationExpired = event("delegation.expired", 153, delegationFields, named("from", "to"));
 
 export const delegationExpires = timer({
   name: "delegation.expires",

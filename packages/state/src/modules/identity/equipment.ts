@@ -29,26 +29,30 @@ import { claimKey, proofSchema } from "./key-registry.ts";
 
 const mach = idSchema("mach");
 
-const machineRegistered = event("machine.registered", 120, {
-  machine: mach,
-  owner: acct,
-  type: choice(MACHINE_KINDS),
-  model: text(1, 64),
-  serial: text(1, 64),
-  key: publicKey,
-});
-const machineUpdated = event("machine.updated", 121, { machine: mach });
-const machineRotated = event("machine.rotated", 122, { machine: mach, key: publicKey });
-const machineSuspended = event("machine.suspended", 123, { machine: mach });
-const machineResumed = event("machine.resumed", 124, { machine: mach });
-const machineRetired = event("machine.retired", 125, { machine: mach, owner: acct });
-const machineCalibrated = event("machine.calibrated", 129, {
-  machine: mach,
-  auditor: acct,
-  standard: idSchema("stnd"),
-  until: Nanos.schema,
-  digest: digestSchema,
-});
+const machineRegistered = event(
+  "machine.registered",
+  120,
+  {
+    machine: mach,
+    owner: acct,
+    type: choice(MACHINE_KINDS),
+    model: text(1, 64),
+    serial: text(1, 64),
+    key: publicKey,
+  },
+  "members",
+);
+const machineUpdated = event("machine.updated", 121, { machine: mach }, "members");
+const machineRotated = event("machine.rotated", 122, { machine: mach, key: publicKey }, "members");
+const machineSuspended = event("machine.suspended", 123, { machine: mach }, "members");
+const machineResumed = event("machine.resumed", 124, { machine: mach }, "members");
+const machineRetired = event("machine.retired", 125, { machine: mach, owner: acct }, "members");
+const machineCalibrated = event(
+  "machine.calibrated",
+  129,
+  { machine: mach, auditor: acct, standard: idSchema("stnd"), until: Nanos.schema, digest: digestSchema },
+  "members",
+);
 
 const locationFields = { site: text(0, 64), region: text(0, 32), tags: list(text(1, 32), 0, 16) } as const;
 
@@ -220,9 +224,9 @@ export const calibrate = operation({
 // Transfer of ownership. The machine keeps its key, which the previous owner may know. To replace the key at
 // once, the new owner sends `machine.rotate` after `machine.accept` in the same transaction.
 
-const machineOffered = event("machine.offered", 126, { machine: mach, to: acct });
-const machineAccepted = event("machine.accepted", 127, { machine: mach, from: acct, to: acct });
-const machineRescinded = event("machine.rescinded", 128, { machine: mach });
+const machineOffered = event("machine.offered", 126, { machine: mach, to: acct }, "members");
+const machineAccepted = event("machine.accepted", 127, { machine: mach, from: acct, to: acct }, "members");
+const machineRescinded = event("machine.rescinded", 128, { machine: mach }, "members");
 
 export const offer = operation({
   name: "machine.offer",

@@ -12,6 +12,7 @@ import {
 } from "../../records/certification.ts";
 import {
   delegations,
+  hasRole,
   type Machine,
   machines,
   type Participant,
@@ -20,11 +21,6 @@ import {
   type Scope,
 } from "../../records/identity.ts";
 import type { StateView } from "../../store/keyspace.ts";
-
-/** Whether the participant has the role at `now`. The expiry time is inclusive. */
-export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {
-  return participant.roles.some((it) => it.role === role && (it.until === undefined || now <= it.until));
-}
 
 /** Returns the participant if it is verified and has the role. Refuses with NOT_VERIFIED or ROLE_MISSING. */
 export function requireRole(ctx: Context, id: Id<"acct">, role: Role): Participant {

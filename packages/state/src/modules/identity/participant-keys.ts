@@ -11,10 +11,16 @@ import { fromNow } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { choice } from "../../records/fields.ts";
-import { acct, type Participant, participants, publicKey, type Recovery } from "../../records/identity.ts";
+import {
+  acct,
+  hasRole,
+  type Participant,
+  participants,
+  publicKey,
+  type Recovery,
+} from "../../records/identity.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
-  hasRole,
   requireIndependent,
   requireNotClosed,
   requireRole,
@@ -23,13 +29,19 @@ import {
 } from "./guards.ts";
 import { claimKey, proofSchema, recoveryKeyBinding } from "./key-registry.ts";
 
-const keyRotated = event("participant.rotated", 108, { participant: acct, key: publicKey });
-const recoveryKeyPending = event("participant.recoveryKeyPending", 109, {
-  participant: acct,
-  key: publicKey,
-  due: Nanos.schema,
-});
-const recoveryKeySet = event("participant.recoveryKeySet", 110, { participant: acct, key: publicKey });
+const keyRotated = event("participant.rotated", 108, { participant: acct, key: publicKey }, "public");
+const recoveryKeyPending = event(
+  "participant.recoveryKeyPending",
+  109,
+  { participant: acct, key: publicKey, due: Nanos.schema },
+  "public",
+);
+const recoveryKeySet = event(
+  "participant.recoveryKeySet",
+  110,
+  { participant: acct, key: publicKey },
+  "public",
+);
 
 export const previousKeyExpires = timer({
   name: "participant.previousKeyExpires",
@@ -131,21 +143,27 @@ export function dropPendingRecoveryKey(ctx: Context, id: Id<"acct">): void {
 // Recovery discards whatever a thief may have set up: a pending recovery key when it starts, and the previous
 // key, sessions and delegations when it completes.
 
-const recoveryStarted = event("participant.recoveryStarted", 111, {
-  participant: acct,
-  key: publicKey,
-  by: acct,
-  due: Nanos.schema,
-});
+const recoveryStarted = event(
+  "participant.recoveryStarted",
+  111,
+  { participant: acct, key: publicKey, by: acct, due: Nanos.schema },
+  "public",
+);
 const OBJECTION_TARGETS = ["recovery", "recoveryKey"] as const;
-const objected = event("participant.objected", 112, { participant: acct, to: choice(OBJECTION_TARGETS) });
-const recoverySeconded = event("participant.recoverySeconded", 113, {
-  participant: acct,
-  by: acct,
-  due: Nanos.schema,
-});
-export const recoveryStopped = event("participant.recoveryStopped", 114, { participant: acct });
-const recovered = event("participant.recovered", 115, { participant: acct, key: publicKey });
+const objected = event(
+  "participant.objected",
+  112,
+  { participant: acct, to: choice(OBJECTION_TARGETS) },
+  "public",
+);
+const recoverySeconded = event(
+  "participant.recoverySeconded",
+  113,
+  { participant: acct, by: acct, due: Nanos.schema },
+  "public",
+);
+export const recoveryStopped = event("participant.recoveryStopped", 114, { participant: acct }, "public");
+const recovered = event("participant.recovered", 115, { participant: acct, key: publicKey }, "public");
 
 function requireRecovery(ctx: Context, id: Id<"acct">): Recovery {
   const { recovery } = ctx.require(participants, id);

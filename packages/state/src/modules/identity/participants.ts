@@ -29,6 +29,7 @@ import {
   AFFILIATES_MAX,
   acct,
   type GrantedRole,
+  hasRole,
   newParticipant,
   type Participant,
   participants,
@@ -38,7 +39,6 @@ import {
 } from "../../records/identity.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
-  hasRole,
   requireIndependent,
   requireNotClosed,
   requireRole,
@@ -49,15 +49,20 @@ import {
 import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
 import { clearPreviousKey, dropPendingRecoveryKey } from "./participant-keys.ts";
 
-const participantRegistered = event("participant.registered", 100, {
-  participant: acct,
-  key: publicKey,
-  legalDigest: digestSchema,
-  name: optional(text(1, 64)),
-  country: text(2, 2),
-  by: optional(acct),
-});
-const participantVerified = event("participant.verified", 101, { participant: acct, by: acct });
+const participantRegistered = event(
+  "participant.registered",
+  100,
+  {
+    participant: acct,
+    key: publicKey,
+    legalDigest: digestSchema,
+    name: optional(text(1, 64)),
+    country: text(2, 2),
+    by: optional(acct),
+  },
+  "public",
+);
+const participantVerified = event("participant.verified", 101, { participant: acct, by: acct }, "public");
 const countryCode = where(text(2, 2), (code) => /^[A-Z]{2}$/.test(code));
 
 export const registerParticipant = operation({
@@ -121,17 +126,18 @@ export const verifyParticipant = operation({
 
 // I-3: registrars grant the trading roles. Roles with authority over others are granted only by proposal.
 
-export const roleGranted = event("participant.granted", 102, {
-  participant: acct,
-  role: roleSchema,
-  until: optional(Nanos.schema),
-  by: optional(acct),
-});
-export const roleWithdrawn = event("participant.withdrawn", 103, {
-  participant: acct,
-  role: roleSchema,
-  by: optional(acct),
-});
+export const roleGranted = event(
+  "participant.granted",
+  102,
+  { participant: acct, role: roleSchema, until: optional(Nanos.schema), by: optional(acct) },
+  "public",
+);
+export const roleWithdrawn = event(
+  "participant.withdrawn",
+  103,
+  { participant: acct, role: roleSchema, by: optional(acct) },
+  "public",
+);
 
 const TRADING_ROLES: ReadonlySet<Role> = new Set<Role>([
   "designer",
@@ -231,8 +237,13 @@ export const withdrawRole = operation({
 // cannot become independent just for the day of an audit. The other party's consent is a signature in the
 // operation, so no pending request is stored.
 
-const affiliated = event("participant.affiliated", 104, { participant: acct, other: acct, by: acct });
-const separated = event("participant.separated", 105, { participant: acct, other: acct, by: acct });
+const affiliated = event(
+  "participant.affiliated",
+  104,
+  { participant: acct, other: acct, by: acct },
+  "public",
+);
+const separated = event("participant.separated", 105, { participant: acct, other: acct, by: acct }, "public");
 
 /** The longest time for which a consent signature may be valid. */
 const CONSENT_VALIDITY_MAX = Duration.of(7n * DAY);
@@ -327,15 +338,18 @@ export const separate = operation({
 // never locked in.
 
 /** `until` is absent if a proposal made the suspension indefinite. */
-export const participantSuspended = event("participant.suspended", 106, {
-  participant: acct,
-  until: optional(Nanos.schema),
-  by: optional(acct),
-});
-export const participantReinstated = event("participant.reinstated", 107, {
-  participant: acct,
-  by: optional(acct),
-});
+export const participantSuspended = event(
+  "participant.suspended",
+  106,
+  { participant: acct, until: optional(Nanos.schema), by: optional(acct) },
+  "public",
+);
+export const participantReinstated = event(
+  "participant.reinstated",
+  107,
+  { participant: acct, by: optional(acct) },
+  "public",
+);
 
 function requireActingRegistrarOf(ctx: Context, id: Id<"acct">): Participant {
   requireRole(ctx, ctx.acting, "registrar");
@@ -442,7 +456,7 @@ export function endSuspension(ctx: Context, id: Id<"acct">): void {
 
 // I-12: closing is permanent, so no money or unfinished business may be left on the account.
 
-const participantClosed = event("participant.closed", 116, { participant: acct });
+const participantClosed = event("participant.closed", 116, { participant: acct }, "public");
 
 export const closeParticipant = operation({
   name: "participant.close",

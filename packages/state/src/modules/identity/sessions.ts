@@ -17,19 +17,20 @@ import {
   scopeFields,
   sessions,
 } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
 import { closeObject, openObject, requireValidScope } from "./guards.ts";
 import { claimKey, proofSchema } from "./key-registry.ts";
 
 const sess = idSchema("sess");
 
-const sessionGranted = event("session.granted", 140, {
-  session: sess,
-  grantor: acct,
-  key: publicKey,
-  until: Nanos.schema,
-});
-const sessionRevoked = event("session.revoked", 141, { session: sess, grantor: acct });
-const sessionExpired = event("session.expired", 142, { session: sess, grantor: acct });
+const sessionGranted = event(
+  "session.granted",
+  140,
+  { session: sess, grantor: acct, key: publicKey, until: Nanos.schema },
+  named("grantor"),
+);
+const sessionRevoked = event("session.revoked", 141, { session: sess, grantor: acct }, named("grantor"));
+const sessionExpired = event("session.expired", 142, { session: sess, grantor: acct }, named("grantor"));
 
 export const sessionExpires = timer({
   name: "session.expires",

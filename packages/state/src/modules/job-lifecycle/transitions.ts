@@ -21,6 +21,7 @@ import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { holds } from "../../records/payments.ts";
 import { units } from "../../records/units.ts";
+import { readersOf } from "../../store/visibility.ts";
 import { postRoyalties } from "../designs/royalty-split.ts";
 import { adjustJobCount, closeObject } from "../identity/guards.ts";
 import { postKitFee } from "../kits/module.ts";
@@ -32,51 +33,67 @@ import { voidUnit } from "../unit-lifecycle/transitions.ts";
 
 // Each event extends the job's digital thread (J-2), and the unit's if it has a `unit` field (U-1).
 
-export const opened = event("job.opened", 700, {
-  job: jobId,
-  maker: acct,
-  type: choice(JOB_TYPES),
-  order: optional(idSchema("ordr")),
-  version: versionId,
-  kit: optional(idSchema("kit")),
-  machine: idSchema("mach"),
-  qty: countSchema,
-  settingsDigest: digestSchema,
-  dueBy: Nanos.schema,
-});
+export const opened = event(
+  "job.opened",
+  700,
+  {
+    job: jobId,
+    maker: acct,
+    type: choice(JOB_TYPES),
+    order: optional(idSchema("ordr")),
+    version: versionId,
+    kit: optional(idSchema("kit")),
+    machine: idSchema("mach"),
+    qty: countSchema,
+    settingsDigest: digestSchema,
+    dueBy: Nanos.schema,
+  },
+  readersOf(jobs, "job"),
+);
 /** `content` is the digest of the file that the machine reports fabricating from. */
-export const started = event("job.started", 701, {
-  job: jobId,
-  machine: idSchema("mach"),
-  content: digestSchema,
-});
-export const stepRecorded = event("job.stepRecorded", 702, {
-  job: jobId,
-  machine: idSchema("mach"),
-  step: text(1, 32),
-  paramsDigest: digestSchema,
-  telemetryRoot: digestSchema,
-  from: Nanos.schema,
-  to: Nanos.schema,
-});
-export const produced = event("job.produced", 703, {
-  job: jobId,
-  units: countSchema,
-  scrap: countSchema,
-  consumed: lotQuantities,
-});
+export const started = event(
+  "job.started",
+  701,
+  { job: jobId, machine: idSchema("mach"), content: digestSchema },
+  readersOf(jobs, "job"),
+);
+export const stepRecorded = event(
+  "job.stepRecorded",
+  702,
+  {
+    job: jobId,
+    machine: idSchema("mach"),
+    step: text(1, 32),
+    paramsDigest: digestSchema,
+    telemetryRoot: digestSchema,
+    from: Nanos.schema,
+    to: Nanos.schema,
+  },
+  readersOf(jobs, "job"),
+);
+export const produced = event(
+  "job.produced",
+  703,
+  { job: jobId, units: countSchema, scrap: countSchema, consumed: lotQuantities },
+  readersOf(jobs, "job"),
+);
 /** `digest` identifies the full inspection report. The ledger computed `verdict` from the measurements. */
-export const inspected = event("job.inspected", 704, {
-  job: jobId,
-  unit: idSchema("unit"),
-  inspector: acct,
-  instrument: idSchema("mach"),
-  verdict,
-  digest: digestSchema,
-});
+export const inspected = event(
+  "job.inspected",
+  704,
+  {
+    job: jobId,
+    unit: idSchema("unit"),
+    inspector: acct,
+    instrument: idSchema("mach"),
+    verdict,
+    digest: digestSchema,
+  },
+  "public",
+);
 const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;
-const aborted = event("job.aborted", 705, ended);
-const completed = event("job.completed", 706, ended);
+const aborted = event("job.aborted", 705, ended, readersOf(jobs, "job"));
+const completed = event("job.completed", 706, ended, readersOf(jobs, "job"));
 
 /** Events from other modules that ending a job can emit. */
 const ENDING_EVENTS = [lotReleased, unitScrapped, removed, partRemoved, sealRetired] as const;

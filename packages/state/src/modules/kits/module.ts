@@ -15,26 +15,33 @@ import { acct, machines, participants } from "../../records/identity.ts";
 import { type Kit, kitId, kitSettings, kits } from "../../records/kits.ts";
 import { holds } from "../../records/payments.ts";
 import type { StateView } from "../../store/keyspace.ts";
+import { named } from "../../store/visibility.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { closeObject, openObject, requireRole } from "../identity/guards.ts";
 import { fundAccount, multiplyAmount, postHold } from "../payments/money.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;
 
-const published = event("kit.published", 430, {
-  kit: kitId,
-  author: acct,
-  version: idSchema("vers"),
-  machineModel: text(1, 64),
-  settingsDigest: digestSchema,
-  ...price,
-});
-const kitRepriced = event("kit.repriced", 431, {
-  kit: kitId,
-  ...price,
-  feeSeq: integer(1, Number.MAX_SAFE_INTEGER),
-});
-const kitRetired = event("kit.retired", 432, { kit: kitId });
+const published = event(
+  "kit.published",
+  430,
+  {
+    kit: kitId,
+    author: acct,
+    version: idSchema("vers"),
+    machineModel: text(1, 64),
+    settingsDigest: digestSchema,
+    ...price,
+  },
+  "public",
+);
+const kitRepriced = event(
+  "kit.repriced",
+  431,
+  { kit: kitId, ...price, feeSeq: integer(1, Number.MAX_SAFE_INTEGER) },
+  "public",
+);
+const kitRetired = event("kit.retired", 432, { kit: kitId }, "public");
 
 const publish = operation({
   name: "kit.publish",
@@ -125,14 +132,19 @@ export const kitsModule = {
 
 // Payment of kit fees. A kit's author earns a fee for each unit made with the kit's settings.
 
-export const feePaid = event("kit.feePaid", 433, {
-  kit: kitId,
-  hold: idSchema("hold"),
-  payee: acct,
-  currency: currencyCode,
-  amount: Amount.schema,
-  units: integer(1, Number.MAX_SAFE_INTEGER),
-});
+export const feePaid = event(
+  "kit.feePaid",
+  433,
+  {
+    kit: kitId,
+    hold: idSchema("hold"),
+    payee: acct,
+    currency: currencyCode,
+    amount: Amount.schema,
+    units: integer(1, Number.MAX_SAFE_INTEGER),
+  },
+  named("payee"),
+);
 
 /** The live kit with these settings, if any. A maker who uses the settings must name that kit. */
 export function findLiveKit(

@@ -21,22 +21,38 @@ import {
   WRAPPED_KEY_BYTES_MAX,
 } from "../../records/licences.ts";
 import { orders } from "../../records/orders.ts";
+import { readersOf } from "../../store/visibility.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
-const granted = event("licence.granted", 450, {
-  licence: licenceId,
-  subject: licenceSubject,
-  grantor: acct,
-  grantee: acct,
-  taken: boolean,
-  quota: countSchema,
-  until: Nanos.schema,
-});
-const keyDelivered = event("licence.keyDelivered", 451, { licence: licenceId, grantee: acct });
+const granted = event(
+  "licence.granted",
+  450,
+  {
+    licence: licenceId,
+    subject: licenceSubject,
+    grantor: acct,
+    grantee: acct,
+    taken: boolean,
+    quota: countSchema,
+    until: Nanos.schema,
+  },
+  readersOf(licences, "licence"),
+);
+const keyDelivered = event(
+  "licence.keyDelivered",
+  451,
+  { licence: licenceId, grantee: acct },
+  readersOf(licences, "licence"),
+);
 /** `by` is absent if the licence expired. */
-const ended = event("licence.ended", 452, { licence: licenceId, by: optional(acct) });
+const ended = event(
+  "licence.ended",
+  452,
+  { licence: licenceId, by: optional(acct) },
+  readersOf(licences, "licence"),
+);
 
 const wrappedKey = binary(1, WRAPPED_KEY_BYTES_MAX);
 

@@ -34,6 +34,7 @@ import {
   priceSchema,
 } from "../../records/materials.ts";
 import { currencies } from "../../records/payments.ts";
+import { either, named, readersOf } from "../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity, returnCapacity } from "../certification/programmes.ts";
 import { requireOverseer } from "../certification/standing.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../identity/guards.ts";
@@ -41,8 +42,13 @@ import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
-const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct });
-export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId });
+const lotRescinded = event(
+  "lot.rescinded",
+  305,
+  { lot: lotId, by: acct },
+  either(named("by"), readersOf(lots, "lot")),
+);
+export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
 
 const offerExpires = timer({
   name: "lot.offerExpires",
@@ -124,13 +130,24 @@ const registrationFields = {
   bestBefore: optional(Nanos.schema),
   digest: digestSchema,
 } as const;
-const lotRegistered = event("lot.registered", 300, { lot: lotId, owner: acct, ...registrationFields });
-const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, quantity: Quantity.schema });
-const lotWithdrawn = event("lot.withdrawn", 308, {
-  lot: lotId,
-  programme: optional(programmeId),
-  quantity: Quantity.schema,
-});
+const lotRegistered = event(
+  "lot.registered",
+  300,
+  { lot: lotId, owner: acct, ...registrationFields },
+  named("owner"),
+);
+const lotLost = event(
+  "lot.lost",
+  307,
+  { lot: lotId, owner: acct, quantity: Quantity.schema },
+  named("owner"),
+);
+const lotWithdrawn = event(
+  "lot.withdrawn",
+  308,
+  { lot: lotId, programme: optional(programmeId), quantity: Quantity.schema },
+  readersOf(lots, "lot"),
+);
 
 export const register = operation({
   name: "lot.register",
@@ -217,15 +234,25 @@ export const withdraw = operation({
 // programme, so its certifier can still block the result.
 
 /** Emitted once per part. */
-const lotSplit = event("lot.split", 301, { lot: lotId, owner: acct, part: lotId, quantity: Quantity.schema });
+const lotSplit = event(
+  "lot.split",
+  301,
+  { lot: lotId, owner: acct, part: lotId, quantity: Quantity.schema },
+  named("owner"),
+);
 /** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
-const lotMerged = event("lot.merged", 302, {
-  lot: lotId,
-  owner: acct,
-  quantity: Quantity.schema,
-  digest: digestSchema,
-});
-const lotMovedInto = event("lot.movedInto", 314, { lot: lotId, into: lotId, quantity: Quantity.schema });
+const lotMerged = event(
+  "lot.merged",
+  302,
+  { lot: lotId, owner: acct, quantity: Quantity.schema, digest: digestSchema },
+  named("owner"),
+);
+const lotMovedInto = event(
+  "lot.movedInto",
+  314,
+  { lot: lotId, into: lotId, quantity: Quantity.schema },
+  readersOf(lots, "lot"),
+);
 
 const ZERO = Quantity.of(0);
 
@@ -354,8 +381,8 @@ function earlier(a: Nanos, b: Nanos): Nanos {
   return a < b ? a : b;
 }
 
-const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema });
-const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct });
+const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema }, "public");
+const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, "public");
 
 /** A lot without a programme has no certifier, so it cannot be blocked. */
 function programmeOf(ctx: Context, { programme }: Lot): Programme {
@@ -410,21 +437,18 @@ const unblock = operation({
 // B-3: transferring a lot to another owner, with or without payment. Money and goods change hands atomically.
 // The recipient repeats the quantity and price when accepting, so the terms cannot change unnoticed.
 
-const lotOffered = event("lot.offered", 303, {
-  lot: lotId,
-  owner: acct,
-  to: acct,
-  quantity: Quantity.schema,
-  price: priceSchema,
-  until: Nanos.schema,
-});
-const lotAccepted = event("lot.accepted", 304, {
-  lot: lotId,
-  from: acct,
-  to: acct,
-  quantity: Quantity.schema,
-  price: priceSchema,
-});
+const lotOffered = event(
+  "lot.offered",
+  303,
+  { lot: lotId, owner: acct, to: acct, quantity: Quantity.schema, price: priceSchema, until: Nanos.schema },
+  named("owner", "to"),
+);
+const lotAccepted = event(
+  "lot.accepted",
+  304,
+  { lot: lotId, from: acct, to: acct, quantity: Quantity.schema, price: priceSchema },
+  named("from", "to"),
+);
 
 const offer = operation({
   name: "lot.offer",
@@ -522,9 +546,9 @@ const rescind = operation({
 // and releases the rest, so two jobs can never use the same material.
 
 const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
-export const lotReserved = event("lot.reserved", 311, stockFields);
-export const lotReleased = event("lot.released", 312, stockFields);
-export const lotConsumed = event("lot.consumed", 313, stockFields);
+export const lotReserved = event("lot.reserved", 311, stockFields, named("owner"));
+export const lotReleased = event("lot.released", 312, stockFields, named("owner"));
+export const lotConsumed = event("lot.consumed", 313, stockFields, named("owner"));
 
 /** The refusal codes that callers of these functions must declare. */
 export const STOCK_CODES: readonly RefusalCode[] = ["QUANTITY_ZERO", "QUANTITY_EXCEEDED"];

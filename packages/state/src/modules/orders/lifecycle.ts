@@ -15,6 +15,7 @@ import { choice, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { ORDER_STATUSES, type Order, offerId, orderId, orders, type Terms } from "../../records/orders.ts";
 import { holds } from "../../records/payments.ts";
+import { either, named, readersOf } from "../../store/visibility.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { ABORT_EVENTS, endJob } from "../job-lifecycle/transitions.ts";
@@ -73,8 +74,8 @@ type NamedParties = Pick<Terms, "arbiter" | "backupArbiter" | "inspector" | "car
 
 function partiesOf(terms: NamedParties): readonly Id<"acct">[] {
   const { maker, arbiter, backupArbiter, inspector, carrier, lines } = terms;
-  const named = [maker, inspector, carrier].filter((it) => it !== undefined);
-  return [arbiter, backupArbiter, ...named, ...lines.map((it) => it.payee)];
+  const others = [maker, inspector, carrier].filter((it) => it !== undefined);
+  return [arbiter, backupArbiter, ...others, ...lines.map((it) => it.payee)];
 }
 
 /** I-12: prevents the named parties from closing their accounts, until `releaseParties`. */
@@ -206,79 +207,118 @@ const deal = {
 } as const;
 const parties = { order: orderId, buyer: acct, maker: acct } as const;
 
-export const published = event("offer.published", 600, {
-  offer: offerId,
-  maker: acct,
-  ...deal,
-  firm: boolean,
-  until: Nanos.schema,
-});
+export const published = event(
+  "offer.published",
+  600,
+  { offer: offerId, maker: acct, ...deal, firm: boolean, until: Nanos.schema },
+  "members",
+);
 /** `left` is the quantity that was not taken. */
-export const offerClosed = event("offer.closed", 601, { offer: offerId, maker: acct, left: countSchema });
+export const offerClosed = event(
+  "offer.closed",
+  601,
+  { offer: offerId, maker: acct, left: countSchema },
+  "members",
+);
 
-export const placed = event("order.placed", 610, {
-  ...parties,
-  ...deal,
-  /** The total in escrow (A-3). It excludes the arbiter's fee, which is held separately. */
-  escrow: Amount.schema,
-  dueAt: Nanos.schema,
-  offer: optional(offerId),
-});
+export const placed = event(
+  "order.placed",
+  610,
+  {
+    ...parties,
+    ...deal,
+    /** The total in escrow (A-3). It excludes the arbiter's fee, which is held separately. */
+    escrow: Amount.schema,
+    dueAt: Nanos.schema,
+    offer: optional(offerId),
+  },
+  readersOf(orders, "order"),
+);
 /** `until` is the deadline of the new status. */
-export const statusChanged = event("order.statusChanged", 611, {
-  ...parties,
-  status: choice(ORDER_STATUSES),
-  until: optional(Nanos.schema),
-});
+export const statusChanged = event(
+  "order.statusChanged",
+  611,
+  { ...parties, status: choice(ORDER_STATUSES), until: optional(Nanos.schema) },
+  readersOf(orders, "order"),
+);
 /** A payment to a third party from the escrow, reserve or bond. */
-export const paid = event("order.paid", 612, {
-  order: orderId,
-  payee: acct,
-  currency: currencyCode,
-  amount: Amount.schema,
-  what: choice(["inspection", "line", "arbiter"]),
-});
-export const disputed = event("order.disputed", 613, {
-  order: orderId,
-  /** Absent if a suspect seal or a missed deadline caused the dispute. */
-  by: optional(acct),
-  digest: optional(digestSchema),
-});
+export const paid = event(
+  "order.paid",
+  612,
+  {
+    order: orderId,
+    payee: acct,
+    currency: currencyCode,
+    amount: Amount.schema,
+    what: choice(["inspection", "line", "arbiter"]),
+  },
+  either(named("payee"), readersOf(orders, "order")),
+);
+export const disputed = event(
+  "order.disputed",
+  613,
+  {
+    order: orderId,
+    /** Absent if a suspect seal or a missed deadline caused the dispute. */
+    by: optional(acct),
+    digest: optional(digestSchema),
+  },
+  readersOf(orders, "order"),
+);
 /** `voided` is the number of units that the buyer need not pay for. The order record lists them. */
-export const ruled = event("order.ruled", 614, {
-  order: orderId,
-  by: acct,
-  voided: countSchema,
-  buyerBps: bps,
-  digest: digestSchema,
-});
-export const proposed = event("order.proposed", 615, { order: orderId, by: acct, digest: digestSchema });
-export const amended = event("order.amended", 616, {
-  order: orderId,
-  ...deal,
-  /** The new escrow total. */
-  escrow: Amount.schema,
-  dueAt: Nanos.schema,
-});
-export const noted = event("order.noted", 617, { order: orderId, by: acct, digest: digestSchema });
+export const ruled = event(
+  "order.ruled",
+  614,
+  { order: orderId, by: acct, voided: countSchema, buyerBps: bps, digest: digestSchema },
+  readersOf(orders, "order"),
+);
+export const proposed = event(
+  "order.proposed",
+  615,
+  { order: orderId, by: acct, digest: digestSchema },
+  readersOf(orders, "order"),
+);
+export const amended = event(
+  "order.amended",
+  616,
+  {
+    order: orderId,
+    ...deal,
+    /** The new escrow total. */
+    escrow: Amount.schema,
+    dueAt: Nanos.schema,
+  },
+  readersOf(orders, "order"),
+);
+export const noted = event(
+  "order.noted",
+  617,
+  { order: orderId, by: acct, digest: digestSchema },
+  readersOf(orders, "order"),
+);
 /** A-9: how the price of the units was divided. The rest of the escrow was refunded to the buyer. */
-export const settled = event("order.settled", 618, {
-  ...parties,
-  currency: currencyCode,
-  /** The number of units that the buyer paid for, and the number that it did not. */
-  units: countSchema,
-  voided: countSchema,
-  gross: Amount.schema,
-  fund: Amount.schema,
-  royalties: Amount.schema,
-  kitFee: Amount.schema,
-  /** The late-delivery penalty, refunded to the buyer. */
-  penalty: Amount.schema,
-  /** The maker's share. */
-  earned: Amount.schema,
-  /** The part of the maker's bond paid to the buyer. */
-  forfeited: Amount.schema,
-});
+export const settled = event(
+  "order.settled",
+  618,
+  {
+    ...parties,
+    currency: currencyCode,
+    /** The number of units that the buyer paid for, and the number that it did not. */
+    units: countSchema,
+    voided: countSchema,
+    gross: Amount.schema,
+    fund: Amount.schema,
+    royalties: Amount.schema,
+    kitFee: Amount.schema,
+    /** The late-delivery penalty, refunded to the buyer. */
+    penalty: Amount.schema,
+    /** The maker's share. */
+    earned: Amount.schema,
+    /** The part of the maker's bond paid to the buyer. */
+    forfeited: Amount.schema,
+  },
+  readersOf(orders, "order"),
+);
 
 /** The events, from any module, that callers of `settle`, `endOrder` and hooks.ts must declare. */
 export const SETTLEMENT_EVENTS = [

@@ -9,7 +9,8 @@ import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { type Currency, currencies, holds, newCurrency } from "../../records/payments.ts";
+import { type Currency, currencies, currencyIssuer, holds, newCurrency } from "../../records/payments.ts";
+import { either, named } from "../../store/visibility.ts";
 import {
   addDependent,
   closeObject,
@@ -28,21 +29,33 @@ import {
   takeHold,
 } from "./money.ts";
 
-const attested = event("currency.attested", 500, {
-  ...moneyFields,
-  until: Nanos.schema,
-  digest: digestSchema,
-});
-const minted = event("currency.minted", 501, { ...moneyFields, to: acct });
-const burned = event("currency.burned", 502, moneyFields);
-const honoured = event("currency.honoured", 503, { ...moneyFields, hold: idSchema("hold"), holder: acct });
-export const currencyLicensed = event("currency.licensed", 505, {
-  currency: currencyCode,
-  issuer: acct,
-  attestor: acct,
-});
-export const currencyPaused = event("currency.paused", 506, { currency: currencyCode });
-export const currencyResumed = event("currency.resumed", 507, { currency: currencyCode });
+const attested = event(
+  "currency.attested",
+  500,
+  { ...moneyFields, until: Nanos.schema, digest: digestSchema },
+  "public",
+);
+const minted = event(
+  "currency.minted",
+  501,
+  { ...moneyFields, to: acct },
+  either(named("to"), currencyIssuer),
+);
+const burned = event("currency.burned", 502, moneyFields, currencyIssuer);
+const honoured = event(
+  "currency.honoured",
+  503,
+  { ...moneyFields, hold: idSchema("hold"), holder: acct },
+  either(named("holder"), currencyIssuer),
+);
+export const currencyLicensed = event(
+  "currency.licensed",
+  505,
+  { currency: currencyCode, issuer: acct, attestor: acct },
+  "public",
+);
+export const currencyPaused = event("currency.paused", 506, { currency: currencyCode }, "public");
+export const currencyResumed = event("currency.resumed", 507, { currency: currencyCode }, "public");
 
 export function requireIssuer(ctx: Context, code: string): Currency {
   const currency = ctx.require(currencies, code);
@@ -181,17 +194,18 @@ export function resumeCurrency(ctx: Context, code: string): void {
 
 // A redemption is a hold that waits for the issuer to pay the holder off-chain.
 
-const issuerDefaulted = event("currency.issuerDefaulted", 504, {
-  ...moneyFields,
-  hold: idSchema("hold"),
-  holder: acct,
-});
-const redemptionRequested = event("pay.redeeming", 524, {
-  ...moneyFields,
-  hold: idSchema("hold"),
-  holder: acct,
-  until: Nanos.schema,
-});
+const issuerDefaulted = event(
+  "currency.issuerDefaulted",
+  504,
+  { ...moneyFields, hold: idSchema("hold"), holder: acct },
+  either(named("holder"), currencyIssuer),
+);
+const redemptionRequested = event(
+  "pay.redeeming",
+  524,
+  { ...moneyFields, hold: idSchema("hold"), holder: acct, until: Nanos.schema },
+  either(named("holder"), currencyIssuer),
+);
 
 export const redemptionExpires = timer({
   name: "pay.redemptionExpires",

@@ -6,7 +6,8 @@ import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
-import { type Balance, type Hold, type HoldOwner, holds } from "../../records/payments.ts";
+import { type Balance, currencyIssuer, type Hold, type HoldOwner, holds } from "../../records/payments.ts";
+import { either, named } from "../../store/visibility.ts";
 import {
   addDependent,
   closeObject,
@@ -18,22 +19,42 @@ import { requireIssuer } from "./currency.ts";
 import * as money from "./money.ts";
 import { moneyFields } from "./money.ts";
 
-export const transferred = event("pay.transferred", 520, { ...moneyFields, from: acct, to: acct });
-const holdCreated = event("pay.held", 521, {
-  ...moneyFields,
-  hold: idSchema("hold"),
-  payer: acct,
-  payee: acct,
-  until: Nanos.schema,
-});
-const holdPosted = event("pay.posted", 522, { ...moneyFields, hold: idSchema("hold"), payee: acct });
-const holdReleased = event("pay.released", 523, { ...moneyFields, hold: idSchema("hold"), payer: acct });
-const accountFrozen = event("pay.frozen", 525, {
-  currency: currencyCode,
-  account: acct,
-  order: digestSchema,
-});
-const accountUnfrozen = event("pay.unfrozen", 526, { currency: currencyCode, account: acct });
+export const transferred = event(
+  "pay.transferred",
+  520,
+  { ...moneyFields, from: acct, to: acct },
+  named("from", "to"),
+);
+const holdCreated = event(
+  "pay.held",
+  521,
+  { ...moneyFields, hold: idSchema("hold"), payer: acct, payee: acct, until: Nanos.schema },
+  named("payer", "payee"),
+);
+const holdPosted = event(
+  "pay.posted",
+  522,
+  { ...moneyFields, hold: idSchema("hold"), payee: acct },
+  named("payee"),
+);
+const holdReleased = event(
+  "pay.released",
+  523,
+  { ...moneyFields, hold: idSchema("hold"), payer: acct },
+  named("payer"),
+);
+const accountFrozen = event(
+  "pay.frozen",
+  525,
+  { currency: currencyCode, account: acct, order: digestSchema },
+  either(named("account"), currencyIssuer),
+);
+const accountUnfrozen = event(
+  "pay.unfrozen",
+  526,
+  { currency: currencyCode, account: acct },
+  either(named("account"), currencyIssuer),
+);
 
 export const transfer = operation({
   name: "pay.transfer",

@@ -36,50 +36,66 @@ import {
   rfqId,
   rfqs,
 } from "../../records/rfqs.ts";
+import { readersOf } from "../../store/visibility.ts";
 import { closeObject, requireRole } from "../identity/guards.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import { fundAccount } from "../payments/money.ts";
 
-export const published = event("rfq.published", 660, {
-  rfq: rfqId,
-  buyer: acct,
-  version: versionId,
-  currency: currencyCode,
-  qty: integer(1, Number.MAX_SAFE_INTEGER),
-  maxUnitPrice: Amount.schema,
-  dueAt: Nanos.schema,
-  closesAt: Nanos.schema,
-});
+export const published = event(
+  "rfq.published",
+  660,
+  {
+    rfq: rfqId,
+    buyer: acct,
+    version: versionId,
+    currency: currencyCode,
+    qty: integer(1, Number.MAX_SAFE_INTEGER),
+    maxUnitPrice: Amount.schema,
+    dueAt: Nanos.schema,
+    closesAt: Nanos.schema,
+  },
+  readersOf(rfqs, "rfq"),
+);
 /** Also emitted when only the deadline changes. */
-export const statusChanged = event("rfq.statusChanged", 661, {
-  rfq: rfqId,
-  status: choice(RFQ_STATUSES),
-  until: optional(Nanos.schema),
-});
-export const quoted = event("rfq.quoted", 662, { rfq: rfqId, bid: bidId, bidder: acct, ...quoteFields });
-export const committed = event("rfq.committed", 663, {
-  rfq: rfqId,
-  bid: bidId,
-  bidder: acct,
-  commitment: digestSchema,
-});
+export const statusChanged = event(
+  "rfq.statusChanged",
+  661,
+  { rfq: rfqId, status: choice(RFQ_STATUSES), until: optional(Nanos.schema) },
+  readersOf(rfqs, "rfq"),
+);
+export const quoted = event(
+  "rfq.quoted",
+  662,
+  { rfq: rfqId, bid: bidId, bidder: acct, ...quoteFields },
+  readersOf(bids, "bid"),
+);
+export const committed = event(
+  "rfq.committed",
+  663,
+  { rfq: rfqId, bid: bidId, bidder: acct, commitment: digestSchema },
+  readersOf(bids, "bid"),
+);
 /** The bid's deposit became the order's bond, was returned, or was forfeited to the fund. */
-const bidEnded = event("rfq.bidEnded", 664, {
-  rfq: rfqId,
-  bid: bidId,
-  bidder: acct,
-  status: choice(["AWARDED", "RETURNED", "FORFEITED"]),
-  order: optional(orderId),
-});
+const bidEnded = event(
+  "rfq.bidEnded",
+  664,
+  {
+    rfq: rfqId,
+    bid: bidId,
+    bidder: acct,
+    status: choice(["AWARDED", "RETURNED", "FORFEITED"]),
+    order: optional(orderId),
+  },
+  readersOf(bids, "bid"),
+);
 /** The buyer cancelled or chose no winner, and this bidder received a part of the buyer's deposit. */
-const compensated = event("rfq.compensated", 665, {
-  rfq: rfqId,
-  bid: bidId,
-  bidder: acct,
-  currency: currencyCode,
-  amount: Amount.schema,
-});
+const compensated = event(
+  "rfq.compensated",
+  665,
+  { rfq: rfqId, bid: bidId, bidder: acct, currency: currencyCode, amount: Amount.schema },
+  readersOf(bids, "bid"),
+);
 
 export const DECISION_EVENTS = [statusChanged, bidEnded, compensated, placed] as const;
 

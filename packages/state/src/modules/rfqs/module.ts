@@ -21,7 +21,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { certificates, programmes } from "../../records/certification.ts";
 import { BPS } from "../../records/designs.ts";
-import { acct, machines, participants, type Role } from "../../records/identity.ts";
+import { acct, hasRole, machines, participants, type Role } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
 import { agreementSchema } from "../../records/orders.ts";
 import {
@@ -41,7 +41,7 @@ import {
   rfqs,
 } from "../../records/rfqs.ts";
 import { certificateStatus, programmeStatus } from "../certification/standing.ts";
-import { hasRole, isIndependent, openObject, requireRole } from "../identity/guards.ts";
+import { isIndependent, openObject, requireRole } from "../identity/guards.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/module.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {

@@ -8,83 +8,135 @@ import { versionId } from "../../records/designs.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
+import { orders } from "../../records/orders.ts";
 import { sealId, uidSchema } from "../../records/seals.ts";
-import { offeredRight, serialText, slotName, unitId } from "../../records/units.ts";
+import { offeredRight, serialText, slotName, unitId, units } from "../../records/units.ts";
+import { either, named, readersOf } from "../../store/visibility.ts";
 
 const seal = { seal: sealId } as const;
 const sealOnUnit = { ...seal, unit: unitId } as const;
 
-export const provisioned = event("seal.provisioned", 900, { ...seal, issuer: acct, uid: uidSchema });
-export const attached = event("seal.bound", 901, { ...sealOnUnit, slot: slotName, by: acct });
-export const activated = event("seal.activated", 902, { ...sealOnUnit, by: acct });
+export const provisioned = event(
+  "seal.provisioned",
+  900,
+  { ...seal, issuer: acct, uid: uidSchema },
+  "public",
+);
+export const attached = event(
+  "seal.bound",
+  901,
+  { ...sealOnUnit, slot: slotName, by: acct },
+  either(named("by"), readersOf(units, "unit")),
+);
+export const activated = event("seal.activated", 902, { ...sealOnUnit, by: acct }, named("by"));
 /**
  * The seal's chip answered a challenge. `height` is the block whose hash the chip signed. `order` is set if
  * the buyer submitted the proof to show that it received the unit for that order.
  */
-export const proven = event("seal.proven", 903, {
-  ...sealOnUnit,
-  by: acct,
-  height: Height.schema,
-  order: optional(idSchema("ordr")),
-});
-export const tampered = event("seal.tampered", 904, { ...sealOnUnit, by: acct });
+export const proven = event(
+  "seal.proven",
+  903,
+  { ...sealOnUnit, by: acct, height: Height.schema, order: optional(idSchema("ordr")) },
+  either(named("by"), readersOf(orders, "order")),
+);
+export const tampered = event(
+  "seal.tampered",
+  904,
+  { ...sealOnUnit, by: acct },
+  either(named("by"), readersOf(units, "unit")),
+);
 /** `isCloned` is true if the chip's responses prove a clone, and false for a `seal.report`. */
-export const suspected = event("seal.suspected", 905, { ...sealOnUnit, by: acct, isCloned: boolean });
+export const suspected = event(
+  "seal.suspected",
+  905,
+  { ...sealOnUnit, by: acct, isCloned: boolean },
+  either(named("by"), readersOf(units, "unit")),
+);
 /** `by` is the arbiter. It is absent if no arbiter decided in time. */
-export const cleared = event("seal.cleared", 906, { ...sealOnUnit, by: optional(acct) });
-export const suspended = event("seal.suspended", 907, { ...sealOnUnit, by: acct });
-export const resumed = event("seal.resumed", 908, { ...sealOnUnit, by: acct });
-export const sealRetired = event("seal.retired", 909, sealOnUnit);
+export const cleared = event(
+  "seal.cleared",
+  906,
+  { ...sealOnUnit, by: optional(acct) },
+  either(named("by"), readersOf(units, "unit")),
+);
+export const suspended = event(
+  "seal.suspended",
+  907,
+  { ...sealOnUnit, by: acct },
+  either(named("by"), readersOf(units, "unit")),
+);
+export const resumed = event(
+  "seal.resumed",
+  908,
+  { ...sealOnUnit, by: acct },
+  either(named("by"), readersOf(units, "unit")),
+);
+export const sealRetired = event("seal.retired", 909, sealOnUnit, "public");
 /** The seal was retired without ever being bound. */
-export const discarded = event("seal.discarded", 910, { ...seal, by: acct });
+export const discarded = event("seal.discarded", 910, { ...seal, by: acct }, named("by"));
 /** A report against the seal was closed, and the bond of the reporter `by` was paid to `payee`. */
-export const caseEnded = event("seal.caseEnded", 911, {
-  ...seal,
-  by: acct,
-  payee: acct,
-  currency: currencyCode,
-  amount: Amount.schema,
-});
+export const caseEnded = event(
+  "seal.caseEnded",
+  911,
+  { ...seal, by: acct, payee: acct, currency: currencyCode, amount: Amount.schema },
+  named("by", "payee"),
+);
 
-export const made = event("unit.made", 800, {
-  unit: unitId,
-  job: idSchema("job"),
-  order: optional(idSchema("ordr")),
-  version: versionId,
-  maker: acct,
-  serial: serialText,
-});
-export const offered = event("unit.offered", 801, {
-  unit: unitId,
-  what: offeredRight,
-  by: acct,
-  to: acct,
-  price: priceSchema,
-  until: Nanos.schema,
-});
-export const accepted = event("unit.accepted", 802, {
-  unit: unitId,
-  what: offeredRight,
-  from: acct,
-  to: acct,
-  price: priceSchema,
-});
-export const rescinded = event("unit.rescinded", 803, { unit: unitId, by: acct });
-export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId });
+export const made = event(
+  "unit.made",
+  800,
+  {
+    unit: unitId,
+    job: idSchema("job"),
+    order: optional(idSchema("ordr")),
+    version: versionId,
+    maker: acct,
+    serial: serialText,
+  },
+  "public",
+);
+export const offered = event(
+  "unit.offered",
+  801,
+  { unit: unitId, what: offeredRight, by: acct, to: acct, price: priceSchema, until: Nanos.schema },
+  named("by", "to"),
+);
+export const accepted = event(
+  "unit.accepted",
+  802,
+  { unit: unitId, what: offeredRight, from: acct, to: acct, price: priceSchema },
+  named("from", "to"),
+);
+export const rescinded = event("unit.rescinded", 803, { unit: unitId, by: acct }, named("by"));
+export const offerLapsed = event("unit.offerLapsed", 804, { unit: unitId }, readersOf(units, "unit"));
 /** The unit's royalties were paid and it is now LIVE. */
-export const paid = event("unit.paid", 805, { unit: unitId, owner: acct });
+export const paid = event("unit.paid", 805, { unit: unitId, owner: acct }, named("owner"));
 /** Emitted for the part. The assembly gets `unit.partInstalled`. */
-export const installed = event("unit.installed", 806, { unit: unitId, into: unitId, slot: slotName });
-export const partInstalled = event("unit.partInstalled", 807, { unit: unitId, part: unitId, slot: slotName });
+export const installed = event(
+  "unit.installed",
+  806,
+  { unit: unitId, into: unitId, slot: slotName },
+  "public",
+);
+export const partInstalled = event(
+  "unit.partInstalled",
+  807,
+  { unit: unitId, part: unitId, slot: slotName },
+  "public",
+);
 /** Emitted for the part. The assembly gets `unit.partRemoved`. */
-export const removed = event("unit.removed", 808, {
-  unit: unitId,
-  from: unitId,
-  slot: slotName,
-  owner: acct,
-  custodian: acct,
-});
-export const partRemoved = event("unit.partRemoved", 809, { unit: unitId, part: unitId, slot: slotName });
+export const removed = event(
+  "unit.removed",
+  808,
+  { unit: unitId, from: unitId, slot: slotName, owner: acct, custodian: acct },
+  named("owner", "custodian"),
+);
+export const partRemoved = event(
+  "unit.partRemoved",
+  809,
+  { unit: unitId, part: unitId, slot: slotName },
+  "public",
+);
 /** How a unit was disposed of. "core" is the trade term for a used part returned for remanufacturing. */
 const DISPOSALS = ["destroyed", "recycled", "core"] as const;
 export type Disposal = (typeof DISPOSALS)[number];
@@ -93,53 +145,70 @@ export const disposal = choice(DISPOSALS);
  * `how` is the disposal method. It is absent if the ledger scrapped the unit automatically. That happens to
  * test units when their job ends, and to void units that the buyer received when their order is settled.
  */
-export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) });
-export const retired = event("unit.retired", 811, { unit: unitId, how: disposal });
-export const reworked = event("unit.reworked", 812, { unit: unitId, by: acct, digest: digestSchema });
+export const scrapped = event("unit.scrapped", 810, { unit: unitId, how: optional(disposal) }, "public");
+export const retired = event("unit.retired", 811, { unit: unitId, how: disposal }, "public");
+export const reworked = event(
+  "unit.reworked",
+  812,
+  { unit: unitId, by: acct, digest: digestSchema },
+  either(named("by"), readersOf(units, "unit")),
+);
 /**
  * A unit failed inspection, and the design's owner or the buyer agreed to accept it anyway. `digest`
  * identifies the defect. The unit counts as accepted once both have agreed to the same digest.
  */
-export const conceded = event("unit.conceded", 813, {
-  unit: unitId,
-  by: acct,
-  as: choice(["designer", "buyer", "both"]),
-  digest: digestSchema,
-});
-export const flagged = event("unit.flagged", 814, { unit: unitId, flag: choice(["none", "stolen", "lost"]) });
+export const conceded = event(
+  "unit.conceded",
+  813,
+  { unit: unitId, by: acct, as: choice(["designer", "buyer", "both"]), digest: digestSchema },
+  either(named("by"), readersOf(units, "unit")),
+);
+export const flagged = event(
+  "unit.flagged",
+  814,
+  { unit: unitId, flag: choice(["none", "stolen", "lost"]) },
+  "public",
+);
 /** The owner pledged the unit to the financier `to` as collateral. */
-export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct });
+export const pledged = event("unit.pledged", 815, { unit: unitId, to: acct }, named("to"));
 /** The pledge on the unit was released. */
-export const released = event("unit.released", 816, { unit: unitId, by: acct });
+export const released = event("unit.released", 816, { unit: unitId, by: acct }, named("by"));
 /** A machine reported the range of a condition, such as temperature, over the period `from` to `to`. */
-export const conditionReported = event("unit.conditionReported", 817, {
-  unit: unitId,
-  machine: idSchema("mach"),
-  measured: text(1, 32),
-  /** The unit of measurement of `min` and `max`, such as `mC` for thousandths of a degree Celsius. */
-  in: text(0, 16),
-  min: measureSchema,
-  max: measureSchema,
-  from: Nanos.schema,
-  to: Nanos.schema,
-  digest: digestSchema,
-});
-export const fingerprinted = event("unit.fingerprinted", 818, {
-  unit: unitId,
-  by: acct,
-  fingerprint: digestSchema,
-});
-export const noted = event("unit.noted", 819, {
-  unit: unitId,
-  by: acct,
-  digest: digestSchema,
-  corrects: optional(countSchema),
-});
-export const certified = event("unit.certified", 820, {
-  unit: unitId,
-  certificate: idSchema("cert"),
-  verdict: choice(["PASS", "FAIL"]),
-});
+export const conditionReported = event(
+  "unit.conditionReported",
+  817,
+  {
+    unit: unitId,
+    machine: idSchema("mach"),
+    measured: text(1, 32),
+    /** The unit of measurement of `min` and `max`, such as `mC` for thousandths of a degree Celsius. */
+    in: text(0, 16),
+    min: measureSchema,
+    max: measureSchema,
+    from: Nanos.schema,
+    to: Nanos.schema,
+    digest: digestSchema,
+  },
+  readersOf(units, "unit"),
+);
+export const fingerprinted = event(
+  "unit.fingerprinted",
+  818,
+  { unit: unitId, by: acct, fingerprint: digestSchema },
+  named("by"),
+);
+export const noted = event(
+  "unit.noted",
+  819,
+  { unit: unitId, by: acct, digest: digestSchema, corrects: optional(countSchema) },
+  named("by"),
+);
+export const certified = event(
+  "unit.certified",
+  820,
+  { unit: unitId, certificate: idSchema("cert"), verdict: choice(["PASS", "FAIL"]) },
+  "public",
+);
 
 /**
  * An operation must declare every event that it can emit. These lists hold the events of `offerCustody`,

@@ -11,7 +11,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { choice, countSchema, measureSchema } from "../../records/fields.ts";
-import { acct, machines, participants } from "../../records/identity.ts";
+import { acct, hasRole, machines, participants } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { orders } from "../../records/orders.ts";
 import {
@@ -26,7 +26,7 @@ import {
   units,
 } from "../../records/units.ts";
 import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
-import { hasRole, requireRole } from "../identity/guards.ts";
+import { requireRole } from "../identity/guards.ts";
 import { payDues } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/module.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";

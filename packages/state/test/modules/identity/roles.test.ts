@@ -1,13 +1,12 @@
 import { Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { hasRole } from "../../../src/modules/identity/guards.ts";
 import {
   executeRoleGrant,
   executeRoleWithdraw,
   roleGranted,
   roleWithdrawn,
 } from "../../../src/modules/identity/participants.ts";
-import { ROLES, type Role } from "../../../src/records/identity.ts";
+import { hasRole, ROLES, type Role } from "../../../src/records/identity.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { probe, probeRegistry } from "../../support/probe.ts";
 import { code, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";

@@ -1,6 +1,5 @@
 import { DAY, Duration, type Id, Nanos, Quantity } from "@touchmark/core";
 import type { certificationModule } from "../../../src/modules/certification/module.ts";
-import { hasRole } from "../../../src/modules/identity/guards.ts";
 import {
   type Accreditation,
   accreditations,
@@ -13,7 +12,7 @@ import {
   type Standard,
   standards,
 } from "../../../src/records/certification.ts";
-import { machines } from "../../../src/records/identity.ts";
+import { hasRole, machines } from "../../../src/records/identity.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { CLASSES, lotWith, UNIT } from "./materials.ts";
 

@@ -1,12 +1,12 @@
 import { DAY, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
-import { hasRole } from "../../../src/modules/identity/guards.ts";
 import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
 import type { identityModule } from "../../../src/modules/identity/module.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import {
   credentials,
   delegations,
+  hasRole,
   type Participant,
   participants,
   type Role,

@@ -1,10 +1,10 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
-import { hasRole, isIndependent } from "../../../src/modules/identity/guards.ts";
+import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import type { ordersModule } from "../../../src/modules/orders/module.ts";
 import { type Proposal, proposalDigest } from "../../../src/modules/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
-import { keys, participants, type Role } from "../../../src/records/identity.ts";
+import { hasRole, keys, participants, type Role } from "../../../src/records/identity.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
