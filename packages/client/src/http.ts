@@ -15,13 +15,24 @@ import {
   idToText,
   isRejection,
   packList,
+  portableHasher,
   type Schema,
+  type Signer,
   type Txid,
   toId,
+  toJson,
 } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import * as schemas from "./api-schemas.ts";
+import { Authorizer, discard, type TokenSource } from "./authorizer.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
+import {
+  challengeResponse,
+  signInDigest,
+  type TokenResponse,
+  tokenRequest,
+  tokenResponse,
+} from "./sign-in.ts";
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -32,7 +43,17 @@ export interface ApiOptions {
   readonly timeoutMs?: number;
   /** The timeout for requests that wait for finality. */
   readonly waitTimeoutMs?: number;
+  /** Needed to read private records from a node in members mode. */
+  readonly credentials?: Credentials | undefined;
 }
+
+export type Credentials =
+  /** A participant's key, or a session key with the `read` scope. The client signs in when necessary. */
+  | { readonly signer: Signer }
+  /** An API key from this node's operator. */
+  | { readonly apiKey: string }
+  /** For callers that cache tokens or unlock their key on demand. See `Api.signIn`. */
+  | { readonly tokens: TokenSource };
 
 export type Wait = "received" | "final";
 
@@ -57,6 +78,8 @@ interface Request {
   readonly query?: Readonly<Record<string, string | number | undefined>>;
   readonly body?: { readonly type: string; readonly content: Uint8Array<ArrayBuffer> | string };
   readonly timeoutMs?: number;
+  /** Sends no credentials. Submissions set this, so that invalid credentials cannot block a transaction. */
+  readonly isAnonymous?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -103,12 +126,37 @@ export class Api {
   private readonly fetch: Fetch;
   private readonly timeoutMs: number;
   private readonly waitTimeoutMs: number;
+  readonly #apiKey: string | undefined;
+  readonly #authorizer: Authorizer | undefined;
 
   constructor(options: ApiOptions) {
     this.url = parseOrigin(options.url);
     this.fetch = options.fetch ?? ((to, init) => fetch(to, init));
     this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
     this.waitTimeoutMs = options.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
+    const { credentials } = options;
+    if (credentials === undefined) return;
+    if ("apiKey" in credentials) this.#apiKey = credentials.apiKey;
+    else if ("tokens" in credentials) this.#authorizer = new Authorizer(credentials.tokens);
+    else
+      this.#authorizer = new Authorizer(async () =>
+        bytesToHex((await this.signIn(credentials.signer)).token),
+      );
+  }
+
+  /** N-165: obtains a token that is valid only on this node. With `credentials`, this happens automatically. */
+  async signIn(signer: Signer): Promise<TokenResponse> {
+    const issued = await this.json(challengeResponse, { path: "/v1/auth/challenge", isAnonymous: true });
+    const host = new URL(this.url).hostname.replace(/^\[(.*)\]$/, "$1");
+    const signature = signer.sign(signInDigest(portableHasher, issued, host));
+    const request = toJson(tokenRequest, { challenge: issued.challenge, key: signer.publicKey, signature });
+    const body = { type: JSON_TYPE, content: JSON.stringify(request) };
+    return await this.json(tokenResponse, {
+      method: "POST",
+      path: "/v1/auth/token",
+      body,
+      isAnonymous: true,
+    });
   }
 
   /** Submits a signed transaction. This is idempotent: the same bytes are the same transaction. */
@@ -119,6 +167,7 @@ export class Api {
     const result = await this.json(schemas.submitResponse, {
       method: "POST",
       path: "/v1/transactions",
+      isAnonymous: true,
       query: { wait },
       body: { type: BYTES_TYPE, content: Uint8Array.from(bytes) },
       timeoutMs: wait === "final" ? this.waitTimeoutMs : this.timeoutMs,
@@ -136,6 +185,7 @@ export class Api {
     const result = await this.json(schemas.batchResponse, {
       method: "POST",
       path: "/v1/transactions/batch",
+      isAnonymous: true,
       query: { wait },
       body: { type: BYTES_TYPE, content: packList(transactions.map((it) => it.bytes)) },
       timeoutMs: this.waitTimeoutMs,
@@ -270,6 +320,26 @@ export class Api {
   }
 
   private async send(request: Request, accepts: string): Promise<OpenResponse> {
+    const open = await this.authorized(request, (token) => this.attempt(request, accepts, token));
+    const { response } = open;
+    const type = response.headers.get("content-type")?.split(";")[0]?.trim().toLowerCase();
+    if (!response.ok) throw await this.readError(open, type);
+    if (type !== accepts) {
+      await discard(response);
+      throw this.malformed(`${request.path}: unexpected content type ${describeType(type)}`);
+    }
+    return open;
+  }
+
+  private authorized(
+    { isAnonymous }: Request,
+    attempt: (token: string | undefined) => Promise<OpenResponse>,
+  ): Promise<OpenResponse> {
+    if (isAnonymous === true) return attempt(undefined);
+    return this.#authorizer?.send(attempt) ?? attempt(this.#apiKey);
+  }
+
+  private async attempt(request: Request, accepts: string, token: string | undefined): Promise<OpenResponse> {
     const { method = "GET", path, query = {}, body, timeoutMs = this.timeoutMs } = request;
     const parameters = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : [`${name}=${encodeURIComponent(value)}`],
@@ -288,6 +358,7 @@ export class Api {
       headers: {
         accept: `${accepts}, ${PROBLEM_TYPE}`,
         ...(body === undefined ? {} : { "content-type": body.type }),
+        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       },
       redirect: "error",
       credentials: "omit",
@@ -295,19 +366,11 @@ export class Api {
       signal,
       ...(body === undefined ? {} : { body: body.content }),
     };
-    let response: Response;
     try {
-      response = await this.fetch(url, init);
+      return { response: await this.fetch(url, init), networkError };
     } catch (cause) {
       throw networkError(cause);
     }
-    const type = response.headers.get("content-type")?.split(";")[0]?.trim().toLowerCase();
-    if (!response.ok) throw await this.readError({ response, networkError }, type);
-    if (type !== accepts) {
-      await discard(response);
-      throw this.malformed(`${path}: unexpected content type ${describeType(type)}`);
-    }
-    return { response, networkError };
   }
 
   private async readError(open: OpenResponse, type: string | undefined): Promise<Error> {
@@ -357,11 +420,6 @@ export class Api {
   private malformed(detail: string, cause?: unknown): ClientError {
     return new ClientError("RESPONSE_MALFORMED", this.url, detail, { cause });
   }
-}
-
-/** Releases the connection. */
-async function discard(response: Response): Promise<void> {
-  await response.body?.cancel().catch(() => undefined);
 }
 
 /** Truncates an untrusted content type for an error message. */

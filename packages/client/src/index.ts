@@ -50,12 +50,20 @@ export {
   units,
 } from "@touchmark/state";
 export * from "./api-schemas.ts";
+export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { type RetryTimer, systemTimer } from "./backoff.ts";
 export { ApiError, ClientError, type ClientErrorCode } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
 export * from "./genesis-builder.ts";
 export * from "./genesis-draft.ts";
-export { Api, type ApiOptions, type Fetch, type ListingOptions, type Wait } from "./http.ts";
+export {
+  Api,
+  type ApiOptions,
+  type Credentials,
+  type Fetch,
+  type ListingOptions,
+  type Wait,
+} from "./http.ts";
 export { keyFromSeed, newKey, SEED_BYTES, signerOf } from "./keys.ts";
 export * from "./light/digital-thread.ts";
 export { LightClient, type LightSource, type Proven, trustGenesis } from "./light/light-client.ts";
@@ -64,6 +72,7 @@ export * from "./light/trusted-set.ts";
 export * from "./operation-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./seals.ts";
+export * from "./sign-in.ts";
 export { SseError, SseParser } from "./sse.ts";
 export { describeEntry, type EntryDescription, parseEntryKey } from "./state-entries.ts";
 export * from "./submit.ts";

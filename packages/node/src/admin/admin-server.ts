@@ -22,6 +22,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { choice } from "@touchmark/state";
+import type { ApiThread } from "../api/api-thread.ts";
 import type { NodeStatus } from "../api/node-link.ts";
 import { isAddress } from "../config/config.ts";
 import { type HomePaths, homePaths } from "../config/home.ts";
@@ -32,6 +33,7 @@ import { writePrivateFile } from "../runtime/durable-file.ts";
 import { isNodeErrorCode, NodeError } from "../runtime/errors.ts";
 import { onWorkerFailure, startWorker, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { LOG_LEVELS, type Log } from "../telemetry/log.ts";
+import { API_KEY_REQUESTS, type ApiKeyRequest, type ApiKeyStore } from "./api-keys.ts";
 import { tempPathOf } from "./backup.ts";
 import { createDump } from "./debug.ts";
 import type { MaintenanceHost, MaintenanceMethods } from "./maintenance-worker.ts";
@@ -113,6 +115,8 @@ export interface AdminServerOptions {
   readonly paths: HomePaths;
   readonly executor: ExecutorThread;
   readonly admin: Admin;
+  readonly apiKeys: ApiKeyStore;
+  readonly api: Pick<ApiThread, "setApiKeys">;
   readonly log: Log;
   status(): NodeStatus;
   metrics(): Promise<string>;
@@ -120,7 +124,7 @@ export interface AdminServerOptions {
 
 /** Serves the admin socket of a running node. If it cannot be created, the node runs without it. */
 export async function startAdminServer(options: AdminServerOptions): Promise<AdminListener> {
-  const { paths, executor, admin, log, status, metrics } = options;
+  const { paths, executor, admin, apiKeys, api, log, status, metrics } = options;
   /** Each running backup or export worker, and the path that it writes to. */
   const workers = new Map<Worker, string>();
 
@@ -140,7 +144,19 @@ export async function startAdminServer(options: AdminServerOptions): Promise<Adm
     }
   }
 
+  /** N-169: Responds only after the API has the new keys, so a revoked key is rejected from then on. */
+  async function manageApiKeys(request: ApiKeyRequest): Promise<unknown> {
+    const result = apiKeys.execute(request);
+    if (result.ok && request.kind !== "apiKeyList") {
+      log.info("API keys changed", { command: request.kind, name: request.name });
+      await api.setApiKeys(apiKeys.digests);
+    }
+    return result;
+  }
+
   async function handle(request: AdminRequest): Promise<unknown> {
+    if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
+      return await manageApiKeys(request);
     if (request.kind === "backup" || request.kind === "snapshot")
       return await runInWorker(request.kind, request.to);
     if (request.kind !== "dump") return admin.execute(request);
@@ -187,9 +203,13 @@ export const adminRequest = variant({
   backup: [7, { to: text(1, PATH_BYTES_MAX) }],
   snapshot: [8, { to: text(1, PATH_BYTES_MAX) }],
   dump: [9, {}],
+  ...API_KEY_REQUESTS,
 });
 type AdminRequest = ValueOf<typeof adminRequest>;
-export type AdminCommand = Exclude<AdminRequest, { readonly kind: "backup" | "snapshot" | "dump" }>;
+export type AdminCommand = Exclude<
+  AdminRequest,
+  { readonly kind: "backup" | "snapshot" | "dump" } | ApiKeyRequest
+>;
 
 export interface AdminResult {
   readonly ok: boolean;

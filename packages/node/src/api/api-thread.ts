@@ -24,6 +24,8 @@ export interface ApiConfig extends ApiSettings {
   readonly path: string;
   readonly api: ListenAddress;
   readonly metrics: ListenAddress;
+  /** N-169: The digests of the API keys at startup. */
+  readonly apiKeys?: readonly string[];
 }
 
 export interface ApiThreadOptions extends ApiConfig {
@@ -87,6 +89,11 @@ export class ApiThread {
 
   halted(diagnosis: string): void {
     if (this.isRunning) this.rpc.notify("halted", [diagnosis]);
+  }
+
+  /** N-169: Resolves once the API accepts exactly the keys with these digests. */
+  async setApiKeys(digests: readonly string[]): Promise<void> {
+    await this.rpc.call("setApiKeys", [digests]);
   }
 
   async close(): Promise<void> {

@@ -12,7 +12,7 @@ import { startMetricsServer } from "./metrics-server.ts";
 import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { ApiServer } from "./server.ts";
 
-const { path, api, metrics, limits = API_LIMITS, ...config }: ApiConfig = workerData;
+const { path, api, metrics, apiKeys = [], limits = API_LIMITS, ...config }: ApiConfig = workerData;
 let running: { chain: ChainReader; server: ApiServer; metricsServer: HttpServer } | undefined;
 const started = () => must(running, "a started API");
 
@@ -29,6 +29,7 @@ const link = connectToNode(workerPort(), limits.linkMs, {
       limits,
       onFailure,
     });
+    server.setApiKeys(apiKeys);
     const metricsServer = await startMetricsServer({
       listen: metrics,
       link,
@@ -43,6 +44,9 @@ const link = connectToNode(workerPort(), limits.linkMs, {
   },
   halted(diagnosis) {
     started().server.finality.halted = diagnosis;
+  },
+  setApiKeys(digests) {
+    started().server.setApiKeys(digests);
   },
   async close() {
     const { metricsServer, server, chain } = started();

@@ -18,7 +18,7 @@ export class CorsPolicy {
 
   headersFor({ headers: { origin } }: IncomingMessage): Headers {
     if (origin === undefined || this.allowed.size === 0) return {};
-    const exposed = { "access-control-expose-headers": "retry-after" };
+    const exposed = { "access-control-expose-headers": "retry-after, www-authenticate" };
     if (this.allowed.has(ANY)) return { "access-control-allow-origin": ANY, ...exposed };
     // `Vary` stops caches from serving one origin the response meant for another.
     const isAllowed = this.allowed.has(origin);
@@ -32,6 +32,6 @@ export class CorsPolicy {
 
 export const PREFLIGHT_HEADERS: Headers = {
   "access-control-allow-methods": "GET, POST",
-  "access-control-allow-headers": "content-type, last-event-id",
+  "access-control-allow-headers": "authorization, content-type, last-event-id",
   "access-control-max-age": `${PREFLIGHT_MAX_AGE_SECONDS}`,
 };

@@ -168,9 +168,9 @@ export class EventFeed {
       throw new Problem("TOO_MANY_SUBSCRIBERS", "", RETRY_AFTER);
   }
 
-  open(response: FeedSink, cursor: Cursor, address: string): void {
+  open(response: FeedSink, cursor: Cursor, address: string, isAllowed: () => boolean): void {
     const { options, pages, subscribers } = this;
-    const subscriber = new Subscriber({ ...options, response, address, pages }, cursor);
+    const subscriber = new Subscriber({ ...options, response, address, pages, isAllowed }, cursor);
     subscribers.add(subscriber);
     response.once("close", () => {
       subscribers.delete(subscriber);
@@ -189,6 +189,8 @@ interface SubscriberOptions extends EventFeedOptions {
   readonly response: FeedSink;
   readonly address: string;
   readonly pages: EventPageCache;
+  /** N-168: Checked before every write. The stream ends once it returns false. */
+  readonly isAllowed: () => boolean;
 }
 
 class Subscriber {
@@ -228,7 +230,9 @@ class Subscriber {
 
   /** A message with an id and no data advances the client's cursor past heights without events. */
   heartbeat(): void {
-    if (!this.isFull && !this.hasEnded) this.write(`: heartbeat\n${this.idLine()}`);
+    if (this.isFull || this.hasEnded) return;
+    if (this.options.isAllowed()) this.write(`: heartbeat\n${this.idLine()}`);
+    else this.end();
   }
 
   end(): void {
@@ -248,15 +252,16 @@ class Subscriber {
   /** A read error closes this subscription only. */
   private read(): string | undefined {
     try {
-      return this.next();
+      if (this.options.isAllowed()) return this.next();
+      this.end();
     } catch (error) {
       if (isBlocksPruned(error)) this.end();
       else {
         this.options.onFailure(error);
         this.options.response.destroy();
       }
-      return undefined;
     }
+    return undefined;
   }
 
   /**

@@ -60,6 +60,7 @@ export interface ApiMethods {
   start(): Promise<{ readonly api: number; readonly metrics: number }>;
   final(height: Height, encodedCertificate: Uint8Array): void;
   halted(diagnosis: string): void;
+  setApiKeys(digests: readonly string[]): void;
   close(): Promise<void>;
 }
 

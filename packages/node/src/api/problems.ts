@@ -45,6 +45,31 @@ const API_PROBLEMS = {
     "The Host header is not a name of this node",
     "Use the node's published URL. Operators: add the name to api.hosts. A reverse proxy must pass on the client's Host header.",
   ],
+  CHALLENGE_INVALID: [
+    400,
+    "The challenge has expired, was already used or is not from this node",
+    "Request a new challenge from /v1/auth/challenge, and use it within 60 seconds.",
+  ],
+  SIGN_IN_SIGNATURE: [
+    403,
+    "The sign-in signature is invalid",
+    "Sign for the host name in the URL that you connect to. Operators: a reverse proxy must pass on the client's Host header.",
+  ],
+  SIGN_IN_DENIED: [
+    403,
+    "This key cannot sign in",
+    "Sign in with the current key of a participant that is not suspended, or with a session key that has the read scope.",
+  ],
+  TOKEN_INVALID: [
+    401,
+    "The token is invalid or has expired",
+    "Get a new token with `touchmark auth token`. A token is valid for 15 minutes, on the node that issued it.",
+  ],
+  API_KEY_INVALID: [
+    401,
+    "The API key is unknown or was revoked",
+    "An API key is valid only on the node that issued it. Its operator can run `touchmark admin api-key issue NAME`.",
+  ],
   HEADERS_TOO_LARGE: [431, "Request headers too large", "Send fewer or shorter headers."],
   REQUEST_TIMEOUT: [408, "Request timed out", "Retry. The whole request must arrive within 30 seconds."],
   RECORD_NOT_FOUND: [

@@ -21,6 +21,8 @@ const GENERATION_SIZE = 32_768;
 
 /** Lists and proofs count as searches because they read hundreds of state entries. */
 export function routeClassOf({ method, path, query }: Pick<Route, "method" | "path" | "query">): RouteClass {
+  // The API thread itself verifies the signature of a sign-in.
+  if (path === "/v1/auth/token") return "search";
   if (method === "POST") return "submit";
   return "limit" in query || path.startsWith("/v1/proofs/") ? "search" : "read";
 }

@@ -31,6 +31,8 @@ interface Client {
   /** N-140: The name that the client connected to, from `hostNameOf`. It is always a name of this node. */
   readonly host: string;
   readonly caller: Caller;
+  /** The Authorization header that identified `caller`. */
+  readonly authorization: string | undefined;
   readonly lastEventId: string | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Hasher, Height } from "@touchmark/core";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { BodyBudget, readBody } from "./body.ts";
-import { type AccessMode, ANONYMOUS } from "./caller.ts";
+import type { AccessMode } from "./caller.ts";
 import { CorsPolicy, PREFLIGHT_HEADERS } from "./cors.ts";
 import { EventFeed } from "./event-feed.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
@@ -102,6 +102,10 @@ export class ApiServer {
     });
   }
 
+  setApiKeys(digests: readonly string[]): void {
+    this.service.authenticator.setApiKeys(digests);
+  }
+
   get port(): number {
     return this.http?.port ?? 0;
   }
@@ -141,11 +145,13 @@ export class ApiServer {
     const kind = routeClassOf(route);
     const retryAfter = isLocal ? undefined : this.rateLimiter.take(source, kind);
     if (retryAfter !== undefined) throw new Problem("RATE_LIMITED", kind, { "retry-after": `${retryAfter}` });
+    const { authorization } = request.headers;
+    const caller = this.service.authenticator.authenticate(authorization);
     const body = await readBody(request, route.body, this.budget);
     // A batch costs one token per transaction.
     if (!isLocal && Array.isArray(body.value)) this.rateLimiter.charge(source, kind, body.value.length - 1);
     const lastEventId = headerValue(request.headers["last-event-id"]);
-    const client = { address: source, host, caller: ANONYMOUS, lastEventId };
+    const client = { address: source, host, caller, authorization, lastEventId };
     try {
       return await route.run(this.service, { path, query, body: body.value, client });
     } finally {

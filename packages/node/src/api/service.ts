@@ -3,6 +3,7 @@ import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, to
 import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from "@touchmark/state";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
+import { Authenticator } from "./authenticator.ts";
 import type { AccessMode, Caller } from "./caller.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
@@ -37,6 +38,7 @@ const EXPIRED_CACHE_SIZE = 65_536;
 /** The dependencies of route handlers, and the logic of transaction submission. */
 export class Service {
   readonly access: AccessMode;
+  readonly authenticator: Authenticator;
   readonly chain: ChainReader;
   readonly link: NodeLink;
   readonly finality: FinalityTracker;
@@ -48,6 +50,7 @@ export class Service {
 
   constructor({ access, chain, link, finality, feed, hasher, limits }: ServiceOptions) {
     this.access = access;
+    this.authenticator = new Authenticator(access, chain.view);
     this.chain = chain;
     this.link = link;
     this.finality = finality;

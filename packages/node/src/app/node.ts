@@ -11,6 +11,7 @@ import { bytesToHex, equalBytes, type Height, must, type Signer } from "@touchma
 import { nativeVerifier } from "@touchmark/core/native";
 import { firstUnsupportedVersion } from "@touchmark/state";
 import { Admin, startAdminServer } from "../admin/admin-server.ts";
+import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
 import type { NodeStatus } from "../api/node-link.ts";
@@ -208,11 +209,15 @@ export class TouchmarkNode {
     this.membership = resources.add(members);
     await transport.start(members.handlers(createPeerHandlers(protocol, executor, listener, logPeerChange)));
     members.announce();
-    this.api = resources.add(await this.startApi(home, protocol));
+    const apiKeys = new ApiKeyStore(paths.apiKeys);
+    const api = resources.add(await this.startApi(home, protocol, apiKeys));
+    this.api = api;
     const stop = (): void => void this.stop();
     const admin = new Admin({ log: this.log, peers: peerManager, profilePath: paths.profile, stop });
     const sources = { status: () => this.status(), metrics: () => this.renderMetrics() };
-    resources.add(await startAdminServer({ paths, executor, admin, log: this.log, ...sources }));
+    resources.add(
+      await startAdminServer({ paths, executor, admin, apiKeys, api, log: this.log, ...sources }),
+    );
     this.log.info("started", { chain: chain.chainId, height: executor.height, api: this.api.apiPort });
     // Resume an interrupted state sync only on the process's first start. If no peer has that snapshot any
     // more, the node restarts within the process and must then look for a newer snapshot.
@@ -342,7 +347,11 @@ export class TouchmarkNode {
     });
   }
 
-  private startApi({ paths, config }: OpenedHome, { mempool, submit }: Protocol): Promise<ApiThread> {
+  private startApi(
+    { paths, config }: OpenedHome,
+    { mempool, submit }: Protocol,
+    apiKeys: ApiKeyStore,
+  ): Promise<ApiThread> {
     const peerManager = must(this.peerManager, "the peer manager");
     const clocks = must(this.clocks, "the clock monitor");
     return ApiThread.start({
@@ -351,6 +360,7 @@ export class TouchmarkNode {
       api: { host: config["api.host"], port: config["api.port"] },
       metrics: { host: config["metrics.host"], port: config["metrics.port"] },
       access: config["api.access"],
+      apiKeys: apiKeys.digests,
       readsPerSecond: config["api.reads-per-second"],
       hosts: splitList(config["api.hosts"]),
       proxies: splitList(config["api.trusted-proxies"]),

@@ -34,6 +34,8 @@ export interface HomePaths {
   readonly validatorKey: string;
   /** The libp2p key. Peers identify a node by its validator key, so this one can be replaced freely. */
   readonly nodeKey: string;
+  /** N-169: The digests of the API keys. */
+  readonly apiKeys: string;
   readonly data: string;
   readonly chain: string;
   readonly wal: string;
@@ -51,6 +53,7 @@ export function homePaths(home: string): HomePaths {
     genesis: at("config", "genesis.json"),
     validatorKey: at("config", "validator_key.json"),
     nodeKey: at("config", "node_key.json"),
+    apiKeys: at("config", "api_keys.json"),
     data: at("data"),
     chain: at("data", "chain"),
     wal: at("data", "wal"),

@@ -74,6 +74,7 @@ function sessionOf(builder: ChainBuilder) {
       const until = addNanos(now, Duration.of(HOUR));
       const op = {
         kind: "session.grant",
+        read: undefined,
         key,
         ops: [520],
         objects: undefined,

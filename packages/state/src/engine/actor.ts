@@ -6,7 +6,15 @@
  * sign with its recovery key.
  */
 
-import { bytesToKey, equalBytes, type Id, type Nanos, type Result, reject } from "@touchmark/core";
+import {
+  bytesToKey,
+  equalBytes,
+  type Id,
+  isRejection,
+  type Nanos,
+  type Result,
+  reject,
+} from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
 import {
   delegations,
@@ -233,6 +241,26 @@ function resolveSessionKey(
   if (session === undefined) return reject("UNKNOWN_SENDER");
   if (!isSessionCurrent(state, session) || now > session.until) return reject("SESSION_OVER");
   return actorFor(state, sender, session.grantor, { via: "session", scopeRef: { kind: "session", id } });
+}
+
+/**
+ * N-167: the participant for which a key may read private records. Only the current key and sessions with the
+ * `read` scope qualify. The other kinds of key have narrow purposes, and machine and validator keys are stored
+ * on exposed hosts.
+ */
+export function resolveReader(
+  state: StateView,
+  now: Nanos,
+  key: Uint8Array,
+): Result<Id<"acct">, ActorCode | "OUT_OF_SCOPE"> {
+  const actor = resolveActor(state, now, key, undefined);
+  if (isRejection(actor)) return actor;
+  const { participant, via, scopeRef } = actor;
+  if (participant === undefined) return reject("UNKNOWN_SENDER");
+  if (actor.isSuspended) return reject("SUSPENDED");
+  if (scopeRef?.kind === "session")
+    return state.get(sessions, scopeRef.id)?.read === true ? participant : reject("OUT_OF_SCOPE");
+  return via === "key" ? participant : reject("NOT_PERMITTED");
 }
 
 function scopeOf(state: StateView, ref: ScopeRef): Scope | undefined {

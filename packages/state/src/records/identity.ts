@@ -166,10 +166,11 @@ export const machineSerials = keyspace(
 const SCOPE_OPS_MAX = 32;
 const SCOPE_OBJECTS_MAX = 32;
 const SCOPE_LIMITS_MAX = 16;
+const operationNumber = integer(1, 65_535);
 
 /** L-8: what a session or delegation may do: its operations, the ids they may touch, and spending limits. */
 export const scopeFields = {
-  ops: list(integer(1, 65_535), 1, SCOPE_OPS_MAX),
+  ops: list(operationNumber, 1, SCOPE_OPS_MAX),
   objects: optional(list(binary(20), 1, SCOPE_OBJECTS_MAX)),
   limits: list(tuple({ currency: currencyCode, left: countSchema }), 0, SCOPE_LIMITS_MAX),
   until: Nanos.schema,
@@ -177,12 +178,17 @@ export const scopeFields = {
 const scope = tuple(scopeFields);
 export type Scope = ValueOf<typeof scope>;
 
+/** A session that only reads has no operations. */
+export const sessionScopeFields = { ...scopeFields, ops: list(operationNumber, 0, SCOPE_OPS_MAX) } as const;
+
 const sessionSchema = tuple({
   grantor: acct,
   key: publicKey,
   generation: countSchema,
   revoked: boolean,
-  ...scopeFields,
+  ...sessionScopeFields,
+  /** N-167: whether the key can sign in to a node and read everything that the grantor can read. */
+  read: boolean,
 });
 export type Session = ValueOf<typeof sessionSchema>;
 export const sessions = entity(

@@ -71,7 +71,7 @@ export function session(ledger: Ledger, grantor: string, op: number, objects?: r
   const proof = proofOf(ledger, "session", "gate", ledger.id(grantor));
   const limits = [{ currency: "EUR", left: 1 }];
   const scope = { ops: [op], objects, limits, until: later(ledger, DAY) };
-  sendOk(ledger, grantor, { kind: "session.grant", key: keyOf("gate"), ...scope, proof });
+  sendOk(ledger, grantor, { kind: "session.grant", key: keyOf("gate"), ...scope, read: false, proof });
   return "gate";
 }
 

@@ -21,13 +21,14 @@ export const EVENT_ROUTES: readonly Route[] = [
       },
     },
     problems: ["CURSOR_AHEAD", "CURSOR_PRUNED", "TOO_MANY_SUBSCRIBERS"],
-    handle({ feed }, { query, client: { address, lastEventId } }) {
+    handle({ feed, authenticator }, { query, client: { address, authorization, lastEventId } }) {
       const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
       const cursor = text === undefined ? feed.latest : cursorFromText(text);
       if (cursor === undefined)
         throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
       feed.check(cursor, address);
-      return { kind: "stream", start: (response) => feed.open(response, cursor, address) };
+      const isAllowed = () => authenticator.accepts(authorization);
+      return { kind: "stream", start: (response) => feed.open(response, cursor, address, isAllowed) };
     },
   }),
   route({

@@ -2,6 +2,7 @@ import { openApi } from "../openapi.ts";
 import { requiredText } from "../parameters.ts";
 import { PROBLEMS, Problem, type ProblemEntry, problemEntry, problemList } from "../problems.ts";
 import { json, type Route, reply, route } from "../router.ts";
+import { AUTH_ROUTES } from "./auth.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
 import { ENTITY_ROUTES } from "./entities.ts";
 import { EVENT_ROUTES } from "./events.ts";
@@ -11,6 +12,7 @@ import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 
 /** N-70: The route table. */
 export const ROUTES: readonly Route[] = [
+  ...AUTH_ROUTES,
   ...SUBMIT_ROUTES,
   ...TRANSACTION_ROUTES,
   ...BLOCK_ROUTES,

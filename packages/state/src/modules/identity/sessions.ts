@@ -4,7 +4,7 @@
  * increment the participant's number, which ends all of its sessions.
  */
 
-import { equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
+import { boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -14,7 +14,7 @@ import {
   participants,
   publicKey,
   type Session,
-  scopeFields,
+  sessionScopeFields,
   sessions,
 } from "../../records/identity.ts";
 import { named } from "../../store/visibility.ts";
@@ -56,14 +56,14 @@ function endSession(ctx: Context, id: Id<"sess">): Session {
 export const grant = operation({
   name: "session.grant",
   number: 140,
-  fields: { key: publicKey, ...scopeFields, proof: proofSchema },
+  fields: { key: publicKey, ...sessionScopeFields, read: optional(boolean), proof: proofSchema },
   who: "The participant",
   description:
-    "Grant a temporary key limited to the listed operations, objects and spending limits. The key must be new, with a proof of possession. It expires at `until`. The `sessionMax` parameter limits how far ahead that can be.",
+    "Grant a temporary key limited to the listed operations, objects and spending limits. With `read`, the key can also sign in to a node and read everything that you can read. The key must be new, with a proof of possession. It expires at `until`. The `sessionMax` parameter limits how far ahead that can be.",
   events: [sessionGranted],
   by: ["key"],
   since: 1,
-  run(ctx, { key, proof, ...scope }) {
+  run(ctx, { key, proof, read = false, ...scope }) {
     const grantor = ctx.acting;
     openObject(ctx, grantor);
     requireValidScope(ctx, scope);
@@ -71,7 +71,7 @@ export const grant = operation({
     claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "session", id }, binding: grantor, proof });
     const { sessionGeneration: generation } = ctx.require(participants, grantor);
     const { ops, objects, limits, until } = scope;
-    ctx.put(sessions, id, { grantor, key, generation, revoked: false, ops, objects, limits, until });
+    ctx.put(sessions, id, { grantor, key, generation, revoked: false, ops, objects, limits, until, read });
     ctx.setTimer(sessionExpires, until, { session: id });
     ctx.emit(sessionGranted, { session: id, grantor, key, until });
   },

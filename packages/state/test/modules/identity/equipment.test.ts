@@ -129,7 +129,7 @@ test("I-10 rotation disables the old machine key, and sessions cannot rotate or 
   const mia = ledger.id("Mia");
   const proof = proofOf(ledger, "session", "gate", mia);
   const scope = { ops: [121, 122, 126], objects: [id], limits: [], until };
-  sendOk(ledger, "Mia", { kind: "session.grant", key: keyOf("gate"), proof, ...scope });
+  sendOk(ledger, "Mia", { kind: "session.grant", key: keyOf("gate"), proof, ...scope, read: false });
   expect(code(ledger, "gate", rotation(ledger, id, "Mia", "printer 3"))).toBe("NOT_PERMITTED");
   expect(code(ledger, "gate", opOf(ledger, "offer", id))).toBe("NOT_PERMITTED");
   expect(code(ledger, "gate", opOf(ledger, "update", id))).toBe("ok");

@@ -54,6 +54,7 @@ export function sessionGrant(
 ) {
   return {
     kind: "session.grant",
+    read: undefined,
     key: keyOf(key),
     proof: proofOf(ledger, "session", key, account),
     ops: [520],

@@ -212,7 +212,12 @@ function grantor(world: World): Id<"acct"> {
 
 function sessionGrant(world: World): WalkAction {
   const owner = grantor(world);
-  return world.by(owner, { kind: "session.grant", ...scope(world), ...world.newKeyFor("session", owner) });
+  return world.by(owner, {
+    kind: "session.grant",
+    ...scope(world),
+    read: undefined,
+    ...world.newKeyFor("session", owner),
+  });
 }
 
 function sessionRevoke(world: World): WalkAction | undefined {

@@ -56,7 +56,7 @@ export const identitySamples: Samples = {
     { kind: "machine.accept", machine },
     { kind: "machine.rescind", machine },
     { kind: "machine.calibrate", machine, standard: sampleId("stnd", 12), until, digest },
-    { kind: "session.grant", key, ...scope, proof },
+    { kind: "session.grant", key, ...scope, read: true, proof },
     { kind: "session.revoke", session },
     { kind: "delegation.offer", to: ben, ...scope },
     { kind: "delegation.accept", from: ada, delegation },

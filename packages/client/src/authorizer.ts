@@ -1,0 +1,85 @@
+/** N-170: attaches a bearer token to the reads of one `Api`, and signs in when the node asks for it. */
+
+export interface TokenNeed {
+  /** False if the node also serves this request without a token, but leaves out the private parts. */
+  readonly isRequired: boolean;
+  /** The last token that the node rejected. A cache must not return it again. */
+  readonly rejected: string | undefined;
+}
+
+/** Obtains a token for one node. Undefined continues anonymously. */
+export type TokenSource = (need: TokenNeed) => Promise<string | undefined>;
+
+type Attempt<T> = (token: string | undefined) => Promise<T>;
+
+const UNAUTHORIZED = 401;
+
+/** A node sends this header with every response that would be different for a signed-in caller. */
+function asksForToken({ headers }: Response): boolean {
+  return headers.has("www-authenticate");
+}
+
+/** Releases the connection. */
+export async function discard(response: Response): Promise<void> {
+  await response.body?.cancel().catch(() => undefined);
+}
+
+export class Authorizer {
+  private readonly source: TokenSource;
+  private token: string | undefined;
+  private rejected: string | undefined;
+  private pending: Promise<string | undefined> | undefined;
+  /** Set when the source had no token, so that later filtered responses are not requested twice. */
+  private isAnonymous = false;
+
+  constructor(source: TokenSource) {
+    this.source = source;
+  }
+
+  /**
+   * After a token is rejected, the request is first repeated anonymously. Public reads therefore keep working
+   * for a key that has lost its access, and never need the key.
+   */
+  async send<T extends { readonly response: Response }>(attempt: Attempt<T>): Promise<T> {
+    const withCurrent = this.token === undefined ? undefined : await this.tryToken(attempt, this.token);
+    if (withCurrent !== undefined) return withCurrent;
+    const anonymous = await attempt(undefined);
+    const isRequired = anonymous.response.status === UNAUTHORIZED;
+    if (!asksForToken(anonymous.response) || (this.isAnonymous && !isRequired)) return anonymous;
+    await discard(anonymous.response);
+    const token = await this.obtain(isRequired);
+    if (token === undefined) return await attempt(undefined);
+    // The source may have returned a cached token that has expired, so it gets a second chance.
+    return (await this.tryToken(attempt, token)) ?? (await attempt(await this.obtain(isRequired)));
+  }
+
+  /** Undefined if the node rejects the token. */
+  private async tryToken<T extends { readonly response: Response }>(
+    attempt: Attempt<T>,
+    token: string,
+  ): Promise<T | undefined> {
+    const result = await attempt(token);
+    if (result.response.status !== UNAUTHORIZED) return result;
+    if (this.token === token) {
+      this.token = undefined;
+      this.rejected = token;
+    }
+    await discard(result.response);
+    return undefined;
+  }
+
+  /** Concurrent requests share one call to the source. */
+  private obtain(isRequired: boolean): Promise<string | undefined> {
+    if (this.token !== undefined) return Promise.resolve(this.token);
+    this.pending ??= this.source({ isRequired, rejected: this.rejected })
+      .then((token) => {
+        this.token = token;
+        this.isAnonymous = token === undefined;
+        return token;
+      })
+      .finally(() => {
+        this.pending = undefined;
+      });
+    return this.pending;
+  }
+}
