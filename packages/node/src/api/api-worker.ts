@@ -34,7 +34,9 @@ const link = connectToNode(workerPort(), limits.linkMs, {
       listen: metrics,
       link,
       metrics: server.metrics,
+      hosts: config.hosts ?? [],
       limits,
+      onFailure,
     });
     running = { chain, server, metricsServer };
     return { api: server.port, metrics: metricsServer.port };

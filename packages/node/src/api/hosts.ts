@@ -1,14 +1,5 @@
 /** Decides whether the host name in a request belongs to this node. */
-
-/** Converts an IPv4-mapped IPv6 address to IPv4. */
-export function normalizeAddress(address: string): string {
-  return address.toLowerCase().replace(/^::ffff:(?=\d+\.)/, "");
-}
-
-/** True for `localhost` and for loopback addresses without brackets. */
-export function isLoopback(host: string): boolean {
-  return host === "localhost" || host === "::1" || /^127(?:\.\d{1,3}){3}$/.test(host);
-}
+import { isLoopback, normalizeAddress } from "../p2p/addresses.ts";
 
 /** The name in a Host header or URL: in lower case, without the port and the brackets of an IPv6 address. */
 export function hostNameOf(host: string): string {

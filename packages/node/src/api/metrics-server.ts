@@ -1,16 +1,15 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Metrics } from "../telemetry/metrics.ts";
-import { HttpServer } from "./http.ts";
+import { HttpServer, type HttpSettings, sendText } from "./http.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink, NodeStatus } from "./node-link.ts";
-import { Problem, problemText } from "./problems.ts";
 
-export interface MetricsServerOptions {
+export interface MetricsServerOptions extends Pick<HttpSettings, "hosts"> {
   readonly listen: ListenAddress;
   readonly link: NodeLink;
   /** The metrics of the API thread. */
   readonly metrics: Metrics;
   readonly limits: ApiLimits;
+  readonly onFailure: (error: unknown) => void;
 }
 
 interface Page {
@@ -24,6 +23,10 @@ const PLAIN = "text/plain; charset=utf-8";
 
 function statusPage(isOk: boolean, text: string): Page {
   return { status: isOk ? 200 : 503, type: PLAIN, text: `${text}\n` };
+}
+
+function health({ halted }: NodeStatus): Page {
+  return halted === undefined ? statusPage(true, "ok") : statusPage(false, `halted: ${halted}`);
 }
 
 /** P-2: Consensus works on up to this many heights at once, so a node that lags by no more is caught up. */
@@ -43,50 +46,20 @@ function readiness({ halted, isValidator, validators, peers, finalHeight, networ
  * N-74: Serves metrics and health checks on a separate port. Every endpoint calls the consensus thread, so a
  * stalled thread shows up as a failure.
  */
-export function startMetricsServer(options: MetricsServerOptions): Promise<HttpServer> {
-  return HttpServer.listen(
-    options.listen,
-    options.limits,
-    (request, response) => void handle(options, request, response),
-  );
-}
-
-async function handle(
-  { link, metrics }: MetricsServerOptions,
-  { url, method }: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
-  try {
-    if (method !== "GET") throw new Problem("METHOD_NOT_ALLOWED", "", { allow: "GET" });
-    send(response, await pageAt(url ?? "", link, metrics));
-  } catch (error) {
-    const problem = error instanceof Problem ? error : new Problem("INTERNAL");
-    const page = { status: problem.status, type: "application/problem+json", text: problemText(problem) };
-    send(response, page, problem.headers);
-  }
-}
-
-async function pageAt(path: string, link: NodeLink, metrics: Metrics): Promise<Page> {
-  switch (path) {
-    case "/metrics":
-      return { status: 200, type: METRICS_TYPE, text: `${await link.metrics()}${await metrics.toText()}` };
-    case "/health": {
-      const { halted } = await link.status();
-      return halted === undefined ? statusPage(true, "ok") : statusPage(false, `halted: ${halted}`);
-    }
-    case "/ready":
-      return readiness(await link.status());
-    default:
-      throw new Problem("ROUTE_NOT_FOUND", path);
-  }
-}
-
-function send(
-  response: ServerResponse,
-  { status, type, text }: Page,
-  headers: Readonly<Record<string, string>> = {},
-): void {
-  const length = Buffer.byteLength(text);
-  response.writeHead(status, { ...headers, "content-type": type, "content-length": length });
-  response.end(text);
+export async function startMetricsServer(options: MetricsServerOptions): Promise<HttpServer> {
+  const { link, metrics } = options;
+  const server = await HttpServer.create(options);
+  const serve = (path: string, render: () => Promise<Page>): void => {
+    server.app.get(path, async (_, reply) => {
+      const { status, type, text } = await render();
+      sendText(reply, status, type, text);
+    });
+  };
+  serve("/metrics", async () => {
+    return { status: 200, type: METRICS_TYPE, text: `${await link.metrics()}${await metrics.toText()}` };
+  });
+  serve("/health", async () => health(await link.status()));
+  serve("/ready", async () => readiness(await link.status()));
+  await server.listen(options.listen);
+  return server;
 }

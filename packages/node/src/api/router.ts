@@ -1,4 +1,4 @@
-/** Route definitions and request routing. */
+/** Route definitions. server.ts registers them with Fastify. */
 import type { ServerResponse } from "node:http";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
 import type { Caller } from "./caller.ts";
@@ -130,75 +130,12 @@ export function json(description: string, schema: Schema<unknown>): ResponseSpec
   return { description, type: "application/json", schema };
 }
 
-export interface RouteMatch {
-  readonly route: Route;
-  readonly path: ReadonlyMap<string, string>;
-  readonly query: ReadonlyMap<string, string>;
-}
-
-interface Pattern {
-  readonly route: Route;
-  readonly parts: readonly string[];
-}
-
-function percentDecode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    // Reported below as a client error.
+/** N-71: Converts the path or query parameters that Fastify has parsed. A repeated parameter is an array there. */
+export function parameterTexts(parsed: Readonly<Record<string, unknown>>): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const [name, text] of Object.entries(parsed)) {
+    if (typeof text !== "string") throw new Problem("PARAMETER_REPEATED", name);
+    texts.set(name, text);
   }
-  throw new Problem("REQUEST_MALFORMED", "The path or query has invalid percent-encoding.");
-}
-
-function parameterName(part: string): string | undefined {
-  return part.startsWith("{") && part.endsWith("}") ? part.slice(1, -1) : undefined;
-}
-
-/** N-71: Matches a request to its route. */
-export class Router {
-  private readonly patterns: readonly Pattern[];
-
-  constructor(routes: readonly Route[]) {
-    this.patterns = routes.map((it) => ({ route: it, parts: it.path.split("/") }));
-  }
-
-  find(method: string, target: string): RouteMatch {
-    const [path = "", ...rest] = target.split("?");
-    const parts = path.split("/");
-    const candidates = this.patterns.filter((it) => matches(it, parts));
-    if (candidates.length === 0) throw new Problem("ROUTE_NOT_FOUND", path);
-    const found = candidates.find((it) => it.route.method === method);
-    if (found === undefined) {
-      const allow = candidates.map((it) => it.route.method).join(", ");
-      throw new Problem("METHOD_NOT_ALLOWED", method, { allow });
-    }
-    return { route: found.route, path: pathParameters(found, parts), query: parseQuery(rest.join("?")) };
-  }
-}
-
-function matches({ parts }: Pattern, segments: readonly string[]): boolean {
-  return (
-    parts.length === segments.length &&
-    parts.every((part, at) => parameterName(part) !== undefined || part === segments[at])
-  );
-}
-
-function pathParameters({ parts }: Pattern, segments: readonly string[]): ReadonlyMap<string, string> {
-  const named = parts.flatMap((part, at) => {
-    const name = parameterName(part);
-    return name === undefined ? [] : [[name, percentDecode(segments[at] ?? "")] as const];
-  });
-  return new Map(named);
-}
-
-function parseQuery(text: string): ReadonlyMap<string, string> {
-  const query = new Map<string, string>();
-  for (const pair of text.split("&")) {
-    if (pair === "") continue;
-    const at = pair.indexOf("=");
-    const name = percentDecode(at < 0 ? pair : pair.slice(0, at));
-    if (query.has(name)) throw new Problem("PARAMETER_REPEATED", name);
-    query.set(name, at < 0 ? "" : percentDecode(pair.slice(at + 1)));
-  }
-  return query;
+  return texts;
 }

@@ -4,13 +4,13 @@ import { decodeTransaction, type Receipt, type Transaction, validUntilOf } from 
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { SubmitResult } from "../mempool/ports.ts";
 import { Authenticator } from "./authenticator.ts";
+import { BatchShedder } from "./batch-shedder.ts";
 import type { AccessMode, Caller } from "./caller.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import { busy, PROBLEMS, Problem } from "./problems.ts";
-import { BatchShedder } from "./rate-limit.ts";
 import { Viewer } from "./viewer.ts";
 
 export interface ServiceOptions {

@@ -20,6 +20,16 @@ export function sourceOf(address: string): string {
     .join(":")}::`;
 }
 
+/** Converts an IPv4-mapped IPv6 address to IPv4. */
+export function normalizeAddress(address: string): string {
+  return MAPPED.exec(address)?.[1] ?? address.toLowerCase();
+}
+
+/** True for `localhost` and for loopback addresses without brackets. */
+export function isLoopback(host: string): boolean {
+  return host === "localhost" || host === "::1" || /^127(?:\.\d{1,3}){3}$/.test(host);
+}
+
 /** The host part of a multiaddr. */
 export function hostOf(address: string): string {
   return address.split("/")[2] ?? address;

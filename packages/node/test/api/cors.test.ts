@@ -18,13 +18,13 @@ test("N-129 CORS headers are sent only to configured origins", async () => {
   expect([response.status, response.headers.get(ALLOWED), response.headers.get("vary")]).toEqual([
     200,
     SHOP,
-    "origin",
+    "Origin",
   ]);
   const outgoing = await preflight(url, SHOP);
   expect([outgoing.status, outgoing.headers.get(ALLOWED)]).toEqual([204, SHOP]);
   expect(outgoing.headers.get("access-control-allow-headers")).toContain("content-type");
   for (const rejected of [await fetchFrom(url, OTHER), await preflight(url, OTHER)])
-    expect([rejected.headers.get(ALLOWED), rejected.headers.get("vary")]).toEqual([null, "origin"]);
+    expect([rejected.headers.get(ALLOWED), rejected.headers.get("vary")]).toEqual([null, "Origin"]);
 });
 
 /** Uses `node:http` because `fetch` does not allow setting the Host header. */

@@ -75,7 +75,10 @@ test("N-73 an oversized body is rejected with or without Content-Length", async 
 test("N-73 oversized, malformed and slow headers get a problem document", async () => {
   const { server, url } = await startNode({ limits: { receiveMs: 300 } });
   const { port } = server;
-  const long = await sendRaw(port, `GET /v1/status HTTP/1.1\r\nhost: localhost\r\nx: ${"y".repeat(20_000)}\r\n\r\n`);
+  const long = await sendRaw(
+    port,
+    `GET /v1/status HTTP/1.1\r\nhost: localhost\r\nx: ${"y".repeat(20_000)}\r\n\r\n`,
+  );
   expect(long).toMatch(/^HTTP\/1\.1 431 HEADERS_TOO_LARGE\r\ncontent-type: application\/problem\+json/);
   expect(long).toContain('"code":"HEADERS_TOO_LARGE"');
   expect(await sendRaw(port, "GET\r\n\r\n")).toContain('"code":"REQUEST_MALFORMED"');
@@ -85,7 +88,8 @@ test("N-73 oversized, malformed and slow headers get a problem document", async 
 
 test("N-73 a GET with a body is rejected", async () => {
   const { server } = await startNode();
-  const text = "GET /v1/status HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: 2\r\n\r\n{}";
+  const text =
+    "GET /v1/status HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\ncontent-length: 2\r\n\r\n{}";
   expect(await sendRaw(server.port, text)).toContain('"code":"BODY_UNEXPECTED"');
 });
 
@@ -100,7 +104,7 @@ test("N-73 a busy node responds with Retry-After", async () => {
 });
 
 test("N-73 request bodies share one memory budget, which is released after each response", async () => {
-  const { loop, url } = await startNode({ limits: { bodyBytes: 1_000 } });
+  const { loop, url } = await startNode({ limits: { bodyBytes: 1_000, smallBodyBytes: 0 } });
   const all = packList(Array.from({ length: 10 }, () => payment(loop)));
   expect(await problem(post(url, "/v1/transactions/batch", all))).toBe("503 NODE_BUSY");
   for (let i = 0; i < 10; i++) expect((await post(url, "/v1/transactions", payment(loop))).status).toBe(202);

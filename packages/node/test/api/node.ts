@@ -16,6 +16,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import type { AccessMode } from "../../src/api/caller.ts";
+import type { HttpSettings } from "../../src/api/http.ts";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
 import { startMetricsServer } from "../../src/api/metrics-server.ts";
 import type { NodeLink, NodeStatus } from "../../src/api/node-link.ts";
@@ -157,11 +158,9 @@ export interface TestNode {
   readonly failures: unknown[];
 }
 
-export interface TestNodeOptions {
+export interface TestNodeOptions extends HttpSettings {
   readonly access?: AccessMode;
   readonly readsPerSecond?: number;
-  readonly proxies?: readonly string[];
-  readonly origins?: readonly string[];
   readonly limits?: Partial<ApiLimits>;
   readonly link?: (loop: TestLoop, limits: ApiLimits) => NodeLink;
   readonly keepsHistory?: boolean;
@@ -203,7 +202,9 @@ export async function startNode({
     listen: LOCAL,
     link: nodeLink,
     metrics: server.metrics,
+    hosts: settings.hosts ?? [],
     limits,
+    onFailure: (error) => failures.push(error),
   });
   onTestFinished(() => metricsServer.close());
   loop.final = (height, block) => {

@@ -1,37 +1,10 @@
 import { packList } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { BatchShedder, ClientAddressResolver, RateLimiter, routeClassOf } from "../../src/api/rate-limit.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { BatchShedder } from "../../src/api/batch-shedder.ts";
+import { routeClassOf } from "../../src/api/rate-limit.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import type { SubmitResult } from "../../src/mempool/ports.ts";
 import { call, payment, post, startNode, txidOf } from "./node.ts";
-
-test("N-100 each address has one bucket per route class, which refills over time", () => {
-  let now = 0;
-  const limiter = new RateLimiter(10, () => now);
-  const take = (address: string, times: number) =>
-    Array.from({ length: times }, () => limiter.take(address, "read")).filter((it) => it === undefined)
-      .length;
-  expect(take("a", 50)).toBe(20);
-  expect(take("b", 5)).toBe(5);
-  expect(limiter.take("a", "submit")).toBe(undefined);
-  expect(limiter.take("a", "read")).toBe(1);
-  now = 500;
-  expect(take("a", 50)).toBe(5);
-  // An extra charge delays later requests.
-  limiter.charge("b", "read", 100);
-  expect(limiter.take("b", "read")).toBeGreaterThan(5);
-  now = 60_000;
-  expect(take("b", 50)).toBe(20);
-});
-
-test("N-100 many distinct addresses use bounded memory and are not limited by each other", () => {
-  const limiter = new RateLimiter(10, () => 0);
-  for (let i = 0; i < 200_000; i++) {
-    expect(limiter.take(`${i}`, "read")).toBe(undefined);
-    if (i % 10_000 === 0) limiter.take("victim", "read");
-  }
-  expect(limiter.bucketCount).toBeLessThanOrEqual(2 * 32_768);
-});
 
 test("N-100 routes are classified as read, search or submit", () => {
   const classes = new Map(ROUTES.map((it) => [`${it.method} ${it.path}`, routeClassOf(it)]));
@@ -41,46 +14,61 @@ test("N-100 routes are classified as read, search or submit", () => {
   expect(classes.get("POST /v1/transactions/batch")).toBe("submit");
 });
 
-test("N-100 X-Forwarded-For is honoured only from trusted proxies, and only for entries that they added", () => {
-  const addresses = new ClientAddressResolver(["10.0.0.1", "10.0.0.2"]);
-  const from = (remote: string, forwarded?: string) => addresses.resolve(remote, forwarded);
-  expect(from("127.0.0.1")).toEqual({ source: "127.0.0.1", isLocal: true });
-  expect(from("::ffff:127.0.0.1")).toEqual({ source: "127.0.0.1", isLocal: true });
-  expect(from("192.0.2.7")).toEqual({ source: "192.0.2.7", isLocal: false });
-  // The header of an untrusted client is ignored.
-  expect(from("192.0.2.7", "127.0.0.1")).toEqual({ source: "192.0.2.7", isLocal: false });
-  // All clients behind an unlisted local proxy count as one.
-  expect(from("127.0.0.1", "192.0.2.7")).toEqual({ source: "127.0.0.1", isLocal: false });
-  expect(from("::ffff:10.0.0.1", "6.6.6.6, 192.0.2.7, 10.0.0.2")).toEqual({
-    source: "192.0.2.7",
-    isLocal: false,
-  });
-  expect(from("10.0.0.1", "unknown")).toEqual({ source: "10.0.0.1", isLocal: false });
-  expect(from("10.0.0.1", "2001:db8::1")).toEqual({ source: "2001:db8:0:0::", isLocal: false });
+/** Starts a node behind a proxy, with a clock that stands still. Each address gets 4 reads and 16 submissions per window. */
+async function limitedNode(proxies = ["127.0.0.1", "10.0.0.2"]) {
+  const node = await startNode({ readsPerSecond: 2, proxies, hosts: ["127.0.0.1"] });
+  vi.useFakeTimers({ toFake: ["Date"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const read = (forwardedFor: string, path = "/v1/status") =>
+    call(node.url, path, { headers: { "x-forwarded-for": forwardedFor } });
+  /** Sends one read per header value, and counts the successes. */
+  const served = async (...values: readonly string[]) =>
+    (await Promise.all(values.map((it) => read(it)))).filter(({ status }) => status === 200).length;
+  return { ...node, read, served };
+}
+
+const six = (headerOf: (index: number) => string) => Array.from({ length: 6 }, (_, index) => headerOf(index));
+
+test("N-100 an address over its limit gets 429 until the next window, while other addresses and classes are served", async () => {
+  const { url, read, served } = await limitedNode();
+  expect(await served(...six(() => "192.0.2.7"))).toBe(4);
+  const rejected = await read("192.0.2.7");
+  expect(rejected).toMatchObject({ status: 429, body: { code: "RATE_LIMITED", detail: "read" } });
+  expect(rejected.headers.get("retry-after")).toBe("2");
+  expect(await read("192.0.2.7", "/v1/blocks")).toMatchObject({ status: 200 });
+  expect(await served("192.0.2.8")).toBe(1);
+  // Direct local clients are not rate limited.
+  for (let i = 0; i < 6; i++) expect(await call(url, "/v1/status")).toMatchObject({ status: 200 });
+  vi.advanceTimersByTime(2_000);
+  expect(await served(...six(() => "192.0.2.7"))).toBe(4);
 });
 
-test("N-100 an address over its limit gets 429 with Retry-After while others are served", async () => {
-  const { loop, url } = await startNode({ readsPerSecond: 10, proxies: ["127.0.0.1"] });
-  const as = (address: string) => ({ headers: { "x-forwarded-for": address } });
-  const greedy = await Promise.all(
-    Array.from({ length: 60 }, () => call(url, "/v1/status", as("192.0.2.7"))),
-  );
-  const rejected = greedy.filter(({ status }) => status === 429);
-  expect(rejected.length).toBeGreaterThan(10);
-  expect(rejected[0]?.body).toMatchObject({ code: "RATE_LIMITED", detail: "read" });
-  expect(Number(rejected[0]?.headers.get("retry-after"))).toBeGreaterThanOrEqual(1);
-  expect(await call(url, "/v1/status", as("192.0.2.8"))).toMatchObject({ status: 200 });
-  const batch = packList(Array.from({ length: 1_000 }, () => payment(loop)));
-  const submit = () =>
-    call(url, "/v1/transactions/batch", {
+test("N-100 each transaction of a bulk submission counts towards the limit", async () => {
+  const { loop, url } = await limitedNode();
+  const submit = async (count: number) => {
+    const { status } = await call(url, "/v1/transactions/batch", {
       method: "POST",
-      body: new Uint8Array(batch),
+      body: new Uint8Array(packList(Array.from({ length: count }, () => payment(loop)))),
       headers: { "content-type": "application/octet-stream", "x-forwarded-for": "192.0.2.7" },
     });
-  expect(await submit()).toMatchObject({ status: 200 });
-  expect(await submit()).toMatchObject({ status: 429, body: { code: "RATE_LIMITED" } });
-  // Direct local clients are not rate limited.
-  expect(await post(url, "/v1/transactions/batch", batch)).toMatchObject({ status: 200 });
+    return status;
+  };
+  expect([await submit(15), await submit(1), await submit(1)]).toEqual([200, 200, 429]);
+  vi.advanceTimersByTime(2_000);
+  expect([await submit(40), await submit(1)]).toEqual([200, 429]);
+});
+
+test("N-142 a client behind a trusted proxy cannot change its address with X-Forwarded-For", async () => {
+  const { served } = await limitedNode();
+  expect(await served(...six((i) => `6.6.6.${i}, 192.0.2.7, 10.0.0.2`))).toBe(4);
+  expect(await served(...six((i) => `2001:db8::${i + 1}`))).toBe(4);
+  // Entries that are not addresses count as the proxy.
+  expect(await served(...six((i) => `unknown-${i}`))).toBe(4);
+});
+
+test("N-142 X-Forwarded-For from an address that is not a trusted proxy does not change the client address", async () => {
+  const { served } = await limitedNode(["10.0.0.2"]);
+  expect(await served(...six((i) => `192.0.2.${i}`))).toBe(4);
 });
 
 const BATCH = "/v1/transactions/batch";

@@ -34,9 +34,9 @@ import {
   snapshotChunk,
   transactionPrefix,
 } from "@touchmark/state";
+import { hostNameOf, OwnHosts } from "../../src/api/hosts.ts";
 import { Problem } from "../../src/api/problems.ts";
-import { ClientAddressResolver } from "../../src/api/rate-limit.ts";
-import { parseParameters, Router } from "../../src/api/router.ts";
+import { parseParameters } from "../../src/api/router.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";
 import { isCostlyToVerify, isSendersFault } from "../../src/consensus/loop.ts";
@@ -187,36 +187,33 @@ const packed: Target = {
   },
 };
 
-const router = new Router(ROUTES);
+const PARAMETER_SETS = ROUTES.flatMap(({ parameters, query }) => [parameters, query]);
 const targets: Target = {
-  name: "request-target",
+  name: "request-parameters",
   sample(prng) {
-    const path = prng
-      .pick(ROUTES)
-      .path.replaceAll(/\{\w+\}/g, () => prng.pick(["7", "0a".repeat(32), "%41b7"]));
-    return utf8ToBytes(
-      path + prng.pick(["", `?limit=${prng.below(99)}`, `?limit=9&after=${prng.below(9)}.0`]),
-    );
+    const names = Object.keys(prng.pick(PARAMETER_SETS));
+    const values = ["7", "0a".repeat(32), "7.0", "EUR"];
+    return utf8ToBytes(names.map((name) => `${name}=${prng.pick(values)}`).join("&"));
   },
   accepts(bytes) {
-    try {
-      const { route, path, query } = router.find("GET", latin1(bytes));
-      parseParameters(route.parameters, path);
-      parseParameters(route.query, query);
-      return true;
-    } catch (error) {
-      if (error instanceof Problem) return false;
-      throw error;
-    }
+    const texts = new Map(new URLSearchParams(latin1(bytes)));
+    return PARAMETER_SETS.some((parameters) => {
+      try {
+        parseParameters(parameters, texts);
+        return true;
+      } catch (error) {
+        if (error instanceof Problem) return false;
+        throw error;
+      }
+    });
   },
 };
 
-const addresses = new ClientAddressResolver(["10.0.0.1", "10.0.0.2"]);
-const forwarded: Target = {
-  name: "forwarded-for",
-  sample: (prng) =>
-    utf8ToBytes(prng.pick(["192.0.2.7, 10.0.0.2", "2001:db8::1", "::ffff:1.2.3.4", "fe80::1%eth0,10.0.0.1"])),
-  accepts: (bytes) => addresses.resolve("10.0.0.1", latin1(bytes)).source !== "10.0.0.1",
+const ownHosts = new OwnHosts(["api.example.com"]);
+const hosts: Target = {
+  name: "host-header",
+  sample: (prng) => utf8ToBytes(prng.pick(["api.example.com", "localhost:7702", "[::1]:7702", "127.0.0.1"])),
+  accepts: (bytes) => ownHosts.includes(hostNameOf(latin1(bytes)), "127.0.0.1"),
 };
 
 const der: Target = {
@@ -255,7 +252,7 @@ export const TARGETS: readonly Target[] = [
   signed,
   packed,
   targets,
-  forwarded,
+  hosts,
   ...JSON_TARGETS,
   der,
   ids,
