@@ -31,13 +31,13 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   appendToThread,
   EMPTY_THREAD,
-  keyHashOf,
   registry,
   storeKey,
   type Thread,
   TreeCommitment,
   units,
   unsaltedEventDigest,
+  ZERO_SECRET,
 } from "@touchmark/state";
 import { CHAIN, certify, keysOf, validatorsOf } from "../../test/support/signed-chain.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
@@ -91,11 +91,11 @@ function drawFixture(prng: Prng, inputs: number): Fixture {
   const others = Array.from({ length: OTHER_ENTRIES * inputs }, () => {
     return { key: prng.bytes(entry.key.length), value: prng.bytes(32) };
   });
-  const commitment = new TreeCommitment(nativeHasher);
+  const commitment = new TreeCommitment({ hasher: nativeHasher, secret: ZERO_SECRET });
   const stateRoot = toDigest(commitment.update([entry, ...others]));
   const finality = certify({ epoch: 0, height: EVENTS, by: VALIDATORS, stateRoot });
   const message = finalDigest(CHAIN, finality);
-  const proof = commitment.tree.prove(keyHashOf(nativeHasher, entry.key));
+  const proof = commitment.prove(entry.key, entry.value);
   const thread = JSON.stringify(toJson(threadResponse, { unit, items: events, next: undefined }));
   const proven = JSON.stringify(
     toJson(proofResponse, { height: finality.height, stateRoot, ...entry, proof, finality }),

@@ -116,7 +116,7 @@ class SealedLedger {
     const writes = [...owners.flatMap(entriesOf), ...ledgerEntries(owners)];
     writes.sort((a, b) => compareBytes(a.key, b.key));
     this.store.write(writes);
-    const commitment = new TreeCommitment(nativeHasher);
+    const commitment = new TreeCommitment(chain);
     commitment.update(writes);
     this.engine = new Engine({
       registry,

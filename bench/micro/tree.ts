@@ -8,6 +8,7 @@ import {
   must,
   type Prng,
   portableHasher,
+  toDigest,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
@@ -205,7 +206,7 @@ const rebuildBench: Bench = {
 
 interface Proven {
   readonly bytes: number;
-  /** The digests that a verifier computes: key, value, leaf, and one per level. */
+  /** The digests that a verifier computes: key, value, salted value, leaf, and one per level. */
   readonly digests: number;
   readonly verify: (hasher: Hasher) => Work;
 }
@@ -213,19 +214,20 @@ interface Proven {
 function proveSome(prng: Prng, count: number): Proven {
   const list = new ChangeList();
   const value = prng.bytes(VALUE_BYTES);
-  const valueHash = valueHashOf(nativeHasher, value);
+  const salt = toDigest(prng.bytes(DIGEST_BYTES));
+  const valueHash = valueHashOf(nativeHasher, salt, value);
   for (let i = 0; i < count; i++) list.put(keyHashOf(nativeHasher, keyOf(i)), valueHash);
   const tree = StateTree.fromLeaves(nativeHasher, list);
   const { root } = tree;
   const samples = Array.from({ length: 64 }, () => {
     const key = keyOf(prng.below(count));
-    return { claim: { key, value }, proof: tree.prove(keyHashOf(nativeHasher, key)) };
+    return { claim: { key, value }, proof: tree.prove(keyHashOf(nativeHasher, key), salt) };
   });
   const sum = (measure: (it: (typeof samples)[number]) => number): number =>
     samples.reduce((total, it) => total + measure(it), 0);
   return {
     bytes: Math.max(...samples.map(({ proof }) => encode(stateProof, proof).length)),
-    digests: 3 + sum(({ proof }) => proof.siblings.length / DIGEST_BYTES) / samples.length,
+    digests: 4 + sum(({ proof }) => proof.siblings.length / DIGEST_BYTES) / samples.length,
     verify: (hasher) => (turn) => {
       const { claim, proof } = atTurn(samples, turn);
       return !isRejection(verifyProof(hasher, root, claim, proof));

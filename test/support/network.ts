@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type BuiltGenesis, buildGenesis } from "@touchmark/client";
+import { type BuiltGenesis, buildGenesis, ledgerSecretToText, newLedgerSecret } from "@touchmark/client";
 import { readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {
@@ -58,6 +58,8 @@ interface NodeProcess {
 export class TestNetwork {
   readonly directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   readonly genesis: BuiltGenesis;
+  readonly secret = newLedgerSecret();
+  private readonly secretFile = join(this.directory, "genesis.secret");
   /** Accounts that pay each other. The first one is the currency issuer. */
   readonly parties: readonly Signer[];
   /** Attests the currency's reserves. */
@@ -78,6 +80,7 @@ export class TestNetwork {
     this.attestor = attestor;
     this.genesis = buildGenesis({
       name: "four-nodes",
+      secret: this.secret,
       time: Nanos.of(BigInt(Date.now()) * 1_000_000n - SECOND),
       participants: [
         ...registrars.map((signer, i) => ({ signer, name: `Registrar ${i}`, roles: ["registrar" as const] })),
@@ -97,6 +100,7 @@ export class TestNetwork {
       fund,
     });
     writeFileSync(join(this.directory, "genesis.json"), JSON.stringify(this.genesis.json));
+    writeFileSync(this.secretFile, ledgerSecretToText(this.secret));
     this.nodes = keys.map((key, i) => ({
       home: join(this.directory, `node-${i}`),
       key,
@@ -176,7 +180,16 @@ export class TestNetwork {
     });
     const text = peerPortOffset === P2P_PORT_OFFSET ? [] : ["--p2p-announce", reachedAt(portBase)];
     const genesis = join(this.directory, "genesis.json");
-    return ["--genesis", genesis, "--port-base", String(portBase), ...listed, ...text];
+    return [
+      "--genesis",
+      genesis,
+      "--ledger-secret",
+      this.secretFile,
+      "--port-base",
+      String(portBase),
+      ...listed,
+      ...text,
+    ];
   }
 
   /**

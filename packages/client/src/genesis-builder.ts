@@ -18,6 +18,8 @@ import {
   genesisDigest,
   genesisEntryDigest,
   genesisSchema,
+  type LedgerSecret,
+  ledgerSecretDigest,
 } from "@touchmark/state";
 
 export interface PlannedParticipant {
@@ -41,6 +43,8 @@ export interface GenesisPlan {
   readonly fund: Signer;
   /** Participants that orders may name as arbiters. */
   readonly arbiters?: readonly Signer[];
+  /** L-30: the ledger secret, from `newLedgerSecret`. Omit it for a public chain. */
+  readonly secret?: LedgerSecret;
 }
 
 export interface BuiltGenesis {
@@ -78,6 +82,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     fund: plan.fund.publicKey,
     arbiters: (plan.arbiters ?? []).map((it) => it.publicKey),
     parameters: [],
+    secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
   };
   const digest = genesisDigest(hashing, body);
   const indexByKey = new Map(body.participants.map(({ key }, at) => [bytesToKey(key), at]));

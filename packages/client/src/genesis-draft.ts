@@ -11,6 +11,7 @@ import {
   closestMatch,
   type Digest,
   type Duration,
+  digestSchema,
   durationFromText,
   durationToText,
   encode,
@@ -46,6 +47,8 @@ import {
   initialStateOf,
   isParameterName,
   isParameterValue,
+  type LedgerSecret,
+  ledgerSecretDigest,
   PARAMETER_NAMES,
   parameterOf,
   parameterValueSchema,
@@ -81,6 +84,7 @@ const draftSchema = tuple({
     fund: key,
     arbiters: list(key, 0, ENTRIES_MAX),
     parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, ENTRIES_MAX),
+    secretDigest: optional(digestSchema),
   }),
   proofs: list(binary(SIGNATURE_BYTES), 0, 3 * ENTRIES_MAX),
 });
@@ -111,6 +115,8 @@ export interface CurrencyDuties {
 
 export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters"> {
   readonly currencies: readonly { readonly code: string; readonly decimals: number }[];
+  /** L-30: the ledger secret, from `newLedgerSecret`. The draft holds only its digest. Omit it for a public chain. */
+  readonly secret?: LedgerSecret | undefined;
 }
 
 interface RequiredSignature {
@@ -136,11 +142,12 @@ export class GenesisDraft {
    * Starts a draft that contains the community fund, an account that receives a share of each order. The
    * fund's key signs its entry and is then discarded, because the fund never signs transactions (I-13).
    */
-  static create({ name, time, parameters, currencies: currencyList }: DraftPlan): GenesisDraft {
+  static create({ name, time, parameters, currencies: currencyList, secret }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
     const body = {
       ...{ name, time, parameters, participants: [], validators: [], arbiters: [], fund: fund.publicKey },
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
+      secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { body, proofs: [] }));
     const legalDigest = portableHasher.sha256(utf8ToBytes(`community fund of ${name}`));
@@ -165,6 +172,11 @@ export class GenesisDraft {
   get json(): Json {
     const proofs = this.requiredSignatures().map((it) => this.proofs.get(bytesToKey(it.key)) ?? UNSIGNED);
     return toJson(draftSchema, { body: this.body, proofs });
+  }
+
+  /** L-30: whether the chain has no ledger secret. */
+  get isPublic(): boolean {
+    return this.body.secretDigest === undefined;
   }
 
   /** Adds a participant, or replaces the entry that has the same key. */

@@ -39,7 +39,9 @@ export {
   ENTITIES,
   isListed,
   jobs,
+  type LedgerSecret,
   type ListedEntity,
+  ledgerSecretToText,
   MANIFESTS,
   machines,
   OPS_MAX,
@@ -64,7 +66,7 @@ export {
   type ListingOptions,
   type Wait,
 } from "./http.ts";
-export { keyFromSeed, newKey, SEED_BYTES, signerOf } from "./keys.ts";
+export { keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
 export * from "./light/digital-thread.ts";
 export { LightClient, type LightSource, type Proven, trustGenesis } from "./light/light-client.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";

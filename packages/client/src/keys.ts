@@ -1,4 +1,5 @@
 import { portableSigner, type SecretKey, type Signer, secretKeyFromSeed } from "@touchmark/core";
+import { LEDGER_SECRET_BYTES, type LedgerSecret, toLedgerSecret } from "@touchmark/state";
 
 /** N-82: client keys are Ed25519 (L-2). To keep a key elsewhere, such as in hardware, implement `Signer`. */
 export const SEED_BYTES = 32;
@@ -14,4 +15,9 @@ export function newKey(): SecretKey {
 
 export function signerOf(secret: SecretKey): Signer {
   return portableSigner(secret);
+}
+
+/** L-30: generates the ledger secret of a new chain. */
+export function newLedgerSecret(): LedgerSecret {
+  return toLedgerSecret(crypto.getRandomValues(new Uint8Array(LEDGER_SECRET_BYTES)));
 }

@@ -51,6 +51,7 @@ export {
   type ValueHash,
   valueHashOf,
 } from "./merkle/digest.ts";
+export { entrySalt } from "./merkle/entry-hasher.ts";
 export * from "./merkle/ledger-secret.ts";
 export {
   type Claim,

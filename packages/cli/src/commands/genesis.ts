@@ -6,6 +6,8 @@ import {
   genesisParameter,
   hexToBytes,
   isRejection,
+  ledgerSecretToText,
+  newLedgerSecret,
   portableHasher,
   ROLES,
   type Role,
@@ -51,30 +53,54 @@ function legalDigestOf(text: string): ReturnType<typeof portableHasher.sha256> {
   return portableHasher.sha256(Uint8Array.from(readFileSync(text)));
 }
 
+const PUBLIC_NOTE = "The chain is public: it has no ledger secret, and its nodes need `--api-access public`.";
+const SECRET_NOTE =
+  "The chain has a ledger secret. Every node needs it for `touchmark init --ledger-secret`.";
+
+/** N-145: tells the operator how to handle the new secret. */
+function secretNotes(secretFile: string): readonly string[] {
+  return [
+    `Created ${secretFile}, the ledger secret. Keep a copy: no node can start without it.`,
+    "Send it only to node operators, over an encrypted channel. Never publish it with the genesis.",
+    `Each operator passes it to \`touchmark init --ledger-secret ${secretFile}\`.`,
+  ];
+}
+
 function addNew(genesis: Command, sessionOf: SessionOf): void {
   const command = genesis
     .command("new <file>")
-    .description("Create a draft genesis file")
+    .description("Create a draft genesis file and the chain's ledger secret")
     .addOption(requiredOption("--name <name>", "Chain name: lowercase letters, digits and hyphens"))
     .option("--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect)
     .option("--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s")
     .option("--parameter <name=value>", "Override a ledger parameter (repeatable)", collect)
+    .option("--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger")
     .action((file: string, options: NewOptions, self: Command) => {
-      if (existsSync(file)) throw usageError(`${file} already exists`, "Choose another file name.");
+      const secret = options.public === true ? undefined : newLedgerSecret();
+      const secretFile = `${file.replace(/\.json$/, "")}.secret`;
+      const existing = (secret === undefined ? [file] : [file, secretFile]).find((it) => existsSync(it));
+      if (existing !== undefined) throw usageError(`${existing} already exists`, "Choose another file name.");
       const time = timeFromText(options.time, Date.now());
       if (time === undefined)
         throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
       const draft = GenesisDraft.create({
         name: options.name,
         time,
+        secret,
         currencies: (options.currency ?? []).map(parseCurrency),
         parameters: (options.parameter ?? []).map((pair) => {
           const at = pair.indexOf("=");
           return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1));
         }),
       });
+      // The secret is written first: a genesis whose secret is lost can never start.
+      if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
       writeDraft(file, draft);
-      sessionOf(self).out.note(`Created ${file}. Next, run \`touchmark genesis add-participant\`.`);
+      sessionOf(self).out.note(
+        `Created ${file}.`,
+        ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
+        "Next, run `touchmark genesis add-participant`.",
+      );
     });
   withExample(command, "genesis new genesis.json --name mint --currency EUR:2");
 }
@@ -84,6 +110,7 @@ interface NewOptions {
   readonly currency?: readonly string[];
   readonly time: string;
   readonly parameter?: readonly string[];
+  readonly public?: true;
 }
 
 function parseCurrency(text: string) {
@@ -209,11 +236,12 @@ function addShow(genesis: Command, sessionOf: SessionOf): void {
       const { chainId } = draft;
       if (session.isJson) {
         const error = isRejection(chainId) ? chainId.code : undefined;
-        session.out.record({ chainId: chainIdOf(draft), error, signatures: rows });
+        session.out.record({ chainId: chainIdOf(draft), error, public: draft.isPublic, signatures: rows });
         return;
       }
       session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
       session.out.note(
+        draft.isPublic ? PUBLIC_NOTE : SECRET_NOTE,
         isRejection(chainId)
           ? `Incomplete (${chainId.code}): ${ERROR_EXPLANATIONS[chainId.code] ?? ""}.`
           : `Complete. Chain id: ${chainId}. Check that every organisation sees this id.`,

@@ -5,8 +5,10 @@ import {
   buildGenesis,
   bytesToHex,
   idToText,
+  ledgerSecretToText,
   Nanos,
   newKey,
+  newLedgerSecret,
   type SecretKey,
   signerOf,
 } from "@touchmark/client";
@@ -15,8 +17,8 @@ import { CliError, EXIT, usageError } from "../common/errors.ts";
 import { type Io, nodeEnv } from "../common/io.ts";
 
 /**
- * N-95: a local test network. Its directory holds the genesis, every participant's unencrypted key and a home
- * directory for each node.
+ * N-95: a local test network. Its directory holds the genesis, the ledger secret, every participant's
+ * unencrypted key and a home directory for each node.
  */
 export interface Devnet {
   readonly directory: string;
@@ -34,6 +36,7 @@ export interface DevnetPlan {
 }
 
 const FILE = "devnet.json";
+const SECRET_FILE = "genesis.secret";
 const DEFAULT_VALIDATORS = 4;
 const DEFAULT_PORT_BASE = 7_700;
 const PORT_STRIDE = 10;
@@ -149,7 +152,10 @@ async function createDevnet(
     if (found === undefined) throw new Error(`unknown participant ${name}`);
     return found.signer;
   };
+  const ledgerSecret = newLedgerSecret();
+  writeFileSync(join(directory, SECRET_FILE), ledgerSecretToText(ledgerSecret), { mode: 0o600 });
   const genesis = buildGenesis({
+    secret: ledgerSecret,
     name: "devnet",
     time: Nanos.of(BigInt(Date.now()) * 1_000_000n),
     participants: all,
@@ -197,6 +203,7 @@ function initNode(io: Io, { directory, portBase, keys, index }: NodePlan): void 
     "init",
     ...["--home", nodeHome({ directory }, index)],
     ...["--genesis", join(directory, "genesis.json")],
+    ...["--ledger-secret", join(directory, SECRET_FILE)],
     ...["--validator-key", join(directory, "validators", `${index}.json`)],
     ...["--port-base", `${portBase + PORT_STRIDE * index}`],
     ...peers,

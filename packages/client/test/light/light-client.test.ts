@@ -1,9 +1,9 @@
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, Height, must, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { currencies, keyHashOf, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { LightClient, type LightSource } from "../../src/index.ts";
+import { LightClient, type LightSource, newLedgerSecret } from "../../src/index.ts";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
@@ -13,16 +13,18 @@ const CHANGES: readonly SetChange[] = [changeOf({ epoch: 1, height: 9, by: FIRST
 
 /** A node whose state has one entry, signed by the second validator set. */
 function sourceOf(value: Uint8Array, changes = CHANGES): LightSource {
-  const { commitment, head } = StateStore.create(CRYPTO, new MemoryStore(), [
-    { key: storeKey(currencies, "EUR"), value },
-  ]);
+  const { commitment, head } = StateStore.create(
+    { ...CRYPTO, secret: newLedgerSecret() },
+    new MemoryStore(),
+    [{ key: storeKey(currencies, "EUR"), value }],
+  );
   const height = Height.of(12);
   const finality = certify({ epoch: 2, height, by: SECOND, stateRoot: head.root });
   return {
     url: "http://127.0.0.1:7702",
     setChanges: (from) => Promise.resolve({ items: changes.filter((it) => it.finality.epoch >= from) }),
     proof: (key) => {
-      const proof = commitment.tree.prove(keyHashOf(nativeHasher, key));
+      const proof = commitment.prove(key, value);
       const exists = Buffer.compare(key, storeKey(currencies, "EUR")) === 0;
       return Promise.resolve({
         ...{ height, stateRoot: head.root, key, proof, finality },

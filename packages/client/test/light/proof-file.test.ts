@@ -1,12 +1,13 @@
 import { Epoch, Height, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { currencies, keyHashOf, MemoryStore, StateStore, storeKey } from "@touchmark/state";
+import { currencies, MemoryStore, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
   describeEntry,
   fetchProof,
   type Json,
   type LightSource,
+  newLedgerSecret,
   parseEntryKey,
   verifyProofFile,
 } from "../../src/index.ts";
@@ -33,7 +34,11 @@ const CHANGES = [
 
 function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
   const value = utf8ToBytes("money");
-  const { commitment, head } = StateStore.create(CRYPTO, new MemoryStore(), [{ key: KEY, value }]);
+  const { commitment, head } = StateStore.create(
+    { ...CRYPTO, secret: newLedgerSecret() },
+    new MemoryStore(),
+    [{ key: KEY, value }],
+  );
   const height = Height.of(120);
   const finality = certify({
     epoch: 11,
@@ -48,7 +53,7 @@ function source(by = FOURTH, signerIndexes?: readonly number[]): LightSource {
     setChanges: (from) =>
       Promise.resolve({ items: CHANGES.filter((it) => it.finality.epoch >= from).slice(0, 2) }),
     proof: (key) => {
-      const proof = commitment.tree.prove(keyHashOf(nativeHasher, key));
+      const proof = commitment.prove(key, value);
       return Promise.resolve({ height, stateRoot: head.root, key, value, proof, finality });
     },
   };

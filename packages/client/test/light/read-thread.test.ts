@@ -3,7 +3,6 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import {
   appendToThread,
   EMPTY_THREAD,
-  keyHashOf,
   MemoryStore,
   registry,
   StateStore,
@@ -16,6 +15,7 @@ import { expect, test } from "vitest";
 import {
   LightClient,
   type LightSource,
+  newLedgerSecret,
   readThread,
   type ThreadResponse,
   type ThreadSource,
@@ -70,14 +70,18 @@ function nodeWith(
 ): LightSource & ThreadSource {
   const key = storeKey(units, unit);
   const value = encode(units.value, entryOf(actual));
-  const { commitment, head } = StateStore.create(CRYPTO, new MemoryStore(), [{ key, value }]);
+  const { commitment, head } = StateStore.create(
+    { ...CRYPTO, secret: newLedgerSecret() },
+    new MemoryStore(),
+    [{ key, value }],
+  );
   const height = Height.of(12);
   const finality = certify({ epoch: 0, height, by: signers, stateRoot: head.root });
   return {
     url: NODE_URL,
     setChanges: () => Promise.resolve({ items: [] }),
     proof: (requestedKey) => {
-      const proof = commitment.tree.prove(keyHashOf(nativeHasher, requestedKey));
+      const proof = commitment.prove(requestedKey, value);
       return Promise.resolve({ height, stateRoot: head.root, key: requestedKey, value, proof, finality });
     },
     thread: (_, { after, limit }) => {

@@ -1,8 +1,8 @@
 import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { keyHashOf, MemoryStore, StateStore } from "@touchmark/state";
+import { MemoryStore, StateStore } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { TrustedSet } from "../../src/index.ts";
+import { newLedgerSecret, TrustedSet } from "../../src/index.ts";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const FIRST = validatorsOf(1, 2, 3, 4);
@@ -71,8 +71,12 @@ test("N-86 inclusion and absence proofs verify only against a certified root of 
     key: Uint8Array.of(0, 40, it),
     value: utf8ToBytes(`value ${it}`),
   }));
-  const { commitment, head } = StateStore.create(CRYPTO, new MemoryStore(), writes);
-  const proofOf = (options: Uint8Array) => commitment.tree.prove(keyHashOf(nativeHasher, options));
+  const { commitment, head, store } = StateStore.create(
+    { ...CRYPTO, secret: newLedgerSecret() },
+    new MemoryStore(),
+    writes,
+  );
+  const proofOf = (of: Uint8Array) => commitment.prove(of, store.get(of));
   const height = Height.of(5);
   const finality = certify({ epoch: 0, height, by: FIRST, stateRoot: head.root });
   const claim = {

@@ -4,12 +4,12 @@ import { dirname, resolve } from "node:path";
 import type { Height } from "@touchmark/core";
 import { readOverrides } from "../config/config.ts";
 import { type CreatedHome, createHome, type HomePaths, homePaths, readGenesis } from "../config/home.ts";
-import { readChainGenesis } from "../execution/chain-genesis.ts";
+import { writeSecretFile } from "../config/secret-file.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { LevelStore, openState } from "../storage/level-store.ts";
 import { directorySize } from "../storage/open-level.ts";
-import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint } from "./databases.ts";
+import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface BackupResult {
   readonly backup: string;
@@ -31,6 +31,8 @@ export function tempPathOf(to: string): string {
  * reduced to its latest checkpoint (Y-1) without the validator's own signed messages. A restored node
  * therefore cannot double-sign, however old the backup is. The state root is verified before the backup gets
  * its final name.
+ *
+ * N-146: The backup includes the ledger secret, because no node can open the state without it.
  */
 export async function createBackup(
   home: string,
@@ -41,7 +43,7 @@ export async function createBackup(
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
   const copy = homePaths(tempPath);
-  const { chain } = readChainGenesis(readGenesis(paths.genesis).bytes);
+  const { chain } = readHomeGenesis(paths);
   try {
     rmSync(tempPath, { recursive: true, force: true });
     mkdirSync(dirname(copy.config), { recursive: true, mode: 0o700 });
@@ -60,6 +62,7 @@ export async function createBackup(
     await createCheckpointWal(copy.wal, chain, checkpoint);
     copyFileSync(paths.config, copy.config);
     copyFileSync(paths.genesis, copy.genesis);
+    writeSecretFile(copy.secret, chain.secret);
     syncTree(tempPath);
     renameSync(tempPath, to);
     syncDirectoryOf(to);
@@ -120,7 +123,8 @@ export async function restoreHome({ backup, home, passphrase }: RestoreOptions):
     const { settings, peers } = readOverrides(from.config);
     // N-102: Drop the signer setting, because that signer holds the old key.
     const { "signer.socket": _, ...localSettings } = settings;
-    const options = { genesisFile: from.genesis, validatorKeyFile: undefined, passphrase, peers };
+    const secretFile = readGenesis(from.genesis).secretDigest && from.secret;
+    const options = { genesisFile: from.genesis, secretFile, validatorKeyFile: undefined, passphrase, peers };
     const created = await createHome({ ...options, home: tempPath, settings: localSettings });
     cpSync(from.data, homePaths(tempPath).data, { recursive: true });
     renameSync(tempPath, home);

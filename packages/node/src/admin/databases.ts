@@ -6,6 +6,7 @@ import { equalBytes, type Height } from "@touchmark/core";
 import { chainSpace, SINGLETON_KEY, viewOf } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
 import { type HomePaths, homePaths, readGenesis } from "../config/home.ts";
+import { readSecretFile } from "../config/secret-file.ts";
 import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
 import { installImport } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -58,6 +59,12 @@ export class DatabaseSnapshot {
   }
 }
 
+/** The initial state of a home directory's chain. Throws if the ledger secret is missing or wrong. */
+export function readHomeGenesis(paths: HomePaths): ChainGenesis {
+  const genesis = readGenesis(paths.genesis);
+  return readChainGenesis(genesis.bytes, readSecretFile(paths.secret, genesis));
+}
+
 export interface StoppedChain {
   readonly paths: HomePaths;
   readonly start: ChainGenesis;
@@ -70,7 +77,7 @@ export interface StoppedChain {
 export async function openStoppedChain(home: string): Promise<StoppedChain> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  const start = readChainGenesis(readGenesis(paths.genesis).bytes);
+  const start = readHomeGenesis(paths);
   installImport(paths.chain);
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
   const source = await LevelStore.open({ path: paths.chain });

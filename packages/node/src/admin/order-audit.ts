@@ -38,17 +38,18 @@ import {
   SINGLETON_KEY,
   toMetadata,
 } from "@touchmark/state";
-import { homePaths, readGenesis } from "../config/home.ts";
+import { homePaths } from "../config/home.ts";
 import { equalKeyLists } from "../consensus/committees.ts";
-import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
+import type { ChainGenesis } from "../execution/chain-genesis.ts";
 import { type ArchivedHeight, ChainReader } from "../execution/chain-reader.ts";
 import type { BlockRecord, OutcomeRecord } from "../execution/tables.ts";
 import { NodeError } from "../runtime/errors.ts";
+import { readHomeGenesis } from "./databases.ts";
 
 export interface AuditOptions {
   /** The directory of the chain database. */
   readonly path: string;
-  readonly genesis: Uint8Array;
+  readonly start: ChainGenesis;
   /** Mismatches below this height are reported only if they stop the audit. */
   readonly from: Height;
   /** Defaults to the latest archived height. */
@@ -83,8 +84,7 @@ export async function auditHome(
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
   if (!existsSync(paths.chain)) throw new NodeError("STORE_EMPTY", { at: paths.chain });
-  const genesis = readGenesis(paths.genesis).bytes;
-  return await auditOrder({ path: paths.chain, genesis, ...range }, listener);
+  return await auditOrder({ path: paths.chain, start: readHomeGenesis(paths), ...range }, listener);
 }
 
 export function formatAuditSummary(summary: AuditSummary): string {
@@ -109,8 +109,7 @@ async function auditRange(
   options: AuditOptions,
   listener: AuditListener,
 ): Promise<AuditSummary> {
-  const { path, genesis, from } = options;
-  const start = readChainGenesis(genesis);
+  const { path, start, from } = options;
   const origin = reader.withSnapshot(({ view }) => view.get(chainSpace, SINGLETON_KEY));
   if (origin === undefined || !equalBytes(origin.genesis, start.genesis.digest))
     throw new NodeError("GENESIS_MISMATCH", { at: path });

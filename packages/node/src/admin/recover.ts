@@ -6,14 +6,13 @@ import type { Chain, Checkpoint } from "@touchmark/consensus";
 import { bytesToHex } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { readConfig } from "../config/config.ts";
-import { generateKeyFile, homePaths, readGenesis, toHomeError } from "../config/home.ts";
-import { readChainGenesis } from "../execution/chain-genesis.ts";
+import { generateKeyFile, homePaths, toHomeError } from "../config/home.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport } from "../execution/state-import.ts";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { levelCodes } from "../storage/level-client.ts";
-import { createCheckpointWal, latestCheckpoint } from "./databases.ts";
+import { createCheckpointWal, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface RecoveredHome {
   readonly home: string;
@@ -83,8 +82,7 @@ async function salvage(path: string, chain: Chain, walPaths: readonly string[]):
 export async function recoverHome(home: string, passphrase: string | undefined): Promise<RecoveredHome> {
   if (!existsSync(home)) throw new NodeError("HOME_MISSING", { at: home });
   const paths = homePaths(home);
-  const genesis = readGenesis(paths.genesis);
-  const { chain } = readChainGenesis(genesis.bytes);
+  const { chain } = readHomeGenesis(paths);
   if (readConfig({ path: paths.config, flags: {}, env: {} })["signer.socket"] !== "") {
     const detail = "a remote signer holds the key; run init for a new home that uses a signer with a new key";
     throw new NodeError("CONFIG_INVALID", { at: paths.config, detail });
@@ -113,7 +111,7 @@ export async function recoverHome(home: string, passphrase: string | undefined):
     // Install the WAL only after the new key. The old key must never start with a WAL that lacks its votes.
     if (checkpoint !== undefined) renameSync(newWal, paths.wal);
     rmSync(paths.signed, { force: true });
-    return { home, chainId: genesis.chainId, key, previousKey };
+    return { home, chainId: chain.chainId, key, previousKey };
   } catch (error) {
     throw toHomeError(error, home);
   }

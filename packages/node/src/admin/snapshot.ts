@@ -31,19 +31,19 @@ import {
 } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {
-  type Chain,
   type ImportCode,
   MemoryStore,
   numberOfKey,
   recent,
+  type SaltSource,
   SnapshotImport,
   type StateHead,
   type Store,
   toStateRoot,
   type Write,
 } from "@touchmark/state";
-import { homePaths, readGenesis } from "../config/home.ts";
-import { type ChainGenesis, readChainGenesis } from "../execution/chain-genesis.ts";
+import { homePaths } from "../config/home.ts";
+import type { ChainGenesis } from "../execution/chain-genesis.ts";
 import { ChainReader } from "../execution/chain-reader.ts";
 import { installImport, StateImport } from "../execution/state-import.ts";
 import { NodeError } from "../runtime/errors.ts";
@@ -53,7 +53,7 @@ import type {
   SnapshotRequest,
   SnapshotResponse,
 } from "../sync/snapshot-protocol.ts";
-import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint } from "./databases.ts";
+import { createCheckpointWal, DatabaseSnapshot, latestCheckpoint, readHomeGenesis } from "./databases.ts";
 
 export interface ExportedSnapshot {
   readonly snapshot: string;
@@ -72,7 +72,7 @@ export async function exportSnapshot(
 ): Promise<ExportedSnapshot> {
   if (existsSync(to)) throw new NodeError("DESTINATION_EXISTS", { at: to });
   const paths = homePaths(home);
-  const start = readChainGenesis(readGenesis(paths.genesis).bytes);
+  const start = readHomeGenesis(paths);
   const { chain } = start;
   const reader = await ChainReader.open(paths.chain);
   const walCopy = `${to}.log`;
@@ -130,7 +130,7 @@ export async function importSnapshot(home: string, path: string): Promise<Import
   for (const directory of [paths.chain, paths.wal])
     if (existsSync(directory)) throw new NodeError("DESTINATION_EXISTS", { at: directory });
   if (!existsSync(path)) throw invalidSnapshot(path, "file not found");
-  const start = readChainGenesis(readGenesis(paths.genesis).bytes);
+  const start = readHomeGenesis(paths);
   const file = SnapshotFile.open(start, path);
   try {
     const state = await StateImport.begin(paths.chain, start, file.finality);
@@ -182,7 +182,7 @@ async function nextChunk(
 
 /** T-12: Imports a state into an empty store. Throws if a chunk does not match the state root. */
 export async function importChunks(
-  chain: Pick<Chain, "hasher" | "chainId">,
+  chain: SaltSource,
   store: Store,
   chunks: StateChunks,
   { at, onChunk = () => undefined }: { readonly at: string; readonly onChunk?: (bytes: Uint8Array) => void },

@@ -120,11 +120,12 @@ export class TouchmarkNode {
       const holder = resources.add(await openKeyHolder(home.validatorKey, home.config["signer.socket"]));
       const { publicKey: key } = holder.signer;
       if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: home.paths.validatorKey });
-      const { paths, config, genesis } = home;
+      const { paths, config, genesis, secret } = home;
       const executor = resources.add(
         await ExecutorThread.start({
           path: paths.chain,
           genesis: genesis.bytes,
+          secret,
           sync: config["storage.sync"],
           keepsHistory: config["storage.history"],
           ...retentionOf(config["storage.retention-days"]),
@@ -340,6 +341,7 @@ export class TouchmarkNode {
       signer,
       requests: [...REQUESTS, ...MEMBER_REQUESTS],
       followersMax: config["p2p.max-followers"],
+      allowedFollowers: new Set(splitList(config["p2p.allowed-followers"])),
       onRejection: ({ code, by, address }) => this.log.warn("connection rejected", { code, by, address }),
       onEveryRejection: (notice) => this.peerManager?.connectionRejected(notice),
       isBarred: (address) => this.peerManager?.isBarred(address) === true,

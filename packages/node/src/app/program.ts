@@ -47,6 +47,7 @@ interface NewKeyFlags {
 
 interface InitFlags extends NewKeyFlags {
   readonly genesis: string;
+  readonly ledgerSecret?: string;
   readonly validatorKey?: string;
   readonly peer?: readonly string[];
 }
@@ -134,14 +135,15 @@ function settingsOf(command: Command): Readonly<Partial<Record<SettingName, stri
 }
 
 async function init(run: Invocation, flags: InitFlags, command: Command): Promise<void> {
-  const { genesis: genesisFile, validatorKey: validatorKeyFile, peer = [] } = flags;
+  const { genesis: genesisFile, ledgerSecret: secretFile, validatorKey: validatorKeyFile, peer = [] } = flags;
   const settings = settingsOf(command);
   const usesSigner = (settings["signer.socket"] ?? "") !== "";
   if (usesSigner && validatorKeyFile !== undefined)
     run.usageError("--signer-socket and --validator-key cannot be used together.");
   const passphrase = usesSigner || validatorKeyFile !== undefined ? undefined : run.newPassphrase(flags);
   const peers = peer.map(parsePeerFlag);
-  run.print(await createHome({ home: run.home, genesisFile, validatorKeyFile, passphrase, settings, peers }));
+  const files = { genesisFile, secretFile, validatorKeyFile };
+  run.print(await createHome({ home: run.home, ...files, passphrase, settings, peers }));
 }
 
 async function start(run: Invocation, command: Command, options: NodeOptions): Promise<void> {
@@ -173,6 +175,7 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .command("init")
     .description("create a home directory")
     .requiredOption("--genesis <file>", "genesis file of the chain")
+    .option("--ledger-secret <file>", "ledger secret of the chain (required unless the chain is public)")
     .option("--validator-key <file>", "use this key file instead of generating a key")
     .option("--peer <key@address>", "add a peer (repeatable)", (it, all: string[] = []) => [...all, it])
     .option(...PLAIN_KEYS);
@@ -260,7 +263,7 @@ async function writeViaNode(home: string, kind: "backup" | "snapshot", to: strin
 function addBackupCommands(run: Invocation): void {
   run.program
     .command("backup")
-    .description("back up a running or stopped node, without its keys")
+    .description("back up a running or stopped node, with the ledger secret but without keys")
     .requiredOption("--to <dir>", "directory to create")
     .action(async ({ to }: Destination) =>
       run.print((await writeViaNode(run.home, "backup", to)) ?? (await createBackup(run.home, to))),

@@ -63,6 +63,7 @@ export function readConfig({ path, flags, env }: ConfigSources): Config {
   const settings = values as Settings;
   checkPorts(settings, path);
   checkHistory(settings, path);
+  checkFollowers(settings, path);
   return { ...settings, peers: file.peers };
 }
 
@@ -124,6 +125,14 @@ function checkPorts(settings: Settings, path: string): void {
 function checkHistory(settings: Settings, path: string): void {
   if (settings["storage.history"] && settings["storage.retention-days"] > 0)
     throw invalid(path, "storage.history requires storage.retention-days = 0");
+}
+
+/** N-148: A follower receives every block, so an unlisted one would bypass members mode. */
+function checkFollowers(settings: Settings, path: string): void {
+  if (settings["api.access"] === "members" && settings["p2p.max-followers"] > 0) {
+    const fix = "list the followers' keys in p2p.allowed-followers instead";
+    throw invalid(path, `p2p.max-followers must be 0 when api.access is members; ${fix}`);
+  }
 }
 
 /** Rejects unknown TOUCHMARK_ variables so that a typo is not silently ignored. */

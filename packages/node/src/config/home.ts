@@ -21,16 +21,25 @@ import {
   secretKeyFromSeed,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import { genesisSchema, initialStateOf } from "@touchmark/state";
+import {
+  type GenesisBody,
+  genesisSchema,
+  initialStateOf,
+  type LedgerSecret,
+  ZERO_SECRET,
+} from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { signerPublicKey } from "../signer/remote-signer.ts";
 import { type Config, type ConfigOverrides, type ConfigSources, readConfig, renderConfig } from "./config.ts";
+import { readSecretFile, requireOwnerOnly, requireSecretForMembers, writeSecretFile } from "./secret-file.ts";
 
 /** N-11: The layout of a node's home directory. */
 export interface HomePaths {
   readonly home: string;
   readonly config: string;
   readonly genesis: string;
+  /** N-145: Absent on a public chain. */
+  readonly secret: string;
   readonly validatorKey: string;
   /** The libp2p key. Peers identify a node by its validator key, so this one can be replaced freely. */
   readonly nodeKey: string;
@@ -51,6 +60,7 @@ export function homePaths(home: string): HomePaths {
     home,
     config: at("config", "config.toml"),
     genesis: at("config", "genesis.json"),
+    secret: at("config", "ledger.secret"),
     validatorKey: at("config", "validator_key.json"),
     nodeKey: at("config", "node_key.json"),
     apiKeys: at("config", "api_keys.json"),
@@ -74,6 +84,8 @@ export function resolveHome(flag: string | undefined, env: ConfigSources["env"])
 export interface CreateHomeOptions extends ConfigOverrides {
   readonly home: string;
   readonly genesisFile: string;
+  /** The ledger secret to copy. A public chain has none. */
+  readonly secretFile?: string | undefined;
   /** An existing key file to copy. If undefined, a new key is generated. */
   readonly validatorKeyFile: string | undefined;
   /** Encrypts a generated key. Undefined stores it unencrypted. */
@@ -94,7 +106,11 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
   if (exists && readdirSync(options.home).some((name) => name !== USER_KEYS_DIRECTORY)) {
     throw new NodeError("HOME_EXISTS", { at: options.home });
   }
-  const { chainId } = readGenesis(options.genesisFile);
+  const { genesisFile, secretFile } = options;
+  const genesis = readGenesis(genesisFile);
+  if (secretFile === undefined && genesis.secretDigest !== undefined)
+    throw new NodeError("SECRET_REQUIRED", { at: genesisFile });
+  const secret = secretFile === undefined ? ZERO_SECRET : readSecretFile(secretFile, genesis);
   const tempPath = `${options.home}.new-${process.pid}`;
   const paths = homePaths(tempPath);
   try {
@@ -102,8 +118,10 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     mkdirSync(paths.data, { mode: 0o700 });
     writeFileSync(paths.config, renderConfig(options));
     // Validate the generated configuration by reading it back.
-    readConfig({ path: paths.config, flags: {}, env: {} });
-    copyFileSync(options.genesisFile, paths.genesis);
+    const config = readConfig({ path: paths.config, flags: {}, env: {} });
+    requireSecretForMembers(config, secret, genesisFile);
+    copyFileSync(genesisFile, paths.genesis);
+    writeSecretFile(paths.secret, secret);
     await generateKeyFile(paths.nodeKey, undefined);
     const key = bytesToHex(await installValidatorKey(options, paths.validatorKey));
     if (exists) {
@@ -113,7 +131,7 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     } else {
       renameSync(tempPath, options.home);
     }
-    return { home: options.home, chainId, key };
+    return { home: options.home, chainId: genesis.chainId, key };
   } catch (error) {
     rmSync(tempPath, { recursive: true, force: true });
     throw toHomeError(error, options.home);
@@ -153,7 +171,7 @@ export function readJsonFile(path: string, code: NodeErrorCode, detail?: string)
   }
 }
 
-interface GenesisFile {
+interface GenesisFile extends Pick<GenesisBody, "name" | "secretDigest"> {
   readonly chainId: string;
   readonly bytes: Uint8Array;
 }
@@ -167,13 +185,15 @@ export function readGenesis(path: string): GenesisFile {
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const initial = initialStateOf(ports, bytes);
   if (isRejection(initial)) throw new NodeError("GENESIS_REFUSED", { at: path, detail: `${initial}` });
-  return { chainId: initial.chainId, bytes };
+  const { chainId, name, secretDigest } = initial;
+  return { chainId, name, secretDigest, bytes };
 }
 
 export interface OpenedHome {
   readonly paths: HomePaths;
   readonly config: Config;
   readonly genesis: GenesisFile;
+  readonly secret: LedgerSecret;
   /** Undefined if a remote signer holds the key (N-102). */
   readonly validatorKey: SecretKey | undefined;
   readonly nodeKey: SecretKey;
@@ -184,7 +204,7 @@ export interface OpenHomeOptions extends Omit<ConfigSources, "path"> {
   passphrase(): Promise<string>;
 }
 
-/** N-11: Loads the configuration, genesis and keys that a node needs to start. */
+/** N-11: Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
 export async function openHome(
   home: string,
   { flags, env, passphrase }: OpenHomeOptions,
@@ -193,8 +213,11 @@ export async function openHome(
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags, env });
   const genesis = readGenesis(paths.genesis);
+  const secret = readSecretFile(paths.secret, genesis);
+  requireOwnerOnly(paths.secret);
+  requireSecretForMembers(config, secret, paths.genesis);
   const nodeKey = await readKeyFile(paths.nodeKey, passphrase);
   const usesSigner = config["signer.socket"] !== "";
   const validatorKey = usesSigner ? undefined : await readKeyFile(paths.validatorKey, passphrase);
-  return { paths, config, genesis, nodeKey, validatorKey };
+  return { paths, config, genesis, secret, nodeKey, validatorKey };
 }

@@ -53,7 +53,15 @@ export const SETTINGS = {
     defaultValue: 0,
     min: 0,
     max: 64,
-    description: "Maximum number of followers to serve that are neither validators nor configured peers",
+    description:
+      "Maximum number of followers to serve whose keys are not listed. Must be 0 if api.access is members",
+  },
+  "p2p.allowed-followers": {
+    kind: "text",
+    pattern: /^(?:[0-9a-f]{64}(?:,[0-9a-f]{64}){0,63})?$/,
+    expected: "up to 64 comma-separated keys, each of 64 lowercase hex digits",
+    defaultValue: "",
+    description: "Comma-separated keys of the followers to serve. A follower receives the whole ledger",
   },
   "api.host": { ...host, defaultValue: "127.0.0.1", description: "Address to listen on for API requests" },
   "api.port": { kind: "port", offset: 2, description: "Port of the API" },

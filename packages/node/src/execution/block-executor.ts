@@ -5,7 +5,7 @@ import {
   type AppliedBlock,
   admissionChanges,
   Engine,
-  keyHashOf,
+  type LedgerSecret,
   registry,
   SUPPORTED_VERSION,
   versionAt,
@@ -25,6 +25,8 @@ const SECRET_WORD_RANGE = 2 ** 32;
 
 export interface ExecutorOptions extends ChainStoreOptions {
   readonly genesis: Uint8Array;
+  /** L-30: a public chain needs none. */
+  readonly secret?: LedgerSecret;
   /** Y-1: heights between snapshots. Tests lower it; the default comes from the consensus parameters. */
   readonly snapshotInterval?: number;
   /** N-49: by default, every block is kept. */
@@ -70,7 +72,7 @@ export class BlockExecutor {
   }
 
   static async open(options: ExecutorOptions): Promise<BlockExecutor> {
-    const start = readChainGenesis(options.genesis);
+    const start = readChainGenesis(options.genesis, options.secret);
     const executor = new BlockExecutor(start, await ChainStore.open(options, start), options);
     await executor.snapshots.restore();
     return executor;
@@ -116,8 +118,8 @@ export class BlockExecutor {
   /** T-7: proves the value or the absence of an entry in the latest state. */
   prove(key: Uint8Array) {
     const { commitment, head, store } = this.store.state;
-    const proof = commitment.tree.prove(keyHashOf(this.start.chain.hasher, key));
-    return { height: head.height, stateRoot: head.root, value: store.get(key), proof };
+    const value = store.get(key);
+    return { height: head.height, stateRoot: head.root, value, proof: commitment.prove(key, value) };
   }
 
   /** L-18: throws at an unsupported ledger version. Continuing would produce a wrong state root. */

@@ -1,9 +1,11 @@
 import { type Genesis, isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
-import { isRejection, must } from "@touchmark/core";
+import { assert, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
   type Chain,
   initialStateOf,
+  isSecretOf,
+  type LedgerSecret,
   MemoryStore,
   readAll,
   registry,
@@ -26,18 +28,20 @@ export function toValidatorKeys(keys: readonly Uint8Array[]): readonly Validator
   return keys.map((key) => must(isValidatorKey(key) ? key : undefined, "a valid validator key"));
 }
 
-/** L-20: decodes and validates a genesis. */
-export function readChainGenesis(bytes: Uint8Array): ChainGenesis {
+/** L-20, L-30: decodes and validates a genesis, and checks the ledger secret against it. */
+export function readChainGenesis(bytes: Uint8Array, secret: LedgerSecret = ZERO_SECRET): ChainGenesis {
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const start = initialStateOf(ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
   const { chainId, digest, time, validators, writes } = start;
+  assert(isSecretOf(nativeHasher, start, secret), "the ledger secret must match the genesis");
+  const chain = { ...ports, chainId, secret };
   const store = new MemoryStore();
-  const { root } = StateStore.create(ports, store, writes).head;
+  const { root } = StateStore.create(chain, store, writes).head;
   const [first] = readAll(store, registry.timerSpace);
   const genesis = { digest, time, stateRoot: root, validators: toValidatorKeys(validators) };
   return {
-    chain: { ...ports, chainId, secret: ZERO_SECRET },
+    chain,
     genesis: first === undefined ? genesis : { ...genesis, nextTimerDue: first[0].due },
     writes,
   };

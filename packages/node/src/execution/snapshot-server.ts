@@ -8,7 +8,13 @@ import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { compareBytes, Height } from "@touchmark/core";
-import { type Chain, copySnapshot, type PinnedReader, Snapshot, type SnapshotStore } from "@touchmark/state";
+import {
+  copySnapshot,
+  type PinnedReader,
+  type SaltSource,
+  Snapshot,
+  type SnapshotStore,
+} from "@touchmark/state";
 import { LevelStore } from "../storage/level-store.ts";
 import { BOUNDARIES_MAX, type SnapshotRequest, type SnapshotResponse } from "../sync/snapshot-protocol.ts";
 
@@ -24,7 +30,7 @@ interface Copy {
 }
 
 export class SnapshotServer {
-  private readonly chain: Pick<Chain, "hasher" | "chainId">;
+  private readonly chain: SaltSource;
   private readonly source: SnapshotStore;
   private readonly directory: string;
   private readonly interval: number;
@@ -34,7 +40,7 @@ export class SnapshotServer {
   private isOpen = true;
 
   constructor(
-    chain: Pick<Chain, "hasher" | "chainId">,
+    chain: SaltSource,
     source: SnapshotStore,
     options: { readonly directory: string; readonly interval: number },
   ) {

@@ -58,7 +58,9 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly isBarred?: (address: string) => boolean;
   /** N-56: whether to reject this key, even as a follower. */
   readonly isBanned?: (key: PeerKey) => boolean;
-  /** N-65: how many peers that were not passed to `admit` may connect as followers. Defaults to 0. */
+  /** N-148: the keys, in hex, that may connect as followers without being passed to `admit`. */
+  readonly allowedFollowers?: ReadonlySet<string>;
+  /** N-65: how many other peers may connect as followers. Defaults to 0. */
   readonly followersMax?: number;
   readonly limits?: Partial<TransportLimits>;
 }
@@ -204,8 +206,7 @@ export class Libp2pTransport implements Transport {
       ownKey: this.ownKey,
       limits: this.limits,
       signer: new HandshakeSigner({ chainId, hasher, verifier, signer, nodeId, session }),
-      isAllowed: (key) =>
-        this.byKey.has(bytesToKey(key)) || (this.hasFollowerCapacity && !this.isBanned(key)),
+      isAllowed: (key) => this.byKey.has(bytesToKey(key)) || this.acceptsFollower(key),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),
       connected: (peer, established) => this.up(peer, established),
       rejected: (notice) => this.rejections.report(notice),
@@ -216,9 +217,12 @@ export class Libp2pTransport implements Transport {
     return this.options.isBanned?.(key) === true;
   }
 
-  private get hasFollowerCapacity(): boolean {
-    const followers = [...this.byKey.values()].filter((it) => it.isFollower);
-    return followers.length < (this.options.followersMax ?? 0);
+  private acceptsFollower(key: PeerKey): boolean {
+    if (this.isBanned(key)) return false;
+    const { allowedFollowers, followersMax = 0 } = this.options;
+    const isListed = (it: PeerKey) => allowedFollowers?.has(bytesToHex(it)) === true;
+    if (isListed(key)) return true;
+    return [...this.byKey.values()].filter((it) => it.isFollower && !isListed(it.key)).length < followersMax;
   }
 
   private newFollower(key: PeerKey): Peer {

@@ -14,6 +14,17 @@ const SETUP_ERRORS = {
   GENESIS_REFUSED: "Invalid genesis file. Use the same genesis file as the other validators.",
   GENESIS_MISMATCH:
     "The data belongs to a different genesis. Use the matching genesis file, or another home directory.",
+  SECRET_REQUIRED:
+    "This chain has a ledger secret. Get the secret file from another node's operator over a private channel, and pass it with --ledger-secret.",
+  SECRET_MISSING:
+    "Ledger secret not found. Get the secret file from a backup or from another node's operator, and save it at that path with mode 0600.",
+  SECRET_WRONG:
+    "Wrong ledger secret. Replace the file with config/ledger.secret from a backup or from another node of this chain.",
+  SECRET_PERMISSIONS: "Other users can access the ledger secret. Run `chmod 600` on the file.",
+  SECRET_UNEXPECTED:
+    "A ledger secret was given, but the genesis is for a public chain. Check that the genesis file is the right one. If it is, leave out the secret.",
+  MEMBERS_NEEDS_SECRET:
+    "Members mode needs a chain with a ledger secret, and this genesis has none. Proofs would reveal private records. Pass --api-access public, or create a genesis without --public.",
   CHAIN_NOT_ARCHIVED:
     "The requested heights are not archived. Request fewer heights, or audit a node that has always run with storage.archive.",
   WAL_LOST:

@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import { assert, concatBytes, isRejection, must, utf8ToBytes } from "@touchmark/core";
 import {
-  type Chain,
   type PinnedReader,
+  type SaltSource,
   type SnapshotStore,
   StateStore,
   type StoredEntry,
@@ -220,7 +220,7 @@ const CODES = {
  * L-23: opens the stored state and checks its integrity. A caller that has a finality certificate for the
  * height should also compare the root with it.
  */
-export function openState(chain: Pick<Chain, "hasher" | "chainId">, store: LevelStore): StateStore {
+export function openState(chain: SaltSource, store: LevelStore): StateStore {
   const state = StateStore.open(chain, store);
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });

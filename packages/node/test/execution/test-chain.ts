@@ -106,6 +106,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     fund: keyOf("Fund"),
     arbiters: [],
     parameters: [],
+    secretDigest: undefined,
     ...changes,
   };
   const ports = { hasher: nativeHasher };

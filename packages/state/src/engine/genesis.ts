@@ -18,6 +18,7 @@ import {
   Epoch,
   encode,
   equalBytes,
+  type Hasher,
   type Id,
   integer,
   isRejection,
@@ -33,6 +34,7 @@ import {
   type ValueOf,
   where,
 } from "@touchmark/core";
+import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
 import { currencyCode } from "../records/fields.ts";
 import { arbiterRoster } from "../records/governance.ts";
@@ -100,6 +102,8 @@ export const genesisBody = tuple({
     0,
     PARAMETER_NAMES.length,
   ),
+  /** L-30: the digest of the ledger secret. A public chain has none. */
+  secretDigest: optional(digestSchema),
 });
 export type GenesisBody = ValueOf<typeof genesisBody>;
 
@@ -146,13 +150,28 @@ export function genesisDigest(chain: Pick<Chain, "hasher">, body: GenesisBody): 
   return chainDigest({ hasher: chain.hasher, chainId: body.name }, "genesis", encode(genesisBody, body));
 }
 
+/** L-30: bound to the chain name, because the chain id depends on this digest. */
+export function ledgerSecretDigest(hasher: Hasher, name: string, secret: LedgerSecret): Digest {
+  return chainDigest({ hasher, chainId: name }, "ledger-secret", secret);
+}
+
+/** L-30: whether this is the secret of the chain with this genesis. */
+export function isSecretOf(
+  hasher: Hasher,
+  { name, secretDigest }: Pick<GenesisBody, "name" | "secretDigest">,
+  secret: LedgerSecret,
+): boolean {
+  if (secretDigest === undefined) return equalBytes(secret, ZERO_SECRET);
+  return equalBytes(ledgerSecretDigest(hasher, name, secret), secretDigest);
+}
+
 /** L-20: the chain name followed by the first eight bytes of the genesis digest. */
 export function chainIdOf(name: string, digest: Digest): string {
   return `${name}-${bytesToHex(copyBytes(digest, 0, 8))}`;
 }
 
 /** The state at height 0. */
-export interface InitialState {
+export interface InitialState extends Pick<GenesisBody, "name" | "secretDigest"> {
   readonly chainId: string;
   readonly digest: Digest;
   readonly time: Nanos;
@@ -176,6 +195,8 @@ export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<I
   overlay.commit();
   return {
     chainId: chainIdOf(body.name, digest),
+    name: body.name,
+    secretDigest: body.secretDigest,
     digest,
     time: body.time,
     validators: body.validators.map((it) => it.key).sort(compareBytes),

@@ -21,15 +21,15 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { ChangeList } from "../merkle/changes.ts";
-import { keyHashOf, stateRootSchema, toStateRoot, valueHashOf } from "../merkle/digest.ts";
+import { stateRootSchema, toStateRoot } from "../merkle/digest.ts";
+import { EntryHasher, type TreeKeying } from "../merkle/entry-hasher.ts";
 import { StateTree } from "../merkle/tree.ts";
 import { KEYSPACE_NUMBERS } from "../records/all.ts";
 import { TreeCommitment } from "../store/commitment.ts";
 import { type Reader, readAll, type SnapshotStore, type StoredEntry, type Write } from "../store/store.ts";
 import type { AppliedBlock } from "./engine.ts";
-import type { Chain, ChainHasher } from "./module.ts";
 import { recent, recentListDigest } from "./recent-transactions.ts";
+import type { SaltSource } from "./salt.ts";
 
 /** Identifies a state by its height and the root that a finality certificate confirms. */
 export const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
@@ -96,9 +96,9 @@ export class StateStore {
   }
 
   /** L-20: writes the genesis state to an empty store. */
-  static create(chain: Pick<Chain, "hasher">, store: SnapshotStore, writes: readonly Write[]): StateStore {
+  static create(chain: TreeKeying, store: SnapshotStore, writes: readonly Write[]): StateStore {
     assert(isEmpty(store), "the genesis state must be written to an empty store");
-    const commitment = new TreeCommitment(chain.hasher);
+    const commitment = new TreeCommitment(chain);
     const head = { height: Height.of(0), root: toStateRoot(commitment.update(writes)) };
     store.write([...writes, headWrite(head)]);
     return new StateStore(store, commitment, head);
@@ -108,11 +108,11 @@ export class StateStore {
    * L-23: opens an existing store. A disk can lose writes silently, so this rebuilds the Merkle tree from all
    * entries and compares its root with the stored one.
    */
-  static open(chain: ChainHasher, store: SnapshotStore): Result<StateStore, StateCode> {
+  static open(chain: SaltSource, store: SnapshotStore): Result<StateStore, StateCode> {
     const head = headOf(store);
     if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
     if (head === undefined) return isEmpty(store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
-    const tree = buildTree(chain, store);
+    const tree = StateTree.fromLeaves(chain.hasher, new EntryHasher(chain).changesOf(allEntries(store)));
     const { height } = head;
     if (!equalBytes(tree.root, head.root)) return reject("STATE_DAMAGED", { height });
     for (const [listHeight, digest] of readAll(store, recent)) {
@@ -120,7 +120,7 @@ export class StateStore {
       const isValid = list !== undefined && equalBytes(recentListDigest(chain, list), digest);
       if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
     }
-    return new StateStore(store, new TreeCommitment(chain.hasher, tree), head);
+    return new StateStore(store, new TreeCommitment(chain, tree), head);
   }
 
   /** The height and root of the last block written. */
@@ -176,11 +176,4 @@ export function isEmpty(store: Reader): boolean {
   if (headOf(store) !== undefined || readImportProgress(store) !== undefined) return false;
   for (const _ of allEntries(store)) return false;
   return true;
-}
-
-function buildTree({ hasher }: Pick<Chain, "hasher">, store: Reader): StateTree {
-  const leaves = new ChangeList();
-  for (const { key, value } of allEntries(store))
-    leaves.put(keyHashOf(hasher, key), valueHashOf(hasher, value));
-  return StateTree.fromLeaves(hasher, leaves);
 }

@@ -65,8 +65,9 @@ export function keyHashOf(hasher: Hasher, key: Uint8Array): KeyHash {
   return toKeyHash(hasher.sha256(key));
 }
 
-export function valueHashOf(hasher: Hasher, value: Uint8Array): ValueHash {
-  return toValueHash(hasher.sha256(value));
+/** T-13: needs no secret, so a client that receives the salt can verify a proof. */
+export function valueHashOf(hasher: Hasher, salt: Digest, value: Uint8Array): ValueHash {
+  return toValueHash(hasher.sha256(concatBytes(salt, hasher.sha256(value))));
 }
 
 /** T-1: each level consumes one bit of the key hash, most significant first. */

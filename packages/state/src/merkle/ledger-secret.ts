@@ -1,4 +1,4 @@
-import { assert, type Brand } from "@touchmark/core";
+import { assert, type Brand, bytesToHex, hexToBytes } from "@touchmark/core";
 
 export const LEDGER_SECRET_BYTES = 32;
 
@@ -16,3 +16,13 @@ export function toLedgerSecret(bytes: Uint8Array): LedgerSecret {
 
 /** Takes the place of the secret on a public chain, where anyone can compute every salt. */
 export const ZERO_SECRET: LedgerSecret = toLedgerSecret(new Uint8Array(LEDGER_SECRET_BYTES));
+
+/** N-145: the contents of a secret file. */
+export function ledgerSecretToText(secret: LedgerSecret): string {
+  return `${bytesToHex(secret)}\n`;
+}
+
+export function ledgerSecretFromText(text: string): LedgerSecret | undefined {
+  const bytes = hexToBytes(text.trim());
+  return bytes !== undefined && isLedgerSecret(bytes) ? bytes : undefined;
+}

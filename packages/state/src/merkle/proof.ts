@@ -11,6 +11,7 @@ import {
   copyBytes,
   DIGEST_BYTES,
   type Digest,
+  digestSchema,
   equalBytes,
   type Hasher,
   isRejection,
@@ -108,8 +109,8 @@ export function computeRoot(
 }
 
 export const stateProof = variant({
-  /** The path ends at the key's leaf. */
-  present: [0, pathFields],
+  /** The path ends at the key's leaf. T-14: the salt is that entry's own, never a neighbour's. */
+  present: [0, { ...pathFields, salt: digestSchema }],
   /** T-8: the path ends at an empty subtree. */
   vacant: [1, pathFields],
   /** T-8: the path ends at another key's leaf, which is therefore the only leaf in that subtree. */
@@ -158,7 +159,7 @@ function terminalDigest(
     case "present":
       return value === undefined
         ? EMPTY
-        : leafDigest(hasher, { keyHash, valueHash: valueHashOf(hasher, value) });
+        : leafDigest(hasher, { keyHash, valueHash: valueHashOf(hasher, proof.salt, value) });
     case "vacant":
       return depth > 0 && isLeafDigest(lastSibling(proof)) ? reject("PROOF_COLLAPSED", { depth }) : EMPTY;
     case "occupied": {

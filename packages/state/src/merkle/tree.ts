@@ -1,4 +1,4 @@
-import { assert, copyBytes, DIGEST_BYTES, equalBytes, type Hasher, must } from "@touchmark/core";
+import { assert, copyBytes, DIGEST_BYTES, type Digest, equalBytes, type Hasher, must } from "@touchmark/core";
 import { type ChangeList, sortedIndexes } from "./changes.ts";
 import {
   bitAt,
@@ -93,13 +93,16 @@ export class StateTree {
     return equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
   }
 
-  /** T-7, T-8: proves the key's value or its absence. */
-  prove(keyHash: KeyHash): StateProof {
+  /**
+   * T-7, T-8: proves the key's value or its absence. The tree stores no salts, so a presence proof takes
+   * its salt from the caller. `TreeCommitment.prove` computes it.
+   */
+  prove(keyHash: KeyHash, salt: Digest): StateProof {
     const { ref, siblings } = this.#walk(keyHash, true);
     const path = toPath(siblings);
     if (ref === 0) return { kind: "vacant", ...path };
     const leaf = this.#leafAt(ref);
-    if (equalBytes(leaf.keyHash, keyHash)) return { kind: "present", ...path };
+    if (equalBytes(leaf.keyHash, keyHash)) return { kind: "present", ...path, salt };
     return { kind: "occupied", ...path, ...leaf };
   }
 

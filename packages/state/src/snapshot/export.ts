@@ -14,15 +14,18 @@ import {
   type Hasher,
   Height,
   integer,
+  must,
   type Result,
   reject,
   tuple,
 } from "@touchmark/core";
 import type { ChainHasher } from "../engine/module.ts";
 import { recent, recentListDigest } from "../engine/recent-transactions.ts";
+import type { SaltSource } from "../engine/salt.ts";
 import { allEntries, headOf, listKey, type StateHead, stateHead } from "../engine/state-store.ts";
 import { chunkProof } from "../merkle/chunk.ts";
-import { keyHashOf, toKeyHash, valueHashOf } from "../merkle/digest.ts";
+import { keyHashOf } from "../merkle/digest.ts";
+import { EntryHasher, type TreeKeying } from "../merkle/entry-hasher.ts";
 import { decodeStored } from "../store/keyspace.ts";
 import {
   type PinnedReader,
@@ -69,7 +72,7 @@ const ENTRIES_PER_STEP = 512;
  * releases the view. The caller can abandon the copy at any step.
  */
 export function* copySnapshot(
-  chain: ChainHasher,
+  chain: SaltSource,
   from: PinnedReader,
   into: SnapshotStore,
   { limits = SNAPSHOT_LIMITS, entriesPerStep = ENTRIES_PER_STEP }: CopyOptions = {},
@@ -78,7 +81,7 @@ export function* copySnapshot(
     const head = headOf(from);
     if (head === undefined) return reject("SNAPSHOT_NONE");
     yield* copyEntries(chain.hasher, from, into, entriesPerStep);
-    const { root, chunks } = yield* planChunks(chain.hasher, into, { limits, entriesPerStep });
+    const { root, chunks } = yield* planChunks(chain, into, { limits, entriesPerStep });
     if (!equalBytes(root, head.root)) return reject("SNAPSHOT_DAMAGED", { height: head.height });
     into.write(chunks);
     const badListHeight = yield* copyLists(chain, from, into);
@@ -96,25 +99,36 @@ function* copyEntries(
   into: SnapshotStore,
   entriesPerStep: number,
 ): Generator<undefined> {
-  let batch: Write[] = [];
-  for (const entry of allEntries(from)) {
-    batch.push(entryWrite(hasher, entry));
-    if (batch.length < entriesPerStep) continue;
-    into.write(batch);
-    batch = [];
-    yield;
+  for (const batch of batchesOf(allEntries(from), entriesPerStep)) {
+    into.write(batch.map((entry) => entryWrite(hasher, entry)));
+    if (batch.length === entriesPerStep) yield;
   }
-  into.write(batch);
 }
 
-function* planChunks(hasher: Hasher, copy: SnapshotStore, { limits, entriesPerStep }: Required<CopyOptions>) {
-  const chunker = new Chunker(hasher, limits);
-  let count = 0;
-  for (const { key, value } of copy.entries(ENTRIES)) {
-    const entry = decodeStored(snapshotEntry, value, "a snapshot entry");
-    const keyHash = toKeyHash(key.subarray(NUMBER_BYTES));
-    chunker.push({ keyHash, valueHash: valueHashOf(hasher, entry.value) }, value.length);
-    if (++count % entriesPerStep === 0) yield;
+/** Splits items into groups of `size`. The last group may be smaller or empty. */
+function* batchesOf<T>(items: Iterable<T>, size: number): Generator<readonly T[]> {
+  let batch: T[] = [];
+  for (const item of items) {
+    if (batch.push(item) < size) continue;
+    yield batch;
+    batch = [];
+  }
+  yield batch;
+}
+
+function* planChunks(
+  chain: TreeKeying,
+  copy: SnapshotStore,
+  { limits, entriesPerStep }: Required<CopyOptions>,
+) {
+  const chunker = new Chunker(chain.hasher, limits);
+  const hasher = new EntryHasher(chain);
+  for (const batch of batchesOf(copy.entries(ENTRIES), entriesPerStep)) {
+    const leaves = hasher.leavesOf(
+      batch.map((it) => decodeStored(snapshotEntry, it.value, "a snapshot entry")),
+    );
+    for (const [i, { value }] of batch.entries()) chunker.push(must(leaves[i], "a leaf"), value.length);
+    if (batch.length === entriesPerStep) yield;
   }
   const { root, chunks } = chunker.end();
   const writes: Write[] = [];

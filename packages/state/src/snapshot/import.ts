@@ -19,8 +19,8 @@ import {
   type Result,
   reject,
 } from "@touchmark/core";
-import type { ChainHasher } from "../engine/module.ts";
 import { recent, recentList, recentListDigest } from "../engine/recent-transactions.ts";
+import type { SaltSource } from "../engine/salt.ts";
 import {
   headWrite,
   IMPORT_KEY,
@@ -31,7 +31,7 @@ import {
   type StateHead,
 } from "../engine/state-store.ts";
 import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
-import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
+import { EntryHasher } from "../merkle/entry-hasher.ts";
 import { KEYSPACE_NUMBERS } from "../records/all.ts";
 import { numberOfKey } from "../store/keyspace.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
@@ -55,7 +55,8 @@ export type ImportCode =
 const NUMBERS: ReadonlySet<number> = new Set(KEYSPACE_NUMBERS);
 
 export class SnapshotImport {
-  private readonly chain: ChainHasher;
+  private readonly chain: SaltSource;
+  private readonly entries: EntryHasher;
   private readonly store: Store;
   private readonly head: StateHead;
   private readonly sequence: ChunkSequence;
@@ -63,8 +64,9 @@ export class SnapshotImport {
   private lists: Map<Height, Digest> = new Map();
   private isDone = false;
 
-  private constructor(chain: ChainHasher, store: Store, head: StateHead, next: Uint8Array | undefined) {
+  private constructor(chain: SaltSource, store: Store, head: StateHead, next: Uint8Array | undefined) {
     this.chain = chain;
+    this.entries = new EntryHasher(chain);
     this.store = store;
     this.head = head;
     this.sequence = ChunkSequence.from(chain.hasher, head.root, next);
@@ -72,7 +74,7 @@ export class SnapshotImport {
   }
 
   /** Starts an import in an empty store, or resumes the store's unfinished import of the same state. */
-  static begin(chain: ChainHasher, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
+  static begin(chain: SaltSource, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
     const progress = readImportProgress(store);
     if (progress !== undefined) {
       const isSame = progress.head.height === head.height && equalBytes(progress.head.root, head.root);
@@ -128,14 +130,9 @@ export class SnapshotImport {
 
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
   private verify({ proof, leaves }: SnapshotChunk) {
-    const { hasher } = this.chain;
     const unknown = leaves.find(({ key }) => !NUMBERS.has(numberOfKey(key)));
     if (unknown !== undefined) return reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
-    const hashed = leaves.map(({ key, value }) => ({
-      keyHash: keyHashOf(hasher, key),
-      valueHash: valueHashOf(hasher, value),
-    }));
-    const result = this.sequence.accept({ proof, leaves: hashed });
+    const result = this.sequence.accept({ proof, leaves: this.entries.leavesOf(leaves) });
     return isRejection<ChunkCode>(result) ? result : undefined;
   }
 

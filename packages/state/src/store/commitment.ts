@@ -1,6 +1,8 @@
-import type { Digest, Hasher } from "@touchmark/core";
+import { type Digest, ZERO_DIGEST } from "@touchmark/core";
 import { ChangeList } from "../merkle/changes.ts";
-import { keyHashOf, valueHashOf } from "../merkle/digest.ts";
+import { keyHashOf } from "../merkle/digest.ts";
+import { EntryHasher, entrySalt, type TreeKeying } from "../merkle/entry-hasher.ts";
+import type { StateProof } from "../merkle/proof.ts";
 import { StateTree } from "../merkle/tree.ts";
 import type { Write } from "./store.ts";
 
@@ -14,11 +16,13 @@ export interface Commitment {
 /** Computes the state root with the Merkle tree, which holds the hashes of keys and values. */
 export class TreeCommitment implements Commitment {
   readonly tree: StateTree;
-  private readonly hasher: Hasher;
+  private readonly keying: TreeKeying;
+  private readonly entries: EntryHasher;
   private readonly changes = new ChangeList();
 
-  constructor(hasher: Hasher, tree: StateTree = new StateTree(hasher)) {
-    this.hasher = hasher;
+  constructor(keying: TreeKeying, tree: StateTree = new StateTree(keying.hasher)) {
+    this.keying = keying;
+    this.entries = new EntryHasher(keying);
     this.tree = tree;
   }
 
@@ -27,12 +31,12 @@ export class TreeCommitment implements Commitment {
   }
 
   update(writes: readonly Write[]): Digest {
-    const { hasher, changes } = this;
-    changes.clear();
-    for (const { key, value } of writes) {
-      if (value === undefined) changes.remove(keyHashOf(hasher, key));
-      else changes.put(keyHashOf(hasher, key), valueHashOf(hasher, value));
-    }
-    return this.tree.update(changes);
+    return this.tree.update(this.entries.changesOf(writes, this.changes));
+  }
+
+  /** T-14: proves the entry or its absence. `value` must be the key's current value. */
+  prove(key: Uint8Array, value: Uint8Array | undefined): StateProof {
+    const salt = value === undefined ? ZERO_DIGEST : entrySalt(this.keying, key, value);
+    return this.tree.prove(keyHashOf(this.keying.hasher, key), salt);
   }
 }

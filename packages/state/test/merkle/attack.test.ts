@@ -42,8 +42,8 @@ describe("forged proofs", () => {
     // Every part of the claim and of each kind of proof was mutated.
     const parts = ["kind", "filled", "siblings", "key", "value"];
     const all = ["present", "vacant", "occupied"].flatMap((kind) => parts.map((part) => `${kind} ${part}`));
-    for (const part of [...all, "occupied keyHash", "occupied valueHash"])
-      expect(changed.get(part) ?? 0, part).toBeGreaterThan(50);
+    for (const part of [...all, "present salt", "occupied keyHash", "occupied valueHash"])
+      expect(changed.get(part) ?? 0, part).toBeGreaterThan(40);
   });
 
   test.each([

@@ -1,5 +1,4 @@
-import { concatBytes, decode, encode, isRejection, Prng } from "@touchmark/core";
-import { nativeHasher } from "@touchmark/core/native";
+import { concatBytes, decode, encode, isRejection, Prng, toDigest } from "@touchmark/core";
 import {
   type Claim,
   type StateProof,
@@ -17,9 +16,10 @@ import {
   drawKey,
   keyOf,
   keyWithHash,
+  SALT,
+  saltedHashOf,
   toHex,
   treeOf,
-  valueHashOfHex,
 } from "./world.ts";
 
 /**
@@ -46,13 +46,13 @@ function drawWorld(prng: Prng): World {
   for (let i = prng.pick([1, 2, 3, 8, 40, 200]); i > 0; i--)
     keys.push(isDeep ? drawKey(prng, keys) : drawHash(prng));
   const values = new Map(keys.map((key) => [key, prng.bytes(prng.below(70))]));
-  const leaves = [...values].map(([key, value]): Change => [key, toHex(nativeHasher.sha256(value))]);
+  const leaves = [...values].map(([key, value]): Change => [key, toHex(saltedHashOf(value))]);
   return { tree: treeOf(leaves), values, keys: [...values.keys()] };
 }
 
 function drawValid(prng: Prng, { tree, values, keys }: World): Forgery {
   const key = prng.chance(0.5) ? prng.pick(keys) : drawKey(prng, keys);
-  return { key, value: values.get(key), proof: tree.prove(keyOf(key)) };
+  return { key, value: values.get(key), proof: tree.prove(keyOf(key), SALT) };
 }
 
 function siblingsOf({ siblings }: StateProof): readonly Uint8Array[] {
@@ -73,7 +73,7 @@ function flipBit(prng: Prng, bytes: Uint8Array): Uint8Array {
 
 /** A plausible digest: one from this proof or tree, zeros, the root, or random bytes. */
 function drawDigest(prng: Prng, { tree, keys }: World, proof: StateProof): Uint8Array {
-  const others = siblingsOf(tree.prove(keyOf(prng.pick(keys))));
+  const others = siblingsOf(tree.prove(keyOf(prng.pick(keys)), SALT));
   return prng.pick([
     prng.bytes(32),
     new Uint8Array(32),
@@ -145,11 +145,11 @@ const changeKind: Forger = (prng, world, valid) => {
   const other = prng.pick(world.keys);
   const hashes = {
     keyHash: toKeyHash(prng.pick([bytesOf(other), bytesOf(valid.key), drawDigest(prng, world, valid.proof)])),
-    valueHash: valueHashOfHex(toHex(nativeHasher.sha256(world.values.get(other) ?? new Uint8Array()))),
+    valueHash: saltedHashOf(world.values.get(other) ?? new Uint8Array()),
   };
   const value = prng.pick([undefined, valid.value, world.values.get(other), prng.bytes(20)]);
   const proof = prng.pick<StateProof>([
-    { kind: "present", filled, siblings },
+    { kind: "present", filled, siblings, salt: SALT },
     { kind: "vacant", filled, siblings },
     { kind: "occupied", filled, siblings, ...hashes },
   ]);
@@ -170,12 +170,14 @@ const changeClaim: Forger = (prng, world, valid) => {
 /** Substitutes the proof of another key or another tree. */
 const swapProof: Forger = (prng, world, valid) => {
   const { tree } = prng.chance(0.5) ? world : drawWorld(prng);
-  return { ...valid, proof: tree.prove(keyOf(drawKey(prng, world.keys))) };
+  return { ...valid, proof: tree.prove(keyOf(drawKey(prng, world.keys)), SALT) };
 };
 
-/** Changes the hashes of the leaf in an `occupied` proof. */
+/** Changes the hashes of the leaf in an `occupied` proof, or the salt in a `present` proof. */
 const changeLeaf: Forger = (prng, world, valid) => {
   const { proof } = valid;
+  if (proof.kind === "present")
+    return { ...valid, proof: { ...proof, salt: toDigest(flipBit(prng, proof.salt)) } };
   if (proof.kind !== "occupied") return changeKind(prng, world, valid);
   const other = prng.pick([flipBit(prng, proof.keyHash), drawDigest(prng, world, proof)]);
   const value = prng.pick([flipBit(prng, proof.valueHash), drawDigest(prng, world, proof)]);
@@ -217,7 +219,8 @@ function partsOf({ key, value, proof }: Forgery): Readonly<Record<string, string
   const [keyHash = "", valueHash = ""] = leaf.map(toHex);
   const [filled, siblings] = [toHex(proof.filled), toHex(proof.siblings)];
   const claimed = value === undefined ? "none" : toHex(value);
-  return { kind: proof.kind, filled, siblings, keyHash, valueHash, key, value: claimed };
+  const salt = proof.kind === "present" ? toHex(proof.salt) : "";
+  return { kind: proof.kind, salt, filled, siblings, keyHash, valueHash, key, value: claimed };
 }
 
 /** Labels each changed part with the original proof kind, for example "vacant siblings". */
@@ -242,7 +245,7 @@ function isGenuine({ tree, values }: World, { key, value, proof }: Forgery): boo
   const truth = values.get(key);
   const isTrue =
     value === undefined ? truth === undefined : truth !== undefined && toHex(truth) === toHex(value);
-  const own = encode(stateProof, tree.prove(keyOf(key)));
+  const own = encode(stateProof, tree.prove(keyOf(key), SALT));
   return isTrue && toHex(own) === toHex(encode(stateProof, proof));
 }
 

@@ -1,18 +1,19 @@
 import { readFileSync } from "node:fs";
 import { decode, encode, isRejection, portableHasher, utf8ToBytes } from "@touchmark/core";
 import {
-  ChangeList,
   chunkProof,
+  entrySalt,
   keyHashOf,
-  StateTree,
   stateProof,
+  TreeCommitment,
+  toLedgerSecret,
   toStateRoot,
   valueHashOf,
   verifyProof,
 } from "@touchmark/state";
 import { describe, expect, test } from "vitest";
 import { referenceChunks } from "./reference-chunks.ts";
-import { bytesOf, type Change, keyOf, toHex, treeOf } from "./world.ts";
+import { bytesOf, type Change, keyOf, SALT, toHex, treeOf } from "./world.ts";
 
 interface GoldenTree {
   readonly root: string;
@@ -21,7 +22,9 @@ interface GoldenTree {
 }
 
 interface Golden {
+  readonly secret: string;
   readonly keyHash0: string;
+  readonly salt0: string;
   readonly valueHash0: string;
   readonly trees: Readonly<Record<string, GoldenTree>>;
   readonly lastBit: { readonly leaves: readonly Change[]; readonly root: string; readonly proof: string };
@@ -33,25 +36,28 @@ const GOLDEN = JSON.parse(readFileSync(new URL("golden.json", import.meta.url), 
 const keyOfNumber = (i: number): Uint8Array => Uint8Array.of(0, 7, 0, 0, i >> 8, i & 255);
 const valueOfNumber = (i: number): Uint8Array => utf8ToBytes(`value ${i}`);
 
-function treeOfKeys(count: number): StateTree {
-  const list = new ChangeList();
-  for (let i = 0; i < count; i++) {
-    const [key, value] = [keyOfNumber(i), valueOfNumber(i)];
-    list.put(keyHashOf(portableHasher, key), valueHashOf(portableHasher, value));
-  }
-  return StateTree.fromLeaves(portableHasher, list);
+const KEYING = { hasher: portableHasher, secret: toLedgerSecret(bytesOf(GOLDEN.secret)) };
+
+function commitmentOfKeys(count: number): TreeCommitment {
+  const commitment = new TreeCommitment(KEYING);
+  commitment.update(
+    Array.from({ length: count }, (_, i) => ({ key: keyOfNumber(i), value: valueOfNumber(i) })),
+  );
+  return commitment;
 }
 
 describe("golden vectors", () => {
-  test("T-1 key and value hashes match the golden vectors", () => {
+  test("T-1 T-13 key hashes, salts and value hashes match the golden vectors", () => {
     expect(toHex(keyHashOf(portableHasher, keyOfNumber(0)))).toBe(GOLDEN.keyHash0);
-    expect(toHex(valueHashOf(portableHasher, valueOfNumber(0)))).toBe(GOLDEN.valueHash0);
+    const salt = entrySalt(KEYING, keyOfNumber(0), valueOfNumber(0));
+    expect(toHex(salt)).toBe(GOLDEN.salt0);
+    expect(toHex(valueHashOf(portableHasher, salt, valueOfNumber(0)))).toBe(GOLDEN.valueHash0);
   });
 
   test("T-2 T-3 the roots of trees of 0, 1, 2, 5 and 100 keys match the golden vectors", () => {
     expect(Object.keys(GOLDEN.trees)).toEqual(["0 keys", "1 keys", "2 keys", "5 keys", "100 keys"]);
     for (const [name, { root }] of Object.entries(GOLDEN.trees)) {
-      expect(toHex(treeOfKeys(Number.parseInt(name, 10)).root)).toBe(root);
+      expect(toHex(commitmentOfKeys(Number.parseInt(name, 10)).root)).toBe(root);
     }
   });
 
@@ -59,12 +65,11 @@ describe("golden vectors", () => {
     const kinds = new Set<string>();
     for (const [name, { root, proofs }] of Object.entries(GOLDEN.trees)) {
       const count = Number.parseInt(name, 10);
-      const tree = treeOfKeys(count);
+      const commitment = commitmentOfKeys(count);
       for (const [key, bytes] of Object.entries(proofs)) {
-        const proof = tree.prove(keyHashOf(portableHasher, bytesOf(key)));
-        expect(toHex(encode(stateProof, proof))).toBe(bytes);
         const i = Number.parseInt(key.slice(4), 16);
         const claim = { key: bytesOf(key), value: i < count ? valueOfNumber(i) : undefined };
+        expect(toHex(encode(stateProof, commitment.prove(claim.key, claim.value)))).toBe(bytes);
         const decoded = decode(stateProof, bytesOf(bytes));
         if (isRejection(decoded)) throw new Error("a golden proof does not decode");
         expect(verifyProof(portableHasher, toStateRoot(bytesOf(root)), claim, decoded)).toBe(claim);
@@ -78,12 +83,12 @@ describe("golden vectors", () => {
     const tree = treeOf(GOLDEN.lastBit.leaves);
     expect(toHex(tree.root)).toBe(GOLDEN.lastBit.root);
     const [first] = GOLDEN.lastBit.leaves;
-    expect(toHex(encode(stateProof, tree.prove(keyOf(first?.[0] ?? ""))))).toBe(GOLDEN.lastBit.proof);
+    expect(toHex(encode(stateProof, tree.prove(keyOf(first?.[0] ?? ""), SALT)))).toBe(GOLDEN.lastBit.proof);
   });
 
   test("T-9 chunk proofs match the golden vectors", () => {
     const { keys, leavesMax, proofs } = GOLDEN.chunk;
-    const chunks = referenceChunks(treeOfKeys(keys), leavesMax);
+    const chunks = referenceChunks(commitmentOfKeys(keys).tree, leavesMax);
     expect(chunks.map((chunk) => toHex(encode(chunkProof, chunk.proof)))).toEqual(proofs);
   });
 });

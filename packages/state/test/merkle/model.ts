@@ -65,15 +65,15 @@ function bin(hex: string): string {
 }
 
 /**
- * Encodes the proof by hand: the kind number, the bitmap, the siblings and, for `occupied`, the other leaf.
+ * Encodes the proof by hand: the kind number, the bitmap, the siblings, and then the salt or the other leaf.
  */
-export function modelProofBytes(leaves: ModelLeaves, key: string): string {
+export function modelProofBytes(leaves: ModelLeaves, key: string, salt: string): string {
   const { kind, siblings, end } = modelProof(leaves, key);
   const bits = siblings.map((sibling) => (sibling === EMPTY ? "0" : "1")).join("");
   const bytes = (bits.match(/.{1,8}/g) ?? []).map((byte) => Number.parseInt(byte.padEnd(8, "0"), 2));
   while (bytes.at(-1) === 0) bytes.pop();
   const path = bin(Buffer.from(bytes).toString("hex")) + bin(siblings.filter((it) => it !== EMPTY).join(""));
-  if (kind === "present") return `9300${path}`;
+  if (kind === "present") return `9400${path}${bin(salt)}`;
   if (kind === "vacant") return `9301${path}`;
   return `9502${path}${bin(end ?? "")}${bin(leaves.get(end ?? "") ?? "")}`;
 }

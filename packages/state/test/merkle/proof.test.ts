@@ -11,7 +11,6 @@ import {
   toKeyHash,
   toStateRoot,
   toValueHash,
-  valueHashOf,
   verifyProof,
 } from "@touchmark/state";
 import fc from "fast-check";
@@ -25,12 +24,14 @@ import {
   drawKey,
   keyOf,
   keyWithHash,
+  SALT,
+  saltedHashOf,
   toHex,
   treeOf,
 } from "./world.ts";
 
 const value = (text: string): Uint8Array => new TextEncoder().encode(text);
-const valueHash = (text: string): string => toHex(nativeHasher.sha256(value(text)));
+const valueHash = (text: string): string => toHex(saltedHashOf(value(text)));
 
 /** A tree with these key hashes, in which each value is its key hash as a string. */
 function chosenTree(keys: readonly string[]): StateTree {
@@ -58,9 +59,9 @@ describe("proofs", () => {
           (key) => !leaves.has(key),
         );
         for (const key of [...leaves.keys(), ...absent]) {
-          const proof = tree.prove(keyOf(key));
+          const proof = tree.prove(keyOf(key), SALT);
           const bytes = encode(stateProof, proof);
-          expect(toHex(bytes)).toBe(modelProofBytes(leaves, key));
+          expect(toHex(bytes)).toBe(modelProofBytes(leaves, key, toHex(SALT)));
           expect(decode(stateProof, bytes)).toEqual(proof);
           const isPresent = leaves.has(key);
           expect(proof.kind).toBe(modelProof(leaves, key).kind);
@@ -76,19 +77,19 @@ describe("proofs", () => {
     const list = new ChangeList();
     const key = (i: number): Uint8Array => Uint8Array.of(0, 7, i);
     for (let i = 0; i < 100; i++) {
-      list.put(keyHashOf(nativeHasher, key(i)), valueHashOf(nativeHasher, value(`value ${i}`)));
+      list.put(keyHashOf(nativeHasher, key(i)), saltedHashOf(value(`value ${i}`)));
     }
     const tree = StateTree.fromLeaves(nativeHasher, list);
     for (let i = 0; i < 200; i++) {
       const claim = { key: key(i), value: i < 100 ? value(`value ${i}`) : undefined };
-      const proof = tree.prove(keyHashOf(portableHasher, claim.key));
+      const proof = tree.prove(keyHashOf(portableHasher, claim.key), SALT);
       expect(verifyProof(portableHasher, tree.root, claim, proof)).toBe(claim);
     }
   });
 
   test("T-7 a proof does not verify a different or empty value", () => {
     const tree = chosenTree(["ab".repeat(32), "cd".repeat(32)]);
-    const proof = tree.prove(keyOf("ab".repeat(32)));
+    const proof = tree.prove(keyOf("ab".repeat(32)), SALT);
     const key = keyWithHash("ab".repeat(32));
     for (const other of [value("bb".repeat(32)), value(""), value(`${"ab".repeat(32)}0`)]) {
       expect(verify(tree, { key, value: other }, proof)).toBe("PROOF_ROOT");
@@ -97,10 +98,12 @@ describe("proofs", () => {
 
   test("T-8 an empty tree proves every key absent and none present", () => {
     const tree = new StateTree(nativeHasher);
-    const proof = tree.prove(keyOf("ab".repeat(32)));
+    const proof = tree.prove(keyOf("ab".repeat(32)), SALT);
     expect(toHex(encode(stateProof, proof))).toBe("9301c400c400");
     expect(verify(tree, absence("12".repeat(32)), proof)).toBe("proven");
-    expect(verify(tree, presence("12".repeat(32)), { ...proof, kind: "present" })).toBe("PROOF_ROOT");
+    expect(verify(tree, presence("12".repeat(32)), { ...proof, kind: "present", salt: SALT })).toBe(
+      "PROOF_ROOT",
+    );
     expect(tree.root).toEqual(EMPTY_ROOT);
   });
 
@@ -108,7 +111,7 @@ describe("proofs", () => {
     const prng = new Prng(1);
     const keys = Array.from({ length: 10_000 }, () => drawHash(prng));
     const tree = chosenTree(keys);
-    const sizes = keys.slice(0, 500).map((key) => encode(stateProof, tree.prove(keyOf(key))).length);
+    const sizes = keys.slice(0, 500).map((key) => encode(stateProof, tree.prove(keyOf(key), SALT)).length);
     expect(Math.max(...sizes)).toBeLessThan(1_000);
   });
 });
@@ -116,7 +119,7 @@ describe("proofs", () => {
 describe("non-canonical proofs", () => {
   const key = "5a".repeat(32);
   const tree = chosenTree([key, `5${"b".repeat(63)}`, "f0".repeat(32), "a0".repeat(32)]);
-  const proof = tree.prove(keyOf(key));
+  const proof = tree.prove(keyOf(key), SALT);
   const forms: readonly (readonly [string, Uint8Array, Uint8Array])[] = [
     ["a trailing zero byte in the bitmap", concatBytes(proof.filled, Uint8Array.of(0)), proof.siblings],
     ["an empty bitmap", new Uint8Array(), proof.siblings],
@@ -133,7 +136,7 @@ describe("non-canonical proofs", () => {
 
   test.each(forms)("T-7 a proof with %s is rejected", (_, filled, siblings) => {
     expect(verify(tree, presence(key), proof)).toBe("proven");
-    expect(verify(tree, presence(key), { kind: "present", filled, siblings })).toBe("PROOF_FORM");
+    expect(verify(tree, presence(key), { kind: "present", salt: SALT, filled, siblings })).toBe("PROOF_FORM");
   });
 
   test("T-8 the key's own leaf does not prove its absence", () => {
@@ -147,7 +150,7 @@ describe("non-canonical proofs", () => {
   });
 
   test("T-8 a leaf that is not on the key's path does not prove its absence", () => {
-    const elsewhere = tree.prove(keyOf("f0".repeat(32)));
+    const elsewhere = tree.prove(keyOf("f0".repeat(32)), SALT);
     const hashes = {
       keyHash: keyOf("f0".repeat(32)),
       valueHash: toValueHash(bytesOf(valueHash("f0".repeat(32)))),
@@ -172,7 +175,10 @@ describe("leaf and node confusion", () => {
   const tree = chosenTree([left, right]);
 
   test("T-2 the root's children cannot be passed off as a leaf's key hash and value hash", () => {
-    const [ofLeft, ofRight] = [tree.prove(keyOf(right)).siblings, tree.prove(keyOf(left)).siblings];
+    const [ofLeft, ofRight] = [
+      tree.prove(keyOf(right), SALT).siblings,
+      tree.prove(keyOf(left), SALT).siblings,
+    ];
     const key = keyWithHash(drawHash(new Prng(4)));
     const hashes = { keyHash: toKeyHash(ofLeft), valueHash: toValueHash(ofRight) };
     const forged = {
@@ -199,16 +205,17 @@ describe("leaf and node confusion", () => {
     // The attacker retries until the value's hash has the kind bit of a leaf.
     while (((forgedLeaf[0] ?? 0) & 0x80) === 0) {
       text = drawHash(prng);
-      forgedLeaf = nativeHasher.sha256(concatBytes(bytesOf(forged), nativeHasher.sha256(value(text))));
+      forgedLeaf = nativeHasher.sha256(concatBytes(bytesOf(forged), saltedHashOf(value(text))));
     }
     const world = treeOf([
       [right, valueHash(right)],
       [own, toHex(forgedLeaf)],
     ]);
-    const { siblings } = world.prove(keyOf(own));
+    const { siblings } = world.prove(keyOf(own), SALT);
     // Presents the attacker's leaf as a node, with the key hash on the left and the forged leaf on the right.
     const below = {
       kind: "present",
+      salt: SALT,
       filled: Uint8Array.of(0xc0),
       siblings: concatBytes(siblings, bytesOf(own)),
     } as const;
@@ -217,13 +224,18 @@ describe("leaf and node confusion", () => {
     // Only the kind bit distinguishes the forged node from the real leaf.
     const digest = nativeHasher.sha256(concatBytes(bytesOf(own), forgedLeaf));
     digest[0] = (digest[0] ?? 0) | 0x80;
-    expect(toHex(digest)).toBe(toHex(world.prove(keyOf(right)).siblings));
+    expect(toHex(digest)).toBe(toHex(world.prove(keyOf(right), SALT).siblings));
   });
 
   test("T-2 the empty root cannot prove presence", () => {
     const zero = toStateRoot(new Uint8Array(32));
     const claim = { key: keyWithHash(left), value: value("x") };
-    const proof = { kind: "present", filled: new Uint8Array(), siblings: new Uint8Array() } as const;
+    const proof = {
+      kind: "present",
+      salt: SALT,
+      filled: new Uint8Array(),
+      siblings: new Uint8Array(),
+    } as const;
     expect(verifyProof(chosenHasher, zero, claim, proof)).toMatchObject({ code: "PROOF_ROOT" });
   });
 });

@@ -7,11 +7,10 @@ import {
   StateTree,
   stateProof,
   toKeyHash,
-  toValueHash,
   verifyProof,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { chosenHasher, keyWithHash, toHex } from "./world.ts";
+import { chosenHasher, keyWithHash, SALT, saltedHashOf, toHex } from "./world.ts";
 
 const BATCH = 10_000;
 const SAMPLES = 2_000;
@@ -25,7 +24,7 @@ function keyHashes(first: number): Uint8Array {
 }
 
 function treeOfKeys(count: number): StateTree {
-  const valueHash = toValueHash(nativeHasher.sha256(VALUE));
+  const valueHash = saltedHashOf(VALUE);
   const list = new ChangeList();
   for (let first = 0; first < count; first += BATCH) {
     const hashes = keyHashes(first);
@@ -47,7 +46,7 @@ function sampleProofs(prng: Prng, tree: StateTree, isPresent: boolean): readonly
     const at = 32 * prng.below(BATCH);
     const keyHash = toKeyHash(isPresent ? presentHashes.slice(at, at + 32) : prng.bytes(32));
     const claim = { key: keyWithHash(toHex(keyHash)), value: isPresent ? VALUE : undefined };
-    return { claim, proof: tree.prove(keyHash) };
+    return { claim, proof: tree.prove(keyHash, SALT) };
   });
 }
 

@@ -4,7 +4,17 @@ import { ChangeList, EMPTY_ROOT, StateTree } from "@touchmark/state";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { modelRoot } from "./model.ts";
-import { type Change, changesOf, drawHash, drawKey, keyOf, toHex, treeOf, valueHashOfHex } from "./world.ts";
+import {
+  type Change,
+  changesOf,
+  drawHash,
+  drawKey,
+  keyOf,
+  SALT,
+  toHex,
+  treeOf,
+  valueHashOfHex,
+} from "./world.ts";
 
 /** Random puts and removals of new and existing keys, with each key at most once. */
 function drawBlock(prng: Prng, state: ReadonlyMap<string, string>, size: number): readonly Change[] {
@@ -96,7 +106,7 @@ describe("the state tree", () => {
         ]),
       ),
     );
-    expect(tree.prove(keyOf(left)).siblings.length).toBe(32);
+    expect(tree.prove(keyOf(left), SALT).siblings.length).toBe(32);
     expect(toHex(tree.update(changesOf([[right, undefined]])))).toBe(alone);
   });
 

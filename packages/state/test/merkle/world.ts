@@ -7,6 +7,7 @@ import {
   toKeyHash,
   toValueHash,
   type ValueHash,
+  valueHashOf,
 } from "@touchmark/state";
 
 /** A hex key hash and value hash. An undefined value is a removal. */
@@ -22,6 +23,13 @@ export function keyOf(hex: string): KeyHash {
 
 export function valueHashOfHex(hex: string): ValueHash {
   return toValueHash(bytesOf(hex));
+}
+
+/** The tree does not care how a salt was derived, so tests of its structure share one. */
+export const SALT: Digest = toDigest(new Uint8Array(32).fill(0x5a));
+
+export function saltedHashOf(value: Uint8Array): ValueHash {
+  return valueHashOf(nativeHasher, SALT, value);
 }
 
 export function changesOf(changes: Iterable<Change>): ChangeList {

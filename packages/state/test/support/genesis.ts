@@ -5,6 +5,7 @@ import {
   genesisEntryDigest,
   genesisSchema,
 } from "../../src/engine/genesis.ts";
+import { toLedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
@@ -39,6 +40,9 @@ const CAST: Readonly<Record<string, readonly Role[]>> = {
 
 const VALIDATORS = ["Reg", "Reg2", "Cert", "Cert2"] as const;
 
+/** A ledger secret for tests. */
+export const SECRET = toLedgerSecret(new Uint8Array(32).fill(0x53));
+
 export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
   return {
     name: "story",
@@ -56,6 +60,7 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
     fund: keyOf("Fund"),
     arbiters: [keyOf("Arb"), keyOf("Backup")],
     parameters: [],
+    secretDigest: undefined,
     ...changes,
   };
 }

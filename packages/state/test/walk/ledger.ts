@@ -7,10 +7,10 @@ import type { Registry } from "../../src/engine/registry.ts";
 import { envelopeSchema } from "../../src/engine/transaction.ts";
 import { ChangeList } from "../../src/merkle/changes.ts";
 import { keyHashOf, type StateRoot, valueHashOf } from "../../src/merkle/digest.ts";
-import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import { entrySalt } from "../../src/merkle/entry-hasher.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
-import { genesisBytesOf } from "../support/genesis.ts";
+import { genesisBytesOf, SECRET } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 import type { Change } from "./lifecycles.ts";
 import { WalkStore } from "./store.ts";
@@ -58,13 +58,13 @@ export class WalkLedger {
   now: Nanos;
   private readonly settings: LedgerSettings;
   private readonly recentLists = new Map<number, Uint8Array>();
-  private readonly commitment = new TreeCommitment(nativeHasher);
+  private readonly commitment = new TreeCommitment({ hasher: nativeHasher, secret: SECRET });
   private engine: Engine;
 
   constructor(settings: LedgerSettings) {
     const { chainId, writes, time } = cachedInitialState(settings.genesis);
     this.settings = settings;
-    this.chain = { ...PORTS, chainId, secret: ZERO_SECRET };
+    this.chain = { ...PORTS, chainId, secret: SECRET };
     this.envelope = envelopeSchema(settings.registry);
     this.store.write(writes);
     this.commitment.update(writes);
@@ -129,7 +129,10 @@ export class WalkLedger {
   freshRoot(): StateRoot {
     const changes = new ChangeList();
     for (const { key, value } of this.store.allEntries())
-      changes.put(keyHashOf(nativeHasher, key), valueHashOf(nativeHasher, value));
+      changes.put(
+        keyHashOf(nativeHasher, key),
+        valueHashOf(nativeHasher, entrySalt(this.chain, key, value), value),
+      );
     return StateTree.fromLeaves(nativeHasher, changes).root;
   }
 }

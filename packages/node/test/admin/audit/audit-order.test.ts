@@ -4,6 +4,7 @@ import { addNanos, Duration, decode, Height, isRejection, must, toDigest, toJson
 import { genesisSchema } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { auditOrder } from "../../../src/admin/order-audit.ts";
+import { readChainGenesis } from "../../../src/execution/chain-genesis.ts";
 import { ChainReader } from "../../../src/execution/chain-reader.ts";
 import { type RecordSource, readRecord, recordWrite, tables } from "../../../src/execution/tables.ts";
 import { LevelStore } from "../../../src/storage/level-store.ts";
@@ -37,7 +38,7 @@ async function runAudit(path: string, genesis: Uint8Array, range: { from?: Heigh
   const found: [number, string][] = [];
   const { from = Height.of(1), to } = range;
   const summary = await auditOrder(
-    { path, genesis, from, to },
+    { path, start: readChainGenesis(genesis), from, to },
     { mismatch: (height, detail) => found.push([height, detail]), progress: () => undefined },
   );
   expect(summary.mismatches).toBe(found.length);

@@ -1,0 +1,94 @@
+/**
+ * T-13: turns state entries into salted leaves. With h = H(key) and d = H(value):
+ *
+ *     salt       = H(secret ‖ H(h ‖ d))
+ *     value hash = H(salt ‖ d)
+ *
+ * Each of the three extra hashes covers exactly 64 bytes, so a batch of entries takes three bulk calls.
+ */
+import { concatBytes, copyBytes, DIGEST_BYTES, type Digest, type Hasher } from "@touchmark/core";
+import { ChangeList } from "./changes.ts";
+import { keyHashOf, LEAF_BYTES, type Leaf, toKeyHash, toValueHash } from "./digest.ts";
+import type { LedgerSecret } from "./ledger-secret.ts";
+import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
+
+export interface TreeKeying {
+  readonly hasher: Hasher;
+  readonly secret: LedgerSecret;
+}
+
+/** An undefined value removes the entry. */
+interface EntryChange {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array | undefined;
+}
+
+/** Entries per bulk call. The buffers of one batch fit in the CPU cache. */
+const BATCH_ENTRIES = 256;
+
+/** The salt of one entry, for its presence proof. */
+export function entrySalt({ hasher, secret }: TreeKeying, key: Uint8Array, value: Uint8Array): Digest {
+  const entry = hasher.sha256(concatBytes(keyHashOf(hasher, key), hasher.sha256(value)));
+  return hasher.sha256(concatBytes(secret, entry));
+}
+
+export class EntryHasher {
+  readonly #hasher: Hasher;
+  /** Rows of (secret, entry digest). The left half never changes. */
+  readonly #saltInputs = new Uint32Array(BATCH_ENTRIES * WORDS_PER_ROW);
+  /** Rows of (salt, unsalted value digest). */
+  readonly #valueInputs = new Uint32Array(BATCH_ENTRIES * WORDS_PER_ROW);
+  readonly #digests = new Uint32Array(BATCH_ENTRIES * WORDS_PER_DIGEST);
+
+  constructor({ hasher, secret }: TreeKeying) {
+    this.#hasher = hasher;
+    const rows = new Uint8Array(this.#saltInputs.buffer);
+    for (let row = 0; row < BATCH_ENTRIES; row++) rows.set(secret, row * LEAF_BYTES);
+  }
+
+  /** Replaces the contents of `changes` with the leaf changes of these entries, in the same order. */
+  changesOf(entries: Iterable<EntryChange>, changes: ChangeList = new ChangeList()): ChangeList {
+    const hasher = this.#hasher;
+    changes.clear();
+    for (const { key, value } of entries) {
+      if (value === undefined) changes.remove(keyHashOf(hasher, key));
+      else changes.put(keyHashOf(hasher, key), toValueHash(hasher.sha256(value)));
+    }
+    for (let first = 0; first < changes.length; first += BATCH_ENTRIES)
+      this.#salt(changes.words, first, Math.min(BATCH_ENTRIES, changes.length - first));
+    return changes;
+  }
+
+  leavesOf(entries: Iterable<EntryChange & { readonly value: Uint8Array }>): readonly Leaf[] {
+    const { rows, length } = this.changesOf(entries);
+    const digestAt = (at: number) => copyBytes(rows, at, at + DIGEST_BYTES);
+    return Array.from({ length }, (_, row) => ({
+      keyHash: toKeyHash(digestAt(row * LEAF_BYTES)),
+      valueHash: toValueHash(digestAt(row * LEAF_BYTES + DIGEST_BYTES)),
+    }));
+  }
+
+  /** Replaces d with the value hash in `count` rows. The result in the row of a removal is never read. */
+  #salt(rows: Uint32Array, first: number, count: number): void {
+    const [saltInputs, valueInputs, digests] = [this.#saltInputs, this.#valueInputs, this.#digests];
+    const valueAt = (i: number) => (first + i) * WORDS_PER_ROW + WORDS_PER_DIGEST;
+    this.#hashRows(rows, first, count);
+    for (let i = 0; i < count; i++)
+      copyDigest(saltInputs, i * WORDS_PER_ROW + WORDS_PER_DIGEST, digests, i * WORDS_PER_DIGEST);
+    this.#hashRows(saltInputs, 0, count);
+    for (let i = 0; i < count; i++) {
+      copyDigest(valueInputs, i * WORDS_PER_ROW, digests, i * WORDS_PER_DIGEST);
+      copyDigest(valueInputs, i * WORDS_PER_ROW + WORDS_PER_DIGEST, rows, valueAt(i));
+    }
+    this.#hashRows(valueInputs, 0, count);
+    for (let i = 0; i < count; i++) copyDigest(rows, valueAt(i), digests, i * WORDS_PER_DIGEST);
+  }
+
+  /** Writes the digest of each row to `#digests`. */
+  #hashRows(rows: Uint32Array, first: number, count: number): void {
+    this.#hasher.sha256Pairs(
+      new Uint8Array(rows.buffer, first * LEAF_BYTES, count * LEAF_BYTES),
+      new Uint8Array(this.#digests.buffer, 0, count * DIGEST_BYTES),
+    );
+  }
+}
