@@ -12,6 +12,7 @@ import {
 import { finalDigest } from "@touchmark/consensus";
 import {
   assert,
+  bytesToHex,
   Epoch,
   encode,
   Height,
@@ -39,7 +40,7 @@ import {
   unsaltedEventDigest,
   ZERO_SECRET,
 } from "@touchmark/state";
-import { CHAIN, certify, keysOf, validatorsOf } from "../../test/support/signed-chain.ts";
+import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "../../test/support/signed-chain.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { drawAccounts, unitOf } from "./ledger.ts";
@@ -92,19 +93,25 @@ function drawFixture(prng: Prng, inputs: number): Fixture {
     return { key: prng.bytes(entry.key.length), value: prng.bytes(32) };
   });
   const commitment = new TreeCommitment({ hasher: nativeHasher, secret: ZERO_SECRET });
-  const stateRoot = toDigest(commitment.update([entry, ...others]));
+  const head = headEntry(EVENTS);
+  const stateRoot = toDigest(commitment.update([entry, head, ...others]));
   const finality = certify({ epoch: 0, height: EVENTS, by: VALIDATORS, stateRoot });
   const message = finalDigest(CHAIN, finality);
-  const proof = commitment.prove(entry.key, entry.value);
   const thread = JSON.stringify(toJson(threadResponse, { unit, items: events, next: undefined }));
-  const proven = JSON.stringify(
-    toJson(proofResponse, { height: finality.height, stateRoot, ...entry, proof, finality }),
-  );
+  const [proven, provenHead] = [entry, head].map((it) => {
+    const proof = commitment.prove(it.key, it.value);
+    return JSON.stringify(
+      toJson(proofResponse, { height: finality.height, stateRoot, ...it, proof, finality }),
+    );
+  });
+  const headPath = `/${bytesToHex(head.key)}`;
+  const bodyOf = (url: string) =>
+    url.includes("/thread?") ? thread : url.endsWith(headPath) ? provenHead : proven;
   const headers = { "content-type": "application/json" };
   return {
     unit,
     trusted: { chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: keysOf(VALIDATORS) },
-    fetch: (url) => Promise.resolve(new Response(url.includes("/thread?") ? thread : proven, { headers })),
+    fetch: (url) => Promise.resolve(new Response(bodyOf(url), { headers })),
     signatures: finality.signers.map(({ validator, signature }) => {
       const { key: publicKey } = must(VALIDATORS[validator], "a validator");
       return { algorithm: "ed25519", publicKey, message, signature };

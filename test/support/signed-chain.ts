@@ -1,2 +1,2 @@
 /** Validator keys and signed certificates, for benchmarks. */
-export { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+export { CHAIN, certify, headEntry, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";

@@ -15,6 +15,7 @@ const MESSAGES = {
   OUTCOME_PENDING: ["the transaction's outcome is not known yet", "Look up the transaction by id."],
   FEED_GAP: ["the event feed skipped events", "Use another node."],
   UNPROVEN: ["verification failed", "Do not trust this data. Check the genesis file, or use another node."],
+  STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
   ABORTED: ["the request was aborted", ""],
 } as const;

@@ -11,14 +11,16 @@ export {
   type SenderAdmission,
 } from "./engine/engine.ts";
 export * from "./engine/genesis.ts";
+export * from "./engine/ledger-header.ts";
 export * from "./engine/module.ts";
 export {
+  EVENTS_MAX,
   encodeReceipts,
   type Receipt,
   type RefusalRecord,
   receiptSchema,
-  receiptsRoot,
 } from "./engine/receipt.ts";
+export * from "./engine/receipt-digest.ts";
 export { recent } from "./engine/recent-transactions.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
 export * from "./engine/salt.ts";
@@ -53,6 +55,8 @@ export {
 } from "./merkle/digest.ts";
 export { entrySalt } from "./merkle/entry-hasher.ts";
 export * from "./merkle/ledger-secret.ts";
+export * from "./merkle/list-tree.ts";
+export * from "./merkle/mountain-range.ts";
 export {
   type Claim,
   type ProofCode,

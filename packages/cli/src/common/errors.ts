@@ -57,6 +57,7 @@ const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
   OUTCOME_PENDING: EXIT.pending,
   FEED_GAP: EXIT.unreachable,
   UNPROVEN: EXIT.unproven,
+  STALE: EXIT.unproven,
   GENESIS_INVALID: EXIT.usage,
   ABORTED: EXIT.unreachable,
 };

@@ -8,10 +8,12 @@ import {
   type Hasher,
   isRegistrableKey,
   isRejection,
+  MILLISECOND,
+  type Nanos,
   portableHasher,
   portableVerifier,
 } from "@touchmark/core";
-import { genesisSchema, initialStateOf, type Keyspace, storeKey } from "@touchmark/state";
+import { genesisSchema, initialStateOf, type Keyspace, type LedgerHead, ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
 import type { ProofResponse, SetChangesResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
 import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
@@ -28,12 +30,31 @@ export interface Proven<V> {
   /** Undefined if the entry is proven not to exist. */
   readonly value: V | undefined;
   readonly height: number;
+  /** A proven consensus time that the chain had reached at `height`. The state is no older than this. */
+  readonly time: Nanos;
+}
+
+export interface LightOptions extends Partial<LightCrypto> {
+  /** Reject state older than this. The default is 3 minutes. */
+  readonly maxAgeMs?: number | undefined;
+  /** Overrides the clock, in milliseconds since 1970. */
+  readonly now?: (() => number) | undefined;
+}
+
+export interface ReadOptions {
+  /** Reject state below this height, for example the height of the caller's own transaction. */
+  readonly minHeight?: number | undefined;
 }
 
 export const PORTABLE_CRYPTO: LightCrypto = { hasher: portableHasher, verifier: portableVerifier };
 
 /** Stops a malicious node from serving validator set changes forever. */
 const CHANGES_MAX = 100_000;
+
+/** An idle chain makes a block every 60 seconds. The rest allows for a leader change and for clock error. */
+const MAX_AGE_MS = 180_000;
+
+const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 
 /** L-20: derives the initial trust point from parsed genesis.json. */
 export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO): TrustPoint {
@@ -44,16 +65,29 @@ export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPT
   return { chainId: start.chainId, epoch: Epoch.of(0), validators: start.validators.filter(isValidatorKey) };
 }
 
-/** N-87: reads verified state through an untrusted node. */
+/**
+ * N-87: reads verified state through an untrusted node.
+ *
+ * N-150: an old proof stays valid, so a node could replay it. The client therefore proves the time of a recent
+ * block first, and then accepts no state below the highest height that it has proven.
+ */
 export class LightClient {
   private readonly source: LightSource;
   private readonly hasher: Hasher;
   private readonly set: TrustedSet;
+  private readonly maxAgeMs: number;
+  private readonly now: () => number;
+  /** The highest height and the latest block time proven so far. */
+  private height = 0;
+  private time: Nanos | undefined;
 
-  constructor(source: LightSource, trusted: TrustPoint, crypto: LightCrypto = PORTABLE_CRYPTO) {
+  constructor(source: LightSource, trusted: TrustPoint, options: LightOptions = {}) {
+    const { hasher = portableHasher, verifier = portableVerifier } = options;
     this.source = source;
-    this.hasher = crypto.hasher;
-    this.set = new TrustedSet(trusted, crypto);
+    this.hasher = hasher;
+    this.set = new TrustedSet(trusted, { hasher, verifier });
+    this.maxAgeMs = options.maxAgeMs ?? MAX_AGE_MS;
+    this.now = options.now ?? (() => Date.now());
   }
 
   /** Save this and pass it to a later `LightClient`, to avoid verifying old set changes again. */
@@ -66,38 +100,97 @@ export class LightClient {
     return { chainId: this.trusted.chainId, hasher: this.hasher };
   }
 
-  /** Follows all validator set changes up to the present. */
-  async followSet(): Promise<void> {
+  /** Follows the validator set changes up to the given epoch, or up to the present. */
+  async followSet(until: Epoch = Epoch.max): Promise<void> {
     for (let count = 0; count < CHANGES_MAX; ) {
-      const { items } = await this.source.setChanges(this.trusted.epoch);
-      if (items.length === 0) return;
-      for (const change of items) this.follow(change);
+      const from = this.trusted.epoch;
+      const { items } = await this.source.setChanges(from);
+      // A concurrent call may have followed some of these changes already.
+      for (const change of items) {
+        const { epoch } = change.finality;
+        if (epoch >= this.trusted.epoch && epoch < until) this.follow(change);
+      }
+      if (this.trusted.epoch === from) return;
       count += items.length;
     }
     throw this.unproven("too many validator set changes");
   }
 
-  /** Reads and verifies one state entry. Throws UNPROVEN if the proof does not verify. */
-  async read<K, V>(space: Keyspace<K, V>, key: K): Promise<Proven<V>> {
-    const { value: bytes, height } = await this.readEntry(storeKey(space, key));
-    if (bytes === undefined) return { value: undefined, height };
-    const value = decode(space.value, bytes);
-    if (isRejection(value))
-      throw this.unproven(
-        `cannot decode a ${space.name} entry (${value}); this client may be older than the chain`,
-      );
-    return { value, height };
+  /** Reads and verifies one state entry. Throws UNPROVEN if the proof does not verify, and STALE if it is old. */
+  async read<K, V>(space: Keyspace<K, V>, key: K, options: ReadOptions = {}): Promise<Proven<V>> {
+    const proven = await this.readEntry(storeKey(space, key), options);
+    return { ...proven, value: proven.value && this.decode(space, proven.value) };
   }
 
   /** Like `read`, but takes an encoded key and returns the encoded value. */
-  async readEntry(key: Uint8Array): Promise<Proven<Uint8Array>> {
+  async readEntry(key: Uint8Array, { minHeight = 0 }: ReadOptions = {}): Promise<Proven<Uint8Array>> {
+    const known = this.time;
+    const time = known !== undefined && this.isFresh(known) ? known : (await this.readHead()).header.time;
+    const lowest = Math.max(minHeight, this.height);
     const response = await this.source.proof(key);
+    await this.verify(key, response);
+    this.advance(response.height, lowest);
+    return { value: response.value, height: response.height, time };
+  }
+
+  /** Reads and verifies the ledger head, which holds the height, hash and time of the latest final block. */
+  async readHead(): Promise<LedgerHead> {
+    const lowest = this.height;
+    const head = await this.verifyHead(await this.source.proof(HEAD_KEY));
+    const { height, time } = head.header;
+    this.requireFresh(time);
+    this.advance(height, lowest);
+    if (this.time === undefined || time > this.time) this.time = time;
+    return head;
+  }
+
+  /** Verifies a proof of the ledger head, of any age. What it says about past blocks never changes. */
+  async verifyHead(response: ProofResponse): Promise<LedgerHead> {
+    await this.verify(HEAD_KEY, response);
+    if (response.value === undefined) throw this.unproven("the state has no ledger head");
+    return this.decode(ledgerHead, response.value);
+  }
+
+  /** Throws STALE if a block with this time is older than the maximum age. */
+  requireFresh(time: Nanos): void {
+    if (this.isFresh(time)) return;
+    const [age, max] = [this.ageMs(time), this.maxAgeMs].map((ms) => Math.round(ms / 1_000));
+    throw this.stale(`its latest block is ${age} s old, and the maximum is ${max} s`);
+  }
+
+  private isFresh(time: Nanos): boolean {
+    return this.ageMs(time) <= this.maxAgeMs;
+  }
+
+  private ageMs(time: Nanos): number {
+    return this.now() - Number(time / MILLISECOND);
+  }
+
+  /** `lowest` dates from before the request, because concurrent reads may finish in any order. */
+  private advance(height: number, lowest: number): void {
+    if (height < lowest) throw this.stale(`got height ${height}, expected at least ${lowest}`);
+    this.height = Math.max(this.height, height);
+  }
+
+  private async verify(key: Uint8Array, response: ProofResponse): Promise<void> {
     if (!equalBytes(response.key, key)) throw this.unproven("got the proof of a different entry");
-    // The validator set may have changed since the trusted epoch.
-    if (response.finality.epoch > this.trusted.epoch) await this.followSet();
-    const verified = this.set.verifyEntry(response);
+    let verified = this.set.verifyEntry(response);
+    // Ask for set changes only if they are needed. A node that started from a snapshot lacks the older ones.
+    if (isRejection(verified) && response.finality.epoch > this.trusted.epoch) {
+      await this.followSet(response.finality.epoch);
+      verified = this.set.verifyEntry(response);
+    }
     if (isRejection(verified)) throw this.unproven(`${verified}`);
-    return { value: response.value, height: response.height };
+  }
+
+  private decode<K, V>(space: Keyspace<K, V>, bytes: Uint8Array): V {
+    const value = decode(space.value, bytes);
+    if (!isRejection(value)) return value;
+    throw this.unproven(`cannot decode a ${space.name} entry (${value}); this client may be older than the chain`);
+  }
+
+  private stale(detail: string): ClientError {
+    return new ClientError("STALE", this.source.url, detail);
   }
 
   private follow(change: SetChange): void {

@@ -20,7 +20,7 @@ import {
   type ThreadResponse,
   type ThreadSource,
 } from "../../src/index.ts";
-import { CHAIN, certify, keysOf, validatorsOf } from "./signed-chain.ts";
+import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const VALIDATORS = validatorsOf(1, 2, 3, 4);
@@ -70,19 +70,20 @@ function nodeWith(
 ): LightSource & ThreadSource {
   const key = storeKey(units, unit);
   const value = encode(units.value, entryOf(actual));
-  const { commitment, head } = StateStore.create(
-    { ...CRYPTO, secret: newLedgerSecret() },
-    new MemoryStore(),
-    [{ key, value }],
-  );
+  const store = new MemoryStore();
+  const { commitment, head } = StateStore.create({ ...CRYPTO, secret: newLedgerSecret() }, store, [
+    { key, value },
+    headEntry(12),
+  ]);
   const height = Height.of(12);
   const finality = certify({ epoch: 0, height, by: signers, stateRoot: head.root });
   return {
     url: NODE_URL,
     setChanges: () => Promise.resolve({ items: [] }),
     proof: (requestedKey) => {
-      const proof = commitment.prove(requestedKey, value);
-      return Promise.resolve({ height, stateRoot: head.root, key: requestedKey, value, proof, finality });
+      const proof = commitment.prove(requestedKey, store.get(requestedKey));
+      const entry = { key: requestedKey, value: store.get(requestedKey) };
+      return Promise.resolve({ height, stateRoot: head.root, ...entry, proof, finality });
     },
     thread: (_, { after, limit }) => {
       const from = after === undefined ? 0 : served.findIndex((it) => it.cursor === after) + 1;

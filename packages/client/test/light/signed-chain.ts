@@ -7,8 +7,20 @@ import {
   type ValidatorKey,
   validatorsHash,
 } from "@touchmark/consensus";
-import { type Digest, Epoch, Height, must, type Signer, toDigest } from "@touchmark/core";
+import {
+  type Digest,
+  Epoch,
+  encode,
+  Height,
+  MILLISECOND,
+  must,
+  Nanos,
+  type Signer,
+  toDigest,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { ledgerHead, SINGLETON_KEY, type StoredEntry, storeKey } from "@touchmark/state";
 import { keyFromSeed, signerOf } from "../../src/index.ts";
 
 export const CHAIN = { chainId: "mint-0123456789abcdef", hasher: nativeHasher };
@@ -69,4 +81,12 @@ export function changeOf(
   options: CertificateOptions & { readonly next: readonly TestValidator[] },
 ): SetChange {
   return { finality: certify(options), validators: keysOf(options.next) };
+}
+
+/** The ledger head that a hand-made state needs before a light client accepts it as fresh. */
+export function headEntry(height: number, timeMs = Date.now()): StoredEntry {
+  const digests = { blockHash: ZERO_DIGEST, receiptsRoot: ZERO_DIGEST, txidsDigest: ZERO_DIGEST };
+  const time = Nanos.of(BigInt(timeMs) * MILLISECOND);
+  const header = { height: Height.of(height), time, ...digests, parent: ZERO_DIGEST };
+  return { key: storeKey(ledgerHead, SINGLETON_KEY), value: encode(ledgerHead.value, { header, peaks: [] }) };
 }

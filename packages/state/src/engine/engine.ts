@@ -4,7 +4,7 @@
  * 1. switches to the next validator set if the block starts an epoch (L-19);
  * 2. runs each transaction in order, preceded by the timers due before its timestamp (L-10);
  * 3. runs the remaining timers due up to the block's `timersUntil`;
- * 4. records the block's transaction list (L-4) and its hash (L-16);
+ * 4. records the block's transaction list (L-4), its hash (L-16) and its ledger header (L-34);
  * 5. returns one batch of writes and the new state root.
  *
  * No input from a sender can stop the engine: every transaction and timer produces a receipt. A failed
@@ -31,8 +31,11 @@ import { type Reader, readAll, type Write } from "../store/store.ts";
 import { acceptsSender } from "./admission.ts";
 import { BlockRing } from "./block-ring.ts";
 import { RunContext } from "./context.ts";
+import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
+import { SINGLETON_KEY } from "../store/keyspace.ts";
 import type { Chain } from "./module.ts";
-import { encodeReceipts, type Receipt, receiptSchema, receiptsRoot } from "./receipt.ts";
+import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
+import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry, TimerKey } from "./registry.ts";
 import { costOfEvents, Runner } from "./runner.ts";
@@ -85,7 +88,10 @@ export interface AppliedBlock extends ConsensusState {
   readonly height: Height;
   readonly receipts: readonly Receipt[];
   readonly encodedReceipts: readonly Uint8Array[];
+  /** L-33: the concatenated digests of the receipts. */
+  readonly receiptDigests: Uint8Array;
   readonly receiptsRoot: Digest;
+  readonly head: LedgerHead;
   readonly writes: readonly Write[];
   readonly stateRoot: Digest;
   /** The block's transaction list, which the engine needs at startup. Undefined for an empty block. */
@@ -247,17 +253,22 @@ export class Engine {
     }
   }
 
-  private endBlock({ height, blockHash }: BlockInput, clock: Nanos): AppliedBlock {
-    const { chain, commitment } = this.options;
+  private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): AppliedBlock {
+    const { chain, commitment, registry } = this.options;
     const { overlay, receipts } = this;
     const encodedReceipts = encodeReceipts(this.receipt, receipts);
-    const root = receiptsRoot(chain, encodedReceipts);
+    const digests = receiptDigests(chain, registry, receipts);
+    const root = receiptsRoot(chain, digests);
     const list = this.recent.endBlock(height);
     if (list !== undefined) overlay.put(recent, height, list.digest);
     const expiredRecent = this.recent.expire(clock);
     for (const old of expiredRecent) overlay.remove(recent, old);
     assignJoinerSlots(overlay, clock);
     this.ring.add(height, { hash: blockHash, time: clock, receiptsRoot: root });
+    const txids = txidsDigest(chain, transactions.map((it) => it.txid));
+    const header = { height, blockHash, time: clock, receiptsRoot: root, txidsDigest: txids };
+    const head = nextHead(chain, overlay.get(ledgerHead, SINGLETON_KEY), header);
+    overlay.put(ledgerHead, SINGLETON_KEY, head);
     overlay.commit();
     const consensus = this.consensusStateAt(height);
     const writes = overlay.takeChanges();
@@ -266,7 +277,9 @@ export class Engine {
       height,
       receipts,
       encodedReceipts,
+      receiptDigests: digests,
       receiptsRoot: root,
+      head,
       writes,
       stateRoot,
       recentList: list?.bytes,

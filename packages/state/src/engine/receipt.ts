@@ -1,10 +1,8 @@
-/** L-15: a receipt records the outcome of a transaction or timer. A Merkle root covers a block's receipts. */
+/** L-15: a receipt records the outcome of a transaction or timer. */
 import {
   assert,
   binary,
   boolean,
-  concatBytes,
-  DIGEST_BYTES,
   type Digest,
   digestSchema,
   encodeEach,
@@ -18,12 +16,10 @@ import {
   text,
   tuple,
   txidSchema,
-  u64ToBytes,
   type ValueOf,
   variant,
 } from "@touchmark/core";
 import { REFUSALS, type RefusalCode } from "../records/all.ts";
-import { type ChainHasher, chainDigest } from "./module.ts";
 import type { Refusal, RefusalDetails } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { OPS_MAX } from "./transaction.ts";
@@ -35,7 +31,7 @@ const CODE_MAX = 65_535;
 const codeNumber = refine(integer(1, CODE_MAX), (number): number is number => CODE_NAMES.has(number));
 
 /** Encodes a refusal code as its number. */
-const codeSchema: Schema<RefusalCode> = {
+export const codeSchema: Schema<RefusalCode> = {
   maxBytes: codeNumber.maxBytes,
   shape: { kind: "choice", names: [...CODE_NAMES.values()] },
   read: (reader) => must(CODE_NAMES.get(codeNumber.read(reader)), "the name of a refusal code"),
@@ -55,7 +51,7 @@ const dataValue = variant({
 });
 type DataValue = ValueOf<typeof dataValue>;
 
-const refusalSchema = tuple({
+export const refusalSchema = tuple({
   code: codeSchema,
   /** The refused operation. Undefined if the transaction was refused before any operation ran. */
   opIndex: optional(integer(0, OPS_MAX - 1)),
@@ -123,25 +119,6 @@ export function receiptSchema(registry: Registry): Schema<Receipt> {
     transaction: [1, { txid: txidSchema, time: Nanos.schema, ...outcome }],
     timer: [2, { id: digestSchema, due: Nanos.schema, timer: registry.timerSchema, ...outcome }],
   });
-}
-
-/**
- * L-15: the root of a binary Merkle tree over the receipts, hashed together with their count. A level of odd
- * length is padded with a zero digest.
- */
-export function receiptsRoot(chain: ChainHasher, encoded: readonly Uint8Array[]): Digest {
-  let level: Uint8Array = new Uint8Array(encoded.length * DIGEST_BYTES);
-  for (const [i, bytes] of encoded.entries())
-    level.set(chainDigest(chain, "receipt", bytes), i * DIGEST_BYTES);
-  while (level.length > DIGEST_BYTES) {
-    const pairs = Math.ceil(level.length / (2 * DIGEST_BYTES));
-    const padded = new Uint8Array(pairs * 2 * DIGEST_BYTES);
-    padded.set(level);
-    level = chain.hasher.sha256Pairs(padded);
-  }
-  const root = level.length === 0 ? new Uint8Array(DIGEST_BYTES) : level;
-  const fields = concatBytes(u64ToBytes(BigInt(encoded.length)), root);
-  return chainDigest(chain, "receipts", fields);
 }
 
 /** Encodes the receipts into views of one shared buffer. */

@@ -14,6 +14,7 @@ export const ENGINE_KEYSPACES = {
   withdrawn: 7,
   validators: 8,
   validatorSet: 9,
+  ledgerHead: 10,
 } as const;
 
 export const engineManifest = {

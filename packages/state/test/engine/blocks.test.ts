@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import {
   addNanos,
   bytesToHex,
+  concatBytes,
   Duration,
   Height,
   MINUTE,
@@ -14,7 +15,7 @@ import {
 } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { blocks, RING_BLOCKS } from "../../src/engine/block-ring.ts";
-import { receiptsRoot } from "../../src/engine/receipt.ts";
+import { receiptsRoot } from "../../src/engine/receipt-digest.ts";
 import { versions, withdrawn } from "../../src/engine/versions.ts";
 import {
   isParameterValue,
@@ -41,7 +42,7 @@ function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string
       Buffer.alloc(8),
     ]);
   const sha = (...parts: readonly Uint8Array[]): Buffer => hash("sha256", Buffer.concat(parts), "buffer");
-  let level: Uint8Array[] = receipts.map((it) => sha(domain("receipt"), it));
+  let level: Uint8Array[] = [...receipts];
   while (level.length > 1) {
     if (level.length % 2 === 1) level.push(Buffer.alloc(32));
     level = level.flatMap((it, i) => (i % 2 === 0 ? [sha(it, must(level[i + 1], "pair"))] : []));
@@ -54,8 +55,8 @@ function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string
 test("L-15 the receipts root matches a reference implementation for 0 to 9 receipts", () => {
   const chain = { chainId: "story-0011223344556677", hasher: portableHasher };
   for (let count = 0; count <= 9; count++) {
-    const receipts = Array.from({ length: count }, (_, i) => Uint8Array.from({ length: i + 1 }, () => i));
-    expect(bytesToHex(receiptsRoot(chain, receipts))).toBe(referenceRoot(chain.chainId, receipts));
+    const receipts = Array.from({ length: count }, (_, i) => new Uint8Array(32).fill(i + 1));
+    expect(bytesToHex(receiptsRoot(chain, concatBytes(...receipts)))).toBe(referenceRoot(chain.chainId, receipts));
   }
 });
 

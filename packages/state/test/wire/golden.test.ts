@@ -11,7 +11,9 @@ import {
 } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { chainIdOf, genesisDigest } from "../../src/engine/genesis.ts";
-import { type Receipt, receiptSchema, receiptsRoot } from "../../src/engine/receipt.ts";
+import { type Receipt, receiptSchema } from "../../src/engine/receipt.ts";
+import { receiptDigests, receiptsRoot } from "../../src/engine/receipt-digest.ts";
+import { ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
 import { recentList } from "../../src/engine/recent-transactions.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { decodeTransaction, envelopeSchema, signTransaction } from "../../src/engine/transaction.ts";
@@ -120,15 +122,15 @@ describe("golden bytes", () => {
     };
     const body = genesisBodyOf();
     const digest = genesisDigest(chain, body);
-    const encoded = [succeeded, refusal, ran].map((it) => encode(receipts, it));
+    const digests = receiptDigests({ ...chain, secret: ZERO_SECRET }, registry, [succeeded, refusal, ran]);
     const sent = signTransaction(envelopeSchema(registry), portableHasher, signerOf("Ada"), unsigned);
     expect({
       transaction: bytesToHex(sent),
       succeeded: hexOf(receipts, succeeded),
       refused: hexOf(receipts, refusal),
       timer: hexOf(receipts, ran),
-      "root of three receipts": bytesToHex(receiptsRoot(chain, encoded)),
-      "root of no receipts": bytesToHex(receiptsRoot(chain, [])),
+      "root of three receipts": bytesToHex(receiptsRoot(chain, digests)),
+      "root of no receipts": bytesToHex(receiptsRoot(chain, new Uint8Array())),
       recent: hexOf(recentList, [entry]),
       "genesis digest": bytesToHex(digest),
       "chain id": chainIdOf(body.name, digest),

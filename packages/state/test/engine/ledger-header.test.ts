@@ -1,0 +1,83 @@
+import { concatBytes, type Digest, must, portableHasher, u64ToBytes, ZERO_DIGEST } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
+import { expect, test } from "vitest";
+import { headerDigest, ledgerHead, rangeOfHead, txidsDigest } from "../../src/engine/ledger-header.ts";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import { receiptDigest, summarise } from "../../src/engine/receipt-digest.ts";
+import { toLedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
+import { listRoot, listSiblings, sliceRoot } from "../../src/merkle/list-tree.ts";
+import {
+  type AppendedLeaf,
+  appendLeaf,
+  EMPTY_RANGE,
+  isInRange,
+  mountainPath,
+} from "../../src/merkle/mountain-range.ts";
+import { registry } from "../../src/modules/all.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { amount, fundedLedger } from "../support/money.ts";
+
+const hasher = nativeHasher;
+const leafOf = (index: number): Digest => hasher.sha256(u64ToBytes(BigInt(index)));
+
+test("L-34 every leaf of a mountain range is proven from later leaves only, and only at its own index", () => {
+  const appended: AppendedLeaf[] = [];
+  let range = EMPTY_RANGE;
+  for (let size = 1; size <= 35; size++) {
+    const next = { before: range, leaf: leafOf(size - 1) };
+    appended.push(next);
+    range = appendLeaf(hasher, next);
+    for (let index = 0; index < size; index++) {
+      const path = mountainPath(hasher, { size, index }, (at) => must(at >= index ? appended[at] : undefined, "kept"));
+      const claim = { index, leaf: leafOf(index), path };
+      expect(isInRange(hasher, range, claim)).toBe(true);
+      const forged = [{ leaf: leafOf(99) }, { index: index + 1 }, { index: index - 1 }, { path: [...path, ZERO_DIGEST] }];
+      expect(forged.some((it) => isInRange(hasher, range, { ...claim, ...it }))).toBe(false);
+    }
+  }
+});
+
+test("L-15 every slice of a list leads to its root, and a shifted, shortened or empty slice does not", () => {
+  for (let count = 1; count <= 11; count++) {
+    const all = Array.from({ length: count }, (_, i) => leafOf(i));
+    const list = concatBytes(...all);
+    const root = listRoot(hasher, list);
+    for (let first = 0; first < count; first++) {
+      for (let end = first + 1; end <= count; end++) {
+        const slice = { count, first, items: all.slice(first, end), siblings: listSiblings(hasher, list, first, end) };
+        expect(sliceRoot(hasher, slice)).toEqual(root);
+        for (const forged of [{ first: first + 1 }, { items: slice.items.slice(1) }, { items: [], siblings: [root] }])
+          expect(sliceRoot(hasher, { ...slice, ...forged })).not.toEqual(root);
+      }
+    }
+  }
+});
+
+function paidLedger() {
+  const ledger = fundedLedger({ Cy: 100 });
+  const pay = (value: number) =>
+    ledger.send("Cy", { kind: "pay.transfer", to: ledger.id("Mia"), currency: "EUR", amount: amount(value), reference: undefined });
+  return { ledger, paid: pay(1), refused: pay(1_000) };
+}
+
+test("L-34 the ledger head holds the latest header, which extends the previous one across a restart", () => {
+  const { ledger, refused } = paidLedger();
+  const last = must(ledger.blocks.at(-1), "a block");
+  const txids = refused.kind === "transaction" ? [refused.txid] : [];
+  expect(last.head.header).toMatchObject({ receiptsRoot: last.receiptsRoot, txidsDigest: txidsDigest(ledger.chain, txids) });
+  ledger.restart();
+  ledger.wait(1n);
+  expect(ledger.view.get(ledgerHead, SINGLETON_KEY)).toMatchObject({
+    header: { height: last.height + 1, time: ledger.now, parent: headerDigest(ledger.chain, last.head.header) },
+    peaks: rangeOfHead(ledger.chain, last.head).peaks,
+  });
+});
+
+test("L-33 the digests of a receipt's events and refusal details depend on the ledger secret", () => {
+  const { paid, refused } = paidLedger();
+  const chain = { chainId: "story-0011223344556677", hasher: portableHasher };
+  const digestWith = (secret: typeof ZERO_SECRET, receipt: Receipt) =>
+    receiptDigest(chain, summarise({ ...chain, secret }, registry, receipt));
+  for (const receipt of [paid, refused])
+    expect(digestWith(toLedgerSecret(leafOf(1)), receipt)).not.toEqual(digestWith(ZERO_SECRET, receipt));
+});
