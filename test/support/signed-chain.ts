@@ -1,2 +1,8 @@
 /** Validator keys and signed certificates, for benchmarks. */
-export { CHAIN, certify, headEntry, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+export {
+  CHAIN,
+  certify,
+  headEntry,
+  keysOf,
+  validatorsOf,
+} from "../../packages/client/test/light/signed-chain.ts";

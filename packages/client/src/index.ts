@@ -68,7 +68,14 @@ export {
 } from "./http.ts";
 export { keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
 export * from "./light/digital-thread.ts";
-export { LightClient, type LightOptions, type LightSource, type Proven, type ReadOptions, trustGenesis } from "./light/light-client.ts";
+export {
+  LightClient,
+  type LightOptions,
+  type LightSource,
+  type Proven,
+  type ReadOptions,
+  trustGenesis,
+} from "./light/light-client.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
 export * from "./light/trusted-set.ts";
 export * from "./operation-text.ts";

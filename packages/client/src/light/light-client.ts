@@ -13,7 +13,15 @@ import {
   portableHasher,
   portableVerifier,
 } from "@touchmark/core";
-import { genesisSchema, initialStateOf, type Keyspace, type LedgerHead, ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
+import {
+  genesisSchema,
+  initialStateOf,
+  type Keyspace,
+  type LedgerHead,
+  ledgerHead,
+  SINGLETON_KEY,
+  storeKey,
+} from "@touchmark/state";
 import type { ProofResponse, SetChangesResponse } from "../api-schemas.ts";
 import { ClientError } from "../errors.ts";
 import { type LightCrypto, TrustedSet, type TrustPoint } from "./trusted-set.ts";
@@ -186,7 +194,9 @@ export class LightClient {
   private decode<K, V>(space: Keyspace<K, V>, bytes: Uint8Array): V {
     const value = decode(space.value, bytes);
     if (!isRejection(value)) return value;
-    throw this.unproven(`cannot decode a ${space.name} entry (${value}); this client may be older than the chain`);
+    throw this.unproven(
+      `cannot decode a ${space.name} entry (${value}); this client may be older than the chain`,
+    );
   }
 
   private stale(detail: string): ClientError {

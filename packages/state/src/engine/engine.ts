@@ -26,13 +26,13 @@ import {
 } from "@touchmark/core";
 import type { Commitment } from "../store/commitment.ts";
 import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
+import { SINGLETON_KEY } from "../store/keyspace.ts";
 import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
 import { type Reader, readAll, type Write } from "../store/store.ts";
 import { acceptsSender } from "./admission.ts";
 import { BlockRing } from "./block-ring.ts";
 import { RunContext } from "./context.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
-import { SINGLETON_KEY } from "../store/keyspace.ts";
 import type { Chain } from "./module.ts";
 import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
@@ -265,7 +265,10 @@ export class Engine {
     for (const old of expiredRecent) overlay.remove(recent, old);
     assignJoinerSlots(overlay, clock);
     this.ring.add(height, { hash: blockHash, time: clock, receiptsRoot: root });
-    const txids = txidsDigest(chain, transactions.map((it) => it.txid));
+    const txids = txidsDigest(
+      chain,
+      transactions.map((it) => it.txid),
+    );
     const header = { height, blockHash, time: clock, receiptsRoot: root, txidsDigest: txids };
     const head = nextHead(chain, overlay.get(ledgerHead, SINGLETON_KEY), header);
     overlay.put(ledgerHead, SINGLETON_KEY, head);

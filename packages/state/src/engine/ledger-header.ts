@@ -72,5 +72,8 @@ export function nextHead(
   const appended = leafOfHead(chain, previous);
   // O-4: a full block can push transaction times past the horizon of the empty block that follows it.
   const time = block.time > previous.header.time ? block.time : previous.header.time;
-  return { header: { ...block, time, parent: appended.leaf }, peaks: appendLeaf(chain.hasher, appended).peaks };
+  return {
+    header: { ...block, time, parent: appended.leaf },
+    peaks: appendLeaf(chain.hasher, appended).peaks,
+  };
 }

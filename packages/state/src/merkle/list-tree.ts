@@ -19,7 +19,9 @@ export interface ListSlice {
 }
 
 function parentsOf(hasher: Hasher, level: Uint8Array): Uint8Array {
-  return hasher.sha256Pairs(level.length % (2 * DIGEST_BYTES) === 0 ? level : concatBytes(level, ZERO_DIGEST));
+  return hasher.sha256Pairs(
+    level.length % (2 * DIGEST_BYTES) === 0 ? level : concatBytes(level, ZERO_DIGEST),
+  );
 }
 
 function digestAt(level: Uint8Array, index: number): Digest {
@@ -33,7 +35,12 @@ export function listRoot(hasher: Hasher, list: Uint8Array): Digest {
 }
 
 /** The siblings that prove the items from index `first` up to, but not including, `end`. */
-export function listSiblings(hasher: Hasher, list: Uint8Array, first: number, end: number): readonly Digest[] {
+export function listSiblings(
+  hasher: Hasher,
+  list: Uint8Array,
+  first: number,
+  end: number,
+): readonly Digest[] {
   const siblings: Digest[] = [];
   let [level, from, to] = [list, first, end];
   while (level.length > DIGEST_BYTES) {

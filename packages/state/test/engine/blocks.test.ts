@@ -56,7 +56,9 @@ test("L-15 the receipts root matches a reference implementation for 0 to 9 recei
   const chain = { chainId: "story-0011223344556677", hasher: portableHasher };
   for (let count = 0; count <= 9; count++) {
     const receipts = Array.from({ length: count }, (_, i) => new Uint8Array(32).fill(i + 1));
-    expect(bytesToHex(receiptsRoot(chain, concatBytes(...receipts)))).toBe(referenceRoot(chain.chainId, receipts));
+    expect(bytesToHex(receiptsRoot(chain, concatBytes(...receipts)))).toBe(
+      referenceRoot(chain.chainId, receipts),
+    );
   }
 });
 

@@ -28,10 +28,17 @@ test("L-34 every leaf of a mountain range is proven from later leaves only, and 
     appended.push(next);
     range = appendLeaf(hasher, next);
     for (let index = 0; index < size; index++) {
-      const path = mountainPath(hasher, { size, index }, (at) => must(at >= index ? appended[at] : undefined, "kept"));
+      const path = mountainPath(hasher, { size, index }, (at) =>
+        must(at >= index ? appended[at] : undefined, "kept"),
+      );
       const claim = { index, leaf: leafOf(index), path };
       expect(isInRange(hasher, range, claim)).toBe(true);
-      const forged = [{ leaf: leafOf(99) }, { index: index + 1 }, { index: index - 1 }, { path: [...path, ZERO_DIGEST] }];
+      const forged = [
+        { leaf: leafOf(99) },
+        { index: index + 1 },
+        { index: index - 1 },
+        { path: [...path, ZERO_DIGEST] },
+      ];
       expect(forged.some((it) => isInRange(hasher, range, { ...claim, ...it }))).toBe(false);
     }
   }
@@ -44,9 +51,18 @@ test("L-15 every slice of a list leads to its root, and a shifted, shortened or 
     const root = listRoot(hasher, list);
     for (let first = 0; first < count; first++) {
       for (let end = first + 1; end <= count; end++) {
-        const slice = { count, first, items: all.slice(first, end), siblings: listSiblings(hasher, list, first, end) };
+        const slice = {
+          count,
+          first,
+          items: all.slice(first, end),
+          siblings: listSiblings(hasher, list, first, end),
+        };
         expect(sliceRoot(hasher, slice)).toEqual(root);
-        for (const forged of [{ first: first + 1 }, { items: slice.items.slice(1) }, { items: [], siblings: [root] }])
+        for (const forged of [
+          { first: first + 1 },
+          { items: slice.items.slice(1) },
+          { items: [], siblings: [root] },
+        ])
           expect(sliceRoot(hasher, { ...slice, ...forged })).not.toEqual(root);
       }
     }
@@ -56,7 +72,12 @@ test("L-15 every slice of a list leads to its root, and a shifted, shortened or 
 function paidLedger() {
   const ledger = fundedLedger({ Cy: 100 });
   const pay = (value: number) =>
-    ledger.send("Cy", { kind: "pay.transfer", to: ledger.id("Mia"), currency: "EUR", amount: amount(value), reference: undefined });
+    ledger.send("Cy", {
+      kind: "pay.transfer",
+      to: ledger.id("Mia"),
+      currency: "EUR",
+      amount: amount(value),
+    });
   return { ledger, paid: pay(1), refused: pay(1_000) };
 }
 
@@ -64,11 +85,18 @@ test("L-34 the ledger head holds the latest header, which extends the previous o
   const { ledger, refused } = paidLedger();
   const last = must(ledger.blocks.at(-1), "a block");
   const txids = refused.kind === "transaction" ? [refused.txid] : [];
-  expect(last.head.header).toMatchObject({ receiptsRoot: last.receiptsRoot, txidsDigest: txidsDigest(ledger.chain, txids) });
+  expect(last.head.header).toMatchObject({
+    receiptsRoot: last.receiptsRoot,
+    txidsDigest: txidsDigest(ledger.chain, txids),
+  });
   ledger.restart();
   ledger.wait(1n);
   expect(ledger.view.get(ledgerHead, SINGLETON_KEY)).toMatchObject({
-    header: { height: last.height + 1, time: ledger.now, parent: headerDigest(ledger.chain, last.head.header) },
+    header: {
+      height: last.height + 1,
+      time: ledger.now,
+      parent: headerDigest(ledger.chain, last.head.header),
+    },
     peaks: rangeOfHead(ledger.chain, last.head).peaks,
   });
 });
