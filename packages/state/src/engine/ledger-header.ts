@@ -41,7 +41,13 @@ export type LedgerHeader = ValueOf<typeof ledgerHeader>;
 /** The latest header, and the peaks of the mountain range over all earlier headers. */
 const headRecord = tuple({ header: ledgerHeader, peaks: list(digestSchema, 0, PEAKS_MAX) });
 export type LedgerHead = ValueOf<typeof headRecord>;
-export const ledgerHead = keyspace("ledgerHead", ENGINE_KEYSPACES.ledgerHead, SINGLETON_SCHEMA, headRecord);
+export const ledgerHead = keyspace(
+  "ledgerHead",
+  ENGINE_KEYSPACES.ledgerHead,
+  SINGLETON_SCHEMA,
+  headRecord,
+  "public",
+);
 
 export function headerDigest(chain: ChainHasher, header: LedgerHeader): Digest {
   return chainDigest(chain, "header", encode(ledgerHeader, header));
